@@ -36,7 +36,10 @@ const buildAssets = (files: Files): Assets =>
 
 let loading: Promise<Assets> | undefined
 
-/** Returns `index.html`, and all other files as `assets/NAME`. A failed load is not cached. */
+/**
+ * Returns the files by URL path: `index.html`, and `assets/NAME` for every other file. They are
+ * loaded once, but a failed load is retried on the next call.
+ */
 export function assets(): Promise<Assets> {
   loading ??= pageFiles().then(buildAssets, (error: unknown) => {
     loading = undefined

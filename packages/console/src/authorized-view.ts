@@ -1,6 +1,7 @@
 /**
- * A view of the shared sample, filtered to what one user may see. The user's own Metadata and
- * DescribeCluster responses determine the permissions.
+ * The console samples every node's statistics once for all users (see sampler.ts). This view
+ * filters that sample to what one user may see. The authorized operations in the user's own
+ * Metadata and DescribeCluster responses determine the permissions.
  */
 import { ResponseError } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
@@ -48,6 +49,7 @@ export interface TopicStats {
 
 export type RateSeries = Readonly<Record<keyof Rates, Points>>
 
+/** The value that brokers return when authorized operations are not reported (KIP-430). */
 const notReported = -2_147_483_648
 const allows = (bits: number, operation: Operation): boolean =>
   bits !== notReported && (bits & (1 << aclOperations[operation])) !== 0
@@ -56,7 +58,8 @@ const queryTimeoutMs = 3000
 const cachedViews = new WeakMap<RequestContext, Promise<AuthorizedView>>()
 
 /**
- * Returns the user's view of the named topics, or of all topics. The latter is cached per request.
+ * Returns the user's view of the named topics, or of all topics if `names` is null. The view of all
+ * topics is cached per request.
  */
 export function loadAuthorizedView(
   context: RequestContext,
@@ -87,8 +90,9 @@ async function loadView(
 }
 
 /**
- * Brokers without DescribeNode report min.insync.replicas only as a config. Lists need it only for
- * under-replicated topics.
+ * Reads min.insync.replicas with DescribeConfigs, for brokers that do not support Trimaran's
+ * DescribeNode request. Unless `includesAllTopics`, it skips fully replicated topics, because a
+ * topic list needs the value only to detect partitions under min ISR.
  */
 async function fetchMinIsrs(
   client: ClusterClient,
@@ -144,7 +148,7 @@ async function fetchUserMetadata(client: ClusterClient, names: readonly string[]
 export class AuthorizedView {
   /** The topics that the user is authorized to describe. */
   readonly topics: readonly TopicMetadata[]
-  /** True with DESCRIBE on the cluster. */
+  /** True if the user has DESCRIBE on the cluster. */
   readonly seesCluster: boolean
   readonly clusterId: string | null
   readonly #canDescribeConfigs: boolean
@@ -196,6 +200,7 @@ export class AuthorizedView {
     return unresponsive.filter(nodeId => !quorumContacts.has(nodeId))
   }
 
+  /** The nodes that respond, but whose metadata lags behind another node's. */
   get stale(): readonly NodeId[] {
     return this.seesCluster ? this.#sample.stale : []
   }
@@ -204,6 +209,7 @@ export class AuthorizedView {
     return this.#sample.timeMs
   }
 
+  /** When sampling started, which is the earliest time that a rate history can cover. */
   get curvesSinceMs(): number {
     return this.#sampler.sinceMs
   }
@@ -222,7 +228,8 @@ export class AuthorizedView {
       (a, b) => (b.facts?.metadataOffset ?? 0) - (a.facts?.metadataOffset ?? 0),
     )
     if (newest === undefined || newest.deletions.length === 0) return []
-    // A broker denies a name that the user cannot describe, whether or not the topic exists.
+    // Find out which names the user may see. Metadata returns an authorization error for a topic
+    // that the user cannot describe, even if the topic no longer exists.
     const { topics } = await client.metadata([
       ...new Set(newest.deletions.map(each => each.topicName)),
     ])
@@ -283,8 +290,9 @@ export class AuthorizedView {
       minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
     const underMinIsr = new Set<number>()
     for (const { partitionIndex, leaderId, isrNodes, replicaNodes } of topic.partitions) {
-      // Trust only the current leader's report, since an isolated node may still act as leader. The
-      // ISR is newer than the sample.
+      // Trust only the current leader's report, since an isolated node may still act as leader. If
+      // the minimum is visible, compare it with the ISR from Metadata instead, which is more recent
+      // than the sample.
       const isBelowMinimum =
         !isMinIsrVisible &&
         parts.some(each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex))

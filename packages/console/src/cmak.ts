@@ -1,6 +1,7 @@
 /**
- * CMAK's ten status endpoints, with the same field names, for existing monitoring scripts. The
- * console serves a single cluster, so any cluster name is accepted.
+ * The ten status endpoints of CMAK (Cluster Manager for Apache Kafka), with the same field names,
+ * so that existing monitoring scripts keep working. The console serves a single cluster, so any
+ * cluster name is accepted.
  */
 import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { NodeRound } from '@trimaran/admin/node-round'
@@ -95,7 +96,10 @@ async function topicIdentities(client: ClusterClient) {
     .map(topic => buildTopicIdentity(topic, brokers.length, ends))
 }
 
-/** The three lists are indexed by partition. An unknown offset is −1. */
+/**
+ * `partitionOffsets`, `partitionLatestOffsets` and `owners` are indexed by partition. An unknown
+ * offset is −1.
+ */
 function topicSummary(
   group: SurveyedGroup,
   topic: string,

@@ -8,6 +8,7 @@ import type { ConsoleSettings, RouteTable } from './route.ts'
 export interface Identity {
   readonly principal: string
   readonly address: string
+  /** The most that this identity may do, regardless of its ACLs. Null means no limit. */
   readonly ceiling: PermissionCeiling
   /**
    * A standalone console authenticates every connection with this. The embedded console needs no
@@ -17,6 +18,7 @@ export interface Identity {
 }
 
 export interface Login extends Pick<Identity, 'principal' | 'security'> {
+  /** When the login expires. */
   readonly endsMs: number
 }
 
@@ -26,7 +28,8 @@ export interface Account {
 }
 
 /**
- * The console's authentication policy. Without `key`, `account` or `hasSasl`, login is impossible.
+ * The console's authentication policy. Users can log in only if at least one of `key`, `account`
+ * and `hasSasl` is set.
  */
 export interface AuthPolicy {
   /** The clients that have guest access without logging in. */
@@ -35,7 +38,11 @@ export interface AuthPolicy {
   readonly hasAnonymousWrite?: boolean
   /** The principal of guests, and of users who authenticate with the key or the account. */
   readonly principal: string
+  /**
+   * The console's secret. Scripts send it as a bearer token, and login links are derived from it.
+   */
   readonly key: string | null
+  /** A single username and password that the console checks itself. */
   readonly account: Account | null
   /** True if the cluster verifies passwords, using SASL. */
   readonly hasSasl: boolean
@@ -43,7 +50,10 @@ export interface AuthPolicy {
 
 /** Session state that survives a restart of a node's console worker. It is plain data. */
 export interface SessionStore {
-  /** Older login codes are rejected, since a previous process may already have redeemed them. */
+  /**
+   * When the store was created. Login codes issued before then are rejected, since a previous
+   * process may already have redeemed them.
+   */
   readonly sinceMs: number
   /** Sessions by token digest, oldest first. */
   readonly sessions: Map<string, Login>
@@ -74,12 +84,15 @@ export interface ConsoleEnvironment {
   remember?(): void
   assets(): Promise<Assets>
   /**
-   * The identity of the scope shared by all users; null if the console has no credentials of its
-   * own.
+   * The identity with which the console samples the cluster in the background, on behalf of all
+   * users. Null if the console has no credentials of its own.
    */
   readonly observer: Identity | null
   optionsOf(identity: Identity): ClientOptions
-  /** Connects to the node's schema registry, if it has one, which authorizes each request. */
+  /**
+   * Returns a transport to the node's built-in schema registry, or null if it has none. The
+   * registry authorizes each request as `identity`.
+   */
   builtInRegistry?(identity: Identity): RegistryTransport | null
   /**
    * Verifies a password with the cluster, if the policy uses SASL. Returns null if it is rejected.

@@ -2,8 +2,8 @@ import { printableWord } from '@trimaran/common/printable'
 import type { Scope } from './route.ts'
 
 /**
- * Undefined and false omit the option, true produces a flag without a value, and a list repeats the
- * option.
+ * Command-line options by name. Undefined and false omit the option, true produces a flag without a
+ * value, and a list repeats the option.
  */
 export type CommandOptions = Readonly<
   Record<string, string | number | boolean | undefined | readonly string[]>

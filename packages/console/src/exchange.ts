@@ -37,7 +37,10 @@ export interface HttpResponse {
 /** Never rejects. `signal` is aborted when the response is complete or the client disconnects. */
 export type RequestHandler = (request: HttpRequest, signal: AbortSignal) => Promise<HttpResponse>
 
-/** Each chunk of such a body consists of complete lines. Empty lines are keep-alives. */
+/**
+ * The content type of streamed responses (newline-delimited JSON). Each chunk of such a body
+ * consists of complete lines. Empty lines are keep-alives.
+ */
 export const linesType = 'application/x-ndjson'
 
 export const jsonText = (value: unknown): string =>

@@ -14,7 +14,10 @@ import {
   type HttpResponse,
 } from './exchange.ts'
 
-/** Leaves half of a node's HTTP connections for probes and monitoring. */
+/**
+ * The limit on concurrent console requests. It leaves half of a node's HTTP connections for health
+ * probes and monitoring.
+ */
 const requestsMax = 128
 /** Fits a 1 MB record in base64, or a reassignment plan for 10,000 partitions. */
 const bodyBytesMax = 4 << 20
@@ -48,8 +51,8 @@ export class HttpAdapter {
   }
 
   /**
-   * Never rejects. The caller has checked the request's host and site. Without `trustsLoopback`,
-   * no request counts as local.
+   * Never rejects. The caller must already have checked the Host header and rejected cross-site
+   * requests. Without `trustsLoopback`, no request counts as local.
    */
   async serve(
     request: IncomingMessage,
@@ -97,6 +100,10 @@ export class HttpAdapter {
   }
 }
 
+/**
+ * True if the client uses HTTPS or localhost, so a password does not cross the network in
+ * cleartext.
+ */
 function isPrivate(request: IncomingMessage): boolean {
   const { headers } = request
   // A client that forges these headers exposes only its own password.
@@ -139,7 +146,8 @@ export async function send(
   if (response.destroyed) return
   response.writeHead(status, {
     ...commonHeaders,
-    // After a Basic challenge, a browser would also send the password with cross-site requests.
+    // Challenge with Bearer, not Basic. After a Basic challenge, a browser would cache the password
+    // and also send it with cross-site requests.
     ...(status === 401 && { 'www-authenticate': 'Bearer' }),
     ...headers,
   })

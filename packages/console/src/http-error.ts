@@ -10,7 +10,7 @@ export interface Failure {
   /** A message for the user. */
   readonly error: string
   readonly status: number
-  /** The ACL that would allow it, as in `READ on topic orders`. */
+  /** The permission that the request lacked, as in `READ on topic orders`. */
   readonly missing?: string
 }
 

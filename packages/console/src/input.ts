@@ -19,7 +19,9 @@ export interface Field<T, S = T> {
 export type Fields = Readonly<Record<string, Field<unknown, never>>>
 type SentOf<F> = F extends Field<unknown, infer S> ? S : never
 
+/** The parsed input that a handler receives. */
 export type Input<F extends Fields> = { readonly [K in keyof F]: ReturnType<F[K]['read']> }
+/** The input as a client sends it, in which fields with a default are optional. */
 export type Sent<F extends Fields> = {
   readonly [K in keyof F as undefined extends SentOf<F[K]> ? never : K]: SentOf<F[K]>
 } & { readonly [K in keyof F as undefined extends SentOf<F[K]> ? K : never]?: SentOf<F[K]> }

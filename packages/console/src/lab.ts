@@ -48,7 +48,7 @@ export interface LessonState {
 
 export interface LabState {
   readonly topic: string
-  /** `can` lists the actions that are valid in the node's current state. */
+  /** The lab's nodes. `can` lists the actions that are valid in the node's current state. */
   readonly nodes: readonly {
     readonly id: number
     readonly faults: readonly string[]

@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto'
 import { HttpError } from './http-error.ts'
 
+/** The number of failed logins that a client may make before exponential backoff starts. */
 const freeFailures = 5
 const backoffMsMax = 30_000
 const failuresExpireMs = 15 * 60_000
@@ -65,9 +66,12 @@ class TokenBuckets {
 
 export class LoginThrottle {
   readonly #byClient = new Map<string, { readonly count: number; readonly lastMs: number }>()
-  /** Limits a client that forges forwarding headers. One client in backoff never empties it. */
+  /**
+   * Limits failures per user name and peer address, so that forging forwarding headers does not
+   * evade the backoff. A single client in backoff retries too slowly to empty this bucket.
+   */
   readonly #byUser = new TokenBuckets(30, 10_000)
-  /** Detects password spraying: a few guesses each for many user names. */
+  /** Detects password spraying: a few guesses each for many user names from one address. */
   readonly #byAddress = new TokenBuckets(100, 10_000)
 
   /**
@@ -98,7 +102,7 @@ export class LoginThrottle {
       succeeded: () => {
         this.#byClient.delete(clientKey)
         this.#byUser.refund(userKey)
-        // An empty bucket had no token to take.
+        // A delayed attempt found the address's bucket empty, so it has no token to refund.
         if (delayMs === 0) this.#byAddress.refund(address)
       },
     }

@@ -1,6 +1,7 @@
 /**
- * Samples one broker. Trimaran nodes report everything through DescribeNode; other brokers report a
- * subset through standard Kafka requests.
+ * Samples one broker's statistics for the console. `sampleNode` uses DescribeNode, a Trimaran
+ * extension that reports everything in one request. `sampleBroker` is the fallback for brokers
+ * without it, such as Apache Kafka, and gets a subset through standard Kafka requests.
  */
 import { ResponseError } from '@trimaran/admin/client'
 import { describeLogDirs, type LogDir } from '@trimaran/admin/log-dirs'
@@ -36,6 +37,7 @@ export interface TopicSample extends Pick<
 
 export interface NodeSample {
   readonly timeMs: number
+  /** The node's own status, such as its uptime and quorum role. Only DescribeNode reports it. */
   readonly facts: NodeFacts | null
   readonly disk: { readonly totalBytes: number; readonly usableBytes: number } | null
   readonly traffic: Traffic | null
@@ -44,17 +46,22 @@ export interface NodeSample {
 }
 
 const timeoutMs = 5000
+/** The special ListOffsets timestamps. */
 const latest = -1
 const earliest = -2
 
-/** Returns null if the broker does not support DescribeNode. */
+/**
+ * Samples a Trimaran node with one DescribeNode request. Returns null if the broker does not
+ * support that request, in which case the caller uses `sampleBroker`.
+ */
 export async function sampleNode(connection: KafkaConnection): Promise<NodeSample | null> {
   const reported = await describeNode(connection, { topics: null, includeRates: true })
   if (reported === null) return null
   const { node: facts, traffic, deletions } = reported
   return {
     timeMs: Date.now(),
-    // All users share the sample, including those who may not describe the affected topics.
+    // Drop the topic-specific fields. All users share the sample, including those who may not
+    // describe the affected topics.
     facts: facts && { ...facts, replicaProblems: [], tier: null },
     disk: facts === null || facts.disk.totalBytes < 0 ? null : facts.disk,
     traffic,
@@ -63,6 +70,10 @@ export async function sampleNode(connection: KafkaConnection): Promise<NodeSampl
   }
 }
 
+/**
+ * Samples any Kafka broker with DescribeLogDirs and ListOffsets. Unlike `sampleNode`, it reports
+ * only sizes, record counts and high watermarks: no traffic counters, min ISR or node status.
+ */
 export async function sampleBroker(
   connection: KafkaConnection,
   nodeId: number,

@@ -22,6 +22,7 @@ export const ceilings = {
   reader: ['describe', 'describeConfigs', 'read topic'],
 } as const satisfies Record<string, PermissionCeiling>
 
+/** True if the ceiling allows the permission. The cluster's ACLs may still deny it. */
 export const isBelowCeiling = (
   ceiling: PermissionCeiling,
   [operation, type]: Permission,
@@ -54,7 +55,8 @@ export async function firstDenied(
     permissions.some(([, type]) => type === 'cluster') ? clusterOperations(client) : notReported,
   ])
   const isDenied = ([operation, type, name = '']: Permission): boolean => {
-    // CREATE on the cluster also allows creating a topic.
+    // A topic's permissions do not decide this, since CREATE on the cluster also allows creating
+    // it.
     if (operation === 'create') return false
     const bits = type === 'cluster' ? cluster : type === 'topic' ? topics?.get(name) : undefined
     return (
@@ -81,6 +83,7 @@ async function clusterOperations(client: ClusterClient): Promise<number> {
     endpointType: 1,
     includeFencedBrokers: false,
   })
-  // A user without DESCRIBE on the cluster gets 0, but may still have other permissions on it.
+  // Treat 0 as not reported: brokers return it to a user without DESCRIBE on the cluster, who may
+  // still have other permissions on it.
   return bits === 0 ? notReported : bits
 }

@@ -26,6 +26,7 @@ export interface ConsoleSettings {
   /** How the nodes were started, so that suggested fixes use the right command. */
   readonly startedBy: 'cluster up' | 'container' | 'unknown'
   readonly isReadOnly: boolean
+  /** `console.always.on`: sampling starts at startup, instead of on the first request. */
   readonly isAlwaysOn: boolean
   readonly schemaRegistryUrl: string | null
   readonly schemaDir: string | null
@@ -53,14 +54,16 @@ export interface Scope {
 /** The context of one request by one user. */
 export interface RequestContext extends Scope {
   /**
-   * The user's client, which the router closes. It retries for 3 s, or 30 s in an action. All `get`
-   * routes of a user share one client, so they must not send blocking requests such as a fetch at
-   * the log end. Other requests get their own.
+   * The user's Kafka client, which the router closes. It retries for 3 s, or 30 s in an action. All
+   * `get` routes of a user share one client, so they must not send requests that block a
+   * connection, such as a fetch at the log end. Each stream, download and action gets its own
+   * client.
    */
   readonly client: ClusterClient
   /** Aborted when the client disconnects or the response is complete. */
   readonly signal: AbortSignal
   readonly principal: string
+  /** The most that this user may do, regardless of ACLs. Null means no limit. */
   readonly ceiling: PermissionCeiling
   /** Sends requests to the node's schema registry as this user; null if it has none. */
   readonly builtInRegistry: RegistryTransport | null
@@ -79,8 +82,8 @@ export interface RequestContext extends Scope {
 interface RouteDeclaration<F extends Fields> {
   readonly input: F
   /**
-   * The required permissions. The router rejects any above the user's ceiling, and reports the
-   * missing one if the cluster denies a request.
+   * The required permissions. The router rejects the request if one exceeds the user's limit (see
+   * `PermissionCeiling`), and names the missing one if the cluster denies a request.
    */
   permissions?(input: Input<F>): readonly Permission[]
 }
@@ -108,7 +111,7 @@ export interface Stream<F extends Fields, Line> extends RouteDeclaration<F> {
 }
 
 export interface File {
-  /** The router replaces all but letters, digits, `.`, `-` and `_`. */
+  /** The file name. The router replaces characters other than letters, digits, `.`, `-` and `_`. */
   readonly name: string
   readonly type: string
   readonly chunks: AsyncIterable<string> | Iterable<string>

@@ -137,7 +137,7 @@ export class Router {
   async #resolveSession(request: HttpRequest): Promise<Session> {
     const { settings, policy, isLab = false } = this.#environment
     const sessions = this.#sessions
-    // A user whose session has expired may still have guest access.
+    // A user whose session has expired may still have guest access, so retry without credentials.
     const identity = await sessions
       .authenticate(request)
       .catch(() => sessions.authenticate({ ...request, authorization: '' }))
@@ -169,8 +169,9 @@ export class Router {
   }
 
   /**
-   * Enforces the ceiling, which brokers cannot do over TCP. Users with a ceiling can run no action,
-   * whatever permissions it declares.
+   * Enforces the limit on what guests and users of a read-only console may do (their ceiling).
+   * Brokers that the console reaches over TCP do not know about this limit. A user with a ceiling
+   * can run no action (`isChange`), whatever permissions the action declares.
    */
   #checkCeiling(
     identity: RequestUser,

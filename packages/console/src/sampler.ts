@@ -15,10 +15,11 @@ import { computeRates, sumRates, type NodeRates, type Rates } from './rates.ts'
 import type { Scope } from './route.ts'
 
 const activeIntervalMs = 1000
+/** A page is considered open for this long after the last request for a sample. */
 const activeWindowMs = 10_000
 /**
- * Requests accept a sample up to this age, so a hung node that delays each sample by a second does
- * not delay them.
+ * Requests reuse a sample up to this age. A hung node adds a second to every sampling round, and
+ * this margin keeps requests from waiting for it.
  */
 const sampleAgeMaxMs = 2500
 /**
@@ -26,9 +27,12 @@ const sampleAgeMaxMs = 2500
  * expensive.
  */
 const brokerIntervalMs = 4500
+/** Rates are averaged over up to this long. */
 const rateSpanMs = 5500
 const quorumTimeoutMs = 400
-/** The maximum number of topics with traffic history. At three curves each, this uses 17 MB. */
+/**
+ * The maximum number of topics with traffic history. At three time series each, this uses 17 MB.
+ */
 const topicCurvesMax = 2000
 
 export interface SampledNode extends NodeSample {
@@ -45,7 +49,10 @@ export interface Sample {
   readonly unresponsive: readonly NodeId[]
   /** Nodes that respond, but lack metadata that another node has applied. */
   readonly stale: readonly NodeId[]
-  /** Requested only if the quorum leader is not among the nodes that responded to DescribeNode. */
+  /**
+   * The DescribeQuorum response. It is requested only if the quorum leader is not among the nodes
+   * that responded to DescribeNode, and is null otherwise.
+   */
   readonly quorum: Quorum | null
 }
 
@@ -83,7 +90,7 @@ export class Sampler {
     return this.#nodeCurves.get(nodeId)
   }
 
-  /** A topic that has had no traffic has no curves. */
+  /** Returns undefined for a topic that has had no traffic. */
   topicHistory(topicId: string, name: string): RateHistory | undefined {
     return this.#topicCurves.get(`${topicId} ${name}`)
   }
@@ -221,8 +228,8 @@ export class Sampler {
 }
 
 /**
- * Nodes are sampled at slightly different times, so each is compared with the offsets of the
- * previous sample.
+ * Returns the nodes whose metadata lags behind. Nodes are sampled at slightly different times, so
+ * each is compared with the highest metadata offset of the previous sample, not the current one.
  */
 function staleNodes(answers: Sample['nodes'], before: Sample['nodes']): NodeId[] {
   const appliedOffset = Math.max(

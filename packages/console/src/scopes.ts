@@ -1,11 +1,14 @@
-/** Long-lived clients, and the state that routes share through them. */
+/**
+ * A scope is a long-lived Kafka client together with the state that routes share through it, such
+ * as the sampler. Each user has a scope, and the console has one of its own if it has credentials.
+ */
 import { ClusterClient } from '@trimaran/client'
 import { softwareOf } from '@trimaran/client/handshake'
 import { apis, trimaranSoftwareName } from '@trimaran/protocol'
 import type { ConsoleEnvironment, Identity } from './environment.ts'
 import type { Scope } from './route.ts'
 
-/** Each scope has up to two connections to every node. */
+/** Limits the number of user scopes, since each has up to two connections to every node. */
 const scopesMax = 64
 const idleMs = 5 * 60_000
 export const clientId = 'trimaran-console'
@@ -64,6 +67,7 @@ export class Scopes {
   /** The least recently used comes first. */
   readonly #userScopes = new Map<string, OpenScope>()
   readonly #sweeper = setInterval(() => this.#sweep(), idleMs / 5).unref()
+  /** The console's own scope, shared by all users. Null if the console has no credentials. */
   readonly observer: OpenScope | null
 
   constructor(environment: ConsoleEnvironment) {

@@ -34,7 +34,9 @@ export interface ConsoleOptions extends Pick<
   readonly port?: number | undefined
   /** TLS settings, and the credentials used on behalf of all users. */
   readonly security?: ClientSecurity | undefined
-  /** If true, each user logs in with their own Kafka credentials instead. */
+  /**
+   * If true, each user logs in with their own Kafka credentials, instead of those in `security`.
+   */
   readonly hasSasl?: boolean | undefined
   readonly account?: Account | undefined
   readonly allowedHosts?: readonly string[] | undefined
@@ -49,7 +51,8 @@ export interface ServedConsole {
   /** The base URL, without a trailing slash. */
   readonly url: string
   /**
-   * Scripts send it as `Authorization: Bearer KEY`. Null if users log in with Kafka credentials.
+   * The console's secret, which scripts send as `Authorization: Bearer KEY`. Null if users log in
+   * with Kafka credentials.
    */
   readonly key: string | null
   /** Returns a single-use login link, if there is a key. */
@@ -67,8 +70,9 @@ function createAuthPolicy({
   isLab,
 }: ConsoleOptions): AuthPolicy {
   const { sasl, tls } = security
-  // Unauthenticated users would act with this console's credentials or certificate, and only a
-  // broker could limit their permissions. `admits` says who has access without logging in.
+  // Allow local guests only if the console has no credentials, certificate or login of its own.
+  // Otherwise a guest would act with the console's identity, and the brokers could not limit its
+  // permissions.
   const isOpen = !hasSasl && !isLab && (account ?? sasl ?? tls) === undefined
   return {
     admits: isOpen ? 'this machine' : 'nobody',

@@ -1,4 +1,4 @@
-/** Authenticates requests: logins, sessions, and the permission ceiling of guests. */
+/** Authenticates requests: logins, sessions, and the limits on what guests may do. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HttpRequest } from './exchange.ts'
@@ -19,6 +19,7 @@ export interface Session {
   /** Null if the user must log in first. */
   readonly principal: string | null
   readonly isLoggedIn: boolean
+  /** The most that the user may do, regardless of ACLs. Null means no limit. */
   readonly ceiling: PermissionCeiling
   /**
    * `link`: only with the link that `trimaran console` prints. `none`: login is unavailable at this
@@ -40,7 +41,7 @@ export interface Session {
 
 export interface RequestUser extends Identity {
   readonly isLoggedIn: boolean
-  /** Streams check this before each line. */
+  /** True once the session has expired or was logged out. Streams check this before each line. */
   hasEnded(): boolean
 }
 

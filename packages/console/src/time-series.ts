@@ -1,6 +1,4 @@
-/**
- * A curve is a time series with one value per five seconds for the last hour, which uses 2.9 kB.
- */
+/** A time series holds one value per five seconds for the last hour, which uses 2.9 kB. */
 export const seriesStepMs = 5000
 const slotCount = 720
 
@@ -41,7 +39,7 @@ export class TimeSeries {
   }
 
   /**
-   * Averages the last `spanMs` into at most `countMax` points. A curve with less history returns
+   * Averages the last `spanMs` into at most `countMax` points. A series with less history returns
    * fewer.
    */
   points(spanMs: number, countMax: number): Points {

@@ -6,7 +6,7 @@ import type { AuthorizedView, RateSeries } from './authorized-view.ts'
 export const chartSpanMs = 3_600_000
 export const chartPointCount = 180
 
-/** Returns the curves with their time range. */
+/** Returns the rate time series (`curves`) with the time range that they cover. */
 export const buildTrafficCharts = (
   { sampledMs, curvesSinceMs }: AuthorizedView,
   curves: RateSeries,
@@ -16,7 +16,7 @@ export const buildTrafficCharts = (
   sampledMs,
 })
 
-/** One of Kafka's meters, summed over nodes. */
+/** One of Kafka's BrokerTopicMetrics meters, summed over nodes. */
 export interface MeterRow {
   readonly name: keyof Traffic
   /** The count since each node started. */

@@ -167,6 +167,7 @@ export class ScheduledSource implements BatchSource {
     return nextMs
   }
 
+  /** Returns the index of the partition for the next record. */
   #choose(valueBytes: number): number {
     const { partitioner, partitions, batchBytes } = this.#options
     if (partitioner === 'round-robin') return this.#scheduled % partitions

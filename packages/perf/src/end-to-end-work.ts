@@ -11,6 +11,7 @@ import type { WorkShare, Work, WorkOutcome } from './work.ts'
 
 /** An acknowledged record that is not read within this time counts as lost. */
 const readTimeoutMs = 10_000
+/** The position of the scheduled send time in a value, which is also the length of the run id. */
 const timeAt = 8
 
 /**

@@ -55,6 +55,7 @@ export class FetchRequest {
     const { version } = settings
     const offsetsAt: number[] = []
     const writer = new Writer(256 + positions.length * 64)
+    // The two zeros in the header are placeholders for the frame size and the correlation id.
     writer.int32(0)
     writer.int16(apis.fetch.key)
     writer.int16(version)
@@ -77,6 +78,8 @@ export class FetchRequest {
       else writer.compactString(topic.topic)
       writer.compactArrayLength(group.length)
       for (const { partition } of group) {
+        // partition, current_leader_epoch, fetch_offset, last_fetched_epoch, log_start_offset,
+        // partition_max_bytes and tagged fields.
         writer.int32(partition)
         writer.int32(-1)
         offsetsAt.push(writer.sizeBytes)
@@ -88,6 +91,7 @@ export class FetchRequest {
       }
       writer.uvarint(0)
     }
+    // No forgotten topics, no rack id and no tagged fields.
     writer.compactArrayLength(0)
     writer.compactString('')
     writer.uvarint(0)
@@ -273,6 +277,7 @@ export class FetchParser {
     }
   }
 
+  /** Skips the frame size and the session id. */
   #beginResponse(): void {
     this.#int32()
     const correlationId = this.#int32()
@@ -299,6 +304,9 @@ export class FetchParser {
     this.#step = partitions > 0 ? this.#beginPartition : this.#endTopic
   }
 
+  /**
+   * Skips the last stable and log start offsets, aborted transactions and preferred read replica.
+   */
   #beginPartition(): void {
     const partition = this.#int32()
     const errorCode = this.#int16()
@@ -326,6 +334,8 @@ export class FetchParser {
     }
     const at = this.#consume(BATCH_OVERHEAD)
     const bytes = this.#bytes
+    // In a batch header, the length is at byte 8 and excludes the first 12 bytes. The last offset
+    // delta is at byte 23, and the record count at byte 57.
     const sizeBytes = int32At(bytes, at + 8) + 12
     if (sizeBytes < BATCH_OVERHEAD)
       throw new ConnectionError('malformed Fetch response: a batch is shorter than its header')

@@ -1,4 +1,6 @@
-/** Buckets per power of two, so that a bucket's width is at most 1/128 of its values. */
+/**
+ * The number of buckets per power of two, so that a bucket's width is at most 1/128 of its values.
+ */
 const subBuckets = 128
 const subBits = 7
 /** Below this, every microsecond has a bucket of its own. */

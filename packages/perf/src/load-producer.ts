@@ -8,6 +8,7 @@ import { ProduceFormat } from './produce-format.ts'
 import { FrameAssembler, openChannel, type ClientSettings } from './raw-socket.ts'
 import type { Tally } from './tally.ts'
 
+/** The leader of each partition of a topic, and the address of each broker. */
 export interface Layout {
   readonly leaders: ReadonlyMap<number, number>
   readonly addresses: ReadonlyMap<number, HostPort>
@@ -364,7 +365,7 @@ export class LoadProducer {
       return
     }
     this.#context.tally.error(errorInfo(code).name)
-    // This error is expected if an earlier batch is waiting to be retried.
+    // OUT_OF_ORDER_SEQUENCE_NUMBER is expected, and retriable, if an earlier batch awaits a retry.
     const followsRetriedBatch =
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
       state.retryQueue.some(other => isBefore(other.sequence, pending.sequence))

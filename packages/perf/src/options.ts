@@ -55,14 +55,15 @@ export interface ProduceOptions extends LoadOptions {
   /** The maximum number of in-flight requests per connection. */
   readonly maxInFlight?: number
   /**
-   * Batches per request, at most one per partition; by default from every partition that has one.
+   * The most batches in one request, which has at most one per partition. By default, a request
+   * includes every partition that has a batch ready.
    */
   readonly partitionsPerRequest?: number
   /** Number of producers, each with its own connections and producer id. */
   readonly producers?: number
   /**
-   * With a throughput, `sticky` fills one batch at a time (KIP-794); `round-robin` changes
-   * partition per record.
+   * Applies only at a fixed rate. `sticky` fills one batch before it changes partition (KIP-794),
+   * and `round-robin` changes partition for each record.
    */
   readonly partitioner?: 'sticky' | 'round-robin'
   readonly requestTimeoutMs?: number

@@ -12,8 +12,8 @@ const payloadBytesMax = 16 * 1024 * 1024
  */
 const randomValuesBytes = 1024 * 1024
 /**
- * A record has a length, attributes, timestamp and offset deltas, no key, the value's length and no
- * headers.
+ * The estimated size of a record without its value: the length, attributes, timestamp and offset
+ * deltas, a null key, the value's length and an empty header count.
  */
 export const recordOverheadBytes = 14
 /** Kafka's safety factor for estimating the compression ratio. */

@@ -14,9 +14,11 @@ export interface ProduceTarget {
   readonly timeoutMs: number
 }
 
-/** Bytes of a partition around its batch: index, length and tags. */
+/**
+ * The maximum size of the fields around one batch: partition index, batch length and tagged fields.
+ */
 const partitionBytesMax = 4 + 5 + 1
-/** The bytes of the partition count and the tags of topic and request. */
+/** The maximum size of the partition count, plus the tagged fields of the topic and the request. */
 const requestBytesMax = 5 + 2
 
 /** Encodes the Produce request fields that surround the batches, and parses the responses. */
@@ -27,6 +29,7 @@ export class ProduceFormat {
 
   constructor(target: ProduceTarget) {
     const writer = new Writer()
+    // The two zeros in the header are placeholders for the frame size and the correlation id.
     writer.int32(0)
     writer.int16(apis.produce.key)
     writer.int16(target.version)

@@ -216,5 +216,7 @@ export class ProduceWork implements Work {
   }
 }
 
-/** The final part of a wait that blocks the thread, matching the worst timer delay. */
+/**
+ * The thread blocks for at most this last part of a wait. It equals the worst lateness of a timer.
+ */
 const blockingWaitMs = 2

@@ -16,7 +16,7 @@ export interface Moved {
 }
 
 /**
- * The standard name of `Moved`.
+ * Record and byte counts and rates within the measurement window. An alias of `Moved`.
  * @public
  */
 export type Throughput = Moved
@@ -27,7 +27,7 @@ export interface LoadReport extends Moved {
   readonly totalRecords: number
   readonly totalBytes: number
   readonly requests: number
-  /** The number of retried errors, by error name. */
+  /** How often each retriable error occurred, by error name. */
   readonly errors: Readonly<Record<string, number>>
   /** The total time for which brokers throttled the client because of quotas. */
   readonly throttledMs: number

@@ -24,6 +24,7 @@ export interface WorkOutcome {
   readonly consumed: TallyData | null
 }
 
+/** Reports that a group member has joined a generation, and how many partitions it was assigned. */
 export interface Membership {
   readonly member: number
   readonly generationId: number

@@ -20,7 +20,10 @@ export const errorResponse = (code: number, message: string): RegistryResponse =
   body: JSON.stringify({ error_code: code, message }),
 })
 
-/** The main thread copies and encodes each response, and serves no Kafka requests meanwhile. */
+/**
+ * The largest response. The node's main thread copies and encodes each response, and serves no
+ * Kafka requests meanwhile.
+ */
 export const responseBytesMax = 16_000_000
 export const responseTooLargeMessage = `The response exceeds ${responseBytesMax} bytes. Request it in pages, with offset and limit.`
 

@@ -26,8 +26,9 @@ interface RegistryOptions {
 }
 
 /**
- * Polling keeps recent IDs available during an outage, and bounds how long this node serves an ID
- * that was permanently deleted through another node.
+ * How often the schemas topic is read in the background. Polling ensures that recently registered
+ * IDs are in memory before an outage, and bounds how long this node serves an ID that was
+ * permanently deleted through another node.
  */
 const pollIntervalMs = 1000
 
@@ -48,8 +49,9 @@ const createRequestPort =
   }
 
 /**
- * Concurrent requests share one fetch. If they all resumed in the same task, all their responses
- * would be in memory at once, and a large allocation beyond a worker's heap aborts the process.
+ * Yields to the event loop after catching up. Concurrent requests share one fetch of the topic. If
+ * they all resumed in the same task, all their responses would be in memory at once, and a large
+ * allocation beyond a worker's heap limit aborts the process.
  */
 class YieldingStore extends SchemaStore {
   override async catchUp(): Promise<void> {

@@ -173,7 +173,8 @@ export class RegistryClient {
     const { is_compatible: isCompatible, messages } = body
     if (typeof isCompatible !== 'boolean')
       throw invalid("the registry's response contains no compatibility result")
-    // A verbose check reports an invalid schema as incompatible, whereas this one rejects it.
+    // A verbose check reports an invalid schema as incompatible. Repeat the request without
+    // `verbose`, which fails for an invalid schema, so that the caller gets an error instead.
     if (!isCompatible)
       await this.#request('POST', `/compatibility${path}${query({ normalize })}`, content)
     return { isCompatible, messages: listOf(messages ?? [], isString) }
@@ -217,7 +218,8 @@ export class RegistryClient {
 }
 
 function segment(text: string): string {
-  // A proxy would resolve these segments, and the request would apply to another resource.
+  // Reject "", "." and "..": a proxy would normalize the path, and the request would apply to
+  // another resource.
   if (/^\.{0,2}$/.test(text)) throw invalid(`"${text}" cannot be used as a subject`)
   return encodeURIComponent(text.toWellFormed())
 }
@@ -265,7 +267,7 @@ function parseResponse({ status, body }: RegistryResponse): unknown {
   const errorCode = isInteger(code) ? code : null
   let problem = `the registry responded with status ${status}`
   if (status >= 300 && status < 400) problem += ', and redirects are not followed'
-  // The response to failed authentication could repeat the credentials.
+  // Do not quote the message of a 401 response, since it could repeat the credentials.
   else if (status !== 401 && errorCode !== null && isString(message))
     problem += `: ${message.replace(/\.$/, '')}`
   throw new RegistryClientError('rejected', problem, { status, errorCode })

@@ -3,7 +3,10 @@
 export const schemaTypes = ['AVRO', 'JSON', 'PROTOBUF'] as const
 export type SchemaType = (typeof schemaTypes)[number]
 
-/** Parsers and printers are recursive. Handwritten schemas rarely exceed a depth of 10. */
+/**
+ * The nesting limit for schemas, which keeps the recursive parsers and printers from overflowing
+ * the stack. Handwritten schemas rarely exceed a depth of 10.
+ */
 export const schemaDepthMax = 100
 
 /**
@@ -52,8 +55,8 @@ export interface ParsedSchema {
   /** The text that the registry stores with `normalize=true`. */
   normalized(): string
   /**
-   * Equal for two spellings of the same schema. For Avro, it includes the referenced types, so a
-   * schema with inlined references has the same key.
+   * A key that is equal for two texts that define the same schema. For Avro, it includes the
+   * referenced types, so a schema with inlined references has the same key.
    */
   equivalenceKey(): string
   /** The text for the `format` query parameter, or null if this type has no such format. */

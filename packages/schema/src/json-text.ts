@@ -5,7 +5,10 @@
 import { schemaDepthMax, SchemaError } from './format.ts'
 import { LimitCounter } from './limit-counter.ts'
 
-/** An object takes up to 1 KB once loaded. A realistic schema of 1 MB has fewer than 60,000. */
+/**
+ * Limits the number of objects and arrays, each of which takes up to 1 KB once loaded. A realistic
+ * schema of 1 MB has fewer than 60,000.
+ */
 const containersMax = 100_000
 
 /** Returns the counter that a schema shares with its references. */

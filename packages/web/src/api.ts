@@ -24,6 +24,7 @@ export const preview = async <P extends ActionPath>(
   abort?: AbortSignal,
 ) => (await (await send(path, { input, preview: true }, abort)).json()) as PreviewOf<P>
 
+/** Incremented after each action. Every `useApi` hook depends on it. */
 const changes = signal(0)
 
 /** Makes every `useApi` hook refetch immediately. */

@@ -1,3 +1,4 @@
+/** The navigation bar at the top of every screen. */
 import type { Session } from '@trimaran/console/sessions'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
@@ -70,6 +71,7 @@ function formatUserName({ principal, isLoggedIn, lab }: Session): string {
 function accessText({ isLoggedIn, isReadOnly, ceiling, principal }: Session): string {
   if (isLoggedIn) return isReadOnly ? 'This console is read-only.' : `Logged in as ${principal}.`
   if (ceiling === null) return 'Guests have full access (console.anonymous.write).'
+  // `ceiling` lists the operations that a guest may perform. A single one means only DESCRIBE.
   return ceiling.length === 1
     ? 'Guests can see names and metrics, but not records.'
     : 'Guests have read-only access.'

@@ -10,7 +10,10 @@ type Maybe<T> = T | null | undefined
 /** The placeholder for an unknown value. */
 export const unknown = '–'
 
-/** `1,048,210`. A string of digits or a bigint keeps every digit. */
+/**
+ * Formats an integer with thousands separators: `1,048,210`. A string of digits or a bigint keeps
+ * every digit.
+ */
 export function count(value: Maybe<number | bigint | string>): string {
   if (value === null || value === undefined) return unknown
   const digits = String(typeof value === 'number' ? Math.round(value) : value)
@@ -38,7 +41,7 @@ export const percent = (share: Maybe<number>): string =>
     ? unknown
     : `${Math.round(share * 100)} %`
 
-/** `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min`, `12 days`. */
+/** Formats a duration: `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min`, `12 days`. */
 export function duration(ms: Maybe<number>): string {
   if (ms === null || ms === undefined) return unknown
   return ms <= 0 ? '0 s' : durationText(ms)
@@ -50,7 +53,7 @@ export const roughly = (ms: number): string =>
 
 const padded = (value: number, width = 2): string => String(value).padStart(width, '0')
 
-/** `2026-12-26`. */
+/** Formats the local date: `2026-12-26`. */
 export function day(timeMs: number): string {
   const date = new Date(timeMs)
   return `${date.getFullYear()}-${padded(date.getMonth() + 1)}-${padded(date.getDate())}`
@@ -72,7 +75,7 @@ export function clock(timeMs: Maybe<number>, precision: Precision = 's'): string
   return day(timeMs) === day(Date.now()) ? text : `${day(timeMs)} ${text}`
 }
 
-/** `UTC`, `UTC+5:30`. */
+/** Returns the browser's time zone as an offset: `UTC`, `UTC+5:30`. */
 export function zone(): string {
   const minutes = -new Date().getTimezoneOffset()
   if (minutes === 0) return 'UTC'

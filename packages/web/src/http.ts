@@ -60,7 +60,8 @@ export const isFailure = (body: unknown): body is Failure =>
   typeof body === 'object' && body !== null && 'error' in body && typeof body.error === 'string'
 
 /**
- * The node's HTTP access checks and proxies return errors as plain text or HTML instead of JSON.
+ * Reads an error response. API errors are JSON, but proxies and the node's own host and origin
+ * checks return plain text or HTML.
  */
 async function readFailure(response: Response): Promise<Failure> {
   const { status } = response
@@ -99,7 +100,7 @@ export async function send(path: string, body?: unknown, abort?: AbortSignal): P
   }
 }
 
-/** Proxies reject longer URLs. */
+/** The longest query string that is sent. Proxies may reject longer URLs. */
 const queryCharactersMax = 2000
 
 /** Requests a read-only route. Input that does not fit in a query string is sent as a POST body. */

@@ -12,13 +12,13 @@ export interface ParsedLocation {
   readonly query: URLSearchParams
 }
 
-/** `a=1&b=x`, without the values that are empty or absent. */
+/** Formats a query string such as `a=1&b=x`, omitting values that are empty or absent. */
 function queryText(query: Query): string {
   const given = Object.entries(query).filter(([, value]) => (value ?? '') !== '')
   return new URLSearchParams(given.map(([key, value]) => [key, String(value)])).toString()
 }
 
-/** `href(['topics', name, 'records'], { key })`. */
+/** Builds the URL fragment of a view, as in `href(['topics', name, 'records'], { key })`. */
 export function href(path: readonly (string | number)[], query: Query = {}): string {
   const parts = path.map(part => encodeURIComponent(String(part).toWellFormed()))
   const text = queryText(query)

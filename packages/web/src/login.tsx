@@ -45,8 +45,8 @@ interface LoginProps {
 
 export function Login({ session, onDone }: LoginProps): VNode {
   const takesPassword = session.login === 'password'
-  // The server also rejects a password sent over plain HTTP, but only after it has crossed the
-  // network.
+  // Hide the form if the password would be sent over plain HTTP. The server rejects such a login
+  // too, but only after the password has crossed the network.
   const isExposed = takesPassword && session.needsPrivacy && !isSecureContext
   const notice = loginNotice.value?.replace(session.howToLogIn, '').trim()
   return (

@@ -40,7 +40,7 @@ const screens: Readonly<Record<string, ComponentType<never>>> = {
   'access/:tab?': lazy(async () => (await import('./access/access.tsx')).Access),
 }
 
-/** The lab's controls, docked below every screen. */
+/** The fault injection controls of `trimaran lab`, docked below every screen. */
 export const Dock = lazy(async () => (await import('./lab/dock.tsx')).Dock)
 
 export function screenAt(path: readonly string[]) {

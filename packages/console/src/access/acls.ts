@@ -55,7 +55,7 @@ const cliResourceTypes = ['topic', 'group', 'cluster', 'transactional-id'] as co
 const patternFields = {
   permission: oneOf('allow', 'deny'),
   principal: text(),
-  /** Not needed for the cluster resource. */
+  /** Required for every resource type except the cluster. */
   resourceName: optional(text()),
   patternType: optional(oneOf('literal', 'prefixed'), 'literal'),
   host: optional(text(), '*'),

@@ -16,7 +16,7 @@ import { action, get } from '../route.ts'
 
 const userFields = {
   name: text(),
-  /** Not needed for a preview. */
+  /** Optional, because previewing the action does not need the password. */
   password: optional(text({ bytesMax: 1024 })),
   mechanism: optional(oneOf('both', 'SCRAM-SHA-256', 'SCRAM-SHA-512'), 'both'),
   iterations: optional(integer(scramIterations), scramIterations.min),

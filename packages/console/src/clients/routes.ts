@@ -37,6 +37,7 @@ function mergeClients(byNode: Iterable<readonly [number, readonly NodeClient[]]>
   return [...rows.values()]
 }
 
+/** For each sort order, the value by which rows are sorted, highest first. Ties sort by name. */
 const weights = {
   bytes: row => row.bytesIn + row.bytesOut,
   connections: row => row.connectionCount,

@@ -130,6 +130,10 @@ const abortTransaction = action({
   },
 })
 
+/**
+ * Aborts a hanging transaction (KIP-664): one that is open in a partition, but that no coordinator
+ * will complete.
+ */
 const abortHanging = action({
   input: { topic: text(), partition: integer(), startOffset: long() },
   permissions: ({ topic }) => [

@@ -21,7 +21,10 @@ const membersShownMax = 500
 const partitionsShownMax = 12
 const curveSteps = 120
 
-/** Surveys one group with the user's client. Throws if it is missing, unavailable or denied. */
+/**
+ * Describes one group and its offsets with the user's client. Throws if the group does not exist,
+ * its coordinator is unavailable, or the user is not authorized to describe it.
+ */
 export async function requireGroup(
   context: RequestContext,
   id: string,
@@ -109,7 +112,10 @@ export async function groupDetail(
         isMigrating,
         partitions: subset.length,
         lag: totalLag(subset.map(consumerLag)).lagMax,
-        /** The current assignment, the partitions being revoked, and the pending assignment. */
+        /**
+         * `owns` is the current assignment, `givesUp` the partitions being revoked, and `waitsFor`
+         * the partitions that the member has yet to receive.
+         */
         owns: abbreviatedAssignment(subset),
         givesUp: abbreviatedAssignment(visiblePartitions(givesUp)),
         waitsFor: abbreviatedAssignment(visiblePartitions(waitsFor)),

@@ -1,6 +1,6 @@
 /**
- * One hour of consumer lag history per group and topic. All users share it; each gets only the sum
- * over the topics that appear in their own survey.
+ * One hour of consumer lag history per group and topic. All users share it, so callers pass only
+ * the topics that the requesting user may see, and get the sum over those topics.
  */
 import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { consumerLag, totalLag } from '@trimaran/common'
@@ -31,7 +31,10 @@ export interface Trend {
 export const historyMs = 3_600_000
 const pointIntervalMs = 2000
 const pointsPerSeriesMax = 120
-/** At about 60 bytes per point and 300 per series, these limits amount to 12 MB and 9 MB. */
+/**
+ * Memory limits. A point takes about 60 bytes and a series about 300, so the points use at most 12
+ * MB and the series 9 MB.
+ */
 const defaultLimits = { pointsMax: 200_000, seriesMax: 30_000 }
 const trendWindowMs = 60_000
 const trendWindowMinMs = 10_000
@@ -125,7 +128,7 @@ export class LagHistory {
 }
 
 /**
- * Appends a point. Returns false if the survey is older than the last point, or the lag is unknown.
+ * Appends a point. Returns false instead if `atMs` is before the last point, or the lag is unknown.
  */
 function appendPoint(
   series: Series,
@@ -146,6 +149,7 @@ function appendPoint(
   const committed = groupPartitions.reduce((sum, each) => sum + (each.offset ?? each.start ?? 0), 0)
   const [before, last] = [points.at(-2), points.at(-1)]
   if (before !== undefined && last !== undefined) {
+    // Replace the last point if it adds no information, or is too close to the one before it.
     const isFlat = [before, last].every(each => each.lag === lag && each.committed === committed)
     if (isFlat || last.atMs - before.atMs < pointIntervalMs) points.pop()
   }

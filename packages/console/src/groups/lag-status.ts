@@ -25,7 +25,7 @@ export type LagStatus =
       readonly of: number
     }
   | { readonly kind: 'catchesUp'; readonly inMs: number }
-  /** The lag is increasing, steady or negligible, or the group is rebalancing. */
+  /** In order: the lag is increasing, steady or negligible, or the group is rebalancing. */
   | { readonly kind: 'fallsBehind' | 'staysBehind' | 'keepsUp' | 'rebalancing' }
   /** The group is lagging, but there is not enough history for a trend. */
   | { readonly kind: 'behind' }
@@ -40,8 +40,8 @@ export type LagStatus =
    */
   | { readonly kind: 'noOffsets' }
   /**
-   * The user is not authorized to describe the group, or a leader or the coordinator did not
-   * respond.
+   * `denied`: the user is not authorized to describe the group. `unknown`: a partition leader or
+   * the coordinator did not respond.
    */
   | { readonly kind: 'denied' | 'unknown' }
 
@@ -57,10 +57,17 @@ export interface PartitionLag extends Lag {
   readonly overtaken: number
 }
 
-/** Kafka Connect commits once a minute by default, and Streams every 30 s. */
+/**
+ * A partition with lag is considered stalled after this long without a commit. It exceeds the
+ * default commit intervals of Kafka Connect (60 s) and Kafka Streams (30 s).
+ */
 const stalledAfterMs = 90_000
+/** The shorter threshold that applies while an open transaction blocks the partition. */
 const blockedAfterMs = 10_000
-/** Consumers commit every 5 s by default, so one that is caught up appears that far behind. */
+/**
+ * A time lag up to this counts as caught up. Consumers commit every 5 s by default, so even one
+ * that is caught up appears that far behind.
+ */
 const caughtUpWithinMs = 6000
 /** Lag that changes by less than this fraction per minute is considered steady. */
 const steadyFraction = 0.05
@@ -92,8 +99,8 @@ export function computeLagStatus(
 }
 
 /**
- * A transaction marker occupies an offset, and many clients commit just before it, so a lag of 1
- * may be spurious.
+ * True if the partition has unread records. A lag of 1 counts only if that record's age is known:
+ * the offset may be a transaction marker, and many clients commit just before the marker.
  */
 const isUnread = ({ lag, age }: PartitionLag): boolean =>
   age !== 'none' && (lag ?? 0) > (typeof age === 'number' ? 0 : 1)

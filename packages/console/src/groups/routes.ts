@@ -26,6 +26,7 @@ const resetFields = {
   partition: optional(integer()),
   /** `earliest`, `latest`, an offset, or a time as in `2026-12-01T10:00Z`. */
   to: optional(text({ bytesMax: 64 })),
+  /** The number of offsets to shift by. A negative number rewinds. */
   by: optional(long({ min: -Number.MAX_SAFE_INTEGER })),
 }
 
@@ -73,6 +74,7 @@ async function planOffsets(context: RequestContext, input: Input<typeof resetFie
   return { group, offsets, outside: outOfRange }
 }
 
+/** Sums how far the offsets move forward (`sign` 1) or backward (`sign` −1). */
 function totalShift(offsets: readonly NewOffset[], sign: 1 | -1): number {
   const steps = offsets.map(({ current, offset }) => sign * (offset - (current ?? offset)))
   return steps.reduce((sum, step) => sum + Math.max(0, step), 0)

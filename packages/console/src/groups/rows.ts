@@ -25,7 +25,7 @@ export interface GroupRow extends Lag {
   readonly owned: number
   /** The time lag: the age of the oldest unread record, or null if it has not been fetched. */
   readonly behindMs: number | null
-  /** The user lacks READ on a topic, which `behindMs` needs. */
+  /** True if the user lacks READ on a topic. The time lag comes from a record, so it needs READ. */
   readonly isAgeDenied: boolean
   /** The stall time: the longest that any partition has had unread records without a commit. */
   readonly stillMs: number
@@ -70,8 +70,8 @@ export const listGroups = (context: RequestContext, query: GroupQuery = {}): Pro
   listGroupRows(context.client, context.shared(startGroupMonitor), query)
 
 /**
- * Lists groups outside of a request, using the caller's `GroupMonitor`. Trends and `stillMs` are
- * available from the second call.
+ * Builds one page of the group list. Trends and `stillMs` come from the monitor's lag history, so
+ * they are available only once it has several samples.
  */
 async function listGroupRows(
   client: ClusterClient,
@@ -90,8 +90,8 @@ async function listGroupRows(
     .toSorted((a, b) => orders[order](a.row, b.row))
     .slice(offset, offset + limit)
     .map(({ group }) => group)
-  // If this request has already waited for an unresponsive node, leave the time lag to the next
-  // one.
+  // Skip the time lag if this request has already waited for an unresponsive node. A later request
+  // fetches it.
   if (snapshot.round.silent.length === 0 || performance.now() - startedMs < nodeTimeoutMs)
     await lagView.lookUpAges(page, agesPerRowMax)
   const rows = page.map(group => ({
@@ -109,6 +109,7 @@ async function listGroupRows(
   }
 }
 
+/** Returns the group with only its partitions of `topic`, or an empty list if it has none. */
 export function withinTopic(group: SurveyedGroup, topic: string): SurveyedGroup[] {
   const partitions = group.partitions?.filter(each => each.topic === topic) ?? []
   return partitions.length === 0 ? [] : [{ ...group, partitions }]
@@ -136,7 +137,8 @@ const groupLag = (lags: readonly Lag[]): Lag =>
   lags.length === 0 ? { lag: null, lagMax: null, unread: null } : totalLag(lags)
 
 /**
- * Combines one group survey with the shared lag history and the record ages fetched for this user.
+ * Combines one snapshot of the groups with the shared lag history and the time lags fetched for
+ * this user.
  */
 export class GroupLagView {
   readonly #watch: GroupMonitor
@@ -189,8 +191,8 @@ export class GroupLagView {
       unread,
       age,
       stillMs: this.#watch.history.stalledMs(groupId, groupPartition, atMs),
-      // Both checks tolerate one offset, because many clients commit just before a transaction
-      // marker.
+      // `isHeld` (blocked by an open transaction) and `overtaken` (deleted before consumption) both
+      // tolerate one offset, because many clients commit just before a transaction marker.
       isHeld: stable !== null && stable < (end ?? 0) && (offset ?? 0) >= stable - 1,
       overtaken: removed > 1 ? removed : 0,
     }

@@ -15,9 +15,14 @@ export interface UnreadPartition extends GroupPartition {
  * the rest.
  */
 const bytesPerLeaderMax = 2 * 1024 * 1024
+/** One request starts no further lookups after this long. */
 const lookUpMsMax = 200
-/** An advancing group would need a lookup for every request, so its age is cached for this long. */
+/**
+ * How long an age is cached for a group whose committed offset advances. Without caching, such a
+ * group would need a new lookup for every request.
+ */
 const advancingTtlMs = 3000
+/** How long an age is cached while the committed offset stays the same. */
 const stalledTtlMs = 30_000
 
 const toCacheKey = (groupPartition: GroupPartition, groupId: string): string =>

@@ -12,14 +12,18 @@ export interface GroupSnapshot extends GroupsSnapshot {
 }
 
 /**
- * These scale with the group count: a survey of 10,000 groups is cached for 5 s, and repeated for
- * the lag history every 30 s.
+ * Describing all groups takes longer the more there are, so the cache time and the sampling
+ * interval scale with the group count. With 10,000 groups, a snapshot is cached for 5 s, and the
+ * lag history is sampled every 30 s.
  */
 const cacheMsPerGroup = 0.5
 const intervalMsPerGroup = 3
 const intervalMinMs = 3000
 
-/** Group state kept between surveys. Each survey uses the requesting user's own client. */
+/**
+ * Takes snapshots of the groups and their offsets, and keeps the lag history between them. Each
+ * snapshot uses the requesting user's own client, so that the brokers apply that user's ACLs.
+ */
 export class GroupMonitor {
   readonly history = new LagHistory()
   readonly #ages = new WeakMap<ClusterClient, TimeLagCache>()
@@ -59,13 +63,18 @@ export class GroupMonitor {
     return { ...survey, atMs, round }
   }
 
-  /** Clears the cached surveys, so that the next list reflects an action. */
+  /**
+   * Clears the cached snapshots, so that the next group list reflects an offset reset or deletion.
+   */
   clearSnapshots(): void {
     this.#snapshots.clear()
   }
 }
 
-/** Samples lag in the background while no page is requesting groups. Pass it to `shared`. */
+/**
+ * Creates a monitor that also samples lag in the background, so that the history grows while no
+ * page requests groups. Call it as `context.shared(startGroupMonitor)` to get the one instance.
+ */
 export function startGroupMonitor({ client, signal }: Scope): GroupMonitor {
   const monitor = new GroupMonitor()
   void (async () => {

@@ -27,12 +27,16 @@ export interface QuorumSummary {
 }
 
 /**
- * A voter fetches at least twice per second, and a leader steps down after two seconds without a
- * majority.
+ * A voter that has not fetched from the leader for this long is considered out of contact. A
+ * healthy voter fetches at least twice per second, and a leader steps down after two seconds
+ * without a majority.
  */
 const fetchTimeoutMs = 3000
 
-/** Returns null without DESCRIBE on the cluster, and for a ZooKeeper-based Kafka cluster. */
+/**
+ * Returns the quorum summary, or null if the user lacks DESCRIBE on the cluster or the cluster is
+ * ZooKeeper-based.
+ */
 export function getAuthorizedQuorum(userView: AuthorizedView): QuorumSummary | null {
   const facts = new Map<NodeId, NodeFacts>()
   for (const { nodeId } of userView.brokers) {
@@ -42,6 +46,10 @@ export function getAuthorizedQuorum(userView: AuthorizedView): QuorumSummary | n
   return summarizeQuorum(facts, userView.quorum, userView.sampledMs)
 }
 
+/**
+ * `facts` holds each node's DescribeNode report. `described` is the DescribeQuorum response, if
+ * there is one, and takes precedence over those reports.
+ */
 export function summarizeQuorum(
   facts: ReadonlyMap<NodeId, NodeFacts>,
   described: Quorum | null,

@@ -40,7 +40,10 @@ export type NodeHealth =
   | 'silent'
   | 'down'
 
-/** Fields that require DESCRIBE on the cluster or a Trimaran node are otherwise null or empty. */
+/**
+ * One row of the node list. Some fields are null or empty if the user lacks DESCRIBE on the
+ * cluster, or if the broker is not a Trimaran node.
+ */
 export interface NodeRow {
   readonly nodeId: NodeId
   /** `host:port` for clients; null for a node that is only a controller. */
@@ -160,8 +163,9 @@ function buildNodeRow(
 }
 
 /**
- * `others` are the other brokers that respond to the console. If there are none, this node is the
- * only survivor rather than isolated.
+ * Returns the most serious problem that a node reports about itself, or null. `others` are the
+ * other brokers that respond to the console. If there are none, this node is the only survivor
+ * rather than isolated.
  */
 function findProblem(
   { brokerState, disk, logDirs, unreachable }: NodeFacts,

@@ -37,7 +37,7 @@ const worstThenBusiest = (a: TopicRow, b: TopicRow): number =>
   (b.rates.records ?? 0) - (a.rates.records ?? 0)
 
 async function worstTopics(context: RequestContext) {
-  // Internal topics are shown only while their state affects clients.
+  // Internal topics are shown only while they have a problem that affects clients.
   const all = (await topicRows(context)).filter(row => !row.isInternal || row.state.tone === 'bad')
   return {
     rows: all.sort(worstThenBusiest).slice(0, overviewRowsMax),

@@ -1,6 +1,7 @@
 /**
- * Serves the event journal to the Why screen, its report, and scripts. Brokers have already
- * filtered it by the user's ACLs.
+ * Serves the event journal: to the Why screen, which shows cluster events with their causes, to
+ * that screen's HTML report, and to scripts. Brokers have already filtered the events by the user's
+ * ACLs.
  */
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { describeEvents } from '@trimaran/admin/events'
@@ -28,11 +29,14 @@ const incidentsMax = 100
 const subjectsMax = 40
 const writePointsMax = 180
 /**
- * The minimum time axis. A new cluster gets a shorter axis, but not so short that it visibly shifts
- * every second.
+ * The minimum length of the timeline. A cluster that is younger than the selected range gets a
+ * shorter timeline, but not so short that it visibly shifts every second.
  */
 const axisMinMs = 30_000
-/** For time ranges over an hour, the number of events read per stream and node: about 4 MB. */
+/**
+ * For time ranges over an hour, how many events are read from each of a node's event streams. This
+ * many events take about 4 MB.
+ */
 const longRangeEventsMax = 10_000
 const hourMs = 3_600_000
 
@@ -154,6 +158,7 @@ function defaultIncident(
 }
 
 function computeAxisStart({ events }: EventHistory, spanMs: number, toMs: number): number {
+  // The factor below leaves a 4% margin before the oldest event.
   const ageMs = toMs - events.reduce((first, { time }) => Math.min(first, time), toMs)
   return toMs - Math.min(spanMs, Math.max(axisMinMs, Math.ceil(ageMs * 1.04)))
 }
@@ -177,7 +182,8 @@ async function buildWhyResponse(
   const fromMs = computeAxisStart(history, spanMs, toMs)
   const incidents = buildIncidents(history, { about, sinceMs: fromMs })
   const wanted = history.find(event ?? null)?.id
-  // A lane may show an event outside the filter, such as a node failure, so also search unfiltered.
+  // The timeline may show an event outside the filter, such as a node failure, so also search
+  // unfiltered.
   const [requestedIncident] =
     wanted === undefined
       ? []

@@ -35,7 +35,7 @@ export async function requireTopics(client: ClusterClient, names: readonly strin
       throw new HttpError(404, `There is no topic ${topic.name}.`)
     requireSuccess(topic)
   }
-  // Keep the requested topic order, which determines the striping of a generated plan.
+  // Keep the requested topic order, which determines how a generated plan distributes replicas.
   const topicOrder = new Map<string | null, number>(names.map((name, at) => [name, at]))
   const topicPosition = ({ name }: Metadata['topics'][number]): number => topicOrder.get(name) ?? 0
   return {

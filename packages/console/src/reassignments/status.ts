@@ -35,8 +35,8 @@ export const listPartitionPlacements = (topics: Metadata['topics']) =>
 export type PlacedPartition = ReturnType<typeof listPartitionPlacements>[number]
 
 /**
- * Returns the partitions not led by their preferred leader, which can be elected only while it is
- * in sync.
+ * Returns the partitions that are not led by their preferred leader. `isElectable` is true if the
+ * preferred leader is in the ISR, which an election requires.
  */
 export const withNonPreferredLeader = (partitions: readonly PlacedPartition[]) =>
   partitions
@@ -55,7 +55,10 @@ async function fetchBrokerConfigs(round: NodeRound, nodeId: number) {
   return new Map(results?.[0]?.configs.map(({ name, value }) => [name, value]))
 }
 
-/** Kafka's default rate is the largest 64-bit integer, which means no throttle. */
+/**
+ * Returns the lower of a broker's leader and follower throttle rates, or null if it has no
+ * throttle. Kafka represents no throttle as the largest 64-bit integer.
+ */
 function readThrottleRate(settings: ReadonlyMap<string, string | null>): number | null {
   const lowest = Math.min(...rateKeys.map(key => Number(settings.get(key) ?? Infinity)))
   return lowest <= Number.MAX_SAFE_INTEGER ? lowest : null
@@ -110,8 +113,8 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
   const unpreferred = withNonPreferredLeader(
     partitions.filter(each => !reassigningNames.has(toPartitionName(each))),
   )
-  // The active controller's config determines the schedule, but only brokers report configs, so
-  // fall back to any broker.
+  // The active controller's config determines the schedule of automatic preferred leader elections.
+  // Only brokers report configs, so fall back to any broker.
   const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
     each?.has(intervalKey),
   )

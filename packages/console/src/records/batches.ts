@@ -17,8 +17,8 @@ import {
 } from '@trimaran/protocol'
 
 /**
- * `open` covers every transaction at or after the first open one, since brokers report no outcomes
- * beyond the last stable offset.
+ * The outcome of a batch's transaction. `open` applies to every transactional batch at or after the
+ * last stable offset, even a completed one, since brokers report no outcomes beyond that offset.
  */
 export type Transaction = 'committed' | 'aborted' | 'open'
 
@@ -41,7 +41,9 @@ export interface StoredRecord {
  * size.
  */
 export const decompressedBytesMax = 16_000_000
-/** A two-byte header expands to about 300 bytes of objects. */
+/**
+ * Limits the headers of one record. A header can take two bytes on disk, but about 300 in memory.
+ */
 const headersMax = 10_000
 
 /**

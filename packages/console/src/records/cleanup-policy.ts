@@ -3,7 +3,8 @@ import { isBelowCeiling } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 
 /**
- * Returns null if the user cannot read the topic's configs. Validation is then left to the broker.
+ * Returns the topic's `cleanup.policy`, or null if the user cannot read its configs. Callers then
+ * skip their own checks of the policy, and leave them to the broker.
  */
 export async function fetchCleanupPolicy(
   { client, ceiling }: RequestContext,

@@ -15,8 +15,8 @@ export interface Decoded {
 }
 
 /**
- * A parsed tree uses up to 30 times the size of its text, and the worker's heap is small. Kafka's
- * default message size limit is 1 MiB.
+ * The largest key or value that is parsed. Parsed JSON uses up to 30 times the size of its text,
+ * and the console worker's heap is small. This is about twice Kafka's default message size limit.
  */
 export const parsedBytesMax = 2_000_000
 /** Reviving and stringifying a tree are recursive, so its depth is limited. */
@@ -75,11 +75,12 @@ export class Content {
     return isUtf8(this.bytes) && !binaryCharacters.test(this.text) ? 'text' : 'binary'
   }
 
-  /** `bytes` is `text` encoded as UTF-8. */
+  /** True if the content contains `text`. `bytes` must be `text` encoded as UTF-8. */
   includes(text: string, bytes: Buffer): boolean {
     if (this.#decode !== null && this.decoded?.json != null) return this.text.includes(text)
     if (this.bytes.includes(bytes)) return true
-    // Many JSON encoders escape non-ASCII characters, and some escape the slash.
+    // Many JSON encoders escape non-ASCII characters, and some escape the slash. So if the content
+    // has escapes, also search it with the unnecessary ones removed.
     if (!this.bytes.includes(backslash)) return false
     const tree = this.#parseTree()
     this.#unescaped ??= tree === undefined ? '' : JSON.stringify(tree)
@@ -91,7 +92,10 @@ export class Content {
     return this.#decode !== null || this.bytes.includes(bytes) || this.bytes.includes(backslash)
   }
 
-  /** Returns the parsed JSON, or undefined if the content has no fields. */
+  /**
+   * Returns the parsed JSON, or undefined if the content has no fields. With `withDigits`, numbers
+   * keep their exact digits, which is slower (see digits.ts).
+   */
   tree(withDigits: boolean): unknown {
     const tree = this.#parseTree()
     if (tree === undefined) this.searchError = this.decoded?.problem ?? this.#sizeError

@@ -37,7 +37,10 @@ import { schemaText, type Schemas } from './schema-sources.ts'
 
 const internalTopics = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state'])
 
-/** A key or value that references no schema, and uses the file named after its topic. */
+/**
+ * A key or value without a schema ID. It is decoded with the schema file that is named after its
+ * topic, such as `orders-value.avsc`.
+ */
 interface Unframed {
   readonly name: SchemaName
   readonly payload: Buffer
@@ -82,7 +85,10 @@ export class RecordDecoder {
     return new RecordDecoder(load, topic, await of('key'), await of('value'))
   }
 
-  /** Returns a promise only for the few records that reference a new schema. */
+  /**
+   * Prepares a record for filtering. This is synchronous unless the record references a schema that
+   * has yet to be looked up.
+   */
   toFilterRecord(partition: number, record: StoredRecord): FilterRecord | Promise<FilterRecord> {
     const keyFrame = parseFrame(record, 'key')
     const valueFrame = parseFrame(record, 'value')
@@ -124,7 +130,8 @@ export class RecordDecoder {
     const fallback = this.#topicSchemas[part]
     const named = frame && (this.#referencedSchemas.get(frame.name.name) ?? notLookedUp)
     if (named !== null && frame !== null) {
-      // A 64-bit integer, which is a common key type, also starts with 0.
+      // A 64-bit integer, which is a common key type, also starts with 0. So if the ID resolves to
+      // no schema, do not treat an 8-byte value as having a schema ID prefix.
       const isLong = bytes.length === 8 && frame.indexes === null
       const isFramed = named.format !== 'none' || (isAbsent(fallback) && !isLong)
       if (isFramed) return new Content(bytes, () => decode(named, frame))
@@ -186,7 +193,10 @@ function decodeWithoutSchema(frame: Frame | Unframed): Partial<Decoded> {
   }
 }
 
-/** Returns undefined for the other records of `__consumer_offsets`, such as offsets. */
+/**
+ * Returns the schema of an internal topic's record by its key type. Returns undefined for offset
+ * commits and classic group metadata, which have their own decoders.
+ */
 function recordSchemaOf(topic: string, key: Uint8Array): RecordSchema | undefined {
   const keyType = new Reader(key).int16()
   const isShareState = topic === '__share_group_state'

@@ -16,7 +16,7 @@ import { TopicLog } from './topic-log.ts'
 const fields = {
   topic: text(),
   partitions: optional(listOf(integer(), { min: 1 })),
-  /** If both limits are omitted, all records are deleted. */
+  /** If both `beforeOffset` and `beforeMs` are omitted, all records are deleted. */
   beforeOffset: optional(long()),
   beforeMs: optional(long()),
 }
@@ -27,7 +27,10 @@ export interface DeletedRange {
   readonly to: number
 }
 
-/** An upper bound, since transaction markers and compaction leave offsets without records. */
+/**
+ * The count is an upper bound, since transaction markers and compaction leave offsets without
+ * records.
+ */
 const recordCountText = (ranges: readonly DeletedRange[]): string =>
   `up to ${counted(
     ranges.reduce((sum, { from, to }) => sum + to - from, 0),

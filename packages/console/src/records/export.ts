@@ -36,14 +36,15 @@ export const exportFields = {
 }
 
 /**
- * The concatenated `text` values form the file. Like a search, an export pauses and resumes from
- * its cursor.
+ * One line of the streamed response. The concatenated `text` values form the file. Like a search,
+ * an export pauses when its budget is exhausted, and the client resumes it with the final cursor.
  */
 export type ExportLine =
   | { readonly kind: 'text'; readonly text: string; readonly rows: number }
   | SearchEnd
 
 const asText = { keyEncoding: 'text', valueEncoding: 'text' } as const
+/** Exported text is buffered up to this length before it is sent as one response line. */
 const lineLength = 256 * 1024
 
 export async function* exportRecords(

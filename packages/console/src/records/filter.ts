@@ -71,6 +71,7 @@ function compileComparison({ path, operator, literal }: Comparison): Filter {
   if (part !== null && steps.length === 0 && hexBytes !== null && /^!?=$/.test(operator))
     return record => (record[part]?.bytes.equals(hexBytes) === true) === (operator === '=')
   const needsText = operator === 'contains' || (operator === '=' && literal.type !== 'number')
+  // An optimization: skip parsing a record whose raw bytes do not contain the literal.
   const mayMatch: Filter =
     needsText && part !== null && steps.length > 0 && !/["[\]{},:]/.test(text)
       ? record => record[part]?.mayContain(bytes) === true
@@ -84,7 +85,8 @@ function compileComparison({ path, operator, literal }: Comparison): Filter {
   return record => {
     if (!mayMatch(record)) return false
     let values = valuesAt(record, path, false)
-    // Rounding preserves order, so the exact digits are needed only to resolve a tie.
+    // Compare as doubles first. Rounding preserves order, so the exact digits are needed only if a
+    // value rounds to the same double as the literal.
     if (values.includes(rounded)) values = valuesAt(record, path, true)
     return values.some(value => isSatisfied(compareWithLiteral(value, literal, rounded)))
   }

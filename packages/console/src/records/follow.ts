@@ -20,7 +20,10 @@ export type FollowLine =
       readonly kind: 'rows'
       /** The oldest row comes first. */
       readonly rows: readonly RecordRow[]
-      /** The records that were read for this line, and the offsets that were skipped after them. */
+      /**
+       * `records` counts the records scanned for this line, and `skipped` the offsets that were
+       * passed over to stay within the rate limits.
+       */
       readonly records: number
       readonly skipped: number
       /** Messages about partitions that are currently unreadable. */
@@ -141,6 +144,9 @@ class Tail {
   }
 }
 
-/** Returns the whole tokens in a bucket that fills in one second. */
+/**
+ * Returns how many whole tokens are available. `burst` is both the bucket's capacity and its refill
+ * rate per second.
+ */
 const availableTokens = (bucket: TokenBucket, burst: number): number =>
   Math.max(0, Math.floor((burst * (1000 - bucket.waitMs(performance.now(), burst))) / 1000))

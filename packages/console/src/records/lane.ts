@@ -34,15 +34,18 @@ export interface ScannedRecord {
 
 /** The options and budget shared by all lanes of a scan. */
 export interface ScanContext<Row> {
+  /** The topic being read. */
   readonly log: TopicLog
   readonly isBackward: boolean
   readonly hidesAborted: boolean
   readonly fetchBytes: number
-  /** A lane pauses while its buffered rows have this total weight. */
+  /** A lane stops reading while its buffered rows reach this total weight (see `weightOf`). */
   readonly capacity: number
+  /** A row's weight: 1, or its size in bytes if the scan limits buffered rows by size. */
   weightOf(row: Row): number
   /** Returns null for a record that does not match. A row must not retain the record's buffers. */
   toRow(scanned: ScannedRecord): Row | null | Promise<Row | null>
+  /** Counts bytes against the scan's budget and rate limit. */
   charge(cost: {
     readonly fetched?: number
     readonly compressed?: number
@@ -59,8 +62,8 @@ interface BufferedRow<Row> {
   readonly row: Row
   readonly timeMs: number
   /**
-   * The lane's boundary and scanned count before this record, which are reported if the row is not
-   * consumed.
+   * The lane's `#boundary` and `#searched` just before this record. If the scan ends before the row
+   * is returned, the lane reports these, so that the next request resumes at this record.
    */
   readonly boundary: number
   readonly searched: number
@@ -73,17 +76,22 @@ interface BufferedRow<Row> {
 const recordsPerYield = 4096
 /** The size of the first backward window in offsets, before record sizes are known. */
 const firstWindowOffsets = 64
-/** Windows are sized below one fetch, since a fetch that does not reach `at` is wasted. */
+/**
+ * The size of a backward window, as a fraction of what one fetch is estimated to hold. The margin
+ * matters because a fetch that ends before the read position must be discarded and repeated.
+ */
 const windowFraction = 0.85
 
 export class Lane<Row> {
   readonly partition: number
   readonly #scan: ScanContext<Row>
   readonly #span: Span
+  /** The last stable offset. */
   #stable: number
-  /** The part of the span that is still in the log. */
+  /** `#low` (inclusive) to `#high` (exclusive) is the part of the span that is still in the log. */
   #low: number
   #high: number
+  /** The read position. */
   #at: number
   /**
    * The position just past the last record or marker. The read position may be further along, past
@@ -91,6 +99,7 @@ export class Lane<Row> {
    */
   #boundary: number
   #gap = 0
+  /** The number of records scanned so far, whether or not they matched. */
   #searched = 0
   #windowOffsets = firstWindowOffsets
   /** Fetched but unread batches, with the next one last. */

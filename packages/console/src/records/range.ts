@@ -41,6 +41,10 @@ export interface Cursor {
   readonly spans: readonly Span[]
 }
 
+/**
+ * Encodes a cursor as `TOPIC_ID.ORDER.SPAN.SPAN…`. Each span is four base-36 numbers: the
+ * partition, the first offset, and the offset counts below and above the read position.
+ */
 export function cursorText({ topicId, isBackward, spans }: Cursor): string {
   const texts = spans.map(({ partition, from, at, to }) =>
     [partition, from, at - from, to - at].map(each => each.toString(36)).join('-'),
@@ -77,8 +81,9 @@ export interface ResolvedRange {
 }
 
 /**
- * Resolves the span of each partition. One that is missing from the cursor, because its leader was
- * unresponsive, starts from the request's range.
+ * Resolves the offset range and read position of each partition, from the cursor if there is one. A
+ * partition that the cursor lacks, because its leader was unresponsive, starts from the request's
+ * range.
  */
 export async function resolveRange(
   log: TopicLog,

@@ -2,6 +2,7 @@ import { startGroupMonitor } from '../groups/watch.ts'
 import type { RequestContext } from '../route.ts'
 import type { RecordLocation } from './one-record.ts'
 
+/** A list of consumer groups. */
 export interface Readers {
   /** The first few groups by name; `total` counts all of them. */
   readonly groups: readonly string[]

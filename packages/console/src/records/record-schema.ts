@@ -14,7 +14,8 @@ export type Schema =
     }
   | { readonly format: 'json' }
   /**
-   * `isAbsent` distinguishes a schema that does not exist from one that is invalid or unreachable.
+   * No usable schema, for the reason in `problem`. `isAbsent` is true if the schema does not exist,
+   * and false if it is invalid or its source is unreachable.
    */
   | { readonly format: 'none'; readonly problem: string; readonly isAbsent: boolean }
 

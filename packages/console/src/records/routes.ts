@@ -14,8 +14,8 @@ const permissions = ({ topic }: { readonly topic: string }): Permission[] => [
 
 const searches = { max: 2, name: 'searches' }
 /**
- * These finish after one page or one record, so they have their own limit and never wait for a
- * search.
+ * The concurrency limit for reading one page or one record. These requests finish quickly, so they
+ * have their own limit, and running searches cannot block them.
  */
 const reads = { max: 4, name: 'record reads' }
 

@@ -1,6 +1,6 @@
 /**
- * Merges the partitions of a topic by time, within a budget of rows, bytes and time, and at a
- * limited rate.
+ * Reads the partitions of a topic and merges their records by timestamp, within a budget of rows,
+ * bytes and time, and at a limited rate. Each partition has its own reader, called a lane.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
@@ -30,12 +30,15 @@ export interface ScanOptions<Row> extends Pick<
   readonly bytesOf?: (row: Row) => number
 }
 
-/** Kept small, because a relayed fetch shares its inter-node link with quorum traffic. */
+/**
+ * Kept small, because a fetch from another node is relayed over the inter-node connection that also
+ * carries quorum traffic.
+ */
 const fetchBytesMax = 256 * 1024
 const fetchBytesMin = 16 * 1024
 /**
- * The totals buffered across all lanes (exceeded only above 500 lanes): fetched bytes, and rows of
- * up to 4 KB each.
+ * Memory limits, divided among the lanes: fetched bytes, and rows of up to 4 KB each. Each lane
+ * gets a minimum, so a topic with more than 500 partitions exceeds these totals.
  */
 const bufferedBytesMax = 8 * 1024 * 1024
 const bufferedRowsMax = 2000

@@ -23,7 +23,7 @@ export async function loadFromDirectory(directory: string, name: string): Promis
     .map(file => /^([^@]+)(?:@(.+))?\.(avsc|desc|binpb|proto)$/.exec(file))
     .filter(match => match !== null)
     .filter(match => match[1] === name)
-  // A descriptor set takes precedence over its source, whose imports may be elsewhere.
+  // Prefer a compiled descriptor set to a `.proto` file, whose imports may not be in the directory.
   const [file, , messageName] = found.find(match => match[3] !== 'proto') ?? found[0] ?? []
   if (file === undefined) return null
   const schema = await loadFile(directory, file)
@@ -66,7 +66,8 @@ async function readImports(
         throw new SchemaError(
           `${file} has an import with ".."; use a path within console.schema.dir`,
         )
-      // A missing file may be built in or define only options. The linker reports any other.
+      // Skip a missing import: it may be built in, or define only options. If a type from it is
+      // needed, linking the schema reports the error.
       if (seen.has(name) || !existsSync(join(directory, name))) continue
       if (seen.add(name).size > referencesMax)
         throw new SchemaError(`${mainFile} has more than ${referencesMax} imports`)

@@ -24,7 +24,7 @@ const cacheTtlMs = 30_000
 export const schemaText = ({ by, name }: SchemaName): string =>
   `schema ${by === 'guid' ? 'GUID ' : ''}${name}`
 
-/** All users share one instance. */
+/** Loads and caches the schemas for decoding records. All users share one instance. */
 export class Schemas {
   readonly #settings: SchemaSettings
   readonly #cache = new Map<
@@ -37,8 +37,9 @@ export class Schemas {
   }
 
   /**
-   * IDs and GUIDs come from a record. A subject, such as `orders-value`, names the file for records
-   * that reference no schema. `builtIn` acts as the requesting user.
+   * Returns a schema by the ID or GUID that a record references. For records without either, `name`
+   * is a subject such as `orders-value`, which is looked up only in the schema directory. `builtIn`
+   * sends requests to the node's registry as the requesting user.
    */
   async get(name: SchemaName, builtIn: RegistryTransport | null): Promise<Schema> {
     const { schemaDir, schemaRegistryUrl } = this.#settings
@@ -76,7 +77,7 @@ export class Schemas {
     const schema = await this.#cached(key, () =>
       this.#fetch(name, externalTransport(url, schemaBytesMax)),
     )
-    // A missing schema may be registered at any moment.
+    // Do not cache a missing schema, since it may be registered at any moment.
     if (schema === null) this.#cache.delete(key)
     return schema
   }
@@ -89,7 +90,8 @@ export class Schemas {
     const { schemaType, schema } = found
     if (schemaType === 'JSON') return { format: 'json' }
     const references = await client.loadReferences(found.references, { signal, referencesMax })
-    // Only a user who has fetched the same text can get this cache entry.
+    // The cache key is a digest of the text, so sharing the parsed schema reveals nothing: only a
+    // user who was allowed to fetch the same text can compute the key.
     const digest = createHash('sha256')
       .update(JSON.stringify([schema, references]))
       .digest('hex')

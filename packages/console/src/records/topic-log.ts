@@ -21,6 +21,7 @@ import { firstDenied, isBelowCeiling, permissionText } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 import { splitIntoBatches, type Batch } from './batches.ts'
 
+/** A partition's offsets: `start` is the log start offset, and `end` the high watermark. */
 export interface Bounds {
   readonly start: number
   /** The last stable offset. */
@@ -45,14 +46,20 @@ export interface ReadError {
 }
 
 /**
- * A leader is considered unresponsive if it is this much slower than the fastest one, or exceeds
- * the overall timeout.
+ * A leader is considered unresponsive if it takes `slowLeaderMs` longer than the fastest leader, or
+ * `responseTimeoutMs` in total.
  */
 const slowLeaderMs = 1000
 const responseTimeoutMs = 3000
-/** The first batch of a fetch is always returned in full, and may be 100 MB. */
+/**
+ * Longer than other timeouts, because a fetch always returns its first batch in full, and that may
+ * be 100 MB.
+ */
 const fetchTimeoutMs = 8000
-/** Fetches target only existing records, so they wait only while the node is short of memory. */
+/**
+ * The `max_wait_ms` of a fetch. The console fetches only existing records, so a broker delays the
+ * response only while it is short of memory.
+ */
 const fetchWaitMs = 200
 const attemptsMax = 4
 const retryBackoffMs = 150

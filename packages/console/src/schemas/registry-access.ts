@@ -30,7 +30,8 @@ export async function browseRegistry<T>(
   const { schemaRegistryUrl: url, schemasTopic } = context.settings
   const transport = url === null ? context.builtInRegistry : externalTransport(url)
   if (transport === null) return null
-  // The built-in registry authorizes each request. An external one sees only the console.
+  // The built-in registry authorizes each request as the user. An external registry sees only the
+  // console's credentials, so the console checks the user's ACLs itself.
   if (url !== null) await requireRead(context.client, schemasTopic)
   const signal = AbortSignal.any([context.signal, AbortSignal.timeout(browseTimeoutMs)])
   const client = new RegistryClient(request => transport(request, signal))
@@ -45,8 +46,9 @@ export async function browseRegistry<T>(
 }
 
 /**
- * Fetches a partition that cannot exist. Brokers authorize a fetch before they look for the
- * partition, whereas Metadata reports no permissions for a topic that is not in this cluster.
+ * Throws unless the user has READ on the topic, which need not exist. Metadata reports no
+ * permissions for a missing topic, so this fetches a partition that cannot exist: brokers authorize
+ * a fetch before they look for the partition.
  */
 async function requireRead(client: ClusterClient, topic: string): Promise<void> {
   const lastVersionWithTopicNames = 12

@@ -40,7 +40,7 @@ export interface SubjectDetails {
   readonly compared: SchemaVersion | null
 }
 
-/** Each response can contain a schema of 1 MB. */
+/** Limits concurrent registry requests, since each response can contain a schema of 1 MB. */
 const concurrentRequestsMax = 10
 
 const listFields = {
@@ -55,8 +55,9 @@ const subjectFields = {
 }
 
 /**
- * Serializers use `TOPIC-key`, `TOPIC-value` or `TOPIC-full.RecordName`. A record name has no
- * hyphen, so `orders-eu-value` belongs to another topic than `orders`.
+ * True if a subject is named after the topic. Serializers use `TOPIC-key`, `TOPIC-value` or
+ * `TOPIC-full.RecordName`. A record name has no hyphen, so `orders-eu-value` does not belong to
+ * `orders`.
  */
 const belongsTo = (subject: string, topic: string): boolean =>
   subject.startsWith(`${topic}-`) && /^[A-Za-z_][\w.]*$/.test(subject.slice(topic.length + 1))
@@ -133,7 +134,10 @@ async function describeSubject(
   return details
 }
 
-/** The router checks the ceiling, and `browseRegistry` the ACLs of the configured topic. */
+/**
+ * Declares READ without a topic name, which lets the router reject guests who may not read records.
+ * `browseRegistry` then checks the ACLs of the configured schemas topic.
+ */
 const permissions = (): Permission[] => [['read', 'topic']]
 
 export const schemaRoutes = {

@@ -39,7 +39,10 @@ export interface SettingRow {
   readonly documentation: string | null
 }
 
-/** For a node, `name` is its ID, or `default` for all nodes. */
+/**
+ * The topic or node that the settings belong to. For a node, `name` is its ID, or `default` for all
+ * nodes.
+ */
 const owner = { of: oneOf('topic', 'node'), name: text() }
 type Owner = Input<typeof owner>
 const change = { ...owner, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
@@ -194,13 +197,14 @@ const changeSettings = action({
       currentSettings?.get(key)?.isSecret ?? secretKey.test(key)
     const steps = changes.map(([key, value]) => {
       const old = currentSettings?.get(key)
-      // The cluster-wide resource reports only explicit values; the fallback differs from node to
-      // node.
+      // The value after the change. It is undefined if a removed override has no known fallback, as
+      // for cluster-wide settings, whose fallback differs from node to node.
       const to = value ?? (old?.isOwn === false ? old.value : old?.fallback?.value)
       const displayValue = (each: string | null): string =>
         isSecret(key) ? hidden : each === '' ? 'empty' : (each ?? 'not set')
       const from = old === undefined ? '' : ` from ${displayValue(old.value)}`
       const target = to === undefined ? 'its default' : displayValue(to)
+      // If the new value is unknown, assume the one that would delete the most records.
       const mayLose =
         to === undefined &&
         dataLossWarning(

@@ -19,10 +19,16 @@ export interface Change {
   readonly because: string | null
 }
 
-/** One page of each node's journal is enough for a table that is polled every three seconds. */
+/**
+ * A limit of 1 reads only the first page of each node's event journal, which is enough for a table
+ * that is polled every three seconds.
+ */
 const eventsMax = 1
 
-/** `@` is a placeholder for the nodes that were removed. */
+/**
+ * The cause of a partition change, by its reason code. `@` is a placeholder for the nodes that lost
+ * leadership or left the ISR.
+ */
 const partitionReasons: Readonly<Record<EventFacts['isr.shrunk']['reason'], string | null>> = {
   lagging: '@ fell behind',
   lostLog: '@ lost its log',
@@ -113,7 +119,7 @@ export async function lastChanges(
     nodes: responsive,
   })
   const topicEvents = events.filter(({ about }) => isAboutPartition(about, topic))
-  // An earlier topic may have had the same name.
+  // Ignore events from before the topic was created, since a deleted topic may have had its name.
   const changeEvents = topicEvents
     .slice(topicEvents.findLastIndex(({ kind }) => kind === 'topic.created') + 1)
     .filter(event => eventToChange(event) !== null)

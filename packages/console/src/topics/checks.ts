@@ -5,8 +5,9 @@ import type { Permission } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 
 /**
- * Throws the errors of a `validateOnly` request. An authorization error that the preview's
- * `refusal` already explains is ignored, so that the user still gets the equivalent command.
+ * Throws the first error in the results of a `validateOnly` request. An authorization error is
+ * ignored if the preview will report the missing permission anyway, so that the user still sees the
+ * preview and its equivalent CLI command.
  */
 export async function requireValid(
   context: RequestContext,

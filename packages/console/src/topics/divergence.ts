@@ -9,6 +9,7 @@ export function findDivergence(replica: NodeReplica, leader: NodeReplica | null)
   if (leader === null) return null
   for (const [at, { epoch, startOffset }] of replica.epochs.entries()) {
     if (epoch >= leader.leaderEpoch) return null
+    // The leader has no records of this epoch, although its log reaches back to an earlier one.
     const isSkipped =
       leader.epochs.some(each => each.epoch < epoch) &&
       !leader.epochs.some(each => each.epoch === epoch)

@@ -44,7 +44,9 @@ export interface PartitionSnapshot extends PartitionRow {
   readonly quorum: QuorumSummary | null
 }
 
+/** The interval between updates of the replica diagram. */
 const frameMs = 250
+/** The number of consumer groups whose offsets the diagram marks. */
 const readersMax = 3
 
 function buildPartitionRows(

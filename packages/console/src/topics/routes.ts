@@ -65,7 +65,7 @@ const topics = get({
     const matching = all.filter(
       row => isWanted(row.name) && (input.node === undefined || row.brokerIds.includes(input.node)),
     )
-    // An internal topic whose state affects clients is never hidden.
+    // An internal topic is never hidden while it has a problem that affects clients.
     const rows = matching.filter(
       row => input.internal || !row.isInternal || row.state.tone === 'bad',
     )
@@ -120,7 +120,10 @@ const topic = get({
       meters: (await context.isTrimaran()) ? buildMeterRows(view.statsOf(found).traffic) : [],
       ...buildTrafficCharts(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
       silent: view.unresponsive,
-      /** For each action, the reason why it is disabled, or null. */
+      /**
+       * For each action, the reason why it is disabled, or null. `grow` is adding partitions, and
+       * `move` is reassigning them.
+       */
       whyNot: {
         write: write ?? null,
         grow: grow ?? null,

@@ -46,6 +46,7 @@ export interface TopicRow {
   readonly balance: Balance
 }
 
+/** The time range and resolution of the sparklines in the topic and node lists. */
 export const sparkSpanMs = 15 * 60_000
 export const sparkPointCount = 30
 

@@ -44,7 +44,10 @@ const map =
       Object.entries(object(value, path)).map(([key, each]) => [key, item(each, `${path}.${key}`)]),
     )
 
-/** Drops empty fields, so that clients that send them get the same ID as those that do not. */
+/**
+ * Reads an object with these fields. Empty fields are dropped, so that a schema gets the same ID
+ * whether a client sends them empty or omits them.
+ */
 const struct =
   (fields: Readonly<Record<string, Reader>>, defaults: JsonObject = {}): Reader<JsonObject> =>
   (value, path) => {

@@ -18,7 +18,7 @@ const patterns = Object.entries(routes).map(([signature, route]) => {
 })
 
 const restProxy = 'the Kafka REST Proxy API'
-/** By the first segment of the path. */
+/** The Confluent features that this registry lacks, by the first segment of their path. */
 const unsupportedFeatures = new Map([
   ['associations', 'associations'],
   ['brokers', restProxy],
@@ -90,7 +90,7 @@ export async function dispatch(store: Store, request: RegistryRequest): Promise<
       try {
         return respond(run(route.handle))
       } catch (error) {
-        // Another node may have just registered the schema.
+        // Another node may have just registered the schema, so after a 404, catch up and try again.
         if (toErrorResponse(error).status !== 404) throw error
       }
     }

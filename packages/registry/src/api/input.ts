@@ -59,7 +59,7 @@ export class Input {
     return parseVersion(this.parameter('version'))
   }
 
-  /** Python clients send `True`. */
+  /** Reads a boolean query parameter, ignoring case because Python clients send `True`. */
   flag(name: string): boolean {
     return this.query.get(name)?.toLowerCase() === 'true'
   }
@@ -92,7 +92,10 @@ export class Input {
   }
 }
 
-/** Applies only to writes, so that any subject from another registry can be read and deleted. */
+/**
+ * Rejects an invalid subject name. Only writes check this, so that any subject stored by another
+ * registry can still be read and deleted.
+ */
 export function requireValidSubject<T extends Scope>(subject: T): T {
   if (subject === null) return subject
   const isReserved = ['', '__GLOBAL', '__EMPTY'].includes(subject) || subject.startsWith(':*:')

@@ -26,7 +26,7 @@ export type Handler<T = unknown> = (catalog: Catalog, input: Input) => T
 export type Route =
   /** A successful response never changes, so it is served from memory even without a leader. */
   | { readonly kind: 'immutable'; readonly handle: Handler }
-  /** Runs after catching up with the topic. */
+  /** Runs after the registry has read the schemas topic to its end. */
   | { readonly kind: 'read'; readonly handle: Handler }
   | { readonly kind: 'write'; readonly handle: Handler<Decision<unknown>> }
 
@@ -79,7 +79,8 @@ function requireSchema(version: Version | undefined, name: string): Version {
 }
 
 const byId: Handler<Version> = ({ state }, input) => {
-  // The subject can name a context, in which the ID would mean another schema.
+  // Called only to reject a subject that names a context, in which the ID would mean another
+  // schema.
   withoutContext(input.query.get('subject') ?? '')
   const id = input.parameter('id')
   return requireSchema(/^\d+$/.test(id) ? state.byId.first(Number(id)) : undefined, id)
@@ -98,7 +99,9 @@ const byGuid: Handler<Version> = ({ state }, input) =>
 const byVersion: Handler<Version> = ({ state }, input) => {
   const { subject, version } = input
   const found = selectVersion(requireVersions(state, subject, includesDeleted(input)), version)
-  // Producers would write this ID into records. References use a version number, and no ID.
+  // Fail if the latest version's ID resolves to a different schema, because producers would write
+  // that ID into records. A request by version number still succeeds: schema references use it, and
+  // ignore the ID.
   if (version === 'latest' && !state.ownsId(found))
     throw new RegistryError(
       'storeFailed',
@@ -145,7 +148,7 @@ const listSchemas: Handler = (catalog, input) => {
       .slice(input.flag('latestOnly') ? -1 : 0),
   )
   const page = input.page(versions, schemasPerPage)
-  // Reject it before building it, because one huge string could exhaust the heap.
+  // Check the size before building the response, because one huge string could exhaust the heap.
   if (page.reduce((sum, each) => sum + catalog.state.recordBytes(each), 0) > responseBytesMax)
     throw new RegistryError('tooLarge', responseTooLargeMessage)
   return page.map(each => versionJson(catalog, input, each))

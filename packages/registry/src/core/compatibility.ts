@@ -7,8 +7,8 @@ const messagesMax = 10
 const skipCheck = 'use a new subject, or set the compatibility level of this subject to NONE'
 
 /**
- * Checks a schema at the subject's level, and explains its conflicts with the newest version that
- * has any. `versions` lists the oldest first.
+ * Checks a schema against `versions` (oldest first) at the subject's compatibility level. Returns
+ * messages about its conflicts with the newest incompatible version, or none if it is compatible.
  */
 export function findConflicts(
   { state, parser }: Catalog,

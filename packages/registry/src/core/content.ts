@@ -66,7 +66,8 @@ export const rulePhases = ['migrationRules', 'domainRules', 'encodingRules'] as 
 const hashedRuleFields = 'name doc kind mode type tags params expr onSuccess onFailure'.split(' ')
 
 /**
- * Computes Confluent's GUID. It is not stored, and records refer to it, so this function must never
+ * Computes a schema's GUID as Confluent's registry does. The GUID is recomputed on every load
+ * instead of being stored, and Kafka records refer to schemas by it, so the result must never
  * change.
  */
 export function computeGuid({ schema, references, metadata, ruleSet }: Content): string {

@@ -10,10 +10,16 @@ import {
   type VersionSelector,
 } from './versions.ts'
 
-/** With the longest subject and two spellings of each key, the tombstones fit in a batch. */
+/**
+ * The most keys deleted per batch. Their tombstones fit in one batch even with the longest subject,
+ * and even if another registry serialized each key differently, which doubles the tombstones.
+ */
 const keysPerBatchMax = 200
 
-/** A soft-deleted schema still decodes records, so its references must not be removed. */
+/**
+ * Throws if another version references one of `versions`. A soft-deleted schema is still used to
+ * decode records, so it blocks the permanent deletion of the versions that it references.
+ */
 function requireUnreferenced(
   state: RegistryState,
   versions: readonly Version[],
@@ -32,6 +38,9 @@ function requireUnreferenced(
   }
 }
 
+/**
+ * Returns the tombstones for one batch of `keys`. `lastKeys` are deleted only with the final batch.
+ */
 function removeKeys<T>(
   state: RegistryState,
   keys: readonly string[],
@@ -90,10 +99,13 @@ export function deleteSubject(
   const targets = isPermanent ? all : live
   requireUnreferenced(state, targets, isPermanent)
   const result = targets.map(each => each.version)
+  // First write tombstones for the versions that only other records hide (see `hiddenKeys`), so
+  // that this deletion cannot make them reappear. The store then calls this function again.
   if (state.hiddenKeys.size > 0)
     return { ...removeKeys(state, [...state.hiddenKeys], result), hasMore: true }
   if (isPermanent) return removeKeys(state, all.map(versionKey), result, subjectKeys(subject))
-  // This record replaces the previous one, so it must also cover the soft-deleted versions.
+  // A DELETE_SUBJECT record soft-deletes all versions up to `version`. Compaction keeps only the
+  // subject's last such record, so it must also cover the versions that were deleted earlier.
   const version = all.at(-1)?.version
   return { records: [scopeRecord('DELETE_SUBJECT', subject, { version })], result }
 }

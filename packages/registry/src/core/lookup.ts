@@ -47,9 +47,9 @@ export const sortReferences = (references: readonly Reference[]): Reference[] =>
   references.toSorted((a, b) => Number(a.name > b.name) - Number(a.name < b.name))
 
 /**
- * Yields the versions with the same schema, ignoring metadata: exact matches first, then other
- * spellings, each newest first. Comparing text is not enough, because another registry may have
- * printed the stored schema differently.
+ * Yields the versions with the same schema, ignoring metadata: first those with identical text,
+ * then those with equivalent text, each newest first. Comparing text is not enough, because another
+ * registry may have printed the stored schema differently.
  */
 export function* matchingVersions(
   { state, parser }: Catalog,
@@ -92,7 +92,7 @@ export function lookUpSchema(
     if (hasSameMetadata(each, inheritMetadata(content, each))) withMetadata ??= each
   }
   if (withMetadata !== undefined) return withMetadata
-  // An invalid schema gets its own error.
+  // Parse the schema, so that an invalid one is reported as invalid rather than as not found.
   catalog.parser.parseSubmitted(content, 'lenient')
   throw new RegistryError('schemaNotFound', 'Schema not found')
 }

@@ -18,7 +18,10 @@ import { describeVersion } from './versions.ts'
 const cachedBytesMax = 500_000
 const cacheEntryOverheadBytes = 500
 
-/** Hashes that identify a schema's spellings, and are small enough to keep for every version. */
+/**
+ * Hashes of a schema's canonical text and of its equivalence key. They identify the schema however
+ * it was formatted, and are small enough to keep for every version.
+ */
 export interface Fingerprint {
   readonly canonical: string
   readonly equivalent: string
@@ -78,7 +81,10 @@ function parseWithReferences(state: RegistryState, content: Content, isRegistere
   }
 }
 
-/** A referenced version cannot be removed, so a cached result stays valid for its version. */
+/**
+ * Parses schemas, with an LRU cache of stored versions. Entries need no invalidation, because a
+ * version cannot be removed while another one references it.
+ */
 export class SchemaParser {
   readonly #state: RegistryState
   /** The least recently used entry is first. */

@@ -13,7 +13,9 @@ export interface StoredRecord {
 export interface Decision<T> {
   readonly records: readonly StoredRecord[]
   readonly result: T
-  /** The change needs several batches, so decide again after this one. */
+  /**
+   * True if the change needs more batches. The store then computes the next one after this commits.
+   */
   readonly hasMore?: boolean
 }
 
@@ -80,7 +82,10 @@ function check(condition: boolean, problem: string): asserts condition {
   if (!condition) throw new UnreadableRecordError(problem)
 }
 
-/** The deepest known value, a rule's parameter, is at depth 5. Hashing and printing recurse. */
+/**
+ * The nesting limit for a record's JSON, which protects recursive hashing and printing. The deepest
+ * known value, a rule's parameter, is at depth 5.
+ */
 const valueDepthMax = 20
 
 const isDeeperThan = (value: unknown, depth: number): boolean =>

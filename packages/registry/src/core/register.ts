@@ -39,7 +39,8 @@ export function register(catalog: Catalog, request: Registration): Decision<Vers
   }
   const isImport = effectiveMode(state, subject) === 'IMPORT'
   if (isImport && id !== null) return importVersion(catalog, registration, id)
-  // Producers register their schema whenever they start, so this succeeds in every mode.
+  // Registering an existing schema succeeds even in read-only mode, because producers register
+  // their schema whenever they start.
   const existing = findExisting(catalog, registration)
   if (existing !== undefined) return { records: [], result: existing }
   requireWritable(state, subject)
@@ -112,7 +113,9 @@ function addVersion(catalog: Catalog, registration: Registration): Decision<Vers
       properties: { ...properties, [versionProperty]: String(version) },
     }
   const guid = computeGuid(content)
-  // Another registry may have stored the same schema with different text.
+  // Reuse the ID of an identical schema. Besides the GUID of the text to be stored, try that of the
+  // submitted text and the subject's last deleted version, because another registry may have stored
+  // the same schema with different text.
   const same =
     findSameContent(catalog, content, state.byGuid.all(guid)) ??
     findSameContent(catalog, content, [
@@ -139,7 +142,10 @@ function findSameContent(
   return first
 }
 
-/** Stores the text unchanged, so that the schema keeps its GUID. */
+/**
+ * Registers a schema with a given ID, in IMPORT mode. The text is stored unchanged, so that the
+ * schema keeps its GUID.
+ */
 function importVersion(
   catalog: Catalog,
   registration: Registration,

@@ -38,11 +38,15 @@ export class RegistryState {
   readonly byGuid = new MultiMap<string, Version>()
   /** The versions that reference a version, by its `versionKey`. */
   readonly referrers = new MultiMap<string, Version>()
-  /** Other spellings of each canonical key. Compaction needs a tombstone for every one. */
+  /**
+   * For each record key as this registry writes it, the equivalent keys that other registries
+   * serialized differently. Compaction compares key bytes, so each needs its own tombstone.
+   */
   readonly #keySpellings = new MultiMap<string, string>()
   /**
-   * Keys of versions that have no tombstone, and are hidden only by other records: those removed by
-   * CLEAR_SUBJECT, and Redpanda's losing writes. They reappear if those records are compacted.
+   * Keys of versions that are still in the topic without a tombstone, but that other records hide:
+   * versions removed by a CLEAR_SUBJECT record, and writes that lost a conflict in Redpanda's
+   * registry. They would reappear if compaction removed the records that hide them.
    */
   readonly hiddenKeys = new Set<string>()
   highestId = 0
@@ -190,7 +194,10 @@ export class RegistryState {
     }
   }
 
-  /** Another registry may have deleted the highest ID without recording it. */
+  /**
+   * Returns a record that preserves the highest ID, unless the topic already has one or a schema
+   * with that ID. Another registry may have deleted that schema without recording its ID.
+   */
   missingHighestIdRecord(): StoredRecord[] {
     const { highestId } = this
     const isStored =
@@ -198,7 +205,10 @@ export class RegistryState {
     return isStored ? [] : [highestIdRecord(highestId)]
   }
 
-  /** Returns the records that update a version, and keep it ahead of other schemas with its ID. */
+  /**
+   * Returns the records that store a version. If different schemas share its ID, their records are
+   * written again after it, so that the ID still resolves to this version after compaction.
+   */
   updateRecords(version: Version): StoredRecord[] {
     const others = this.ownsId(version)
       ? this.byId.all(version.id).filter(each => !this.ownsId(each))

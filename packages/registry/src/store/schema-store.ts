@@ -1,7 +1,8 @@
 /**
- * Optimistic concurrency over the schemas topic. A writer reads to the end of the log, decides, and
- * appends on the condition that the log still ends there. Every change is therefore decided on all
- * earlier changes, without a leader among the registries.
+ * Optimistic concurrency control over the schemas topic. A writer reads to the end of the log,
+ * computes its records from that state, and appends them on the condition that the log still ends
+ * there. Every change is therefore validated against all earlier changes, without electing a leader
+ * among the registries.
  */
 import { backoffMs, pause, within } from '@trimaran/common'
 import { RegistryError } from '../core/errors.ts'
@@ -14,12 +15,16 @@ import { TopicReader } from './topic-reader.ts'
 /** Long enough for a failover after Kafka's default session timeout of 9 s. */
 const requestTimeoutMs = 15_000
 const backoffMsMax = 200
-/** The node that leads the partition wins most conflicts, so every writer yields periodically. */
+/**
+ * Every writer pauses briefly after this many writes. The registry on the partition leader's node
+ * wins most write conflicts, and could otherwise starve the others.
+ */
 const writesBetweenYields = 8
 const yieldMsMax = 100
 /** A random value by which a writer recognizes its own batch in the log. */
 const writeIdHeader = 'trimaran.write.id'
 
+/** Validates a request against the current state, and returns the records to append for it. */
 type Decide<T> = (catalog: Catalog) => Decision<T>
 
 export class SchemaStore {
@@ -30,6 +35,7 @@ export class SchemaStore {
   #writeQueue: Promise<unknown> = Promise.resolve()
   #pending: { readonly id: Buffer; isCommitted: boolean } | null = null
   #writeCount = 0
+  /** Set once a broker has ignored an append's expected offset. All later writes fail with it. */
   #misplaced: MisplacedBatchError | null = null
 
   constructor(topic: string, ports: StorePorts, onInvalidate: () => void) {
@@ -59,7 +65,8 @@ export class SchemaStore {
 
   /** Calls `decide` again after each conflict. Resolves when its records are committed. */
   async write<T>(decide: Decide<T>): Promise<T> {
-    // Most registrations change nothing, and must not wait behind writes that cannot replicate.
+    // Check outside the write queue whether there is anything to write. Most registrations change
+    // nothing, and must not wait behind writes that cannot replicate.
     await this.catchUp()
     const decideOnce = this.#memoize(decide)
     const preview = decideOnce(this.catalog)
@@ -99,14 +106,16 @@ export class SchemaStore {
     if (this.#misplaced !== null) throw this.#misplaced
     const pending = { id: Buffer.from(this.#ports.random.bytes(16)), isCommitted: false }
     this.#pending = pending
-    // Only the last batch sent can still commit: the offsets of earlier ones were taken.
+    // Track only the last batch sent. Earlier ones can no longer commit, because other records have
+    // taken their offsets.
     let sent: { readonly decision: Decision<T>; readonly view: Catalog } | undefined
     const attempt = async (): Promise<Decision<T>> => {
       let triedOffset = -1
       for (;;) {
         await this.#readToEnd(deadlineMs)
         if (sent !== undefined && pending.isCommitted) return sent.decision
-        // After a reload, the batch may be missing only because it was superseded and compacted.
+        // After a reload, not finding the batch proves nothing: it may have been committed, and
+        // then superseded and removed by compaction.
         if (sent !== undefined && sent.view !== this.catalog)
           throw this.#unknownOutcome('the topic was reloaded')
         if (this.#reader.view.topicId === null) await this.#createTopic(deadlineMs)

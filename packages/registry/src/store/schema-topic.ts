@@ -14,6 +14,7 @@ import { RegistryError } from '../core/errors.ts'
 import type { StoredRecord } from '../core/records.ts'
 import { brokerTimeoutMs, type StorePorts, TransientError } from './ports.ts'
 
+/** The ID of the schemas topic, and the leader and followers of its only partition. */
 export interface Location {
   readonly topicId: string
   readonly leaderId: NodeId
@@ -21,7 +22,10 @@ export interface Location {
   readonly followerIds: readonly NodeId[]
 }
 
-/** Kafka's default, which applies even if the brokers have a lower `message.max.bytes`. */
+/**
+ * Kafka's default batch size limit. It is set on the topic, so that it applies even if the brokers
+ * have a lower `message.max.bytes`.
+ */
 const batchBytesMax = 1_048_588
 const topicResourceType = 2
 const readCommitted = 1
@@ -63,7 +67,8 @@ export class SchemaTopic {
   async locate(): Promise<Location | null> {
     const { topic } = await this.#metadata()
     if (topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
-      // This broker's metadata may be stale, so ask the controller.
+      // This broker's metadata may be stale, so ask the controller with a validate-only
+      // CreateTopics.
       const result = await this.#requestCreation(1, { validateOnly: true })
       if (result.errorCode === errorCodes.TOPIC_ALREADY_EXISTS)
         throw new TransientError('this broker does not know the topic yet')
@@ -80,15 +85,17 @@ export class SchemaTopic {
       leaderEpoch: partition.leaderEpoch,
       followerIds: partition.replicaNodes.filter(id => id !== partition.leaderId),
     }
-    // A new leader's high watermark can be stale. It fails this request until it is not (KIP-207).
+    // A new leader's high watermark can be stale, so a read could miss committed records. The
+    // leader fails ListOffsets until its high watermark has caught up (KIP-207).
     await this.#listOffset(location, latest)
     return location
   }
 
   /**
    * Rejects if a newer leader may have committed records, because a deposed leader keeps serving
-   * fetches. With three replicas, a commit needs two of them in the new epoch, so one follower that
-   * knows no newer epoch rules it out.
+   * fetches. With three replicas, a newer leader needs two replicas in its epoch to commit, which
+   * would be both of this leader's followers. So it is enough that one follower knows no newer
+   * epoch.
    */
   async confirmLeader({ leaderId, leaderEpoch, followerIds }: Location): Promise<void> {
     if (followerIds.length < 2) return
@@ -255,7 +262,11 @@ export class SchemaTopic {
     await this.#requireNoOtherRegistry(brokers.map(each => each.nodeId))
   }
 
-  /** Uses ListGroups, because FindCoordinator would create the offsets topic. */
+  /**
+   * Rejects if Confluent's registry or Karapace appears to be using this topic, which is detected
+   * by their consumer group. Uses ListGroups, because FindCoordinator would create the offsets
+   * topic.
+   */
   async #requireNoOtherRegistry(brokerIds: readonly NodeId[]): Promise<void> {
     const { clock } = this.#ports
     if (this.name !== otherRegistry.topic || clock.monotonicMs() < this.#nextGroupCheckMs) return
@@ -281,5 +292,8 @@ export class SchemaTopic {
   }
 }
 
-/** Only a broker from before conditional appends can cause this. */
+/**
+ * A broker appended a batch at a different offset than requested. Only a broker version without
+ * conditional appends can cause this.
+ */
 export class MisplacedBatchError extends RegistryError {}

@@ -50,7 +50,10 @@ export class TopicReader {
   readonly #events: ReaderEvents
   #running: Promise<unknown> = Promise.resolve()
   #next: Promise<void> | null = null
-  /** An interrupted load resumes only on the same leader: replicas compact independently. */
+  /**
+   * A full reload that is in progress. If it is interrupted, it resumes only in the same leader
+   * epoch, because replicas compact their logs independently.
+   */
   #loading: { readonly view: View; readonly leaderEpoch: number } | null = null
 
   constructor(topic: SchemaTopic, events: ReaderEvents) {
@@ -70,7 +73,7 @@ export class TopicReader {
         await this.#read()
       } catch (error) {
         this.location = null
-        // The broker repairs a corrupt replica, or another replica takes over.
+        // Corruption is retriable: the broker repairs the replica, or another replica takes over.
         throw error instanceof CorruptBatchError ? new TransientError(error.message) : error
       }
     })
@@ -111,7 +114,7 @@ export class TopicReader {
     if (view.state.highestId < highestId) {
       const hint = 'the topic was deleted or truncated; import the schemas from a backup'
       logEvent('warn', 'schemas topic lost records', { topic, highestId, hint })
-      // Clients and existing records still use the lost IDs.
+      // Never reassign the lost IDs, since clients and existing records still use them.
       view.state.highestId = highestId
     }
     this.view = view
@@ -132,7 +135,8 @@ export class TopicReader {
       const bytes = response.records ?? new Uint8Array()
       const aborted = response.abortedTransactions
       const { records, nextOffset } = fetchedRecords(bytes, from, aborted, `${this.#topic.name}-0`)
-      // Compaction may have removed a tombstone for something that this view still contains.
+      // A gap in the offsets means that compaction removed records, possibly a tombstone for
+      // something that the current view still contains. The view must then be rebuilt.
       const hasGap = records.length + skippedOffsets(bytes, from, aborted).count < nextOffset - from
       if (hasGap && view === this.view) return false
       const { removalCount } = view.state

@@ -1,6 +1,6 @@
 /**
- * Decides whether a reader's schema can read all data of a writer's, with the verdicts of Apache
- * Avro's `SchemaCompatibility`.
+ * Decides whether a reader's schema can read all data written with a writer's schema. The results
+ * match Apache Avro's `SchemaCompatibility`.
  *
  * Named types form cycles and chains of any length, so the check does not recurse. It builds the
  * graph of type pairs that depend on each other, and propagates failures from the pairs that have a
@@ -20,11 +20,14 @@ import {
   type UnionType,
 } from './avro-types.ts'
 
-/** A step is a field, symbol, alias or branch. A schema of 1 MB has fewer than 200,000. */
+/**
+ * Limits the work of one check. Examining a field, symbol, alias or union branch is one step, and a
+ * schema of 1 MB has fewer than 200,000 of those.
+ */
 const stepsMax = 1_000_000
-/** A pair takes several times the memory of any other step. */
+/** Creating a pair of types counts as several steps, because it takes that much more memory. */
 const stepsPerPair = 5
-/** Keeps an error response readable. */
+/** The most incompatibilities reported, which keeps an error response readable. */
 const reportedMax = 50
 
 /** For each kind that is written, the other kinds that can read it. */
@@ -66,7 +69,8 @@ export function findIncompatibilities(
     }
     for (const { pair, segment } of dependencies) {
       if (!failed.has(pair) || visited.has(pair)) continue
-      // A named type is corrected once, but a type mismatch in every field that has it.
+      // Report a problem inside a named type only once, since one edit fixes it. Report a type
+      // mismatch for every field that has it, since each field needs its own edit.
       if (pair.conflicts[0]?.kind !== 'type') visited.add(pair)
       queue.push([pair, segment === '' ? parent : { parent, segment }])
     }
@@ -105,7 +109,10 @@ class PairGraph {
     return pair
   }
 
-  /** Both loops also visit the pairs that are added while they run. */
+  /**
+   * Returns the incompatible pairs. The loops over `#pairs` and `failed` also visit the entries
+   * that are added while they run.
+   */
   findFailures(): ReadonlySet<Pair> {
     for (const pair of this.#pairs) this.#compare(pair)
     const failed = new Set(this.#pairs.filter(pair => pair.conflicts.length > 0))
@@ -155,7 +162,10 @@ class PairGraph {
     return branches.filter(branch => isCandidate(branch, writer))
   }
 
-  /** Keeps the comparison of two unions with thousands of event types linear. */
+  /**
+   * Indexes a union's branches by name and alias, so that comparing two unions with thousands of
+   * named types takes linear time.
+   */
   #branchesByName(union: UnionType): ReadonlyMap<string, readonly AvroType[]> {
     const known = this.#unionIndexes.get(union)
     if (known !== undefined) return known

@@ -6,7 +6,10 @@ import { describeType, describeValue } from './avro-messages.ts'
 import { isNonFiniteName, parseInteger } from './avro-scalars.ts'
 import type { AvroType, Field, NamedType } from './avro-types.ts'
 
-/** A schema of 1 MB has at most 500,000 values, and each may be tried on a few union branches. */
+/**
+ * Limits the validation work. A schema of 1 MB has at most 500,000 values, and each may be tried on
+ * a few union branches.
+ */
 const stepsMax = 2_000_000
 
 const isFloatingPoint = ({ kind }: AvroType): boolean => kind === 'float' || kind === 'double'
@@ -36,7 +39,10 @@ export function validateDefaults(types: Iterable<NamedType>): void {
 
 class DefaultValidator {
   readonly #budget = new StepBudget(stepsMax, 'validating its defaults')
-  /** A record's default inherits those of its fields, possibly exponentially many times. */
+  /**
+   * Memoizes the result for each field. A record's default falls back to the defaults of its
+   * fields, so the same field could otherwise be validated exponentially many times.
+   */
   readonly #results = new Map<Field, boolean>()
 
   hasValidDefault(field: Field, depth: number): boolean {
@@ -44,7 +50,8 @@ class DefaultValidator {
     if (isFloatingPoint(field.type) && isNonFiniteName(field.default)) return true
     const known = this.#results.get(field)
     if (known !== undefined) return known
-    // A default that depends on itself is infinite.
+    // Mark the field invalid while it is being checked, so that a default that depends on itself is
+    // rejected.
     this.#results.set(field, false)
     const isValid = this.#matches(field.type, field.default, depth)
     this.#results.set(field, isValid)
@@ -66,7 +73,8 @@ class DefaultValidator {
       case 'float':
       case 'double':
         return value instanceof JsonNumber
-      // Apache Avro checks neither the symbol nor the size, and existing schemas depend on that.
+      // Apache Avro does not check that an enum default is a symbol, or that a fixed default has
+      // the right size, and existing schemas depend on that.
       case 'enum':
       case 'fixed':
       case 'string':

@@ -1,4 +1,4 @@
-/** Encodes the JSON that the decoder prints as binary Avro. */
+/** Encodes JSON, in the form that avro-decoder.ts produces, as binary Avro. */
 import { formatBytes } from '@trimaran/common/format'
 import { SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, parseJson } from '../json-text.ts'
@@ -13,12 +13,21 @@ import {
   type UnionType,
 } from './avro-types.ts'
 
-/** JSON of 2 MB has at most a million values, and each may be tried on a few union branches. */
+/**
+ * Limits the encoding work. JSON of 2 MB has at most a million values, and each may be tried on a
+ * few union branches.
+ */
 const stepsMax = 4_000_000
-/** Backtracking can convert the same long string many times. */
+/**
+ * Text counts toward the step limit by its length, because trying several union branches can
+ * convert the same long string many times.
+ */
 const charactersPerStep = 32
 
-/** Branches that keep a value exact come first, and text is a string before it is base64. */
+/**
+ * The order in which union branches are tried. Types that represent a value exactly come first, and
+ * `string` precedes `fixed` and `bytes`, which would read the text as base64.
+ */
 const branchPreference: readonly AvroType['kind'][] = [
   'null',
   'boolean',
@@ -37,7 +46,10 @@ const branchPreference: readonly AvroType['kind'][] = [
 
 interface Position extends Path {
   readonly depth: number
-  /** Defaults have one character per byte, and use the first union branch that matches. */
+  /**
+   * True inside a field's default value. There, Avro writes bytes as one character per byte instead
+   * of base64, and a union takes the first branch that matches, in declaration order.
+   */
   readonly isDefault: boolean
 }
 
@@ -159,7 +171,7 @@ class AvroWriter {
   }
 
   #record(type: RecordType, value: JsonObject, position: Position): Mismatch | null {
-    // Otherwise a misspelled field would silently get its default.
+    // Reject unknown fields. Otherwise a misspelled field would silently get its default.
     for (const key of position.isDefault ? [] : value.keys()) {
       this.#budget.spend()
       if (type.fieldsByName.has(key)) continue
@@ -193,7 +205,10 @@ class AvroWriter {
     return null
   }
 
-  /** Tries the plain value first, so that decoder output is never mistaken for a wrapped union. */
+  /**
+   * Accepts both a plain value and Avro's JSON encoding of a union, such as `{"string": "a"}`. The
+   * plain value is tried first, so that decoder output is never mistaken for the wrapped form.
+   */
   #union(type: UnionType, value: JsonValue, position: Position): Mismatch | null {
     const start = this.#length
     const inner = { ...position, depth: position.depth + 1 }
@@ -221,7 +236,7 @@ class AvroWriter {
     const known = this.#preferredBranches.get(type)
     if (known !== undefined) return known
     const rank = (branch: AvroType): number => branchPreference.indexOf(branch.kind)
-    // The smallest matching record needs the fewest defaults.
+    // Try records with fewer fields first, since they need the fewest defaults.
     const size = (branch: AvroType): number => (branch.kind === 'record' ? branch.fields.length : 0)
     const branches = [...type.branches.entries()].sort(
       ([, a], [, b]) => rank(a) - rank(b) || size(a) - size(b),
@@ -249,7 +264,10 @@ class AvroWriter {
     this.#bytes[offset] = byte
   }
 
-  /** Returns the offset to write at. It may replace the buffer, so call it before using that. */
+  /**
+   * Reserves `size` bytes and returns their offset. It may replace `#bytes`, so call it before
+   * reading that field.
+   */
   #reserve(size: number): number {
     this.#budget.spend(size / charactersPerStep)
     const offset = this.#length

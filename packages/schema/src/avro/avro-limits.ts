@@ -1,12 +1,16 @@
 import { LimitCounter } from '../limit-counter.ts'
 
 /**
- * Every type in a namespace repeats it in its full name, so long names would multiply the memory
- * that a schema needs. Generated names consist of a topic name (249 characters) and a suffix.
+ * The longest name allowed. Every type's full name repeats its namespace, so long names would
+ * multiply the memory that a schema needs. The limit leaves space for generated names, which
+ * consist of a topic name (up to 249 characters) and a suffix.
  */
 export const nameLengthMax = 512
 
-/** Recursive data can be nested more deeply than its schema. A union counts as a level. */
+/**
+ * The nesting limit for values, in which a union counts as a level. It exceeds the limit for
+ * schemas, because recursive data can be nested more deeply than its schema.
+ */
 export const valueDepthMax = 200
 
 /** About twice the default message size limit. Applies to the output of encoding and decoding. */

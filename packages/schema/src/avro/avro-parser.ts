@@ -22,7 +22,10 @@ import {
   relativeName,
 } from './avro-types.ts'
 
-/** A record takes three levels of JSON. The remainder is for defaults and attributes. */
+/**
+ * The nesting limit for the schema's JSON text. Each nested record takes three levels of JSON, and
+ * the fourth leaves space for defaults and attributes.
+ */
 const jsonDepthMax = 4 * schemaDepthMax
 
 const namedKinds = ['record', 'error', 'enum', 'fixed']
@@ -101,7 +104,7 @@ class AvroParser {
     }
   }
 
-  /** Apache Avro allows a definition to be repeated. */
+  /** Apache Avro allows a type to be defined again, but only with the same structure. */
   #validateRedefinitions(): void {
     for (const [type, earlier, location] of this.#redefinitions) {
       if (printStructure(type) === printStructure(earlier)) continue
@@ -111,7 +114,10 @@ class AvroParser {
     }
   }
 
-  /** Reports an error that does not prevent reading data, unless the schema is registered. */
+  /**
+   * Rejects a violation that does not prevent reading data. It is tolerated in lenient mode, which
+   * is used for references and for schemas that are already registered.
+   */
   #rejectIfStrict(message: string): void {
     if (this.#isStrict) throw new SchemaError(message)
   }
@@ -265,7 +271,8 @@ class AvroParser {
   }
 
   #define(type: NamedType, json: JsonObject, depth: number): NamedType {
-    // Only the first of repeated definitions is stored, so only its aliases may count.
+    // If a type is defined repeatedly, the stored text keeps only the first definition. Use that
+    // one here too, so that the aliases of later definitions have no effect.
     const effective = this.#isStrict ? (this.#declaredByName.get(type.fullName) ?? type) : type
     this.#defined.set(type.fullName, effective)
     if (type.kind !== 'record') return effective

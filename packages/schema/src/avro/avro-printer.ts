@@ -1,6 +1,7 @@
 /**
- * Prints a schema exactly as `Schema.toString` of Apache Avro's Java library does. A GUID is a hash
- * of this text, so any difference would give a schema another GUID than in Confluent's registry.
+ * Prints a schema exactly as `Schema.toString` of Apache Avro's Java library does. A schema's GUID
+ * is a hash of this text, so any difference would make the GUID differ from the one in Confluent's
+ * registry.
  */
 import { schemaDepthMax, SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue, printJson } from '../json-text.ts'
@@ -11,7 +12,10 @@ interface PrintOptions {
   readonly isNormalized: boolean
   /** Called at the first use of each named type. If it returns false, only the name is printed. */
   readonly isInlined: (type: NamedType) => boolean
-  /** Write `.A` for a type in the null namespace. Avro has no syntax that avoids the ambiguity. */
+  /**
+   * Print a type in the null namespace with a leading dot, as in `.A`. Standard Avro prints `A`,
+   * which is ambiguous inside another namespace.
+   */
   readonly marksNullNamespace?: boolean
   readonly omitsDocsAndAliases?: boolean
 }
@@ -26,7 +30,10 @@ export function printSchema(root: AvroType, options: PrintOptions): string {
   )
 }
 
-/** Lists the reachable definitions side by side, because a chain may be too long to nest. */
+/**
+ * Prints the root type and then each named type that it uses, one definition per line. Definitions
+ * are not nested, because a chain of references may exceed the depth limit.
+ */
 export function printFlattened(root: AvroType): string {
   const pending: NamedType[] = []
   const printer = new AvroPrinter({
@@ -156,7 +163,8 @@ function objectOf(members: readonly Member[]): JsonObject {
 function javaNumber({ text }: JsonNumber): JsonNumber {
   if (!/[.eE]/.test(text)) return new JsonNumber(text === '-0' ? '0' : text)
   const value = Number(text)
-  // Java prints "Infinity" here, which is not a valid default inside a union or a container.
+  // Keep the text of a number that overflows a double. Java prints "Infinity" instead, which is not
+  // a valid default inside a union or a container.
   if (!Number.isFinite(value)) return new JsonNumber(text)
   const magnitude = Math.abs(value)
   const sign = text.startsWith('-') ? '-' : ''

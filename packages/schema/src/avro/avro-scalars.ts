@@ -3,7 +3,10 @@ import { JsonNumber, type JsonValue } from '../json-text.ts'
 import { describeType } from './avro-messages.ts'
 import type { Annotated, AvroType } from './avro-types.ts'
 
-/** Printing a big integer takes quadratic time. Databases have decimals of up to 1,000 digits. */
+/**
+ * Limits the size of decimals, because printing a big integer takes quadratic time. Databases
+ * support up to 1,000 digits, which fit in 420 bytes.
+ */
 const decimalDigitsMax = 1000
 const decimalBytesMax = 420
 const dayMs = 86_400_000
@@ -126,13 +129,14 @@ export function bytesFromJson(value: JsonValue, type: Scalar): Buffer | null {
   if (isUuid(type) && /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/i.test(value))
     return Buffer.from(value.replaceAll('-', ''), 'hex')
   const bytes = Buffer.from(value, 'base64')
-  // A quoted decimal such as "1234" is also valid base64, but for a different number.
+  // For a decimal type, read a string as a number: "1234" is also valid base64, but would decode to
+  // a different value.
   if (decimalOf(type) !== null && value !== '' && bytes.length <= decimalBytesMax)
     return parseDecimal(value, type)
   return bytes.toString('base64') === value ? bytes : null
 }
 
-/** Returns null instead of rounding. */
+/** Encodes a number as an Avro decimal. Returns null if the type cannot represent it exactly. */
 function parseDecimal(text: string, type: Scalar): Buffer | null {
   const decimal = decimalOf(type)
   if (decimal === null || text.length > 2 * decimalDigitsMax) return null

@@ -35,8 +35,9 @@ export function parseAvro({ text, references, isRegistered = false }: SchemaSour
   const document = parseDocument(text, new Map(defined), { isStrict: !isRegistered, containers })
   const schema = new AvroSchema(document)
   if (isRegistered || !document.hasForwardReferences) return schema
-  // The stored text defines each type at its first use, where it could exceed the depth limit or
-  // shadow a type in the null namespace.
+  // The schema uses a type before defining it. The stored (canonical) text instead defines each
+  // type at its first use, where it could exceed the depth limit or shadow a type in the null
+  // namespace. So parse that text again, and check that it is still the same schema.
   const stored = new AvroSchema(
     parseDocument(schema.canonical(), defined, {
       isStrict: false,

@@ -4,13 +4,19 @@ import type { JsonValue } from '../json-text.ts'
 import { LimitCounter } from '../limit-counter.ts'
 import { excerpt, valueKey } from './values.ts'
 
-/** A step, such as reading a character, takes up to about 100 ns, so this is a few seconds. */
+/**
+ * The work limit of one operation. A step, such as reading a character, takes up to about 100 ns,
+ * so this allows a few seconds.
+ */
 const stepsMax = 30_000_000
 
 /** Costs in steps. Objects that are retained cost more, so that the budget also bounds memory. */
 export const costs = { visit: 10, patternState: 100, pair: 150, unicodeClass: 10_000 } as const
 
-/** Bounds one operation on a schema, and performs the work whose cost depends on the input. */
+/**
+ * Limits the work of one operation on a schema. Its methods perform the tasks whose cost depends on
+ * the input, such as pattern matching, and count that cost.
+ */
 export class Budget extends LimitCounter {
   readonly #patterns = new Map<string, Pattern>()
 
@@ -21,6 +27,7 @@ export class Budget extends LimitCounter {
     )
   }
 
+  /** Returns a key that is equal for equal JSON values. */
   keyOf(value: JsonValue): string {
     const key = valueKey(value)
     this.spend(costs.visit + key.length)

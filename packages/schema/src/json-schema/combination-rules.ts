@@ -25,7 +25,9 @@ export function compareCombinations(context: RuleContext, writer: Shape, reader:
     }))
     return
   }
-  // Each alternative of the writer and each constraint of the reader needs its own counterpart.
+  // If the parts are constraints (`allOf`), each part of the reader must be implied by its own part
+  // of the writer. Otherwise (below), each alternative of the writer must be accepted by its own
+  // alternative of the reader.
   if (
     !isWriterUnion &&
     (isReaderIntersection || (isWriterIntersection && written.size > accepted.size))
@@ -67,7 +69,10 @@ class Matching {
   readonly #fits: (part: Shape, candidate: Shape) => boolean
   readonly #candidateOf = new Map<Shape, Shape>()
   readonly #partOf = new Map<Shape, Shape>()
-  /** The other version of each part: the candidate with the same text, or else the next one. */
+  /**
+   * For each part, the candidate that is most likely its counterpart in the other schema: the one
+   * with the same text, or else the next candidate whose text has changed.
+   */
   readonly #guesses = new Map<Shape, Shape>()
 
   constructor(parts: Parts, candidates: Parts, fits: (part: Shape, candidate: Shape) => boolean) {
@@ -81,7 +86,10 @@ class Matching {
     }
   }
 
-  /** `closest` is an unused candidate that does not fit, and explains the difference. */
+  /**
+   * Computes the matching and returns the parts left without a candidate. `closest` is a similar
+   * unused candidate, which the caller compares with the part to explain the difference.
+   */
   unmatched(): { part: Shape; closest: Shape | undefined }[] {
     for (const [part, guess] of this.#guesses)
       if (!this.#partOf.has(guess) && this.#fits(part, guess)) this.#assign(part, guess)

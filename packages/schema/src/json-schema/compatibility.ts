@@ -10,7 +10,7 @@ import { applyRules } from './rules.ts'
 import type { SchemaNode } from './schema-node.ts'
 import { type Shape, Shapes } from './shapes.ts'
 
-/** Keeps an error response readable. */
+/** The most incompatibilities reported, which keeps an error response readable. */
 const incompatibilitiesMax = 100
 const pathLengthMax = 1000
 
@@ -53,7 +53,8 @@ export function findIncompatibilities(
     }
   }
   if (found.length > 0) return found
-  // Rules explain only the closest alternative of a union, which can lead back to the union.
+  // The schemas are incompatible, but no specific cause was found. This happens with recursive
+  // unions: the rules explain only the closest alternative, which can lead back to the union.
   return [
     {
       path: '$',
@@ -86,7 +87,10 @@ class Comparison {
     return root
   }
 
-  /** Solving stops at a pair's first failure, so a complete explanation can need more pairs. */
+  /**
+   * Returns all failures of a pair. `solve` does not evaluate a pair again once it has failed, so
+   * this may discover new pairs, and evaluates those first.
+   */
   explain(pair: Pair): Failure[] {
     for (;;) {
       const failures = this.#evaluate(pair)

@@ -15,7 +15,10 @@ import type { SchemaNode } from './schema-node.ts'
 import { validate } from './validator.ts'
 import { excerpt, valueKey } from './values.ts'
 
-/** Schemas and records that are already stored only need to fit in the stack. */
+/**
+ * Parser options for schemas and records that are already stored. Their depth is limited only to
+ * prevent a stack overflow.
+ */
 const storedText = { depthMax: 500 }
 
 export function parseJsonSchema(source: SchemaSource): ParsedSchema {

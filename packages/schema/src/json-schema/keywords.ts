@@ -16,7 +16,10 @@ export function draftOf(uri: JsonValue | undefined): Draft | undefined {
 export interface Syntax {
   readonly expected: string
   readonly accepts: (value: JsonValue) => boolean
-  /** `direct` is a schema or an array of schemas, and `named` is an object of schemas. */
+  /**
+   * Where the keyword's value contains subschemas: `direct` if it is a schema or an array of
+   * schemas, and `named` if it is an object of schemas.
+   */
   readonly subschemas?: 'direct' | 'named'
 }
 
@@ -76,7 +79,8 @@ const syntaxes = {
     accepts: isObjectOf(isSchema),
     subschemas: 'named',
   },
-  // Published schemas keep comments among their definitions. A `$ref` to one is still rejected.
+  // Members need not be schemas, because published schemas put comments among their definitions. A
+  // `$ref` to such a member is still rejected.
   definitions: {
     expected: 'an object',
     accepts: value => value instanceof Map,
@@ -91,6 +95,9 @@ const syntaxes = {
 
 type Row = readonly [first: Draft, last: Draft, syntax: keyof typeof syntaxes, keywords: string[]]
 
+/**
+ * Each row gives a range of drafts, a value syntax, and the keywords that have that syntax there.
+ */
 const rows: readonly Row[] = [
   [4, 2020, 'type', ['type']],
   [4, 2020, 'string', ['$schema', '$ref', 'title', 'description', 'format', 'pattern']],

@@ -30,7 +30,9 @@ class Loader {
   readonly #budget = new Budget('loading the schema')
   readonly #nodes: SchemaNode[] = []
   readonly #nodesByJson = new Map<JsonValue, SchemaNode>()
-  /** By absolute URI, and documents also by reference name. */
+  /**
+   * The schema resources by absolute URI. Whole documents are also listed by their reference name.
+   */
   readonly #resources = new Map<string, Resource>()
 
   addDocument(name: string, json: JsonValue, scope: Scope): SchemaNode {
@@ -48,7 +50,8 @@ class Loader {
   }
 
   link(): void {
-    // A pointer into an unknown keyword appends nodes, which this loop then reaches.
+    // Resolving a pointer into an unknown keyword loads more nodes. They are appended to `#nodes`,
+    // so this loop links them too.
     for (const node of this.#nodes) {
       for (const keyword of ['$ref', '$recursiveRef', '$dynamicRef']) this.#link(node, keyword)
       if (node.references.length !== 1) continue
@@ -76,7 +79,8 @@ class Loader {
       anchors: new Map(),
       dynamicAnchors: new Map(),
     }
-    // Generators repeat an `$id` wherever they inline a type.
+    // Tolerate a duplicate `$id`, and keep the first. Schema generators repeat it wherever they
+    // inline a type.
     if (!this.#resources.has(resource.uri)) this.#resources.set(resource.uri, resource)
     return resource
   }
@@ -157,7 +161,8 @@ class Loader {
   }
 
   #resolve(path: string, fragment: string, from: Resource): SchemaNode | undefined {
-    // Generators give subschemas an `$id`, but still write pointers relative to the document.
+    // If a fragment is not in this resource, try the enclosing ones. Schema generators give
+    // subschemas an `$id`, but still write pointers relative to the whole document.
     if (path === '')
       return (
         this.#findFragment(from, fragment) ??

@@ -13,7 +13,10 @@ export interface Finding {
   readonly writerFix: string
 }
 
-/** Receives "the old schema" and "the new schema" in the order of their roles. */
+/**
+ * Builds a finding. Its arguments name the writer and the reader in the message: one is "the old
+ * schema" and the other "the new schema", depending on the direction of the check.
+ */
 export type Explanation = (writer: string, reader: string) => Finding
 
 /** What the rules use to compare one pair. The reader must accept the writer's data. */
@@ -21,7 +24,10 @@ export interface RuleContext {
   readonly budget: Budget
   readonly shapes: Shapes
   readonly isLenient: boolean
-  /** True until the pair is known to be incompatible. The calling rule then runs again. */
+  /**
+   * Optimistically returns true until the pair is known to be incompatible. If the pair later
+   * fails, the rule that called this runs again.
+   */
   isCompatible(writer: Shape | SchemaNode, reader: Shape | SchemaNode): boolean
   /** Includes the findings of a nested pair in those of the current pair. */
   compare(writer: Shape | SchemaNode, reader: Shape | SchemaNode, segment?: string): void

@@ -1,7 +1,8 @@
 /**
- * The compatibility rules. They predict the verdicts of Confluent's registry, so that a test agrees
- * with production. Like that registry, they compare keyword by keyword, and ignore changes inside
- * `if`, `then`, `else`, `contains`, `propertyNames` and `patternProperties`.
+ * The JSON Schema compatibility rules. They give the same results as Confluent's registry, so that
+ * a schema tested against this registry behaves the same on that one. Like that registry, they
+ * compare keyword by keyword, and ignore changes inside `if`, `then`, `else`, `contains`,
+ * `propertyNames` and `patternProperties`.
  */
 import { compareCombinations } from './combination-rules.ts'
 import { compareArrays, compareObjects } from './container-rules.ts'
@@ -13,7 +14,7 @@ import { compareNumbers, excerpt, isMultipleOf } from './values.ts'
 
 export function applyRules(context: RuleContext, writer: Shape, reader: Shape): void {
   if (writer.kind === 'false' || reader.kind === 'true') return
-  // Kafka Connect has written decimals both as strings and as numbers.
+  // Kafka Connect has written decimals both as strings and as numbers, so allow that type change.
   const isConnectBytes = [writer, reader].every(
     ({ node }) => node.string('connect.type') === 'bytes',
   )

@@ -39,7 +39,7 @@ export class SchemaNode {
   readonly keywords: JsonObject
   readonly subschemas: Record<string, Subschemas> = {}
   readonly references: Reference[] = []
-  /** The schema has no effect besides its single reference. */
+  /** True if the schema has no effect besides its single reference. */
   isAlias = false
 
   constructor(

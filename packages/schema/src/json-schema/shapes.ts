@@ -1,6 +1,7 @@
 /**
- * Splits a schema into the units that are compared. Confluent's verdicts depend on this structure:
- * a type list counts as `anyOf`, and a type with an `enum` counts as `allOf` with two parts.
+ * Splits a schema into shapes, the units that the compatibility rules compare. The results of
+ * Confluent's registry depend on this structure: a type list counts as `anyOf`, and a type with an
+ * `enum` counts as `allOf` with two parts.
  */
 import type { Budget } from './budget.ts'
 import { boundKeywords } from './keywords.ts'
@@ -84,7 +85,10 @@ export class Shapes {
     return current
   }
 
-  /** The distinct operands, each under a key that stays the same while its text does. */
+  /**
+   * Returns the distinct operands. They are keyed by their content, so that an unchanged operand
+   * has the same key in the old and the new schema.
+   */
   partsOf(shape: Shape): ReadonlyMap<string, Shape> {
     let parts = this.#parts.get(shape)
     if (parts === undefined) {

@@ -1,6 +1,7 @@
 /**
- * Validates a value against a schema. Libraries generate code or run patterns with the backtracking
- * engine, and round 64-bit numbers. `format` is an annotation, which every draft allows.
+ * Validates a value against a JSON Schema. Existing libraries are unsuitable: they generate code or
+ * match patterns with a backtracking regex engine, which is unsafe for untrusted schemas, and they
+ * round 64-bit numbers. `format` is not validated, which every draft allows.
  */
 import { SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue } from '../json-text.ts'
@@ -16,7 +17,10 @@ import {
   typeOf,
 } from './values.ts'
 
-/** Five nested subschemas for each of a value's 100 levels, which fits in the default stack. */
+/**
+ * Limits recursion to what fits in the default stack. This allows five nested subschemas for each
+ * of a value's 100 levels.
+ */
 const evaluationDepthMax = 500
 
 /** Ranks violations at the same depth, to choose the alternative that a message describes. */
@@ -25,11 +29,14 @@ const causeRelevance = { constant: 0, type: 0.1, other: 0.2 } as const
 type Key = string | number
 
 interface Violation {
-  /** From the invalid value up to the root. */
+  /** The path of the invalid value, from the innermost key to the outermost. */
   readonly keys: Key[]
-  /** Lazy, because most violations only rule out an alternative. */
+  /** Builds the message lazily, because most violations only rule out an alternative. */
   readonly describe: () => string
-  /** A wrong type, and even more a wrong constant, suggests that another alternative was meant. */
+  /**
+   * Determines the relevance. A wrong type suggests that the value was meant for another
+   * alternative, and a wrong constant suggests that even more strongly.
+   */
   readonly cause: keyof typeof causeRelevance
 }
 

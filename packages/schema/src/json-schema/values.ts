@@ -2,7 +2,10 @@
 import { SchemaError } from '../format.ts'
 import { JsonNumber, type JsonValue, printJson } from '../json-text.ts'
 
-/** Bounds the cost of a division. The largest double has 309 digits. */
+/**
+ * The longest number accepted, which bounds the cost of `multipleOf`. For comparison, the largest
+ * double has 309 digits.
+ */
 const numberLengthMax = 1000
 /** Keeps a message readable when it quotes a large value. */
 const excerptLengthMax = 120
@@ -51,7 +54,9 @@ export function isMultipleOf(number: JsonNumber, divisor: JsonNumber): boolean {
   const b = toDecimal(divisor)
   if (a.sign === 0) return true
   if (a.exponent < b.exponent) return false
-  // The divisor has fewer than four factors of 2 or 5 per digit, so more zeros change nothing.
+  // Cap the trailing zeros, so that a huge exponent stays cheap. Each zero adds one factor of 2 and
+  // one of 5, and the divisor has fewer than four of either per digit, so further zeros cannot
+  // change the result.
   const zeros = Math.min(a.exponent - b.exponent, 4 * b.digits.length)
   return BigInt(a.digits + '0'.repeat(zeros)) % BigInt(b.digits) === 0n
 }

@@ -25,7 +25,7 @@ const fields = (type: known.FieldDescriptorProto_Type | string, names: string, m
     .split(' ')
     .map(name => ({ name, ...(typeof type === 'string' ? { typeName: type } : { type }), ...more }))
 
-/** All of these types number their fields consecutively. */
+/** Declares a message. Every built-in message here numbers its fields consecutively from 1. */
 const message = (name: string, ...groups: readonly ReturnType<typeof fields>[]) => ({
   name,
   field: groups.flat().map((field, index) => ({ ...field, number: index + 1 })),

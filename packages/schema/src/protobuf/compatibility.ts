@@ -1,6 +1,7 @@
 /**
- * Compares messages by name and fields by number. The verdicts follow Confluent's registry even
- * where it allows an unsafe change, such as renumbering a field, so that tests predict production.
+ * Compares messages by name and fields by number. The results match Confluent's registry even where
+ * it allows an unsafe change, such as renumbering a field, so that a schema tested against this
+ * registry behaves the same on that one.
  */
 import {
   type DescField,
@@ -19,7 +20,10 @@ import { findField } from './fields.ts'
 
 /** Bounds the size of a response. */
 const incompatibilitiesMax = 100
-/** A message can be compared with one of the same name in each imported package. */
+/**
+ * Limits the work of one check. It is not linear in the schema size, because a message can be
+ * compared with one of the same name in each imported package.
+ */
 const stepsMax = 1_000_000
 
 /** Types in the same group have the same encoding. Enums belong to the first. */
@@ -64,7 +68,11 @@ function pathOf({ typeName: name, file }: DescMessage, member?: { name: string }
   return member === undefined ? path : `${path}.${member.name}`
 }
 
-/** A whole oneof can be removed, but renaming it must not hide the removal of some fields. */
+/**
+ * Returns the fields of the writer's oneof that the reader's oneof lacks. Removing a whole oneof is
+ * allowed. If the reader has no oneof of this name but keeps some of the fields, the oneof may have
+ * been renamed, so the removed fields are still returned.
+ */
 function missingCases(
   { fields }: DescOneof,
   reader: DescMessage,
@@ -181,11 +189,13 @@ class Comparison {
     if (encodingOf(current) !== encodingOf(old))
       return reportChange('type', typeName(current), typeName(old))
     if (current.message !== undefined && old.message !== undefined) {
-      // The type can be in a reference whose version has changed.
+      // Compare the message types too: they may come from a referenced schema whose version
+      // changed.
       this.#enqueue(current.message, old.message)
       return
     }
-    // Repeated numbers can be packed, which a singular field cannot read.
+    // Changing the label is safe only for strings and bytes. Repeated numbers can be packed, which
+    // a singular field cannot read.
     const [label, oldLabel] = [labelOf(current), labelOf(old)]
     if (encodingOf(current) !== 'string' && label && oldLabel && label !== oldLabel)
       reportChange('label', label, oldLabel)

@@ -30,11 +30,12 @@ export function compile(source: SchemaSource): CompiledSchema {
 function compileText(source: SchemaSource, isStrict: boolean): CompiledSchema {
   const budget = new ElementBudget()
   const main = parseFile(source.text, budget, isStrict)
-  // The following steps replace the names and options as they were written.
+  // Print the canonical text first, because the following steps rewrite type names and options.
   const canonical = printFile(main, 'canonical')
   encodeOptions(main, standardOptionsOnly(), isStrict)
   if (isStrict) validateDeclarations(main.proto)
-  // Clients encrypt fields by their tags, so these options must survive a forgotten import.
+  // Link confluent/meta.proto whenever its options are used, even if the schema does not import it.
+  // Clients select the fields to encrypt by the tags in these options, so they must not be dropped.
   const meta = /\(\.?confluent\./.test(canonical) ? builtInFile(metaPath) : undefined
   const references = [...(meta ? [meta] : []), ...loadReferences(source, budget)]
   const { files, declarations } = link(main, references, isStrict)
@@ -50,7 +51,10 @@ function compileText(source: SchemaSource, isStrict: boolean): CompiledSchema {
   return { files, print }
 }
 
-/** A new descriptor is compiled again from its text, which is what the registry stores. */
+/**
+ * Compiles a base64 file descriptor. The registry stores schemas as source text, so a newly
+ * submitted descriptor is printed as source and compiled again from that text.
+ */
 function compileDescriptor(source: SchemaSource, isStrict: boolean): CompiledSchema {
   const budget = new ElementBudget()
   const main = deserializeFile(source.text, budget)

@@ -1,6 +1,6 @@
 /**
- * Decodes Protobuf to JSON, with or without descriptors. The library interprets descriptors and
- * generates no code.
+ * Decodes Protobuf to JSON, with or without descriptors. @bufbuild/protobuf interprets descriptors
+ * and generates no code, so it is safe for untrusted schemas.
  */
 import { isUtf8 } from 'node:buffer'
 import { type DescFile, type DescMessage, fromBinary, toJsonString } from '@bufbuild/protobuf'
@@ -44,8 +44,9 @@ export function fileWithMessages({ file }: ProtobufSchema): DescFile {
 }
 
 /**
- * Most clients count map entry types in the indexes. Confluent's JavaScript client does not, nor
- * does its Java client when it normalizes, so that numbering is the fallback.
+ * Returns the message type that a record's message indexes select. Most clients count map entry
+ * types in the indexes. Confluent's JavaScript client does not, nor does its Java client when it
+ * normalizes, so the numbering without map entries is tried second.
  */
 export function messageAt(schema: ProtobufSchema, indexes: readonly number[]): DescMessage {
   const { proto } = fileWithMessages(schema)

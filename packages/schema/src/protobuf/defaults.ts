@@ -39,7 +39,8 @@ function parseFloatDefault(tokens: Tokenizer, isSingle: boolean): string {
   const round = isSingle ? Math.fround : Number
   const value = round(Number(integerValue(literal) ?? parseFloat(literal)))
   if (value === Infinity) return `${sign}inf`
-  // protoc uses the lower precision if it can read the value back, which fails on underflow.
+  // Like protoc, print 6 digits (15 for a double) if they parse back to the same value, and
+  // otherwise 9 (17). For a subnormal float, protoc's parse underflows, so it always prints 9.
   const short = formatFloat(value, isSingle ? 6 : 15)
   const isExact = round(Number(short)) === value && !(isSingle && value < 2 ** -126)
   return sign + (isExact ? short : formatFloat(value, isSingle ? 9 : 17))

@@ -56,7 +56,10 @@ const indexesOf = ({ parent, file, proto }: DescMessage): number[] =>
 const isArbitraryJson = (type: DescMessage | undefined): boolean =>
   /^google\.protobuf\.(Struct|Value|ListValue)$/.test(type?.typeName ?? '')
 
-/** Converts large integers to strings, which the library reads without rounding. */
+/**
+ * Converts parsed JSON into the input of `fromJson`. Large integers become strings, which it reads
+ * without rounding.
+ */
 function toPlainJson(root: JsonValue, rootType: DescMessage, registry: Registry): PlainJson {
   let fieldCount = 0
   const mapValues = (object: JsonObject, map: (value: JsonValue, key: string) => PlainJson) =>

@@ -1,6 +1,10 @@
 import { SchemaError } from '../format.ts'
 
-/** The library reports invalid input with plain errors, whose messages can quote all of it. */
+/**
+ * Runs `work`, and rethrows any error as a `SchemaError` prefixed with `context`.
+ * @bufbuild/protobuf reports invalid input with plain errors, whose messages are truncated here
+ * because they can quote the entire input.
+ */
 export function orSchemaError<T>(work: () => T, context?: string): T {
   try {
     return work()

@@ -1,5 +1,6 @@
 /**
- * Measures a message before it is decoded. Two bytes can encode a message with a thousand default
+ * Counts the fields that decoding a message would produce, so that an oversized one can be rejected
+ * first. The encoded size is no bound: two bytes can encode a message with a thousand default
  * fields, each of which is allocated and printed.
  */
 import { type DescMessage, fromBinary, type Registry } from '@bufbuild/protobuf'
@@ -15,7 +16,10 @@ export const recordLimits = { fieldsMax: 200_000, depthMax: 100 }
 export const typeOfUrl = (registry: Registry | undefined, url: string): DescMessage | undefined =>
   registry?.getMessage(url.slice(url.lastIndexOf('/') + 1))
 
-/** Stops soon after `fieldsMax`. With a registry, includes extensions and the content of `Any`. */
+/**
+ * Returns the field count, but stops counting soon after it exceeds `fieldsMax`. With a registry,
+ * the count includes extensions and the content of `Any`.
+ */
 export function countFields(
   root: DescMessage,
   encoded: Uint8Array,

@@ -1,4 +1,6 @@
-/** Finds the fields of a message in constant time. The library only lists them. */
+/**
+ * Finds the fields of a message in constant time. @bufbuild/protobuf offers only a list of them.
+ */
 import type { DescField, DescMessage } from '@bufbuild/protobuf'
 import { FieldDescriptorProto_Type as FieldType } from '@bufbuild/protobuf/wkt'
 

@@ -1,7 +1,7 @@
 /**
- * Completes descriptors as `protoc` would. Like the parser, Confluent's registry keeps type names
- * as the source has them, may omit whether a name is a message or an enum, and leaves built-in
- * imports unresolved.
+ * Links file descriptors as `protoc` would: adds built-in imports, makes type names absolute, and
+ * determines whether each names a message or an enum. Both parser.ts and Confluent's registry
+ * produce descriptors that need these steps.
  */
 import { create, createFileRegistry, type DescFile, type FileRegistry } from '@bufbuild/protobuf'
 import {
@@ -64,8 +64,8 @@ export function linkFiles(inputs: readonly FileDescriptorProto[], isStrict: bool
 
 export function buildSchema({ files, main }: LinkedFiles): ProtobufSchema {
   const byName = new Map(files.map(file => [file.name, sharedFile(file) ?? file]))
-  // The library accepts built files only as imports of a root file, and builds the other imports in
-  // reverse order.
+  // `createFileRegistry` accepts already built files only as imports of a root file, so create an
+  // artificial root. It builds the other imports in reverse order, so list them reversed.
   const root = create(FileDescriptorProtoSchema, {
     name: `${main.name} and its imports`,
     dependency: [...byName.keys()].reverse(),
@@ -101,9 +101,9 @@ function sortByDependency(
 
 interface TypeUse {
   readonly scope: string
-  /** The name of the field or method. */
+  /** The name of the field or method that uses the type. */
   readonly user: string
-  /** Records cannot be decoded without the type. */
+  /** True if records cannot be decoded without the type. */
   readonly isEssential: boolean
 }
 

@@ -69,7 +69,10 @@ export interface Declarations {
   readonly resolve: Resolve
 }
 
-/** Standard options affect how descriptors are built, so they are encoded before custom ones. */
+/**
+ * Declarations without any custom options, for a first pass that encodes only the standard ones.
+ * Standard options affect how descriptors are built, so they must be encoded before linking.
+ */
 export const standardOptionsOnly = (): Declarations => ({
   registry: createRegistry(),
   resolve: () => undefined,
@@ -80,7 +83,10 @@ interface Context extends Declarations {
   readonly scope: string
 }
 
-/** These fields belong to editions and to the compiler. */
+/**
+ * Option fields that are never encoded or printed: `features` belongs to Protobuf editions, and
+ * `uninterpreted_option` is internal to the compiler.
+ */
 const internalOptions = new Set(['features', 'uninterpreted_option'])
 
 function findDeclaration(

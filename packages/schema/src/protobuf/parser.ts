@@ -130,7 +130,8 @@ class Parser {
     const message = create(known.DescriptorProtoSchema, { name })
     this.#tokens.nested(() => this.#parseBlock(message, () => this.#parseMember(message)))
     if (this.#isEnabled(message, 'map_entry')) this.#explicitMapEntries.add(message)
-    // The value of `max` depends on an option that may follow the range.
+    // Resolve `max` in ranges only now, because its value depends on `message_set_wire_format`,
+    // which may be declared after the range.
     if (this.#isEnabled(message, 'message_set_wire_format'))
       message.options = create(known.MessageOptionsSchema, { messageSetWireFormat: true })
     for (const range of [...message.extensionRange, ...message.reservedRange])
@@ -353,7 +354,8 @@ function fieldType(name: string): Pick<Field, 'type'> | Pick<Field, 'typeName'> 
 function addSyntheticOneofs(message: Message): void {
   const names = new Set([...message.field, ...message.oneofDecl].map(({ name }) => name))
   const optionalFields = message.field.filter(field => field.proto3Optional)
-  // Duplicate fields are rejected later. Until then, they must not produce ever longer names.
+  // Group by name, so that duplicate fields share one oneof instead of getting ever longer names.
+  // Validation rejects the duplicates later.
   for (const [fieldName, fields] of Map.groupBy(optionalFields, field => field.name)) {
     let name = fieldName.startsWith('_') ? fieldName : `_${fieldName}`
     while (names.has(name)) name = `X${name}`

@@ -29,8 +29,9 @@ import { sortBy } from './sort-by.ts'
 import { quote } from './strings.ts'
 
 /**
- * `normalized` sorts everything whose order has no meaning. `key` also ignores where maps are
- * declared among nested messages, which other printers do not preserve.
+ * `canonical` keeps the declaration order. `normalized` sorts everything whose order has no
+ * meaning. `key` is for comparing schemas, and also ignores where maps are declared among nested
+ * messages, which other registries do not preserve.
  */
 export type Style = 'canonical' | 'normalized' | 'key'
 
@@ -43,7 +44,10 @@ interface Statement {
   readonly print: () => void
 }
 
-/** Prints statements in order, pausing where a nested message must come between their types. */
+/**
+ * Prints statements in order, a few at a time. The caller prints nested messages in between, so
+ * that map entries and groups keep their positions among the nested types.
+ */
 class StatementQueue {
   readonly types: ReadonlySet<DescriptorProto>
   readonly #reversed: Statement[]

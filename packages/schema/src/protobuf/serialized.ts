@@ -19,10 +19,16 @@ import {
   nameLengthMax,
 } from './limits.ts'
 
-/** Leaves room for the file, and for the enums, values and options of the deepest message. */
+/**
+ * The nesting limit for a descriptor. The extra levels are for the file itself, and for the enums,
+ * values and options of the deepest message.
+ */
 const depthMax = schemaDepthMax + 10
 
-/** Source with any declaration contains a semicolon or a brace. */
+/**
+ * True if the text looks like base64 rather than source. Source with any declaration contains a
+ * semicolon or a brace, which base64 does not.
+ */
 export const isSerialized = (text: string): boolean => /^\s*\w[\w+/=\s-]*$/.test(text)
 
 export function deserializeFile(text: string, budget: ElementBudget): SourceFile {
@@ -34,7 +40,8 @@ export function deserializeFile(text: string, budget: ElementBudget): SourceFile
   budget.spend(count / fieldsPerElement)
   const options = { recursionLimit: depthMax, readUnknownFields: true }
   const proto = orSchemaError(() => fromBinary(FileDescriptorProtoSchema, bytes, options), problem)
-  // A short word can happen to be a valid encoding of unknown fields.
+  // Reject a descriptor without content: a short word can happen to be valid base64 of unknown
+  // fields.
   const contents = [proto.name, proto.syntax, proto.messageType, proto.enumType, proto.dependency]
   if (contents.every(content => content.length === 0)) throw new SchemaError(problem)
   const scopes = scopesOf(proto)
@@ -46,15 +53,19 @@ export function deserializeFile(text: string, budget: ElementBudget): SourceFile
 }
 
 /**
- * Confluent's Java client derives message indexes from the text, in which it does not count
- * `map<K, V>`. An entry that precedes another message must remain explicit to keep that index.
+ * Returns the map entry types that precede another message. These must be printed as explicit
+ * messages: Confluent's Java client derives message indexes from the text and does not count
+ * `map<K, V>`, so the index of the later message would otherwise change.
  */
 function leadingEntries(messages: readonly DescriptorProto[]): DescriptorProto[] {
   const end = messages.findLastIndex(message => !isMapEntry(message)) + 1
   return messages.slice(0, end).filter(isMapEntry)
 }
 
-/** The library checks the other names when it builds the descriptors. */
+/**
+ * Checks that the package name and field types can be printed as source. @bufbuild/protobuf checks
+ * the other names when it builds the descriptors.
+ */
 function checkPrintable(file: FileDescriptorProto): void {
   if (file.package.length > nameLengthMax || !/^[\w.]*$/.test(file.package))
     throw new SchemaError('the package name is invalid')

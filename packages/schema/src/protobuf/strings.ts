@@ -1,4 +1,4 @@
-/** String literals, which denote bytes and use the escapes of C. */
+/** Parses and prints Protobuf string literals, which denote bytes and use C escape sequences. */
 import { isUtf8 } from 'node:buffer'
 
 const escapeLetters = 'abfnrtv\\\'"?'

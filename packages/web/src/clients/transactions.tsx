@@ -26,6 +26,7 @@ interface OpenTransaction {
   readonly partition: number
   readonly startOffset: number | null
   readonly transactionalId: string | null
+  /** True for a hanging transaction (KIP-664), which no coordinator will complete. */
   readonly hangs: boolean
 }
 

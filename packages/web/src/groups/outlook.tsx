@@ -1,3 +1,4 @@
+/** Labels for a consumer group's lag and lag status. The API calls the status `outlook`. */
 import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'

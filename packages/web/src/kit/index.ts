@@ -1,4 +1,7 @@
-/** The UI components. They render every string prop as `UserText`. */
+/**
+ * The shared UI components. They render every string prop through `UserText`, which escapes control
+ * characters in untrusted text.
+ */
 export * from './controls.tsx'
 export * from './curves.tsx'
 export * from './dialog.tsx'

@@ -146,8 +146,8 @@ export const Empty = ({ title, children, action, command }: EmptyProps): VNode =
 interface LegendProps {
   readonly lead?: string
   /**
-   * Pairs of a class from the drawings style sheet (`leads`, `follows`, `absent`, …) and its
-   * meaning.
+   * Pairs of a CSS class from style/6-drawings.css (`leads`, `follows`, `absent`, …) and the label
+   * for that color.
    */
   readonly keys: readonly (readonly [paint: string, meaning: string])[]
 }

@@ -2,8 +2,8 @@ import type { ComponentChildren, VNode } from 'preact'
 import { asUserText } from './text.tsx'
 
 /**
- * `good` is a teal circle, `plain` a grey circle, `warn` (degraded) a triangle, and `bad` (clients
- * are affected) a square.
+ * The severity of a status, which determines its color and icon. `good` is a teal circle, `plain` a
+ * grey circle, `warn` (degraded) a triangle, and `bad` (clients are affected) a square.
  */
 export type Tone = 'good' | 'plain' | 'warn' | 'bad'
 

@@ -1,4 +1,7 @@
-/** The lab's controls, docked below every screen. */
+/**
+ * The controls of `trimaran lab`, which injects faults into a temporary cluster under load. They
+ * are docked below every screen.
+ */
 import type { LabAction, LabState, LessonState, LoadSettings } from '@trimaran/console/lab'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'

@@ -21,7 +21,7 @@ const Crumbs = ({ names }: { readonly names: readonly string[] }): VNode => (
   </p>
 )
 
-/** A list of numbers, such as an ISR, stays on one line. */
+/** Pretty-prints JSON, but keeps a list of numbers, such as an ISR, on one line. */
 const formatJson = (value: unknown): string =>
   JSON.stringify(value, null, 2).replaceAll(/\[\n[\s\d,-]+\]/g, list =>
     JSON.stringify(JSON.parse(list)).replaceAll(',', ', '),

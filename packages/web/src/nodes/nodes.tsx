@@ -119,6 +119,7 @@ interface LinksProps {
   readonly quorum: QuorumSummary
 }
 
+/** The state of the connection from one node to another, as one cell of the links table. */
 function Link({
   from,
   to,

@@ -1,3 +1,4 @@
+/** A diagram of the metadata quorum's voters and the connections between them. */
 import type { QuorumSummary, Voter } from '@trimaran/console/nodes/quorum'
 import type { VNode } from 'preact'
 import { formatNodes } from '@trimaran/common/format'

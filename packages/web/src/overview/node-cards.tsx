@@ -1,3 +1,6 @@
+/**
+ * The node cards of the Overview screen. Each card draws the node's replicas as a grid of squares.
+ */
 import type { NodeRow, ReplicaCounts } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
@@ -9,10 +12,12 @@ type Overview = ResponseOf<'overview'>
 
 const rows = 3
 const columnsMax = 35
+/** The distance between the origins of adjacent squares, in pixels. */
 const pitch = 12
-/** The number of squares that fit in a card. Each of the four kinds is rounded up separately. */
+/** The number of squares that fit in a card. */
 const squaresMax = rows * columnsMax
 
+/** For each replica category: its key in `ReplicaCounts`, its CSS class, and its label. */
 const kinds = [
   ['refuses', 'refuses', 'leader, rejecting writes'],
   ['leads', 'leads', 'leader'],

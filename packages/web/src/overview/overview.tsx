@@ -28,6 +28,7 @@ const urgencies = {
   good: 'No action required',
 }
 
+/** The cluster's health status, with its cause, whether data is safe, and the remaining risk. */
 function VerdictSummary({ verdict }: { readonly verdict: HealthVerdict }): VNode {
   const { severity, sinceMs, atMs, why, safe, risk, others } = verdict
   const formatDuration = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
@@ -77,6 +78,7 @@ const SuggestedFixes = ({ verdict }: { readonly verdict: HealthVerdict }): VNode
   </Card>
 )
 
+/** The most events shown in the chain of causes. */
 const linksMax = 5
 
 /** Shows the chain of causes. A long chain is shortened to its first and last events. */
@@ -86,8 +88,9 @@ function Chain({
   readonly overview: OverviewResponse
 }): VNode {
   const { chain } = verdict
-  // Writes are rejected as soon as the ISR is too small, but the event is emitted only when a
-  // producer attempts one.
+  // The chain may stop short of the current impact: writes are rejected as soon as the ISR is too
+  // small, but that event is emitted only when a producer attempts one. In that case the cluster
+  // status is appended as the last step.
   const endsEarly = verdict.severity === 'bad' && chain.at(-1)?.severity !== 'bad'
   const times = buildTimeLabels(chain)
   const isShown = (index: number): boolean => index < 2 || index >= chain.length - (linksMax - 2)

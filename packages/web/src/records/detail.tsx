@@ -287,7 +287,7 @@ function Record({ topic, record, highlights }: LoadedRecordProps): VNode {
   )
 }
 
-/** `at` is `PARTITION-OFFSET`. */
+/** The detail pane of one record. `at` identifies the record as `PARTITION-OFFSET`. */
 export function Detail({ topic, at, highlights }: RecordProps & { readonly at: string }): VNode {
   const [partition = 0, offset = 0] = at.split('-').map(Number)
   const { data, error } = useApi('record', { topic, partition, offset }, { pollIntervalMs: null })

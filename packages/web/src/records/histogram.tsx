@@ -11,8 +11,8 @@ const unsearchedShareMax = 0.4
 const labelPx = 130
 
 /**
- * Counts the rows in each bar. `left` is the number of bars for the unsearched range, which extends
- * back to `startMs` if that is known.
+ * Counts the rows in each bar. In the result, `left` is the number of bars reserved for the range
+ * that has not been searched yet, which extends back to `startMs` if that is known.
  */
 function countRowsPerBar(found: SearchResults, search: Search, bars: number) {
   const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}

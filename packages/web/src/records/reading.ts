@@ -16,6 +16,7 @@ export interface RecordList {
 
 export interface SearchResults extends RecordList {
   readonly isRunning: boolean
+  /** The reason why the selected range has no records, or null if it has some. */
   readonly whyEmpty: string | null
   /** `coverage` and `pause` describe the last request; `bytes` is the total of all requests. */
   readonly coverage?: Coverage
@@ -63,7 +64,8 @@ export function useSearch(search: Search) {
     const stop = (running.current = new AbortController())
     let now: SearchResults = { ...before, isRunning: true, pause: undefined, error: undefined }
     setFound(now)
-    // After a pause, a partition may return records that sort between those already shown.
+    // After a pause, a partition may return records that sort between those already shown, so the
+    // rows must be sorted again. `sign` is the sort direction, or 0 if no sorting is needed.
     const sign =
       before.pause === 'rows' || before.rows.length === 0 ? 0 : search.order === 'newest' ? -1 : 1
     const handleLines = (lines: readonly SearchLine[]): void => {
@@ -98,6 +100,7 @@ export function useSearch(search: Search) {
 
 export interface TailResults extends RecordList {
   readonly skipped: number
+  /** Messages about partitions that are currently unreadable. */
   readonly unread: readonly string[]
 }
 

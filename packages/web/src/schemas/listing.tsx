@@ -14,7 +14,10 @@ import {
   numberLines,
 } from './schema-lines.ts'
 
-/** A schema of 1 MB can have 100,000 lines, which would take seconds to render. */
+/**
+ * The number of lines shown at first, and added by each "Show more". A schema of 1 MB can have
+ * 100,000 lines, which would take seconds to render.
+ */
 const rowsPerStep = 2000
 
 /** JSON keys and leading Protobuf keywords, which are dimmed so that names and types stand out. */
@@ -91,7 +94,10 @@ interface DiffProps {
 const referenceLines = ({ references }: SchemaVersion): string[] =>
   references.map(({ name, subject, version }) => `${name}: ${subject}, version ${version}`)
 
-/** Two versions can have the same text and differ only in the versions that they reference. */
+/**
+ * Shows the changed references. Two versions can have the same text and differ only in the versions
+ * that they reference.
+ */
 export function ReferenceDiff({ from, to }: DiffProps): VNode | null {
   const lines = diffLines(referenceLines(from), referenceLines(to)) ?? []
   const changed = lines.filter(({ kind }) => kind !== 'unchanged')

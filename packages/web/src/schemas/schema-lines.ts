@@ -16,7 +16,10 @@ export interface Gap {
   readonly lineCount: number
 }
 
-/** The time of a diff is quadratic in the number of changed lines, and it blocks the page. */
+/**
+ * Limits the diff, whose running time is quadratic in the number of changed lines and blocks the
+ * page.
+ */
 export const changedLinesMax = 2000
 const contextLines = 6
 
@@ -29,7 +32,10 @@ export function formatSchema({ type, schema }: Pick<SchemaVersion, 'type' | 'sch
 export const numberLines = (lines: readonly string[]): Line[] =>
   lines.map((text, index) => ({ kind: 'unchanged', text, oldNumber: null, newNumber: index + 1 }))
 
-/** Appending a JSON member adds a comma to the previous one, which is not a change to it. */
+/**
+ * Lines are compared without their trailing comma. Appending a JSON member adds a comma to the
+ * previous line, which should not appear as a change.
+ */
 const withoutComma = (line: string): string => line.replace(/,$/, '')
 
 /** Returns null if more than `changedLinesMax` lines differ. */

@@ -19,7 +19,7 @@ import { session } from '../session.ts'
 
 export const typeLabels = { AVRO: 'Avro', JSON: 'JSON Schema', PROTOBUF: 'Protobuf' } as const
 
-/** Schemas rarely change, and each row of the list costs one registry request. */
+/** Poll slowly: schemas rarely change, and each row of the list costs one registry request. */
 export const pollOptions = { pollIntervalMs: 15_000, keepsData: true }
 
 const columns: Column<SubjectRow>[] = [

@@ -146,7 +146,10 @@ function SubjectPage({ subject }: { readonly subject: string }): VNode {
   )
 }
 
-/** The key discards the previous subject's data, which is kept while another version loads. */
+/**
+ * The page keeps its data while another version loads. The `key` prop remounts it for a different
+ * subject, so that the previous subject's data is not shown.
+ */
 export const Subject = ({ subject }: { readonly subject: string }): VNode => (
   <SubjectPage key={subject} subject={subject} />
 )

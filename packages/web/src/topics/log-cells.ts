@@ -29,8 +29,8 @@ export const leaderOf = ({ copies, leaderId }: PartitionSnapshot): Replica | nul
   copies.find(({ nodeId }) => nodeId === leaderId)?.replica ?? null
 
 /**
- * If the leader has not reported the high watermark, the highest value among the replicas is a
- * lower bound.
+ * Returns the leader's high watermark. If the leader has not reported it, returns the highest value
+ * among the replicas, which is a lower bound.
  */
 export const highWatermarkOf = ({ highWatermark, copies }: PartitionSnapshot): number =>
   highWatermark ?? Math.max(0, ...copies.map(({ replica }) => replica?.highWatermark ?? 0))

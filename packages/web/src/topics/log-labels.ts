@@ -44,7 +44,8 @@ function divergenceText(snapshot: PartitionSnapshot): string {
     .flatMap(replicaView => {
       const divergent = divergentRecordsOf(replicaView)
       if (divergent === null) return []
-      // Only a leader knows the high watermark exactly.
+      // Only a (stale) leader knows its high watermark exactly. A follower's value lags, so some of
+      // its divergent records may have been committed without its knowledge.
       const uncommitted =
         replicaView.replica?.role === 'leader'
           ? 'None was acknowledged with acks=all.'

@@ -1,3 +1,7 @@
+/**
+ * Draws the log tail of each of a partition's replicas as a row of cells, with markers for the high
+ * watermark and other offsets.
+ */
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'
 import { count, counted } from '../format.ts'
@@ -12,11 +16,13 @@ import {
 } from './log-cells.ts'
 import { divergentRecordsOf, formatReplicaRole } from './log-labels.ts'
 
+/** A consumer group and its committed offset in this partition. */
 export interface Reader {
   readonly group: string
   readonly offset: number
 }
 
+/** The distance between the origins of adjacent cells, in pixels. */
 const pitch = 33
 const cellsMax = 20
 const characterPx = 6.6

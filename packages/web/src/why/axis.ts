@@ -28,7 +28,10 @@ export function computeTicks(
 
 export interface LabelRequest {
   readonly x: number
-  /** The end of a span. The label is placed inside the span, or before it with an arrow. */
+  /**
+   * Set for an event with a duration: the x coordinate where it ends. Its label is placed inside
+   * that span, or before it with an arrow.
+   */
   readonly endX?: number
   readonly label: string
 }

@@ -1,6 +1,6 @@
 /**
- * Layout of an incident's causal tree. Steps are in depth-first order, each followed by its
- * effects.
+ * Layout of an incident's causal tree. An incident is a group of related cluster events, and a step
+ * is one of those events. Steps are in depth-first order, each followed by its effects.
  */
 import { clock, duration } from '../format.ts'
 

@@ -1,3 +1,7 @@
+/**
+ * The timeline of the Why screen. Each lane is a horizontal row for one node or one kind of event.
+ * It shows instantaneous events as dots (marks), and conditions that last as bars (spans).
+ */
 import type { Lane, Mark, Span } from '@trimaran/diagnostics/lanes'
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
@@ -11,6 +15,7 @@ const lanePx = 27
 const topPx = 38
 const writesPx = 44
 
+/** The CSS classes for each severity (see style/6-drawings.css). */
 const backgroundClasses = { good: 'pale', plain: 'track', warn: 'thin', bad: 'hurt' }
 const textClasses = { good: 'teal', plain: 'ink', warn: 'amber', bad: 'red' }
 const ranks = { good: 0, plain: 1, warn: 2, bad: 3 }

@@ -1,3 +1,4 @@
+/** Shows an incident as a tree of causes and effects, in which each step is one cluster event. */
 import type { Incident, Step } from '@trimaran/diagnostics/incidents'
 import { partitionList } from '@trimaran/diagnostics/words'
 import type { VNode } from 'preact'
@@ -179,6 +180,7 @@ export function Detail({ incident: { steps }, step, command }: DetailProps): VNo
   const { event } = step
   const { topics = [], group, transactionalId } = event.about
   const cause = steps[computeCauseIndexes(steps)[steps.indexOf(step)] ?? -1]
+  // The ID of an event from the metadata log starts with `m` and its offset.
   const offset = /^m(\d+)\./.exec(event.id)?.[1]
   return (
     <section class="card detail" aria-label="Selected event">

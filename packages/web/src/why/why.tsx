@@ -1,3 +1,8 @@
+/**
+ * The Why screen, which groups the events in the nodes' journals into incidents and shows their
+ * causes. In its API response, `tellers` are the nodes whose journals were read, `silent` those
+ * that did not respond, and `unable` those without a journal.
+ */
 import type { VNode } from 'preact'
 import { useRef } from 'preact/hooks'
 import { type ResponseOf, asApiError, save, useApi } from '../api.ts'
