@@ -8,7 +8,7 @@ import type { Assets } from './environment.ts'
 
 type Files = ReadonlyMap<string, Uint8Array>
 
-const types: Readonly<Record<string, string>> = {
+const contentTypes: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
   '.js': 'text/javascript; charset=utf-8',
   '.css': 'text/css; charset=utf-8',
@@ -21,16 +21,16 @@ async function pageFiles(): Promise<Files> {
     const { buildPage } = (await import(builder)) as { buildPage(): Promise<{ files: Files }> }
     return (await buildPage()).files
   }
-  const folder = new URL('web/', import.meta.url)
-  const read = async (name: string) => [name, await readFile(new URL(name, folder))] as const
-  return new Map(await Promise.all((await readdir(folder)).map(read)))
+  const directory = new URL('web/', import.meta.url)
+  const read = async (name: string) => [name, await readFile(new URL(name, directory))] as const
+  return new Map(await Promise.all((await readdir(directory)).map(read)))
 }
 
 const buildAssets = (files: Files): Assets =>
   new Map(
     [...files].map(([name, body]) => [
       name === 'index.html' ? name : `assets/${name}`,
-      { type: types[extname(name)] ?? 'application/octet-stream', body },
+      { type: contentTypes[extname(name)] ?? 'application/octet-stream', body },
     ]),
   )
 

@@ -79,11 +79,11 @@ async function loadView(
   const sample = await sampler.latest()
   preferHealthyNodes(context.client, sample)
   const userMetadata = await fetchUserMetadata(context.client, names)
-  const isReported = [...sample.nodes.values()].some(
+  const nodesReportMinIsr = [...sample.nodes.values()].some(
     node =>
       !node.isUnresponsive && [...node.topics.values()].some(topic => topic.minInSyncReplicas >= 0),
   )
-  const minIsrByTopic = isReported
+  const minIsrByTopic = nodesReportMinIsr
     ? new Map()
     : await fetchMinIsrs(context.client, userMetadata.metadata.topics, names !== null)
   return new AuthorizedView(sampler, sample, userMetadata, minIsrByTopic)
@@ -154,7 +154,7 @@ export class AuthorizedView {
   readonly #canDescribeConfigs: boolean
   readonly #sampler: Sampler
   readonly #sample: Sample
-  readonly #requested: readonly TopicMetadata[]
+  readonly #requestedTopics: readonly TopicMetadata[]
   readonly #minIsrByTopic: ReadonlyMap<string, number>
 
   constructor(
@@ -166,7 +166,7 @@ export class AuthorizedView {
     this.#minIsrByTopic = minIsrByTopic
     this.#sampler = sampler
     this.#sample = sample
-    this.#requested = metadata.topics
+    this.#requestedTopics = metadata.topics
     this.topics = metadata.topics.filter(({ errorCode }) => errorCode === errorCodes.NONE)
     this.seesCluster = seesCluster
     this.#canDescribeConfigs = seesConfigs
@@ -243,7 +243,7 @@ export class AuthorizedView {
    * @throws ResponseError if the topic does not exist, or the user is not authorized to describe it
    */
   topic(name: string): TopicMetadata {
-    const topic = this.#requested.find(each => each.name === name)
+    const topic = this.#requestedTopics.find(each => each.name === name)
     const errorCode = topic?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     if (topic !== undefined && errorCode === errorCodes.NONE) return topic
     const isMissing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
@@ -271,21 +271,21 @@ export class AuthorizedView {
 
   statsOf(topic: TopicMetadata): TopicStats {
     const name = topic.name ?? ''
-    const parts = [...this.#sample.nodes].flatMap(([nodeId, node]) => {
-      const part = node.isUnresponsive ? undefined : node.topics.get(name)
-      return part?.topicId === topic.topicId
-        ? [{ ...part, nodeId, rates: node.rates.topics.get(name) as Rates }]
+    const nodeSamples = [...this.#sample.nodes].flatMap(([nodeId, node]) => {
+      const topicSample = node.isUnresponsive ? undefined : node.topics.get(name)
+      return topicSample?.topicId === topic.topicId
+        ? [{ ...topicSample, nodeId, rates: node.rates.topics.get(name) as Rates }]
         : []
     })
     const total = (key: 'sizeBytes' | 'leaderBytes' | 'leaderRecords'): number | null => {
-      const known = parts.map(each => each[key]).filter(value => value >= 0)
+      const known = nodeSamples.map(each => each[key]).filter(value => value >= 0)
       return known.length === 0 ? null : sum(known)
     }
     const configuredMinIsr = Math.min(
       this.#minIsrByTopic.get(name) ?? -1,
       topic.partitions[0]?.replicaNodes.length ?? 0,
     )
-    const minimum = Math.max(configuredMinIsr, ...parts.map(each => each.minInSyncReplicas))
+    const minimum = Math.max(configuredMinIsr, ...nodeSamples.map(each => each.minInSyncReplicas))
     const isMinIsrVisible =
       minimum >= 0 && allows(topic.topicAuthorizedOperations, 'describeConfigs')
     const underMinIsr = new Set<number>()
@@ -295,13 +295,15 @@ export class AuthorizedView {
       // than the sample.
       const isBelowMinimum =
         !isMinIsrVisible &&
-        parts.some(each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex))
+        nodeSamples.some(
+          each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex),
+        )
       const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
       if (isUnderMinIsr(partition, isMinIsrVisible ? minimum : null))
         underMinIsr.add(partitionIndex)
     }
     // Every node reports the remote size of the whole topic.
-    const remoteBytes = Math.max(-1, ...parts.map(each => each.remoteBytes))
+    const remoteBytes = Math.max(-1, ...nodeSamples.map(each => each.remoteBytes))
     return {
       minInSyncReplicas: isMinIsrVisible ? minimum : null,
       underMinIsr,
@@ -309,17 +311,19 @@ export class AuthorizedView {
       leaderBytes: this.seesCluster ? total('leaderBytes') : null,
       remoteBytes: this.seesCluster && remoteBytes >= 0 ? remoteBytes : null,
       records: total('leaderRecords'),
-      rates: sumRates(parts.map(each => each.rates)),
-      traffic: parts.flatMap(each => each.traffic ?? []),
+      rates: sumRates(nodeSamples.map(each => each.rates)),
+      traffic: nodeSamples.flatMap(each => each.traffic ?? []),
     }
   }
 
   /** The bytes of a topic on one node. */
   bytesOn(nodeId: NodeId, topic: TopicMetadata): number | null {
-    const part = this.seesCluster
+    const topicSample = this.seesCluster
       ? this.#sample.nodes.get(nodeId)?.topics.get(topic.name ?? '')
       : undefined
-    return part?.topicId === topic.topicId && part.sizeBytes >= 0 ? part.sizeBytes : null
+    return topicSample?.topicId === topic.topicId && topicSample.sizeBytes >= 0
+      ? topicSample.sizeBytes
+      : null
   }
 
   topicRateSeries(topic: TopicMetadata, spanMs: number, countMax: number): RateSeries {

@@ -63,12 +63,12 @@ export class HttpAdapter {
     const closed = new AbortController()
     const sizeBytes = Number(request.headers['content-length'] ?? 0)
     const rejection = this.#checkRequest(request, sizeBytes)
-    const weight = rejection === null ? 1 : 0
-    this.#requests += weight
-    this.#bodyBytes += weight * sizeBytes
+    const admittedCount = rejection === null ? 1 : 0
+    this.#requests += admittedCount
+    this.#bodyBytes += admittedCount * sizeBytes
     response.once('close', () => {
-      this.#requests -= weight
-      this.#bodyBytes -= weight * sizeBytes
+      this.#requests -= admittedCount
+      this.#bodyBytes -= admittedCount * sizeBytes
       closed.abort()
     })
     try {

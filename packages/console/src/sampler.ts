@@ -66,8 +66,8 @@ export class Sampler {
   readonly #scope: Scope
   readonly #nodeCurves = new Map<NodeId, RateHistory>()
   readonly #topicCurves = new Map<string, RateHistory>()
-  readonly #recent = new Map<NodeId, readonly NodeSample[]>()
-  #last: Sample | null = null
+  readonly #recentSamples = new Map<NodeId, readonly NodeSample[]>()
+  #lastSample: Sample | null = null
   #inFlight: Promise<Sample> | null = null
   #startedMs = -Infinity
   #requestedMs = -Infinity
@@ -80,10 +80,10 @@ export class Sampler {
 
   latest(): Promise<Sample> {
     this.#requestedMs = performance.now()
-    const last = this.#last
+    const last = this.#lastSample
     return last !== null && Date.now() - last.timeMs < sampleAgeMaxMs
       ? Promise.resolve(last)
-      : this.#next()
+      : this.#sampleOnce()
   }
 
   nodeHistory(nodeId: NodeId): RateHistory | undefined {
@@ -103,12 +103,12 @@ export class Sampler {
         performance.now() - this.#startedMs >= (isActive ? activeIntervalMs : seriesStepMs - 500)
       // An unreachable cluster leaves a gap in the curves. A request that finds no fresh sample
       // reports the error.
-      if (isDue) await this.#next().catch(() => {})
+      if (isDue) await this.#sampleOnce().catch(() => {})
       await sleep(250, undefined, { ref: false })
     }
   }
 
-  #next(): Promise<Sample> {
+  #sampleOnce(): Promise<Sample> {
     return (this.#inFlight ??= this.#takeSample().finally(() => (this.#inFlight = null)))
   }
 
@@ -116,7 +116,7 @@ export class Sampler {
     const { client } = this.#scope
     this.#startedMs = performance.now()
     const brokers = await registeredBrokers(client)
-    const before = this.#last?.nodes
+    const before = this.#lastSample?.nodes
     let metadata: Promise<Metadata> | undefined
     const sampleOne = async (connection: KafkaConnection, nodeId: NodeId): Promise<SampledNode> => {
       const earlier = before?.get(nodeId)
@@ -156,7 +156,7 @@ export class Sampler {
       quorum,
     }
     preferHealthyNodes(client, sample)
-    return (this.#last = sample)
+    return (this.#lastSample = sample)
   }
 
   /**
@@ -164,9 +164,9 @@ export class Sampler {
    * short a window.
    */
   #baselineFor(nodeId: NodeId, now: NodeSample): NodeSample | undefined {
-    const recent = this.#recent.get(nodeId) ?? []
+    const recent = this.#recentSamples.get(nodeId) ?? []
     const inWindow = recent.filter(each => now.timeMs - each.timeMs < rateSpanMs)
-    this.#recent.set(nodeId, [...inWindow, now])
+    this.#recentSamples.set(nodeId, [...inWindow, now])
     return inWindow[0] ?? recent.at(-1)
   }
 
@@ -207,7 +207,7 @@ export class Sampler {
     }
     if (answers.size === 0) return
     for (const key of this.#topicCurves.keys()) if (!byTopic.has(key)) this.#topicCurves.delete(key)
-    for (const byNode of [this.#nodeCurves, this.#recent])
+    for (const byNode of [this.#nodeCurves, this.#recentSamples])
       for (const id of byNode.keys())
         if (!brokers.some(each => each.nodeId === id)) byNode.delete(id)
     for (const [key, parts] of byTopic) {

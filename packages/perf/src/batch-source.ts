@@ -28,16 +28,16 @@ export class PreparedSource implements BatchSource {
   readonly #batches: readonly LoadBatch[]
   readonly #finalBatch: (recordCount: number) => PreparedBatch
   #recordsLeft: number
-  #next = 0
+  #nextBatchIndex = 0
 
   constructor(
     batches: readonly PreparedBatch[],
     records: number,
-    rest: (recordCount: number) => PreparedBatch,
+    finalBatch: (recordCount: number) => PreparedBatch,
   ) {
     this.#batches = batches.map(loadBatch)
     this.#recordsLeft = records
-    this.#finalBatch = rest
+    this.#finalBatch = finalBatch
   }
 
   get isDone(): boolean {
@@ -46,10 +46,11 @@ export class PreparedSource implements BatchSource {
 
   take(): LoadBatch | null {
     if (this.#recordsLeft <= 0) return null
-    let batch = this.#batches[this.#next] as LoadBatch
+    let batch = this.#batches[this.#nextBatchIndex] as LoadBatch
     if (batch.recordCount > this.#recordsLeft)
       batch = loadBatch(this.#finalBatch(this.#recordsLeft))
-    this.#next = this.#next + 1 === this.#batches.length ? 0 : this.#next + 1
+    this.#nextBatchIndex =
+      this.#nextBatchIndex + 1 === this.#batches.length ? 0 : this.#nextBatchIndex + 1
     this.#recordsLeft -= batch.recordCount
     return batch
   }
@@ -106,16 +107,16 @@ interface Queue {
 export class ScheduledSource implements BatchSource {
   readonly #options: ScheduleOptions
   readonly #queues: readonly Queue[]
-  #scheduled = 0
+  #scheduledCount = 0
   #startMs = 0
-  #records: number
+  #recordsMax: number
   #waitingBytes = 0
   #partition = 0
   #partitionBytes = 0
 
   constructor(options: ScheduleOptions) {
     this.#options = options
-    this.#records = options.records
+    this.#recordsMax = options.records
     this.#queues = Array.from({ length: options.partitions }, () => ({
       dueMs: [],
       values: [],
@@ -124,11 +125,11 @@ export class ScheduledSource implements BatchSource {
   }
 
   get isDone(): boolean {
-    return this.#scheduled >= this.#records && this.#waitingBytes === 0
+    return this.#scheduledCount >= this.#recordsMax && this.#waitingBytes === 0
   }
 
   stop(): void {
-    this.#records = Math.min(this.#records, this.#scheduled)
+    this.#recordsMax = Math.min(this.#recordsMax, this.#scheduledCount)
   }
 
   begin(nowMs: number): void {
@@ -141,22 +142,23 @@ export class ScheduledSource implements BatchSource {
    */
   advance(nowMs: number): number {
     const { intervalMs, values, createRecord } = this.#options
-    let dueMs = this.#startMs + this.#scheduled * intervalMs
+    let dueMs = this.#startMs + this.#scheduledCount * intervalMs
     while (
       dueMs <= nowMs &&
-      this.#scheduled < this.#records &&
+      this.#scheduledCount < this.#recordsMax &&
       this.#waitingBytes < waitingBytesMax
     ) {
-      const value = createRecord?.(dueMs) ?? (values[this.#scheduled % values.length] as Buffer)
-      const queue = this.#queues[this.#choose(value.length)] as Queue
+      const value =
+        createRecord?.(dueMs) ?? (values[this.#scheduledCount % values.length] as Buffer)
+      const queue = this.#queues[this.#choosePartition(value.length)] as Queue
       queue.dueMs.push(dueMs)
       queue.values.push(value)
       queue.bytes += value.length + recordOverheadBytes
       this.#waitingBytes += value.length + recordOverheadBytes
-      this.#scheduled++
-      dueMs = this.#startMs + this.#scheduled * intervalMs
+      this.#scheduledCount++
+      dueMs = this.#startMs + this.#scheduledCount * intervalMs
     }
-    let nextMs = this.#scheduled < this.#records ? dueMs : Infinity
+    let nextMs = this.#scheduledCount < this.#recordsMax ? dueMs : Infinity
     if (this.#waitingBytes >= waitingBytesMax) nextMs = nowMs + bufferFullBackoffMs
     if (this.#options.lingerMs > 0 && this.#waitingBytes > 0) {
       for (const queue of this.#queues) {
@@ -168,9 +170,9 @@ export class ScheduledSource implements BatchSource {
   }
 
   /** Returns the index of the partition for the next record. */
-  #choose(valueBytes: number): number {
+  #choosePartition(valueBytes: number): number {
     const { partitioner, partitions, batchBytes } = this.#options
-    if (partitioner === 'round-robin') return this.#scheduled % partitions
+    if (partitioner === 'round-robin') return this.#scheduledCount % partitions
     if (this.#partitionBytes >= batchBytes) {
       this.#partition = (this.#partition + 1) % partitions
       this.#partitionBytes = 0

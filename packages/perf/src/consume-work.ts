@@ -66,7 +66,7 @@ export class ConsumeWork implements Work {
     if (group !== undefined) {
       const starts = await this.#fetchOffsets(fromBeginning ? earliest : latest)
       for (const member of assignedIndexes(this.#options.members, this.#share))
-        this.#members.push(this.#member(group, member, starts))
+        this.#members.push(this.#createMember(group, member, starts))
       return
     }
     const starts = await this.#fetchOffsets(fromBeginning ? earliest : latest)
@@ -120,7 +120,7 @@ export class ConsumeWork implements Work {
     }
   }
 
-  #member(group: string, index: number, starts: ReadonlyMap<string, number>): GroupReader {
+  #createMember(group: string, index: number, starts: ReadonlyMap<string, number>): GroupReader {
     const settings = this.#settings as FetchSettings
     const { bootstrapServers, clientId, security, topics } = this.#options
     return new GroupReader({

@@ -12,7 +12,7 @@ import type { WorkShare, Work, WorkOutcome } from './work.ts'
 /** An acknowledged record that is not read within this time counts as lost. */
 const readTimeoutMs = 10_000
 /** The position of the scheduled send time in a value, which is also the length of the run id. */
-const timeAt = 8
+const sendTimeAt = 8
 
 /**
  * Produces and consumes records in the same thread, so that both timestamps come from one clock.
@@ -24,7 +24,7 @@ export class EndToEndWork implements Work {
   readonly #tally = new Tally()
   readonly #completion: PromiseWithResolvers<void>
   /** Each value starts with this random run id, followed by its scheduled send time. */
-  readonly #runId = randomBytes(timeAt)
+  readonly #runId = randomBytes(sendTimeAt)
   #consumer: LoadConsumer | null = null
   #isProduced = false
   #readTimer: NodeJS.Timeout | null = null
@@ -47,7 +47,7 @@ export class EndToEndWork implements Work {
   #value(dueMs: number): Buffer {
     const value = Buffer.alloc(this.#options.recordSizeBytes ?? stampBytes, 65)
     this.#runId.copy(value)
-    value.writeDoubleBE(dueMs, timeAt)
+    value.writeDoubleBE(dueMs, sendTimeAt)
     return value
   }
 
@@ -93,9 +93,9 @@ export class EndToEndWork implements Work {
   /** Counts a record if it belongs to this run. */
   #onValue(bytes: Uint8Array, at: number, length: number): void {
     if (length < stampBytes) return
-    for (let index = 0; index < timeAt; index++)
+    for (let index = 0; index < sendTimeAt; index++)
       if (bytes[at + index] !== this.#runId[index]) return
-    const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(timeAt)
+    const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(sendTimeAt)
     const nowMs = performance.now()
     this.#tally.count(1, length, dueMs)
     this.#tally.lastMs = nowMs

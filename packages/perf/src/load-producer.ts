@@ -38,7 +38,7 @@ export interface ProducerContext {
 interface PartitionState {
   readonly partition: number
   /** The partition's position in the source's list. */
-  readonly at: number
+  readonly sourceIndex: number
   nextSequence: number
   inFlight: number
   /**
@@ -116,9 +116,9 @@ export class LoadProducer {
       },
       onFatal: context.onFatal,
     })
-    this.#partitions = partitions.map((partition, at) => ({
+    this.#partitions = partitions.map((partition, sourceIndex) => ({
       partition,
-      at,
+      sourceIndex,
       nextSequence: 0,
       inFlight: 0,
       nodeId: -1,
@@ -203,7 +203,9 @@ export class LoadProducer {
       }
       connection.socket = socket
       // Allocate new header buffers, since the previous socket may still reference the old ones.
-      connection.freeSlots = Array.from({ length: this.#options.maxInFlight }, () => this.#slot())
+      connection.freeSlots = Array.from({ length: this.#options.maxInFlight }, () =>
+        this.#createSlot(),
+      )
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       this.#context.tally.error('disconnected')
@@ -213,7 +215,7 @@ export class LoadProducer {
     }
   }
 
-  #slot(): RequestSlot {
+  #createSlot(): RequestSlot {
     const partitions = Math.min(this.#options.partitionsPerRequest, this.#partitions.length)
     const bytes = this.#options.format.headBytesMax(partitions, BATCH_OVERHEAD)
     return { head: Buffer.allocUnsafeSlow(bytes), correlationId: 0, sentMs: 0, batches: [] }
@@ -247,7 +249,7 @@ export class LoadProducer {
       if (bytes > 0 && bytes + this.#options.batchBytes > requestBytesMax) break
       const state = partitions[(connection.cursor + step) % partitions.length] as PartitionState
       if (state.inFlight > 0 && state.nodeId !== connection.nodeId) continue
-      const pending = this.#next(state, nowMs)
+      const pending = this.#nextBatch(state, nowMs)
       if (pending === null) continue
       batches.push(pending)
       bytes += pending.batch.sizeBytes
@@ -258,10 +260,10 @@ export class LoadProducer {
     return batches
   }
 
-  #next(state: PartitionState, nowMs: number): PendingBatch | null {
+  #nextBatch(state: PartitionState, nowMs: number): PendingBatch | null {
     if (state.retryQueue.length > 0)
       return state.inFlight > 0 ? null : (state.retryQueue.shift() ?? null)
-    const batch = this.#source.take(state.at, state.nextSequence, nowMs)
+    const batch = this.#source.take(state.sourceIndex, state.nextSequence, nowMs)
     if (batch === null) return null
     const sequence = state.nextSequence
     state.nextSequence = sequenceAfter(sequence, batch.recordCount)

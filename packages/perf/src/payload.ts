@@ -17,7 +17,7 @@ const randomValuesBytes = 1024 * 1024
  */
 export const recordOverheadBytes = 14
 /** Kafka's safety factor for estimating the compression ratio. */
-const ratioAllowance = 1.05
+const compressionRatioSafetyFactor = 1.05
 
 export interface PayloadOptions {
   readonly recordSizeBytes?: number | undefined
@@ -93,7 +93,7 @@ export function prepareBatches(
     const sample = PreparedBatch.of(valuesForBatch(values, 0, batchBytes), timestampMs, compression)
     bytesMax = Math.max(
       batchBytes,
-      (batchBytes * sample.payloadBytes) / sample.sizeBytes / ratioAllowance,
+      (batchBytes * sample.payloadBytes) / sample.sizeBytes / compressionRatioSafetyFactor,
     )
   }
   const batches: PreparedBatch[] = []

@@ -68,10 +68,10 @@ export class ProduceWork implements Work {
     for (const producer of assignedIndexes(this.#options.producers, this.#share)) {
       const identity = await this.cluster.identity(this.#options.idempotence, topic)
       const source = isThrottled
-        ? this.#schedule(producer, identity, values, partitions.length)
+        ? this.#scheduledSource(producer, identity, values, partitions.length)
         : this.#preparedSource(producer, identity, values, batches)
       this.#sources.push(source)
-      this.#producers.push(this.#producer(format, source, partitions))
+      this.#producers.push(this.#createProducer(format, source, partitions))
     }
     await Promise.all(this.#producers.map(producer => producer.open()))
   }
@@ -95,7 +95,7 @@ export class ProduceWork implements Work {
     )
   }
 
-  #schedule(
+  #scheduledSource(
     producer: number,
     identity: ProducerIdentity,
     values: readonly Buffer[],
@@ -119,7 +119,7 @@ export class ProduceWork implements Work {
     return source
   }
 
-  #producer(
+  #createProducer(
     format: ProduceFormat,
     source: BatchSource,
     partitions: readonly number[],

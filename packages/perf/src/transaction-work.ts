@@ -29,7 +29,7 @@ export class TransactionWork implements Work {
   #values: readonly Buffer[] = []
   #partitions: readonly number[] = []
   #startedMs = 0
-  #taken = 0
+  #sentCount = 0
   #isStopped = false
 
   constructor(options: CheckedProduce, transactions: Transactions) {
@@ -62,7 +62,7 @@ export class TransactionWork implements Work {
 
   get #recordsLeft(): number {
     if (this.#isStopped || performance.now() >= this.#tally.untilMs) return 0
-    return (this.#options.numRecords ?? Infinity) - this.#taken
+    return (this.#options.numRecords ?? Infinity) - this.#sentCount
   }
 
   async #run(producer: TransactionalProducer): Promise<void> {
@@ -82,17 +82,17 @@ export class TransactionWork implements Work {
       const nowMs = performance.now()
       const left = this.#recordsLeft
       if (left === 0 || nowMs >= untilMs) return
-      const dueMs = throughput > 0 ? this.#startedMs + this.#taken * intervalMs : nowMs
+      const dueMs = throughput > 0 ? this.#startedMs + this.#sentCount * intervalMs : nowMs
       if (dueMs > nowMs) {
         await sleep(Math.min(dueMs, untilMs) - nowMs)
         continue
       }
       const due = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left
-      const values = valuesForBatch(this.#values, this.#taken, batchBytes).slice(
+      const values = valuesForBatch(this.#values, this.#sentCount, batchBytes).slice(
         0,
         Math.min(due, left),
       )
-      this.#taken += values.length
+      this.#sentCount += values.length
       this.#tally.requests++
       await producer.send(
         topic,

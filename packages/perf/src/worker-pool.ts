@@ -56,10 +56,10 @@ export class WorkerPool {
     this.#options = options
     this.#members = group.members
     this.#stopsTogether = group.stopsTogether
-    this.#threads = assignments.map(assignment => this.#thread(assignment))
+    this.#threads = assignments.map(assignment => this.#spawnThread(assignment))
   }
 
-  #thread(assignment: Assignment): Thread {
+  #spawnThread(assignment: Assignment): Thread {
     const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'worker')), {
       workerData: assignment,
       execArgv: [],
@@ -147,7 +147,7 @@ export class WorkerPool {
       await Promise.all(this.#threads.map(({ ready }) => ready.promise))
       this.#startedMs = performance.timeOrigin + performance.now()
       this.#notifyAll('start')
-      progress = this.#report()
+      progress = this.#startProgressReports()
       await Promise.all(this.#threads.map(({ done }) => done.promise))
       return {
         outcomes: this.#outcomes,
@@ -162,7 +162,7 @@ export class WorkerPool {
     }
   }
 
-  #report(): NodeJS.Timeout | null {
+  #startProgressReports(): NodeJS.Timeout | null {
     const { onProgress } = this.#options
     if (onProgress === undefined) return null
     const startMs = performance.now()

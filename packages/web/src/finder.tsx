@@ -30,11 +30,11 @@ function useSearchResults(searchText: string) {
 
 function Finder({ onClose }: { readonly onClose: () => void }): VNode {
   const [text, setText] = useState('')
-  const [at, setAt] = useState(0)
+  const [selectedIndex, setSelectedIndex] = useState(0)
   const [isEntered, setEntered] = useState(false)
   const searchText = text.trim().toLowerCase()
   const { places, isCurrent, note } = useSearchResults(searchText)
-  const chosen = Math.min(at, places.length - 1)
+  const chosen = Math.min(selectedIndex, places.length - 1)
   const navigate = (index: number): void => {
     const found = places[index]
     if (found === undefined) return
@@ -56,7 +56,7 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
     if (step === undefined || event.isComposing) return
     event.preventDefault()
     if (step === 0) setEntered(true)
-    else if (places.length > 0) setAt((chosen + step + places.length) % places.length)
+    else if (places.length > 0) setSelectedIndex((chosen + step + places.length) % places.length)
   }
   return (
     <Dialog title="Go to anything" class="finder" hidesTitle onClose={onClose}>
@@ -74,7 +74,7 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
         onKeyDown={onKeyDown}
         onInput={event => {
           setText(event.currentTarget.value)
-          setAt(0)
+          setSelectedIndex(0)
         }}
       />
       <ul id="places" role="listbox" aria-label="Results" hidden={places.length === 0}>
@@ -84,7 +84,7 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
             role="option"
             aria-selected={index === chosen}
             onClick={() => navigate(index)}
-            onPointerMove={() => setAt(index)}
+            onPointerMove={() => setSelectedIndex(index)}
           >
             <UserText>{label.slice(0, 200)}</UserText>
             <small>{kind}</small>

@@ -23,9 +23,9 @@ const transactions = get({
   input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
   async handle({ client }, { search, ...page }) {
     const round = new NodeRound(client)
-    const survey = await findBlockingTransactions(round, (await round.metadata(null)).topics)
-    const open = new Map(survey.open.map(each => [each.transactionalId, each]))
-    const rows = survey.listed
+    const blocking = await findBlockingTransactions(round, (await round.metadata(null)).topics)
+    const open = new Map(blocking.open.map(each => [each.transactionalId, each]))
+    const rows = blocking.listed
       .filter(each => each.transactionalId.toLowerCase().includes(search.toLowerCase()))
       .map(each => {
         const openTransaction = open.get(each.transactionalId)
@@ -44,7 +44,7 @@ const transactions = get({
           (a.startedMs ?? Number.MAX_VALUE) - (b.startedMs ?? Number.MAX_VALUE) ||
           (a.transactionalId < b.transactionalId ? -1 : 1),
       )
-    const holds = survey.holds
+    const holds = blocking.holds
       .toSorted((a, b) => Number(b.hangs) - Number(a.hangs) || byPartition(a, b))
       .map(({ producer, ...hold }) => ({
         ...hold,
@@ -56,7 +56,7 @@ const transactions = get({
       /** The open transactions that block the last stable offset of a partition. */
       holds: holds.slice(0, rowsMax),
       holdCount: holds.length,
-      isComplete: survey.isComplete,
+      isComplete: blocking.isComplete,
       /** The unresponsive nodes. */
       silent: round.silent,
       atMs: Date.now(),
@@ -72,10 +72,12 @@ const producers = get({
     const topics = [await client.topic(topic)]
     const found = await describeLeaderProducers(round, [...partitionsWithLeaders(topics).values()])
     if (found.deniedTopics.size > 0) throw permissionDenied(['read', 'topic', topic])
-    const survey = await findBlockingTransactions(round, topics)
-    const ids = new Map(survey.listed.map(each => [each.producerId, each.transactionalId]))
+    const blocking = await findBlockingTransactions(round, topics)
+    const ids = new Map(blocking.listed.map(each => [each.producerId, each.transactionalId]))
     const hanging = new Set(
-      survey.holds.filter(each => each.hangs).map(each => `${each.partition} ${each.startOffset}`),
+      blocking.holds
+        .filter(each => each.hangs)
+        .map(each => `${each.partition} ${each.startOffset}`),
     )
     const rows = found.producers
       .map(({ coordinatorEpoch: _, ...each }) => ({

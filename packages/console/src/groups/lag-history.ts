@@ -59,14 +59,14 @@ export class LagHistory {
     const entries = groups.flatMap(({ groupId, partitions }) =>
       Array.from(
         Map.groupBy(partitions ?? [], each => each.topic),
-        ([topic, places]) => [toHistoryKey(groupId, topic), places] as const,
+        ([topic, topicPartitions]) => [toHistoryKey(groupId, topic), topicPartitions] as const,
       ),
     )
     const count = Math.min(seriesMax, Math.max(entries.length, this.#series.size))
     const pointsPerSeries = Math.min(pointsPerSeriesMax, Math.floor(pointsMax / count))
-    for (const [key, places] of entries.slice(0, seriesMax)) {
+    for (const [key, topicPartitions] of entries.slice(0, seriesMax)) {
       const series = this.#series.get(key) ?? { points: [], stalls: new Map() }
-      if (!appendPoint(series, places, atMs)) continue
+      if (!appendPoint(series, topicPartitions, atMs)) continue
       this.#series.delete(key)
       this.#series.set(key, series)
     }
@@ -113,16 +113,16 @@ export class LagHistory {
     if (nowMs - fromMs < trendWindowMinMs) return null
     const seconds = (nowMs - fromMs) / 1000
     const half = points.length / 2
-    let [older, newer] = [Infinity, Infinity]
+    let [olderLagMin, newerLagMin] = [Infinity, Infinity]
     for (const [at, { lag }] of points.entries()) {
-      if (at < half) older = Math.min(older, lag)
-      else newer = Math.min(newer, lag)
+      if (at < half) olderLagMin = Math.min(olderLagMin, lag)
+      else newerLagMin = Math.min(newerLagMin, lag)
     }
     const read = (points.at(-1)?.committed ?? 0) - (points[0]?.committed ?? 0)
     return {
-      lagPerSecond: (newer - older) / ((seconds * half) / (points.length - 1)),
+      lagPerSecond: (newerLagMin - olderLagMin) / ((seconds * half) / (points.length - 1)),
       readPerSecond: Math.max(0, read) / seconds,
-      lagMin: newer,
+      lagMin: newerLagMin,
     }
   }
 }

@@ -75,12 +75,12 @@ export const listGroups = (context: RequestContext, query: GroupQuery = {}): Pro
  */
 async function listGroupRows(
   client: ClusterClient,
-  watch: GroupMonitor,
+  monitor: GroupMonitor,
   { search = '', topic, order = 'worst', offset = 0, limit = 100 }: GroupQuery = {},
 ): Promise<GroupList> {
   const startedMs = performance.now()
-  const snapshot = await watch.snapshotAll(client)
-  const lagView = new GroupLagView(client, watch, snapshot)
+  const snapshot = await monitor.snapshotAll(client)
+  const lagView = new GroupLagView(client, monitor, snapshot)
   const searchText = search.toLowerCase()
   const groups = snapshot.groups
     .filter(({ groupId }) => groupId.toLowerCase().includes(searchText))
@@ -141,14 +141,14 @@ const groupLag = (lags: readonly Lag[]): Lag =>
  * this user.
  */
 export class GroupLagView {
-  readonly #watch: GroupMonitor
+  readonly #monitor: GroupMonitor
   readonly #ages: ReturnType<GroupMonitor['getTimeLagCache']>
   readonly #snapshot: GroupSnapshot
   readonly #partitionCounts: ReadonlyMap<string | null, number>
 
-  constructor(client: ClusterClient, watch: GroupMonitor, snapshot: GroupSnapshot) {
-    this.#watch = watch
-    this.#ages = watch.getTimeLagCache(client)
+  constructor(client: ClusterClient, monitor: GroupMonitor, snapshot: GroupSnapshot) {
+    this.#monitor = monitor
+    this.#ages = monitor.getTimeLagCache(client)
     this.#snapshot = snapshot
     this.#partitionCounts = new Map(
       snapshot.topics.map(each => [each.name, each.partitions.length]),
@@ -157,7 +157,7 @@ export class GroupLagView {
 
   async lookUpAges(groups: readonly SurveyedGroup[], perGroupMax: number): Promise<void> {
     const { atMs, round } = this.#snapshot
-    const { history } = this.#watch
+    const { history } = this.#monitor
     const groupPartitions = groups.flatMap(({ groupId, partitions }): UnreadPartition[] => {
       const stillMs = (groupPartition: GroupPartition): number =>
         history.stalledMs(groupId, groupPartition, atMs)
@@ -190,7 +190,7 @@ export class GroupLagView {
       lagMax,
       unread,
       age,
-      stillMs: this.#watch.history.stalledMs(groupId, groupPartition, atMs),
+      stillMs: this.#monitor.history.stalledMs(groupId, groupPartition, atMs),
       // `isHeld` (blocked by an open transaction) and `overtaken` (deleted before consumption) both
       // tolerate one offset, because many clients commit just before a transaction marker.
       isHeld: stable !== null && stable < (end ?? 0) && (offset ?? 0) >= stable - 1,
@@ -199,7 +199,7 @@ export class GroupLagView {
   }
 
   buildLagCurve(group: SurveyedGroup, spanMs: number, steps: number) {
-    const { history } = this.#watch
+    const { history } = this.#monitor
     const curve = history.curve(group.groupId, topicsOf(group), this.#snapshot.atMs, spanMs, steps)
     return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
   }
@@ -217,7 +217,7 @@ export class GroupLagView {
     const topics = owned.size > 0 ? [...owned] : topicsOf(group)
     const consumed =
       owned.size > 0 ? groupPartitions.filter(each => owned.has(each.topic)) : groupPartitions
-    const trend = this.#watch.history.trend(group.groupId, topics, this.#snapshot.atMs)
+    const trend = this.#monitor.history.trend(group.groupId, topics, this.#snapshot.atMs)
     const isIdle = consumesOnlyOtherTopics && groupPartitions.length > 0
     return {
       trend,

@@ -16,7 +16,7 @@ export interface UnreadPartition extends GroupPartition {
  */
 const bytesPerLeaderMax = 2 * 1024 * 1024
 /** One request starts no further lookups after this long. */
-const lookUpMsMax = 200
+const lookupTimeoutMs = 200
 /**
  * How long an age is cached for a group whose committed offset advances. Without caching, such a
  * group would need a new lookup for every request.
@@ -56,7 +56,7 @@ export class TimeLagCache {
     const fetchedAtMs = (groupPartition: UnreadPartition): number =>
       this.#entries.get(toCacheKey(groupPartition, groupPartition.groupId))?.atMs ?? 0
     const expired = groupPartitions.filter(each => this.#isExpired(each, nowMs))
-    const untilMs = performance.now() + lookUpMsMax
+    const untilMs = performance.now() + lookupTimeoutMs
     const deniedTopics = new Set<string>()
     await queryLeaders(
       expired.toSorted((a, b) => fetchedAtMs(a) - fetchedAtMs(b)),

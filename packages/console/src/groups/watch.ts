@@ -57,10 +57,10 @@ export class GroupMonitor {
 
   async takeSnapshot(client: ClusterClient, groupId?: string): Promise<GroupSnapshot> {
     const round = new NodeRound(client)
-    const survey = await describeAllGroups(round, groupId)
+    const described = await describeAllGroups(round, groupId)
     const atMs = this.#nowMs()
-    this.history.record(survey.groups, atMs)
-    return { ...survey, atMs, round }
+    this.history.record(described.groups, atMs)
+    return { ...described, atMs, round }
   }
 
   /**

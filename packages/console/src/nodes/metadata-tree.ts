@@ -30,7 +30,7 @@ export interface TreeNode extends Page<{ readonly name: string; readonly hasChil
   readonly value: unknown
 }
 
-const folder = (children: Readonly<Record<string, Entry>>): Entry => ({
+const directory = (children: Readonly<Record<string, Entry>>): Entry => ({
   children: () => Object.entries(children),
 })
 
@@ -40,13 +40,13 @@ function topicEntry({ topicId, partitions }: TopicMetadata): Entry {
     children: () =>
       ordered().map(({ partitionIndex, leaderId, leaderEpoch, isrNodes }) => [
         String(partitionIndex),
-        folder({
+        directory({
           state: { value: () => ({ leader: leaderId, leader_epoch: leaderEpoch, isr: isrNodes }) },
         }),
       ]),
   }
   return {
-    ...folder({ partitions: states }),
+    ...directory({ partitions: states }),
     value: () => ({
       topic_id: topicId,
       partitions: Object.fromEntries(
@@ -107,15 +107,15 @@ function buildRootEntry(context: RequestContext, view: AuthorizedView): Entry {
         { value: () => ({ awaited_brokers: parts.map(each => each.nodeId) }) },
       ],
     )
-  return folder({
-    admin: folder({ delete_topics: { children: deleted } }),
-    brokers: folder({
+  return directory({
+    admin: directory({ delete_topics: { children: deleted } }),
+    brokers: directory({
       fenced: brokers(view.brokers.filter(each => each.isFenced)),
       ids: brokers(live),
       topics: topics(topicEntry),
     }),
-    cluster: folder({ id: { value: () => ({ id: view.clusterId }) } }),
-    config: folder({
+    cluster: directory({ id: { value: () => ({ id: view.clusterId }) } }),
+    config: directory({
       brokers: {
         children: () =>
           configured.map(([name, id]) => [name, configEntry(context, brokerResource(id), view)]),

@@ -15,7 +15,7 @@ import { paginate, type Input, type paging } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import { largestReplicaBytes, fetchReplicaSizes, type Sizes } from './sizes.ts'
 
-const isScheduledKey = 'auto.leader.rebalance.enable'
+const autoRebalanceKey = 'auto.leader.rebalance.enable'
 const intervalKey = 'leader.imbalance.check.interval.seconds'
 const unpreferredShownMax = 20
 
@@ -48,7 +48,7 @@ export const nodeIdsOf = ({ brokers }: Metadata): number[] =>
 
 /** Returns an empty map if the node is unresponsive or denies the user DescribeConfigs. */
 async function fetchBrokerConfigs(round: NodeRound, nodeId: number) {
-  const keys = [...rateKeys, isScheduledKey, intervalKey]
+  const keys = [...rateKeys, autoRebalanceKey, intervalKey]
   const results = await round.request(nodeId, node =>
     describeConfigs(node, [brokerResource(String(nodeId))], { keys }),
   )
@@ -146,7 +146,7 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
       schedule === undefined
         ? null
         : {
-            isOn: schedule.get(isScheduledKey) === 'true',
+            isOn: schedule.get(autoRebalanceKey) === 'true',
             intervalMs: Number(schedule.get(intervalKey)) * 1000,
           },
     /** The reason why the user may not make changes, or null. */

@@ -143,7 +143,7 @@ export class DecompressedBatch {
     if (cursor.headerCount > 0)
       cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
         const key = this.#bytes.toString('utf8', keyAt, keyAt + keyLength)
-        headers.push({ key, value: this.#part(valueAt, valueLength) })
+        headers.push({ key, value: this.#sliceOrNull(valueAt, valueLength) })
       })
     return {
       offset: baseOffset + cursor.offsetDelta,
@@ -151,13 +151,13 @@ export class DecompressedBatch {
         timestampType === 'logAppendTime'
           ? maxTimestampMs
           : baseTimestampMs + cursor.timestampDelta,
-      key: this.#part(cursor.keyAt, cursor.keyLength),
-      value: this.#part(cursor.valueAt, cursor.valueLength),
+      key: this.#sliceOrNull(cursor.keyAt, cursor.keyLength),
+      value: this.#sliceOrNull(cursor.valueAt, cursor.valueLength),
       headers,
     }
   }
 
-  #part(at: number, length: number): Buffer | null {
+  #sliceOrNull(at: number, length: number): Buffer | null {
     return length < 0 ? null : this.#bytes.subarray(at, at + length)
   }
 }

@@ -227,9 +227,9 @@ function decodeInternal(topic: string, record: StoredRecord, part: Part): Decode
   }
   try {
     const json = JSON.stringify(fields(), function (this: Record<string, unknown>, name, value) {
-      const fallback = this[name]
-      return fallback instanceof Uint8Array
-        ? Buffer.from(fallback).toString('base64')
+      const original = this[name]
+      return original instanceof Uint8Array
+        ? Buffer.from(original).toString('base64')
         : (value as unknown)
     })
     return { format: 'kafka', json, schema: null, problem: null }

@@ -45,7 +45,7 @@ export type ExportLine =
 
 const asText = { keyEncoding: 'text', valueEncoding: 'text' } as const
 /** Exported text is buffered up to this length before it is sent as one response line. */
-const lineLength = 256 * 1024
+const textPerLineMax = 256 * 1024
 
 export async function* exportRecords(
   context: RequestContext,
@@ -55,7 +55,7 @@ export async function* exportRecords(
   const { topic, format } = input
   const matcher = new Matcher(input.filter)
   const log = await openForReading(context, topic)
-  const opened = await resolveRange(log, remainingRange(input), false)
+  const range = await resolveRange(log, remainingRange(input), false)
   const formatExportLine = (scanned: ScannedRecord, filterRecord: FilterRecord): string | null => {
     const { partition, record } = scanned
     // Limit the size: one byte may need six characters in JSON, and the line is copied twice before
@@ -83,20 +83,20 @@ export async function* exportRecords(
       signal: context.signal,
       budget: { ...budget, rows: input.limit },
     },
-    opened.spans,
+    range.spans,
   )
   let text = format === 'csv' && input.cursor === undefined ? formatCsvHeader(matcher.columns) : ''
   let [rows, reportedMs] = [0, 0]
   for await (const lines of scan.steps()) {
     text += lines.join('')
     rows += lines.length
-    if (text.length < lineLength && scan.tookMs - reportedMs < progressMs) continue
+    if (text.length < textPerLineMax && scan.tookMs - reportedMs < progressMs) continue
     yield { kind: 'text', text, rows }
     ;[text, rows, reportedMs] = ['', 0, scan.tookMs]
   }
   yield { kind: 'text', text, rows }
   for (const sentence of matcher.takeNotices()) scan.notice(sentence)
-  yield computeSearchEnd(scan, opened, log, false)
+  yield computeSearchEnd(scan, range, log, false)
 }
 
 /** Converts the range covered by a search into the range that the export still has to read. */

@@ -83,7 +83,7 @@ export function pathText({ root, steps }: Path): string {
 
 class Parser {
   readonly #text: string
-  #at = 0
+  #position = 0
 
   constructor(text: string) {
     this.#text = text
@@ -92,7 +92,7 @@ class Parser {
   parseAll(): Condition {
     const condition = this.#parseJunction('or', 0)
     this.#skipSpace()
-    if (this.#at < this.#text.length) this.#fail('"and", "or" or the end')
+    if (this.#position < this.#text.length) this.#fail('"and", "or" or the end')
     return condition
   }
 
@@ -125,12 +125,12 @@ class Parser {
   }
 
   #path(): Path {
-    const start = this.#at
+    const start = this.#position
     // Column titles in the web console omit `value`, so a path may omit it too.
     const name = this.#text[start] === '.' ? 'value' : this.#take(namePattern)
     const root = roots.find(each => each === name)
     if (root === undefined) {
-      this.#at = start
+      this.#position = start
       const guess = name === null ? '' : `, such as value.${name}`
       return this.#fail(`a path that starts with ${roots.join(', ')}${guess}`)
     }
@@ -159,14 +159,14 @@ class Parser {
 
   #literalFor({ root }: Path): Literal {
     this.#skipSpace()
-    const start = this.#at
+    const start = this.#position
     const literal = this.#literal()
     if (literal.type === 'number' || root === 'key' || root === 'value' || root === 'headers')
       return literal
     // A filter must mean the same on every node, whatever the node's time zone is.
     const timeMs = root === 'time' ? parseTimestamp(literal.text, 'utc') : null
     if (timeMs !== null) return { type: 'number', text: String(timeMs) }
-    this.#at = start
+    this.#position = start
     return this.#fail(root === 'time' ? 'a time such as 2026-12-01T10:00' : 'a number')
   }
 
@@ -180,36 +180,36 @@ class Parser {
   }
 
   #string(): string | null {
-    const start = this.#at
+    const start = this.#position
     if (this.#text[start] !== '"' && this.#text[start] !== "'") return null
     const quoted = this.#take(stringPattern) ?? this.#fail('a string with a closing quote')
     if (quoted.startsWith("'")) return quoted.slice(1, -1)
     try {
       return JSON.parse(quoted) as string
     } catch {
-      this.#at = start
+      this.#position = start
       return this.#fail("a string with valid JSON escapes, or one in 'single quotes'")
     }
   }
 
   #acceptKeyword(word: string): boolean {
     this.#skipSpace()
-    const start = this.#at
+    const start = this.#position
     if (this.#take(namePattern)?.toLowerCase() === word) return true
-    this.#at = start
+    this.#position = start
     return false
   }
 
   #acceptCharacter(symbol: string): boolean {
-    if (this.#text[this.#at] !== symbol) return false
-    this.#at++
+    if (this.#text[this.#position] !== symbol) return false
+    this.#position++
     return true
   }
 
   #take(pattern: RegExp): string | null {
-    pattern.lastIndex = this.#at
+    pattern.lastIndex = this.#position
     const found = pattern.exec(this.#text)?.[0] ?? null
-    this.#at += found?.length ?? 0
+    this.#position += found?.length ?? 0
     return found
   }
 
@@ -218,9 +218,11 @@ class Parser {
   }
 
   #fail(expected: string): never {
-    const rest = this.#text.slice(this.#at)
+    const rest = this.#text.slice(this.#position)
     const location =
-      rest === '' ? 'at the end' : `at character ${this.#at + 1}, before “${rest.slice(0, 20)}”`
+      rest === ''
+        ? 'at the end'
+        : `at character ${this.#position + 1}, before “${rest.slice(0, 20)}”`
     throw new FilterError(`Invalid filter ${location}: expected ${expected}.`)
   }
 }

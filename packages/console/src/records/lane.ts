@@ -92,7 +92,7 @@ export class Lane<Row> {
   #low: number
   #high: number
   /** The read position. */
-  #at: number
+  #position: number
   /**
    * The position just past the last record or marker. The read position may be further along, past
    * empty offsets.
@@ -116,7 +116,7 @@ export class Lane<Row> {
     this.#span = span
     this.#low = span.from
     this.#high = span.to
-    this.#at = this.#boundary = span.at
+    this.#position = this.#boundary = span.at
     this.#stable = bounds.stable
     this.#narrowTo(bounds)
   }
@@ -125,8 +125,8 @@ export class Lane<Row> {
     this.#stable = stable
     this.#high = Math.max(this.#span.from, Math.min(this.#high, end))
     this.#low = Math.min(Math.max(this.#low, start), this.#high)
-    const at = Math.min(Math.max(this.#at, this.#low), this.#high)
-    if (at !== this.#at) this.#at = this.#boundary = at
+    const at = Math.min(Math.max(this.#position, this.#low), this.#high)
+    if (at !== this.#position) this.#position = this.#boundary = at
   }
 
   get hasRow(): boolean {
@@ -138,7 +138,7 @@ export class Lane<Row> {
   }
 
   get #isAtEnd(): boolean {
-    return this.#scan.isBackward ? this.#at <= this.#low : this.#at >= this.#high
+    return this.#scan.isBackward ? this.#position <= this.#low : this.#position >= this.#high
   }
 
   /** The time of the next row, or else of the last record that was read; null before the first. */
@@ -149,7 +149,10 @@ export class Lane<Row> {
   /** The span, with `at` advanced only past the rows that were consumed. */
   get span(): Span {
     const end = this.#scan.isBackward ? this.#span.from : this.#span.to
-    return { ...this.#span, at: this.#buffered[0]?.boundary ?? (this.#isAtEnd ? end : this.#at) }
+    return {
+      ...this.#span,
+      at: this.#buffered[0]?.boundary ?? (this.#isAtEnd ? end : this.#position),
+    }
   }
 
   /** The number of records scanned within `span`. */
@@ -178,14 +181,14 @@ export class Lane<Row> {
   }
 
   #moveTo(offset: number): void {
-    this.#at = this.#scan.isBackward
-      ? Math.max(this.#low, Math.min(this.#at, offset))
-      : Math.min(this.#high, Math.max(this.#at, offset))
+    this.#position = this.#scan.isBackward
+      ? Math.max(this.#low, Math.min(this.#position, offset))
+      : Math.min(this.#high, Math.max(this.#position, offset))
   }
 
   async #fetch(): Promise<void> {
     const { log, isBackward, fetchBytes: maxBytes } = this.#scan
-    const at = this.#at
+    const at = this.#position
     const isStable = isBackward ? at <= this.#stable : at < this.#stable
     const floor = isStable ? this.#low : Math.max(this.#low, this.#stable)
     const offset = isBackward ? Math.max(floor, at - this.#windowOffsets) : at
@@ -231,8 +234,8 @@ export class Lane<Row> {
       this.#advanceBoundary(Math.max(baseOffset, this.#low), Math.min(lastOffset + 1, this.#high))
       this.#reachedMs = maxTimestampMs
     } else {
-      const first = records.indexOf(isBackward ? this.#low : this.#at)
-      const count = records.indexOf(isBackward ? this.#at : this.#high) - first
+      const first = records.indexOf(isBackward ? this.#low : this.#position)
+      const count = records.indexOf(isBackward ? this.#position : this.#high) - first
       for (let done = 0; done < count; done++) {
         if (this.#weight >= this.#scan.capacity) return false
         const pending = this.#scanRecord(

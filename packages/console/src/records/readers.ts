@@ -35,5 +35,8 @@ export async function groupsByProgress(
       total: matching.length,
     }
   }
-  return { past: readers(at => at > offset), before: readers(at => at <= offset) }
+  return {
+    past: readers(committed => committed > offset),
+    before: readers(committed => committed <= offset),
+  }
 }

@@ -138,8 +138,8 @@ export async function lastChanges(
   const election = events.findLast(event => event.kind === 'quorum.leader')
   return {
     nowMs: Date.now(),
-    partitions: partitions.flatMap(({ partitionIndex: at }) =>
-      at >= offset && at < offset + limit ? findLastChange(at) : [],
+    partitions: partitions.flatMap(({ partitionIndex: index }) =>
+      index >= offset && index < offset + limit ? findLastChange(index) : [],
     ),
     election:
       election === undefined

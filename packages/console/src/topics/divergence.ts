@@ -14,10 +14,10 @@ export function findDivergence(replica: NodeReplica, leader: NodeReplica | null)
       leader.epochs.some(each => each.epoch < epoch) &&
       !leader.epochs.some(each => each.epoch === epoch)
     if (isSkipped) return startOffset
-    const leadersEnd =
+    const leaderEpochEndOffset =
       leader.epochs.find(each => each.epoch > epoch)?.startOffset ?? leader.logEndOffset
-    if (leadersEnd < (replica.epochs[at + 1]?.startOffset ?? replica.logEndOffset))
-      return Math.max(startOffset, leadersEnd)
+    if (leaderEpochEndOffset < (replica.epochs[at + 1]?.startOffset ?? replica.logEndOffset))
+      return Math.max(startOffset, leaderEpochEndOffset)
   }
   return null
 }

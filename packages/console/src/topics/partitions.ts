@@ -114,10 +114,10 @@ export async function fetchPartitionReaders(
 ) {
   const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client)
   const readers = groups.flatMap(({ groupId: group, partitions }) => {
-    const place = partitions?.find(each => each.topic === topic && each.partition === partition)
-    return place === undefined || place.offset === null
+    const position = partitions?.find(each => each.topic === topic && each.partition === partition)
+    return position === undefined || position.offset === null
       ? []
-      : [{ group, offset: place.offset, hasMember: place.member !== null }]
+      : [{ group, offset: position.offset, hasMember: position.member !== null }]
   })
   readers.sort((a, b) => Number(b.hasMember) - Number(a.hasMember) || b.offset - a.offset)
   return { rows: readers.slice(0, readersMax), total: readers.length }

@@ -2,7 +2,13 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { nodeTimeoutMs, type NodeAddress } from '@trimaran/admin/every-node'
 import { describeNode, type NodeReplica } from '@trimaran/admin/nodes'
-import { ConnectionError, type ClusterClient, type TopicMetadata } from '@trimaran/client'
+import {
+  ConnectionError,
+  earliest,
+  latest,
+  type ClusterClient,
+  type TopicMetadata,
+} from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { offsetsAt } from '../node-sample.ts'
 import { findDivergence } from './divergence.ts'
@@ -123,9 +129,12 @@ export class ReplicaPoller {
         const partitions = this.partitionsOf(topic)
           .filter(each => each.leaderId === node.nodeId)
           .map(each => each.partitionIndex)
-        const at = async (timestamp: number) =>
+        const fetchOffsets = async (timestamp: number) =>
           (await offsetsAt(connection, [{ name, partitions }], timestamp)).get(name)
-        const [starts, highWatermarks] = await Promise.all([at(-2), at(-1)])
+        const [starts, highWatermarks] = await Promise.all([
+          fetchOffsets(earliest),
+          fetchOffsets(latest),
+        ])
         for (const [partition, highWatermark] of highWatermarks ?? [])
           ends.set(partition, {
             logStartOffset: starts?.get(partition) ?? highWatermark,

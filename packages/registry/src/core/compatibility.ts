@@ -4,7 +4,7 @@ import type { Catalog } from './parser.ts'
 import { effectiveConfig } from './settings.ts'
 
 const messagesMax = 10
-const skipCheck = 'use a new subject, or set the compatibility level of this subject to NONE'
+const howToSkipCheck = 'use a new subject, or set the compatibility level of this subject to NONE'
 
 /**
  * Checks a schema against `versions` (oldest first) at the subject's compatibility level. Returns
@@ -26,7 +26,7 @@ export function findConflicts(
     const conflict = `Not ${level} compatible with version ${old.version}`
     if (old.schemaType !== parsed.type)
       return [
-        `${conflict}: the schema type changed from ${old.schemaType} to ${parsed.type}. Fix: ${skipCheck}.`,
+        `${conflict}: the schema type changed from ${old.schemaType} to ${parsed.type}. Fix: ${howToSkipCheck}.`,
       ]
     try {
       const oldSchema = parser.parseStored(old)
@@ -35,7 +35,9 @@ export function findConflicts(
         .map(({ path, problem, fix }) => `${conflict} at ${path}: ${problem}. Fix: ${fix}.`)
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error
-      return [`Cannot compare with version ${old.version}: ${error.message}. Fix: ${skipCheck}.`]
+      return [
+        `Cannot compare with version ${old.version}: ${error.message}. Fix: ${howToSkipCheck}.`,
+      ]
     }
   }
   for (const old of level.endsWith('_TRANSITIVE') ? versions.toReversed() : versions.slice(-1)) {

@@ -48,8 +48,8 @@ export class TopicReader {
   location: Location | null = null
   readonly #topic: SchemaTopic
   readonly #events: ReaderEvents
-  #running: Promise<unknown> = Promise.resolve()
-  #next: Promise<void> | null = null
+  #currentRead: Promise<unknown> = Promise.resolve()
+  #nextRead: Promise<void> | null = null
   /**
    * A full reload that is in progress. If it is interrupted, it resumes only in the same leader
    * epoch, because replicas compact their logs independently.
@@ -66,9 +66,9 @@ export class TopicReader {
    * early, so concurrent callers share the next one.
    */
   readToEnd(): Promise<void> {
-    if (this.#next !== null) return this.#next
-    this.#next = this.#running.then(async () => {
-      this.#next = null
+    if (this.#nextRead !== null) return this.#nextRead
+    this.#nextRead = this.#currentRead.then(async () => {
+      this.#nextRead = null
       try {
         await this.#read()
       } catch (error) {
@@ -77,8 +77,8 @@ export class TopicReader {
         throw error instanceof CorruptBatchError ? new TransientError(error.message) : error
       }
     })
-    this.#running = Promise.allSettled([this.#next])
-    return this.#next
+    this.#currentRead = Promise.allSettled([this.#nextRead])
+    return this.#nextRead
   }
 
   async #read(): Promise<void> {

@@ -25,7 +25,7 @@ export function decodeAvro(
 
 class AvroReader {
   readonly #bytes: Buffer
-  #at = 0
+  #position = 0
   #json = ''
 
   constructor(bytes: Buffer) {
@@ -33,7 +33,7 @@ class AvroReader {
   }
 
   end(): string {
-    const remaining = this.#bytes.length - this.#at
+    const remaining = this.#bytes.length - this.#position
     if (remaining > 0) throw new SchemaError(`${sizeText(remaining)} remain after its last field`)
     return this.#json
   }
@@ -49,7 +49,7 @@ class AvroReader {
   }
 
   remainingBytes(type: AvroType & Annotated): void {
-    this.#write(bytesToJson(this.#take(this.#bytes.length - this.#at), type))
+    this.#write(bytesToJson(this.#take(this.#bytes.length - this.#position), type))
   }
 
   value(type: AvroType, depth: number): void {
@@ -108,7 +108,7 @@ class AvroReader {
     const choice = choices[index]
     if (choice !== undefined) return choice
     throw new SchemaError(
-      `index ${index} before byte ${this.#at} is out of range for ${choices.length} alternatives`,
+      `index ${index} before byte ${this.#position} is out of range for ${choices.length} alternatives`,
     )
   }
 
@@ -117,18 +117,18 @@ class AvroReader {
   }
 
   #take(length: number): Buffer {
-    if (length < 0 || length > this.#bytes.length - this.#at) this.#throwTruncated()
-    return this.#bytes.subarray(this.#at, (this.#at += length))
+    if (length < 0 || length > this.#bytes.length - this.#position) this.#throwTruncated()
+    return this.#bytes.subarray(this.#position, (this.#position += length))
   }
 
   #long(): bigint {
     let raw = 0n
     for (let shift = 0n; shift < 70n; shift += 7n) {
-      const byte = this.#bytes[this.#at++] ?? this.#throwTruncated()
+      const byte = this.#bytes[this.#position++] ?? this.#throwTruncated()
       raw |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80 && raw >> 64n === 0n) return (raw >> 1n) ^ -(raw & 1n)
     }
-    throw new SchemaError(`the number before byte ${this.#at} has more than 64 bits`)
+    throw new SchemaError(`the number before byte ${this.#position} has more than 64 bits`)
   }
 
   #throwTruncated(): never {

@@ -38,17 +38,19 @@ function adviceText(lagStatus: LagStatus): string | null {
     : `${stallText} The consumer may be hung, or failing repeatedly on the next record.`
 }
 
-function PartitionState({ place }: { readonly place: GroupPartition }): VNode {
-  if (place.end === null) return <State tone="warn">Leader not responding</State>
-  if (place.overtaken > 0)
-    return <State tone="bad">{`${count(place.overtaken)} deleted before consumption`}</State>
-  if (place.offset === null) return <State tone="plain">No committed offset</State>
-  if (place.age === 'none') return <State>Caught up</State>
-  if (place.member === null) return <State tone="plain">Unassigned</State>
-  if (place.stillMs < 30_000) return <State tone="plain">Lagging</State>
+function PartitionState({ position }: { readonly position: GroupPartition }): VNode {
+  if (position.end === null) return <State tone="warn">Leader not responding</State>
+  if (position.overtaken > 0)
+    return <State tone="bad">{`${count(position.overtaken)} deleted before consumption`}</State>
+  if (position.offset === null) return <State tone="plain">No committed offset</State>
+  if (position.age === 'none') return <State>Caught up</State>
+  if (position.member === null) return <State tone="plain">Unassigned</State>
+  if (position.stillMs < 30_000) return <State tone="plain">Lagging</State>
   return (
     <State tone="warn">
-      {place.isHeld ? 'Blocked by open transaction' : `No commit for ${roughly(place.stillMs)}`}
+      {position.isHeld
+        ? 'Blocked by open transaction'
+        : `No commit for ${roughly(position.stillMs)}`}
     </State>
   )
 }
@@ -65,7 +67,7 @@ const topicLink = (topic: string, text = topic): VNode => (
  */
 const partitionColumns = (isShare: boolean): (Column<GroupPartition> | false)[] => [
   { title: 'Partition', cell: row => topicLink(row.topic, `${row.topic}-${row.partition}`) },
-  { title: 'State', cell: row => <PartitionState place={row} /> },
+  { title: 'State', cell: row => <PartitionState position={row} /> },
   {
     title: isShare ? 'Start offset' : 'Committed offset',
     isNumber: true,

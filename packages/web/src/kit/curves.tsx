@@ -77,7 +77,7 @@ interface ChartProps extends SparklineProps {
 export function Chart(props: ChartProps): VNode {
   const { label, values, fromMs, toMs, format, tone = 'good', height = 120 } = props
   const [frame, width] = useWidth()
-  const [hoveredIndex, point] = useState<number | null>(null)
+  const [hoveredIndex, setHoveredIndex] = useState<number | null>(null)
   const last = Math.max(1, values.length - 1)
   const top = highest(values)
   const value = hoveredIndex === null ? null : (values[hoveredIndex] ?? null)
@@ -90,9 +90,11 @@ export function Chart(props: ChartProps): VNode {
         role="img"
         aria-label={`${label}: current ${format(values.at(-1) ?? 0)}, maximum ${format(top)}`}
         onPointerMove={({ clientX, currentTarget }) =>
-          point(Math.round(((clientX - currentTarget.getBoundingClientRect().left) / width) * last))
+          setHoveredIndex(
+            Math.round(((clientX - currentTarget.getBoundingClientRect().left) / width) * last),
+          )
         }
-        onPointerLeave={() => point(null)}
+        onPointerLeave={() => setHoveredIndex(null)}
       >
         <text y="12">{format(top)}</text>
         <g transform="translate(0 20)">

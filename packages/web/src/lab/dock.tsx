@@ -27,7 +27,7 @@ const labels: Readonly<Record<LabAction, string>> = {
 }
 
 /** A fault and its recovery action share a slot, so that buttons do not shift under the pointer. */
-const buttonSlots: readonly (readonly [fault: LabAction, remedy?: LabAction])[] = [
+const buttonSlots: readonly (readonly [fault: LabAction, recovery?: LabAction])[] = [
   ['kill', 'start'],
   ['stop'],
   ['pause', 'resume'],
@@ -37,10 +37,10 @@ const buttonSlots: readonly (readonly [fault: LabAction, remedy?: LabAction])[] 
 function Faults({ lab }: { readonly lab: LabState }): VNode {
   const [node, choose] = useState(1)
   const validActions = lab.nodes.find(({ id }) => id === node)?.can ?? []
-  const button = (action: LabAction, isRemedy = false): VNode => (
+  const button = (action: LabAction, isRecovery = false): VNode => (
     <button
       type="button"
-      class={classes(isRemedy && 'main')}
+      class={classes(isRecovery && 'main')}
       disabled={lab.busyWith !== null || !validActions.includes(action)}
       onClick={() => runLabAction('actions/lab-act', { action, node })}
     >
@@ -52,8 +52,8 @@ function Faults({ lab }: { readonly lab: LabState }): VNode {
     <>
       <Choice label="Target node" value={node} options={options} onChange={choose} />
       <div class="row">
-        {buttonSlots.map(([fault, remedy]) =>
-          remedy && validActions.includes(remedy) ? button(remedy, true) : button(fault),
+        {buttonSlots.map(([fault, recovery]) =>
+          recovery && validActions.includes(recovery) ? button(recovery, true) : button(fault),
         )}
         {validActions.includes('repair-disk') ? (
           button('repair-disk', true)

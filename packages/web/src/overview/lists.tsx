@@ -7,22 +7,22 @@ import { href } from '../location.ts'
 
 type Overview = ResponseOf<'overview'>
 
-const Name = ({ folder, name }: { readonly folder: string; readonly name: string }): VNode => (
-  <a class="name" href={href([folder, name])}>
+const Name = ({ section, name }: { readonly section: string; readonly name: string }): VNode => (
+  <a class="name" href={href([section, name])}>
     <UserText>{name === '' ? '(no name)' : name.slice(0, 200)}</UserText>
   </a>
 )
 
-const All = ({
-  folder,
+const ViewAllLink = ({
+  section,
   total,
 }: {
-  readonly folder: string
+  readonly section: string
   readonly total: number
 }): VNode | null =>
   total === 0 ? null : (
-    <a href={href([folder])}>
-      All {count(total)} <span class="unseen">{folder}</span> →
+    <a href={href([section])}>
+      All {count(total)} <span class="unseen">{section}</span> →
     </a>
   )
 
@@ -42,7 +42,7 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
     <Card
       title="Topics"
       note="least healthy first"
-      end={<All folder="topics" total={topics.total} />}
+      end={<ViewAllLink section="topics" total={topics.total} />}
     >
       <Table
         label="Topics"
@@ -50,7 +50,7 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
         rowKey={({ name }) => name}
         empty={<Empty title="No topics yet" action={create} command={topics.createCommand} />}
         columns={[
-          { title: 'Name', cell: ({ name }) => <Name folder="topics" name={name} /> },
+          { title: 'Name', cell: ({ name }) => <Name section="topics" name={name} /> },
           { title: 'State', cell: ({ state }) => <State tone={state.tone}>{state.text}</State> },
           {
             title: 'Last 15 min',
@@ -88,7 +88,7 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
     <Card
       title="Groups"
       note="most lagging first"
-      end={<All folder="groups" total={groups.total} />}
+      end={<ViewAllLink section="groups" total={groups.total} />}
     >
       <Table
         label="Groups"
@@ -96,7 +96,7 @@ export function WorstGroups({ overview: { groups } }: { readonly overview: Overv
         rowKey={({ id }) => id}
         empty={empty}
         columns={[
-          { title: 'Name', cell: ({ id }) => <Name folder="groups" name={id} /> },
+          { title: 'Name', cell: ({ id }) => <Name section="groups" name={id} /> },
           { title: 'Status', cell: ({ outlook }) => <LagStatusLabel outlook={outlook} /> },
           {
             title: 'Lag, last 15 min',

@@ -13,7 +13,7 @@ type Overview = ResponseOf<'overview'>
 const rows = 3
 const columnsMax = 35
 /** The distance between the origins of adjacent squares, in pixels. */
-const pitch = 12
+const squareSpacingPx = 12
 /** The number of squares that fit in a card. */
 const squaresMax = rows * columnsMax
 
@@ -25,16 +25,18 @@ const kinds = [
   ['outOfSync', 'absent', 'out of sync'],
 ] as const
 
-const buildReplicaSquares = (replicas: ReplicaCounts, each: number): string[] =>
-  kinds.flatMap(([kind, paint]) => Array<string>(Math.ceil(replicas[kind] / each)).fill(paint))
+const buildReplicaSquares = (replicas: ReplicaCounts, perSquare: number): string[] =>
+  kinds.flatMap(([kind, cssClass]) =>
+    Array<string>(Math.ceil(replicas[kind] / perSquare)).fill(cssClass),
+  )
 
 /**
  * Returns how many replicas one square represents: 1, 2, 5, 10, 20 and so on. Counts are rounded
  * up, so a single unhealthy replica is still visible.
  */
 function replicasPerSquare(nodes: readonly NodeRow[]): number {
-  const squaresNeeded = (each: number, { replicas }: NodeRow): number =>
-    kinds.reduce((sum, [kind]) => sum + Math.ceil(replicas[kind] / each), 0)
+  const squaresNeeded = (perSquare: number, { replicas }: NodeRow): number =>
+    kinds.reduce((sum, [kind]) => sum + Math.ceil(replicas[kind] / perSquare), 0)
   for (let power = 1; ; power *= 10) {
     const fitting = [1, 2, 5].find(step =>
       nodes.every(node => squaresNeeded(step * power, node) <= squaresMax),
@@ -45,26 +47,29 @@ function replicasPerSquare(nodes: readonly NodeRow[]): number {
 
 function Squares({
   replicas,
-  each,
+  perSquare,
 }: {
   readonly replicas: ReplicaCounts
-  readonly each: number
+  readonly perSquare: number
 }): VNode {
   const label = kinds
     .map(([kind, , description]) => `${description}: ${count(replicas[kind])}`)
     .join('; ')
-  const squares = buildReplicaSquares(replicas, each)
+  const squares = buildReplicaSquares(replicas, perSquare)
   return (
     <svg
       class="squares"
-      viewBox={`0 0 ${columnsMax * pitch - 2} ${rows * pitch - 2}`}
+      viewBox={`0 0 ${columnsMax * squareSpacingPx - 2} ${rows * squareSpacingPx - 2}`}
       role="img"
       aria-label={label}
     >
       {squares.length === 0 && <text y="20">No replicas</text>}
       {squares.map((className, index) => {
         const inset = className === 'absent' ? 0.5 : 0
-        const [x, y] = [Math.floor(index / rows) * pitch + inset, (index % rows) * pitch + inset]
+        const [x, y] = [
+          Math.floor(index / rows) * squareSpacingPx + inset,
+          (index % rows) * squareSpacingPx + inset,
+        ]
         return (
           <rect
             class={className}
@@ -159,8 +164,10 @@ export function NodeCards({
     (a, b) => Number(a.state.tone === 'good') - Number(b.state.tone === 'good'),
   )
   const shown = nodes.length > cardsMax ? unhealthyFirst.slice(0, cardsMax) : nodes
-  const each = replicasPerSquare(shown)
-  const [rejecting, ...usual] = kinds.map(([, paint, description]) => [paint, description] as const)
+  const perSquare = replicasPerSquare(shown)
+  const [rejecting, ...usual] = kinds.map(
+    ([, cssClass, description]) => [cssClass, description] as const,
+  )
   return (
     <>
       <div class="nodes">
@@ -176,7 +183,7 @@ export function NodeCards({
             end={<State tone={node.state.tone}>{stateText(node, verdict.atMs)}</State>}
             padded
           >
-            <Squares replicas={node.replicas} each={each} />
+            <Squares replicas={node.replicas} perSquare={perSquare} />
             <Numbers facts={nodeStats(node)} />
           </Card>
         ))}
@@ -184,9 +191,9 @@ export function NodeCards({
       <div class="row">
         <Legend
           lead={
-            each === 1
+            perSquare === 1
               ? 'One square is one replica:'
-              : `One square is up to ${count(each)} replicas:`
+              : `One square is up to ${count(perSquare)} replicas:`
           }
           keys={rejecting ? [...usual, rejecting] : usual}
         />

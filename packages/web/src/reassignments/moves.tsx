@@ -54,13 +54,13 @@ const Cancel = ({
 )
 
 function ChangeThrottle({
-  now,
+  currentRate,
   onClose,
 }: {
-  readonly now: number | undefined
+  readonly currentRate: number | undefined
   readonly onClose: () => void
 }): VNode {
-  const [text, setText] = useState(now === undefined ? '' : String(now / megabyte))
+  const [text, setText] = useState(currentRate === undefined ? '' : String(currentRate / megabyte))
   const throttle = parseNumberField(text, megabyte) ?? null
   return (
     <ActionDialog
@@ -129,7 +129,9 @@ function InProgress({ status, pager }: { readonly status: Status; readonly pager
     <>
       {(total > 0 || throttle !== undefined) && (
         <DialogButton label={total > 0 ? 'Throttle…' : 'Remove throttle…'} class="small">
-          {close => <ChangeThrottle now={total > 0 ? throttle : undefined} onClose={close} />}
+          {close => (
+            <ChangeThrottle currentRate={total > 0 ? throttle : undefined} onClose={close} />
+          )}
         </DialogButton>
       )}
       {total > 1 && <Cancel label="Cancel all…" scope={{}} />}

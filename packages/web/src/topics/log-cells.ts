@@ -68,9 +68,9 @@ export function buildSpans(snapshot: PartitionSnapshot, countMax: number): Span[
     .slice(1)
     .map((end, at) => ({ from: edges[at] as number, size: end - (edges[at] as number), count: 0 }))
   let remainingCells = countMax
-  for (const [at, stretch] of ranges.toSorted((a, b) => a.size - b.size).entries()) {
-    stretch.count = Math.min(stretch.size, Math.floor(remainingCells / (ranges.length - at)))
-    remainingCells -= stretch.count
+  for (const [at, range] of ranges.toSorted((a, b) => a.size - b.size).entries()) {
+    range.count = Math.min(range.size, Math.floor(remainingCells / (ranges.length - at)))
+    remainingCells -= range.count
   }
   return ranges.flatMap(range => {
     const edge = (at: number): number => range.from + Math.floor((range.size / range.count) * at)

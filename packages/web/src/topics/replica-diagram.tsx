@@ -23,7 +23,7 @@ export interface Reader {
 }
 
 /** The distance between the origins of adjacent cells, in pixels. */
-const pitch = 33
+const cellSpacingPx = 33
 const cellsMax = 20
 const characterPx = 6.6
 const compactNumber = new Intl.NumberFormat('en', {
@@ -50,7 +50,7 @@ function computeFrame(snapshot: PartitionSnapshot, width: number): Frame {
   const endPx = isNarrow ? 4 : 44 + count(highWatermarkOf(snapshot)).length * characterPx
   const spans = buildSpans(
     snapshot,
-    Math.max(4, Math.min(cellsMax, Math.floor((width - left - endPx) / pitch))),
+    Math.max(4, Math.min(cellsMax, Math.floor((width - left - endPx) / cellSpacingPx))),
   )
   const offsetToX = (offset: number): number => {
     const at = spans.findIndex(({ to }) => offset < to)
@@ -59,7 +59,7 @@ function computeFrame(snapshot: PartitionSnapshot, width: number): Frame {
       span === undefined
         ? spans.length
         : at + Math.max(0, offset - span.from) / (span.to - span.from)
-    return Math.max(1, left + cellPosition * pitch - 1.5)
+    return Math.max(1, left + cellPosition * cellSpacingPx - 1.5)
   }
   return { width, isNarrow, left, rowPx: isNarrow ? 60 : 48, spans, offsetToX }
 }
@@ -192,7 +192,9 @@ function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
       >
         {formatReplicaRole(snapshot, replicaView)}
       </text>
-      {cells.map((cell, at) => cell && <CellAt key={at} cell={cell} x={left + at * pitch} y={y} />)}
+      {cells.map(
+        (cell, at) => cell && <CellAt key={at} cell={cell} x={left + at * cellSpacingPx} y={y} />,
+      )}
       {logEndOffset === null && (
         <text class="halo" x={left} y={y + 20}>
           {isSilent ? 'Log state unknown.' : 'Log state not reported.'}
@@ -201,7 +203,7 @@ function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
       {logEndOffset !== null && (
         <text
           class="halo"
-          x={isNarrow ? Math.floor((width - 4) / pitch) * pitch - 8 : endX}
+          x={isNarrow ? Math.floor((width - 4) / cellSpacingPx) * cellSpacingPx - 8 : endX}
           y={y + (isNarrow ? -7 : 20)}
           text-anchor={isNarrow ? 'end' : 'start'}
         >
@@ -221,9 +223,9 @@ function Ruler({
   readonly y: number
 }): VNode {
   const sizePx = count(spans.at(-1)?.from).length * characterPx
-  const step = Math.max(5, Math.ceil((sizePx + 16) / pitch))
+  const step = Math.max(5, Math.ceil((sizePx + 16) / cellSpacingPx))
   const ticks = spans
-    .map((span, at) => ({ span, at, x: left + at * pitch }))
+    .map((span, at) => ({ span, at, x: left + at * cellSpacingPx }))
     .filter(({ at, x }) => at % step === 0 && x + sizePx < width)
   return (
     <g>

@@ -88,7 +88,7 @@ function LaneRow({ lane, scale: { width, timeToX }, chosen }: LaneProps): VNode 
       ))}
       {items.map((item, index) => {
         const label = labels[index]
-        const isOfIncident = chosen.ids.has(item.eventId)
+        const isInIncident = chosen.ids.has(item.eventId)
         const x = timeToX(item.time)
         const background = lane.spans.findLast(
           span => label && timeToX(span.time) <= label.x && label.x <= endX(span),
@@ -102,7 +102,7 @@ function LaneRow({ lane, scale: { width, timeToX }, chosen }: LaneProps): VNode 
                 class={classes(
                   'halo',
                   background && `on-${backgroundClasses[background.severity]}`,
-                  isSpan(item) ? textClasses[item.severity] : isOfIncident && 'ink',
+                  isSpan(item) ? textClasses[item.severity] : isInIncident && 'ink',
                 )}
                 x={label.x}
                 y="4"
@@ -113,7 +113,7 @@ function LaneRow({ lane, scale: { width, timeToX }, chosen }: LaneProps): VNode 
             )}
             {x > 0 && (
               <circle
-                class={classes('dot', isOfIncident && 'of', item.eventId === chosen.id && 'on')}
+                class={classes('dot', isInIncident && 'of', item.eventId === chosen.id && 'on')}
                 cx={x}
                 r="5"
               />

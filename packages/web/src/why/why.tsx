@@ -184,7 +184,7 @@ function useWhy(about: WhyFilter) {
     </>
   )
   return {
-    answer: response,
+    response,
     controls,
     incidentView: (
       <Loaded query={response}>{why => <IncidentView why={why} eventId={eventId} />}</Loaded>
@@ -194,7 +194,7 @@ function useWhy(about: WhyFilter) {
 
 /** The Why tab of a topic, group or node page. */
 export function WhyTab(about: WhyFilter): VNode {
-  const { controls, incidentView, answer: response } = useWhy(about)
+  const { controls, incidentView, response } = useWhy(about)
   return (
     <>
       <div class="row">
@@ -232,7 +232,7 @@ function toSubjectOption(about: WhyFilter): readonly [value: string, label: stri
 
 export function Why(): VNode {
   const about = filterFromQuery(currentLocation.value.query)
-  const { answer: response, controls, incidentView } = useWhy(about)
+  const { response, controls, incidentView } = useWhy(about)
   const options = [...new Map([{}, ...(response.data?.subjects ?? []), about].map(toSubjectOption))]
   const choose = (value: string): void =>
     setQuery({
