@@ -1,7 +1,7 @@
 import { once } from 'node:events'
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { afterEach, expect, test } from 'vitest'
+import { afterEach, expect, test, vi } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LinkProxy } from '../src/network/link-proxy.ts'
@@ -179,6 +179,26 @@ test('a delay applies to every byte without reducing throughput', { retry: 1 }, 
   await expect.poll(told.bytes, { timeout: 5000 }).toBe(2_000_000)
   // If every piece of 64 KiB waited for the one before it, two megabytes would take six seconds.
   expect(performance.now() - startMs).toBeLessThan(3000)
+})
+
+test('after the delay is lowered, new data does not overtake overdue data', async () => {
+  const { proxy, told, there } = await joined()
+  let received = ''
+  there.socket.on('data', chunk => (received += String(chunk)))
+  // A fake timer stays overdue, as a real one does while the event loop is busy.
+  vi.useFakeTimers({ toFake: ['setTimeout'] })
+  closing.push(() => vi.useRealTimers())
+  proxy.delayMs = 20
+  told.socket.write('b')
+  while (vi.getTimerCount() === 0) await sleep(1)
+  await sleep(moment)
+  proxy.delayMs = 0
+  told.socket.write('c')
+  await sleep(moment)
+  vi.runAllTimers()
+  vi.useRealTimers()
+  await expect.poll(there.bytes).toBe(3)
+  expect(received).toBe('bc')
 })
 
 test('a connection to a target that is not listening fails', async () => {

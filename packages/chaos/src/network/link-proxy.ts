@@ -40,6 +40,13 @@ class DirectionState {
   }
 }
 
+/** A chunk of data, or the FIN that follows the last one. */
+interface DelayedChunk {
+  readonly dueMs: number
+  readonly sizeBytes: number
+  readonly deliver: () => void
+}
+
 /**
  * One direction of one connection. It stops reading while that direction is closed, which applies
  * backpressure.
@@ -47,8 +54,10 @@ class DirectionState {
 class DelayStream extends Transform {
   readonly #direction: DirectionState
   #delayedBytes = 0
-  /** When the last delayed chunk is due. A later chunk never overtakes it. */
-  #lastDueMs = 0
+  /** Delivered in FIFO order, so that no chunk overtakes another when the delay is lowered. */
+  readonly #queue: DelayedChunk[] = []
+  /** True while `#drain` is running, or is waiting to deliver the head of the queue. */
+  #isDraining = false
   #pendingCallback: (() => void) | null = null
 
   constructor(direction: DirectionState) {
@@ -66,24 +75,28 @@ class DelayStream extends Transform {
     this.#schedule(0, ended)
   }
 
-  #schedule(sizeBytes: number, action: () => void): void {
-    const nowMs = performance.now()
-    const dueMs = Math.max(nowMs + this.#direction.delayMs, this.#lastDueMs)
-    this.#lastDueMs = dueMs
+  #schedule(sizeBytes: number, deliver: () => void): void {
+    this.#queue.push({ dueMs: performance.now() + this.#direction.delayMs, sizeBytes, deliver })
     this.#delayedBytes += sizeBytes
-    const pass = (): void =>
-      this.#direction.whenOpen(() => {
-        if (this.destroyed) return
-        this.#delayedBytes -= sizeBytes
-        action()
-        if (this.#delayedBytes > delayedBytesMax) return
-        // The callback may synchronously deliver the next chunk and set `#pendingCallback` again.
-        const callback = this.#pendingCallback
-        this.#pendingCallback = null
-        callback?.()
-      })
-    if (dueMs <= nowMs) pass()
-    else setTimeout(pass, dueMs - nowMs)
+    if (!this.#isDraining) this.#drain()
+  }
+
+  #drain(): void {
+    this.#isDraining = true
+    for (let next = this.#queue[0]; next !== undefined && !this.destroyed; next = this.#queue[0]) {
+      const waitMs = next.dueMs - performance.now()
+      if (waitMs > 0) return void setTimeout(() => this.#drain(), waitMs)
+      if (!this.#direction.isOpen) return this.#direction.whenOpen(() => this.#drain())
+      this.#queue.shift()
+      this.#delayedBytes -= next.sizeBytes
+      next.deliver()
+      if (this.#delayedBytes > delayedBytesMax) continue
+      // The callback may synchronously deliver the next chunk and set `#pendingCallback` again.
+      const callback = this.#pendingCallback
+      this.#pendingCallback = null
+      callback?.()
+    }
+    this.#isDraining = false
   }
 }
 
