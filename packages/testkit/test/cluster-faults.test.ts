@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { expect, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import type { NodeId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
+import { Waits } from '../src/in-process/waits.ts'
 import {
   clientOf,
   leaderClient,
@@ -36,6 +37,22 @@ test('a stopped node transfers leadership first, so that clients see no outage',
   await cluster.restart(leader)
   await until(
     () => cluster.node(other).image.topicsByName.get('orders')?.partitions[0]?.isr.length === 3,
+  )
+})
+
+test('a restart that times out reports the node states at the time of the timeout', async () => {
+  const cluster = await start()
+  await Promise.all([cluster.kill(1), cluster.kill(2)])
+  cluster.pause(3)
+  // Shorten the timeout, and change the state of node 3 after the wait has begun.
+  const spy = vi.spyOn(Waits.prototype, 'for')
+  onTestFinished(() => spy.mockRestore())
+  spy.mockImplementation(function (this: Waits, done, description) {
+    spy.mockRestore()
+    return Promise.all([this.for(done, description, 100), cluster.kill(3)])
+  })
+  await expect(cluster.restart(1)).rejects.toThrow(
+    'node 1 did not rejoin the cluster (node 2 is killed, node 3 is killed) within 100 ms',
   )
 })
 

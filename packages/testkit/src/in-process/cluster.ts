@@ -277,7 +277,7 @@ export class Cluster implements AsyncDisposable {
       member.abortOnStop(
         this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
       ),
-      `node ${nodeId} did not rejoin the cluster (${this.#members.describeDownNodes})`,
+      () => `node ${nodeId} did not rejoin the cluster (${this.#members.describeDownNodes()})`,
     )
   }
 

@@ -132,7 +132,7 @@ export class Members {
     )
   }
 
-  get describeDownNodes(): string {
+  describeDownNodes(): string {
     const down = this.all.filter(({ state }) => state !== 'running')
     if (down.length === 0) return 'all nodes are running'
     return down.map(({ nodeId, state }) => `node ${nodeId} is ${state}`).join(', ')

@@ -28,12 +28,18 @@ export class Waits {
 
   /**
    * Rejects after the timeout with an error that starts with `description`, such as 'the cluster
-   * did not start'. Rejects immediately if a node crashes or the test has frozen the timers.
+   * did not start'. Pass a function if the text describes state that can change during the wait.
+   * Rejects immediately if a node crashes or the test has frozen the timers.
    */
-  for<T>(done: Promise<T>, description: string, timeoutMs: number = defaultTimeoutMs): Promise<T> {
+  for<T>(
+    done: Promise<T>,
+    description: string | (() => string),
+    timeoutMs: number = defaultTimeoutMs,
+  ): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
-      reject(this.error('RPC_TIMEOUT', `${description} within ${timeoutMs} ms`))
+      const text = typeof description === 'string' ? description : description()
+      reject(this.error('RPC_TIMEOUT', `${text} within ${timeoutMs} ms`))
     })
     if (this.#isStopped) reject(stoppedError())
     requireRunningTimers().catch(reject)
