@@ -137,8 +137,8 @@ function decidePartition(
       cluster.declinedLeaderships.add(item.topicId, item.partition, cluster.wallMs())
   }
   const leader = record?.leader ?? partition.leader
-  // Unless it resigned, a leader loses leadership here only if its request completed a
-  // reassignment.
+  // Unless the leader removed itself from the ISR, it loses leadership here only if its request
+  // completed a reassignment that removes its replica.
   const hasLostLeadership = leader !== brokerId && !removesItself(brokerId, item)
   const response = {
     ...name,

@@ -88,7 +88,9 @@ export class BrokerSessions {
   }
 
   /**
-   * Remembers `offset` at the first call of a session, and returns that same offset from then on.
+   * Returns the metadata offset that all other brokers must apply before this one may shut down. It
+   * is the `offset` passed in the session's first call, so that later writes do not delay the
+   * shutdown.
    */
   shutdownOffset(brokerId: BrokerId, offset: Offset): Offset {
     const session = this.#sessions.get(brokerId)

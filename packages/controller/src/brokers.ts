@@ -105,7 +105,8 @@ export function retireIncarnation(
   request: Registration['request'],
 ): MetadataRecord[] {
   const { previousBrokerEpoch, logDirs, losses, logDirState, replicasOnReplacedDisks } = request
-  // After a rollback to a release with one log directory, the replicas of the others are empty.
+  // A broker that had several log directories and now reports none was rolled back to a release
+  // that supports only one. Its replicas from the other directories are empty, as on a new disk.
   const isRolledBack = !logDirState && (previous.logDirState?.directories.length ?? 1) > 1
   const hasNewDisk = !hasSameLogDirs(previous, logDirs) || isRolledBack
   const isOnReplacedDisk = (topicId: TopicId, partition: number): boolean =>

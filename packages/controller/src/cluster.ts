@@ -39,7 +39,9 @@ export interface ControllerConfig {
   readonly deleteTopicEnable: boolean
   /** The users and ACLs to bootstrap a new cluster with. */
   readonly initialSecurity?: InitialSecurity | undefined
-  /** True if the metadata descends from a `quorum recover`, and so may have lost entries. */
+  /**
+   * True if the metadata was rebuilt by `trimaran quorum recover`, and so may have lost entries.
+   */
   readonly isRecovered?: () => boolean
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
   /**
@@ -61,7 +63,10 @@ export type Command = {
   }
 }[keyof ControllerRequests]
 
-/** The read-only state that decisions are based on. Only records change state. */
+/**
+ * The read-only state that the controller's request handlers use. They change it only by returning
+ * records.
+ */
 export interface Cluster {
   /** The metadata with everything that the controller has appended, committed or not. */
   readonly image: Image

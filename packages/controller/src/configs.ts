@@ -71,6 +71,7 @@ export function checkTopicConfigs(
   return isTiered && !isFailure(outcome) ? checkTieredTopic(cluster, topicName, values) : outcome
 }
 
+/** True if the record enables tiered storage on a topic, so that `Image.tier` must exist. */
 export const requiresTier = (record: MetadataRecord): boolean =>
   record.kind === 'config' &&
   record.resourceType === 'topic' &&
@@ -274,7 +275,8 @@ function alterResource(
   if (isFailure(outcome)) return rejected(outcome)
   if (enablesTiering(before) === enablesTiering(after)) return { records, outcome }
   if (enablesTiering(after)) {
-    // Adoption itself enables the topics whose config was lost.
+    // Check only client requests. After `quorum recover`, brokers re-enable tiering on topics whose
+    // config was lost, and must be able to do so while the tier is still in the state `adopting`.
     const allowed = isFromClient ? checkEnablingOnLiveTopic(cluster) : success
     return isFailure(allowed) ? rejected(allowed) : { records, outcome }
   }

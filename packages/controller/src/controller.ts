@@ -128,10 +128,11 @@ const leadershipLost = (): ClusterError =>
 /**
  * The controller is active on the quorum leader. Every request goes through the same steps:
  *
- * 1. A handler reads the view and returns records and a response.
+ * 1. A handler reads the view (the metadata including this controller's uncommitted writes) and
+ *    returns records and a response.
  * 2. The controller replays the records into the view and appends them to the metadata log. Steps 1
  *    and 2 are synchronous, so the next request sees their result.
- * 3. The response is parked until the quorum has committed the records.
+ * 3. The response is delayed ("parked") until the quorum has committed the records.
  *
  * A controller that loses leadership discards its view and fails the parked responses; nothing is
  * rolled back. Its successor starts from the committed metadata, which includes all work in

@@ -8,7 +8,10 @@ import {
 } from '@trimaran/metadata'
 import type { Cluster } from './cluster.ts'
 
-/** A controller writes a config as soon as it becomes active, so only a new cluster has none. */
+/**
+ * True if no controller has been active yet. The first one writes the cluster-wide
+ * min.insync.replicas immediately, so only a new cluster has no configs.
+ */
 export const isNewCluster = ({ formatVersion, configs, brokers }: Image): boolean =>
   formatVersion === 1 && configs.size === 0 && brokers.size === 0
 

@@ -29,7 +29,8 @@ export function checkGroup(image: Image, groupId: string): CallOutcome {
 }
 
 /**
- * `overrides` are those that the group would have after the keys in `changed` were set or deleted.
+ * Validates a change to a group's configs. `overrides` is the result after the keys in `changed`
+ * were set or deleted.
  */
 export function checkGroupConfigs(
   { image, config }: Cluster,

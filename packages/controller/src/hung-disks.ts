@@ -14,7 +14,8 @@ export function failOverHungDisk(cluster: Cluster, brokerId: BrokerId): Metadata
   const isAlive = isAliveIn(cluster)
   const isHealthy = (id: BrokerId): boolean => {
     const stall = cluster.diskStallOf(id)
-    // When shared storage stalls, the brokers reach the timeout a few seconds apart.
+    // If shared storage stalls, all brokers' disks hang, but reach the timeout a few seconds apart.
+    // So also reject a broker whose I/O has been pending for a quarter as long as the hung one's.
     return isAlive(id) && (stall === null || (!stall.isHung && stall.waitMs < hung.waitMs / 4))
   }
   const records: MetadataRecord[] = []

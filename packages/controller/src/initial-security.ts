@@ -17,8 +17,9 @@ import { isNewCluster } from './format-version.ts'
 import { buildCredentialRecord, missingDecoyKey } from './scram-credentials.ts'
 
 /**
- * Existing credentials are kept. An empty request prevents configured users from ever being added;
- * a node sends one after a recovery that lost metadata.
+ * Adds the users and ACLs from a node's configuration, unless that was already done. Existing
+ * credentials are kept. An empty request marks the users as bootstrapped without adding any, so
+ * configured users are never added later. A node sends one after a recovery that lost metadata.
  */
 export function recordInitialSecurity(
   cluster: Cluster,

@@ -42,6 +42,7 @@ export function updateLogDirState(
   const affected = [...resolvePartitions(cluster, changed)].filter(
     ({ partition }) => partition.leader === noLeader || partition.isr.includes(broker.id),
   )
-  // The broker repeats its report until this record is committed, so it comes last.
+  // Write the broker's record last. The broker repeats its report until that record is committed,
+  // so the elections are completed even if the controller fails between entries.
   return [...electionsFor({ ...cluster, image: updated.view }, affected), record]
 }

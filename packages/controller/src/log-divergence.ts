@@ -28,6 +28,9 @@ export function divergenceOffset(a: ReplicaLog, b: ReplicaLog): Offset | null {
   return Math.min(lastCommon, ...starts.filter(differAt))
 }
 
-/** Logs that share an epoch are identical below their divergence, including deleted records. */
+/**
+ * True if both logs have records from the same leader epoch. They are then identical below their
+ * divergence offset, including records that retention has since deleted.
+ */
 export const shareAnEpoch = (a: ReplicaLog, b: ReplicaLog): boolean =>
   a.epochStarts.some(({ epoch }) => b.epochStarts.some(start => start.epoch === epoch))

@@ -284,6 +284,7 @@ export function changePartition(
   return Object.keys(record).length === 3 ? null : record
 }
 
+/** Looks up each partition in the image, and skips those that no longer exist. */
 export function* resolvePartitions(
   cluster: Pick<Cluster, 'image'>,
   refs: Iterable<PartitionRef>,
@@ -326,7 +327,10 @@ export function removeFromLeaderAndIsr(
     /** Restricts `lossKind` to some partitions. The default is all. */
     readonly isAffected?: (topicId: TopicId, partition: number) => boolean
     readonly hasNewDisk?: boolean
-    /** These replicas are lost with their disk, whatever the other options say. */
+    /**
+     * Selects the replicas whose disk was replaced. They count as lost regardless of the other
+     * options.
+     */
     readonly isOnReplacedDisk?: (topicId: TopicId, partition: number) => boolean
     readonly max?: number
   } = {},

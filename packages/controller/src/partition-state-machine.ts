@@ -25,7 +25,8 @@ export type Election =
        * Why no replica can lead:
        *
        * - `eligibleReplicasDown`: the replicas with every committed record are down.
-       * - `copiesInDoubt`: every replica is in doubt, and the recovery election is blocked.
+       * - `copiesInDoubt`: every replica may have lost records, and the recovery election, which
+       *   compares their logs, is blocked.
        * - `unconfirmed`: the candidate has not yet shown that it reaches the others' high
        *   watermarks.
        */
@@ -61,7 +62,8 @@ export type ElectablePartition = Pick<
  * 5. If unclean elections are allowed, the best active replica leads, and committed records may be
  *    lost.
  *
- * For an offline partition, rules 2 and 3 skip replicas that are not `confirmed`.
+ * For an offline partition, rules 2 and 3 skip a replica until its report shows that it reaches the
+ * other replicas' high watermarks.
  */
 export function electLeader(partition: ElectablePartition, rules: ElectionRules): Election {
   const { replicas, isr, elr = [], lastKnownElr = [], leader } = partition

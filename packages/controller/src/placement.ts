@@ -24,9 +24,10 @@ interface Candidate {
 }
 
 /**
- * Larger clusters shuffle the ring for each topic. Followers are the leader's neighbors in the
- * ring, so with a fixed ring one broker would inherit all of a dead broker's leaderships. In small
- * clusters that share is large in any order.
+ * Placement orders the brokers in a ring, and a partition's followers are its leader's neighbors.
+ * With the same ring for every topic, one broker would inherit all of a dead broker's leaderships,
+ * so clusters larger than this shuffle the ring for each topic. In smaller ones, shuffling would
+ * gain little.
  */
 const fixedRingBrokersMax = 6
 

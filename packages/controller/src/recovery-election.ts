@@ -36,9 +36,13 @@ const idsOf = (candidates: readonly Candidate[]): BrokerId[] => candidates.map((
 const hasRecords = (log: ComparedLog): boolean =>
   !log.isDamaged && (log.supersededEndOffset ?? log.logEndOffset) > 0
 
-/** A replica in doubt that lost tiered records may also have lost later ones. */
+/**
+ * True if the local log is behind or conflicts with tiered storage, and would restart at the tiered
+ * end offset. Such a replica has lost tiered records, so it may have lost later ones too.
+ */
 const isSuperseded = (log: ComparedLog): boolean => log.supersededEndOffset !== undefined
 
+/** True for a replica in doubt that shows no sign of having lost records. */
 const appearsComplete = (log: Candidate): boolean =>
   log.isInDoubt &&
   hasRecords(log) &&
@@ -79,6 +83,7 @@ export function recoveryElection(
   )
 }
 
+/** True if the last ISR member never had a record, and no replica contradicts that. */
 const isNothingCommitted = (all: readonly Candidate[]): boolean =>
   all.some(log => log.isLastIsrMember && log.isKnownEmpty) &&
   all.every(log => log.highWatermark === 0 && !log.isDamaged)
@@ -107,7 +112,7 @@ function replicasToWaitFor(
 function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
   const intact = all.filter(log => !log.isDamaged)
   let viable = intact
-  // Higher authority goes first, because a log that is overruled must not overrule others.
+  // Apply the most trusted logs first, because a log that is ruled out must not rule out others.
   for (const reference of intact.toSorted((a, b) => trustRank(b) - trustRank(a))) {
     if (!viable.includes(reference)) continue
     viable = viable.filter(
@@ -131,10 +136,12 @@ const hasDeletedAllOf = (a: Candidate, b: ReplicaLog): boolean =>
   a.isInDoubt && b.logStartOffset < a.logStartOffset && b.logEndOffset <= a.logStartOffset
 
 /**
- * Ranks how far a log can be trusted when logs diverge. A crash only shortens a log, so records
- * that conflict with a replica in doubt were never committed. A log that lost synced records may be
- * an old backup, and proves nothing. The last ISR member ranks highest, because the others may be
- * left over from an earlier recovery.
+ * Ranks how far a log can be trusted when logs diverge; higher is better.
+ *
+ * A crash only shortens a log, so records that conflict with a replica in doubt were never
+ * committed (rank 1). That does not hold for a log that lost fsynced records, because it may have
+ * been restored from an old backup (rank 0, like any out-of-sync replica). The last ISR member
+ * ranks highest (2), because the other replicas in doubt may be left over from an earlier recovery.
  */
 function trustRank(log: Candidate): number {
   const mayBeBackup = log.hasLostSyncedRecords ?? log.previousEndOffset > log.logEndOffset
@@ -143,8 +150,10 @@ function trustRank(log: Candidate): number {
 }
 
 /**
- * A log is verified by comparing its epochs with those of the last ISR member. An emptied log has
- * none, so the other log must be known to be valid up to its end.
+ * Returns true if `log` can be checked against the last ISR member, which is normally done by
+ * comparing leader epochs. If retention has emptied that member's log, it has no epochs. `log` must
+ * then be known to be valid up to that member's end offset, either by its own high watermark or by
+ * `validEnd`.
  */
 function isVerified(log: ReplicaLog, all: readonly Candidate[], validEnd = 0): boolean {
   const emptied = all.find(each => each.isLastIsrMember && each.latestEpoch < 0)
@@ -184,7 +193,8 @@ function electAmongCorruptLogs(
     all.every(other => other === log || contains(log, other)),
   )
   if (longest) return longest
-  // A hole in unsynced data counts as the end of that log, like any other lost tail.
+  // If every corrupt log has only a gap in unsynced data, this was a power loss. Such a gap counts
+  // as the end of its log, like any other lost tail, so the best intact log may lead.
   const isPowerLoss =
     withUnsyncedGaps.length === corrupt.length && all.some(log => log.isInDoubt && hasRecords(log))
   return isPowerLoss || all.some(appearsComplete) ? best : undefined
@@ -201,9 +211,9 @@ const coveredOffsetCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): numb
   !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
 
 /**
- * Picks the best active replica. A corrupt log wins only if it still covers more offsets than the
- * best intact one. Without reports, the last known ELR comes first, and replicas that a
- * reassignment is adding come last.
+ * Picks the best active replica for an unclean election. A corrupt log wins only if it still covers
+ * more offsets than the best intact one. Without reports, the last known ELR comes first, and
+ * replicas that a reassignment is adding come last.
  */
 export function uncleanElection(
   partition: ElectablePartition,

@@ -60,8 +60,10 @@ export function alterScramCredentials(
 }
 
 /**
- * The key is random. If it were derived from a credential, unauthenticated clients could
- * brute-force that password offline.
+ * Returns the record that creates the decoy key, if there is none yet. Brokers derive a fake salt
+ * for unknown users from it, so that authentication does not reveal which users exist. The key is
+ * random: if it were derived from a credential, unauthenticated clients could brute-force that
+ * password offline.
  */
 export const missingDecoyKey = ({ image, random }: Cluster): SecurityRecord[] =>
   image.scramDecoyKey === null ? [{ kind: 'scramDecoyKey', key: random.bytes(32) }] : []

@@ -8,6 +8,7 @@ export type Kind = keyof ControllerRequests
 export type RequestOf<K extends Kind> = ControllerRequests[K]['request']
 export type ResponseOf<K extends Kind> = ControllerRequests[K]['response']
 
+/** A response that is delayed until its records are committed. */
 export interface ParkedResponse {
   readonly response: ResponseOf<Kind>
   readonly resolve: (response: ResponseOf<Kind>) => void
@@ -26,6 +27,7 @@ export interface Term {
   readonly isBootstrapping: boolean
   readonly sessions: BrokerSessions
   readonly replicaReports: ReplicaReports
+  /** Builds the audit header of each metadata log entry, for the journal. */
   readonly stamper: Stamper
   /**
    * False while a new controller waits for the first heartbeats, until `takeOverAtMs` at the

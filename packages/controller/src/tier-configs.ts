@@ -15,10 +15,10 @@ import { checkTierFormat, initialTierState } from './tier.ts'
 
 type Overrides = ReadonlyMap<string, string>
 
-/** Coordinators load these topics from the local log alone. */
+/** These topics cannot be tiered, because coordinators load them from the local log alone. */
 const internalTopics = ['__consumer_offsets', '__transaction_state', '__share_group_state']
 
-/** No topic has this name, so its config is the broker's default. */
+/** A placeholder for looking up the default topic config. No topic can have this name. */
 const anyTopic = ''
 
 const unlimited = -1
@@ -48,7 +48,11 @@ function copyDisabledProblem(config: TopicConfig): string | null {
   return `When \`remote.log.copy.disable\` is set to true, the \`local.${key}\` and \`${key}\` must be set to the identical value because there will be no more logs copied to the remote storage.`
 }
 
-/** A controller that enables tiering creates the tier if no broker has asked for it yet. */
+/**
+ * Checks that topics can use tiered storage. `image.tier`, the cluster's tiered storage state, need
+ * not exist yet: the controller creates it with the first tiered topic if no broker has requested
+ * it.
+ */
 function checkAvailable(cluster: Cluster): CallOutcome {
   if (cluster.image.tier !== null) return success
   const settings = new Settings(cluster.config.staticBrokerConfig)
@@ -84,7 +88,10 @@ export function checkTieredTopic(
   return problem === null ? success : failure('INVALID_CONFIG', problem)
 }
 
-/** Tiered partitions have no leader until the tier is active, so this would cause an outage. */
+/**
+ * Rejects enabling tiered storage on an existing topic during a restore or after a quorum recovery.
+ * Tiered partitions are unavailable until that finishes, so the change would cause an outage.
+ */
 export function checkEnablingOnLiveTopic(cluster: Cluster): CallOutcome {
   const state = cluster.image.tier?.state ?? initialTierState(cluster)
   if (state === 'active') return success
@@ -94,7 +101,11 @@ export function checkEnablingOnLiveTopic(cluster: Cluster): CallOutcome {
   )
 }
 
-/** Checks only the changed broker defaults, because the others may predate the tier. */
+/**
+ * Returns an error message if changed broker defaults conflict with tiered storage, or null.
+ * Unchanged defaults are not checked, because they may have been set before tiered storage was
+ * enabled.
+ */
 export function tierDefaultsProblem(
   { image, config }: Cluster,
   changes: readonly ConfigRecord[],

@@ -3,13 +3,17 @@ import { divergenceOffset } from './log-divergence.ts'
 import type { ReplicaLog } from './replica-reports.ts'
 
 export interface ComparedLog extends ReplicaLog {
-  /** Set if the log would restart at the tiered end offset. It is the end offset on disk. */
+  /**
+   * Set if the replica would discard its local log and restart at the tiered end offset. The value
+   * is the end offset of that local log.
+   */
   readonly supersededEndOffset?: number
 }
 
 /**
- * Returns the log that a replica would have as the leader. One that is behind the tier or disagrees
- * with it restarts at the tiered end offset, so no intact replica is missing tiered records.
+ * Returns the log that a replica would have as the leader of a tiered partition. If its local log
+ * ends before the tiered end offset or diverges from the tiered records, it restarts at that
+ * offset. In an election, every intact replica therefore counts as having all tiered records.
  */
 export function withRemoteRecords(log: ReplicaLog, remote: RemoteLog): ComparedLog {
   if (log.isDamaged || !hasRemoteRecords(remote)) return log

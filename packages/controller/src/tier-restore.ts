@@ -1,6 +1,9 @@
 /**
- * The controller's part of `trimaran restore`. Every broker sends the same requests. An adoption
- * uses `restoreMetadata` too, but only to add partitions.
+ * The controller's part of `trimaran restore`, which rebuilds a cluster's metadata from tiered
+ * storage. The requests are idempotent, because every broker sends the same ones.
+ *
+ * `restoreMetadata` is also used in an "adoption", when a cluster catches up with its own bucket
+ * after `quorum recover`. It then only adds partitions that the recovered metadata lacks.
  */
 import { ClusterError } from '@trimaran/common'
 import {
@@ -57,7 +60,8 @@ export function beginRestore(
   if (tier.state !== 'active' || tier.inherited.length > 0)
     return notNew('this one has already been restored or recovered')
   if (inheritedIds.includes(tier.id)) return notNew('the only backup that was found is its own')
-  // Restored partitions know the same IDs, and could discard new records as duplicates.
+  // The restored partitions have state for the same producer IDs, so they could discard these
+  // producers' new records as duplicates.
   if (image.nextProducerId > 0) return notNew('producers have used this one')
   const empty = new Set(request.emptyTopicIds)
   const records: MetadataRecord[] = []
@@ -118,13 +122,17 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
   )
     return failure('INVALID_REQUEST', 'Duplicate record.')
   const missing = records.filter(record => !isPresent(cluster.image, record))
-  // The ACLs keep their IDs, by which a recovery lockdown is recognized.
+  // The ACLs keep their original IDs, because the ACLs that `quorum recover` adds to lock down a
+  // cluster are recognized by ID.
   const created = createAcls(cluster, { acls: missing.filter(record => record.kind === 'acl') })
   const rejection = [created.response, ...created.response.results].find(isFailure)
   return rejection ?? [...created.records, ...missing.filter(({ kind }) => kind !== 'acl')]
 }
 
-/** The new cluster's passwords stay, because its nodes and its operator are using them. */
+/**
+ * True if the record need not be restored. A credential that the new cluster already has is kept
+ * even if it differs, because its nodes and its operator are using that password.
+ */
 function isPresent(image: Image, record: MetadataRecord): boolean {
   if (record.kind === 'acl') return image.acls.has(record.id)
   if (record.kind === 'initialized') return image.initialized.includes(record.subject)

@@ -1,4 +1,8 @@
-/** Fences the changes to tiered storage. See docs/internals/tiered-storage.md. */
+/**
+ * Validates brokers' changes to the tiered storage metadata, and rejects those from stale leaders.
+ * The "tier" is the cluster's key prefix in the object store, and its state. A "remote log" is one
+ * partition's committed state there. See docs/internals/tiered-storage.md.
+ */
 import {
   type BrokerId,
   type LeaderEpoch,
@@ -44,11 +48,17 @@ export const checkTierFormat = (cluster: Cluster): CallOutcome =>
     ? success
     : failure('UNSUPPORTED_VERSION', `Tiered storage is unavailable ${untilAllAreUpgraded}.`)
 
-/** Recovered metadata may predate an earlier tier, which the brokers then look for. */
+/**
+ * After `quorum recover`, the bucket may hold a tier that the recovered metadata does not know. The
+ * new tier then starts in the state `adopting`, in which brokers search the bucket for that data.
+ */
 export const initialTierState = ({ config }: Cluster): Tier['state'] =>
   config.isRecovered?.() === true ? 'adopting' : 'active'
 
-/** Only a tier raises the format, so that a cluster without one can still be downgraded. */
+/**
+ * Returns the records that create the tier. The metadata format is upgraded only at this point, so
+ * that a cluster without tiered storage can still be downgraded.
+ */
 export function newTierRecords(cluster: Cluster): MetadataRecord[] {
   const { image, random } = cluster
   const tier = { ...newTier(randomUuid(random)), state: initialTierState(cluster) }
@@ -98,7 +108,10 @@ function checkLeader(
 
 const isCount = (value: number): boolean => Number.isSafeInteger(value) && value >= 0
 
-/** Adopted logs come from the bucket, and a value that cannot be encoded would stop the node. */
+/**
+ * Checks that all values are in range. After a recovery or restore they are read from the bucket,
+ * and a value that cannot be encoded would stop the node.
+ */
 function checkValues(log: RemoteLog): CallOutcome {
   const isValid =
     [log.sequence, log.startOffset, log.endOffset, log.sizeBytes, log.segmentCount].every(
@@ -114,7 +127,10 @@ function checkValues(log: RemoteLog): CallOutcome {
     : failure('INVALID_REQUEST', `The remote log of ${name} has a value that is out of range.`)
 }
 
-/** The start offset may have advanced since the manifest was written. */
+/**
+ * Returns the record that replaces a remote log. It keeps the higher start offset, which may have
+ * advanced since the manifest was written.
+ */
 const replacement = (before: RemoteLog, log: RemoteLog): MetadataRecord => ({
   kind: 'remoteLog',
   log: { ...log, startOffset: Math.max(before.startOffset, log.startOffset) },
@@ -162,7 +178,8 @@ function updateTier({ tier: before }: Image, request: Request<'updateTier'>): Re
   if (before !== null && fingerprint(before) === fingerprint(tier)) return []
   if (before?.id !== expectedId || before.lease.counter !== expectedCounter)
     return staleTier(before)
-  // Another cluster may still be writing under an inherited ID.
+  // An inherited ID is one that this cluster took data from. Another cluster may still be writing
+  // under it.
   if ([...before.inherited, ...tier.inherited].some(({ id }) => id === tier.id))
     return failure('INVALID_REQUEST', `The inherited tier ID ${tier.id} cannot be used again.`)
   return [{ kind: 'tier', tier }]

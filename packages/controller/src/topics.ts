@@ -142,7 +142,8 @@ function createTopic(
   for (const [partition, replicas] of planned.assignments.entries()) {
     records.push(newPartitionRecord(cluster.image, topicId, partition, replicas))
   }
-  // Only the last value of a repeated key was checked against the other keys.
+  // If a key is repeated, write only its last value, which is the one that was validated against
+  // the other keys.
   for (const [key, value] of new Map(topic.configs.map(each => [each.name, each.value]))) {
     records.push({ kind: 'config', resourceType: 'topic', resourceName: topic.name, key, value })
   }
@@ -231,8 +232,9 @@ function planNewPartitions(
 }
 
 /**
- * During an adoption, an added partition may turn out to have uploads from before `quorum recover`.
- * It must start above their epochs, as the recovered partitions do.
+ * The first leader epoch of an added partition. While the cluster catches up with its bucket after
+ * `quorum recover` (`adopting`), the partition may turn out to have existed before, with uploaded
+ * records. It must start above their epochs, as the recovered partitions do.
  */
 const firstLeaderEpoch = ({ tier }: Image, { partitions }: TopicImage): number =>
   tier?.state === 'adopting'

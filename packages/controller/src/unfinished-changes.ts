@@ -1,7 +1,10 @@
 import type { BrokerEpoch, BrokerId, Clock } from '@trimaran/common'
 import type { UnfinishedChange } from './cluster.ts'
 
-/** A deduplicated queue of multi-step changes. One step is written per event loop iteration. */
+/**
+ * A deduplicated queue of changes that affect too many partitions for one event loop iteration,
+ * such as fencing a large broker. One step is written per iteration.
+ */
 export class UnfinishedChanges {
   readonly #clock: Clock
   readonly #writeNextStep: (change: UnfinishedChange) => void

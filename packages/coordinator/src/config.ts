@@ -39,8 +39,8 @@ export interface GroupConfig {
 }
 
 /**
- * How long a new member's JoinGroup may stay parked, as in Kafka. The member cannot send heartbeats
- * yet, so this timeout is what detects a dead client.
+ * How long a new member's JoinGroup may wait for the rebalance to complete, as in Kafka. The member
+ * cannot send heartbeats yet, so this timeout is what detects a dead client.
  */
 export const newMemberJoinTimeoutMs = 5 * 60_000
 
@@ -64,12 +64,13 @@ export const protocolsPerMemberMax = 64
 export const memberMetadataBytesMax = 1 << 20
 
 /**
- * Strings are stored with a 16-bit length: 32,767 bytes, at up to three per UTF-16 unit, minus 37
- * for the generated suffix of a member ID. Compact strings in newer requests can exceed that.
+ * The longest string, in UTF-16 units, that is sure to fit in a record. Records allow 32,767 bytes
+ * per string, a unit takes up to three bytes, and a generated member ID adds a 37-byte suffix.
+ * Newer request versions can carry longer strings, which are rejected.
  */
 export const storedStringLengthMax = 10_900
 
-/** `group.instance.id` has the form of a topic name. */
+/** `group.instance.id` has the same length limit as a topic name. */
 export const instanceIdLengthMax = 249
 
 /**

@@ -115,7 +115,8 @@ export class GroupCoordinator {
   }
 
   /**
-   * Runs one operation in a group's mailbox. `errorResponse` builds the response for an error code.
+   * Runs one operation in the group's mailbox, the queue that serializes its operations.
+   * `errorResponse` builds the response for an error code.
    */
   #runInMailbox<R>(
     groupId: string,
@@ -250,7 +251,8 @@ export class GroupCoordinator {
     const { groupId } = request
     const errorCode = groupIdError(groupId) || this.#availabilityOf(this.#shards.of(groupId))
     if (errorCode !== errorCodes.NONE) return errorCode
-    // No marker could end such a transaction, and verification may be disabled.
+    // No marker could end a transaction with a negative producer ID or epoch. Check here, because
+    // transaction verification may be disabled.
     if (request.producerId < 0) return errorCodes.INVALID_PRODUCER_ID_MAPPING
     return request.producerEpoch < 0 ? errorCodes.INVALID_PRODUCER_EPOCH : errorCodes.NONE
   }
@@ -458,9 +460,9 @@ export class GroupCoordinator {
 }
 
 /**
- * Classic requests are answered without waiting for the log, so they must not see a member's
- * uncommitted removal from a consumer group. Blocks the group until its writes are committed. If
- * they time out, the request is rejected and `operate` never runs.
+ * Runs `operate` once the group's writes are committed, and blocks the group until then. A classic
+ * group responds without waiting for the log, so it must not reveal a member's uncommitted removal
+ * from a consumer group. If the writes time out, the request is rejected and `operate` never runs.
  */
 function runWhenCommitted(
   shard: GroupShard,
@@ -541,8 +543,8 @@ const deleteGroup: Operate<{ readonly errorCode: number }> = (shard, group, repl
 }
 
 /**
- * Group membership requires a non-empty ID. Offset commits do not, because old clients used the
- * empty one.
+ * Returns INVALID_GROUP_ID for an empty or overlong ID. OffsetCommit checks only the length,
+ * because old clients committed with an empty group ID.
  */
 function groupIdError(groupId: string): number {
   return groupId === '' || isTooLong(groupId) ? errorCodes.INVALID_GROUP_ID : errorCodes.NONE

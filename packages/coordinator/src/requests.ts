@@ -134,7 +134,10 @@ export interface TransactionalCommitRequest extends Omit<
 > {
   readonly producerId: number
   readonly producerEpoch: number
-  /** Proves that the group's offsets partition is part of the producer's transaction. */
+  /**
+   * The verification guard (KIP-890). It shows that the group's `__consumer_offsets` partition was
+   * added to the producer's transaction.
+   */
   readonly guard: TransactionGuard
   /** A commit that has to wait is dropped if this connection closes. */
   readonly requester?: { readonly closed: boolean }

@@ -86,6 +86,7 @@ export class ShareGroups {
     return this.#withHost(request, changeError, deleteOffsets)
   }
 
+  /** Calls `serve` with the context of the group's shard, if this broker coordinates the group. */
   async #withHost<Request extends { readonly groupId: string }, Response>(
     request: Request,
     errorResponse: (errorCode: number) => NoInfer<Response>,

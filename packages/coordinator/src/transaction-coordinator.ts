@@ -90,8 +90,9 @@ export class TransactionCoordinator {
       request.partitions.map(() => errorCode)
     const shard = this.#shardOf(request.transactionalId)
     if (typeof shard === 'number') return forAll(shard)
-    // A newer coordinator may have ended the transaction. A late batch would then leave a hanging
-    // transaction in the partition.
+    // If the partition leader has seen a higher coordinator epoch, a newer coordinator may have
+    // ended the transaction. Approving a late batch would then leave a hanging transaction in the
+    // partition.
     const mayBeDeposed = (request.seenCoordinatorEpoch ?? -1) > shard.leaderEpoch
     // A verification does not wait for a write that adds other partitions (KAFKA-14904).
     if (

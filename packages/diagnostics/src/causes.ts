@@ -24,11 +24,13 @@ const slackMs = 2000
  */
 const lookBackMax = 200
 
+/** Maps an event kind to the injected faults (from a chaos run or the lab) that can cause it. */
 const faultsWithEffect = new Map([
   ['node.away', /^(kill|stop|pause|cut|unplug|mute|deafen|cut-power)$/],
   ['disk.slow', /^slow-disk$/],
   ['disk.full', /^fill-disk$/],
 ])
+/** The kinds of events that end a condition. Their cause is the event that started it. */
 const endKinds = /\.(freed|recovered|resumed|released|found|online)$/
 
 /**
@@ -254,7 +256,10 @@ export class Causes {
   }
 }
 
-/** These events state their reason, so the link is certain even though its id is inferred. */
+/**
+ * True if the event states its own reason. The link to its cause is then certain, even though the
+ * causing event had to be looked up.
+ */
 function hasExplicitCause(event: HistoryEvent): boolean {
   switch (event.kind) {
     case 'disk.low':

@@ -1,4 +1,7 @@
-/** The cluster state behind a verdict, derived from a live snapshot or from events alone. */
+/**
+ * The cluster state that the health rules evaluate, derived from a live snapshot or from journal
+ * events alone.
+ */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import type { Condition, ConditionKind } from './conditions.ts'
 import type {
@@ -46,12 +49,13 @@ export const partitionsWhere = (
       : [{ name: topic.name, partitions: toPartitionRanges(numbers) }]
   })
 
-/** Nodes of all releases put this prefix before the reason when they reject a link. */
+/** Nodes of all releases put this prefix before the reason when they reject a peer's connection. */
 const rejectionPattern = /(?:^|; )refused: (.+)/s
 
 /**
- * Returns the error with which a running node failed to link to one that is considered down. Only a
- * live process rejects a link, so this overrides whatever the journal says about its last exit.
+ * Returns the reason if a running node reports that its connection to `node`, which is considered
+ * down, was rejected. Only a live process rejects a connection, so this overrides whatever the
+ * journal says about the last exit of `node`.
  */
 export function findLinkRejection({ snapshot, downNodes }: ClusterState, node: NodeId) {
   for (const { id, unreachable = [] } of snapshot?.nodes ?? []) {

@@ -4,6 +4,11 @@ import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import { diskOf, includesDisk } from './disk-names.ts'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 
+/**
+ * `away` is a node outage, `offline` a partition without a leader, `refused` rejected writes,
+ * `stalled` a group that makes no progress, `hanging` a hanging transaction, and `moving` a
+ * reassignment.
+ */
 export type ConditionKind =
   | 'away'
   | 'diskLow'
@@ -51,6 +56,7 @@ const endedByRestart: ReadonlySet<ConditionKind> = new Set([
 /** Conditions that end when the reporting node is fenced, because another leader takes over. */
 const endedByFencing: ReadonlySet<ConditionKind> = new Set(['refused', 'stalled', 'hanging'])
 
+/** How long a slow-disk report to the controller counts as an active condition. */
 const slowReportValidMs = 30_000
 const reportedKinds = { low: 'diskLow', full: 'diskFull', slow: 'diskSlow' } as const
 
@@ -278,7 +284,8 @@ export class Conditions {
   ): void {
     const condition = byPartition.get(partition)
     if (condition === undefined) return
-    // Repeats are folded into one event, so the latest start may be after the latest end.
+    // The journal merges repeats into one event, whose `lastTime` is that of the last repeat. If
+    // the condition last started after this event last ended it, it is still active.
     const { count = 1, lastTime = 0 } = condition.event
     if (count > 1 && lastTime > (event.lastTime ?? event.time) && event.node === condition.node)
       return

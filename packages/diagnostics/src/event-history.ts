@@ -61,7 +61,7 @@ export class EventHistory {
     this.#standsFor = replacedBy
   }
 
-  /** Finds an event, or the one that replaced it. */
+  /** Finds an event, or the one that it was merged into. */
   find(id: EventId | null): HistoryEvent | undefined {
     return id === null ? undefined : this.#byId.get(this.#standsFor.get(id) ?? id)
   }

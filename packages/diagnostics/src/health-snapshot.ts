@@ -78,13 +78,13 @@ export interface ReplicaProblem {
   readonly topic: string
   readonly partition: number
   /**
-   * `corrupt`: the log is corrupt, unreadable or incomplete. `quarantined`: a stray folder has
-   * committed records that the partition lacks. `restored`: an operator has restored such a folder.
-   * `logDirFull`: the replica is in a full directory of a node that has several.
-   * The rules ignore kinds that a later release adds.
+   * `corrupt`: the log is corrupt, unreadable or incomplete. `quarantined`: a stray directory has
+   * committed records that the partition lacks. `restored`: an operator has restored such a
+   * directory. `logDirFull`: the replica is in a full directory of a node that has several. The
+   * rules ignore kinds that a later release adds.
    */
   readonly kind: string
-  /** When the folder was quarantined; −1 if that is unknown or does not apply. */
+  /** When the directory was quarantined; −1 if that is unknown or does not apply. */
   readonly timeMs: number
 }
 

@@ -1,4 +1,4 @@
-/** The part of the verdict that `cluster status` and `explain()` report. */
+/** The part of the health verdict that `cluster status` and `explain()` report. */
 import type { HealthSnapshot } from './health-snapshot.ts'
 import type { EventHistory } from './event-history.ts'
 import { evaluateRunningCluster, type HealthVerdict } from './verdict.ts'

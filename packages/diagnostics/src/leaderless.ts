@@ -216,7 +216,8 @@ function diagnose(partition: LeaderlessPartition): Diagnosis {
 }
 
 /**
- * Nodes receive the reason up to a second apart, so a reason that waits for a running node is
+ * Returns the controller's reason for not electing a leader, as relayed by the running nodes. They
+ * receive it up to a second apart, so a reason that contradicts which nodes are up is ignored as
  * stale.
  */
 function reportedBlocker({ copies, up }: LeaderlessPartition): ElectionBlocker | undefined {
@@ -257,7 +258,10 @@ function describeBlocker(
   return undefined
 }
 
-/** Kafka and older controllers give no reason, and none arrives while every replica is down. */
+/**
+ * Infers the reason from the partition's metadata. This is the fallback if the controller's own
+ * reason is unavailable: with Kafka, with older releases, or while every replica is down.
+ */
 function describeMetadata(partition: LeaderlessPartition): Diagnosis {
   const { replicas, isr, elr = [], up } = partition
   const isDown = (id: BrokerId): boolean => !up.includes(id)
@@ -345,6 +349,7 @@ function waitingForCompleteReplica(
   }
 }
 
+/** "Unverified" replicas are the last known ELR: they were complete, but may have lost records. */
 function waitingForUnverifiedReplicas(
   partition: LeaderlessPartition,
   downReplicas: readonly BrokerId[],

@@ -7,7 +7,10 @@ interface Linked {
   readonly cause: EventId | null
 }
 
-/** The metadata log is one sequence, and so are the events of each process. */
+/**
+ * Returns an event's position in its sequence. Events derived from the metadata log form one
+ * sequence, ordered by offset and index. The local events of each process form another.
+ */
 function sequencePositionOf(
   id: EventId,
 ): readonly [sequence: string, major: number, minor: number] {
@@ -30,7 +33,8 @@ export function mergeJournals(events: Iterable<ClusterEvent>): ClusterEvent[] {
     event,
     place: sequencePositionOf(event.id),
   })).sort((a, b) => a.event.time - b.event.time || (a.event.id < b.event.id ? -1 : 1))
-  // Each sequence keeps the positions that its timestamps give it, but fills them in its own order.
+  // Timestamps decide how the sequences interleave, but within one sequence the event IDs decide
+  // the order. So each slot in `byTime` is filled with the next event of that slot's sequence.
   const sequences = Map.groupBy(byTime, ({ place }) => place[0])
   for (const members of sequences.values())
     members.sort((a, b) => b.place[1] - a.place[1] || b.place[2] - a.place[2])

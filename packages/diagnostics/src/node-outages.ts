@@ -15,7 +15,7 @@ export interface NodeOutageFacts {
   readonly seenBy: readonly NodeId[]
   /** The fatal error, if the node exited with one. */
   readonly error: string | null
-  /** The recovery time: when the node returned, or null if it is still down. */
+  /** When the node returned, or null if it is still down. */
   readonly backTime: number | null
 }
 
@@ -50,7 +50,10 @@ interface OutageDraft {
 
 /** Timeouts and clock skew can spread the evidence of one outage over this interval. */
 const slackMs = 3000
-/** Heartbeats are sent every two seconds, and a link times out after four or more. */
+/**
+ * A broker whose link broke after this long without contact was unresponsive, not killed.
+ * Heartbeats are sent every two seconds, and a link times out after four or more.
+ */
 const unresponsiveMs = 3500
 
 export const affectedNodeOf = ({ about, node }: HistoryEvent): NodeId => about.nodes?.[0] ?? node
@@ -88,10 +91,16 @@ export function detectNodeOutages(
   return { outages, replacedBy, outageByEvent }
 }
 
-/** A node keeps reporting a slow write for ten seconds. */
+/**
+ * How long after a pause a slow-disk report may be a false alarm. A node keeps reporting a slow
+ * write for ten seconds.
+ */
 const alarmWithinMs = 10_000 + slackMs
 
-/** A write that was in flight when the process paused appears to have taken the whole pause. */
+/**
+ * True for a slow-disk report that a process pause explains: a write that was in flight when the
+ * process paused appears to have taken the whole pause.
+ */
 function isFalseAlarm(event: ClusterEvent, { time, facts, cost }: NodeOutage): boolean {
   if (event.kind !== 'disk.slow' && event.kind !== 'disk.reported') return false
   const { waitMs } = event.facts
@@ -195,6 +204,7 @@ function endIfOnlyElection(draft: OutageDraft, nowMs: number): void {
   if (isOnlyElection && nowMs - lastMs > confirmedWithinMs) draft.endMs ??= lastMs
 }
 
+/** True if the observation is further evidence of this outage, and does not start a new one. */
 function belongsTo(
   { endMs, evidence }: OutageDraft,
   observation: ClusterEvent,

@@ -11,7 +11,7 @@ import { displayName } from './words.ts'
 
 export type { Severity, EventDescription } from './descriptions/description.ts'
 
-/** A new event kind does not compile until it has a description. */
+/** The type requires a describer for every event kind, so a missing one is a compile error. */
 const describers: Describers<HistoryEvent['kind']> = {
   ...nodeDescribers,
   ...partitionDescribers,
@@ -39,6 +39,7 @@ export function describeEvent(event: HistoryEvent): EventDescription {
   }
 }
 
+/** True if merged repeats add up their figures, which makes "N times" redundant. */
 const isSummed = ({ kind }: HistoryEvent): boolean =>
   kind === 'writes.refused' ||
   kind.startsWith('replica.move') ||

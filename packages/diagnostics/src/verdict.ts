@@ -155,7 +155,8 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
   const nodeOutage = chain.find(({ event }) => event.kind === 'node.away')?.event
   const firstEvent = finding.rule === 'writesRefused' ? symptoms[0] : (nodeOutage ?? symptoms[0])
   const isKnown = finding.rule !== 'cutOff'
-  // A fresh loss outranks an outage, but the operator has to end the outage first.
+  // A recent data loss is reported before an outage, but the outage's remedies come first, because
+  // the operator has to end it first.
   const outage =
     finding.rule === 'recordsLost' ? others.find(({ rule }) => outageRules.has(rule)) : null
   const seen = new Set<string>()
@@ -285,7 +286,10 @@ const causedByNodeOutage: ReadonlySet<Rule> = new Set([
   'fragile',
 ])
 
-/** A directory can stay offline for longer than the journal keeps its events. */
+/**
+ * Explains the finding, starting with its offline log directories. They are taken from the current
+ * state, because a directory can stay offline for longer than the journal keeps its events.
+ */
 function explainWithLogDirs(
   finding: Finding,
   symptoms: readonly HistoryEvent[],
@@ -301,7 +305,11 @@ function explainWithLogDirs(
     .join(' ')
 }
 
-/** A rejected link is why a node stays out of the cluster, so it replaces the reason it left. */
+/**
+ * Explains the finding by its root causes. If a down node is running but its connections are
+ * rejected, that is reported instead of the reason it first left, because it is why the node stays
+ * out.
+ */
 function explainFinding(
   finding: Finding,
   symptoms: readonly HistoryEvent[],
@@ -392,8 +400,9 @@ const rulesWithSafetyNote: ReadonlySet<Rule> = new Set([
 ])
 
 /**
- * A partition is only certain to have every committed record if its leader was elected from the ISR
- * or ELR. That can be verified only if the journal covers the whole incident.
+ * Returns a statement that no committed record is lost, or null if the journal cannot prove it.
+ * That requires that every new leader was elected from the ISR or ELR, and that the journal covers
+ * the whole incident.
  */
 function dataSafetyText(
   { history, snapshot, downNodes, offline, lacksQuorum }: ClusterState,

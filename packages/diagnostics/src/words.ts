@@ -35,7 +35,7 @@ const nameLengthMax = 64
 export const displayName = (name: string, lengthMax = nameLengthMax): string =>
   printable(name.length > lengthMax ? `${name.slice(0, lengthMax - 1).toWellFormed()}…` : name)
 
-/** Not for user-supplied names, which are case-sensitive. */
+/** Capitalizes the first letter. Not for user-supplied names, which are case-sensitive. */
 export const capital = capitalize
 
 const lowercasableFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Log|Retention|Transaction) /

@@ -18,8 +18,8 @@ type Kind = keyof ReplicatedFacts
 type Mutable<T> = { -readonly [K in keyof T]: T[K] }
 
 /**
- * A client-chosen name can be 1 kB, and a list of throttled replicas several megabytes. Any topic
- * name fits.
+ * The longest text in an event. Any topic name fits, but a client-chosen name can be 1 kB, and a
+ * list of throttled replicas several megabytes.
  */
 const textLengthMax = 255
 

@@ -30,8 +30,9 @@ interface ResourceConfigChanges {
 }
 
 /**
- * One topic or resource spans many records, so its event is drafted at the end of the change.
- * Identical changes are merged into one event.
+ * Collects the topic and config records of one controller decision. A topic or config resource
+ * spans many records, so its event is drafted in `finish`. Identical changes are merged into one
+ * event.
  */
 export class TopicChanges {
   readonly #drafts: EventDrafts

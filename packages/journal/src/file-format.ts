@@ -2,7 +2,9 @@
 import type { ClusterEvent, EventId, Offset } from '@trimaran/common'
 
 /**
- * Each stream has its own size limit, so that 10,000 rebalancing groups cannot evict node events.
+ * The journal is split into streams: events derived from the metadata log, the node's own events,
+ * and events about groups and transactions. Each has its own size limit, so that 10,000 rebalancing
+ * groups cannot evict node events.
  */
 export const streams = ['metadata', 'node', 'clients'] as const
 export type Stream = (typeof streams)[number]
@@ -52,7 +54,8 @@ function parseLine(line: string): ClusterEvent | null {
 export function latestEventVersions(events: Iterable<ClusterEvent>): ClusterEvent[] {
   const byKey = new Map<string, ClusterEvent>()
   for (const event of events) {
-    // After a quorum recovery, an offset can be reused.
+    // Include the time in the key. IDs contain a metadata log offset, which can be reused after a
+    // quorum recovery.
     const key = `${event.id} ${event.time}`
     const known = byKey.get(key)
     if (known === undefined || lastTimeOf(event) >= lastTimeOf(known)) byKey.set(key, event)

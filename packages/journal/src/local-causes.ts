@@ -26,7 +26,10 @@ export type Cause = { readonly id: EventId; readonly certainty: ClusterEvent['ce
 
 /** Deletions within this time of a retention change are attributed to it. */
 const retentionChangeMs = 3_600_000
-/** Local retention removes no records, because they stay in tiered storage. */
+/**
+ * Matches retention configs except `local.retention.*`, which loses no records because they stay in
+ * tiered storage.
+ */
 const retentionKey = /(?<!local\.)retention\.(ms|bytes)$/
 
 export function findCause(event: NewEvent, history: EventHistory): Cause {
@@ -159,7 +162,8 @@ const changesConfig = (event: ClusterEvent, about: About, key: RegExp): boolean 
   event.facts.changes.some((change: { key?: string } | null) => key.test(change?.key ?? ''))
 
 /**
- * An index, because thousands of local events may each search an event with thousands of topics.
+ * Each event's topics by name. They are cached because thousands of local events may each search an
+ * event with thousands of topics.
  */
 const indexes = new WeakMap<ClusterEvent, ReadonlyMap<string, TopicPartitions>>()
 const indexedTopicsMin = 16

@@ -19,7 +19,7 @@ const minuteMs = 60_000
 const defaultRule = { separateCount: 5, windowMs: minuteMs }
 /** One cause may affect thousands of partitions, which are merged into one event per topic. */
 const mergeAll = { separateCount: 1, windowMs: minuteMs }
-/** An overloaded object store may fail and recover for days. */
+/** A long window, because an overloaded object store may keep failing and recovering for days. */
 const flapping = { separateCount: 3, windowMs: 60 * minuteMs }
 
 const rules: { readonly [Kind in EventKind]?: Omit<MergeRule, 'key'> } = {

@@ -2,8 +2,8 @@ import type { LogEvent, NewEvent, EmitEvent } from '@trimaran/common'
 import { buildLogLine } from './log-lines.ts'
 
 /**
- * An event port for testing a component without a node. It logs each event and appends it to the
- * array.
+ * An `EmitEvent` implementation for testing a component without a node. It logs each event and
+ * appends it to the array.
  */
 export const emitToLog =
   (logEvent: LogEvent, emitted: NewEvent[] = []): EmitEvent =>

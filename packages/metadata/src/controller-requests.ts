@@ -101,7 +101,10 @@ const replicaReport = {
       /** The log is intact below this offset. */
       firstOffset: int<Offset>(1),
       offsetCount: int(2),
-      /** True if the replica may continue without them only after an unclean election. */
+      /**
+       * True if the replica may continue without the missing offsets only after an unclean
+       * election.
+       */
       needsUncleanElection: bool(3),
     }),
   ),
@@ -113,8 +116,8 @@ const replicaReport = {
   /** The log is empty and has lost nothing. False if that is unknown, as in older releases. */
   isKnownEmpty: bool(12),
   /**
-   * A power loss cannot explain `previousEndOffset`: files were removed or replaced. Null from
-   * 0.3.0 and earlier, which do not report the cause.
+   * True if fsynced records are missing, which a power loss cannot explain: files were removed or
+   * replaced. Null from 0.3.0 and earlier, which do not report this.
    */
   hasLostSyncedRecords: nullable(bool(13)),
 }
@@ -173,7 +176,7 @@ export const controllerCalls = {
       nodeHost: text(5),
       nodePort: int(6),
       rack: nullable(text(7)),
-      /** The id of the primary directory, which identifies the node's data. */
+      /** The ID of the broker's first log directory, which identifies the node's data. */
       logDirs: texts<Uuid>(8),
       /**
        * The epoch of the broker's previous incarnation if it cannot have lost any writes; otherwise
@@ -198,7 +201,7 @@ export const controllerCalls = {
       ),
       /** Null from a release that supports only one log directory. */
       logDirState: nullable(message(21, logDirState)),
-      /** The replicas of secondary directories that the operator has declared replaced. */
+      /** The replicas in log directories that are listed in `replaced.log.dir.ids`. */
       replicasOnReplacedDisks: list(22, topicPartitions),
     },
     response: { ...outcome, brokerEpoch: int<BrokerEpoch>(3) },

@@ -326,7 +326,11 @@ export class Delta {
     this.#changes.remoteLogs.add(key)
   }
 
-  /** Includes the partitions without a remote log, whose first upload may be in progress. */
+  /**
+   * Empties the remote log of every partition and increments its sequence number, which makes the
+   * controller reject uploads in progress. That includes partitions without a remote log, whose
+   * first upload may be in progress.
+   */
   #resetRemoteLogs(topicId: TopicId): void {
     const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
     for (const { partition } of topic.partitions) {

@@ -25,8 +25,8 @@ export const featureLevelOf = (image: Image, name: SwitchedFeature): number =>
   image.featureLevels.get(name) ?? (image.formatVersion >= groupsFormatVersion ? 1 : 0)
 
 /**
- * No request can change this feature's level, so tests of the older transaction protocol lower it
- * with this key.
+ * The finalized level of `transaction.version`. UpdateFeatures cannot change it, so tests of the
+ * older transaction protocol lower it with a config key.
  */
 export const transactionVersionOf = (settings: Settings): number =>
   settings.number('test.transaction.version')

@@ -6,10 +6,12 @@ import type { MetadataRecord } from './records.ts'
  */
 export const newestFormatVersion = 3
 
-/** The format of tiered storage. A cluster enters it only when it creates its tier. */
+/**
+ * The format that introduced tiered storage. A cluster upgrades only when it enables that feature.
+ */
 export const tierFormatVersion = 3
 
-/** A cluster enters this format as soon as all nodes support it. */
+/** A cluster upgrades to this format automatically, as soon as all nodes support it. */
 export const defaultFormatVersion = 2
 
 /**

@@ -107,8 +107,8 @@ export interface SecurityImage {
   /** Keyed by token ID. An expired token stays until the next sweep. */
   readonly delegationTokens: ImageMap<string, DelegationToken>
   /**
-   * The subjects that were already bootstrapped from a node's configuration. That happens only
-   * once, so later changes are not overwritten.
+   * Which of users and ACLs were already bootstrapped from a node's configuration. That happens
+   * only once, so later changes are not overwritten.
    */
   readonly initialized: readonly InitialSubject[]
 }
@@ -131,7 +131,7 @@ export interface Image extends SecurityImage {
   readonly nextProducerId: number
   /** The key is `${topicId}/${brokerId}`. */
   readonly deletions: ImageMap<string, ReplicaDeletionImage>
-  /** Null until tiered storage is first enabled. */
+  /** The cluster's tiered storage state. Null until tiered storage is first enabled. */
   readonly tier: Tier | null
   /** The key is `partitionKey(topicId, partition)`. */
   readonly remoteLogs: ImageMap<string, RemoteLog>

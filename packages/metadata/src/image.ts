@@ -62,7 +62,7 @@ export function groupsWithSettings({ configs }: Image): string[] {
   return groupIds
 }
 
-/** `remote.storage.enable` has no broker default, so a topic's overrides decide alone. */
+/** True if a topic's config overrides enable tiered storage, which has no broker-level default. */
 export const enablesTiering = (overrides: ReadonlyMap<string, string> | undefined): boolean =>
   overrides?.get('remote.storage.enable')?.trim().toLowerCase() === 'true'
 

@@ -26,8 +26,9 @@ const record = <const S extends Struct>(key: number, name: string, fields: S) =>
 const brokerIds = array(int32)
 
 /**
- * Holds at most one element. Earlier releases skip it, which needs no new format: a broker repeats
- * its report to a controller that lacks it.
+ * An optional value, stored as an array of at most one element. Earlier releases skip this tagged
+ * field. That needs no new metadata format, because a broker keeps sending its log directory state
+ * until the controller has it.
  */
 const logDirState = tagged(
   0,

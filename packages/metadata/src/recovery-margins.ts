@@ -1,7 +1,7 @@
 /**
  * After `quorum recover` or a restore, nodes and clients may remember epochs that the surviving
- * metadata never saw. All epochs therefore jump by this margin, which equals hours of continuous
- * elections.
+ * metadata never saw. All epochs therefore jump by this margin, which corresponds to hours of
+ * continuous elections.
  */
 export const epochMargin = 10_000
 /** The equivalent margin for producer IDs, which brokers get in blocks of 1,000. */

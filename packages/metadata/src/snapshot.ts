@@ -42,8 +42,8 @@ export function* snapshotRecords(image: Image): Iterable<MetadataRecord> {
   for (const [name, level] of levels) yield { kind: 'featureLevel', name, level }
   const brokers = [...image.brokers.values()].toSorted((a, b) => a.id - b.id)
   for (const broker of brokers) yield* brokerRecords(broker)
-  // The large maps already iterate in a deterministic order, and sorting them could not be
-  // time-sliced.
+  // Topics, configs and deletions are not sorted. Their maps already iterate in a deterministic
+  // order, and sorting a large map would block the event loop.
   for (const topic of image.topicsById.values()) yield* topicRecords(topic)
   for (const [key, overrides] of image.configs) yield* configRecords(key, overrides)
   if (image.nextProducerId > 0) {

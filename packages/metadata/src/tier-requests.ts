@@ -1,4 +1,8 @@
-/** The controller calls of tiered storage. Each can be repeated after a lost response. */
+/**
+ * The controller calls of tiered storage. Each can be repeated after a lost response. The "tier" is
+ * the cluster's key prefix in the object store, and its state (`Tier`). A "remote log" is one
+ * partition's committed state there (`RemoteLog`).
+ */
 import type { BrokerEpoch, BrokerId, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import {
   bool,
@@ -40,7 +44,9 @@ const tier: FieldsOf<Tier> = {
 const broker = { brokerId: int<BrokerId>(1), brokerEpoch: int<BrokerEpoch>(2) }
 
 export const tierCalls = {
-  /** Fails with UNSUPPORTED_VERSION until all nodes support the format. */
+  /**
+   * Creates the tier. Fails with UNSUPPORTED_VERSION until all nodes support its metadata format.
+   */
   createTier: { number: 50, request: broker, response: outcome },
   /**
    * Replaces a partition's manifest. Fails with INVALID_UPDATE_VERSION unless the tier is active
@@ -56,7 +62,10 @@ export const tierCalls = {
     },
     response: outcome,
   },
-  /** Leaves the sequence number alone, so that an upload in progress can still be committed. */
+  /**
+   * Advances a remote log's start offset. The sequence number stays the same, so that an upload in
+   * progress can still be committed.
+   */
   advanceRemoteStart: {
     number: 52,
     request: {
@@ -69,15 +78,19 @@ export const tierCalls = {
     response: outcome,
   },
   /**
-   * A compare-and-set, which fails with INVALID_UPDATE_VERSION. The caller must raise
-   * `lease.counter`, or choose a new ID.
+   * Replaces the tier if its ID and lease counter are the expected ones, and otherwise fails with
+   * INVALID_UPDATE_VERSION. The caller must raise `lease.counter`, or choose a new ID.
    */
   updateTier: {
     number: 53,
     request: { ...broker, expectedId: text(3), expectedCounter: int(4), tier: message(5, tier) },
     response: outcome,
   },
-  /** Takes the newer logs of known partitions, while the tier is not active. */
+  /**
+   * Stores remote logs that a broker found in the bucket during a restore or after a quorum
+   * recovery. Logs of unknown partitions, and logs that are not newer than the stored ones, are
+   * ignored.
+   */
   adoptRemoteLogs: {
     number: 54,
     request: { ...broker, tierId: text(3), logs: list(4, remoteLog) },
@@ -90,7 +103,8 @@ export const tierCalls = {
     response: outcome,
   },
   /**
-   * Gives a new cluster a tier in state 'restoring'. Fails with POLICY_VIOLATION if it is not new.
+   * Starts a restore by giving the cluster a tier in the state 'restoring'. Fails with
+   * POLICY_VIOLATION unless the cluster is new.
    */
   beginRestore: {
     number: 56,
@@ -103,7 +117,10 @@ export const tierCalls = {
     },
     response: outcome,
   },
-  /** Adds what the metadata still lack. All `records` must satisfy `isRestorable`. */
+  /**
+   * Adds the given records, topics and partitions unless the metadata already has them. All
+   * `records` must satisfy `isRestorable`.
+   */
   restoreMetadata: {
     number: 57,
     request: {

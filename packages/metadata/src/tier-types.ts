@@ -1,6 +1,9 @@
 import type { LeaderEpoch, Offset, ProducerId, TopicId } from '@trimaran/common'
 
-/** A remote log keeps its newest leader epochs, which take 3 KiB per commit at this limit. */
+/**
+ * The most leader epochs that a remote log keeps, newest last. At this limit they add 3 KiB to each
+ * `remoteLog` record.
+ */
 export const remoteEpochsMax = 256
 
 /**
@@ -18,7 +21,10 @@ export interface RemoteLog {
   readonly startOffset: Offset
   /** The offset after the last uploaded record. */
   readonly endOffset: Offset
-  /** The totals of the manifest, which may still list segments below `startOffset`. */
+  /**
+   * This and `segmentCount` cover the whole manifest, which may still list segments below
+   * `startOffset`.
+   */
   readonly sizeBytes: number
   readonly segmentCount: number
   /** The time from which `retention.ms` counts for the newest data, or −1 without segments. */
@@ -52,21 +58,36 @@ export const emptyRemoteLog = (topicId: TopicId, partition: number): RemoteLog =
 /** Encoded by index, so new states must be appended. */
 export const tierStates = ['active', 'adopting', 'restoring'] as const
 
-/** The cluster's part of the bucket. */
+/**
+ * The cluster's tiered storage state: the key prefix that it owns in the bucket, and its status.
+ */
 export interface Tier {
   /** The random prefix of every key that this cluster writes. */
   readonly id: string
-  /** Unless it is 'active', the bucket may be ahead of the metadata, and commits are rejected. */
+  /**
+   * 'adopting' while the cluster catches up with the bucket after `quorum recover`, and 'restoring'
+   * during `trimaran restore`. In both the bucket may be ahead of the metadata, so uploads cannot
+   * be committed.
+   */
   readonly state: (typeof tierStates)[number]
-  /** Earlier IDs, oldest first. Their objects are read-only until they are taken over. */
+  /**
+   * The earlier tier IDs whose objects this cluster still reads, oldest first. The cluster never
+   * deletes those objects unless an operator has run `trimaran tier take-over`.
+   */
   readonly inherited: readonly { readonly id: string; readonly isTakenOver: boolean }[]
-  /** Mirrors the owner object in the bucket, to detect a cloned cluster. */
+  /**
+   * A copy of the ownership token that the cluster writes to the bucket. If the bucket has a
+   * different one, another cluster, such as a clone, is using the same tier.
+   */
   readonly lease: {
     /** Increases with every update of the tier. */
     readonly counter: number
     /** The last token that is known to have been written, or null before the first. */
     readonly token: string | null
-    /** Committed before it is written, so that a lost response is not taken for a conflict. */
+    /**
+     * The next token. It is committed here before it is written to the bucket, so that a write with
+     * a lost response is not mistaken for another cluster's.
+     */
     readonly nextToken: string | null
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Broker lifecycle events. Each emitter returns the reason and the causing event for the metadata
- * records that follow.
+ * Broker lifecycle events. Each emitter returns a `Motive`: the reason and the causing event for
+ * the metadata records that follow.
  */
 import type { BrokerId, EventId, FenceReason } from '@trimaran/common'
 import {
@@ -74,7 +74,10 @@ export function emitUnfenced(collector: EventCollector, brokerId: BrokerId): Mot
   return { reason: 'unfenced', cause }
 }
 
-/** Reuses the slow-disk state and reason, which earlier releases can display. */
+/**
+ * Reports a hung disk as `slow` with `isHung` set, and with the reason `lagging`, because earlier
+ * releases can display only those values.
+ */
 export function emitHungDisk(
   collector: EventCollector,
   brokerId: BrokerId,
@@ -117,6 +120,6 @@ export function shouldReportDisk(
     return report.state === 'full' || hasIntervalPassed
   if (report.state === 'full' && state !== 'full') return true
   const [before, now] = [usableBytes ?? Infinity, report.usableBytes ?? Infinity]
-  // If free space has grown substantially, emit an event to reset the baseline.
+  // Also emit an event if free space has doubled, so that the next halving is measured from there.
   return report.state === 'low' && (now < before / 2 || (hasIntervalPassed && now > before * 2))
 }

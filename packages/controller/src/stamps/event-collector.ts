@@ -3,7 +3,8 @@ import { type ChangeOrigin, replicatedEventId, type StampedEvent } from '@trimar
 import type { RecentEvents } from './recent-events.ts'
 
 /**
- * Collects the events of one stamp. Their IDs are derived from the offset that the entry will have.
+ * Collects the journal events for one stamp, the audit header of a metadata log entry. Their IDs
+ * are derived from the offset that the entry will have.
  */
 export class EventCollector {
   readonly events: StampedEvent[] = []

@@ -72,6 +72,7 @@ const isRecent = (
   ms: number,
 ): boolean => Math.abs(collector.time - event.time) < ms
 
+/** Returns the event that explains why a node rejoins an ISR, and emits one if there is none. */
 function causeOfCatchingUp(collector: EventCollector, node: BrokerId): EventId {
   const { recent } = collector
   const online = recent.lastInEffect('disk.online', node, ['replica.failing', 'broker.unfenced'])

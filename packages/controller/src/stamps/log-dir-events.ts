@@ -4,8 +4,9 @@ import type { Image, LogDirState, MetadataRecord, Motive } from '@trimaran/metad
 import { aboutNode, type EventCollector } from './event-collector.ts'
 
 /**
- * Emits an event for each log directory that went offline or came back. A registration ends the
- * conditions of the previous process, so it repeats the directories that are still offline.
+ * Emits an event for each log directory that went offline or came back. Journal readers treat a
+ * registration as the end of the broker's earlier disk problems, so on a registration this also
+ * emits an event for each directory that is still offline.
  */
 export function emitLogDirChanges(
   collector: EventCollector,
@@ -23,7 +24,10 @@ export function emitLogDirChanges(
   }
 }
 
-/** A report does not name each replica's directory, so the latest change is taken as the cause. */
+/**
+ * Returns why a partition changed after a log directory report. The report does not say which
+ * directory holds each replica, so the broker's latest directory event is taken as the cause.
+ */
 export function causeOfLogDirChange(
   { recent }: EventCollector,
   brokerId: BrokerId,

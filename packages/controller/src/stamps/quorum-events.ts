@@ -15,7 +15,10 @@ import {
 
 type LeaderChange = Extract<QuorumChange, { kind: 'leader' }>
 
-/** Adds a lost previous leader to `lostNodes`, so that its fencing references the same event. */
+/**
+ * Emits an event for each election and voter change. If the previous leader was lost, its
+ * `node.lost` event is stored in `lostNodes`, so that its fencing can name the same event as cause.
+ */
 export function emitQuorumChanges(
   collector: EventCollector,
   changes: readonly QuorumChange[],

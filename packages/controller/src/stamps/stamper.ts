@@ -142,8 +142,8 @@ export class Stamper {
     const open = this.#open.get(key)
     const disk = this.#newDiskReport(image, trigger)
     const changes = this.#log.unreportedChanges()
-    // Until takeover, defer the election event to the first entry with records, so that no extra
-    // entry delays failover.
+    // While a new controller waits for the first heartbeats, its election event is deferred to the
+    // first entry with records, so that no extra entry delays the failover.
     const isNew = changes.some(({ kind }) => kind === 'leader')
     const isUnreported = changes.length > 0 && (!isNew || trigger.kind === 'takeOver')
     if (open === undefined && disk === null && !isUnreported) return null

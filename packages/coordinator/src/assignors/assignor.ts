@@ -64,6 +64,7 @@ export interface Subscribers {
   readonly commonSubscribers: readonly MemberTarget[] | null
 }
 
+/** Finds the subscribers of each topic in `assignable`. */
 export function* groupSubscribers(
   assignees: readonly MemberTarget[],
   assignable: ReadonlyMap<TopicId, unknown>,
@@ -105,6 +106,7 @@ function* haveEqualTopics(assignees: readonly MemberTarget[], steps: StepCounter
   return true
 }
 
+/** Sorts each member's partitions. An unchanged target is replaced by the previous object. */
 export function* finalizeTargets(
   assignees: readonly MemberTarget[],
   steps: StepCounter,
@@ -125,5 +127,8 @@ export function* finalizeTargets(
   return targets
 }
 
-/** The cost, in steps, of creating or sorting a short list or inserting into a map. */
+/**
+ * The cost of creating or sorting a short list or inserting into a map, in the work units ("steps")
+ * that `StepCounter` counts to decide when to yield.
+ */
 export const stepsPerList = 5

@@ -14,6 +14,7 @@ const stepsPerMove = 10
 
 interface MemberLoad {
   readonly assignee: MemberTarget
+  /** The member's position in ID order, which breaks ties. */
   readonly rank: number
   /** The member's partition count across all topics. */
   load: number
@@ -27,6 +28,7 @@ interface Topic {
   readonly shares: Map<MemberLoad, number>
 }
 
+/** A member in a heap that is ordered by load. `place` is its index, which `Heap` maintains. */
 interface Entry {
   readonly holder: MemberLoad
   load: number
@@ -140,8 +142,9 @@ function* rebalanceTopic(topic: Topic, steps: StepCounter): Work<number> {
   for (const [{ load }, share] of topic.shares) if (share > 0) most = Math.max(most, load)
   if (steps.shouldYield(topic.subscribers.length)) yield
   if (most - least < 2) return 0
-  // The maximum load only falls and the minimum only rises, so no member both gives and takes. Its
-  // entry in the other heap therefore needs no update.
+  // The maximum load only falls and the minimum only rises, so no member is both a donor and a
+  // recipient. After a move, a donor's entry in `lightest` and a recipient's entry in `heaviest`
+  // therefore need no update.
   const donors = topic.subscribers.filter(
     holder => holder.load >= least + 2 && (topic.shares.get(holder) ?? 0) > 0,
   )
@@ -162,6 +165,7 @@ function* rebalanceTopic(topic: Topic, steps: StepCounter): Work<number> {
   }
 }
 
+/** Turns each member's quota into specific partitions, preferring those that it had before. */
 function* choosePartitions({ topicId, count, shares }: Topic, steps: StepCounter): Work<void> {
   const isTaken = new Uint8Array(count)
   for (const [{ assignee }, share] of shares) {

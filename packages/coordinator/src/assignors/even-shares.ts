@@ -66,8 +66,8 @@ function previousPartitions(
   byTopic: ReadonlyMap<TopicId, Partition[]>,
 ): Partition[] {
   const held: Partition[] = []
-  // Iterate over the smaller map: heterogeneous share groups call this once per topic, and must not
-  // scan a whole target each time.
+  // Iterate over the smaller map. If the subscriptions in a share group differ, this function is
+  // called once per topic and member, and must not scan the member's whole target each time.
   for (const topicId of (byTopic.size < member.target.size ? byTopic : member.target).keys()) {
     const byIndex = byTopic.get(topicId)
     for (const index of member.target.get(topicId) ?? []) {
@@ -79,9 +79,12 @@ function previousPartitions(
 }
 
 /**
- * Members with few partitions come first, since the others have more to choose from. On ties, the
- * members whose next heartbeat is furthest away keep the extra partitions, so a new member of a
- * large group waits only a fraction of a heartbeat interval.
+ * The order in which members choose which of their previous partitions to keep. Members with few
+ * partitions choose first, since the others have more to choose from.
+ *
+ * On ties, the member whose next heartbeat is furthest away chooses first. The members that must
+ * give up a partition are then those that heartbeat soonest and can revoke it early, so a new
+ * member of a large group waits only a fraction of a heartbeat interval.
  */
 function byRetentionPriority(a: Allocation, b: Allocation): number {
   const orderOfA = a.assignee.member.nextHeartbeatOrder ?? 0
@@ -92,7 +95,10 @@ function byRetentionPriority(a: Allocation, b: Allocation): number {
   )
 }
 
-/** Lets each member keep up to `quota` previous partitions, and `extras` members one more. */
+/**
+ * Lets each member keep up to `quota` of its previous partitions. Up to `extras` members may keep
+ * one more, because the partitions do not divide evenly.
+ */
 function* retainPrevious(
   allocations: readonly Allocation[],
   quota: number,
@@ -125,8 +131,9 @@ function* assignRemaining(
     for (; partition.openSlots > 0; partition.openSlots--) {
       const allocation = queue[next]
       if (allocation === undefined) {
-        // When partitions are shared the quota is one, and some remaining members may already have
-        // this partition.
+        // Every member has reached the quota, so give the partition to one that has no extra
+        // partition yet. If `membersPerPartition` is above 1, the quota is 1 and a member's only
+        // partition may be this one. Skip such members.
         const at = withoutExtra.findLastIndex(({ partitions }) => partitions[0] !== partition)
         must(withoutExtra[at], 'no member can take the remaining partition').partitions.push(
           partition,

@@ -21,8 +21,8 @@ function staticFirst({ member: a }: MemberTarget, { member: b }: MemberTarget): 
 
 /**
  * Splits each topic into consecutive ranges, one per subscriber, exactly as Kafka does. Topics with
- * the same partition count and subscribers are co-partitioned, which joins rely on. The previous
- * target is ignored.
+ * the same partition count and subscribers are co-partitioned, which stream joins rely on. The
+ * previous target is ignored.
  */
 export const range: Assignor = function* (members, partitionCounts) {
   const steps = new StepCounter()

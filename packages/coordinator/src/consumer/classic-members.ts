@@ -1,7 +1,7 @@
 /**
  * Serves classic protocol members of a consumer group. The coordinator computes assignments, so
- * there is no group leader and no request is parked. Each JoinGroup is one reconciliation step, and
- * its generation is the member epoch.
+ * there is no group leader and no request waits for other members. Each JoinGroup is one
+ * reconciliation step, and its generation is the member epoch.
  */
 import { must } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'

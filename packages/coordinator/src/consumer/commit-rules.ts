@@ -28,6 +28,7 @@ function mayCommit(group: ConsumerGroup, commit: Commit, topics: TopicsView): bo
 const staleEpochError = ({ classic }: MemberMetadata): number =>
   classic === null ? errorCodes.STALE_MEMBER_EPOCH : errorCodes.ILLEGAL_GENERATION
 
+/** The checks of a consumer group (KIP-848) for offset commits and fetches. */
 export const createCommitRules = (group: ConsumerGroup): CommitRules => ({
   admitCommit(request, topics) {
     // Admin clients may commit only to an empty group.

@@ -93,7 +93,10 @@ export class Draft {
     return this.#isEpochBumped
   }
 
-  /** Runs `start` right after the log has accepted or rejected this decision. */
+  /**
+   * Queues `start` in the group's mailbox, so that it runs right after the log has accepted or
+   * rejected this draft's records. It gets the stored group, and is skipped if there is none.
+   */
   afterAppend(start: (group: ConsumerGroup) => void): void {
     const { context } = this
     const { groupId } = this.group
@@ -118,6 +121,7 @@ export class Draft {
     for (const line of this.#logLines) this.context.logEvent(...line)
   }
 
+  /** Rolls the records back from the group, and returns them in a decision for the shard. */
   end<Response>(response: Response): Decision<Response> {
     const { group, deadlines, effects } = this
     const records = this.#records

@@ -74,13 +74,15 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly commitRules: CommitRules = createCommitRules(this)
   readonly transient: TransientState = new TransientState()
   /**
-   * True if a member's target was written after the last target epoch. A draft restores this flag
-   * when it rolls back its records.
+   * True if a member's target record was written after the last target epoch record, which
+   * completes ("seals") a target assignment. `Draft` restores this flag when it rolls back its
+   * records.
    */
   hasUnsealedTargets = false
 
   #epoch: GroupEpoch | null = null
   #targetEpoch: TargetEpoch | null = null
+  /** The partition metadata record that Kafka wrote before 4.1, kept only to delete it later. */
   #legacy: Uint8Array | null = null
   readonly #members = new Map<string, MemberMetadata>()
   readonly #targets = new Map<string, Partitions>()
@@ -143,6 +145,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return this.#targets
   }
 
+  /** The topics that each resolved regex subscription matches, keyed by the pattern. */
   get matches(): ReadonlyMap<string, ResolvedPattern> {
     return this.#matches
   }
@@ -163,6 +166,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return this.size === 0
   }
 
+  /** True if the group has no records left, not even an epoch. */
   get isVacant(): boolean {
     const entries =
       this.size + this.#targets.size + this.#currentAssignments.size + this.#matches.size
@@ -201,6 +205,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     return this.#topics.keys()
   }
 
+  /** Returns null while a pattern is unresolved, because it may match any topic. */
   subscribedTopics(): TopicNames | null {
     return this.#patterns.size > this.#matches.size ? null : this.#topics
   }

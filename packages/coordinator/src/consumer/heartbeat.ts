@@ -1,6 +1,6 @@
 /**
- * Handles ConsumerGroupHeartbeat. A heartbeat that changes nothing writes no records, and none
- * scans the other members.
+ * Handles ConsumerGroupHeartbeat. A heartbeat that changes nothing writes no records and does not
+ * scan the other members.
  */
 import { randomUuid } from '@trimaran/common'
 import { patternProblem } from '@trimaran/common/patterns'
@@ -169,8 +169,8 @@ function leave(draft: Draft, { memberId, memberEpoch }: Request): Decision<Respo
   }
   const before = draft.group.currentAssignmentOf(memberId)
   if (before.epoch === staticLeaveEpoch) return draft.end(response)
-  // The partitions stay reserved until the session expires. The replacement member starts at epoch
-  // 0.
+  // A static member is leaving temporarily. Its partitions stay reserved until its session expires.
+  // Their assignment epochs are reset to 0, the epoch at which its replacement starts.
   const assigned = new OwnedPartitionsBuilder()
   forEachOwned(before.assigned, (topicId, partition) => assigned.put(topicId, partition, joinEpoch))
   draft.writeCurrentAssignment(memberId, {
@@ -196,8 +196,9 @@ function joinOrUpdate(draft: Draft, request: Request): Response {
   })
   refreshTarget(draft)
   const before = group.currentAssignmentOf(memberId)
-  // If the client missed a response, resend it without advancing. Otherwise a second lost response
-  // would leave it two epochs behind.
+  // If the client missed a response, resend the current epoch and assignment without reconciling.
+  // Otherwise a second lost response would leave the client two epochs behind, and it would be
+  // fenced.
   const isBehind = memberEpoch !== joinEpoch && memberEpoch !== before.epoch
   const next = isBehind
     ? null
@@ -219,7 +220,9 @@ function joinOrUpdate(draft: Draft, request: Request): Response {
     draft.log('debug', 'member waiting for a partition', { memberId })
   armSession(draft, memberId)
   const { epoch, state, assigned } = next ?? before
-  // After a lost response, librdkafka may send an acknowledgement that is not a full request.
+  // Resend the assignment while the member reports partitions but has not revoked. It may have
+  // missed the response that asked it to, and librdkafka does not always follow a lost response
+  // with a full request.
   const mayHaveMissed = state === 'unrevoked' && reported !== null
   const hasChanged = next !== null && !sameOwned(before.assigned, assigned)
   return {
@@ -292,8 +295,8 @@ function nextHeartbeatIntervalMs(
   const fastMs = Math.max(minMs, group.size * fastIntervalMsPerMember)
   const clamp = (ms: number) => Math.min(configuredMs, Math.max(fastMs, Math.ceil(ms)))
   const targetAgeMs = Math.abs(context.wallMs() - group.targetTimestampMs)
-  // The current owner is asked to revoke within one interval. If it takes much longer it is stuck,
-  // so stop polling fast.
+  // A member that waits for another member's partition polls fast, but only for two intervals. The
+  // owner is asked to revoke within one interval, so after two it is probably stuck.
   if (awaitsCoordinator || (awaitsOwner && targetAgeMs < 2 * configuredMs)) return clamp(0)
   if (group.needsTarget) return clamp(nextTargetInMs(draft))
   return group.size === 1 ? configuredMs : clamp(targetAgeMs / 2)

@@ -75,7 +75,8 @@ export function upsertMember(
   releasePattern(draft, pattern)
   const hasNewNames = !sameNames(topicNames, memberMetadata.topicNames)
   const hasNewPattern = pattern !== memberMetadata.pattern
-  // An unresolved first pattern bumps the group epoch later, when it is resolved.
+  // If the member had no pattern and its new one is not resolved yet, the group epoch is bumped
+  // later, when the pattern is resolved.
   const isKnown = pattern !== '' || group.matches.has(memberMetadata.pattern)
   const bump = (reason: RebalanceReason) =>
     draft.bumpGroupEpoch({
@@ -167,8 +168,9 @@ export function removeMember(
     isRemoval: true,
     clientReason,
   })
-  // An empty group gets no heartbeat to trigger an assignment, and its next member must not wait
-  // for one (KAFKA-20442).
+  // No heartbeat will trigger a target assignment for an empty group, so advance the target epoch
+  // now. The zero timestamp lets the next member get a target without waiting for the assignment
+  // interval (KAFKA-20442).
   if (group.isEmpty) {
     draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: 0 })
     draft.write('consumerTargetEpoch', '', { epoch: group.epoch, timestampMs: 0 })

@@ -117,7 +117,8 @@ async function resolve(
 }
 
 /**
- * A member that subscribes only by pattern bumps the group epoch on resolution, not when it joins.
+ * The rebalance cause for the first resolution of a pattern. A member that subscribes only by
+ * pattern bumps the group epoch at this point, not when it joins, so the cause may be its join.
  */
 function firstCause(group: ConsumerGroup, { memberId }: Subscriber): EpochBumpCause {
   const memberMetadata = group.members.get(memberId)
@@ -128,6 +129,7 @@ function firstCause(group: ConsumerGroup, { memberId }: Subscriber): EpochBumpCa
   }
 }
 
+/** Returns the topics that match the pattern and that the subscriber may describe. */
 function* visibleMatches(
   { pattern, mayDescribe }: Subscriber,
   names: Iterable<string>,

@@ -31,6 +31,9 @@ export interface ReconcilingMember {
   readonly hasNewSubscription: boolean
 }
 
+/**
+ * True if the client reports a partition of `owned`, or may have one because it reports nothing.
+ */
 const mayOwnAny = (reported: TopicPartitions | null, owned: OwnedPartitions): boolean =>
   owned.size > 0 &&
   (reported?.some(({ topicId, partitions }) =>
@@ -87,8 +90,8 @@ function nextAssignment(
   // the target epoch.
   if (mayOwnAny(mayOwnUnreported ? null : reported, revoking))
     return { ...current, state: 'unrevoked', assigned: kept, revoking }
-  // A partition that is taken back had no other owner, so keep its epoch and in-flight commits stay
-  // valid.
+  // A partition that the member revoked and now takes back had no other owner in between. It keeps
+  // its assignment epoch, so that in-flight offset commits stay valid.
   for (const [topicId, partition] of free)
     kept.put(topicId, partition, current.revoking.get(topicId)?.get(partition) ?? targetEpoch)
   return {
@@ -106,8 +109,8 @@ function effectiveTarget(
   { memberId, memberMetadata }: Pick<ReconcilingMember, 'memberId' | 'memberMetadata'>,
   topics: TopicsView,
 ): Partitions {
-  // A partly written target would move partitions within the previous target's epoch, so wait for
-  // the next one.
+  // A partly written target would move partitions within the previous target's epoch. Keep the
+  // member's current partitions until a complete target is stored.
   const target = group.isTargetPartlyWritten
     ? mergePartitions(group.currentAssignmentOf(memberId).assigned)
     : (group.targets.get(memberId) ?? noPartitions)

@@ -40,6 +40,7 @@ export interface TargetEpoch {
 export interface ResolvedPattern {
   /** Sorted. */
   readonly topicNames: readonly string[]
+  /** The `TopicsView.version` against which the pattern was resolved. */
   readonly version: number
   readonly timestampMs: number
 }

@@ -76,7 +76,10 @@ function bumpEpochIfTopicsChanged(draft: Draft): void {
   else group.transient.checked = { topicsVersion: topics.version, epoch: group.epoch }
 }
 
-/** Snapshots the group in the first slice, so the group may change during later ones. */
+/**
+ * Runs the assignor. The group's state is copied before the first yield, so it may change while the
+ * computation continues.
+ */
 function* compute(context: ModernGroupContext, group: ConsumerGroup): Work<ComputedTarget> {
   const topics = context.topics()
   const { epoch } = group
@@ -124,6 +127,7 @@ function* compute(context: ModernGroupContext, group: ConsumerGroup): Work<Compu
   return { epoch, metadataHash: hash, assignor, members, targets }
 }
 
+/** The cost, in `StepCounter` steps, of processing one member or topic. */
 const stepsPerEntry = 5
 
 /** Asserts that every subscribed partition is assigned exactly once, and to a subscriber. */
@@ -155,8 +159,8 @@ function* assertCovers(
 }
 
 /**
- * The result is stored even if the group epoch has advanced. Otherwise a group with constant churn
- * would never get a target.
+ * Computes a target in the background, in time slices. The result is stored even if the group epoch
+ * has advanced meanwhile. Otherwise a group with constant churn would never get a target.
  */
 async function computeInSlices(context: ModernGroupContext, group: ConsumerGroup): Promise<void> {
   const { groupId, transient } = group

@@ -109,7 +109,8 @@ function upgrade(draft: Draft, classic: ClassicGroup): string | null {
     const revoking = claim(reported).claimed
     const state = revoking.size > 0 ? 'unrevoked' : 'stable'
     isReconciled &&= state === 'stable'
-    // In this order no two target records are adjacent, so the batch is never split.
+    // A large write may be split only between two adjacent target records. In this order none are
+    // adjacent, so the upgrade is written atomically in one batch.
     draft.write('consumerMember', memberId, memberMetadata)
     draft.write('consumerTarget', memberId, mergePartitions(assigned))
     draft.write('consumerCurrentAssignment', memberId, {
@@ -120,7 +121,8 @@ function upgrade(draft: Draft, classic: ClassicGroup): string | null {
       revoking,
     })
   }
-  // The classic leader may not have noticed a new partition yet.
+  // Rebalance if a partition has no owner: the classic group leader may not have noticed a new
+  // partition yet.
   for (const name of group.topicNames()) {
     const topic = topics.byName(name)
     isReconciled &&= topic === undefined || owned.get(topic.id)?.size === topic.partitionCount

@@ -4,7 +4,10 @@ import type { WriteOutcome } from '../shard/append-queue.ts'
 import type { ClassicGroup } from './group.ts'
 import type { GroupRecord } from './records.ts'
 
-/** The shard services that a classic group uses. */
+/**
+ * The services that a classic group gets from its shard, which holds all groups of one
+ * `__consumer_offsets` partition. A group's "mailbox" is the queue that serializes its operations.
+ */
 export interface ClassicGroupContext {
   readonly config: GroupConfig
   readonly random: Random

@@ -25,6 +25,7 @@ export interface Rebalance {
 }
 
 const type = 'classic'
+/** A `group.rebalanced` event lists at most this many removed members. */
 export const removedMax = 5
 /**
  * Client-supplied strings can be 32 kB each. The Java client truncates its reason to the same

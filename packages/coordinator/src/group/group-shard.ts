@@ -93,7 +93,10 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     return group
   }
 
-  /** An empty group needs no mailbox between operations, because all its state is in `stored`. */
+  /**
+   * An empty group's in-memory object can be dropped between operations, because all its state is
+   * in `stored`.
+   */
   protected isEvictable(group: ClassicGroup): boolean {
     return group.summary.isEmpty && group.size === 0 && group.pendingMembers.size === 0
   }
@@ -156,8 +159,9 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   }
 
   /**
-   * Markers bypass the mailboxes, because one transaction may include offsets of many groups. A
-   * stalled write sends no error, because the sender would only append the marker again.
+   * Appends a transaction marker. It bypasses the per-group queues (mailboxes), because one
+   * transaction may include offsets of many groups. If the write times out, no error is sent,
+   * because the transaction coordinator would only append the marker again.
    */
   writeMarker(marker: TransactionMarker, reply: (result: MarkerResult) => void): void {
     if (this.appends.size >= pendingCommitsMax) {
@@ -211,7 +215,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     const { metadata, modern, modernStates } = group.stored
     if (modernStates.length + (metadata === null ? 0 : 1) > 1) {
       // Either a release that supports only classic groups used this ID, or the load missed a
-      // tombstone.
+      // tombstone. Applying an empty list of records writes tombstones for all types but the
+      // current one.
       this.logEvent('warn', 'group of several types loaded', { groupId, kept: group.summary.type })
       this.decisions.apply(groupId, [])
     }

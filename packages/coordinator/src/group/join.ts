@@ -252,6 +252,9 @@ function joinExisting(context: ClassicGroupContext, group: ClassicGroup, joining
   }
 }
 
+/**
+ * Updates the member and delays its response until the join completes. Fails an earlier request.
+ */
 function parkRejoin(group: ClassicGroup, member: Member, { request, reply }: JoinCall): void {
   const earlier = group.takeParkedJoin(member)
   earlier?.reply(joinError(errorCodes.REBALANCE_IN_PROGRESS, member.memberId))
@@ -291,6 +294,7 @@ function rejoinStatic(
   maybePrepareRebalance(context, group, { reason: 'replaced', member: successor })
 }
 
+/** Replaces a static member without a rebalance, once the new member ID is committed. */
 function takeOverAssignment(
   context: ClassicGroupContext,
   group: ClassicGroup,

@@ -30,8 +30,9 @@ export interface Member {
   /** The assignment in the current generation; empty until the leader's assignment is stored. */
   assignment: Uint8Array
   parkedJoin: ParkedJoin | null
+  /** Responds to a SyncGroup request that is waiting for the leader's assignment. */
   parkedSync: Reply<SyncGroupResponse> | null
-  /** The member is parked in its first join, and cannot send heartbeats yet. */
+  /** True while the member waits for its first JoinGroup response, and cannot send heartbeats. */
   isNew: boolean
   readonly session: Timer
 }

@@ -45,7 +45,8 @@ export function sync(
       reply(syncError(errorCodes.REBALANCE_IN_PROGRESS))
       break
     case 'CompletingRebalance':
-      // On a retry, fail the earlier request: the member has abandoned its connection.
+      // If an earlier SyncGroup is still waiting, fail it: the member has abandoned that
+      // connection.
       member.parkedSync?.(syncError(errorCodes.REBALANCE_IN_PROGRESS))
       member.parkedSync = reply
       group.pendingSync.delete(member.memberId)

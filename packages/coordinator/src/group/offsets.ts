@@ -124,6 +124,7 @@ export const failedCommit = (
     partitions: partitions.map(({ partition }) => ({ partition, errorCode })),
   }))
 
+/** Maps an error from appending offsets to the error that OffsetCommit clients expect. */
 export function commitError(appendError: number): number {
   switch (appendError) {
     case errorCodes.MESSAGE_TOO_LARGE:
@@ -290,8 +291,8 @@ export function expiredRecords(
   }
   const isUnused = group.summary.isEmpty && group.pendingMembers.size === 0
   const isAbandoned = kept === 0 && group.pendingOffsets.size === 0 && isUnused
-  // Share groups never expire: without committed offsets there is no sign of whether they are in
-  // use.
+  // Share groups, which have no `commitRules`, never expire: without committed offsets there is no
+  // sign of whether they are in use.
   const expires = stored.modern?.commitRules !== null
   return isAbandoned && expires ? [...records, ...metadataTombstones(group)] : records
 }
@@ -306,7 +307,8 @@ function expiryPredicate(
       ? clock.nowMs >= offset.expireTimestampMs
       : clock.nowMs - baseMs >= clock.retentionMs
   if (group.summary.isEmpty) {
-    // A commit to an empty group restarts retention, because it shows that the group is in use.
+    // An offset commit to an empty group restarts that offset's retention, because it shows that
+    // the group is in use.
     const emptySinceMs = modern === null ? (metadata?.currentStateTimestampMs ?? -1) : changedMs
     return (_topic, offset) => isDue(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
   }

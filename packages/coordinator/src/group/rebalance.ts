@@ -20,6 +20,9 @@ import type { GroupRecord } from './records.ts'
  * see it only once that record is committed. A new coordinator therefore never reuses a generation
  * number, and can detect that the members must rejoin. (Kafka writes only the record with the
  * assignments.)
+ *
+ * A JoinGroup or SyncGroup request is "parked" while its response is delayed until the other
+ * members or the leader's assignment arrive.
  */
 
 /** The backoff before rewriting an empty group's record after the log rejected it. */
@@ -250,6 +253,7 @@ function failJoins(context: ClassicGroupContext, group: ClassicGroup, errorCode:
   }
 }
 
+/** Fails all parked JoinGroup and SyncGroup requests, without changing the membership. */
 export function failParked(group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     group.takeParkedJoin(member)?.reply(joinError(errorCode, member.memberId))
@@ -335,12 +339,14 @@ export function onSessionDeadline(
 ): void {
   const member = group.member(memberId)
   if (member === undefined) return
-  // A member with a parked request counts as alive. Only a first join has a deadline of its own.
+  // A member cannot heartbeat while it waits for a JoinGroup or SyncGroup response, so it counts as
+  // alive. The exception is a new member, whose timer was set to `newMemberJoinTimeoutMs`.
   const isParked = member.parkedJoin !== null || member.parkedSync !== null
   if (isParked && !member.isNew) return
   removeMember(context, group, member, 'sessionExpired')
 }
 
+/** Expires a member ID that was issued with MEMBER_ID_REQUIRED but never used. */
 export function onPendingDeadline(
   context: ClassicGroupContext,
   group: ClassicGroup,

@@ -43,8 +43,8 @@ export function restoreConverted(
 }
 
 /**
- * Clears a classic group that was converted to a consumer or share group. Members with parked
- * requests get REBALANCE_IN_PROGRESS, so that they rejoin.
+ * Clears a classic group that was converted to a consumer or share group. Members with a waiting
+ * JoinGroup or SyncGroup request get REBALANCE_IN_PROGRESS, so that they rejoin.
  */
 export function clearConvertedGroup(context: ClassicGroupContext, group: ClassicGroup): void {
   failParked(group, errorCodes.REBALANCE_IN_PROGRESS)

@@ -7,7 +7,7 @@ import type { TopicsView } from '../modern/topics.ts'
 
 export type GroupTypeName = 'classic' | 'consumer' | 'share'
 
-/** A set of names, or the keys of a map. */
+/** Topic names, held either in a `Set` or as the keys of a `Map`. */
 export interface TopicNames {
   has(name: string): boolean
   keys(): Iterable<string>

@@ -14,6 +14,7 @@ import type { Decision, ModernGroupContext } from './group-type.ts'
 import { isModernRecord, typeOfRecord } from './group-types.ts'
 import type { TopicsView } from './topics.ts'
 
+/** True between two members' target records, the only place where a write may be split. */
 const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
   before.kind === after.kind &&
   isModernRecord(before) &&
@@ -30,8 +31,9 @@ const isBetweenTargets = (before: GroupRecord, after: GroupRecord): boolean =>
 const computeLingerMs = (size: number): number => Math.min(100, Math.floor(size / 50))
 
 /**
- * Executes the decisions of a shard's consumer groups (KIP-848) and share groups, in this order:
- * records, deadlines, effects, response.
+ * Executes the decisions of a shard's consumer groups (KIP-848) and share groups. A decision is the
+ * result of one operation: this class writes its records, sets its deadlines, runs its effects and
+ * sends its response, in that order.
  */
 export class Decisions implements ModernGroupContext {
   readonly config: GroupConfig
@@ -163,8 +165,8 @@ export class Decisions implements ModernGroupContext {
       shard.whenCommitted(groupId, { settled, stalled }, effects !== undefined)
       return true
     }
-    // A classic group responds without waiting for the log, so block it until the downgrade is
-    // committed.
+    // The decision downgraded the group. A classic group responds without waiting for the log, so
+    // block its requests until the downgrade is committed.
     shard.holdUntilCommitted(groupId, {
       stalled,
       settled: code => {

@@ -3,6 +3,9 @@
  * consumer groups (KIP-848) and share groups (KIP-932). A modern group consists of the state
  * replayed from its records and functions that compute decisions from that state. The types are
  * registered in `group-types.ts`.
+ *
+ * A shard holds the groups of one `__consumer_offsets` partition. A group's mailbox is the queue
+ * that runs its operations one at a time.
  */
 import type {
   LeaderEpoch,
@@ -208,8 +211,8 @@ export interface ModernGroupContext {
    * state. That part must be valid on its own. Returns NONE, or the error for the client.
    *
    * Writing records of a modern type replaces a classic group with the same ID: its tombstone is
-   * added, and its parked requests fail with REBALANCE_IN_PROGRESS. Writing a modern group's
-   * tombstones followed by a classic record downgrades it.
+   * added, and its waiting requests fail with REBALANCE_IN_PROGRESS. Likewise, writing a classic
+   * group record adds the modern group's tombstones and downgrades it.
    */
   apply(groupId: string, records: readonly GroupRecord[]): number
 }

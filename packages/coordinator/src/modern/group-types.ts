@@ -9,8 +9,8 @@ const classicKeyTypeMax = 2
 
 /**
  * Searches the "modern" group types: consumer groups (KIP-848) and share groups (KIP-932). Records
- * of any other non-classic type are ignored. `shareType` is tried last, because using it makes the
- * built package load share groups.
+ * of any other non-classic type are ignored. `shareType` is tried last, because the built package
+ * loads the share group code lazily, on the first use of `shareType`.
  */
 function findType(matches: (type: GroupType) => boolean): GroupType | undefined {
   if (matches(consumerType)) return consumerType

@@ -2,7 +2,10 @@ import { Timer } from '@trimaran/common'
 import type { Work } from '@trimaran/common/work'
 import type { ModernGroupContext } from './group-type.ts'
 
-/** A slice takes about a millisecond, so long work gets at most half of the event loop. */
+/**
+ * The pause between time slices. A slice takes about a millisecond, so long computations get at
+ * most half of the event loop's time.
+ */
 const pauseMs = 1
 
 /** Runs a shard's long computations round-robin, one time slice at a time. */
@@ -31,8 +34,8 @@ class Slices {
 const slicesByContext = new WeakMap<ModernGroupContext, Slices>()
 
 /**
- * Runs the work in time slices, outside any mailbox. If the shard closes, the work is dropped and
- * the promise never settles.
+ * Runs the work in time slices, without blocking any group's requests. If the shard closes, the
+ * work is dropped and the promise never settles.
  */
 export function runInSlices<Result>(
   context: ModernGroupContext,

@@ -1,6 +1,6 @@
 import type { Assignment } from '../assignors/assignor.ts'
 
-/** Partitions in the form of an assignor's result: a target, or what a member owns. */
+/** Sorted partition numbers by topic ID: a member's target, or the partitions that it owns. */
 export type Partitions = Assignment
 
 export const noPartitions: Partitions = new Map()

@@ -35,7 +35,7 @@ interface AppendQueueOptions {
   readonly timeoutMs: number
   /** Called when an append's outcome is unknown, so that no later one can be replayed. */
   readonly onLost: () => void
-  /** Flushes records that were decided earlier, so that they reach the log first. */
+  /** Called before each append, to flush buffered records that must reach the log first. */
   readonly beforeAdd: () => void
 }
 

@@ -3,7 +3,8 @@ import type { EncodedRecord, RecordCodec } from './stored-state.ts'
 
 /**
  * Limits on the records and bytes per batch. The byte limit is a quarter of the default
- * max.message.bytes. A larger run of records that must not be split gets its own batch.
+ * max.message.bytes. Records that must stay together may exceed these limits, and then get a batch
+ * of their own.
  */
 const recordsPerBatchMax = 1000
 const bytesPerBatchMax = 256 << 10

@@ -83,7 +83,8 @@ export class ShardLoader<Rec> {
           await this.#sleep(0)
           continue
         }
-        // Compaction has removed the last records of the log.
+        // The read was empty although everything up to `end` is committed, so compaction has
+        // removed the remaining records.
         if (batches !== null && highWatermark >= end) return this.#loaded()
       }
       await this.#sleep(backoffMs)
@@ -121,7 +122,8 @@ export class ShardLoader<Rec> {
       }
       next = header.lastOffset + 1
       if (header.isControl) {
-        // Compaction empties a marker only when the records of its transaction are gone.
+        // `marker` is null if compaction has emptied the batch. That happens only after the records
+        // of its transaction are gone, so there is nothing to replay.
         const marker = decodeMarkerBatch(batches, at)
         if (marker !== null) stored.replayMarker?.(marker.producerId, marker.isCommit)
         return

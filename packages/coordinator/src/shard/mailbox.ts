@@ -18,7 +18,12 @@ export interface Operation<Subject> {
 }
 
 /**
- * Runs the operations of one key one at a time and in order. None runs while the mailbox is held.
+ * Runs the operations of one key (a group ID, transactional ID or share partition) one at a time
+ * and in order. `subject` is the key's in-memory state.
+ *
+ * An operation that waits for a write holds the mailbox, and no other runs until it is released. A
+ * "concurrent write", such as an offset commit, does not hold it. A write is "stalled" once it has
+ * timed out.
  */
 export class Mailbox<Subject> {
   readonly subject: Subject

@@ -1,15 +1,16 @@
 /**
- * Pipelined writes, for keys where every request may write. Records are replayed as soon as the log
- * accepts them, so the next operation can run immediately and only responses wait for the high
- * watermark. An accepted record can be lost only with leadership, which closes the shard.
+ * Pipelined writes, for consumer groups, share groups and share partitions, where every request may
+ * write. Records are replayed as soon as the log accepts them, so the next operation can run
+ * immediately and only responses wait for the high watermark. An accepted record can be lost only
+ * if leadership is lost, which closes the shard and discards its state.
  *
  * The first write in an event loop iteration is appended immediately. Since the log just accepted a
  * batch, later writes in that iteration are assumed to be accepted and share one batch, as do the
  * remaining batches of a split write. If the log rejects such a batch after all, the shard is
  * reloaded.
  *
- * Writes with a linger time extend the sharing window across iterations, until that time is over or
- * a write without one arrives.
+ * A write with a linger time keeps the shared batch open across iterations, until the linger time
+ * is over or a write without one arrives.
  */
 import { type Clock, EndOfIterationTask, type Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'

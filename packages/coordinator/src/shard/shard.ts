@@ -2,13 +2,13 @@
  * A shard holds a coordinator's state for one partition of its internal topic, while this broker
  * leads that partition. Keys are group IDs, transactional IDs or share partition names.
  *
- * Writes. An operation runs in its key's mailbox and produces records, which the shard appends to
- * the log. Once the high watermark has passed them, the shard replays them into the stored state in
- * log order and then responds, so reads see only committed records. A write blocks its mailbox
- * until then, unless it is a concurrent write. A write that times out is "stalled": its requests
- * fail, but its records still take effect if they are committed later. Keys where every request may
- * write use `writeAhead` instead, which replays immediately and delays only the responses
- * (pipeline.ts).
+ * Writes. An operation runs in its key's mailbox, a queue that serializes the key's operations, and
+ * produces records, which the shard appends to the log. Once the high watermark has passed them,
+ * the shard replays them into the stored state in log order and then responds, so reads see only
+ * committed records. A write blocks its mailbox until then, unless it is a concurrent write. A
+ * write that times out is "stalled": its requests fail, but its records still take effect if they
+ * are committed later. Keys where every request may write use `writeAhead` instead, which replays
+ * immediately and delays only the responses (pipeline.ts).
  *
  * Loads. A new leader has every acknowledged record, but its high watermark may be behind. The
  * shard therefore records the log end offset when it starts loading, and serves no requests until
@@ -90,12 +90,12 @@ export abstract class Shard<Rec, Subject> {
   /** Called when the load is complete and the shard starts serving requests. */
   protected abstract onLoaded(): void
   /**
-   * Called when a write for the subject times out. Must fail the subject's parked requests with
+   * Called when a write for the subject times out. Must fail the subject's waiting requests with
    * this error.
    */
   protected abstract onStalled(subject: Subject, errorCode: number): void
   /**
-   * Called when the shard closes. Must fail the subject's parked requests and cancel its work in
+   * Called when the shard closes. Must fail the subject's waiting requests and cancel its work in
    * progress.
    */
   protected abstract onClosed(subject: Subject): void

@@ -84,8 +84,9 @@ export class Shards<S extends Loadable> {
       partition,
       leaderEpoch,
       onLost: () => {
-        // Either `resigned` follows, or the log comes back in the same leader epoch and must be
-        // loaded again.
+        // Reload from the log. If leadership has moved, `resigned` will close the new shard.
+        // Otherwise this broker still leads in the same epoch, and no `elected` call would trigger
+        // the load.
         if (this.#shards.get(partition) === shard && !this.#stopped)
           this.#start(partition, leaderEpoch)
       },

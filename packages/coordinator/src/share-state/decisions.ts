@@ -44,8 +44,8 @@ export function decide(
   const { kind, stateEpoch, leaderEpoch } = operation
   if (state === undefined) {
     if (kind === 'initialize' || kind === 'reset') return createState(operation, 0, context)
-    // A deposed coordinator may have stale state. Only committing this tombstone proves that the
-    // state does not exist.
+    // A deposed coordinator may be unaware of state that its successor created. Write a tombstone
+    // before reporting that there is none, because only the current coordinator can commit it.
     if (kind === 'read') {
       const { groupId, topicId, partition } = operation
       const key = { groupId, topicId, partition }
@@ -79,8 +79,10 @@ export function decide(
       return applyUpdate(state, { ...operation, startOffset: -1, batches: [] }, context)
     case 'write':
       if (leaderEpoch < value.leaderEpoch) return withoutRecord(FENCED_LEADER_EPOCH)
-      // A recreated group reuses state epochs. Its new state is recognizable because no leader has
-      // read it yet.
+      // A recreated group reuses state epochs, so the state epoch alone cannot fence a write meant
+      // for the old group. A leader always reads before it writes, which stores its leader epoch. A
+      // higher leader epoch in a write therefore means that the state was recreated since that
+      // read.
       if (stateEpoch !== value.stateEpoch || leaderEpoch > value.leaderEpoch)
         return withoutRecord(FENCED_STATE_EPOCH)
       if (!operation.batches.every(isStorable)) return withoutRecord(INVALID_REQUEST)
@@ -103,9 +105,9 @@ export const buildSnapshotRecord = (
 const int32Max = 0x7fff_ffff
 
 /**
- * At 20 bytes per state batch, this many fit in the default max.message.bytes. More are possible
- * only with a much higher record lock limit. The snapshot is then postponed, because a rejected
- * write would leave the share partition stuck.
+ * The most state batches in one snapshot: at 20 bytes each, they fit in the default
+ * max.message.bytes. More are possible only with a much higher record lock limit. Updates are then
+ * written instead of a snapshot, because a rejected write would leave the share partition stuck.
  */
 const batchesPerSnapshotMax = 50_000
 

@@ -19,7 +19,10 @@ export interface StateBatch {
   readonly deliveryCount: number
 }
 
-/** Identifies the committed prefix of the log to which a share partition's state refers. */
+/**
+ * Identifies the committed prefix of the topic partition's log to which a share partition's state
+ * refers. A new leader compares it with its own log to detect truncation.
+ */
 export interface LogCheckpoint {
   readonly endOffset: Offset
   /** The last leader epochs of that prefix, in ascending order. Empty if they are unknown. */

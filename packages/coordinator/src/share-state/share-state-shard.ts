@@ -25,12 +25,10 @@ export const sharePartitionsMax = 500_000
  */
 const recordsPerPruningMax = 20_000
 
-/**
- * A pass over the share partitions writes this many records at a time, and waits for their commit.
- */
+/** `#rewriteAll` writes this many records at a time, and waits for them to be committed. */
 const recordsPerStep = 500
 
-/** Returns the record that a pass writes for a share partition, or null to skip it. */
+/** Returns the record that `#rewriteAll` writes for a share partition, or null to skip it. */
 type Rewrite = (state: StoredShareState) => ShareStateRecord | null
 
 /**
@@ -98,7 +96,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   }
 
   protected override onStalled(): void {
-    // Share partitions have no parked requests.
+    // No request waits outside the shard's own queues, so there is nothing to fail.
   }
 
   protected override onClosed(): void {
@@ -175,8 +173,9 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     // Prune only if the snapshots are much smaller than the log they replace, so an idle shard
     // writes nothing.
     if (offset - bounds.logStartOffset <= 2 * size) return
-    // With no snapshot to wait for, an uncommitted tombstone could be lost after its state was
-    // pruned.
+    // Pruning normally waits for its snapshots to commit, which also commits all earlier
+    // tombstones. With no snapshots to write, wait until the whole log is committed. Otherwise a
+    // failover could undo a deletion whose state has already been pruned.
     if (size === 0 && offset < bounds.logEndOffset) return
     this.#isPruning = true
     this.#writesSincePruning = 0

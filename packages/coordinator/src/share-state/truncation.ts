@@ -4,9 +4,10 @@ import type { ShareSnapshot } from './records.ts'
 import { countCompleteRecords } from './state-batches.ts'
 
 /**
- * State written by release 0.3.0 has no checkpoint. If a leader has used the state, the log once
- * reached its end offset. Otherwise an administrator set the start offset, possibly beyond the log
- * end on purpose.
+ * Returns the stored checkpoint, or infers one for state written by release 0.3.0, which has none.
+ * If a leader has used the state, the log once extended to the last offset that the state covers.
+ * Otherwise an administrator set the start offset, possibly beyond the log end on purpose, so
+ * nothing is known about the log.
  */
 export function effectiveCheckpoint(state: ShareSnapshot): LogCheckpoint {
   if (state.checkpoint) return state.checkpoint

@@ -31,7 +31,10 @@ export interface Target {
   readonly byMember: Targets
 }
 
-/** Snapshots the group in the first slice, so the group may change during later ones. */
+/**
+ * Runs the assignor. The group's state is copied before the first yield, so it may change while the
+ * computation continues.
+ */
 export function* computeTarget(
   context: ModernGroupContext,
   group: ShareGroup,

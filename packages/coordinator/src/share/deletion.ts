@@ -1,6 +1,6 @@
 /**
- * Deletes a group's state from the share coordinators. An interrupted deletion is resumed by the
- * next change.
+ * Deletes a share group's delivery state from the share coordinators. An interrupted deletion is
+ * resumed when the group next initializes, alters or deletes state.
  */
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'

@@ -51,7 +51,10 @@ export function changeEmitter(
   }
 }
 
-/** The event has no cost, because share group members keep consuming during a rebalance. */
+/**
+ * Emits `group.rebalanced` without a pause duration (`cost`), because share group members keep
+ * consuming during a rebalance.
+ */
 export function emitRebalanced(
   context: ModernGroupContext,
   groupId: string,

@@ -93,7 +93,8 @@ export function heartbeat(
 }
 
 /**
- * Completes a held heartbeat. It uses the stored member, which a later heartbeat may have updated.
+ * Completes a deferred heartbeat. It uses the stored member, which a later heartbeat may have
+ * updated.
  */
 export function resumeHeartbeat(
   context: ModernGroupContext,

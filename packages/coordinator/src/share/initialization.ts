@@ -25,9 +25,10 @@ const { NONE } = errorCodes
 export const initializationRetryMs = 1000
 
 /**
- * The two internal topics can lose records independently, for example when all nodes lose power. A
- * partition that lost its state would stay assigned but unreadable. A non-empty group therefore
- * re-initializes its partitions at this interval, after a load, and when its first member joins.
+ * `__consumer_offsets` and `__share_group_state` can lose records independently, for example when
+ * all nodes lose power. A partition that lost its share state would stay assigned but unreadable. A
+ * non-empty group therefore re-initializes its partitions at this interval, after a load, and when
+ * its first member joins. Initialization keeps any existing state.
  */
 const confirmationIntervalMs = 300_000
 
@@ -135,7 +136,8 @@ async function initializeAll(
   if (typeof planned === 'number') return planned
   const { commands, confirmationCount } = planned
   const results = await sendCommands(context, groupId, commands)
-  // State that survived has an older epoch than this plan's, or has been read by a leader.
+  // Find the partitions whose state was lost and has just been recreated. Existing state would have
+  // an older state epoch than the command's, or the leader epoch of a leader that has read it.
   const lost = commands.filter(
     ({ stateEpoch }, at) =>
       at < confirmationCount &&

@@ -51,11 +51,13 @@ export interface TopicState {
 }
 export type TopicStates = ReadonlyMap<TopicId, TopicState>
 
+/** A record whose key is the group ID. */
 interface OfGroup<Kind, Value> {
   readonly kind: Kind
   readonly groupId: string
   readonly value: Value | null
 }
+/** A record whose key is the group ID and a member ID. */
 interface OfMember<Kind, Value> extends OfGroup<Kind, Value> {
   readonly memberId: string
 }

@@ -97,6 +97,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
     return this.isEmpty ? 'Empty' : 'Stable'
   }
 
+  /** True if the group has no records left, not even an epoch. */
   get isVacant(): boolean {
     const ofMembers = this.members.size + this.targets.size + this.currentAssignments.size
     return ofMembers === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#topics) === null
@@ -110,7 +111,10 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
     return this.#subscriberCounts
   }
 
-  /** Returns the group's subscribed topics if this member subscribed to `names`. */
+  /**
+   * Returns the topics that the group would subscribe to if this member's subscription were
+   * `names`.
+   */
   subscribedWith(memberId: string, names: readonly string[]): Set<string> {
     const all = new Set(this.#subscriberCounts.keys())
     for (const name of this.members.get(memberId)?.subscribedTopicNames ?? []) {

@@ -1,7 +1,7 @@
 /**
- * Changing a group's state at the share coordinators takes several steps outside the mailbox: write
- * the intent to the group's `shareTopics` record, run the operations on the share coordinators, and
- * record their completion. A group runs one such change at a time.
+ * Changing a group's state at the share coordinators takes several steps, between which the group
+ * serves other requests: write the intent to the group's `shareTopics` record, run the operations
+ * on the share coordinators, and record their completion. A group runs one such change at a time.
  */
 import type { Offset, TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
@@ -15,7 +15,8 @@ import type { ShareRecord, TopicState } from './records.ts'
 import { type ShareGroup, findShareGroup } from './share-group.ts'
 
 /**
- * Each group's latest change. It is kept outside the group, which a change may create or outlive.
+ * The promise of each group's most recently queued change, by shard. It is not stored in
+ * `ShareGroup`, because a change may create the group or continue after its deletion.
  */
 const lastChanges = new WeakMap<ModernGroupContext, Map<string, Promise<unknown>>>()
 

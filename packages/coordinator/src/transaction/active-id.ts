@@ -22,9 +22,9 @@ interface TransactionShardContext extends Shard<TransactionRecord, TransactionSt
 }
 
 /**
- * The state machine of a transactional ID that has a request or transaction in progress. Events
- * only schedule a step in the mailbox, and each step acts on the committed state at the time it
- * runs, so it never uses stale state.
+ * The state machine of a transactional ID that has a request or transaction in progress. Requests,
+ * timers and marker responses only schedule a step in the ID's queue (its mailbox). Each step acts
+ * on the committed state at the time it runs, so it never uses stale state.
  */
 export class TransactionStateMachine {
   readonly #id: string
@@ -166,8 +166,9 @@ export class TransactionStateMachine {
       this.#logEvent('debug', 'request waiting for transaction completion')
       this.#shard.timers.arm(this.#waitTimer, completionWaitMs)
     }
-    // A rejected marker usually means that there is a newer coordinator. In that case this record
-    // is never committed.
+    // A rejected marker usually means that there is a newer coordinator. Rewrite the unchanged
+    // state to find out: only the current coordinator can commit it, and only then are the
+    // rejections handled.
     const { rejectionCount } = completion
     if (rejectionCount > 0)
       this.#write([this.stored], [], () => completion.handleRejections(rejectionCount))
@@ -286,7 +287,8 @@ export class TransactionStateMachine {
     // Retry the abort until the end of the transaction cancels this timer.
     this.#shard.timers.arm(this.#timeoutTimer, retryBackoffMs)
     this.submit({
-      // A request ahead of this one may end the transaction, and another may begin the next.
+      // Check the flag again: a request queued ahead of this one may end the transaction, and
+      // another may begin the next.
       decide: (current, context) =>
         this.#isTimedOut && current !== null
           ? decideTimeout(current, context)

@@ -67,8 +67,8 @@ export class Completion {
 
   /**
    * Handles the oldest `count` rejections. The caller has committed a record since they arrived,
-   * which rules out a newer coordinator. The cause is a marker written by an operator, or lost
-   * `__transaction_state` records.
+   * which proves that it is still the coordinator. The rejections were therefore caused by a marker
+   * that an operator wrote, or by lost `__transaction_state` records.
    */
   handleRejections(count: number): void {
     for (const { partition, sentEpoch, result } of this.#rejections.splice(0, count)) {

@@ -31,7 +31,8 @@ export const completionWaitMs = 100
 
 /**
  * Once all markers are written, the completion record lingers this long for the producer's next
- * request, so that both share one replication round trip. No client waits for that record alone.
+ * request, so that both share one replication round trip. This delays no client, because EndTxn has
+ * already been answered.
  */
 export const completionLingerMs = 5
 

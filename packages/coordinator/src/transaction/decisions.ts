@@ -120,7 +120,8 @@ export function decideInit(
   const { producerId, producerEpoch } = current
   const isNewProducer = request.producerId === -1
   const isRetry = hasMissedEpochBump(current, request)
-  // Check before the abort, so that a zombie producer cannot end its successor's transaction.
+  // Check the producer ID and epoch before aborting, so that a zombie producer cannot end its
+  // successor's transaction.
   if (!isNewProducer && !isRetry && producerErrorCode(current, request) !== errorCodes.NONE) {
     return confirmByRewrite(current, identityError(errorCodes.PRODUCER_FENCED))
   }

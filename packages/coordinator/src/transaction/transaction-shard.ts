@@ -81,9 +81,9 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
   }
 
   /**
-   * Arms the timer for the first check more than `afterMs` from now. Checks are aligned to
-   * multiples of the interval, so leader changes do not postpone them, and no timer runs while
-   * nothing is due.
+   * Emulates a periodic check that runs at every multiple of `intervalMs` on the monotonic clock:
+   * arms the timer for the first such time more than `afterMs` from now. Because the times are
+   * fixed, reloading the shard does not postpone a check, and no timer fires while nothing is due.
    */
   armCheck(timer: Timer, intervalMs: number, afterMs: number): void {
     const dueMs = Math.ceil(this.options.clock.monotonicMs() + afterMs)

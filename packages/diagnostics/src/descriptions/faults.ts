@@ -1,4 +1,4 @@
-/** Describes the faults that a chaos run or the lab injected into a node. */
+/** Describes the faults that a chaos run or `trimaran lab` injected into a node. */
 import { affectedNodeOf } from '../node-outages.ts'
 import { displayName } from '../words.ts'
 import type { EventOfKind, KindsOf, Describers } from './description.ts'

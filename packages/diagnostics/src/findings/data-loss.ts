@@ -9,7 +9,10 @@ import { counted, partitionCount, partitions } from '../words.ts'
 import type { HealthRule } from './finding.ts'
 import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 
-/** A folder is quarantined just before its event, and the clocks of nodes differ. */
+/**
+ * The tolerance when matching a quarantined directory with its loss event. The directory is created
+ * just before the event, and the clocks of nodes differ.
+ */
 const clockSlackMs = 2000
 
 const lastTimeOf = ({ time, lastTime }: HistoryEvent): number => lastTime ?? time
@@ -27,8 +30,9 @@ export const isLossEvent = (event: HistoryEvent): boolean =>
   isCommittedLoss(event) || uncommittedCountOf(event) > 0
 
 /**
- * Only the leader reports the loss of deleted segments, but the loss requires a deletion on every
- * replica. Returns the other replicas' events.
+ * If the loss was caused by deleted segment files, returns the events in which the other replicas
+ * reported the same deletion. Only the leader reports the loss, but it requires that every replica
+ * lost the segments.
  */
 function relatedDeletions(
   loss: HistoryEvent | undefined,
@@ -54,7 +58,7 @@ function recentLosses(cluster: ClusterState): HistoryEvent[] {
     topics: groupProblemsByTopic(collectReplicaProblems(cluster, 'quarantined')),
   }
   const isRestored = (loss: HistoryEvent): boolean => {
-    // Corrupt and missing records are in no stray folder.
+    // Corrupt and missing records are not quarantined, so they cannot have been restored.
     if (loss.kind === 'replica.salvaged' || sharesPartition(loss.about, outstanding)) return false
     const folders = restored.filter(
       ({ topic, partition, timeMs }) =>

@@ -13,10 +13,15 @@ import {
 } from './finding.ts'
 import { offlineLogDirs } from './offline-log-dirs.ts'
 
-/** A healthy device may take a second or two under heavy writeback. */
+/**
+ * A disk counts as slow once a write has waited this long. A healthy device may take a second or
+ * two under heavy writeback.
+ */
 const diskWaitMsMax = 3000
+/** Warn if a disk is expected to be full within this time. */
 const fullWarningMs = 6 * 3_600_000
 
+/** How long a disk report to the controller counts as current. */
 const reportValidMs = 600_000
 
 const uniqueDisks = (disks: readonly NodeDisk[]): NodeDisk[] =>
@@ -70,8 +75,8 @@ export const diskFull: HealthRule = (cluster, remedies) => {
 }
 
 /**
- * A hung disk can get its node fenced, so the node counts for as long as it responds. A hung
- * secondary directory is reported as offline instead.
+ * Returns the hung disks of nodes that still respond, even if the hang got them fenced. Only a
+ * node's first log directory counts: any other is reported as offline when it hangs.
  */
 const hungDisks = ({ history, snapshot }: ClusterState): NodeDisk[] =>
   uniqueDisks([

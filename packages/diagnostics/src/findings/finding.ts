@@ -77,8 +77,8 @@ export const diskConditionEvents = (
   eventsOf(activeConditions(history, kind)).filter(event => includesDisk(disks, diskOf(event)))
 
 /**
- * Returns a disk condition's events after the ISR shrinks they caused, so that the chain shows the
- * impact.
+ * Returns the ISR shrinks that a disk condition caused, followed by the condition's own events. The
+ * causal chain is built from the first symptom, so this order makes it show the impact.
  */
 export function withEffects(
   cluster: ClusterState,

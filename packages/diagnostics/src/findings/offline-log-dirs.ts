@@ -8,7 +8,10 @@ import { affectedNodeOf } from '../node-outages.ts'
 import { partitionsWithVerb } from '../words.ts'
 import { diskConditionEvents, eventsOf, type HealthRule, withEffects } from './finding.ts'
 
-/** Covers the running nodes. Events stand in for a node that has not described its directories. */
+/**
+ * Returns the offline log directories of running nodes. For a node that has not described its
+ * directories, they are taken from journal events.
+ */
 export function offlineLogDirs({ snapshot, history, downNodes }: ClusterState): OfflineLogDir[] {
   const described = snapshot?.nodes.filter(({ logDirs = [] }) => logDirs.length > 0) ?? []
   const current = described.flatMap(({ id: node, logDirs = [] }) =>
@@ -28,7 +31,10 @@ export function offlineLogDirs({ snapshot, history, downNodes }: ClusterState): 
   return [...current, ...recorded].filter(({ node }) => !downNodes.includes(node))
 }
 
-/** The metadata names only the node of an offline replica, not its directory. */
+/**
+ * Returns the partitions with an offline replica on the nodes of these directories. The metadata
+ * does not say which directory holds a replica.
+ */
 function affectedPartitions(
   { snapshot, history }: ClusterState,
   dirs: readonly OfflineLogDir[],
@@ -56,8 +62,9 @@ export const offlineLogDirsOf = (
   )
 
 /**
- * Adds the directories' events to the symptoms. A replica may have left the ISR earlier, because it
- * lagged or its node restarted, but that is not why it is still missing.
+ * Adds the offline directories' events to the symptoms, and drops symptoms that blame an outage or
+ * lag of the same nodes. A replica may have left the ISR for that reason, but it is still missing
+ * because its directory is offline.
  */
 export function attributeToLogDirs(
   cluster: ClusterState,

@@ -20,7 +20,7 @@ const offlinePartitions = ({ snapshot, downNodes }: ClusterState): PartitionSnap
     partitions.filter(each => isOffline(each, downNodes)),
   )
 
-/** The controller's election blockers that concern running nodes. */
+/** Explanations for why the controller elects no leader although the relevant nodes are running. */
 const blockerTexts = new Map<string, (names: string) => string>([
   ['diskLost', names => `The last complete replica was on ${names}, whose disk was lost.`],
   ['diverged', names => `The logs of ${names} diverge, and either may hold committed records.`],

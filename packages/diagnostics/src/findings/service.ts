@@ -231,7 +231,10 @@ export const unresponsiveNodes: HealthRule = cluster => {
   }
 }
 
-/** Full disks and the problems of log directories have their own rules. */
+/**
+ * Returns the nodes with warnings. Full disks and log directory problems are left out, because they
+ * have their own rules.
+ */
 const warnedNodes = ({ snapshot }: ClusterState) =>
   snapshot?.nodes
     .map(each => ({

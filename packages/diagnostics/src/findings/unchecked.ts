@@ -48,8 +48,9 @@ const isRecoveryElection = (event: HistoryEvent): boolean =>
   event.kind === 'partition.leader' && event.facts.rule === 'compared'
 
 /**
- * A successor that is already down is fenced within two default session timeouts of its election.
- * One that served briefly counts too, which errs on the side of a warning.
+ * If leadership moves to a replica that is already down, that broker is fenced within two default
+ * session timeouts. Failovers in this window before an outage are therefore treated as part of it.
+ * That includes a new leader that did serve briefly, which errs on the side of a warning.
  */
 const deadSuccessorWindowMs = 20_000
 
@@ -67,7 +68,10 @@ const isTruncationEvidence = (event: HistoryEvent): boolean =>
 const isShutdownEvidence = ({ kind }: HistoryEvent): boolean =>
   kind === 'node.started' || kind === 'broker.unfenced' || kind === 'replica.damaged'
 
-/** The events that a collector must not miss, because the current state does not show a loss. */
+/**
+ * Selects the journal events that a health check must read, because past data loss is not visible
+ * in the cluster's current state.
+ */
 export const lossEvidenceAt = (nowMs: number) => ({
   sinceMs: nowMs - dataLossReportWindowMs,
   streams: ['metadata', 'node'] as const,
@@ -79,9 +83,10 @@ export const lossEvidenceAt = (nowMs: number) => ({
 })
 
 /**
- * Deleting the oldest segments of every replica also forces a recovery election. No recent record
- * is at risk if the previous leaders shut down cleanly, which flushes their logs, and nothing but
- * the start of a log is missing. The rule `recordsLost` reports the deleted records.
+ * True if a recovery election cannot have lost unflushed records. Deleting the oldest segments of
+ * every replica also forces such an election. No recent record is at risk if only the start of a
+ * log is missing and the previous leaders shut down cleanly, which flushes their logs. The rule
+ * `recordsLost` reports the deleted records.
  */
 function keptUnflushedRecords({ time, about }: HistoryEvent, history: EventHistory): boolean {
   const corruptions = history.events
@@ -104,8 +109,9 @@ function keptUnflushedRecords({ time, about }: HistoryEvent, history: EventHisto
 }
 
 /**
- * Checks every start of a node between its last service before the outage and the election. The
- * registration is no evidence, because a broker that lost files always registers as unclean.
+ * True if the node restarted between its last unfencing before the outage and `untilMs`, and each
+ * time after a clean shutdown. This uses `node.started` and not the broker registration, because a
+ * broker that lost files always registers as unclean.
  */
 function restartedCleanly(
   history: EventHistory,
@@ -125,7 +131,11 @@ function restartedCleanly(
   return starts.length > 0 && starts.every(({ facts }) => facts.previous === 'stopped')
 }
 
-/** If all in-sync replicas lose their page cache, no disk shows what had been acknowledged. */
+/**
+ * Lists recent recovery elections that may have lost records. If all in-sync replicas lose their
+ * page cache, no disk shows what had been acknowledged, so a loss can be neither confirmed nor
+ * ruled out.
+ */
 function unverifiedRecoveries({ history, nowMs }: ClusterState): string[] {
   const elections = history.events.filter(
     each =>
@@ -156,8 +166,9 @@ const lastLeaders = (
     )
 
 /**
- * A leader that returns from an outage with less than its followers has lost writes. Followers that
- * restarted too have an old high watermark, and cannot tell whether those had been acknowledged.
+ * Lists recent truncations that may have removed acknowledged records. A leader that returns from
+ * an outage with a shorter log than its followers has lost writes. If the followers restarted too,
+ * their high watermarks are stale, so they cannot tell whether those writes had been acknowledged.
  */
 function unverifiedTruncations({ history, nowMs }: ClusterState): string[] {
   const outages = history.events.filter(each => each.kind === 'partition.offline')

@@ -145,7 +145,10 @@ function describeBrokerKey(
   return describeConfig(name, def, value, synonyms)
 }
 
-/** Ignores the dynamic layers, because tools use this value to compute effective permissions. */
+/**
+ * Describes an access control key from the static config alone. Dynamic values of these keys have
+ * no effect, and tools use the result to compute effective permissions.
+ */
 function describeStaticKey(name: string, layers: readonly BrokerConfigLayer[]): DescribedConfig {
   const def = authorizerKeys.includes(name) ? settingDef(name) : brokerConfigDef(name)
   const synonyms = withDefaults([name], layers.slice(2))
@@ -172,7 +175,8 @@ export function describeBrokerConfigs(
   const names = new Set(brokerId === null ? dynamic : [...staticKeys, ...dynamic])
   return [...names].toSorted().map(name => {
     if (brokerId === null) {
-      // An ignored value is hidden. Its key is listed so that it can be found and deleted.
+      // Access control keys are read only from the static config, so a dynamic value has no effect
+      // and is hidden. The key is still listed, so that it can be found and deleted.
       return isStaticAccessKey(name)
         ? describeConfig(name, undefined, null, collectSynonyms([name], layers.slice(0, 2)))
         : describeBrokerKey(name, layers.slice(0, 2), collectSynonyms)

@@ -3,8 +3,8 @@ import { checkedConfigValue, type ConfigDef, type ConfigValue, parseTable } from
 import { brokerConfigDef } from './config-tables.ts'
 
 /**
- * Keys that Kafka does not have, or keeps internal. Clients cannot alter them, and can describe
- * only the authorizer's.
+ * Keys that Kafka does not have, or keeps internal. Clients cannot alter them. DescribeConfigs
+ * lists only two: `allow.everyone.if.no.acl.found` and `super.users`.
  */
 export const trimaranConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `

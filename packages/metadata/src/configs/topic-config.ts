@@ -90,7 +90,10 @@ export const withTopicOverrides = (
   overrides: ReadonlyMap<string, string>,
 ): TopicConfig => resolve(overrides, defaults, [])
 
-/** The controller cannot keep a tiered topic from inheriting compaction from a static default. */
+/**
+ * Removes `compact` from a tiered topic's cleanup policy. The controller rejects that combination,
+ * but cannot prevent a topic from inheriting it from a broker's static config.
+ */
 function withoutTieredCompaction(config: TopicConfig): TopicConfig {
   if (!config.remoteStorageEnable) return config
   const cleanupPolicy = config.cleanupPolicy.filter(policy => policy !== 'compact')
