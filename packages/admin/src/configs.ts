@@ -96,8 +96,8 @@ export async function alterEach(
     })),
   }))
   const responses: ResponseStatus[] = []
-  for (let at = 0; at < all.length; at += resourcesPerRequestMax) {
-    const request = { resources: all.slice(at, at + resourcesPerRequestMax), validateOnly }
+  for (let index = 0; index < all.length; index += resourcesPerRequestMax) {
+    const request = { resources: all.slice(index, index + resourcesPerRequestMax), validateOnly }
     responses.push(...(await broker.request(apis.incrementalAlterConfigs, request)).responses)
   }
   return responses

@@ -59,7 +59,7 @@ export interface GroupsSnapshot {
 }
 
 const groupsPerRequest = 500
-const firstVersionWithGroups = 8
+const firstBatchedOffsetFetchVersion = 8
 /** Later versions of OffsetFetch name topics by their ids. */
 const offsetsByNameVersion = 9
 
@@ -88,9 +88,9 @@ export async function describeAllGroups(
   const known = partitionsWithLeaders(topics)
   const withPartitions = Array.from(reported.values(), group => ({
     group,
-    places: groupPartitions(group, known),
+    groupPositions: groupPartitions(group, known),
   }))
-  const groupOffsets = withPartitions.flatMap(each => each.places ?? [])
+  const groupOffsets = withPartitions.flatMap(each => each.groupPositions ?? [])
   const ends = await logBounds(round, distinct(groupOffsets), 'end')
   const lagging = distinct(
     groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(toPartitionName(each)) ?? 0)),
@@ -99,20 +99,18 @@ export async function describeAllGroups(
     logBounds(round, lagging, 'start'),
     logBounds(round, lagging, 'stable'),
   ])
-  const groups = withPartitions.map(
-    ({ group: { offsets: _, ...group }, places: groupPositions }) => ({
-      ...group,
-      partitions:
-        groupPositions?.map(position => {
-          const name = toPartitionName(position)
-          const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(
-            bounds => bounds.get(name),
-          )
-          return { ...position, end, start, stable }
-        }) ?? null,
-    }),
-  )
-  const loading = brokers.filter((_, at) => lists[at] === null).map(({ nodeId }) => nodeId)
+  const groups = withPartitions.map(({ group: { offsets: _, ...group }, groupPositions }) => ({
+    ...group,
+    partitions:
+      groupPositions?.map(position => {
+        const name = toPartitionName(position)
+        const [end = null, start = null, stable = null] = [ends, starts, stableOffsets].map(
+          bounds => bounds.get(name),
+        )
+        return { ...position, end, start, stable }
+      }) ?? null,
+  }))
+  const loading = brokers.filter((_, index) => lists[index] === null).map(({ nodeId }) => nodeId)
   return { groups, topics, loading }
 }
 
@@ -238,7 +236,7 @@ async function fetchOffsets(
         topics: null,
         groups: others.map(each => ({ groupId: each, memberId: null, topics: null })),
       })
-    if ((node.versionOf(apis.offsetFetch) ?? 0) >= firstVersionWithGroups)
+    if ((node.versionOf(apis.offsetFetch) ?? 0) >= firstBatchedOffsetFetchVersion)
       return (await requestOffsets('', ids)).groups
     return Promise.all(
       ids.map(async groupId => ({ ...(await requestOffsets(groupId, [])), groupId })),

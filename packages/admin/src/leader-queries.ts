@@ -102,7 +102,7 @@ export async function firstRecordTime(
     const records = fetched.records ?? new Uint8Array()
     bytes += records.length
     const batches: [BatchHeader, number][] = []
-    forEachBatch(records, (header, at) => void batches.push([header, at]))
+    forEachBatch(records, (header, byteOffset) => void batches.push([header, byteOffset]))
     const data = batches.find(([header]) => !header.isControl && header.lastOffset >= offset)
     if (data !== undefined) return { time: recordTimestamp(records, ...data, offset), bytes }
     fetchOffset = Math.max(fetchOffset, (batches.at(-1)?.[0].lastOffset ?? -1) + 1)
@@ -131,7 +131,7 @@ async function fetchOneBatch(round: NodeRound, target: PartitionWithLeader, fetc
 function recordTimestamp(
   records: Uint8Array,
   header: BatchHeader,
-  at: number,
+  byteOffset: number,
   offset: number,
 ): RecordTime {
   const orUnknown = (timeMs: number): RecordTime => (timeMs < 0 ? 'unknown' : timeMs)
@@ -140,7 +140,7 @@ function recordTimestamp(
   if (offset <= header.baseOffset || header.sizeBytes > decompressedBytesMax)
     return orUnknown(firstMs)
   try {
-    const batch = decodeBatch(records, at, { maxDecompressedBytes: decompressedBytesMax })
+    const batch = decodeBatch(records, byteOffset, { maxDecompressedBytes: decompressedBytesMax })
     return orUnknown(batch.records.find(each => each.offset >= offset)?.timestampMs ?? firstMs)
   } catch {
     // The batch is too large when decompressed, or its producer wrote invalid data.

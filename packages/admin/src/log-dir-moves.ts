@@ -44,7 +44,12 @@ export const distinctNodes = (replicas: readonly Replica[]): number[] => [
 export const logDirTargets = (plan: readonly Move[]): LogDirTarget[] =>
   plan
     .flatMap(({ topic, partition, replicas, logDirs }) =>
-      replicas.map((nodeId, at) => ({ topic, partition, nodeId, to: logDirs?.[at] ?? anyLogDir })),
+      replicas.map((nodeId, index) => ({
+        topic,
+        partition,
+        nodeId,
+        to: logDirs?.[index] ?? anyLogDir,
+      })),
     )
     .filter(({ to }) => to !== anyLogDir)
     .toSorted((a, b) => a.nodeId - b.nodeId || byPartition(a, b))
@@ -101,8 +106,8 @@ export async function resolvePlanLogDirs(
 }
 
 function withoutLogDirs({ logDirs, ...move }: Move, nodeIds: readonly number[]): Move {
-  const paths = move.replicas.map((id, at) =>
-    nodeIds.includes(id) ? anyLogDir : (logDirs?.[at] ?? anyLogDir),
+  const paths = move.replicas.map((id, index) =>
+    nodeIds.includes(id) ? anyLogDir : (logDirs?.[index] ?? anyLogDir),
   )
   return paths.every(path => path === anyLogDir) ? move : { ...move, logDirs: paths }
 }

@@ -21,9 +21,9 @@ export async function logOffsets(
 ): Promise<ReadonlyMap<string, number>> {
   const found = new Map<string, number>()
   const topics = byTopic(wanted, ({ partition }) => partition)
-  for (let at = 0; at < topics.length; at += concurrentTopicsMax) {
+  for (let index = 0; index < topics.length; index += concurrentTopicsMax) {
     await Promise.all(
-      topics.slice(at, at + concurrentTopicsMax).map(async ({ name, partitions }) => {
+      topics.slice(index, index + concurrentTopicsMax).map(async ({ name, partitions }) => {
         const offsets = await listOffsets(client, name, [...new Set(partitions)], timestamp)
         for (const [partition, offset] of offsets) found.set(partitionName(name, partition), offset)
       }),

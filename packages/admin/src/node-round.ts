@@ -82,5 +82,5 @@ export class NodeRound {
 
 /** Splits a list into chunks, so that no single request blocks a node's event loop for long. */
 export function* splitIntoChunks<T>(items: readonly T[], size: number): Generator<T[]> {
-  for (let at = 0; at < items.length; at += size) yield items.slice(at, at + size)
+  for (let index = 0; index < items.length; index += size) yield items.slice(index, index + size)
 }

@@ -94,8 +94,8 @@ export async function describeNodes(
   query: NodeQuery = {},
 ): Promise<NodeDescriptions> {
   const brokers = await registeredBrokers(client)
-  const fetchPage = (connection: KafkaConnection) => describeNode(connection, query)
-  const { answers, silent } = await queryAllNodes(client, fetchPage, { nodes: brokers })
+  const describe = (connection: KafkaConnection) => describeNode(connection, query)
+  const { answers, silent } = await queryAllNodes(client, describe, { nodes: brokers })
   const nodes = new Map<NodeId, NodeDescription>()
   for (const [nodeId, response] of answers) if (response !== null) nodes.set(nodeId, response)
   return {

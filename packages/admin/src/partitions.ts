@@ -14,8 +14,8 @@ export const byPartition = (a: AssignedPartition, b: AssignedPartition): number 
 
 /** Parses `topic-partition`. */
 export function parsePartitionName(name: string): AssignedPartition {
-  const at = name.lastIndexOf('-')
-  return { topic: name.slice(0, at), partition: Number(name.slice(at + 1)) }
+  const index = name.lastIndexOf('-')
+  return { topic: name.slice(0, index), partition: Number(name.slice(index + 1)) }
 }
 
 /** Groups partitions by topic, as the protocol lists them. */

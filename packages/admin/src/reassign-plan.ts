@@ -34,7 +34,7 @@ export function parseBrokers(option: string, text: string): readonly number[] {
       `${option} expects comma-separated broker ids such as 1,2,3, not "${text}".`,
     )
   }
-  const duplicate = brokers.find((id, at) => brokers.indexOf(id) !== at)
+  const duplicate = brokers.find((id, index) => brokers.indexOf(id) !== index)
   if (duplicate !== undefined) throw new UsageError(`${option} lists broker ${duplicate} twice.`)
   return brokers
 }
@@ -50,9 +50,9 @@ export function parsePlan(
       `${file} is not a reassignment file: ${reason}. Expected format: ` +
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
     )
-  const moves = parseJsonList(text, 'partitions', invalidFile).map((item, at) => {
+  const moves = parseJsonList(text, 'partitions', invalidFile).map((item, index) => {
     const { topic, partition, replicas } = (item ?? {}) as Partial<Record<keyof Move, unknown>>
-    const where = `partitions[${at}]`
+    const where = `partitions[${index}]`
     if (typeof topic !== 'string' || topic === '') throw invalidFile(`${where} has no topic`)
     if (partition === undefined) throw invalidFile(`${where} has no partition number`)
     if (!isId(partition))
@@ -69,7 +69,7 @@ export function parsePlan(
     )
   })
   const names = moves.map(toPartitionName)
-  const duplicate = names.find((name, at) => names.indexOf(name) !== at)
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index)
   if (duplicate !== undefined) throw invalidFile(`${duplicate} is listed twice`)
   return moves
 }
@@ -95,12 +95,13 @@ export function parseTopicsToMove(text: string, file: string): string[] {
     new UsageError(
       `${file} is not a list of topics to move: ${reason}. Expected format: {"version":1,"topics":[{"topic":"orders"}]}.`,
     )
-  const names = parseJsonList(text, 'topics', invalidFile).map((item, at) => {
+  const names = parseJsonList(text, 'topics', invalidFile).map((item, index) => {
     const topic = (item as { topic?: unknown } | null)?.topic
-    if (typeof topic !== 'string' || topic === '') throw invalidFile(`topics[${at}] has no topic`)
+    if (typeof topic !== 'string' || topic === '')
+      throw invalidFile(`topics[${index}] has no topic`)
     return topic
   })
-  const duplicate = names.find((name, at) => names.indexOf(name) !== at)
+  const duplicate = names.find((name, index) => names.indexOf(name) !== index)
   if (duplicate !== undefined) throw invalidFile(`${duplicate} is listed twice`)
   return names
 }
@@ -156,7 +157,7 @@ export function proposeAssignments(
     brokers.toSorted((a, b) => a - b),
     racks,
   )
-  return current.map((move, at) => {
+  return current.map((move, index) => {
     const factor = replicationFactor ?? move.replicas.length
     if (factor > list.length) {
       throw new UsageError(
@@ -164,10 +165,10 @@ export function proposeAssignments(
       )
     }
     const others = list.length - 1
-    const shift = others === 0 ? 0 : Math.floor(at / list.length) % others
+    const shift = others === 0 ? 0 : Math.floor(index / list.length) % others
     const candidates = list.map((_, nth) => {
       const step = nth === 0 ? 0 : 1 + ((shift + nth - 1) % others)
-      return list[(at + step) % list.length] as number
+      return list[(index + step) % list.length] as number
     })
     return { ...move, replicas: alternatingRacks(candidates, racks).slice(0, factor) }
   })
@@ -180,5 +181,7 @@ function alternatingRacks(
 ): number[] {
   const lists = [...Map.groupBy(ids, id => racks.get(id)).values()]
   const longest = Math.max(...lists.map(list => list.length))
-  return Array.from({ length: longest }, (_, at) => lists.flatMap(list => list[at] ?? [])).flat()
+  return Array.from({ length: longest }, (_, index) =>
+    lists.flatMap(list => list[index] ?? []),
+  ).flat()
 }

@@ -28,7 +28,7 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
   if (newest === undefined) return null
   const { tierId, state, inherited, location, recoveryPointTargetMs } = newest.tier
   const sizes = remoteSizes(described)
-  const parts = Map.groupBy(
+  const nodeReports = Map.groupBy(
     [...described.nodes].flatMap(([nodeId, node]) =>
       node.topics.map(each => ({ ...each, nodeId })),
     ),
@@ -38,7 +38,7 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
     const remoteBytes = sizes.get(topic.name ?? '')
     return remoteBytes === undefined
       ? []
-      : { ...topicReport(topic, parts.get(topic.topicId) ?? []), remoteBytes }
+      : { ...topicReport(topic, nodeReports.get(topic.topicId) ?? []), remoteBytes }
   })
   return {
     tierId,
@@ -57,9 +57,14 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
   }
 }
 
-function topicReport(topic: TopicMetadata, parts: readonly (NodeTopic & { nodeId: NodeId })[]) {
+function topicReport(
+  topic: TopicMetadata,
+  nodeReports: readonly (NodeTopic & { nodeId: NodeId })[],
+) {
   const replicas = new Map(
-    parts.flatMap(part => part.replicas.map(each => [`${part.nodeId}/${each.partition}`, each])),
+    nodeReports.flatMap(report =>
+      report.replicas.map(each => [`${report.nodeId}/${each.partition}`, each]),
+    ),
   )
   const partitions = topic.partitions
     .map(({ partitionIndex: partition, leaderId: leader }) => ({
@@ -76,7 +81,7 @@ function topicReport(topic: TopicMetadata, parts: readonly (NodeTopic & { nodeId
   return {
     topic: topic.name ?? '',
     /** The total of all replicas. */
-    localBytes: parts.reduce((sum, each) => sum + each.sizeBytes, 0),
+    localBytes: nodeReports.reduce((sum, each) => sum + each.sizeBytes, 0),
     pendingBytes: combine('pendingBytes', (a, b) => a + b),
     pendingAgeMs: combine('pendingAgeMs', Math.max),
     partitions,

@@ -39,13 +39,13 @@ const idsPerRequest = 500
 
 export async function describeAllTransactions(round: NodeRound): Promise<TransactionsSnapshot> {
   const metadata = await round.metadata([stateTopic])
-  const parts = await Promise.all(
+  const snapshots = await Promise.all(
     metadata.brokers.map(({ nodeId }) => coordinatorTransactions(round, nodeId)),
   )
   return {
-    listed: parts.flatMap(each => each.listed),
-    open: parts.flatMap(each => each.open),
-    isComplete: hasAllCoordinators(metadata) && parts.every(each => each.isComplete),
+    listed: snapshots.flatMap(each => each.listed),
+    open: snapshots.flatMap(each => each.open),
+    isComplete: hasAllCoordinators(metadata) && snapshots.every(each => each.isComplete),
   }
 }
 

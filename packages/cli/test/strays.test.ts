@@ -14,7 +14,7 @@ import { expect, test } from 'vitest'
 import { createTopics } from '@trimaran/admin/topics'
 import { compare } from '../src/strays/comparison.ts'
 import { groupQuarantinedLogs } from '../src/strays/quarantined-log.ts'
-import { findFolders } from '../src/strays/folders.ts'
+import { findStrays } from '../src/strays/stray-directories.ts'
 import { fetchTargetTopic, TargetReader } from '../src/strays/target.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { trimaran } from './support/local-cli.ts'
@@ -245,7 +245,7 @@ test.each([false, true])(
     const texts = Array.from({ length: 200 }, (_, at) => `k${at % 70}=${at % 90}`)
     const data = dataDirectory()
     setAside(data, `many-0.${otherId}`, [batch(texts.join(' '))])
-    const copies = groupQuarantinedLogs((await findFolders([data], {})).folders)
+    const copies = groupQuarantinedLogs((await findStrays([data], {})).directories)
     const lackingWith = async (recordsPerPass: number): Promise<string[]> => {
       const [verdict] = await compare(copies, {
         isCompacted,

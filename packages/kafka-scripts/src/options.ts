@@ -139,9 +139,9 @@ export class ScriptOptions {
 export function parseOptions(table: OptionTable, args: readonly string[]): ScriptOptions {
   const values = new Map<string, string[]>()
   const rest: string[] = []
-  let at = 0
-  while (at < args.length) {
-    const typed = args[at++] ?? ''
+  let index = 0
+  while (index < args.length) {
+    const typed = args[index++] ?? ''
     const match = /^--?([A-Za-z][^=]*)(?:=(.*))?$/s.exec(typed)
     if (match === null) {
       if (typed !== '--') rest.push(typed)
@@ -160,15 +160,15 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
       known.push(attached)
       continue
     }
-    const next = args[at]
+    const next = args[index]
     const isValue = next !== undefined && !looksLikeOption(table, next)
     if (!isValue && arity === 'optional') continue
     if (!isValue) throw new UsageError(`Option ${name} requires an argument`)
-    at++
+    index++
     let value = next
     // `--broker-list a:9092, b:9092` comes in as two words.
-    while (isHosts === true && value.trimEnd().endsWith(',') && at < args.length)
-      value += args[at++]
+    while (isHosts === true && value.trimEnd().endsWith(',') && index < args.length)
+      value += args[index++]
     known.push(value)
   }
   return new ScriptOptions(table, values, rest)

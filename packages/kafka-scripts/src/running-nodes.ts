@@ -100,7 +100,7 @@ export function tryBootstrapLock(cluster: string): boolean {
   }
   const holder = readEntry(file)
   if (holder !== null && isAlive(holder)) return holder.pid === process.pid
-  clear(file)
+  tryDelete(file)
   return false
 }
 
@@ -111,7 +111,7 @@ export function runningNodes(): RunningNode[] {
     const file = join(directory(), name)
     const node = readEntry(file)
     if (node !== null && isAlive(node) && isTrusted(file, node.pid)) found.push(node)
-    else if (node === null || !isAlive(node)) clear(file)
+    else if (node === null || !isAlive(node)) tryDelete(file)
   }
   return found.toSorted((a, b) => a.nodeId - b.nodeId)
 }
@@ -149,7 +149,7 @@ function isTrusted(file: string, pid: number): boolean {
   }
 }
 
-function clear(file: string): void {
+function tryDelete(file: string): void {
   try {
     rmSync(file, { force: true })
   } catch {

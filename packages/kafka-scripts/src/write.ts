@@ -66,10 +66,10 @@ program=${shellWord(program)}
   echo "${name}: there is no node on the PATH. Install Node.js." >&2
   exit 1
 }
-above=$TRIMARAN_SCRIPT_DIRECTORY
-while [ ! -f "$program" ] && [ -n "$above" ]; do
-  [ -f "$above/node_modules/.bin/trimaran" ] && exec "$above/node_modules/.bin/trimaran" script ${name} "$@"
-  above=\${above%/*}
+ancestor=$TRIMARAN_SCRIPT_DIRECTORY
+while [ ! -f "$program" ] && [ -n "$ancestor" ]; do
+  [ -f "$ancestor/node_modules/.bin/trimaran" ] && exec "$ancestor/node_modules/.bin/trimaran" script ${name} "$@"
+  ancestor=\${ancestor%/*}
 done
 [ -f "$program" ] && exec "$node" "$program" script ${name} "$@"
 command -v trimaran >/dev/null && exec trimaran script ${name} "$@"

@@ -75,9 +75,9 @@ export const readFoundProperties = (file: string | null): ClientProperties =>
 export const parseClientProperties = (lines: readonly string[]): ClientProperties =>
   new Map(
     lines.map(line => {
-      const at = line.indexOf('=')
-      if (at < 1) throw new UsageError('A client property must have the form key=value.')
-      return [line.slice(0, at).trim(), line.slice(at + 1)]
+      const index = line.indexOf('=')
+      if (index < 1) throw new UsageError('A client property must have the form key=value.')
+      return [line.slice(0, index).trim(), line.slice(index + 1)]
     }),
   )
 

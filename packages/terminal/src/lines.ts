@@ -13,20 +13,20 @@ export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerat
   let rest: Buffer[] = []
   let endedWithCr = false
   for await (const chunk of decodeUnicode(input)) {
-    let at = endedWithCr && chunk[0] === LF ? 1 : 0
+    let index = endedWithCr && chunk[0] === LF ? 1 : 0
     if (chunk.length > 0) endedWithCr = chunk.at(-1) === CR
-    let nextCr = chunk.indexOf(CR, at)
-    let nextLf = chunk.indexOf(LF, at)
+    let nextCr = chunk.indexOf(CR, index)
+    let nextLf = chunk.indexOf(LF, index)
     while (nextCr >= 0 || nextLf >= 0) {
       const end = nextCr < 0 || (nextLf >= 0 && nextLf < nextCr) ? nextLf : nextCr
-      yield joinChunks(rest, chunk.subarray(at, end))
+      yield joinChunks(rest, chunk.subarray(index, end))
       rest = []
-      at = end + 1
-      if (end === nextCr && nextLf === at) at++
-      if (nextCr >= 0 && nextCr < at) nextCr = chunk.indexOf(CR, at)
-      if (nextLf >= 0 && nextLf < at) nextLf = chunk.indexOf(LF, at)
+      index = end + 1
+      if (end === nextCr && nextLf === index) index++
+      if (nextCr >= 0 && nextCr < index) nextCr = chunk.indexOf(CR, index)
+      if (nextLf >= 0 && nextLf < index) nextLf = chunk.indexOf(LF, index)
     }
-    if (at < chunk.length) rest.push(chunk.subarray(at))
+    if (index < chunk.length) rest.push(chunk.subarray(index))
   }
   if (rest.length > 0) yield joinChunks(rest, Buffer.alloc(0))
 }

@@ -17,7 +17,7 @@ export const sanitize = (text: string): string =>
   useColour
     ? text
         .split(allowedColourCode)
-        .map((part, at) => (at % 2 === 0 ? printableLines(part) : part))
+        .map((part, index) => (index % 2 === 0 ? printableLines(part) : part))
         .join('')
     : printableLines(text)
 

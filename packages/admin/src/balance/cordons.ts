@@ -80,7 +80,7 @@ export async function uncordonBroker(
     if ((await writeCordon(client, [id], null)) !== null) return 'unsupported'
     return inFile.length > 0 ? 'kept' : 'removed'
   }
-  const original = dynamic.filter((path, at) => dynamic.indexOf(path) !== at)
+  const original = dynamic.filter((path, index) => dynamic.indexOf(path) !== index)
   if (original.length === 0 || broker?.isCordoned !== true) return 'kept'
   const existing = original.filter(path => cordoned.includes(path))
   return (await writeCordon(client, [id], existing)) === null ? 'kept' : 'unsupported'

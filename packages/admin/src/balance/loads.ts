@@ -55,7 +55,7 @@ const stride = 1_000_003
  */
 export class Loads<T extends Item> {
   readonly #loads: ReadonlyMap<number, Load<T>>
-  readonly #slackBytes: number
+  readonly #toleranceBytes: number
   /** The weight of one item, in bytes. */
   readonly #itemBytes: number
 
@@ -63,7 +63,7 @@ export class Loads<T extends Item> {
   constructor(ids: readonly number[], total: { readonly bytes: number; readonly count: number }) {
     this.#loads = new Map(ids.map(id => [id, { id, bytes: 0, items: [], countByTopic: new Map() }]))
     const meanBytes = Math.max(meanBytesMin, total.bytes / ids.length)
-    this.#slackBytes = tolerance * meanBytes
+    this.#toleranceBytes = tolerance * meanBytes
     this.#itemBytes = (meanBytes * ids.length) / Math.max(1, total.count)
   }
 
@@ -90,7 +90,7 @@ export class Loads<T extends Item> {
   }
 
   balance(rules: TransferRules<T>): void {
-    while (this.#sweep(rules) || this.#relay(rules));
+    while (this.#transferDirectly(rules) || this.#transferViaThirdBroker(rules));
   }
 
   /**
@@ -98,7 +98,7 @@ export class Loads<T extends Item> {
    * and items the source has than the destination.
    */
   #gain({ sizeBytes }: T, excessBytes: number, excessItems: number): number {
-    const byteGain = sizeBytes * (excessBytes - sizeBytes - this.#slackBytes)
+    const byteGain = sizeBytes * (excessBytes - sizeBytes - this.#toleranceBytes)
     // The epsilon keeps rounding errors from turning a neutral transfer into a gain.
     return byteGain + (excessItems - 1 - 1e-9) * this.#itemBytes ** 2
   }
@@ -113,7 +113,7 @@ export class Loads<T extends Item> {
    * With few items, a heavily loaded broker may have none that a lightly loaded one can accept. A
    * third broker then accepts one item and passes another on.
    */
-  #relay(rules: TransferRules<T>): boolean {
+  #transferViaThirdBroker(rules: TransferRules<T>): boolean {
     const transfersFrom = (load: Load<T>): (readonly [T, Load<T>])[] =>
       (load.items.length > choicesMax ? [] : load.items).flatMap(item =>
         (rules.candidateBrokers?.(item) ?? []).flatMap(id => {
@@ -147,7 +147,7 @@ export class Loads<T extends Item> {
    * Transfers items from the most to the least loaded broker until every pair has failed once.
    * Returns false if nothing moved.
    */
-  #sweep(rules: TransferRules<T>): boolean {
+  #transferDirectly(rules: TransferRules<T>): boolean {
     const order = [...this.#loads.values()]
     const failed = new Map(order.map(load => [load, new Set([load])]))
     const weight = ({ bytes, items }: Load<T>): number => bytes + items.length * this.#itemBytes
@@ -156,9 +156,9 @@ export class Loads<T extends Item> {
       order.sort((a, b) => weight(b) - weight(a) || a.id - b.id)
       for (const from of order) {
         const tried = failed.get(from) as Set<Load<T>>
-        for (let at = order.length - 1; at >= 0 && tried.size < order.length; at--) {
-          const to = order[at] as Load<T>
-          const item = tried.has(to) ? null : this.#choose(from, to, rules)
+        for (let index = order.length - 1; index >= 0 && tried.size < order.length; index--) {
+          const to = order[index] as Load<T>
+          const item = tried.has(to) ? null : this.#chooseItem(from, to, rules)
           if (item !== null) {
             this.#transfer(item, from, to, rules)
             return true
@@ -176,12 +176,12 @@ export class Loads<T extends Item> {
    * Prefers a free transfer, then one that spreads the item's topic, then the size that best
    * balances both bytes and counts.
    */
-  #choose(from: Load<T>, to: Load<T>, rules: TransferRules<T>): T | null {
+  #chooseItem(from: Load<T>, to: Load<T>, rules: TransferRules<T>): T | null {
     const excessBytes = from.bytes - to.bytes
     const excessItems = from.items.length - to.items.length
     // The gain is a parabola in the item size, so the items with a positive gain form one range
     // around its vertex.
-    const vertexBytes = (excessBytes - this.#slackBytes) / 2
+    const vertexBytes = (excessBytes - this.#toleranceBytes) / 2
     const hasGain = (item: T): boolean => this.#gain(item, excessBytes, excessItems) > 0
     const start = firstWhere(from.items, item => item.sizeBytes >= vertexBytes || hasGain(item))
     const end = firstWhere(from.items, item => item.sizeBytes >= vertexBytes && !hasGain(item))
@@ -190,11 +190,11 @@ export class Loads<T extends Item> {
     const sampleCount = Math.min(candidatesMax, end - start)
     let best: T | null = null
     let bestScore = -Infinity
-    let at = (from.items.length * stride) % (end - start)
+    let index = (from.items.length * stride) % (end - start)
     const hop = stride % (end - start)
     for (let step = 0; step < sampleCount && (step < choicesMax || best === null); step++) {
-      at = (at + hop) % (end - start)
-      const item = from.items[start + at] as T
+      index = (index + hop) % (end - start)
+      const item = from.items[start + index] as T
       const fit = 1 / (2 + Math.abs(item.sizeBytes - idealBytes) / this.#itemBytes)
       const baseScore = (rules.isFree(item, from.id, to.id) ? 2 : 0) + fit
       if (baseScore + 1 <= bestScore || !rules.allows(item, from.id, to.id)) continue

@@ -117,8 +117,8 @@ export async function electPreferred(
 ): Promise<number> {
   const wanted = partitions.filter(({ leader, replicas }) => leader !== replicas[0])
   let elected = 0
-  for (let at = 0; at < wanted.length; at += movesMax) {
-    const { outcomes } = await electLeaders(client, false, wanted.slice(at, at + movesMax))
+  for (let index = 0; index < wanted.length; index += movesMax) {
+    const { outcomes } = await electLeaders(client, false, wanted.slice(index, index + movesMax))
     elected += outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE).length
   }
   return elected

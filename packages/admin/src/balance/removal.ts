@@ -18,7 +18,7 @@ import {
 import { planDrain, type PlannedMove } from './planner.ts'
 
 /** An error lists commands for at most this many partitions. The next attempt lists the rest. */
-const remediesMax = 50
+const suggestedPartitionsMax = 50
 
 /**
  * Returns the reassignments that drain the nodes. Throws if they would lose records or could not
@@ -42,7 +42,7 @@ export function planDecommission(
       `${toPartitionName(first)} has no leader to copy from${others}, and its only data may be on node ${first.currentReplicas.join(' or ')}. ` +
         'Start that node and repeat this command. To remove it anyway and lose the records stored only there, first run:' +
         leaderless
-          .slice(0, remediesMax)
+          .slice(0, suggestedPartitionsMax)
           .flatMap(partition => uncleanElectionCommands(partition, layout, ids))
           .map(command => `\n  ${command}${connectionFlags}`)
           .join(''),

@@ -291,9 +291,10 @@ async function temporaryCluster(
   if (logDirs < 2 && scenario.needs.filter(isFault).map(mechanismOf).includes('logDirs'))
     throw new UsageError(`Scenario ${scenario.name} needs --log-dirs 2 or more.`)
   const isTiered = scenario.needs.some(isStoreFault)
-  const hasRoutes = isTiered || mechanisms.includes('route') || mechanisms.includes('logDirs')
+  const needsFaultEndpoints =
+    isTiered || mechanisms.includes('route') || mechanisms.includes('logDirs')
   const settings = [
-    ...Object.entries(hasRoutes ? { 'test.faults': 'true' } : {}),
+    ...Object.entries(needsFaultEndpoints ? { 'test.faults': 'true' } : {}),
     ...Object.entries(scenario.compacts === true || isTiered ? cleaningSettings : {}),
     ...Object.entries(options.transactions === true ? transactionSettings : {}),
     ...Object.entries(options.groups === true ? groupSettings : {}),

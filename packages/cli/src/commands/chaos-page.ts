@@ -17,7 +17,7 @@ import type { ChaosCluster } from './chaos-cluster.ts'
 export interface CompletedRun {
   readonly scenario: Scenario
   readonly seed: number
-  readonly stage: ChaosCluster
+  readonly chaosCluster: ChaosCluster
   readonly verdict: Verdict
   readonly countLeaderAcks: boolean
   readonly faults: readonly ClusterEvent[]
@@ -26,7 +26,7 @@ export interface CompletedRun {
 
 /** The cluster must still be running, because the journals are fetched from its nodes. */
 export async function writeReport(path: string, run: CompletedRun): Promise<void> {
-  const { scenario, seed, stage, verdict, sinceMs } = run
+  const { scenario, seed, chaosCluster, verdict, sinceMs } = run
   const { events, notes } = await fetchJournal(run)
   const report = renderReport({
     title: `Chaos run ${scenario.name}, seed ${seed}`,
@@ -35,7 +35,7 @@ export async function writeReport(path: string, run: CompletedRun): Promise<void
     figures: summaryMetrics(verdict),
     tables: reportTables(verdict),
     events: [...run.faults, ...events],
-    nodes: stage.target.nodes,
+    nodes: chaosCluster.target.nodes,
     sinceMs,
     untilMs: Date.now(),
   })
@@ -43,10 +43,10 @@ export async function writeReport(path: string, run: CompletedRun): Promise<void
 }
 
 async function fetchJournal({
-  stage,
+  chaosCluster,
   sinceMs,
 }: CompletedRun): Promise<{ events: readonly ClusterEvent[]; notes: string[] }> {
-  const { bootstrapServers: bootstrapServer, security } = stage
+  const { bootstrapServers: bootstrapServer, security } = chaosCluster
   try {
     const { events, unresponsive, unsupported, isTruncated } = await withClient(
       { bootstrapServer, security, retryTimeoutMs: 5000 },

@@ -37,10 +37,10 @@ export function verdictLines(
     `  reordered     ${anomalyCount(reordered)}`,
     ...transactionLines(verdict),
     ...groupLines(verdict),
-    ...otherLines(verdict),
+    ...otherAnomalyLines(verdict),
     ...compactionLines(verdict),
     ...progressLines(verdict),
-    ...stalestLines(verdict),
+    ...stalestReadLines(verdict),
     `  history       ${file}`,
     ...(report === null ? [] : [`  report        ${report}`]),
   ]
@@ -112,7 +112,7 @@ const groupLines = ({ groups }: Verdict): string[] =>
     return `  ${label.padEnd(13)} ${count(delivered, 'record')} read, ${work}`
   })
 
-function otherLines(verdict: Verdict): string[] {
+function otherAnomalyLines(verdict: Verdict): string[] {
   const { anomalies, evidence, doubts } = verdict
   const isShown = (name: string): boolean =>
     summarizedAnomalies.has(name) || (hasTransactions(verdict) && transactionLabels.has(name))
@@ -161,7 +161,7 @@ function faultLines(faultResults: readonly FaultCost[]): string[] {
   })
 }
 
-function stalestLines({ stalest }: Verdict): string[] {
+function stalestReadLines({ stalest }: Verdict): string[] {
   if (stalest === null) return []
   const { lagMs, process, partition } = stalest
   return [

@@ -78,7 +78,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
   const progress = new Progress(screen)
   const path = options.history ?? `chaos-${scenario.name}-${seed}.jsonl`
   const interrupt = new AbortController()
-  const release = onSignals(interrupt, print)
+  const removeSignalHandlers = onSignals(interrupt, print)
   const topic = `chaos-${scenario.name}-${seed}-${Date.now().toString(36)}`
   const topics = (scenario.compacts === true ? topicsWithCompaction : singleTopic)(
     topic,
@@ -87,24 +87,24 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
   ).map(each => (isTiered ? withTiering(each) : each))
   const names = topics.map(({ name }) => name)
   let outcome: RunOutcome = 'notStarted'
-  let stage: ChaosCluster | null = null
+  let chaosCluster: ChaosCluster | null = null
   let result: RunResult | null = null
   let notes: readonly string[] = []
   try {
     try {
-      stage = await selectCluster(options, {
+      chaosCluster = await selectCluster(options, {
         scenario,
         seed,
         topics: names,
         progress,
         print,
       })
-      requireFaults(scenario, stage)
+      requireFaults(scenario, chaosCluster)
       print(`${bold('Scenario')}  ${scenario.name} for ${seconds} s ${dim(`(seed ${seed})`)}`)
       print(`          ${dim(scenario.words)}`)
       print('')
-      await stage.prepare?.()
-      const cluster = stage
+      await chaosCluster.prepare?.()
+      const cluster = chaosCluster
       await progress.waitFor("the run's topics", () => createLoadTopics(cluster, topics))
       outcome = 'failed'
       result = await executeRunWithGroups(options, print, {
@@ -112,25 +112,25 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
         seconds,
         seed,
         topics,
-        stage,
+        chaosCluster,
         path,
         interrupt,
         progress,
       })
       if (result.verdict.kept) outcome = 'passed'
     } finally {
-      notes = (await stage?.cleanUp(outcome)) ?? []
+      notes = (await chaosCluster?.cleanUp(outcome)) ?? []
     }
   } finally {
     progress.close()
     screen.clear()
     // Print the verdict last, even if cleanup failed.
-    if (result !== null && stage !== null) {
-      const cluster = { kind: stage.kind, bootstrapServers: stage.bootstrapServers }
+    if (result !== null && chaosCluster !== null) {
+      const cluster = { kind: chaosCluster.kind, bootstrapServers: chaosCluster.bootstrapServers }
       printVerdict(options, result, path, { scenario: scenario.name, seed, topic, cluster })
     }
     for (const line of notes) print(line)
-    release()
+    removeSignalHandlers()
   }
 }
 
@@ -191,7 +191,7 @@ interface ChaosRun {
   readonly seconds: number
   readonly seed: number
   readonly topics: readonly LoadTopic[]
-  readonly stage: ChaosCluster
+  readonly chaosCluster: ChaosCluster
   readonly path: string
   readonly interrupt: AbortController
   readonly progress: Progress
@@ -210,8 +210,11 @@ async function executeRunWithGroups(
   chaosRun: ChaosRun,
 ): Promise<RunResult> {
   if (options.groups !== true) return executeRun(options, [], chaosRun)
-  const { stage, topics, progress } = chaosRun
-  const cluster = { bootstrapServer: stage.bootstrapServers, security: stage.security }
+  const { chaosCluster, topics, progress } = chaosRun
+  const cluster = {
+    bootstrapServer: chaosCluster.bootstrapServers,
+    security: chaosCluster.security,
+  }
   const topic = topics[0]?.name ?? ''
   const types = await progress.waitFor("the run's groups", () =>
     withClient(cluster, client => prepareGroups(client, topic)),
@@ -230,10 +233,10 @@ async function executeRunWithGroups(
 async function executeRun(
   options: ChaosRunOptions,
   groups: readonly GroupType[],
-  { scenario, seconds, seed, topics, stage, path, interrupt, progress }: ChaosRun,
+  { scenario, seconds, seed, topics, chaosCluster, path, interrupt, progress }: ChaosRun,
 ): Promise<RunResult> {
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
-  const { bootstrapServers, security, target } = stage
+  const { bootstrapServers, security, target } = chaosCluster
   await progress.watch(target).healed()
   const file = new HistoryFile(path)
   const sinceMs = Date.now()
@@ -253,7 +256,7 @@ async function executeRun(
     inconclusiveReasons = await runChaos({
       scenario,
       target,
-      rescue: stage.rescue,
+      rescue: chaosCluster.rescue,
       onAction: faults.add,
       seed,
       durationMs: seconds * 1000,
@@ -286,7 +289,15 @@ async function executeRun(
     kept: checked.kept && inconclusiveReasons.length === 0,
     doubts: [...new Set([...inconclusiveReasons, ...checked.doubts])],
   }
-  const run = { scenario, seed, stage, verdict, countLeaderAcks, faults: faults.all, sinceMs }
+  const run = {
+    scenario,
+    seed,
+    chaosCluster,
+    verdict,
+    countLeaderAcks,
+    faults: faults.all,
+    sinceMs,
+  }
   return { verdict, report: await saveReport(options, run) }
 }
 

@@ -82,11 +82,11 @@ async function rollingRestart(
   const ids = nodes
     .map(({ id }) => id)
     .toSorted((a, b) => Number(a === controller) - Number(b === controller))
-  for (const [at, id] of ids.entries()) {
+  for (const [index, id] of ids.entries()) {
     await cluster.restart(id)
     await waitUntilCaughtUp(cluster, id)
     if (options.json !== true)
-      printLine(`${at + 1}/${ids.length} · node ${id} is running and in sync`)
+      printLine(`${index + 1}/${ids.length} · node ${id} is running and in sync`)
   }
   if (options.json === true) printJson({ restarted: ids })
 }

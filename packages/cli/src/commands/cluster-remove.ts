@@ -27,7 +27,7 @@ import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/out
 import { withClient } from '@trimaran/terminal/with-client'
 import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
-import { isFullyOnline, retireNode, listUnrestoredFolders } from '../strays/removed-nodes.ts'
+import { isFullyOnline, retireNode, listUnrestoredStrays } from '../strays/removed-nodes.ts'
 import {
   reassignWithProgress,
   planText,
@@ -35,7 +35,7 @@ import {
   type ThrottleOptions,
 } from './reassignment-progress.ts'
 import { countedNames } from './name-lists.ts'
-import { foldersTable } from './strays.ts'
+import { straysTable } from './strays.ts'
 
 interface RemoveOptions extends AnyClusterOptions, ThrottleOptions {
   readonly above?: number
@@ -126,12 +126,12 @@ function connectionFlagsFor(
 }
 
 function showQuarantined({ ids, print }: Removal, { directory }: LocalNodes): void {
-  const folders = ids.flatMap(id => listUnrestoredFolders(nodeDirectory(directory, id)))
-  if (folders.length === 0) return
+  const directories = ids.flatMap(id => listUnrestoredStrays(nodeDirectory(directory, id)))
+  if (directories.length === 0) return
   print(
     'These quarantined records are not reassigned. Their files are kept when the node is removed:',
   )
-  print(foldersTable(folders))
+  print(straysTable(directories))
 }
 
 function requireRemainingNode({ directory, state }: LocalNodes, ids: readonly number[]): void {
@@ -305,7 +305,7 @@ async function deleteLocal(
   const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
   print(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
   for (const path of kept) {
-    print(foldersTable(listUnrestoredFolders(path)))
+    print(straysTable(listUnrestoredStrays(path)))
     printWarning(
       `${path} is kept because it may hold the only copy of quarantined records. ` +
         `Delete it when you no longer need them. To restore them: trimaran strays restore --all${dirOption(directory)}`,

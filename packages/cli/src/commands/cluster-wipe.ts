@@ -6,8 +6,8 @@ import { emptyImage } from '@trimaran/metadata'
 import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
 import { readSurvivor } from '@trimaran/server/recovery/recover-quorum'
 import { printWarning } from '@trimaran/terminal/output'
-import { removedNodeDirectories } from '../strays/folders.ts'
-import { listUnrestoredFolders } from '../strays/removed-nodes.ts'
+import { removedNodeDirectories } from '../strays/stray-directories.ts'
+import { listUnrestoredStrays } from '../strays/removed-nodes.ts'
 import { countedNames } from './name-lists.ts'
 
 /** Deletes the data of a stopped local cluster and returns a summary of what was deleted. */
@@ -43,7 +43,7 @@ async function summarizeData(nodeDirectories: readonly string[]) {
     const stored = readSurvivor((await readStore(join(path, 'data', 'quorum'))).durable)
     if (stored.endOffset > image.endOffset) ({ image } = stored)
   }
-  const strays = nodeDirectories.flatMap(listUnrestoredFolders).map(({ metadata: stray }) => stray)
+  const strays = nodeDirectories.flatMap(listUnrestoredStrays).map(({ metadata: stray }) => stray)
   return {
     topics: image === emptyImage ? null : [...image.topicsByName.keys()].toSorted(),
     users: [...image.scramCredentials.keys()].toSorted(),

@@ -117,7 +117,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     tookMs,
     settings: await shownSettings(state.settings),
     topicCount: existing === null ? null : await fetchTopicCount(state),
-    page: await localLink(options.dir, state),
+    consoleLink: await localLink(options.dir, state),
   })
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
@@ -220,9 +220,9 @@ function printStartupSummary(
     tookMs,
     settings,
     topicCount,
-    page,
+    consoleLink,
   }: {
-    readonly page: ConsoleLink | null
+    readonly consoleLink: ConsoleLink | null
     readonly tookMs: number
     readonly settings: Settings
     /** Null if the cluster is new. */
@@ -235,7 +235,7 @@ function printStartupSummary(
     printJson({
       clusterId: state.clusterId,
       bootstrapServers,
-      ...(page !== null && { consoleUrl: page.url }),
+      ...(consoleLink !== null && { consoleUrl: consoleLink.url }),
       ...(registryUrls.length > 0 && { registryUrls }),
       directory: options.dir,
       readyAfterMs: Math.round(tookMs),
@@ -259,7 +259,7 @@ function printStartupSummary(
   printLine()
   printLine(`  bootstrap.servers  ${bold(bootstrapServers)}`)
   if (registryUrls.length > 0) printLine(`  schema registry    ${bold(registryUrls.join(','))}`)
-  if (page !== null) printLine(`  console            ${page.link}`)
+  if (consoleLink !== null) printLine(`  console            ${consoleLink.link}`)
   for (const [key, value] of Object.entries(settings)) {
     printLine(`  ${printable(`${key}=${value}`)}  ${dim(`(reset with: up -o ${key})`)}`)
   }

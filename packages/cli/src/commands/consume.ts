@@ -159,7 +159,7 @@ async function assignedSource(
     }
   }
   const { tail: count } = options
-  const unread =
+  const tailBatches =
     count === undefined ? [] : [await newestRecords(client, positions, { count, readCommitted })]
   // An explicit offset that is out of range is an error. Otherwise reset to the nearest available
   // offset.
@@ -173,7 +173,7 @@ async function assignedSource(
   })
   reader.assign(positions)
   return {
-    poll: async () => unread.pop() ?? reader.poll(),
+    poll: async () => tailBatches.pop() ?? reader.poll(),
     markPrinted: () => {},
     isAtEnd: () => count !== undefined || reader.isAtEnd,
     close: async () => {},

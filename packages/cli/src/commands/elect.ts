@@ -19,7 +19,7 @@ interface ElectOptions extends ClientCommandOptions {
   readonly yes?: boolean
 }
 
-const explainedMax = 20
+const explainedPartitionsMax = 20
 
 export async function elect(options: ElectOptions): Promise<void> {
   if (options.partition !== undefined && options.topic === undefined)
@@ -62,12 +62,12 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
     .filter(({ partition }) => options.partition === undefined || partition === options.partition)
   if (reports.length === 0) return true
   const lines = reports
-    .slice(0, explainedMax)
+    .slice(0, explainedPartitionsMax)
     .flatMap(({ why, choice }) =>
       choice === null ? [why] : [why, `  ${choice.means.replace(/^To /, 'This will ')}.`],
     )
-  if (reports.length > explainedMax)
-    lines.push(`The same applies to ${reports.length - explainedMax} more.`)
+  if (reports.length > explainedPartitionsMax)
+    lines.push(`The same applies to ${reports.length - explainedPartitionsMax} more.`)
   process.stderr.write(`${lines.join('\n')}\n`)
   if (options.yes === true || process.stdin.isTTY !== true) return true
   return confirm(

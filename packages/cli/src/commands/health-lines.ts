@@ -17,11 +17,11 @@ const namesMax = 5
 export function healthLines(view: ViewWithHealth, restoreCommands: readonly string[]): string[] {
   const { status, rule, why, conditions, unchecked } = view.health
   const total = count(view.topics.flatMap(topic => topic.partitions).length, 'partition')
-  const gaps = unchecked.map(check => dim(`Not checked: ${check}.`))
+  const uncheckedLines = unchecked.map(check => dim(`Not checked: ${check}.`))
   if (rule === 'well') {
     const reassigningCount = view.underReplicatedPartitions
     const summary = `${total}, ${reassigningCount === 0 ? 'every replica in sync' : `${reassigningCount} being reassigned`}`
-    return [status === 'healthy' ? green(summary) : `${summary}; health unknown`, ...gaps]
+    return [status === 'healthy' ? green(summary) : `${summary}; health unknown`, ...uncheckedLines]
   }
   const headings = buildHeadings(view, total, restoreCommands)
   const blocks = conditions
@@ -35,7 +35,11 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
     })
   // List the current state before past events.
   blocks.sort((a, b) => Number(a.isPast) - Number(b.isPast))
-  return [...blocks.flatMap(({ lines }) => lines), ...warningLines(view.nodes).map(yellow), ...gaps]
+  return [
+    ...blocks.flatMap(({ lines }) => lines),
+    ...warningLines(view.nodes).map(yellow),
+    ...uncheckedLines,
+  ]
 }
 
 /**
@@ -57,7 +61,7 @@ function buildHeadings(
     offline: topics => [`OFFLINE: ${affectedText(topics)}`],
     writesRefused: topics => [`WRITES REFUSED: ${affectedText(topics)}`],
     quarantined: (_, sentence) => [
-      // A remote cluster reports no details of its stray folders, so use the generic message.
+      // A remote cluster reports no details of its stray directories, so use the generic message.
       ...(losses.length > 0 ? losses : [sentence]),
       ...restoreCommands.map(each => `  To restore them: ${each}`),
     ],

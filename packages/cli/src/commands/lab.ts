@@ -39,7 +39,7 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
     () => lab.close(),
   ]
   try {
-    const page = await serveConsole({
+    const webConsole = await serveConsole({
       bootstrapServers: cluster.bootstrapServers,
       port: consolePort,
       isLab: true,
@@ -47,16 +47,18 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
       moreRoutes: labRoutes(lab),
       moreEvents: () => faults.all,
     })
-    closers.push(() => page.close())
+    closers.push(() => webConsole.close())
     printLine(dim(`Starting ${labNodes} nodes in ${cluster.processes.directory}…`))
     await cluster.start(Object.entries(labSettings))
     await lab.open()
-    printLine(`${bold('Lab')}      ${page.link()}`)
+    printLine(`${bold('Lab')}      ${webConsole.link()}`)
     printLine(`${bold('Clients')}  ${cluster.bootstrapServers}`)
     printLine(
       dim('The link can be used once. Press Enter for a new link, or Ctrl-C to stop the lab.'),
     )
-    const lines = createInterface({ input: process.stdin }).on('line', () => printLine(page.link()))
+    const lines = createInterface({ input: process.stdin }).on('line', () =>
+      printLine(webConsole.link()),
+    )
     closers.push(() => lines.close())
     await stop.race(new Promise(() => {}))
     const { acknowledged, lost, duplicated } = lab.state.tally

@@ -6,27 +6,27 @@ import { printJson, printLine, printNotice, red } from '@trimaran/terminal/outpu
 import type { ResponseStatus } from '@trimaran/admin/client'
 
 /**
- * Prints the result of each item, treating the error `tolerated` as success. The exit code
+ * Prints the result of each item, treating the error `toleratedErrorCode` as success. The exit code
  * distinguishes partial from complete failure.
  */
 export function reportOutcomes(
   json: boolean | undefined,
-  done: string,
+  successPrefix: string,
   items: readonly (ResponseStatus & { readonly name: string | null })[],
-  tolerated: number | null = null,
+  toleratedErrorCode: number | null = null,
 ): void {
   const outcomes = items.map(({ name, errorCode, errorMessage }) => {
-    const ok = errorCode === errorCodes.NONE || errorCode === tolerated
+    const ok = errorCode === errorCodes.NONE || errorCode === toleratedErrorCode
     return { name: name ?? '', ok, error: ok ? null : outcomeText(errorCode, errorMessage) }
   })
   if (json === true) printJson(outcomes)
   else {
-    for (const [at, { name, ok, error }] of outcomes.entries()) {
-      if (items[at]?.errorCode === tolerated)
+    for (const [index, { name, ok, error }] of outcomes.entries()) {
+      if (items[index]?.errorCode === toleratedErrorCode)
         printLine(
-          `${printable(name)} ${tolerated === errorCodes.TOPIC_ALREADY_EXISTS ? 'already exists' : 'does not exist'}; nothing was changed.`,
+          `${printable(name)} ${toleratedErrorCode === errorCodes.TOPIC_ALREADY_EXISTS ? 'already exists' : 'does not exist'}; nothing was changed.`,
         )
-      else if (ok) printLine(`${done} ${printable(name)}.`)
+      else if (ok) printLine(`${successPrefix} ${printable(name)}.`)
       else printNotice(`${red('error:')} ${printable(`${name}: ${error}`)}`)
     }
   }

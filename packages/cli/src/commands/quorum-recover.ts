@@ -161,10 +161,10 @@ async function planFromBestNode(local: LocalNodes, options: RecoverOptions): Pro
 async function requireNoLeader(voters: readonly Voter[], options: PropertyOptions): Promise<void> {
   const security = await securityFor(null, options)
   const leaders = await Promise.all(voters.map(voter => queryLeaderId(voter, security)))
-  const at = leaders.findIndex(leaderId => leaderId !== null)
-  if (at < 0) return
+  const index = leaders.findIndex(leaderId => leaderId !== null)
+  if (index < 0) return
   throw new CliError(
-    `Nothing was changed, because node ${voters[at]?.nodeId} is in a working quorum led by node ${leaders[at]}. ` +
+    `Nothing was changed, because node ${voters[index]?.nodeId} is in a working quorum led by node ${leaders[index]}. ` +
       'A node that lost its data replicates it from that quorum when started with an empty directory. ' +
       'To abandon that quorum and lose the metadata that only it has, add --force.',
   )

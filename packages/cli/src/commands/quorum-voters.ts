@@ -121,12 +121,12 @@ function printResult(
   if (json === true) printJson({ id, directoryId, voters })
   else {
     printLine(`${bold(heading)}; the voters are ${voters.join(', ')}.`)
-    printLine(dim(toleranceText(voters.length)))
+    printLine(dim(faultToleranceText(voters.length)))
   }
 }
 
 /** An even number of voters tolerates no more failures than one voter fewer. */
-function toleranceText(voterCount: number): string {
+function faultToleranceText(voterCount: number): string {
   const toleratedFailures = Math.floor((voterCount - 1) / 2)
   const tolerance = `${count(voterCount, 'voter')} can tolerate ${toleratedFailures === 0 ? 'no failures' : count(toleratedFailures, 'failure')}`
   return voterCount % 2 === 0

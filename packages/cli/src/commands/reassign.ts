@@ -206,7 +206,7 @@ async function execute(
       error: errors.get(toPartitionName(move)) ?? null,
     }))
   printResult([...results, ...failed], options, options.wait ? [] : results)
-  await finishThrottle(
+  await releaseThrottlesIfIdle(
     client,
     options.throttle === undefined ? [] : moves,
     options.logDirThrottle === undefined ? [] : logDirNodes,
@@ -214,7 +214,7 @@ async function execute(
   )
 }
 
-async function finishThrottle(
+async function releaseThrottlesIfIdle(
   client: ClusterClient,
   moves: readonly { readonly topic: string }[],
   logDirNodes: readonly number[],
@@ -331,7 +331,7 @@ function liveText(moving: readonly ReassignmentProgress[], moves: readonly Move[
 }
 
 const targetText = ({ replicas, logDirs }: Move): string =>
-  replicas.map((id, at) => (logDirs === undefined ? id : `${id}:${logDirs[at]}`)).join(',')
+  replicas.map((id, index) => (logDirs === undefined ? id : `${id}:${logDirs[index]}`)).join(',')
 
 function printResult(
   progress: readonly ReassignmentProgress[],
@@ -383,7 +383,7 @@ async function verify(
   const hasActiveOrDone = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
   if (done < progress.length)
     process.exitCode = hasActiveOrDone ? exitCodes.partly : exitCodes.failed
-  await finishThrottle(client, moves, distinctNodes(logDirTargets(moves)), options)
+  await releaseThrottlesIfIdle(client, moves, distinctNodes(logDirTargets(moves)), options)
 }
 
 async function list(
@@ -447,7 +447,7 @@ async function cancel(
   ]
   if (items.length === 0 && options.json !== true) printLine('Nothing is being reassigned.')
   else reportOutcomes(options.json, 'Cancelled the reassignment of', items)
-  await finishThrottle(client, moving, distinctNodes(logDirMoves), options)
+  await releaseThrottlesIfIdle(client, moving, distinctNodes(logDirMoves), options)
 }
 
 async function generate(

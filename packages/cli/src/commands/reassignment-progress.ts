@@ -25,7 +25,7 @@ export interface BrokerLoad {
 }
 
 const stalledMs = 60_000
-const signals = { SIGINT: 130, SIGTERM: 143 } as const
+const signalExitCodes = { SIGINT: 130, SIGTERM: 143 } as const
 
 /** Summarizes a plan. The JSON form is also valid input for `reassign --file`. */
 export function planReport({ brokers, partitions }: Layout, moves: readonly PlannedMove[]) {
@@ -96,38 +96,39 @@ export async function withProgress(
   const line = new ProgressLine()
   const onProgress = (progress: MoveProgress): void =>
     line.update(describe(progress, performance.now()))
-  for (const signal of Object.keys(signals)) process.once(signal, exitOnSignal)
+  for (const signal of Object.keys(signalExitCodes)) process.once(signal, exitOnSignal)
   try {
     await execute({ throttle: unthrottled ? null : throttle, onProgress })
   } finally {
-    for (const signal of Object.keys(signals)) process.off(signal, exitOnSignal)
+    for (const signal of Object.keys(signalExitCodes)) process.off(signal, exitOnSignal)
     line.clear()
   }
 }
 
-function exitOnSignal(signal: keyof typeof signals): void {
+function exitOnSignal(signal: keyof typeof signalExitCodes): void {
   printNotice(
     '\nReassignments in progress continue, with their throttle. Rerun the command to finish, or add --cancel to cancel them.',
   )
-  process.exit(signals[signal])
+  process.exit(signalExitCodes[signal])
 }
 
 /** Returns a progress formatter that tracks earlier updates to estimate the remaining time. */
 export function progressFormatter(
   startMs: number,
 ): (progress: MoveProgress, nowMs: number) => string {
-  let firstLeft: number | undefined
-  let best = { left: Infinity, doneCount: 0, atMs: startMs }
+  let initialBytesLeft: number | undefined
+  let lastProgress = { left: Infinity, doneCount: 0, atMs: startMs }
   return ({ doneCount, totalCount, copiedBytes, totalBytes, down }, nowMs) => {
     const left = totalBytes - copiedBytes
-    firstLeft ??= left
-    if (left < best.left || doneCount > best.doneCount) best = { left, doneCount, atMs: nowMs }
+    initialBytesLeft ??= left
+    if (left < lastProgress.left || doneCount > lastProgress.doneCount)
+      lastProgress = { left, doneCount, atMs: nowMs }
     const done = `${doneCount.toLocaleString('en-US')} of ${count(totalCount, 'partition')}`
     if (down.length > 0) return `${done} · waiting for node ${down.join(', ')} to come back`
-    if (nowMs - best.atMs > stalledMs)
+    if (nowMs - lastProgress.atMs > stalledMs)
       return `${done} · not catching up; try a higher --throttle, or see trimaran why`
     const bytes = `${done} · ${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
-    if (left === 0 || left >= firstLeft) return bytes
-    return `${bytes} · about ${roughDuration((left * (nowMs - startMs)) / (firstLeft - left))} left`
+    if (left === 0 || left >= initialBytesLeft) return bytes
+    return `${bytes} · about ${roughDuration((left * (nowMs - startMs)) / (initialBytesLeft - left))} left`
   }
 }

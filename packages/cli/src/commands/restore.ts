@@ -104,7 +104,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
 }
 
 /** Lists the topics that the caller may describe, once all their partitions have a leader. */
-async function servedTopics(client: ClusterClient) {
+async function listTopicsOnceOnline(client: ClusterClient) {
   const topics = []
   for (const { name, topicId, partitions } of (await client.metadata(null)).topics) {
     if (name === null) continue
@@ -124,7 +124,7 @@ async function servedTopics(client: ClusterClient) {
  */
 async function requireEmptyTopics(client: ClusterClient): Promise<Map<string, string>> {
   const names = new Map<string, string>()
-  for (const { name, topicId, hasRecords } of await servedTopics(client)) {
+  for (const { name, topicId, hasRecords } of await listTopicsOnceOnline(client)) {
     if (hasRecords) {
       throw new CliError(
         `A restore needs a new cluster, but topic ${name} has records. Nothing was changed. Start a ` +
@@ -138,7 +138,7 @@ async function requireEmptyTopics(client: ClusterClient): Promise<Map<string, st
 
 async function waitForLeaders(client: ClusterClient): Promise<void> {
   try {
-    await servedTopics(client)
+    await listTopicsOnceOnline(client)
   } catch (error) {
     if (!(error instanceof ConnectionError)) throw error
     throw new CliError(

@@ -11,12 +11,12 @@ import { groupQuarantinedLogs, type QuarantinedLog } from '../strays/quarantined
 import {
   readClusterId,
   type FindOptions,
-  findFolders,
-  type Folder,
+  findStrays,
+  type StrayDirectory,
   hasUnknownOrigin,
   markRestored,
   waitUntilUnreported,
-} from '../strays/folders.ts'
+} from '../strays/stray-directories.ts'
 import { type Plan, planFor, type PlanOptions, type Progress, totalCounts } from '../strays/plan.ts'
 import { securityFor } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
@@ -50,28 +50,28 @@ export async function restore(
   options: RestoreOptions,
   command: Command,
 ): Promise<void> {
-  const found = await findFolders(paths, options)
+  const found = await findStrays(paths, options)
   const isBrokerNamed = command.getOptionValueSource('bootstrapServer') !== 'default'
   const localCluster = isBrokerNamed ? null : found.cluster
   const bootstrapServer = localCluster?.bootstrapServers ?? options.bootstrapServer
   const print = (line: string): void => void (options.json !== true && printLine(line))
-  const chosen = groupQuarantinedLogs(found.folders).filter(({ folders }) =>
-    folders.some(each => isSelected(each, options)),
+  const chosen = groupQuarantinedLogs(found.directories).filter(({ directories }) =>
+    directories.some(each => isSelected(each, options)),
   )
   const isInternal = ({ metadata }: QuarantinedLog): boolean =>
     coordinatorTopics.has(options.to ?? metadata.topic)
   const ofUnknownOrigin = chosen
-    .flatMap(({ folders }) => folders)
+    .flatMap(({ directories }) => directories)
     .filter(({ metadata }) => options.to === undefined && hasUnknownOrigin(metadata))
-  for (const folder of ofUnknownOrigin) printWarning(originWarning(folder))
-  const isSkipped = ({ folders }: QuarantinedLog): boolean =>
-    folders.some(each => !each.isNamed && ofUnknownOrigin.includes(each))
+  for (const directory of ofUnknownOrigin) printWarning(originWarning(directory))
+  const isSkipped = ({ directories }: QuarantinedLog): boolean =>
+    directories.some(each => !each.isNamed && ofUnknownOrigin.includes(each))
   const logs = chosen.filter(log => !isInternal(log) && !isSkipped(log))
   if (options.to !== undefined && new Set(logs.map(({ metadata }) => metadata.topic)).size > 1)
     throw new UsageError('--to can only restore one topic at a time. Select it with --topic.')
   if (chosen.length === 0)
-    print(found.folders.length === 0 ? noStraysMessage : nothingSelectedMessage)
-  const done: Folder[] = []
+    print(found.directories.length === 0 ? noStraysMessage : nothingSelectedMessage)
+  const done: StrayDirectory[] = []
   if (logs.length === 0 && options.json === true) printJson([])
   if (logs.length > 0) {
     const security =
@@ -96,8 +96,8 @@ export async function restore(
     )
   for (const topic of new Set(chosen.filter(isInternal).map(({ metadata }) => metadata.topic)))
     process.stderr.write(`${internalAdvice(topic)}\n`)
-  const selected = new Set(chosen.flatMap(({ folders }) => folders))
-  const warning = skippedTailsWarning(found.folders.filter(each => !selected.has(each)))
+  const selected = new Set(chosen.flatMap(({ directories }) => directories))
+  const warning = skippedTailsWarning(found.directories.filter(each => !selected.has(each)))
   if (warning !== null) printWarning(warning)
   const leftCount = selected.size - done.length
   if (leftCount === 0 || options.dryRun === true) return
@@ -111,7 +111,7 @@ export async function restore(
 const nothingSelectedMessage =
   'No directory is marked as data loss. To restore other stray directories (see trimaran strays list), specify their paths or use --all.'
 
-const originWarning = ({ path, metadata, isNamed }: Folder): string =>
+const originWarning = ({ path, metadata, isNamed }: StrayDirectory): string =>
   `${path} existed before ${metadata.topic}-${metadata.partition} was created on its node, so its records may belong to another partition or topic.` +
   (isNamed ? '' : ' It is skipped. To restore it, specify its path or use --to.')
 
@@ -119,7 +119,7 @@ const internalAdvice = (topic: string): string =>
   `Records of ${topic} cannot be restored. To inspect them, use trimaran dump-log DIRECTORY --print-data. ` +
   coordinatorTopics.get(topic)
 
-function isSelected({ metadata, isNamed }: Folder, { all }: RestoreOptions): boolean {
+function isSelected({ metadata, isNamed }: StrayDirectory, { all }: RestoreOptions): boolean {
   if (isNamed) return true
   // The only extra records in an outdated replica are keys that have since been deleted.
   if (metadata.restoredAtMs !== null || metadata.reason === 'outdated') return false
@@ -135,11 +135,11 @@ async function requireSameCluster(
   address: string,
 ): Promise<void> {
   const { clusterId } = await client.metadata([])
-  for (const folder of logs.flatMap(({ folders }) => folders)) {
-    const folderClusterId = readClusterId(folder)
-    if (folderClusterId === null || folderClusterId === clusterId) continue
+  for (const directory of logs.flatMap(({ directories }) => directories)) {
+    const strayClusterId = readClusterId(directory)
+    if (strayClusterId === null || strayClusterId === clusterId) continue
     throw new UsageError(
-      `${folder.path} belongs to cluster ${folderClusterId}, but ${address} is cluster ${clusterId}. Specify the target cluster with -b.`,
+      `${directory.path} belongs to cluster ${strayClusterId}, but ${address} is cluster ${clusterId}. Specify the target cluster with -b.`,
     )
   }
 }
@@ -164,14 +164,14 @@ async function plansFor(
 }
 
 /**
- * Returns the number of records written. Each completed folder is marked as restored immediately
+ * Returns the number of records written. Each completed directory is marked as restored immediately
  * and added to `done`.
  */
 async function executePlans(
   client: ClusterClient,
   plans: readonly Plan[],
   options: RestoreOptions,
-  done: Folder[],
+  done: StrayDirectory[],
 ): Promise<number> {
   const total = totalCounts(plans).missing
   const onRecord = progress(
@@ -184,12 +184,14 @@ async function executePlans(
       const plan = await refreshPlan(client, planned, options)
       await writer.write(plan, onRecord)
       restoredCount += totalCounts([plan]).missing
-      // A record is counted only in the first log that contains it, so keep all folders if any
+      // A record is counted only in the first log that contains it, so keep all directories if any
       // record is past retention.
       if (totalCounts([plan]).pastRetention > 0) continue
-      for (const folder of plan.comparisons.filter(isComplete).flatMap(({ log }) => log.folders)) {
-        markRestored(folder)
-        done.push(folder)
+      for (const directory of plan.comparisons
+        .filter(isComplete)
+        .flatMap(({ log }) => log.directories)) {
+        markRestored(directory)
+        done.push(directory)
       }
     }
   }

@@ -15,11 +15,11 @@ import {
 } from '@trimaran/terminal/output'
 import {
   type FindOptions,
-  findFolders,
-  type Folder,
+  findStrays,
+  type StrayDirectory,
   hasUnknownOrigin,
   waitUntilUnreported,
-} from '../strays/folders.ts'
+} from '../strays/stray-directories.ts'
 import { sizeText } from './topic-sizes.ts'
 
 export interface ConfirmOptions {
@@ -30,25 +30,29 @@ export interface ConfirmOptions {
 export const noStraysMessage = 'There are no quarantined records.'
 
 export async function list(paths: string[], options: FindOptions): Promise<void> {
-  const { folders } = await findFolders(paths, options)
-  if (options.json === true) printJson(folders.map(toStrayJson))
-  else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
+  const { directories } = await findStrays(paths, options)
+  if (options.json === true) printJson(directories.map(toStrayJson))
+  else printLine(directories.length === 0 ? noStraysMessage : straysTable(directories))
 }
 
 export async function remove(
   paths: string[],
   options: FindOptions & ConfirmOptions & { readonly all?: boolean },
 ): Promise<void> {
-  const found = await findFolders(paths, options)
-  const { folders } = found
-  if (options.all !== true && options.topic === undefined && folders.some(each => !each.isNamed))
+  const found = await findStrays(paths, options)
+  const { directories } = found
+  if (
+    options.all !== true &&
+    options.topic === undefined &&
+    directories.some(each => !each.isNamed)
+  )
     throw new UsageError('Specify the directories to delete, or use --topic or --all.')
-  const losses = folders.filter(({ metadata }) => isLoss(metadata)).length
+  const losses = directories.filter(({ metadata }) => isLoss(metadata)).length
   const warning = `${count(losses, 'directory has', 'directories have')} committed records that may not exist anywhere else.`
-  if (options.json === true) printJson(folders.map(toStrayJson))
-  else printLine(folders.length === 0 ? noStraysMessage : foldersTable(folders))
+  if (options.json === true) printJson(directories.map(toStrayJson))
+  else printLine(directories.length === 0 ? noStraysMessage : straysTable(directories))
   if (losses > 0) process.stderr.write(`${warning}\n`)
-  const unverified = folders.filter(
+  const unverified = directories.filter(
     ({ metadata }) => !isLoss(metadata) && !expires(metadata),
   ).length
   if (unverified > 0) {
@@ -56,16 +60,16 @@ export async function remove(
       `${count(unverified, 'directory', 'directories')} in the state "kept" may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
     )
   }
-  if (options.dryRun === true || folders.length === 0) return
-  const question = `This permanently deletes ${count(folders.length, 'directory', 'directories')}.`
+  if (options.dryRun === true || directories.length === 0) return
+  const question = `This permanently deletes ${count(directories.length, 'directory', 'directories')}.`
   if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was deleted.')
-  for (const { path } of folders) rmSync(path, { recursive: true, force: true })
-  await waitUntilUnreported(found, folders)
+  for (const { path } of directories) rmSync(path, { recursive: true, force: true })
+  await waitUntilUnreported(found, directories)
   if (options.json !== true)
-    printLine(`Deleted ${count(folders.length, 'directory', 'directories')}.`)
+    printLine(`Deleted ${count(directories.length, 'directory', 'directories')}.`)
 }
 
-const toStrayJson = ({ path, metadata }: Folder) => ({
+const toStrayJson = ({ path, metadata }: StrayDirectory) => ({
   path,
   ...metadata,
   ...(hasUnknownOrigin(metadata) && { firstOffset: null, endOffset: null }),
@@ -79,11 +83,11 @@ function formatStrayState(metadata: StrayNote): Cell {
   return expires(metadata) ? 'expires' : 'kept'
 }
 
-export function foldersTable(folders: readonly Folder[]): string {
+export function straysTable(directories: readonly StrayDirectory[]): string {
   const nowMs = Date.now()
   return table(
     ['TOPIC', 'PARTITION', 'OFFSETS', 'SIZE', 'QUARANTINED', 'STATE', 'REASON', 'DIRECTORY'],
-    folders.map(({ path, metadata }) => [
+    directories.map(({ path, metadata }) => [
       metadata.topic,
       metadata.partition,
       metadata.endOffset === metadata.firstOffset ? '-' : (offsetsText(metadata) ?? '-'),

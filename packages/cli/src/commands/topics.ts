@@ -45,7 +45,7 @@ export async function create(names: readonly string[], options: CreateOptions): 
   const alreadyExists = created.some(
     ({ errorCode }) => errorCode === errorCodes.TOPIC_ALREADY_EXISTS,
   )
-  if (alreadyExists && tolerated === null && performance.now() - startedMs > unretriedMsMax) {
+  if (alreadyExists && tolerated === null && performance.now() - startedMs > possibleRetryAfterMs) {
     printWarning(
       'The request was slow and may have been retried, so this command may have created the existing topic. See: trimaran topics describe',
     )
@@ -54,7 +54,7 @@ export async function create(names: readonly string[], options: CreateOptions): 
 }
 
 /** A response within this time means that the request was not retried. */
-const unretriedMsMax = 3000
+const possibleRetryAfterMs = 3000
 
 /** Warns if a new topic rejects writes with acks=all while one node is down. */
 function warnOfMinIsr({

@@ -82,15 +82,15 @@ export async function why(args: string[], options: WhyOptions, command: Command)
   const limit = eventsMax[(since ?? event ?? args[0]) === undefined ? 'present' : 'past']
   await withClient({ ...options, retryTimeoutMs }, async (client: ClusterClient) => {
     const read = (): Promise<ClusterReport> => sources.read(client, limit)
-    const reading = await read()
+    const report = await read()
     const isWatched = options.watch === true && event === undefined
-    if (options.json !== true) printLine(formatDiagnosis(reading, query, sources).join('\n'))
-    else if (isWatched) printJsonLine(jsonDocument(reading, incidentsFor(reading, query).shown))
-    else printJson(jsonDocument(reading, incidentsFor(reading, query).shown))
-    if (isWatched) return watch(reading, read, query, options.json === true)
+    if (options.json !== true) printLine(formatDiagnosis(report, query, sources).join('\n'))
+    else if (isWatched) printJsonLine(jsonDocument(report, incidentsFor(report, query).shown))
+    else printJson(jsonDocument(report, incidentsFor(report, query).shown))
+    if (isWatched) return watch(report, read, query, options.json === true)
     // If only the files could be read, the cluster is unhealthy regardless of its last recorded
     // state.
-    if (options.check === true && (reading.verdict.rule !== 'well' || reading.view === null))
+    if (options.check === true && (report.verdict.rule !== 'well' || report.view === null))
       process.exitCode = exitCodes.partly
   })
 }
@@ -134,49 +134,53 @@ function parseSubject(
   return { topic, partition: Number(partition) }
 }
 
-function incidentsFor(reading: ClusterReport, { args, sinceMs, event }: WhyQuery) {
-  const { history, verdict } = reading
-  const about = parseSubject(args, reading)
+function incidentsFor(report: ClusterReport, { args, sinceMs, event }: WhyQuery) {
+  const { history, verdict } = report
+  const subject = parseSubject(args, report)
   if (event !== undefined && history.find(event) === undefined)
     throw new CliError(
       `Event "${displayName(event)}" was not found in the available journals. Event ids look like m48211.1 or 2.7.15; use --json to see them.`,
     )
   if (event !== undefined || sinceMs !== undefined)
-    return { about, shown: buildIncidents(history, { about, sinceMs, event }), omittedCount: 0 }
-  if (about === undefined && verdict.incidentId !== null) {
+    return {
+      subject,
+      shown: buildIncidents(history, { about: subject, sinceMs, event }),
+      omittedCount: 0,
+    }
+  if (subject === undefined && verdict.incidentId !== null) {
     const verdictIncidents = buildIncidents(history, { event: verdict.chain.at(-1)?.event.id })
     const ongoing = buildIncidents(history, { sinceMs: Infinity }).filter(
       ({ id, startMs }) => id !== verdict.incidentId && startMs < verdict.atMs,
     )
     return {
-      about,
+      subject,
       shown: [...verdictIncidents, ...ongoing.slice(-incidentsMax.cluster)],
       omittedCount: 0,
     }
   }
-  const all = buildIncidents(history, { about })
-  const shown = all.slice(-incidentsMax[about === undefined ? 'cluster' : 'subject'])
-  return { about, shown, omittedCount: all.length - shown.length }
+  const all = buildIncidents(history, { about: subject })
+  const shown = all.slice(-incidentsMax[subject === undefined ? 'cluster' : 'subject'])
+  return { subject, shown, omittedCount: all.length - shown.length }
 }
 
-function formatDiagnosis(reading: ClusterReport, query: WhyQuery, sources: Sources): string[] {
-  const { verdict, history, view } = reading
-  const { about, shown, omittedCount } = incidentsFor(reading, query)
+function formatDiagnosis(report: ClusterReport, query: WhyQuery, sources: Sources): string[] {
+  const { verdict, history, view } = report
+  const { subject, shown, omittedCount } = incidentsFor(report, query)
   const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
   const event = history.find(query.event ?? null)
   if (event !== undefined) {
     const isOngoing = history.conditions.open.some(each => each.event.id === event.id)
     return blocks(eventLines(event, history, { isOngoing }), trees)
   }
-  const down = view === null ? stoppedClusterSummary(reading, sources) : null
-  const none = `The journal has no event${about === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
+  const down = view === null ? stoppedClusterSummary(report, sources) : null
+  const none = `The journal has no event${subject === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
   return blocks(
     paragraph(down?.heading ?? ''),
     verdictLines(verdict),
-    stateLines(reading, about),
-    shown.length === 0 && reading.reportingNodes.length > 0 ? paragraph(none, 'faint') : trees,
+    stateLines(report, subject),
+    shown.length === 0 && report.reportingNodes.length > 0 ? paragraph(none, 'faint') : trees,
     remedyLines([...verdict.remedies, ...(down?.remedies ?? [])]),
-    footnotes(reading, query, omittedCount).flatMap(note => paragraph(note, 'faint')),
+    footnotes(report, query, omittedCount).flatMap(note => paragraph(note, 'faint')),
   )
 }
 
@@ -213,14 +217,16 @@ function stoppedClusterSummary(
 }
 
 const blocks = (...all: readonly (readonly string[])[]): string[] =>
-  all.filter(lines => lines.length > 0).flatMap((lines, at) => (at === 0 ? lines : ['', ...lines]))
+  all
+    .filter(lines => lines.length > 0)
+    .flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]))
 
 /** Describes the current state of the queried partition. */
-function stateLines({ view }: ClusterReport, about: Subject | undefined): string[] {
-  if (about === undefined || !('topic' in about)) return []
+function stateLines({ view }: ClusterReport, subject: Subject | undefined): string[] {
+  if (subject === undefined || !('topic' in subject)) return []
   const found = view?.topics
-    .find(({ name }) => name === about.topic)
-    ?.partitions.find(each => each.partition === about.partition)
+    .find(({ name }) => name === subject.topic)
+    ?.partitions.find(each => each.partition === subject.partition)
   if (found === undefined) return []
   const { leader, isr, replicas, partition } = found
   const outOfSync = replicas.filter(id => !isr.includes(id))
@@ -229,7 +235,7 @@ function stateLines({ view }: ClusterReport, about: Subject | undefined): string
     outOfSync.length === 0
       ? 'All of its replicas are'
       : `${capital(nodes(outOfSync))} ${outOfSync.length === 1 ? 'is' : 'are'} not`
-  return paragraph(`${about.topic}-${partition} ${leaderText}. ${inSync} in sync.`)
+  return paragraph(`${subject.topic}-${partition} ${leaderText}. ${inSync} in sync.`)
 }
 
 function footnotes(
@@ -260,13 +266,13 @@ async function watch(
   isJson: boolean,
 ): Promise<void> {
   const stop = stopSignal()
-  const about = parseSubject(query.args, first)
+  const subject = parseSubject(query.args, first)
   const toVerdictKey = ({ verdict, view }: ClusterReport): string =>
     `${verdict.rule} ${verdict.incidentId} ${view === null}`
   let last = first
   let failure = ''
   while ((await stop.race(sleep(watchEveryMs))) !== 'stopped') {
-    const reading = await read().catch((error: unknown) => {
+    const report = await read().catch((error: unknown) => {
       if (
         !(
           error instanceof ClientError ||
@@ -279,26 +285,26 @@ async function watch(
       failure = formatErrorMessage(error)
       return null
     })
-    if (reading === null) continue
+    if (report === null) continue
     failure = ''
     const { history } = last
     const isNew = ({ event }: Incident['steps'][number]): boolean =>
       history.find(event.id) === undefined
-    const changed = buildIncidents(reading.history, { about }).filter(({ steps }) =>
+    const changed = buildIncidents(report.history, { about: subject }).filter(({ steps }) =>
       steps.some(isNew),
     )
-    const isNewVerdict = toVerdictKey(reading) !== toVerdictKey(last)
-    last = reading
+    const isNewVerdict = toVerdictKey(report) !== toVerdictKey(last)
+    last = report
     if (changed.length === 0 && !isNewVerdict) continue
     if (isJson) {
-      printJsonLine(jsonDocument(reading, changed))
+      printJsonLine(jsonDocument(report, changed))
       continue
     }
     const trees = changed.map(({ steps }) => {
       const causeIds = new Set(
         steps
           .filter(isNew)
-          .flatMap(({ event }) => reading.history.chainOf(event.id).map(({ id }) => id)),
+          .flatMap(({ event }) => report.history.chainOf(event.id).map(({ id }) => id)),
       )
       return treeLines(
         steps.filter(({ event }) => causeIds.has(event.id)),
@@ -306,9 +312,9 @@ async function watch(
       )
     })
     const verdict =
-      reading.view === null
+      report.view === null
         ? paragraph('No node is responding.', 'bad')
-        : [...verdictLines(reading.verdict), ...remedyLines(reading.verdict.remedies)]
+        : [...verdictLines(report.verdict), ...remedyLines(report.verdict.remedies)]
     printLine(['', ...blocks(...trees, isNewVerdict ? verdict : [])].join('\n'))
   }
 }

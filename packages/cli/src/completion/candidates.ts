@@ -23,7 +23,7 @@ export async function candidatesFor(
   const isGroup = command.commands.length > 0
   if (isGroup && rest.length > 0 && rest[0] !== 'help') return []
   const options = isGroup ? optionsBeforeCommand(program) : command.options
-  const { explicit, operands, pending } = read(options, [...leading, ...rest])
+  const { explicit, operands, pending } = parsePartialCommandLine(options, [...leading, ...rest])
   const completeValues = async (declared: Option | Argument | undefined, prefix = '') => {
     const values = await valuesFor(declared, operands, kind => namesOf(kind, explicit))
     return values === 'files' ? values : values.map(word => ({ word: prefix + word }))
@@ -49,7 +49,7 @@ const optionNamed = (options: readonly Option[], flag: string): Option | undefin
   options.find(({ short, long }) => short === flag || long === flag)
 
 /** Parses leniently, because Commander would reject an incomplete command line. */
-function read(options: readonly Option[], words: readonly string[]) {
+function parsePartialCommandLine(options: readonly Option[], words: readonly string[]) {
   const explicit: Record<string, string | readonly string[]> = {}
   const set = (option: Option, value: string): void => {
     const name = option.attributeName()
@@ -83,9 +83,9 @@ const listFlagCandidates = (options: readonly Option[], { parent }: Command): Ca
   ...(parent === null ? [{ word: '--version', description: 'show the version' }] : []),
 ]
 
-function argumentAt({ registeredArguments: all }: Command, at: number): Argument | undefined {
+function argumentAt({ registeredArguments: all }: Command, index: number): Argument | undefined {
   const last = all.at(-1)
-  return all[at] ?? (last?.variadic === true ? last : undefined)
+  return all[index] ?? (last?.variadic === true ? last : undefined)
 }
 
 /**

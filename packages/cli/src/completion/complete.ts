@@ -17,10 +17,10 @@ export async function complete(
   const candidates = await candidatesFor(program, words, lookUpNames).catch(() => [])
   if (candidates === 'files') return filesExitCode
   // Bash replaces only the text after the last `:` or `=`.
-  const kept = shell === 'bash' ? (/^.*[:=]/.exec(words.at(-1) ?? '')?.[0].length ?? 0) : 0
+  const prefixLength = shell === 'bash' ? (/^.*[:=]/.exec(words.at(-1) ?? '')?.[0].length ?? 0) : 0
   const lines = candidates
     .filter(({ word }) => printable(word) === word)
-    .map(({ word, description = '' }) => `${word.slice(kept)}\t${description}\n`)
+    .map(({ word, description = '' }) => `${word.slice(prefixLength)}\t${description}\n`)
   process.stdout.write(lines.join(''))
   return exitCodes.done
 }
@@ -31,15 +31,16 @@ export async function complete(
  */
 export function rejoinWords(pieces: readonly string[]): string[] {
   const words: string[] = []
-  let isOpen = false
+  let followsSeparator = false
   for (const piece of pieces) {
     const last = words.at(-1) ?? ''
     // After an option, a colon is a separate value, as in `-k :`.
     const isSeparator: boolean =
       /^[:=]+$/.test(piece) && (!/^-[\w-]+$/.test(last) || (last.startsWith('--') && piece === '='))
-    const before = isSeparator || (isOpen && !piece.startsWith('-')) ? (words.pop() ?? '') : ''
+    const before =
+      isSeparator || (followsSeparator && !piece.startsWith('-')) ? (words.pop() ?? '') : ''
     words.push(before + piece.replaceAll(/\\(.)|['"]/g, '$1'))
-    isOpen = isSeparator
+    followsSeparator = isSeparator
   }
   return words
 }

@@ -112,7 +112,7 @@ export interface CommandDefinition {
 }
 
 /** Causes a compile error if the command reads an undeclared option. */
-type Checked<Undeclared> = [Undeclared] extends [never]
+type CheckedDefinition<Undeclared> = [Undeclared] extends [never]
   ? CommandDefinition
   : { undeclaredOption: Undeclared }
 
@@ -123,7 +123,7 @@ export function defineCommand<
 >(
   name: string,
   spec: CommandSpec<A, O, Run>,
-): Checked<Exclude<keyof Parameters<Run>[A['length']], keyof OptionValues<O>>>
+): CheckedDefinition<Exclude<keyof Parameters<Run>[A['length']], keyof OptionValues<O>>>
 export function defineCommand(
   name: string,
   spec: CommandSpec<readonly ArgumentSpec[], OptionTable, Function>,

@@ -14,14 +14,14 @@ export interface FormatOptions extends EncodingOptions {
   readonly isTerminal: boolean
 }
 
-type Part = (record: ConsumedRecord) => string | Uint8Array
+type RecordFormatter = (record: ConsumedRecord) => string | Uint8Array
 
 const patterns = new Map([
   ['value', '%v\n'],
   ['key-value', '%k\t%v\n'],
 ])
 
-export function formatter(options: FormatOptions): Part {
+export function formatter(options: FormatOptions): RecordFormatter {
   const { format } = options
   if (format === 'json') return record => formatJsonLine(record, options)
   const pattern = patterns.get(format) ?? format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
@@ -31,8 +31,8 @@ export function formatter(options: FormatOptions): Part {
     )
   }
   const fields = buildPlaceholders(options)
-  const parts = pattern.split(/(%.)/).map((piece, at): Part => {
-    const field = at % 2 === 0 ? () => piece : fields[piece]
+  const parts = pattern.split(/(%.)/).map((piece, index): RecordFormatter => {
+    const field = index % 2 === 0 ? () => piece : fields[piece]
     if (field !== undefined) return field
     throw new UsageError(
       `Unknown --format placeholder ${piece}. Supported: ${Object.keys(fields).join(' ')}.`,
@@ -45,13 +45,13 @@ const concatBytes = (pieces: readonly (string | Uint8Array)[]): Buffer =>
   Buffer.concat(pieces.map(piece => (typeof piece === 'string' ? Buffer.from(piece) : piece)))
 
 /** The placeholders match those of kcat. */
-function buildPlaceholders(options: FormatOptions): Readonly<Record<string, Part>> {
+function buildPlaceholders(options: FormatOptions): Readonly<Record<string, RecordFormatter>> {
   const render = (bytes: Uint8Array | null, encoding: Encoding): string | Uint8Array => {
     if (bytes === null) return ''
     if (encoding !== 'text') return toBuffer(bytes).toString(encoding)
     return options.isTerminal ? printableLines(toBuffer(bytes).toString()) : bytes
   }
-  const value: Part = record => render(record.value, options.valueEncoding)
+  const value: RecordFormatter = record => render(record.value, options.valueEncoding)
   return {
     '%t': record => record.topic,
     '%p': record => String(record.partition),
@@ -69,8 +69,8 @@ function buildPlaceholders(options: FormatOptions): Readonly<Record<string, Part
 
 const formatHeaders = ({ headers }: ConsumedRecord): Buffer =>
   concatBytes(
-    headers.flatMap(({ key, value }, at) => [
-      at === 0 ? key : `,${key}`,
+    headers.flatMap(({ key, value }, index) => [
+      index === 0 ? key : `,${key}`,
       ...(value === null ? [] : ['=', value]),
     ]),
   )

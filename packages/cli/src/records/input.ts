@@ -51,9 +51,9 @@ export function inputReader(
   const hasJsonValues = format === 'lines' && options.valueSchema !== undefined && !tombstone
   const skipsBlankLines = format === 'json' || hasJsonValues
   return async function* (input, encode) {
-    let number = 0
+    let lineNumber = 0
     for await (const piece of format === 'raw' ? readAll(input) : readLines(input)) {
-      number++
+      lineNumber++
       if (skipsBlankLines && piece.every(byte => byte === 32 || byte === 9)) continue
       let record: InputRecord
       try {
@@ -61,7 +61,7 @@ export function inputReader(
         if (encode !== undefined) record = encode(record)
       } catch (error) {
         if (!(error instanceof CliError) || format === 'raw') throw error
-        throw new CliError(`Line ${number}: ${error.message}`)
+        throw new CliError(`Line ${lineNumber}: ${error.message}`)
       }
       yield record
     }
@@ -92,35 +92,35 @@ function fixedKey(text: string, { keyEncoding }: InputOptions): Buffer {
 
 /** Accepts kcat's `key=value` and rpk's `key:value`. A bare key has a null value. */
 function parseHeader(text: string): NonNullable<OutgoingRecord['headers']>[number] {
-  const at = text.indexOf(text.includes('=') ? '=' : ':')
-  if (at === 0 || text === '') throw new UsageError(`--header must be key=value, not "${text}".`)
-  if (at < 0) return { key: text, value: null }
-  return { key: text.slice(0, at), value: Buffer.from(text.slice(at + 1)) }
+  const index = text.indexOf(text.includes('=') ? '=' : ':')
+  if (index === 0 || text === '') throw new UsageError(`--header must be key=value, not "${text}".`)
+  if (index < 0) return { key: text, value: null }
+  return { key: text.slice(0, index), value: Buffer.from(text.slice(index + 1)) }
 }
 
 function fromText(line: Buffer, options: InputOptions): InputRecord {
   const { keySeparator: separator, keyEncoding, valueEncoding } = options
   if (separator === undefined) return { key: null, value: decoded(line, valueEncoding) }
-  const at = line.indexOf(separator)
-  if (at < 0) {
+  const index = line.indexOf(separator)
+  if (index < 0) {
     throw new CliError(
       `The line ${quoted(line.toString())} has no key separator ${quoted(separator)}.`,
     )
   }
   return {
-    key: decoded(line.subarray(0, at), keyEncoding),
-    value: decoded(line.subarray(at + Buffer.byteLength(separator)), valueEncoding),
+    key: decoded(line.subarray(0, index), keyEncoding),
+    value: decoded(line.subarray(index + Buffer.byteLength(separator)), valueEncoding),
   }
 }
 
 function fromJson(line: Buffer, options: InputOptions): InputRecord {
-  const { key, value, headers, number } = parseJsonLine(line, options)
+  const { key, value, headers, integerField } = parseJsonLine(line, options)
   return {
     key,
     value,
     headers,
-    ...(options.keepPartitions === true && { partition: number('partition') }),
-    ...(options.keepTimestamps === true && { timestampMs: number('timestampMs') }),
+    ...(options.keepPartitions === true && { partition: integerField('partition') }),
+    ...(options.keepTimestamps === true && { timestampMs: integerField('timestampMs') }),
   }
 }
 

@@ -21,7 +21,7 @@ const recordFields = [
 
 export interface JsonRecord extends Required<Pick<OutgoingRecord, 'key' | 'value' | 'headers'>> {
   /** Returns a numeric field, and throws if it is missing. */
-  number(name: 'partition' | 'timestampMs'): number
+  integerField(name: 'partition' | 'timestampMs'): number
 }
 
 /** `options` supplies the encodings for lines that do not specify their own. */
@@ -43,7 +43,7 @@ export function parseJsonLine(line: Buffer, options: EncodingOptions): JsonRecor
       if (typeof key !== 'string') throw new CliError('A header needs a string as its "key".')
       return { key, value: decodeBytesField(header, 'value', 'text') }
     }),
-    number(name) {
+    integerField(name) {
       const value = json[name]
       // A record without a timestamp has −1.
       const min = name === 'partition' ? 0 : -1

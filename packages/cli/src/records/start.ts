@@ -74,18 +74,18 @@ export async function startOffsets(
   { topic, partitions, readCommitted }: Partitions,
   start: Start,
 ): Promise<ReadonlyMap<number, number>> {
-  const at = (timestamp: number): Promise<Map<number, number>> =>
+  const offsetsAt = (timestamp: number): Promise<Map<number, number>> =>
     listOffsets(client, topic, partitions, timestamp, readCommitted)
   if (start.kind === 'offset') return new Map(partitions.map(each => [each, start.value]))
-  if (start.kind === 'earliest') return at(earliest)
+  if (start.kind === 'earliest') return offsetsAt(earliest)
   // Fetch the end offsets first, so that a record produced between the two requests is not skipped.
-  const ends = await at(latest)
+  const ends = await offsetsAt(latest)
   if (start.kind === 'time') {
-    const found = [...(await at(start.value))].filter(([, offset]) => offset >= 0)
+    const found = [...(await offsetsAt(start.value))].filter(([, offset]) => offset >= 0)
     return new Map([...ends, ...found])
   }
   if (start.kind !== 'beforeEnd') return ends
-  const logStarts = await at(earliest)
+  const logStarts = await offsetsAt(earliest)
   return new Map(
     [...ends].map(([each, end]) => [each, Math.max(logStarts.get(each) ?? 0, end - start.value)]),
   )

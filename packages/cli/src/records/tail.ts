@@ -68,11 +68,11 @@ function mergeByTimestamp(
   b: readonly ConsumedRecord[],
 ): ConsumedRecord[] {
   const all: ConsumedRecord[] = []
-  let at = 0
+  let index = 0
   for (const record of b) {
-    for (let next = a[at]; next && next.timestampMs <= record.timestampMs; next = a[++at])
+    for (let next = a[index]; next && next.timestampMs <= record.timestampMs; next = a[++index])
       all.push(next)
     all.push(record)
   }
-  return [...all, ...a.slice(at)]
+  return [...all, ...a.slice(index)]
 }

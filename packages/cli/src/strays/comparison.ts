@@ -69,8 +69,8 @@ export class LogComparison {
   }
 
   markMissing(index: number): void {
-    const at = Math.floor(index / 8)
-    this.#missing[at] = (this.#missing[at] as number) | (1 << (index % 8))
+    const byteIndex = Math.floor(index / 8)
+    this.#missing[byteIndex] = (this.#missing[byteIndex] as number) | (1 << (index % 8))
     this.counts.missing++
   }
 
@@ -116,7 +116,7 @@ interface Candidate extends RecordDigests {
 class Pass {
   readonly #comparisons: readonly LogComparison[]
   readonly #options: ComparisonOptions
-  readonly #pass: bigint
+  readonly #passIndex: bigint
   readonly #passCount: bigint
   readonly #contents = new Digests()
   readonly #keys = new Digests()
@@ -124,12 +124,12 @@ class Pass {
   constructor(
     comparisons: readonly LogComparison[],
     options: ComparisonOptions,
-    of: { pass: number; passCount: number },
+    bucket: { pass: number; passCount: number },
   ) {
     this.#comparisons = comparisons
     this.#options = options
-    this.#pass = BigInt(of.pass)
-    this.#passCount = BigInt(of.passCount)
+    this.#passIndex = BigInt(bucket.pass)
+    this.#passCount = BigInt(bucket.passCount)
   }
 
   async run(): Promise<void> {
@@ -212,7 +212,7 @@ class Pass {
     onRecord()
     const content = contentDigest(record, keepsTimestamps)
     const key = isCompacted && record.key !== null ? keyDigest(record.key) : null
-    return (key ?? content) % this.#passCount === this.#pass ? { content, key } : null
+    return (key ?? content) % this.#passCount === this.#passIndex ? { content, key } : null
   }
 }
 

@@ -3,8 +3,8 @@ import { count } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
 import { type Plan, totalCounts } from './plan.ts'
 
-const listFolderPaths = ({ comparisons }: Plan): string[] =>
-  comparisons.flatMap(({ log }) => log.folders.map(({ path }) => path))
+const listStrayPaths = ({ comparisons }: Plan): string[] =>
+  comparisons.flatMap(({ log }) => log.directories.map(({ path }) => path))
 
 const countCorruptRanges = ({ comparisons }: Plan): number =>
   comparisons.reduce((sum, { log }) => sum + log.summary.corruptRangeCount, 0)
@@ -15,7 +15,7 @@ export function planJson(plan: Plan) {
   return {
     topic: plan.target.name,
     partition: plan.partition,
-    folders: listFolderPaths(plan),
+    folders: listStrayPaths(plan),
     lacking: missing,
     ...otherCounts,
     damagedPlaces: countCorruptRanges(plan),
@@ -25,7 +25,7 @@ export function planJson(plan: Plan) {
 export function planLines(plans: readonly Plan[]): string[] {
   const rows = plans.map(plan => {
     const { missing, present } = totalCounts([plan])
-    return [plan.target.name, plan.partition, listFolderPaths(plan).length, missing, present]
+    return [plan.target.name, plan.partition, listStrayPaths(plan).length, missing, present]
   })
   const { missing, aborted, open, deleted, superseded, pastRetention } = totalCounts(plans)
   const corruptRanges = plans.reduce((sum, plan) => sum + countCorruptRanges(plan), 0)

@@ -10,7 +10,7 @@ import {
 import { walkBatches, type WalkStep } from '@trimaran/dump/batch-walk'
 import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import { parseBaseOffset } from '@trimaran/dump/script-log'
-import type { Folder } from './folders.ts'
+import type { StrayDirectory } from './stray-directories.ts'
 
 /** The outcome of a record's transaction. Non-transactional records count as committed. */
 export type TransactionOutcome = 'committed' | 'aborted' | 'open'
@@ -26,14 +26,14 @@ export interface LogSummary {
 
 /** The records that one node quarantined from one partition, in offset order. */
 export class QuarantinedLog {
-  readonly folders: readonly Folder[]
-  /** The `stray.json` metadata of the first folder. */
+  readonly directories: readonly StrayDirectory[]
+  /** The `stray.json` metadata of the first directory. */
   readonly metadata: StrayNote
   #summary: LogSummary | null = null
 
-  constructor(folders: readonly [Folder, ...Folder[]]) {
-    this.folders = folders
-    this.metadata = folders[0].metadata
+  constructor(directories: readonly [StrayDirectory, ...StrayDirectory[]]) {
+    this.directories = directories
+    this.metadata = directories[0].metadata
   }
 
   /** True if these records were truncated, so that the partition has reused their offsets. */
@@ -66,7 +66,7 @@ export class QuarantinedLog {
   }
 
   *#steps(): Generator<WalkStep> {
-    for (const path of this.folders.flatMap(({ segments }) => segments)) {
+    for (const path of this.directories.flatMap(({ segments }) => segments)) {
       const file = new ReadOnlyFile(path)
       try {
         yield* walkBatches(file, parseBaseOffset(path))
@@ -119,25 +119,25 @@ function summarize(steps: Iterable<WalkStep>): LogSummary {
 }
 
 /**
- * Groups folders into quarantined logs. A follower may truncate in several steps, leaving a
- * transaction's marker in a different folder from its records, so adjacent truncations on one node
+ * Groups directories into quarantined logs. A follower may truncate in several steps, leaving a
+ * transaction's marker in a different directory from its records, so adjacent truncations on one node
  * form a single log.
  */
-export function groupQuarantinedLogs(folders: readonly Folder[]): QuarantinedLog[] {
-  const chains: [Folder, ...Folder[]][] = []
-  const byStart = new Map<string, [Folder, ...Folder[]]>()
-  const oldestFirst = folders.toSorted(
+export function groupQuarantinedLogs(directories: readonly StrayDirectory[]): QuarantinedLog[] {
+  const chains: [StrayDirectory, ...StrayDirectory[]][] = []
+  const byStart = new Map<string, [StrayDirectory, ...StrayDirectory[]]>()
+  const oldestFirst = directories.toSorted(
     (a, b) => (a.metadata.setAsideAtMs ?? 0) - (b.metadata.setAsideAtMs ?? 0),
   )
-  for (const folder of oldestFirst) {
-    const { path, metadata } = folder
+  for (const directory of oldestFirst) {
+    const { path, metadata } = directory
     const keyAt = (offset: number | null): string =>
       `${dirname(resolve(path))}/${metadata.topicId}/${metadata.partition}/${offset}`
     let chain = wasTruncated(metadata) ? byStart.get(keyAt(metadata.endOffset)) : undefined
-    if (chain === undefined) chains.push((chain = [folder]))
+    if (chain === undefined) chains.push((chain = [directory]))
     else {
       byStart.delete(keyAt(metadata.endOffset))
-      chain.unshift(folder)
+      chain.unshift(directory)
     }
     if (wasTruncated(metadata)) byStart.set(keyAt(metadata.firstOffset), chain)
   }

@@ -14,10 +14,10 @@ import {
   retiredDirectoryName,
   strayMetadataFileName,
 } from '@trimaran/log/formats'
-import { type Folder, foldersOfNode, removedNodePrefix } from './folders.ts'
+import { type StrayDirectory, straysOfNode, removedNodePrefix } from './stray-directories.ts'
 
-export const listUnrestoredFolders = (nodePath: string): Folder[] =>
-  foldersOfNode(nodePath).filter(({ metadata }) => metadata.restoredAtMs === null)
+export const listUnrestoredStrays = (nodePath: string): StrayDirectory[] =>
+  straysOfNode(nodePath).filter(({ metadata }) => metadata.restoredAtMs === null)
 
 /** The replicas in an offline directory are as unreconciled as those of a node that is down. */
 export const isFullyOnline = ({ isUp, logDirs }: Layout['brokers'][number]): boolean =>
@@ -31,23 +31,23 @@ export const isFullyOnline = ({ isUp, logDirs }: Layout['brokers'][number]): boo
 export function retireNode(clusterDirectory: string, id: number, wasDown: boolean): string | null {
   const nodePath = nodeDirectory(clusterDirectory, id)
   const replicas = wasDown ? logDirsIn(nodePath).flatMap(replicasIn) : []
-  if (replicas.length === 0 && listUnrestoredFolders(nodePath).length === 0) {
+  if (replicas.length === 0 && listUnrestoredStrays(nodePath).length === 0) {
     fs.rmSync(nodePath, { recursive: true, force: true })
     return null
   }
   const kept = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
   fs.renameSync(nodePath, kept)
-  for (const data of wasDown ? logDirsIn(kept) : [])
-    for (const name of replicasIn(data)) quarantine(data, name)
+  for (const logDir of wasDown ? logDirsIn(kept) : [])
+    for (const name of replicasIn(logDir)) quarantine(logDir, name)
   return kept
 }
 
-function replicasIn(data: string): string[] {
+function replicasIn(logDir: string): string[] {
   return fs
-    .readdirSync(data, { withFileTypes: true })
+    .readdirSync(logDir, { withFileTypes: true })
     .filter(entry => entry.isDirectory() && parseStrayName(entry.name) === null)
     .map(({ name }) => name)
-    .filter(name => hasRecords(join(data, name)))
+    .filter(name => hasRecords(join(logDir, name)))
 }
 
 const hasRecords = (path: string): boolean =>
@@ -58,13 +58,13 @@ const hasRecords = (path: string): boolean =>
     )
 
 /**
- * Converts a replica into a stray folder for `strays restore`. Other directories are left
+ * Converts a replica into a stray directory for `strays restore`. Other directories are left
  * unchanged.
  */
-function quarantine(data: string, name: string): void {
+function quarantine(logDir: string, name: string): void {
   const parsed = parsePartitionDirectoryName(name)
   if (parsed === null) return
-  const path = join(data, name)
+  const path = join(logDir, name)
   const metadata = join(path, 'partition.metadata')
   const topicId = fs.existsSync(metadata)
     ? parsePartitionMetadata(fs.readFileSync(metadata, 'utf8'))
@@ -77,5 +77,5 @@ function quarantine(data: string, name: string): void {
     formatStrayMetadata({ ...note, reason: 'moved', setAsideAtMs }),
   )
   const unique = `${topicId ?? 'unknown'}.${setAsideAtMs}`
-  fs.renameSync(path, join(data, retiredDirectoryName({ ...parsed, unique, suffix: 'stray' })))
+  fs.renameSync(path, join(logDir, retiredDirectoryName({ ...parsed, unique, suffix: 'stray' })))
 }

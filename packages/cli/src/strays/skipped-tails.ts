@@ -1,8 +1,8 @@
 import { count } from '@trimaran/common/tool'
 import { QuarantinedLog } from './quarantined-log.ts'
-import type { Folder } from './folders.ts'
+import type { StrayDirectory } from './stray-directories.ts'
 
-/** Must match the retention that nodes apply to expiring stray folders. */
+/** Must match the retention that nodes apply to expiring stray directories. */
 const retentionMs = 7 * 24 * 3_600_000
 
 /**
@@ -10,18 +10,21 @@ const retentionMs = 7 * 24 * 3_600_000
  * classifies truncated records by its own high watermark, which lags, and after a crash comes from
  * a checkpoint. A tail that is not marked as a loss can therefore hold acknowledged records.
  */
-export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
+export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string | null {
   const tails = skipped
     .filter(({ metadata }) => metadata.reason === 'tail' && metadata.restoredAtMs === null)
-    .map(folder => ({ folder, recordCount: new QuarantinedLog([folder]).summary.recordCount }))
+    .map(directory => ({
+      directory,
+      recordCount: new QuarantinedLog([directory]).summary.recordCount,
+    }))
     .filter(({ recordCount }) => recordCount > 0)
   if (tails.length === 0) return null
   const total = tails.reduce((sum, { recordCount }) => sum + recordCount, 0)
   return [
     `Skipped ${count(total, 'record')} in ${count(tails.length, 'directory', 'directories')}:`,
     ...tails.map(
-      ({ folder, recordCount }) =>
-        `  ${folder.path}: ${count(recordCount, 'record')}, expires ${formatExpiry(folder)}`,
+      ({ directory, recordCount }) =>
+        `  ${directory.path}: ${count(recordCount, 'record')}, expires ${formatExpiry(directory)}`,
     ),
     'These records are not known to be committed, but they may have been acknowledged to producers.',
     'A directory can expire after only one day if its node is low on disk space or has many strays.',
@@ -29,7 +32,7 @@ export function skippedTailsWarning(skipped: readonly Folder[]): string | null {
   ].join('\n')
 }
 
-function formatExpiry({ metadata: { setAsideAtMs } }: Folder): string {
+function formatExpiry({ metadata: { setAsideAtMs } }: StrayDirectory): string {
   const date = new Date((setAsideAtMs ?? Number.NaN) + retentionMs)
   return Number.isNaN(date.getTime()) ? 'at any time' : date.toISOString().replace(/\.\d+Z$/, 'Z')
 }

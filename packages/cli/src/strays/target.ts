@@ -128,12 +128,12 @@ export class TargetReader {
     const topic = this.target.name
     const position = { topic, partition, nextOffset: startOffset, highWatermark: -1 }
     this.#reader.assign([position])
-    let movedAtMs = performance.now()
+    let lastProgressMs = performance.now()
     while (position.nextOffset < endOffset) {
       const before = position.nextOffset
       yield await this.#reader.poll()
-      if (position.nextOffset !== before) movedAtMs = performance.now()
-      if (performance.now() - movedAtMs < stallTimeoutMs) continue
+      if (position.nextOffset !== before) lastProgressMs = performance.now()
+      if (performance.now() - lastProgressMs < stallTimeoutMs) continue
       throw new CliError(
         `${topic}-${partition} cannot be read beyond offset ${before}, so the missing records cannot be determined. ` +
           `It may have no leader, or an open transaction: trimaran transactions list --topic ${topic}`,

@@ -28,7 +28,7 @@ export const styleAt = (nowMs: number): TextStyle => ({
   clock,
   day,
   today: day(nowMs),
-  paint: (text, as) => colours[as](text),
+  paint: (text, tone) => colours[tone](text),
 })
 
 /** A trailing command gets a line of its own, so that it can be copied. */
@@ -39,8 +39,8 @@ function wrapLine(line: string): string[] {
     : [...wrapText(match[1] ?? '', columns), `  ${match[2]}`]
 }
 
-export const paragraph = (text: string, as: Severity | 'faint' = 'plain'): string[] =>
-  text === '' ? [] : text.split('\n').flatMap(wrapLine).map(colours[as])
+export const paragraph = (text: string, tone: Severity | 'faint' = 'plain'): string[] =>
+  text === '' ? [] : text.split('\n').flatMap(wrapLine).map(colours[tone])
 
 export function verdictLines({
   sentence,
@@ -107,7 +107,7 @@ export function eventLines(
       text === null
         ? []
         : wrapText(text, columns - labelWidth).map(
-            (line, at) => dim((at === 0 ? label : '').padEnd(labelWidth)) + line,
+            (line, index) => dim((index === 0 ? label : '').padEnd(labelWidth)) + line,
           ),
     ),
   ]

@@ -143,14 +143,16 @@ export class Sources {
       previous: this.#previous,
     })
     this.#previous = found
-    const read = nodeIdsInState('down').filter((_, at) => (stoppedJournals[at]?.length ?? 0) > 0)
+    const readFromDisk = nodeIdsInState('down').filter(
+      (_, index) => (stoppedJournals[index]?.length ?? 0) > 0,
+    )
     return {
       verdict: found.verdict,
       history: found.history,
       view: found.view,
       isTruncated: found.isTruncated,
-      reportingNodes: [...found.reportingNodes, ...read],
-      unresponsive: found.unresponsive.filter(id => !read.includes(id)),
+      reportingNodes: [...found.reportingNodes, ...readFromDisk],
+      unresponsive: found.unresponsive.filter(id => !readFromDisk.includes(id)),
     }
   }
 
@@ -160,20 +162,20 @@ export class Sources {
     // A `cluster bundle` archive contains the journal but no server.properties.
     if (existsSync(join(nodePath, journalFolderName))) return nodePath
     // In a copied directory, log.dirs still points to the original location.
-    const usual = join(nodePath, 'data')
-    if (existsSync(join(usual, journalFolderName))) return usual
-    return (await settingsInFile(directory, id)).get('log.dirs')?.split(',')[0] ?? usual
+    const defaultPath = join(nodePath, 'data')
+    if (existsSync(join(defaultPath, journalFolderName))) return defaultPath
+    return (await settingsInFile(directory, id)).get('log.dirs')?.split(',')[0] ?? defaultPath
   }
 
   async #readFiles(): Promise<ClusterReport> {
     const directory = this.directory ?? ''
     const processes = this.#processes()
-    const folders =
+    const dataDirectories =
       processes.length > 0
         ? await Promise.all(processes.map(({ id }) => this.#dataDirectory(id)))
         : journalsIn(directory)
     const events: ClusterEvent[] = (
-      await Promise.all(folders.map(each => readJournal(each)))
+      await Promise.all(dataDirectories.map(each => readJournal(each)))
     ).flat()
     if (events.length === 0) {
       throw new CliError(

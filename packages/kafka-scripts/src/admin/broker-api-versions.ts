@@ -35,7 +35,7 @@ export const brokerApiVersions: Script = {
     } catch (error) {
       if (!(error instanceof CliError) || isSecurityError(error)) throw error
       const addresses = parseBootstrap(cluster.bootstrapServers).map(
-        ({ host, port }, at) => `${host}:${port} (id: ${-1 - at} rack: null isFenced: false)`,
+        ({ host, port }, index) => `${host}:${port} (id: ${-1 - index} rack: null isFenced: false)`,
       )
       process.stderr.write(`Request METADATA failed on brokers [${addresses.join(', ')}]\n`)
       throw error

@@ -30,15 +30,16 @@ import type { ScramMechanism } from '@trimaran/protocol'
 import { printLine } from '@trimaran/terminal/output'
 import { type Entity, singular } from './config-entity.ts'
 
-const quotaTypes = { users: 'user', clients: 'client-id', ips: 'ip' } as const
+const quotaTypeByEntityType = { users: 'user', clients: 'client-id', ips: 'ip' } as const
 
 /** A user, client id or IP address. A user and a client id can combine into one quota entity. */
-export type ClientPart = Entity & { readonly type: keyof typeof quotaTypes }
+export type ClientPart = Entity & { readonly type: keyof typeof quotaTypeByEntityType }
 
-export const isClientPart = (entity: Entity): entity is ClientPart => entity.type in quotaTypes
+export const isClientPart = (entity: Entity): entity is ClientPart =>
+  entity.type in quotaTypeByEntityType
 
 const buildQuotaFilter = (parts: readonly ClientPart[]): QuotaFilter =>
-  parts.map(({ type, name }) => [quotaTypes[type], name === '' ? null : name])
+  parts.map(({ type, name }) => [quotaTypeByEntityType[type], name === '' ? null : name])
 
 function entityText(entity: QuotaEntity): string {
   const texts = quotaEntityTypes.flatMap(type => {

@@ -7,17 +7,17 @@ const cellText = (cell: string | number): string => printable(String(cell))
  * padding.
  */
 export const columns = (widths: readonly number[], cells: readonly (string | number)[]): string =>
-  cells.map((cell, at) => cellText(cell).padEnd(widths[at] ?? 0)).join(' ')
+  cells.map((cell, index) => cellText(cell).padEnd(widths[index] ?? 0)).join(' ')
 
 /** Widens the given minimum column widths to fit every cell. A width of 0 stays 0. */
 export const widthsFor = (
   minWidths: readonly number[],
   rows: readonly (readonly (string | number)[])[],
 ): number[] =>
-  minWidths.map((width, at) =>
+  minWidths.map((width, index) =>
     width === 0
       ? 0
-      : rows.reduce((widest, row) => Math.max(widest, cellText(row[at] ?? '').length), width),
+      : rows.reduce((widest, row) => Math.max(widest, cellText(row[index] ?? '').length), width),
   )
 
 export type Row = readonly (string | number)[]
@@ -30,7 +30,7 @@ export function paddedTable(minWidths: readonly number[], rows: readonly Row[]):
 
 /** Omits the columns at the indexes `extra`, such as those for --verbose only. */
 export const without = (rows: readonly Row[], ...extra: readonly number[]): Row[] =>
-  rows.map(row => row.filter((_, at) => !extra.includes(at)))
+  rows.map(row => row.filter((_, index) => !extra.includes(index)))
 
 /**
  * Returns a table as Kafka's newer tools print it: each cell fills its column, and a tab follows
@@ -39,7 +39,7 @@ export const without = (rows: readonly Row[], ...extra: readonly number[]): Row[
 export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {
   const widths = widthsFor(rows[0]?.map(() => 1) ?? [], rows)
   return rows
-    .map(row => row.map((cell, at) => `${cellText(cell).padEnd(widths[at] ?? 0)}\t`).join(''))
+    .map(row => row.map((cell, index) => `${cellText(cell).padEnd(widths[index] ?? 0)}\t`).join(''))
     .join('\n')
 }
 

@@ -66,7 +66,8 @@ export function parseEntities(options: ScriptOptions, args: readonly string[]): 
   const isAllNamed = names.length === requested.length
   if (options.has('alter') ? !isAllNamed : requested.length > 1 && names.length > requested.length)
     throw new UsageError('An entity name must be specified for every entity type, and only one')
-  if (requested.length > 1) return requested.map((each, at) => ({ type: each, name: names[at] }))
+  if (requested.length > 1)
+    return requested.map((each, index) => ({ type: each, name: names[index] }))
   return names.length === 0 ? [{ type, name: undefined }] : names.map(name => ({ type, name }))
 }
 

@@ -134,15 +134,15 @@ function parseConfigChanges(options: ScriptOptions): ConfigChange[] {
 function parseConfigList(text: string | undefined): [string, string][] {
   if (text === undefined) return []
   return text.split(/,(?=[^\]]*(?:\[|$))/).map(part => {
-    const at = part.indexOf('=')
-    if (at <= 0)
+    const index = part.indexOf('=')
+    if (index <= 0)
       throw new UsageError(
         'requirement failed: Invalid entity config: all configs to be added must be in the format "key=val" or  "key=[val1,val2]" to group values which contain commas.',
       )
     return [
-      part.slice(0, at).trim(),
+      part.slice(0, index).trim(),
       part
-        .slice(at + 1)
+        .slice(index + 1)
         .replaceAll(/[[\]]/g, '')
         .trim(),
     ]

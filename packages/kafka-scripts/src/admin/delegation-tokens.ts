@@ -64,8 +64,8 @@ export const delegationTokens: Script = {
 type Token = IncomingResponseOf<typeof apis.describeDelegationToken>['tokens'][number]
 
 function principalOnWire(principal: string): Token['renewers'][number] {
-  const at = principal.indexOf(':')
-  return { principalType: principal.slice(0, at), principalName: principal.slice(at + 1) }
+  const index = principal.indexOf(':')
+  return { principalType: principal.slice(0, index), principalName: principal.slice(index + 1) }
 }
 
 const listText = (items: readonly string[]): string => printable(`[${items.join(', ')}]`)

@@ -18,8 +18,8 @@ export const releaseOf = (level: number): string | undefined => releases[level -
 export function levelOfRelease(release: string): number {
   const [major, minor] = release.split('.')
   const wanted = minor === undefined ? release : `${major}.${minor}`
-  const at = releases.findLastIndex(each => each === wanted || each.startsWith(`${wanted}-`))
-  if (at >= 0) return firstLevel + at
+  const index = releases.findLastIndex(each => each === wanted || each.startsWith(`${wanted}-`))
+  if (index >= 0) return firstLevel + index
   throw new UsageError(
     `Unknown metadata.version '${release}'. Supported metadata.version are: ${releases.join(', ')}`,
   )

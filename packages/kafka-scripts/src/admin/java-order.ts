@@ -10,7 +10,8 @@ export function inJavaOrder<T extends { readonly name: string }>(entries: readon
   while (entries.length > capacity * loadFactor) capacity *= 2
   const bucket = ({ name }: T): number => {
     let hash = 0
-    for (let at = 0; at < name.length; at++) hash = (31 * hash + name.charCodeAt(at)) | 0
+    for (let index = 0; index < name.length; index++)
+      hash = (31 * hash + name.charCodeAt(index)) | 0
     return (hash ^ (hash >>> 16)) & (capacity - 1)
   }
   return entries.toSorted((a, b) => bucket(a) - bucket(b))

@@ -32,7 +32,7 @@ const headerRow = /^(?:group,)?topic,partition,(?:new-)?offset$/i
 export function parseOffsetsFile(text: string, file: string): OffsetFileEntry[] {
   const parses = separators.map(separator => parseCsv(text, separator))
   const all = parses.find(([first]) => (first?.fields.length ?? 0) >= 3) ?? parses[0] ?? []
-  const rows = all.filter(({ fields }, at) => at > 0 || !headerRow.test(fields.join(',')))
+  const rows = all.filter(({ fields }, index) => index > 0 || !headerRow.test(fields.join(',')))
   const [first] = rows
   const hasGroups = first?.fields.length === 4
   const lines = new Map<string, number>()

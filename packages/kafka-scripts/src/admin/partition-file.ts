@@ -16,15 +16,15 @@ export function partitionsIn<const F extends string>(
       `${file}: ${reason}. Expected {"partitions":[{"topic":"orders","partition":0${example}}]}.`,
     )
   const list = parseJsonList(readText(file), 'partitions', invalidFile)
-  const partitions = list.map((item, at) => {
+  const partitions = list.map((item, index) => {
     const each = (item ?? {}) as Readonly<Record<string, unknown>>
-    if (typeof each['topic'] !== 'string') throw invalidFile(`partitions[${at}] has no topic`)
+    if (typeof each['topic'] !== 'string') throw invalidFile(`partitions[${index}] has no topic`)
     const wrong = ['partition', ...fields].find(field => !Number.isSafeInteger(each[field]))
-    if (wrong !== undefined) throw invalidFile(`${wrong} of partitions[${at}] is not an integer`)
+    if (wrong !== undefined) throw invalidFile(`${wrong} of partitions[${index}] is not an integer`)
     return each as unknown as AssignedPartition & Record<F, number>
   })
   const names = partitions.map(({ topic, partition }) => partitionName(topic, partition))
-  const duplicates = names.filter((name, at) => names.indexOf(name) !== at)
+  const duplicates = names.filter((name, index) => names.indexOf(name) !== index)
   if (duplicates.length > 0)
     throw new CliError(`${file} contains duplicate topic partitions: ${duplicates.join(',')}`)
   return partitions

@@ -37,7 +37,7 @@ import {
 } from '@trimaran/admin/log-dir-moves'
 
 const planOption = 'reassignment-json-file'
-const numbers = ['throttle', 'replica-alter-log-dirs-throttle', 'timeout']
+const numericOptions = ['throttle', 'replica-alter-log-dirs-throttle', 'timeout']
 const actions = {
   generate: {
     required: ['topics-to-move-json-file', 'broker-list'],
@@ -45,7 +45,7 @@ const actions = {
   },
   execute: {
     required: [planOption],
-    optional: ['additional', 'disallow-replication-factor-change', ...numbers],
+    optional: ['additional', 'disallow-replication-factor-change', ...numericOptions],
   },
   verify: { required: [planOption], optional: ['preserve-throttles'] },
   cancel: { required: [planOption], optional: ['preserve-throttles', 'timeout'] },
@@ -86,7 +86,7 @@ export const reassignPartitions: Script = {
   },
   run: async (options, context) => {
     const action = selectAction(options, actions)
-    for (const name of numbers) options.wholeNumber(name)
+    for (const name of numericOptions) options.wholeNumber(name)
     try {
       await withCluster(options, context, client => executeAction(action, client, options))
       return 0
@@ -180,10 +180,10 @@ async function execute(
   const live = (await client.metadata([])).brokers.map(({ nodeId }) => nodeId)
   const unknown = plan.flatMap(({ replicas }) => replicas).find(id => !live.includes(id))
   if (unknown !== undefined) throw new CliError(`Unknown broker id ${unknown}`)
-  const now = await fetchCurrentReplicas(client, plan)
-  const absent = plan.filter(move => !now.has(toPartitionName(move)))
+  const currentByName = await fetchCurrentReplicas(client, plan)
+  const absent = plan.filter(move => !currentByName.has(toPartitionName(move)))
   if (absent.length > 0) throw new CliError(`Unable to find partition: ${names(absent)}`)
-  const before = plan.flatMap(move => now.get(toPartitionName(move)) ?? [])
+  const before = plan.flatMap(move => currentByName.get(toPartitionName(move)) ?? [])
   printLine(
     `Current partition replica assignment\n\n${await currentPlanText(client, before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
   )
@@ -270,11 +270,11 @@ async function verify(
   options: ScriptOptions,
 ): Promise<void> {
   const inProgress = await listReassignments(client, null)
-  const now = await fetchCurrentReplicas(client, plan)
+  const currentByName = await fetchCurrentReplicas(client, plan)
   printLine('Status of partition reassignment:')
   for (const move of plan) {
     const name = toPartitionName(move)
-    const current = now.get(name)?.replicas ?? []
+    const current = currentByName.get(name)?.replicas ?? []
     const state = reassignmentState(move.replicas, current, inProgress.has(name))
     if (state === 'moving') printLine(`Reassignment of partition ${name} is still in progress.`)
     else if (state === 'done') printLine(`Reassignment of partition ${name} is completed.`)

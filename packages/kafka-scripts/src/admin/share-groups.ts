@@ -38,7 +38,7 @@ const actions = {
     ignored: resetOptions,
   },
 }
-type Work = (client: ClusterClient) => Promise<void>
+type Operation = (client: ClusterClient) => Promise<void>
 
 /** kafka-share-groups.sh shows and manages the members and offsets of share groups. */
 export const shareGroups: Script = {
@@ -85,7 +85,7 @@ const listedShareGroups = async (client: ClusterClient) =>
   (await listedGroups(client)).filter(({ type }) => type === 'Share')
 
 /** Validates the options before connecting, and returns the operation to run. */
-function parseOperation(action: keyof typeof actions, options: ScriptOptions): Work {
+function parseOperation(action: keyof typeof actions, options: ScriptOptions): Operation {
   if (action === 'list') return listOperation(options)
   if (action === 'reset-offsets' || action === 'delete-offsets') {
     if (options.all('group').length > 1) throw new UsageError(`--${action} takes only one --group.`)
@@ -107,7 +107,7 @@ function parseOperation(action: keyof typeof actions, options: ScriptOptions): W
   return async client => describe(client, await groupIds(client), options)
 }
 
-function listOperation(options: ScriptOptions): Work {
+function listOperation(options: ScriptOptions): Operation {
   const wanted = parseListFilter(options, 'state', 'Stable,Dead,Empty')
   return async client => {
     const groups = (await listedShareGroups(client)).filter(
@@ -237,7 +237,7 @@ async function remove(
   printDeletions('share', await Promise.all(outcomes))
 }
 
-function resetOperation(groupId: string, options: ScriptOptions): Work {
+function resetOperation(groupId: string, options: ScriptOptions): Operation {
   if (atMostOneOf(options, ['execute', 'dry-run']) === undefined)
     throw new UsageError('Option [reset-offsets] takes the option: [execute] or [dry-run]')
   const scenario = atMostOneOf(options, scenarios)

@@ -65,8 +65,8 @@ export const streamsReset: Script = {
         throw new UsageError(`--${name} must list at least one topic.`)
     return withCluster(options, context, async client => {
       const { topics } = await client.metadata(null)
-      const known = topics.map(({ name }) => name ?? '').toSorted()
-      const application = { groupId, options, known }
+      const existingTopics = topics.map(({ name }) => name ?? '').toSorted()
+      const application = { groupId, options, existingTopics }
       const internal = internalTopics(application)
       await checkStopped(client, application)
       if (options.has('dry-run'))
@@ -87,7 +87,7 @@ export const streamsReset: Script = {
 interface Application {
   readonly groupId: string
   readonly options: ScriptOptions
-  readonly known: readonly string[]
+  readonly existingTopics: readonly string[]
 }
 
 async function checkStopped(
@@ -108,7 +108,7 @@ async function checkStopped(
 /** Returns false if a named topic does not exist. */
 async function resetTopics(
   client: ClusterClient,
-  { groupId, options, known }: Application,
+  { groupId, options, existingTopics }: Application,
   inputStrategy: ResetStrategy,
 ): Promise<boolean> {
   const kinds = [
@@ -124,11 +124,11 @@ async function resetTopics(
   for (const { kind, strategy, label, topics } of requested) {
     if (topics.length === 0) continue
     printLine(`${label} for ${kind} topics [${topics.join(', ')}]`)
-    const absent = topics.filter(topic => !known.includes(topic))
+    const absent = topics.filter(topic => !existingTopics.includes(topic))
     if (absent.length > 0) printLine(`Following ${kind} topics are not found, skipping them`)
     for (const topic of absent) printLine(`Topic: ${topic}`)
     allFound &&= absent.length === 0
-    const existing = topics.filter(topic => known.includes(topic))
+    const existing = topics.filter(topic => existingTopics.includes(topic))
     if (existing.length === 0) continue
     const offsets = await offsetsOfTopics(client, groupId, existing, strategy)
     process.stdout.write(fallbackWarnings(offsets))
@@ -172,9 +172,9 @@ const internalPattern =
  * Returns the topics to delete. Input and intermediate topics are never internal, whatever their
  * names (KAFKA-7930).
  */
-function internalTopics({ groupId, options, known }: Application): string[] {
+function internalTopics({ groupId, options, existingTopics }: Application): string[] {
   const read = [...options.list('input-topics'), ...options.list('intermediate-topics')]
-  const inferred = known.filter(
+  const inferred = existingTopics.filter(
     topic =>
       topic.startsWith(`${groupId}-`) && internalPattern.test(topic) && !read.includes(topic),
   )

@@ -11,9 +11,9 @@ export function parseDateTimeMs(text: string): number {
   )
 }
 
-const number = String.raw`([-+]?\d+(?:\.\d+)?)`
+const numberPattern = String.raw`([-+]?\d+(?:\.\d+)?)`
 const durationPattern = new RegExp(
-  `^([-+]?)P(?:${number}D)?(?:T(?:${number}H)?(?:${number}M)?(?:${number}S)?)?$`,
+  `^([-+]?)P(?:${numberPattern}D)?(?:T(?:${numberPattern}H)?(?:${numberPattern}M)?(?:${numberPattern}S)?)?$`,
   'i',
 )
 const unitsMs = [86_400_000, 3_600_000, 60_000, 1000]
@@ -23,6 +23,9 @@ export function durationMs(text: string): number {
   const [, sign, ...parts] = durationPattern.exec(text) ?? []
   if (!parts.some(part => part !== undefined))
     throw new UsageError(`"${text}" is not a duration; expected PnDTnHnMnS, as in PT2H.`)
-  const sum = parts.reduce((total, part, at) => total + Number(part ?? 0) * (unitsMs[at] ?? 0), 0)
+  const sum = parts.reduce(
+    (total, part, index) => total + Number(part ?? 0) * (unitsMs[index] ?? 0),
+    0,
+  )
   return sign === '-' ? -sum : sum
 }

@@ -52,25 +52,28 @@ const quoted = (text: string): string => text.replaceAll(/[^\w]/g, String.raw`\$
 
 function translateJavaRegex(expression: string, flags: string): string {
   // A stack: the expression itself, followed by the character classes that are still open.
-  const open = ['']
-  const add = (text: string): void => void open.push((open.pop() ?? '') + text)
+  const stack = ['']
+  const add = (text: string): void => void stack.push((stack.pop() ?? '') + text)
   // `\s` never matches in a topic name. It stops a dash next to a nested class from forming a
   // range.
   const addClass = (members: readonly string[]): void =>
-    add(open.length > 1 ? `\\s${quoted(members.join(''))}\\s` : `[${quoted(members.join(''))}]`)
+    add(stack.length > 1 ? `\\s${quoted(members.join(''))}\\s` : `[${quoted(members.join(''))}]`)
   for (const [token, literal] of expression.matchAll(tokenPattern)) {
     if (literal !== undefined) add(quoted(literal))
-    else if (token === '[') open.push('')
-    else if (token === ']' && open.length > 1)
-      addClass(expandCharacterClass(open.pop() ?? '', flags))
+    else if (token === '[') stack.push('')
+    else if (token === ']' && stack.length > 1)
+      addClass(expandCharacterClass(stack.pop() ?? '', flags))
     else if (/^\\p./i.test(token)) addClass(membersOfProperty(token, flags))
     else if (Object.hasOwn(otherEscapes, token)) add(otherEscapes[token] ?? '')
-    else if (/^\\(?![bBdDsSwWxutnrfk])[a-zA-Z]/.test(token) || (token === '{' && open.length === 1))
+    else if (
+      /^\\(?![bBdDsSwWxutnrfk])[a-zA-Z]/.test(token) ||
+      (token === '{' && stack.length === 1)
+    )
       throw new Error(`${token} is not supported.`)
     else add(token)
   }
-  if (open.length > 1) throw new Error('A [ is not closed.')
-  return open[0] ?? ''
+  if (stack.length > 1) throw new Error('A [ is not closed.')
+  return stack[0] ?? ''
 }
 
 /** Expands the body of a character class, including Java's `&&` intersection. */

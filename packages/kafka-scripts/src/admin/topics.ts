@@ -199,12 +199,12 @@ function parsePositiveCount(options: ScriptOptions, name: string): number | unde
 }
 
 function parseSetting(text: string): [key: string, value: string] {
-  const at = text.indexOf('=')
-  if (at <= 0)
+  const index = text.indexOf('=')
+  if (index <= 0)
     throw new Error(
       'requirement failed: Invalid topic config: all configs to be added must be in the format "key=val".',
     )
-  return [text.slice(0, at).trim(), text.slice(at + 1).trim()]
+  return [text.slice(0, index).trim(), text.slice(index + 1).trim()]
 }
 
 /**

@@ -19,8 +19,8 @@ import { collectProperties } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { formatErrorMessage } from '@trimaran/terminal/output'
 
-const files = ['consumer.config', 'command-config'] as const
-const lines = ['consumer-property', 'command-property'] as const
+const propertyFileOptions = ['consumer.config', 'command-config'] as const
+const propertyOptions = ['consumer-property', 'command-property'] as const
 /** The maximum time that a fetch waits for new records. */
 const fetchWaitMs = 500
 
@@ -73,7 +73,10 @@ export const consoleConsumer: Script = {
     'metrics-dir': noEffect(single('Accepted for compatibility with Kafka 1.x and earlier.')),
   },
   run: async (options, context) => {
-    const settings = collectProperties(options, { files, lines })
+    const settings = collectProperties(options, {
+      files: propertyFileOptions,
+      lines: propertyOptions,
+    })
     const format = await resolveFormatter(options)
     const printer = new RecordPrinter(format, options.has('skip-message-on-error'))
     const stop = stopSignal()
@@ -95,7 +98,7 @@ export function resolveFormatter(options: ScriptOptions): Promise<Formatter> {
   return formatterFor(options.value('formatter') ?? 'DefaultMessageFormatter', typed)
 }
 
-interface Work {
+interface ConsumeContext {
   readonly options: ScriptOptions
   readonly context: ScriptContext
   readonly settings: ReadonlyMap<string, string>
@@ -103,7 +106,13 @@ interface Work {
   readonly stop: StopSignal
 }
 
-async function consume({ options, context, settings, printer, stop }: Work): Promise<void> {
+async function consume({
+  options,
+  context,
+  settings,
+  printer,
+  stop,
+}: ConsumeContext): Promise<void> {
   const timeoutMs = options.limit('timeout-ms')
   const clientOptions = {
     ...(await clusterFor(options, context, settings)),
@@ -139,23 +148,23 @@ export async function printAll<Polled>(
 ): Promise<void> {
   // --timeout-ms counts from the end of the first poll, since joining a group may take longer than
   // that.
-  let lastMs: number | null = null
+  let lastRecordMs: number | null = null
   // Start with no wait, so that idle partitions do not delay records that are already available.
   let waitMs = 0
   for (let left = limits.messages; left > 0;) {
     const polled = await pollWithRetry(() => source.poll(waitMs), stop)
     if (polled === 'stopped') return
-    lastMs ??= performance.now()
+    lastRecordMs ??= performance.now()
     if (polled.length > 0) {
       await source.print(polled.slice(0, left))
       left -= polled.length
-      lastMs = performance.now()
-    } else if (performance.now() - lastMs >= limits.timeoutMs) {
+      lastRecordMs = performance.now()
+    } else if (performance.now() - lastRecordMs >= limits.timeoutMs) {
       logLine('ERROR', 'Error processing message, terminating consumer process: ')
       process.stderr.write('org.apache.kafka.common.errors.TimeoutException\n')
       return
     }
-    const leftMs = limits.timeoutMs - (performance.now() - lastMs)
+    const leftMs = limits.timeoutMs - (performance.now() - lastRecordMs)
     waitMs = polled.length > 0 ? 0 : Math.max(0, Math.min(fetchWaitMs, Math.ceil(leftMs)))
   }
 }

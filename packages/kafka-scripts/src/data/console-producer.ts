@@ -73,7 +73,10 @@ export const consoleProducer: Script = {
         throw new Error(`Failed to produce the record to ${topic}.`)
     }
     try {
-      await sendLines(async (line, number) => sink.send(read(line, number)).then(afterEach), stop)
+      await sendLines(
+        async (line, lineNumber) => sink.send(read(line, lineNumber)).then(afterEach),
+        stop,
+      )
     } finally {
       // If a line cannot be read, the lines before it are still sent.
       await sink.flush()

@@ -19,8 +19,8 @@ import type { Formatter } from './message-formatter.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { namedTopics } from './topic-search.ts'
 
-const files = ['consumer-config', 'command-config'] as const
-const lines = ['consumer-property', 'command-property'] as const
+const propertyFileOptions = ['consumer-config', 'command-config'] as const
+const propertyOptions = ['consumer-property', 'command-property'] as const
 const defaultName = 'console-share-consumer'
 /** Kafka's default of `max.poll.records`. */
 const pollRecordsMax = 500
@@ -45,7 +45,10 @@ export const consoleShareConsumer: Script = {
   },
   run: async (options, context) => {
     const topic = options.require('topic')
-    const settings = collectProperties(options, { files, lines })
+    const settings = collectProperties(options, {
+      files: propertyFileOptions,
+      lines: propertyOptions,
+    })
     const groupId = resolveGroupId(options, settings) ?? defaultName
     checkSettings(settings, groupId)
     const limits = {

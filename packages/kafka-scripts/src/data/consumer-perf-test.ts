@@ -10,7 +10,7 @@ import { collectProperties, warnUnsupported, integerSetting } from './settings.t
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics, namedTopics } from './topic-search.ts'
 
-const timeoutMs = 10_000
+const defaultTimeoutMs = 10_000
 
 /** kafka-consumer-perf-test.sh measures consumer throughput. */
 export const consumerPerfTest: Script = {
@@ -51,11 +51,11 @@ export const consumerPerfTest: Script = {
     const topics = await resolveTopics(cluster, options)
     if (!options.has('hide-header')) printHeader(options)
     const stop = stopSignal()
-    const limitMs = options.wholeNumber('timeout') ?? timeoutMs
+    const limitMs = options.wholeNumber('timeout') ?? defaultTimeoutMs
     let hasTimedOut = false
     const report = await untilSignal(stop, controller => {
       const printDetails = detailsPrinter(options)
-      let lastMs = 0
+      let lastRecordMs = 0
       return runConsume({
         ...cluster,
         topics,
@@ -64,8 +64,8 @@ export const consumerPerfTest: Script = {
         ...consumerSettings(options, settings),
         fromBeginning: !options.has('from-latest'),
         onProgress: progress => {
-          if (progress.records > 0) lastMs = progress.elapsedMs
-          hasTimedOut = progress.elapsedMs - lastMs > limitMs
+          if (progress.records > 0) lastRecordMs = progress.elapsedMs
+          hasTimedOut = progress.elapsedMs - lastRecordMs > limitMs
           if (hasTimedOut) controller.abort()
           printDetails(progress)
         },
@@ -183,7 +183,9 @@ function printReport(options: ScriptOptions, report: ConsumeReport): void {
   const megabytes = report.bytes / 1024 / 1024
   const perSecond = (amount: number): string => fixed(seconds === 0 ? 0 : amount / seconds)
   const now = Date.now()
-  const times = [now - joinMs - fetchMs, now].map(at => dateText(at, options.value('date-format')))
+  const times = [now - joinMs - fetchMs, now].map(timeMs =>
+    dateText(timeMs, options.value('date-format')),
+  )
   process.stdout.write(
     `${times.join(', ')}, ${fixed(megabytes)}, ${perSecond(megabytes)}, ${report.records}, ${perSecond(report.records)}, ${joinMs}, ${fetchMs}, ${fixed(report.megabytesPerSecond)}, ${fixed(report.recordsPerSecond)}\n`,
   )

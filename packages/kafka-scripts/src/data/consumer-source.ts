@@ -59,7 +59,7 @@ export function recordSource(
     if (groupId !== null)
       throw new UsageError('Options group and partition cannot be specified together.')
     const start = parseStartOffset(options)
-    return new OnePartition(client, {
+    return new SinglePartitionSource(client, {
       topic: options.require('topic'),
       partition,
       start,
@@ -157,7 +157,7 @@ interface WantedPartition {
 }
 
 /** Reads one partition without a group, as soon as its topic exists. */
-class OnePartition implements RecordSource {
+class SinglePartitionSource implements RecordSource {
   readonly #client: ClusterClient
   readonly #wanted: WantedPartition
   readonly #reader: PartitionReader

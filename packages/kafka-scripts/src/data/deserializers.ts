@@ -6,7 +6,7 @@ export type Deserializer = (bytes: Uint8Array) => Uint8Array
 const toDataView = (bytes: Uint8Array): DataView =>
   new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
 
-const number =
+const fixedSize =
   (name: string, size: number, read: (view: DataView) => string): Deserializer =>
   bytes => {
     if (bytes.length !== size)
@@ -43,12 +43,12 @@ const deserializers: Readonly<Record<string, Deserializer>> = {
   ByteArrayDeserializer: identity,
   ByteBufferDeserializer: identity,
   BytesDeserializer: escaped,
-  ShortDeserializer: number('Short', 2, view => String(view.getInt16(0))),
-  IntegerDeserializer: number('Integer', 4, view => String(view.getInt32(0))),
-  LongDeserializer: number('Long', 8, view => String(view.getBigInt64(0))),
-  FloatDeserializer: number('Float', 4, view => floatText(view.getFloat32(0))),
-  DoubleDeserializer: number('Double', 8, view => javaDecimal(view.getFloat64(0))),
-  BooleanDeserializer: number('Boolean', 1, view => String(view.getInt8(0) !== 0)),
+  ShortDeserializer: fixedSize('Short', 2, view => String(view.getInt16(0))),
+  IntegerDeserializer: fixedSize('Integer', 4, view => String(view.getInt32(0))),
+  LongDeserializer: fixedSize('Long', 8, view => String(view.getBigInt64(0))),
+  FloatDeserializer: fixedSize('Float', 4, view => floatText(view.getFloat32(0))),
+  DoubleDeserializer: fixedSize('Double', 8, view => javaDecimal(view.getFloat64(0))),
+  BooleanDeserializer: fixedSize('Boolean', 1, view => String(view.getInt8(0) !== 0)),
 }
 
 /** Returns undefined for classes that are not Kafka's. */

@@ -10,8 +10,14 @@ import { createTopics } from '@trimaran/admin/topics'
 import { throwIfError } from '../errors.ts'
 
 const reportEvery = 1000
-const waitMs = 60_000
-const names = ['bootstrap-server', 'topic', 'num-records', 'producer-acks', 'record-size'] as const
+const pollTimeoutMs = 60_000
+const argumentNames = [
+  'bootstrap-server',
+  'topic',
+  'num-records',
+  'producer-acks',
+  'record-size',
+] as const
 
 /** kafka-e2e-latency.sh sends a record, waits until it is read, and sends the next one. */
 export const e2eLatency: Script = {
@@ -65,33 +71,33 @@ async function ensureTopic(client: ClusterClient, name: string): Promise<void> {
   await client.topic(name, true)
 }
 
-type Arguments = Readonly<Record<(typeof names)[number], string>> & {
+type Arguments = Readonly<Record<(typeof argumentNames)[number], string>> & {
   readonly settings: ReadonlyMap<string, string>
 }
 
 /** Accepts positional arguments (until Kafka 4.1) or named options (later releases). */
 function parseArguments(options: ScriptOptions): Arguments {
   const { rest } = options
-  const values = names.map((name, at) => options.value(name) ?? rest[at])
-  const missing = names.filter((_, at) => values[at] === undefined)
-  if (missing.length > 0 || rest.length > names.length + 1) {
+  const values = argumentNames.map((name, index) => options.value(name) ?? rest[index])
+  const missing = argumentNames.filter((_, index) => values[index] === undefined)
+  if (missing.length > 0 || rest.length > argumentNames.length + 1) {
     throw new UsageError(
       'USAGE: kafka-e2e-latency.sh broker_list topic num_messages producer_acks message_size_bytes [optional] properties_file',
     )
   }
-  const found = Object.fromEntries(names.map((name, at) => [name, values[at] ?? '']))
+  const found = Object.fromEntries(argumentNames.map((name, index) => [name, values[index] ?? '']))
   if (!['1', 'all'].includes(found['producer-acks'] ?? '')) {
     throw new UsageError(
       'Latency testing requires synchronous acknowledgement. Please use 1 or all',
     )
   }
-  const file = options.value('command-config') ?? rest[names.length]
+  const file = options.value('command-config') ?? rest[argumentNames.length]
   return { ...(found as Omit<Arguments, 'settings'>), settings: clientSettings(file) }
 }
 
 /** Returns the latency of each record in milliseconds, in the order of the records. */
 async function measure(
-  about: {
+  context: {
     readonly client: ClusterClient
     readonly producer: Producer
     readonly topic: string
@@ -100,7 +106,7 @@ async function measure(
   count: number,
   size: number,
 ): Promise<number[]> {
-  const { client, producer, topic, stop } = about
+  const { client, producer, topic, stop } = context
   const nextOffset = (await listOffsets(client, topic, [0], latest)).get(0) ?? 0
   const reader = new PartitionReader(client, { readCommitted: false })
   reader.assign([{ topic, partition: 0, nextOffset, highWatermark: -1 }])
@@ -126,8 +132,8 @@ async function measureLatency(
   await producer.send({ key: null, value }, 0)
   await producer.flush()
   while ((await reader.poll()).length === 0) {
-    if (performance.now() - startMs > waitMs)
-      throw new Error(`poll() timed out before finding a result (timeout:[${waitMs}])`)
+    if (performance.now() - startMs > pollTimeoutMs)
+      throw new Error(`poll() timed out before finding a result (timeout:[${pollTimeoutMs}])`)
   }
   return performance.now() - startMs
 }
@@ -135,9 +141,10 @@ async function measureLatency(
 function printSummary(latencies: readonly number[]): void {
   const average = latencies.reduce((sum, each) => sum + each, 0) / latencies.length
   const sorted = latencies.toSorted((a, b) => a - b)
-  const at = (share: number): number => Math.floor(sorted[Math.floor(sorted.length * share)] ?? 0)
+  const percentile = (fraction: number): number =>
+    Math.floor(sorted[Math.floor(sorted.length * fraction)] ?? 0)
   process.stdout.write(`Avg latency: ${average.toFixed(4)} ms\n`)
   process.stdout.write(
-    `Percentiles: 50th = ${at(0.5)}, 99th = ${at(0.99)}, 99.9th = ${at(0.999)}\n`,
+    `Percentiles: 50th = ${percentile(0.5)}, 99th = ${percentile(0.99)}, 99.9th = ${percentile(0.999)}\n`,
   )
 }

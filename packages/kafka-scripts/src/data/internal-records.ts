@@ -12,7 +12,7 @@ const kinds = {
   transactions: { messages: transactionMessages, types: [0] },
 } as const
 
-interface Part {
+interface DecodedMessage {
   readonly version: number
   /** JSON as Kafka's tools write it. */
   readonly data: string
@@ -26,7 +26,7 @@ export function internalRecord(
   kind: RecordKind,
   key: Uint8Array | null,
   value: Uint8Array | null,
-): { readonly key: Part; readonly value: Part | null } | null {
+): { readonly key: DecodedMessage; readonly value: DecodedMessage | null } | null {
   if (key === null) return null
   const { messages, types } = kinds[kind]
   const keyReader = new Reader(key)

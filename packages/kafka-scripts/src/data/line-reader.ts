@@ -46,12 +46,12 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
     let rest = line
     const take = (name: 'key.separator' | 'headers.delimiter', label: string): Buffer | null => {
       const by = separator(name)
-      const at = rest.indexOf(by)
-      if (at < 0 && ignoresErrors) return null
-      if (at < 0)
+      const index = rest.indexOf(by)
+      if (index < 0 && ignoresErrors) return null
+      if (index < 0)
         throw new Error(`No ${label} found on line number ${lineNumber}: '${line.toString()}'`)
-      const part = rest.subarray(0, at)
-      rest = rest.subarray(at + by.length)
+      const part = rest.subarray(0, index)
+      rest = rest.subarray(index + by.length)
       return part
     }
     const headerText = hasHeaders ? take('headers.delimiter', 'headers delimiter') : null
@@ -69,9 +69,9 @@ function splitBy(text: Buffer | null, separator: Buffer): Buffer[] {
   if (text === null) return []
   const parts: Buffer[] = []
   let from = 0
-  for (let at = text.indexOf(separator); at >= 0; at = text.indexOf(separator, from)) {
-    parts.push(text.subarray(from, at))
-    from = at + separator.length
+  for (let index = text.indexOf(separator); index >= 0; index = text.indexOf(separator, from)) {
+    parts.push(text.subarray(from, index))
+    from = index + separator.length
   }
   parts.push(text.subarray(from))
   while (parts.length > 1 && parts.at(-1)?.length === 0) parts.pop()
@@ -87,15 +87,15 @@ function parseHeader(
     readonly orNull: (bytes: Buffer) => Buffer | null
   },
 ): RecordHeader {
-  const at = pair.indexOf(separator)
-  if (at < 0 && parsing.ignoresErrors) return { key: pair.toString(), value: null }
-  if (at < 0) {
+  const index = pair.indexOf(separator)
+  if (index < 0 && parsing.ignoresErrors) return { key: pair.toString(), value: null }
+  if (index < 0) {
     throw new Error(
       `No header key separator found in pair '${pair.toString()}' on line number ${parsing.lineNumber}`,
     )
   }
-  const key = parsing.orNull(pair.subarray(0, at))
+  const key = parsing.orNull(pair.subarray(0, index))
   if (key === null)
     throw new Error("Header keys should not be equal to the null marker as they can't be null")
-  return { key: key.toString(), value: parsing.orNull(pair.subarray(at + separator.length)) }
+  return { key: key.toString(), value: parsing.orNull(pair.subarray(index + separator.length)) }
 }

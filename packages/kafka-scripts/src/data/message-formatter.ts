@@ -53,8 +53,8 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
   const formatHeaders = ({ headers }: ConsumedRecord): Uint8Array[] =>
     headers.length === 0
       ? [Buffer.from('NO_HEADERS')]
-      : headers.flatMap(({ key, value }, at) => [
-          ...(at === 0 ? [] : [headerSeparator]),
+      : headers.flatMap(({ key, value }, index) => [
+          ...(index === 0 ? [] : [headerSeparator]),
           Buffer.from(`${key}:`),
           headerBytes(value),
         ])
@@ -80,9 +80,9 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
     .map(([, part]) => part)
   return record =>
     Buffer.concat(
-      wanted.flatMap((part, at) => [
+      wanted.flatMap((part, index) => [
         ...part(record),
-        at === wanted.length - 1 ? lineEnd : separator,
+        index === wanted.length - 1 ? lineEnd : separator,
       ]),
     )
 }

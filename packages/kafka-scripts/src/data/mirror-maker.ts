@@ -13,12 +13,12 @@ import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics } from './topic-search.ts'
 
 const commitIntervalMs = 60_000
-const notCopied =
+const limitationsText =
   'Only records are copied, not partition counts, topic configs, empty topics or group offsets. Use connect-mirror-maker.sh to copy those too.'
 
 /** kafka-mirror-maker.sh copies topics from one cluster to another. Kafka had it until 3.x. */
 export const mirrorMaker: Script = {
-  purpose: `Copies records from one cluster to another, each at least once. ${notCopied}`,
+  purpose: `Copies records from one cluster to another, each at least once. ${limitationsText}`,
   options: {
     'consumer.config': single('A properties file: bootstrap.servers of the source, and group.id.'),
     'producer.config': single('A properties file: bootstrap.servers of the target.'),
@@ -46,7 +46,7 @@ export const mirrorMaker: Script = {
     const target = await createClient(to, 'producer.config')
     const stop = stopSignal()
     const subscription = new Subscription(source, {
-      findTopics: matchingTopics(source, includedBy(options), false),
+      findTopics: matchingTopics(source, includePattern(options), false),
       groupId: from.get('group.id') ?? 'mirror-maker',
       readCommitted: isReadCommitted(from.get('isolation.level')),
       startAt: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
@@ -58,7 +58,7 @@ export const mirrorMaker: Script = {
       if ((await stop.race(connected)) !== 'stopped') {
         await rejectSameCluster(source, target)
         warnAboutDefaults(from)
-        await copyAll(subscription, new Target(target, to, options), stop)
+        await copyAll(subscription, new TargetCluster(target, to, options), stop)
       }
     } finally {
       await subscription.close()
@@ -70,7 +70,7 @@ export const mirrorMaker: Script = {
 
 /** Kafka's defaults suit continuous mirroring, but produce an incorrect copy in a migration. */
 function warnAboutDefaults(from: ReadonlyMap<string, string>): void {
-  logLine('WARN', notCopied)
+  logLine('WARN', limitationsText)
   const advice = (text: string, setting: string): void =>
     logLine('WARN', `${text}, unless --consumer.config has ${setting}.`)
   if (!isReadCommitted(from.get('isolation.level')))
@@ -79,7 +79,7 @@ function warnAboutDefaults(from: ReadonlyMap<string, string>): void {
     advice('A new group skips existing records', 'auto.offset.reset=earliest')
 }
 
-function includedBy(options: ScriptOptions): string {
+function includePattern(options: ScriptOptions): string {
   const expression = options.value('include') ?? options.value('whitelist')
   if (expression === undefined)
     throw new UsageError('--include is required. Use .* to copy all topics.')
@@ -109,7 +109,7 @@ async function rejectSameCluster(source: ClusterClient, target: ClusterClient): 
 
 async function copyAll(
   subscription: Subscription,
-  target: Target,
+  target: TargetCluster,
   stop: StopSignal,
 ): Promise<void> {
   while (!stop.isStopped) {
@@ -123,7 +123,7 @@ async function copyAll(
   }
 }
 
-class Target {
+class TargetCluster {
   readonly #client: ClusterClient
   readonly #settings: ReadonlyMap<string, string>
   readonly #aborts: boolean

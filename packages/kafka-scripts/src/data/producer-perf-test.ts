@@ -95,9 +95,9 @@ async function buildProduceOptions(
     ...options.all('command-property'),
     ...options.rest,
   ]) {
-    const at = text.indexOf('=')
-    if (at <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
-    settings.set(text.slice(0, at), text.slice(at + 1))
+    const index = text.indexOf('=')
+    if (index <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
+    settings.set(text.slice(0, index), text.slice(index + 1))
   }
   const transactions = takeTransactions(options, settings)
   const known = [...settings].filter(([key]) => isProducerProperty(key))
@@ -182,7 +182,7 @@ function parsePayloadOptions(options: ScriptOptions): Payload {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-payload-'))
   const payloadFile = join(directory, 'numbers')
   const count = Math.min(Number(options.require('num-records')), monotonicMax)
-  writeFileSync(payloadFile, Array.from({ length: count }, (_, at) => at).join('\n'))
+  writeFileSync(payloadFile, Array.from({ length: count }, (_, index) => index).join('\n'))
   return { options: { payloadFile }, remove: () => rmSync(directory, { recursive: true }) }
 }
 

@@ -127,12 +127,12 @@ async function verify(
 function compare(partition: Partition, fetched: readonly ReplicaBatches[]): void {
   const [first, ...others] = fetched
   if (first === undefined || fetched.length < partition.replicas.length) return
-  for (const [at, batch] of first.batches.entries()) {
+  for (const [index, batch] of first.batches.entries()) {
     for (const replicaBatches of fetched) {
-      const otherBatch = replicaBatches.batches[at]
+      const otherBatch = replicaBatches.batches[index]
       if (otherBatch === undefined || otherBatch.lastOffset >= replicaBatches.highWatermark) return
     }
-    for (const other of others) printDifference(partition, { first, batch }, other, at)
+    for (const other of others) printDifference(partition, { first, batch }, other, index)
     partition.verifiedOffset = batch.lastOffset + 1
   }
 }
@@ -141,9 +141,9 @@ function printDifference(
   { name }: Partition,
   { first, batch }: { readonly first: ReplicaBatches; readonly batch: BatchHeader },
   other: ReplicaBatches,
-  at: number,
+  index: number,
 ): void {
-  const otherBatch = other.batches[at] as BatchHeader
+  const otherBatch = other.batches[index] as BatchHeader
   if (otherBatch.lastOffset !== batch.lastOffset) {
     throw new Error(
       `${timeText()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${otherBatch.lastOffset}`,

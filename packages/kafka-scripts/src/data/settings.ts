@@ -6,9 +6,9 @@ import { logLine } from './log.ts'
 
 /** Parses `name=value` verbatim: whitespace and further equals signs are part of the value. */
 function parseProperty(text: string): readonly [name: string, value: string] {
-  const at = text.indexOf('=')
-  if (at === 0) throw new UsageError(`"${text}" is not a property; expected name=value.`)
-  return at < 0 ? [text, ''] : [text.slice(0, at), text.slice(at + 1)]
+  const index = text.indexOf('=')
+  if (index === 0) throw new UsageError(`"${text}" is not a property; expected name=value.`)
+  return index < 0 ? [text, ''] : [text.slice(0, index), text.slice(index + 1)]
 }
 
 /**

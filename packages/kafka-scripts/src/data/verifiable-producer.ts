@@ -78,26 +78,27 @@ async function sendNumbers(
   const keyCount = options.wholeNumber('repeating-keys')
   const createMs = options.wholeNumber('message-create-time') ?? -1
   const startMs = performance.now()
-  for (let number = 0; number < limit && !stop.isStopped; number++) {
-    const aheadMs = throughput <= 0 ? 0 : (number * 1000) / throughput - performance.now() + startMs
+  for (let sequence = 0; sequence < limit && !stop.isStopped; sequence++) {
+    const aheadMs =
+      throughput <= 0 ? 0 : (sequence * 1000) / throughput - performance.now() + startMs
     if (aheadMs > 1) await stop.race(sleep(aheadMs))
-    else if (number % recordsPerYield === 0) await yieldToOthers()
+    else if (sequence % recordsPerYield === 0) await yieldToOthers()
     await send({
-      key: keyCount === undefined ? null : Buffer.from(String(number % keyCount)),
-      value: Buffer.from(prefix === undefined ? `${number}` : `${prefix}.${number}`),
+      key: keyCount === undefined ? null : Buffer.from(String(sequence % keyCount)),
+      value: Buffer.from(prefix === undefined ? `${sequence}` : `${prefix}.${sequence}`),
       ...(createMs < 0 ? {} : { timestampMs: Math.round(createMs + performance.now() - startMs) }),
     })
   }
 }
 
 function printDelivery(topic: string, { partition, records, baseOffset, error }: Delivery): void {
-  for (const [at, { key, value }] of records.entries()) {
+  for (const [index, { key, value }] of records.entries()) {
     const texts = {
       key: key === null ? null : Buffer.from(key).toString(),
       value: value === null ? null : Buffer.from(value).toString(),
     }
     if (error === null) {
-      const offset = baseOffset < 0 ? -1 : baseOffset + at
+      const offset = baseOffset < 0 ? -1 : baseOffset + index
       printEvent('producer_send_success', { ...texts, offset, topic, partition })
     } else printEvent('producer_send_error', { ...texts, topic, message: error })
   }

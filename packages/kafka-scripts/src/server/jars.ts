@@ -4,7 +4,7 @@ import { shellWord } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { formatErrorMessage } from '@trimaran/terminal/output'
 import type { ScriptContext } from '../script.ts'
-import { siblingOfBin } from './folders.ts'
+import { siblingOfBin } from './directories.ts'
 
 /** The release of Apache Kafka whose programs are fetched. */
 export const kafkaVersion = '4.3.1'

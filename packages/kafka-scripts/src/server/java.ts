@@ -8,7 +8,7 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { CliError } from '@trimaran/common/tool'
 import { isUnderNohup } from '../nohup.ts'
 import type { ScriptContext } from '../script.ts'
-import { siblingOfBin, logDirectory } from './folders.ts'
+import { siblingOfBin, logDirectory } from './directories.ts'
 import { buildClassPath, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
 
 type Environment = ScriptContext['environment']

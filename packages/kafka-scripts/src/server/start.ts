@@ -14,7 +14,7 @@ import { readText } from '../cluster.ts'
 import { flag, repeatable, single } from '../options.ts'
 import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
-import { logDirectory } from './folders.ts'
+import { logDirectory } from './directories.ts'
 import { readFormatArguments } from '@trimaran/config/format-arguments'
 import {
   usesZookeeperDiscovery,

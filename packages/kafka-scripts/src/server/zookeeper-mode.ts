@@ -112,8 +112,8 @@ async function findPeers(zookeeper: string, localNodeId: string): Promise<readon
 export function nodePortOf(given: ReadonlyMap<string, string>): number {
   const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(given.get('listeners') ?? '') ?? []
   const port = Number(inListeners ?? given.get('port') ?? defaultPort)
-  const above = port + nodePortOffset
-  return above < firstEphemeralPort ? above : port - nodePortOffset
+  const higherPort = port + nodePortOffset
+  return higherPort < firstEphemeralPort ? higherPort : port - nodePortOffset
 }
 
 /**

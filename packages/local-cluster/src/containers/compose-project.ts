@@ -93,8 +93,8 @@ export async function findNodeContainers(
   )
   const ids = listed.split('\n').filter(id => id !== '')
   if (ids.length === 0) return []
-  const projectDirectories = ['.', 'deploy', 'deploy/secure'].map(projectNodes =>
-    realPath(join(directory, projectNodes)),
+  const projectDirectories = ['.', 'deploy', 'deploy/secure'].map(subdirectory =>
+    realPath(join(directory, subdirectory)),
   )
   const projectNodes = (await inspect(ids, timeoutMs)).filter(
     each =>
@@ -142,13 +142,13 @@ export async function findComposeBrokers(
     if (!(error instanceof DockerError)) throw error
     if (error.reason === 'absent') return null
     const ports = defaultPorts.map(
-      (port, at) => Number(process.env[`TRIMARAN_PORT_${at + 1}`]) || port,
+      (port, index) => Number(process.env[`TRIMARAN_PORT_${index + 1}`]) || port,
     )
     const fallbackAddresses = formatAddresses(ports.map(port => ({ port })))
     if (error.reason === 'timeout')
       process.stderr.write(`${error.message} Trying ${fallbackAddresses}.\n`)
     const registryUrls = ports
-      .flatMap((_, at) => process.env[`TRIMARAN_REGISTRY_PORT_${at + 1}`] || [])
+      .flatMap((_, index) => process.env[`TRIMARAN_REGISTRY_PORT_${index + 1}`] || [])
       .map(port => `http://localhost:${port}`)
     return { addresses: fallbackAddresses, clientProperties: null, registryUrls }
   }

@@ -164,8 +164,8 @@ async function readEdits(
     await import('@trimaran/config/properties-file')
   const [after, before] = [parseServerProperties(now), parseProperties(written)]
   const expected = logDirsOf(directory, id, logDirCount)
-  const data = expected.join()
-  const configured = after.get('log.dirs') ?? data
+  const expectedValue = expected.join()
+  const configured = after.get('log.dirs') ?? expectedValue
   const otherPaths = configured
     .split(',')
     .map(path => resolve(path.trim()))
@@ -174,7 +174,7 @@ async function readEdits(
   const hasMoved = !expected.every(isFormatted) || otherPaths.some(isFormatted)
   if (configured !== before.get('log.dirs') && otherPaths.length > 0 && hasMoved) {
     throw new CliError(
-      `${file}: log.dirs cannot be changed. Set it to ${data}, which may be a symbolic link.`,
+      `${file}: log.dirs cannot be changed. Set it to ${expectedValue}, which may be a symbolic link.`,
     )
   }
   return [...new Set([...before.keys(), ...after.keys()])]

@@ -19,9 +19,9 @@ export function withRegistry(state: LocalCluster, options: RegistryOptions): Loc
     return { ...state, nodes: state.nodes.map(({ registryPort: _, ...node }) => node) }
   }
   const assigned = state.nodes.flatMap(node => [node.port, node.nodePort, node.httpPort])
-  const nodes = state.nodes.map((node, at) => {
+  const nodes = state.nodes.map((node, index) => {
     const defaultPort = node.registryPort ?? node.port + registryPortOffset
-    const registryPort = firstPort === undefined ? defaultPort : firstPort + at
+    const registryPort = firstPort === undefined ? defaultPort : firstPort + index
     if (registryPort >= 1 && registryPort <= 65_535 && !assigned.includes(registryPort))
       return { ...node, registryPort }
     throw new UsageError(

@@ -29,11 +29,11 @@ export function newCluster(nodes: number, port: number, logDirCount = 1): LocalC
   return {
     ...(logDirCount > 1 && { logDirCount }),
     clusterId: randomUuid({ bytes: count => crypto.getRandomValues(new Uint8Array(count)) }),
-    nodes: Array.from({ length: nodes }, (_, at) => ({
-      id: at + 1,
-      port: port + at,
-      nodePort: port + nodePortOffset + at,
-      httpPort: port + httpPortOffset + at,
+    nodes: Array.from({ length: nodes }, (_, index) => ({
+      id: index + 1,
+      port: port + index,
+      nodePort: port + nodePortOffset + index,
+      httpPort: port + httpPortOffset + index,
     })),
   }
 }

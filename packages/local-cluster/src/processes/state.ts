@@ -57,8 +57,8 @@ export const nodeDirectory = (directory: string, id: number): string =>
   join(directory, `node-${id}`)
 /** Returns the absolute paths of a node's log directories: `data`, `data-2` and so on. */
 export const logDirsOf = (directory: string, id: number, count = 1): string[] =>
-  Array.from({ length: count }, (_, at) =>
-    resolve(nodeDirectory(directory, id), at === 0 ? 'data' : `data-${at + 1}`),
+  Array.from({ length: count }, (_, index) =>
+    resolve(nodeDirectory(directory, id), index === 0 ? 'data' : `data-${index + 1}`),
   )
 /** Lists the log directories in the directory of a node, which may have left the cluster. */
 export const logDirsIn = (nodePath: string): string[] =>
@@ -160,7 +160,7 @@ function isNodeProcess(pid: number, nodePath: string): boolean {
   }
   try {
     const commandLine = readFileSync(`/proc/${pid}/cmdline`, 'utf8')
-    return commandLine === '' ? isBeingLoaded(pid) : commandLine.includes(resolve(nodePath))
+    return commandLine === '' ? isJustSpawned(pid) : commandLine.includes(resolve(nodePath))
   } catch {
     // Without /proc, rely on the signal above, which showed that the PID exists.
     return !existsSync('/proc')
@@ -171,7 +171,7 @@ function isNodeProcess(pid: number, nodePath: string): boolean {
 const exitingFlag = 0x4
 
 /** `spawn` may return before the kernel has set the child's command line. */
-function isBeingLoaded(pid: number): boolean {
+function isJustSpawned(pid: number): boolean {
   const [, parent, , , , , flags] = processFields(pid)
   return Number(parent) === process.pid && (Number(flags) & exitingFlag) === 0
 }

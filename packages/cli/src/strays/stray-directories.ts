@@ -1,4 +1,4 @@
-/** Finds `*-stray` folders in data directories. The nodes may be running. */
+/** Finds `*-stray` directories in data directories. The nodes may be running. */
 import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -21,17 +21,17 @@ import { printWarning } from '@trimaran/terminal/output'
 import { requireLocalNodes } from '../find-cluster.ts'
 import type { ClusterCommandOptions } from '../program/options.ts'
 
-export interface Folder {
+export interface StrayDirectory {
   readonly path: string
   readonly metadata: StrayNote
   /** The segment paths, in offset order. */
   readonly segments: readonly string[]
-  /** True if the user specified this folder itself rather than its data directory. */
+  /** True if the user specified this directory itself rather than its data directory. */
   readonly isNamed: boolean
 }
 
 /**
- * True for a folder that was quarantined because a new partition needed the same directory name.
+ * True for a directory that was quarantined because a new partition needed the same directory name.
  * Its metadata file describes the new, empty partition, so the origin of the records is unknown.
  */
 export const hasUnknownOrigin = ({ reason, firstOffset, endOffset }: StrayNote): boolean =>
@@ -41,33 +41,33 @@ export interface FindOptions extends ClusterCommandOptions {
   readonly topic?: string
 }
 
-export interface FoundFolders {
-  readonly folders: readonly Folder[]
+export interface FoundStrays {
+  readonly directories: readonly StrayDirectory[]
   /** Null if paths were specified. */
   readonly cluster: LocalNodes | null
 }
 
-export async function findFolders(
+export async function findStrays(
   paths: readonly string[],
   options: FindOptions,
-): Promise<FoundFolders> {
+): Promise<FoundStrays> {
   const containerHint = (): string =>
     'Run the command in a container, on its data directory: docker exec -it trimaran-1 trimaran strays list /var/lib/trimaran'
   const cluster = paths.length > 0 ? null : await requireLocalNodes(options.dir, containerHint)
   const found =
     cluster === null
-      ? paths.flatMap(foldersAt)
+      ? paths.flatMap(straysAt)
       : [
           ...cluster.nodes.map(({ id }) => nodeDirectory(cluster.directory, id)),
           ...removedNodeDirectories(cluster.directory),
-        ].flatMap(foldersOfNode)
+        ].flatMap(straysOfNode)
   warnOfOtherLogDirs(paths)
   const byPath = new Map(found.map(each => [resolve(each.path), each]))
   const { topic } = options
-  const folders = [...byPath.values()].filter(
+  const directories = [...byPath.values()].filter(
     ({ metadata }) => (topic ?? metadata.topic) === metadata.topic,
   )
-  return { folders, cluster }
+  return { directories, cluster }
 }
 
 /** They are not searched, because `strays delete` must only affect the paths that it is given. */
@@ -96,26 +96,26 @@ export const removedNodeDirectories = (clusterDirectory: string): string[] =>
     .map(name => join(clusterDirectory, name))
 
 /** `nodePath` is the directory of a local node. Its log directories may be missing. */
-export function foldersOfNode(nodePath: string): Folder[] {
-  return attempt(nodePath, () => logDirsIn(nodePath)).flatMap(data => {
-    const names = attempt(data, () => readdirSync(data)).toSorted()
-    return names.flatMap(name => folderAt(join(data, name), false))
+export function straysOfNode(nodePath: string): StrayDirectory[] {
+  return attempt(nodePath, () => logDirsIn(nodePath)).flatMap(logDir => {
+    const names = attempt(logDir, () => readdirSync(logDir)).toSorted()
+    return names.flatMap(name => readStray(join(logDir, name), false))
   })
 }
 
-function foldersAt(path: string): Folder[] {
+function straysAt(path: string): StrayDirectory[] {
   if (!attempt(path, () => statSync(path)).isDirectory())
     throw new UsageError(`${path} is a file. Specify a *-stray directory or a data directory.`)
-  if (parseStrayName(basename(resolve(path))) !== null) return folderAt(path, true)
+  if (parseStrayName(basename(resolve(path))) !== null) return readStray(path, true)
   const names = attempt(path, () => readdirSync(path)).toSorted()
   const strays = names.filter(name => parseStrayName(name) !== null)
   if (strays.length === 0 && !names.includes('meta.properties'))
     throw new UsageError(`${path} is neither a *-stray directory nor the data directory of a node.`)
-  return strays.flatMap(name => folderAt(join(path, name), false))
+  return strays.flatMap(name => readStray(join(path, name), false))
 }
 
-/** Skips a folder that has no records or that its node is still writing. */
-function folderAt(path: string, isNamed: boolean): Folder[] {
+/** Skips a directory that has no records or that its node is still writing. */
+function readStray(path: string, isNamed: boolean): StrayDirectory[] {
   const named = parseStrayName(basename(resolve(path)))
   if (named === null || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return []
   const names = attempt(path, () => readdirSync(path)).toSorted()
@@ -135,42 +135,42 @@ function folderAt(path: string, isNamed: boolean): Folder[] {
 }
 
 /**
- * Returns the cluster id of the enclosing data directory, or null if the folder is not inside one.
+ * Returns the cluster id of the enclosing data directory, or null if the directory is not inside one.
  */
-export function readClusterId({ path }: Folder): string | null {
+export function readClusterId({ path }: StrayDirectory): string | null {
   const file = join(dirname(resolve(path)), 'meta.properties')
   if (!existsSync(file)) return null
   return /^cluster\.id=(.+)$/m.exec(attempt(file, () => readFileSync(file, 'utf8')))?.[1] ?? null
 }
 
 /**
- * The node stops reporting a restored folder and deletes it later. Until then, a faulty restore can
+ * The node stops reporting a restored directory and deletes it later. Until then, a faulty restore can
  * be repeated.
  */
-export function markRestored({ path, metadata }: Folder): void {
+export function markRestored({ path, metadata }: StrayDirectory): void {
   const file = join(path, strayMetadataFileName)
   writeFileSync(`${file}.new`, formatStrayMetadata({ ...metadata, restoredAtMs: Date.now() }))
   renameSync(`${file}.new`, file)
 }
 
-/** Nodes check their stray folders every second. */
+/** Nodes check their stray directories every second. */
 const unreportedTimeoutMs = 5000
 const pollIntervalMs = 100
 
 /**
- * Waits until the running nodes stop reporting these folders, so that the next `cluster status` is
+ * Waits until the running nodes stop reporting these directories, so that the next `cluster status` is
  * accurate.
  */
 export async function waitUntilUnreported(
-  { cluster }: FoundFolders,
-  folders: readonly Folder[],
+  { cluster }: FoundStrays,
+  directories: readonly StrayDirectory[],
 ): Promise<void> {
   if (cluster === null) return
-  const paths = new Set(folders.map(({ path }) => resolve(path)))
+  const paths = new Set(directories.map(({ path }) => resolve(path)))
   const deadlineMs = performance.now() + unreportedTimeoutMs
   while (performance.now() < deadlineMs) {
     const strays = (await cluster.observe()).flatMap(({ status }) => status?.strays ?? [])
-    // A `tail` folder holds records truncated from the end of a log. After the reporting window it
+    // A `tail` directory holds records truncated from the end of a log. After the reporting window it
     // no longer affects the health status and is polled only once a minute, so do not wait for it.
     const watched = strays.filter(
       ({ isLoss, reason, restoredAtMs, setAsideAtMs }) =>
