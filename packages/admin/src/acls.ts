@@ -68,7 +68,10 @@ export async function describeAcls(
   return sortAndDeduplicate(found.flat())
 }
 
-/** An authorization error also counts, because only an authorizer can deny the request. */
+/**
+ * True if the cluster has an authorizer. An authorization error also proves that, because only an
+ * authorizer can deny the request.
+ */
 export async function hasAuthorizer(client: ClusterClient): Promise<boolean> {
   const filter = wireFilter({ resourceType: resourceTypes.cluster })
   const { errorCode } = await client.request(apis.describeAcls, filter)

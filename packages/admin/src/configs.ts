@@ -78,7 +78,7 @@ export const alterConfigs = (
     options,
   )
 
-/** One request may generate at most 10,000 metadata records, and each resource has few changes. */
+/** Keeps a request below the limit of 10,000 metadata records, given a few changes per resource. */
 const resourcesPerRequestMax = 1000
 
 /** Applies a separate list of changes to each resource. */

@@ -50,7 +50,10 @@ export interface DiagnosisOptions extends RemedyContext {
   readonly timeoutMs?: number | undefined
 }
 
-/** The responses behind the snapshot, for callers that display more of the same sample. */
+/**
+ * The raw responses from which the health snapshot was built, for callers that display more detail
+ * without querying the nodes again.
+ */
 export interface Responses {
   readonly brokers: readonly RegisteredBroker[]
   readonly descriptions: Descriptions
@@ -86,6 +89,7 @@ export async function diagnose(
     queryAllNodes(client, connection => describeNode(connection, query), nodeQuery),
     fetchEvents(
       client,
+      // `search` also fetches older events that show data loss, even beyond `limit`.
       { ...nodeQuery, limit, search: lossEvidenceAt(Date.now()) },
       options.previous,
     ),
@@ -126,7 +130,10 @@ export async function diagnose(
   }
 }
 
-/** Allows for clock skew, and for events that are backdated to the last contact with a node. */
+/**
+ * How far before the previous diagnosis to fetch events again. The overlap allows for clock skew,
+ * and for events that are backdated to the last contact with a node.
+ */
 const overlapMs = 300_000
 /**
  * Cached events are capped at this multiple of the per-stream limit (three streams on three nodes).
@@ -214,6 +221,7 @@ function nodeSnapshots(
       unchecked: description === undefined ? null : uncheckedReason(description, id, journals),
       hasController: nodeFacts == null || knowsQuorumLeader(nodeFacts.quorum.role),
       isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
+      // `hasRoom` is the disk state of a node that has free space.
       hasFullDisk: nodeFacts != null && nodeFacts.disk.state !== 'hasRoom',
       diskWaitMs: nodeFacts?.disk.waitMs ?? 0,
       warnings: securityError === undefined ? (nodeFacts?.warnings ?? []) : [securityError.message],
@@ -225,6 +233,7 @@ function nodeSnapshots(
   })
 }
 
+/** Returns why the health of a responding node could not be fully checked, or null if it could. */
 function uncheckedReason(
   description: NodeDescription | null,
   id: NodeId,

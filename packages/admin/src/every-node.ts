@@ -16,7 +16,7 @@ export interface RegisteredBroker extends NodeAddress {
 }
 
 export interface NodeResponses<T> {
-  /** In the order of the nodes. */
+  /** The response of each node that responded, in the order in which the nodes were listed. */
   readonly answers: ReadonlyMap<NodeId, T>
   /** Nodes that were unreachable or timed out. */
   readonly silent: readonly NodeId[]
@@ -24,7 +24,10 @@ export interface NodeResponses<T> {
   readonly securityErrors: ReadonlyMap<NodeId, Error>
 }
 
-/** Nodes respond from memory, so one that takes longer is paused, partitioned or overloaded. */
+/**
+ * The default timeout for one node. Nodes respond from memory, so one that takes longer is paused,
+ * partitioned or overloaded.
+ */
 export const nodeTimeoutMs = 1000
 
 /** Lists the brokers, sorted by id. Kafka before 4.0 omits fenced brokers. */
@@ -73,6 +76,7 @@ export async function queryAllNodes<T>(
     } catch (error) {
       if (!isSecurityError(error)) throw error
       securityErrors.set(node.nodeId, error)
+      // Mark the node as suspect, so that the client tries other brokers first.
       client.doubt(node)
       return null
     }

@@ -24,8 +24,8 @@ export interface GroupPartition extends PartitionWithLeader {
   /** In a share group, one of the members that read the partition. */
   readonly member: DescribedMember | null
   /**
-   * A share group also acknowledges records beyond its start offset, so its coordinator reports the
-   * lag.
+   * The lag that the coordinator reports for a share group. It cannot be computed from offsets,
+   * because a share group also acknowledges records beyond its start offset.
    */
   readonly shareLag?: number | null
   /** The high watermark, or null if no leader reported it. */
@@ -37,8 +37,8 @@ export interface GroupPartition extends PartitionWithLeader {
 
 export interface SurveyedGroup extends ListedGroup {
   /**
-   * DESCRIBE on the cluster lists a group, but only DESCRIBE on the group shows its members and
-   * offsets.
+   * True if the user may list the group but not describe it. DESCRIBE on the cluster lists a group,
+   * but only DESCRIBE on the group shows its members and offsets.
    */
   readonly isDenied: boolean
   readonly assignor: string
@@ -60,7 +60,7 @@ export interface GroupsSnapshot {
 
 const groupsPerRequest = 500
 const firstBatchedOffsetFetchVersion = 8
-/** Later versions of OffsetFetch name topics by their ids. */
+/** The last version of OffsetFetch that identifies topics by name instead of by id. */
 const offsetsByNameVersion = 9
 
 type Position = Pick<GroupPartition, 'offset' | 'shareLag'>

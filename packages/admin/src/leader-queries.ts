@@ -80,14 +80,17 @@ export async function logBounds(
  */
 export type RecordTime = number | 'none' | 'denied' | 'unknown'
 
-/** Later versions of Fetch name topics by their ids. */
+/** The last version of Fetch that identifies topics by name instead of by id. */
 const fetchByNameVersion = 12
-/** Each completed transaction leaves a marker, and skipping a marker costs one fetch. */
+/** How many transaction markers to skip when looking for a record. Each one costs a fetch. */
 const markersMax = 4
 /** Larger batches are not decompressed. The timestamp of their first record is used instead. */
 const decompressedBytesMax = 2 * 1024 * 1024
 
-/** Fetches the one batch that holds the first record at or after an offset. */
+/**
+ * Returns the timestamp of the first record at or after `offset`, and the number of bytes fetched
+ * to find it.
+ */
 export async function firstRecordTime(
   round: NodeRound,
   target: PartitionWithLeader,

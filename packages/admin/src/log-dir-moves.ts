@@ -28,7 +28,7 @@ export interface ReplicaLocation extends LogDirMove {
   readonly copiedBytes: number
 }
 
-/** The default of kafka-reassign-partitions. */
+/** How long to wait for moves to start: the default `--timeout` of kafka-reassign-partitions. */
 const startTimeoutMs = 10_000
 const retryIntervalMs = 100
 
@@ -176,7 +176,7 @@ export async function logDirMoveStatus<Target extends LogDirTarget>(
   })
 }
 
-/** Returns null unless the move has stopped before it completed. */
+/** Explains why a move stopped before it completed. Returns null for any other move. */
 export function logDirMoveProblem(status: LogDirMoveStatus<LogDirTarget>): string | null {
   const { target, state, location } = status
   const replica = `The replica on node ${target.nodeId}`

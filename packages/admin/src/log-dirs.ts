@@ -68,10 +68,16 @@ export function replicaUsage({ replicas }: LogDir): { replicaCount: number; size
   return { replicaCount: current.length, sizeBytes }
 }
 
-/** A broker waits up to 2 s for the size of a hung volume. */
+/**
+ * The timeout for DescribeLogDirs. It allows for the 2 s that a broker may wait for the size of a
+ * hung volume.
+ */
 export const logDirsTimeoutMs = 5000
 
-/** Describes the live brokers among `ids`, or all if null, and reports unresponsive ones. */
+/**
+ * Describes the log directories of the live brokers among `ids`, or of all if null. `answers` has
+ * the responses, and `silent` lists the brokers that did not respond.
+ */
 export async function queryLogDirs(
   client: ClusterClient,
   ids: readonly number[] | null,

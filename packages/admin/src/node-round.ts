@@ -13,8 +13,9 @@ const requestTimeoutMs = 5000
 const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>>()
 
 /**
- * Sends the requests for one sample of the cluster. An unresponsive node delays the sample by one
- * timeout. The client then skips that node until it responds or its connection closes.
+ * One round of requests that together take a snapshot of the cluster, such as all groups or all
+ * transactions. An unresponsive node delays the round by one timeout. This and later rounds then
+ * skip that node until it responds or its connection closes.
  */
 export class NodeRound {
   readonly client: ClusterClient
@@ -29,6 +30,7 @@ export class NodeRound {
     overdueByClient.set(client, this.#overdue)
   }
 
+  /** The nodes that did not respond in this round. */
   get silent(): number[] {
     return [...this.#unresponsive].toSorted((a, b) => a - b)
   }

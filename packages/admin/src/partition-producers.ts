@@ -12,7 +12,10 @@ import { retryUnlessSuccess } from './client.ts'
 import { byPartition, byTopic, partitionsOfTopics } from './partitions.ts'
 import { findTransaction, listTransactions, requireVersion } from './transactions.ts'
 
-/** An abort marker must carry these epochs to be accepted. */
+/**
+ * The partition and producer to write an abort marker for. The leader accepts the marker only with
+ * these epochs.
+ */
 export interface MarkerTarget extends AssignedPartition, ProducerIdAndEpoch {
   /** The epoch in the producer's last marker, or −1 if it has none. */
   readonly coordinatorEpoch: number

@@ -8,7 +8,10 @@ import { describeQuorum } from './quorum.ts'
 
 /** Without a quorum, DescribeQuorum gets no response, and the report must not wait for one. */
 const timeoutMs = 1500
-/** A running voter fetches twice a second. */
+/**
+ * A voter that has not fetched for this long counts as missing. A running voter fetches twice a
+ * second.
+ */
 const fetchGapMsMax = 3000
 
 export interface QuorumHealth extends QuorumSnapshot {

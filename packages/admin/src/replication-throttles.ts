@@ -120,8 +120,9 @@ export async function clearThrottles(
 }
 
 /**
- * Removes the throttle of these topics. Rates apply to all reassignments on a broker, so the
- * throttle stays while any is in progress.
+ * Removes the throttle of these topics. Rates apply to all reassignments on a broker, so while any
+ * is in progress, nothing is removed and the result is `stays`. `none` means that the topics were
+ * not throttled.
  */
 export async function releaseThrottle(
   client: ClusterClient,
@@ -145,7 +146,11 @@ export async function setLogDirThrottle(
   requireThrottleChange(verb, await alterBrokerConfigs(client, ids, [change]))
 }
 
-/** Removes that limit from those of the brokers, by default all, that have no move in progress. */
+/**
+ * Removes the throttle on log directory moves from each of these brokers (by default, all) that has
+ * no move in progress. Returns `stays` if a broker still needs its throttle, and `none` if none was
+ * set.
+ */
 export async function releaseLogDirThrottle(
   client: ClusterClient,
   ids: readonly number[] | null = null,

@@ -1,6 +1,7 @@
 /**
- * The offsets of share groups. All records before the start offset are complete, and later ones may
- * be too.
+ * Reads and changes the offsets of share groups. Every record before the start offset has been
+ * acknowledged or archived. Later records may have been too, because they are acknowledged
+ * individually.
  */
 import type { AssignedPartition, ClusterClient, KafkaConnection } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'

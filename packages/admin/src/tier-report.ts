@@ -46,6 +46,8 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
     inherited,
     location,
     recoveryPointTargetMs,
+    // The recovery point is that of disaster recovery (RPO): the age of the oldest change that a
+    // restore from the bucket would lose.
     recoveryPointAgeMs: tiered.some(each => each.pendingAgeMs === null)
       ? null
       : Math.max(...reports.map(({ tier }) => recoveryPointAgeMs(tier))),
@@ -53,6 +55,7 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
     failures: reports.flatMap(({ nodeId, tier }) =>
       tier.failures.map(each => ({ nodeId, ...each })),
     ),
+    // `silent` brokers did not respond, and `unable` ones do not support DescribeNode.
     unavailableNodes: [...described.silent, ...described.unable],
   }
 }

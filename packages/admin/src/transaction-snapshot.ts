@@ -108,8 +108,8 @@ export async function describeLeaderProducers(
 }
 
 /**
- * ListTransactions silently omits unauthorized ids. Only a wildcard ACL permits describing an
- * unused name, so this probe shows whether the list is complete.
+ * True if the user may describe every transactional id. ListTransactions silently omits
+ * unauthorized ids, so this describes an id that nobody uses, which only a wildcard ACL permits.
  */
 async function mayDescribeAnyId({ client }: NodeRound): Promise<boolean> {
   const request = { transactionalIds: ['__any_transactional_id'] }
@@ -135,17 +135,17 @@ export interface BlockingTransaction {
 }
 
 /**
- * Finds the open transactions on these topics. Partitions are queried both before and after the
- * coordinators, so that a transaction that starts or ends in between is not mistaken for a hanging
- * one.
+ * Finds the open transactions on these topics, and returns them in `holds`. Partitions are queried
+ * both before and after the coordinators, so that a transaction that starts or ends in between is
+ * not mistaken for a hanging one.
  */
 export async function findBlockingTransactions(
   round: NodeRound,
   topics: Metadata['topics'],
 ): Promise<TransactionsSnapshot & { readonly holds: readonly BlockingTransaction[] }> {
   const partitions = [...partitionsWithLeaders(topics).values()]
-  // Fetch the end first, so that a partition without transactions never shows a last stable offset
-  // below it.
+  // Fetch the high watermarks before the last stable offsets. In the other order, a record written
+  // in between would make a partition without transactions look blocked.
   const ends = await logBounds(round, partitions, 'end')
   const stableOffsets = await logBounds(round, partitions, 'stable')
   const blocked = partitions.filter(

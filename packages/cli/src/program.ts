@@ -65,8 +65,8 @@ const commands: readonly CommandDefinition[] = [
 ]
 
 /**
- * Registers only the command `wanted` if it exists, because registering all of them takes longer
- * than running some.
+ * Builds the command parser. If `wanted` names a command, only that command is registered, because
+ * registering all of them takes longer than some commands take to run.
  */
 export function buildProgram(wanted = ''): Command {
   const program = new Command('trimaran')
@@ -80,6 +80,7 @@ export function buildProgram(wanted = ''): Command {
   return program
 }
 
+/** Lets the container image's entry point run CLI commands without importing this package. */
 const commandLine: CommandLine = {
   run: args => run(['node', 'trimaran', ...args]),
   hasCommand: name => buildProgram().commands.some(command => command.name() === name),

@@ -81,7 +81,8 @@ export async function clusterFor(
       `notice: there is no ZooKeeper; connecting to ${bootstrapServers}. Use --bootstrap-server for other brokers.\n`,
     )
   }
-  // Startup scripts create users before they start the broker, and would only see a timeout.
+  // With ZooKeeper, startup scripts could create SCRAM users before starting the broker. Here that
+  // would only time out, so explain the alternative.
   const createsUser =
     options.has('zookeeper') && context.args.some(arg => /SCRAM-SHA-\d+=/.test(arg))
   if (createsUser && found === '' && local === null)
@@ -124,8 +125,8 @@ export function readText(path: string): string {
 }
 
 /**
- * Kafka's clients retry for a minute. Scripts that start a broker and use it immediately rely on
- * that.
+ * How long to wait for a broker. Kafka's clients retry for a minute, and scripts that start a
+ * broker and use it immediately rely on that.
  */
 const connectWaitMs = 60_000
 const backoffMs = 100

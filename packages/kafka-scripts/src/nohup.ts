@@ -1,6 +1,6 @@
 /**
- * Node resets the ignored SIGHUP that `nohup` sets up, so the shell wrapper detects it first and
- * sets this variable.
+ * Set if the script runs under `nohup`. `nohup` makes a process ignore SIGHUP, but Node resets that
+ * at startup, so the shell wrapper detects it before starting Node and sets this variable.
  */
 const variable = 'TRIMARAN_SCRIPT_NOHUP'
 

@@ -165,5 +165,8 @@ function filesIn(path: string): string[] {
   }
 }
 
-/** Returns the start time of a process in clock ticks, or an empty string without /proc. */
+/**
+ * Returns the start time of a process in clock ticks (`starttime` in /proc/PID/stat), or an empty
+ * string without /proc.
+ */
 const processStartTime = (pid: number): string => processFields(pid)[19] ?? ''

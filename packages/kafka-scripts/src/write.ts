@@ -47,9 +47,11 @@ function writeSamples(directory: string): void {
 }
 
 /**
- * Returns the shell wrapper of a script. A Homebrew or nvm upgrade can remove the current Node, and
- * `npx` can clear the cache that holds Trimaran, so the wrapper falls back to the enclosing project
- * and the PATH. It never runs npm, which would install any package with this name.
+ * Returns the shell wrapper of a script. It runs the current Node and Trimaran by absolute path,
+ * but a Homebrew or nvm upgrade can remove that Node, and `npx` can clear the cache that holds
+ * Trimaran. The wrapper then falls back to `node_modules/.bin/trimaran` in an ancestor directory of
+ * the script, and finally to the PATH. It never runs npm, which would install whatever package is
+ * published as `trimaran`.
  */
 function wrapper(name: string): string {
   const program = resolve(process.argv[1] ?? '')

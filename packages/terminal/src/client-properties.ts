@@ -38,7 +38,10 @@ export const withAbsolutePaths = (
     }),
   )
 
-/** Java clients have none of these keys. */
+/**
+ * Matches a key that only librdkafka uses, which identifies a file as a librdkafka config instead
+ * of a Java one.
+ */
 const librdkafkaKey =
   /^[ \t]*(?:sasl\.(?:username|password|mechanisms|oauthbearer\.client\.(?:id|secret))|ssl\.(?:ca|key|certificate)\.(?:location|pem)|metadata\.broker\.list)[ \t]*=/m
 const credentialLine =
@@ -46,11 +49,13 @@ const credentialLine =
 
 function readProperties(file: string): ClientProperties {
   const text = readText(file)
-  // librdkafka files have no escapes. Other values keep Java's, which inline PEM text needs.
+  // librdkafka files have no escape sequences, so backslashes in their credentials are literal.
+  // Other values are still parsed with Java's escapes, which inline PEM text needs.
   const escaped = librdkafkaKey.test(text)
     ? text.replaceAll(credentialLine, line => line.replaceAll('\\', '\\\\'))
     : text
-  // Security properties are resolved on use, so that a saved context holds no resolved secret.
+  // Resolve config provider references such as `${env:NAME}`, except in security properties. Those
+  // are resolved on use, so that a saved context never stores a resolved secret.
   return resolveClientProperties(
     parseProperties(escaped),
     key => !isSecurityOrRegistryProperty(key) && !key.startsWith('listener.name.'),
@@ -92,7 +97,10 @@ export function keysText(keys: readonly string[]): string {
   return [...new Set(shown)].join(', ')
 }
 
-/** The security properties that the client applies, or that restrict nothing. */
+/**
+ * The security properties that cause no warning: the client either applies them, or can ignore them
+ * without weakening security.
+ */
 const recognizedKeys: readonly RegExp[] = [
   /^config\.providers(?:\.|$)/,
   /^security\.(?:protocol|providers|inter\.broker\.protocol)$/,

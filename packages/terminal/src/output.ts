@@ -98,7 +98,7 @@ export function ago(timestampMs: number, nowMs: number): string {
 /** Returns an error's message, with a CLI-specific hint for known client errors. */
 export function formatErrorMessage(error: unknown): string {
   if (!(error instanceof Error)) return printableLines(String(error))
-  // `instanceof ClientError` would make every command load the client.
+  // Check for the field, because `instanceof ClientError` would make every command load the client.
   const { problem } = error as Partial<ClientError>
   const advice = problem === undefined ? null : adviceFor(problem)
   return printableLines(advice === null ? error.message : `${error.message} ${advice}`)

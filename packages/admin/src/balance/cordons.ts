@@ -15,7 +15,10 @@ const cordonKey = 'cordoned.log.dirs'
 const appendOperation = 2
 const rejectionCodes: readonly number[] = [errorCodes.INVALID_REQUEST, errorCodes.INVALID_CONFIG]
 
-/** `dynamic` is null if the broker has no dynamic value. */
+/**
+ * Returns the entries of `cordoned.log.dirs` in the dynamic config and in server.properties.
+ * `dynamic` is null if the broker has no dynamic value.
+ */
 async function readCordon(client: ClusterClient, id: number) {
   const results = await describeConfigs(await client.broker(id), [brokerResource(`${id}`)], {
     keys: [cordonKey],
@@ -32,8 +35,8 @@ async function readCordon(client: ClusterClient, id: number) {
 }
 
 /**
- * Null removes the dynamic value. Returns the reason if the cluster rejects the change, as Kafka
- * before 4.3 and older Trimaran releases do.
+ * Sets the brokers' dynamic `cordoned.log.dirs`, or removes it if `entries` is null. Returns the
+ * reason if the cluster rejects the change, as Kafka before 4.3 and older Trimaran releases do.
  */
 export async function writeCordon(
   client: ClusterClient,
@@ -86,7 +89,11 @@ export async function uncordonBroker(
   return (await writeCordon(client, [id], existing)) === null ? 'kept' : 'unsupported'
 }
 
-/** Only a broker describes its own configs, but any broker validates appending `*` to them. */
+/**
+ * True if a broker that is down may have specific paths cordoned. Only the broker itself can
+ * describe its configs, so this validates appending `*` through another broker. That is rejected if
+ * the value already lists paths.
+ */
 async function mayHavePathCordon(client: ClusterClient, id: number): Promise<boolean> {
   const configs = [{ name: cordonKey, value: '*', configOperation: appendOperation }]
   const { responses } = await client.request(apis.incrementalAlterConfigs, {
@@ -97,7 +104,10 @@ async function mayHavePathCordon(client: ClusterClient, id: number): Promise<boo
   return responses.some(({ errorCode }) => errorCode !== errorCodes.NONE)
 }
 
-/** Changes one directory of a running broker. Returns the reason if the cluster rejects that. */
+/**
+ * Cordons or uncordons one directory of a running broker. Returns the reason if the cluster rejects
+ * the change.
+ */
 export async function setLogDirCordon(
   client: ClusterClient,
   broker: BrokerLayout,

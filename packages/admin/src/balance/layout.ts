@@ -54,7 +54,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
     )
   const partitions = await readPartitions(client, null, sizes)
   // Metadata omits topics that the user may not describe, so a node that hosts only such topics
-  // would appear empty.
+  // would appear empty. Requesting them by name throws an authorization error instead.
   const visibleTopics = new Set(partitions.map(({ topic }) => topic))
   const hiddenTopics = new Set(
     stored.map(({ topic }) => topic).filter(topic => !visibleTopics.has(topic)),
@@ -85,7 +85,10 @@ export const isCordoned = (directories: readonly LogDir[]): boolean =>
 export const availableBytesOf = ({ freeBytes, totalBytes }: LogDir): number =>
   freeBytes === null ? Infinity : freeBytes - Math.min(reservedBytesMax, (totalBytes ?? 0) / 8)
 
-/** The result is negative only if every directory that accepts replicas is full. */
+/**
+ * Sums the space available for new replicas. The result is negative only if every directory that
+ * accepts replicas is full.
+ */
 function computeAvailableBytes(directories: readonly LogDir[]): number {
   const all = directories.filter(acceptsReplicas).map(availableBytesOf)
   const withSpace = all.filter(bytes => bytes >= 0)

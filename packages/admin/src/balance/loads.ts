@@ -45,7 +45,10 @@ const choicesMax = 48
  * brokers in different racks.
  */
 const candidatesMax = 128
-/** A prime stride visits each item of a range once, and spreads the first visits over all sizes. */
+/**
+ * The step with which candidate items are sampled. Because it is prime, stepping modulo the length
+ * of a range visits each item once, and spreads the first visits over all sizes.
+ */
 const stride = 1_000_003
 
 /**

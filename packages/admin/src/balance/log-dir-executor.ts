@@ -15,10 +15,16 @@ import type { MoveOptions } from './plan-executor.ts'
 
 const pollIntervalMsMin = 50
 const pollIntervalMsMax = 1000
-/** A broker that has just restarted may not list a replica or its move yet. */
+/**
+ * How long a move may be missing from DescribeLogDirs before it counts as ended. A broker that has
+ * just restarted may not list a replica or its move yet.
+ */
 const missingMsMax = 5000
 
-/** Afterwards removes the throttle of `nodeIds`, including one left by an interrupted run. */
+/**
+ * Starts the moves and waits for them. Afterwards removes the throttle of `nodeIds`, including one
+ * left by an interrupted run.
+ */
 export async function executeLogDirMoves(
   client: ClusterClient,
   nodeIds: readonly number[],
@@ -30,7 +36,7 @@ export async function executeLogDirMoves(
     await requestLogDirMoves(client, moves)
     await waitForMoves(client, moves, onProgress)
   } catch (error) {
-    // After a connection error this would fail too, and the next run removes the throttle.
+    // After a connection error, removing the throttle would fail too, so leave it to the next run.
     if (error instanceof CliError) await releaseLogDirThrottle(client, nodeIds)
     throw error
   }

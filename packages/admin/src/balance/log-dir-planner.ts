@@ -41,7 +41,10 @@ function transfer(replica: LogDirMove, source: Disk, target: Disk): void {
   target.availableBytes -= bytesNeeded(target, replica)
 }
 
-/** A replica that is being moved counts for its destination. */
+/**
+ * Builds the planner's model of each log directory. A replica that is being moved counts toward its
+ * destination.
+ */
 function toDisks({ id, logDirs }: Node): Disk[] {
   const byPath = Map.groupBy(locateReplicas(new Map([[id, logDirs]])).values(), ({ to }) => to)
   const hasCapacities = logDirs.filter(acceptsReplicas).every(({ totalBytes }) => totalBytes)
@@ -59,7 +62,10 @@ function toDisks({ id, logDirs }: Node): Disk[] {
   })
 }
 
-/** Includes the moves in progress. One whose `to` equals its `from` is to be cancelled. */
+/**
+ * Returns the moves that put each replica in its planned directory, including the moves already in
+ * progress. A move whose `to` equals its `from` cancels one in progress.
+ */
 const toMoves = (disks: readonly Disk[]): LogDirMove[] =>
   disks.flatMap(({ path, replicas }) =>
     [...replicas].flatMap(({ topic, partition, nodeId, from, to, sizeBytes }) =>
@@ -121,7 +127,10 @@ export function planLogDirDrain(node: Node, path: string): LogDirMove[] {
   return toMoves(disks).filter(move => move.from === path || affected.has(toPartitionName(move)))
 }
 
-/** Predicts the directories: a broker puts a new replica in the one with the fewest replicas. */
+/**
+ * Predicts a node's log directories after the reassignments in `moves`. A broker puts each new
+ * replica in the directory with the fewest replicas.
+ */
 export function logDirsAfter({ id, logDirs }: Node, moves: readonly PlannedMove[]): LogDir[] {
   const leaving = new Set(moves.filter(each => !each.replicas.includes(id)).map(toPartitionName))
   const hosted = new Set(logDirs.flatMap(({ replicas }) => replicas.map(toPartitionName)))

@@ -28,6 +28,7 @@ export interface PlanInput {
 }
 
 export interface PlannedMove extends SizedPartition {
+  /** The replicas before the move. `replicas` is the target assignment. */
   readonly from: readonly number[]
 }
 
@@ -72,7 +73,10 @@ class Plan {
   readonly #leaving: readonly number[]
   readonly #targets: readonly number[]
   readonly #racks: ReadonlyMap<number, string | null>
-  /** Removing a replica does not add free space here, because the removal may happen last. */
+  /**
+   * The free space of each target broker. Moving a replica off a broker does not increase it,
+   * because that replica may be deleted only after the new ones have been copied.
+   */
   readonly #freeBytes: Map<number, number>
   readonly #loads: Loads<PlanEntry>
 

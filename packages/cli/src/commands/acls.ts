@@ -97,6 +97,7 @@ interface RemoveOptions extends FilterOptions {
   readonly recoveryLockdown?: boolean
 }
 
+/** `--recovery-lockdown` selects the deny-all ACLs that `quorum recover` adds. */
 async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilter[]> {
   const filters = buildFilters(options)
   if (options.recoveryLockdown !== true) return filters
@@ -105,7 +106,10 @@ async function filtersToRemove(options: RemoveOptions): Promise<readonly AclFilt
   return (await import('@trimaran/server/recovery/recovery-lockdown')).lockdownAcls
 }
 
-/** Deleting even an ALLOW can grant access: a resource without ACLs may be open to everybody. */
+/**
+ * Warns about resources that would be left without ACLs. With `allow.everyone.if.no.acl.found`,
+ * such a resource is open to all users, so deleting even an ALLOW can grant access.
+ */
 async function warnAboutOpenResources(
   client: ClusterClient,
   deleted: readonly Acl[],

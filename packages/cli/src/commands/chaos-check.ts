@@ -4,7 +4,10 @@ import { exitCodes } from '@trimaran/common/tool'
 import { verdictLines } from './chaos-report.ts'
 import { printJson, printLine } from '@trimaran/terminal/output'
 
-/** Checks a history recorded by `chaos run` or any other client for violated guarantees. */
+/**
+ * Checks a history (a log of client operations and their results) for violated guarantees. It may
+ * come from `chaos run` or any other client. `verdict.kept` is true if the check passed.
+ */
 export async function check(
   file: string,
   options: { readonly countAcks1?: boolean; readonly json?: boolean },

@@ -58,11 +58,14 @@ export interface ChaosCluster {
   readonly bootstrapServers: string
   readonly security?: ClientSecurity
   readonly target: Target
-  /** The command that enables disk faults, if only a setting is missing. */
+  /**
+   * The command that starts this cluster with disk fault injection enabled (`test.faults=true`). It
+   * is suggested if a scenario needs disk faults.
+   */
   readonly diskFaultsHint?: string
   /** Starts or resumes nodes that were down or paused before the run. */
   readonly prepare?: () => Promise<void>
-  /** Restores a node synchronously, for use when the process must exit immediately. */
+  /** Restarts or resumes a node synchronously, for use when this process must exit immediately. */
   readonly rescue?: Rescue
   /**
    * Deletes the run's data, or keeps it after a failure and returns lines that give its location.
@@ -88,8 +91,9 @@ const temporaryDefaults = { nodes: 3, port: 29_092 }
 
 /**
  * With --scenario, the run uses a temporary cluster unless another is specified explicitly, because
- * scripts rely on it being harmless. Without options it uses the local cluster, which is what
- * someone who has just started one expects.
+ * scripts rely on that form never injecting faults into an existing cluster. Without options, the
+ * run uses the cluster running in this directory, which is what someone who has just started one
+ * expects.
  */
 export async function selectCluster(
   options: ChaosClusterOptions,
@@ -144,8 +148,8 @@ function requireOneCluster(options: ChaosClusterOptions): void {
 }
 
 /**
- * Runs before any cluster is contacted. A run may never destroy files that it did not create,
- * whatever the options.
+ * Rejects a scenario that destroys data files, unless it runs on a temporary cluster: a run must
+ * never destroy files that it did not create. This check precedes any contact with a cluster.
  */
 function rejectDestructiveScenario(
   { here, dir, bootstrapServer }: ChaosClusterOptions,
@@ -163,6 +167,7 @@ function announce({ print }: RunContext, description: string, bootstrapServers: 
   print(`          ${dim(bootstrapServers)}`)
 }
 
+/** An external cluster, whose faults are injected by user-supplied commands (hooks). */
 async function hookCluster(
   bootstrapServers: string,
   options: ChaosClusterOptions,
@@ -286,6 +291,9 @@ async function temporaryCluster(
   const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
   if (options.commandConfig !== undefined || (options.commandProperty?.length ?? 0) > 0)
     print('--command-config and -X have no effect on a temporary cluster, which is not secured.')
+  // A scenario `needs` its required faults and `wants` its optional ones. A fault's mechanism is
+  // how it is injected, for example through a network `proxy`, an HTTP `route` on the node, or by
+  // changing the node's `files`.
   const mechanisms = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(mechanismOf)
   const logDirs = options.logDirs ?? scenario.logDirs ?? 1
   if (logDirs < 2 && scenario.needs.filter(isFault).map(mechanismOf).includes('logDirs'))

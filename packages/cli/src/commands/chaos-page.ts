@@ -24,13 +24,17 @@ export interface CompletedRun {
   readonly sinceMs: number
 }
 
-/** The cluster must still be running, because the journals are fetched from its nodes. */
+/**
+ * Writes the report to `path`. The cluster must still be running, because the event journals are
+ * fetched from its nodes.
+ */
 export async function writeReport(path: string, run: CompletedRun): Promise<void> {
   const { scenario, seed, chaosCluster, verdict, sinceMs } = run
   const { events, notes } = await fetchJournal(run)
   const report = renderReport({
     title: `Chaos run ${scenario.name}, seed ${seed}`,
     ...formatHeadline(verdict, run.countLeaderAcks),
+    // `words` is the scenario's description.
     paragraphs: [`${capital(scenario.words)}.`, ...notes],
     figures: summaryMetrics(verdict),
     tables: reportTables(verdict),
@@ -63,6 +67,10 @@ async function fetchJournal({
   }
 }
 
+/**
+ * Returns the figures at the top of the report: a label, a value, and optionally whether the value
+ * is a failure. `silence…Ms` is how long no record was acknowledged after a fault.
+ */
 function summaryMetrics({
   records,
   lost,

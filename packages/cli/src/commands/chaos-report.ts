@@ -51,8 +51,8 @@ export function verdictLines(
 }
 
 /**
- * Records acknowledged with acks=1 have no durability guarantee, so their loss is only checked on
- * request.
+ * Notes how many records were not checked for loss. `leaderOnly` counts those acknowledged with
+ * acks=1, which have no durability guarantee and are checked only with `--count-acks-1`.
  */
 const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): string =>
   leaderOnly === 0 || countLeaderAcks
@@ -61,6 +61,10 @@ const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): str
         ` (${count(leaderOnly, 'record')} acknowledged with acks=1 not checked; use --count-acks-1 to include them)`,
       )
 
+/**
+ * Returns the first line of the verdict. `kept` is true if all guarantees held, `evidence` has
+ * examples of violations, and `doubts` are the reasons why the result is inconclusive.
+ */
 export function formatHeadline(
   { kept, evidence, doubts, records }: Verdict,
   countLeaderAcks: boolean,
@@ -101,7 +105,10 @@ function transactionLines(verdict: Verdict): string[] {
   ]
 }
 
-/** `chaos run` names its groups after the topic, with the group type as a suffix. */
+/**
+ * Returns a line per consumer group. `chaos run` names its groups after the topic, with the group
+ * type as a suffix, and only that suffix is shown.
+ */
 const groupLines = ({ groups }: Verdict): string[] =>
   groups.map(({ group, generations, delivered, confirmed }) => {
     const label = /^chaos-.*-(classic|consumer|share)$/.exec(group)?.[1] ?? printable(group)
@@ -134,6 +141,9 @@ function compactionLines({ compaction }: Verdict): string[] {
   return [`  compacted     ${count(topics, 'topic')}, ${count(keys, 'key')} checked; ${work}`]
 }
 
+/**
+ * Reports unavailability: `silenceMs` is the longest time without an acknowledgement after a fault.
+ */
 function progressLines({ progress }: Verdict): string[] {
   if (progress.faults === 0) return []
   const { faults, silenceMedianMs, silenceMaxMs, each } = progress
@@ -161,6 +171,7 @@ function faultLines(faultResults: readonly FaultCost[]): string[] {
   })
 }
 
+/** Reports the longest time that a consumer lagged behind a record known to exist. */
 function stalestReadLines({ stalest }: Verdict): string[] {
   if (stalest === null) return []
   const { lagMs, process, partition } = stalest

@@ -55,11 +55,17 @@ export interface ChaosRunOptions extends ChaosClusterOptions {
  */
 const historyEntriesMax = 6_000_000
 
-/** Omits compacted topics, whose replicas take several times longer to rejoin the ISR. */
+/**
+ * The scenario without `--scenario`: leader-kill without compacted topics, whose replicas take
+ * several times longer to rejoin the ISR.
+ */
 const defaultScenario: Scenario = { ...leaderKill, compacts: false }
 /** A run without options is a short demo; a run with --scenario is a full test. */
 const defaultSeconds = { demonstration: 20, test: 60 }
-/** On a slow machine, a single round could otherwise use up the whole demo. */
+/**
+ * The minimum number of rounds (repetitions of the scenario's faults) in a demo. On a slow machine,
+ * a single round could otherwise use up the whole duration.
+ */
 const demonstrationRoundsMin = 3
 
 const isDemonstration = ({ scenario, duration }: ChaosRunOptions): boolean =>
@@ -106,6 +112,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
       await chaosCluster.prepare?.()
       const cluster = chaosCluster
       await progress.waitFor("the run's topics", () => createLoadTopics(cluster, topics))
+      // The topics now exist. Until the verdict passes (`kept`), any exit keeps them for debugging.
       outcome = 'failed'
       result = await executeRunWithGroups(options, print, {
         scenario,
@@ -152,6 +159,10 @@ function validateOptions(
     throw new UsageError('--transactions requires --acks all.')
 }
 
+/**
+ * Throws unless the cluster has enough nodes and supports (`target.can`) every fault that the
+ * scenario needs.
+ */
 function requireFaults(
   { name, needs, nodesMin = 1 }: Scenario,
   { target, diskFaultsHint }: ChaosCluster,
@@ -160,6 +171,7 @@ function requireFaults(
     throw new UsageError(`${name} needs at least ${nodesMin} nodes, not ${target.nodes.length}.`)
   const missing = needs.filter(capability => !target.can.has(capability))
   if (missing.length === 0) return
+  // Disk faults use the `route` mechanism: an HTTP endpoint that needs `test.faults=true`.
   const needsDiskFaults = missing.every(
     capability => isFault(capability) && mechanismOf(capability) === 'route',
   )
@@ -237,6 +249,7 @@ async function executeRun(
 ): Promise<RunResult> {
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
   const { bootstrapServers, security, target } = chaosCluster
+  // Wait until the cluster is healthy before starting the load.
   await progress.watch(target).healed()
   const file = new HistoryFile(path)
   const sinceMs = Date.now()
@@ -286,6 +299,7 @@ async function executeRun(
   const checked = judge(await readHistory(path), { countLeaderAcks })
   const verdict = {
     ...checked,
+    // `kept` means that the run passed, and `doubts` lists why it is inconclusive.
     kept: checked.kept && inconclusiveReasons.length === 0,
     doubts: [...new Set([...inconclusiveReasons, ...checked.doubts])],
   }

@@ -23,11 +23,13 @@ export class ChaosScreen implements Screen {
     this.#isLive = output.isTTY === true && process.env['TERM'] !== 'dumb'
   }
 
+  /** Prints a permanent line. */
   say(line: string): void {
     this.clear()
     this.#output.write(`${wrap(sanitize(line), columnsMax).join('\n')}\n`)
   }
 
+  /** Replaces the status line. */
   show(line: string): void {
     if (!this.#isLive) return this.say(line)
     // A wrapped line cannot be erased, so truncate it. Keep the end, which says what the run is

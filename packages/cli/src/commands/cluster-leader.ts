@@ -18,7 +18,10 @@ interface PartitionSelector {
   readonly partition: number | null
 }
 
-/** Even if its connections are not refused, a dead node is fenced after the 9 s session timeout. */
+/**
+ * How long to wait for a new leader. A killed node is normally detected by its refused connections,
+ * and at the latest by the 9 s broker session timeout.
+ */
 const failoverTimeoutMs = 20_000
 const pollIntervalMs = 100
 /** Print a progress message if the failover takes longer than this. */
@@ -59,7 +62,10 @@ function parsePartitionSelector(text: string): PartitionSelector {
   return { topic, partition: partition === undefined ? null : Number(partition) }
 }
 
-/** Counts offsets, so the result includes compacted records and transaction markers. */
+/**
+ * Estimates the record count from the offset range, which also includes transaction markers and
+ * records removed by compaction.
+ */
 const recordCount = (
   { logStartOffset, highWatermark }: PartitionView,
   end = highWatermark,

@@ -25,6 +25,7 @@ interface Line {
 
 /** Containers are polled less often because each poll spawns a process. */
 const pollIntervalMs = { files: 200, containers: 1000 }
+/** The numeric levels in the JSON log. */
 const levels = { warn: 40, error: 50 }
 
 /** Prints the nodes' logs, merged in timestamp order. */

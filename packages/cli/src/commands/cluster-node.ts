@@ -111,6 +111,9 @@ async function waitUntilCaughtUp(cluster: ManagedCluster, id: number): Promise<v
   }
 }
 
+/**
+ * Lists what the node is still waiting for (`waitsFor`) before it is ready. Empty once it is ready.
+ */
 function pendingConditions(view: ClusterView, id: number): readonly string[] {
   const node = view.nodes.find(each => each.id === id)
   if (node === undefined || node.state === 'unresponsive') return ['its HTTP port to respond']
@@ -131,6 +134,7 @@ async function warnAboutImpact(cluster: ManagedCluster, id: number): Promise<voi
   // Stopping the only node obviously stops the cluster, so no warning is needed.
   if (cluster.nodes.length === 1) return
   const { quorum, topics } = await fetchView(cluster)
+  // `answering` lists the voters that respond, and `canDecide` is true if the quorum is available.
   const remaining = quorum.answering.filter(voter => voter !== id)
   const impacts: string[] = []
   if (quorum.canDecide && remaining.length * 2 <= quorum.voters.length) {

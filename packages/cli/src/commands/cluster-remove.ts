@@ -112,7 +112,10 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
   })
 }
 
-/** Omits `--command-property`, which may contain a password. */
+/**
+ * Returns the connection flags to append to suggested commands. Omits `--command-property`, which
+ * may contain a password.
+ */
 function connectionFlagsFor(
   options: RemoveOptions,
   local: LocalNodes | null,
@@ -125,6 +128,10 @@ function connectionFlagsFor(
   return options.bootstrapServer === undefined ? config : ` -b ${shellWord(servers)}${config}`
 }
 
+/**
+ * Lists the nodes' quarantined records: data that a node moved to `*-stray` directories instead of
+ * deleting it.
+ */
 function showQuarantined({ ids, print }: Removal, { directory }: LocalNodes): void {
   const directories = ids.flatMap(id => listUnrestoredStrays(nodeDirectory(directory, id)))
   if (directories.length === 0) return
@@ -209,6 +216,7 @@ function reportDryRun(
   return { isDrained }
 }
 
+/** In the result, which `--json` prints, `gone` lists the nodes that were unregistered. */
 async function remove(removal: Removal, layout: Layout, local: LocalNodes | null) {
   const { client, ids, options, print } = removal
   const movedPartitions = await drain(removal, layout)
@@ -232,8 +240,9 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
 }
 
 /**
- * Repeats until the nodes are empty, because an explicit replica assignment can use even a cordoned
- * node.
+ * Cordons the nodes, moves their replicas away, and returns the number of moved partitions. Repeats
+ * until the nodes are empty, because a topic created meanwhile with an explicit replica assignment
+ * can use even a cordoned node.
  */
 async function drain(
   { client, ids, options, connectionFlags }: Removal,
@@ -286,7 +295,10 @@ async function unregisterStopped({ client, ids, options, print }: Removal): Prom
   return unregistered
 }
 
-/** Returns the directories that were kept because they may hold the only copy of some records. */
+/**
+ * Stops and unregisters nodes of a local cluster, and deletes their data. Returns the directories
+ * that were kept because they may hold the only copy of some records.
+ */
 async function deleteLocal(
   { client, ids, print }: Removal,
   { brokers }: Layout,

@@ -82,6 +82,7 @@ async function show(
     const view = await fetchStatus()
     if (options.json === true) printJson(view)
     else printLine(draw(view, cluster).join('\n'))
+    // `well` means that no health rule found a problem.
     if (options.check === true && view.health.rule !== 'well') process.exitCode = exitCodes.partly
     return
   }
@@ -115,7 +116,10 @@ function fitToWindow(lines: readonly string[]): readonly string[] {
   return [...lines.slice(0, height - 1), dim(`… ${count(lines.length - height + 1, 'line')} more`)]
 }
 
-/** Returns the commands that restore quarantined records. */
+/**
+ * Returns the commands that restore quarantined records, which a node moved to a `*-stray`
+ * directory instead of deleting them.
+ */
 function restoreCommands({ nodes }: ClusterView, cluster: AnyCluster): readonly string[] {
   if (isRemote(cluster))
     return [`trimaran strays restore DATA_DIRECTORY -b ${cluster.bootstrapServer}`]
@@ -137,6 +141,7 @@ const stateText = (state: NodeView['state']): Cell =>
 /** A node's final error message is truncated to this length. The full text is in its log. */
 const lastErrorLengthMax = 60
 
+/** `lastWords` is the fatal error that terminated the node. */
 function lastErrorText({ lastWords }: NodeView): string {
   const [line = ''] = (lastWords ?? '').split('\n')
   return line.length > lastErrorLengthMax ? `${line.slice(0, lastErrorLengthMax - 1)}…` : line

@@ -20,6 +20,7 @@ import {
 } from '@trimaran/admin/configs'
 import { reportOutcomes } from './outcomes.ts'
 
+/** Labels for the ConfigSource values of DescribeConfigs. */
 const sources: Readonly<Record<number, string>> = {
   1: 'topic',
   2: 'broker',
@@ -32,7 +33,7 @@ const sources: Readonly<Record<number, string>> = {
 const dynamicSources = new Set([1, 2, 3, 8])
 
 function parseResource(kind: string, name: string): Resource {
-  // The plurals are Kafka's --entity-type.
+  // Also accept the plural forms, which kafka-configs.sh uses for --entity-type.
   if (kind === 'topic' || kind === 'topics') return topicResource(name)
   if (kind === 'broker' || kind === 'brokers') return brokerResource(name === 'default' ? '' : name)
   if (kind === 'group' || kind === 'groups') return groupResource(name)

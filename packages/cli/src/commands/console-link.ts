@@ -1,5 +1,6 @@
 /**
- * Creates login links for a node's console. Read access to the node's key file is the credential.
+ * Creates login links for a node's web console. A link's login code is derived from a key file in
+ * the node's data directory, so only a user who can read that file can create one.
  */
 import { join } from 'node:path'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
@@ -71,6 +72,7 @@ export async function linkByConfig(file: string, url: string | undefined): Promi
     url ?? formatConsoleUrl(config.httpListener, scheme),
     config.dataDirectory,
   )
+  // A link carries its login code in the URL fragment. Without one, the key file was missing.
   if (!consoleConfig.hasKey || found.link.includes('#')) return found
   throw new CliError(
     `${keyFileOf(config.dataDirectory)} does not exist. Start the node first, and run this command in its working directory.`,

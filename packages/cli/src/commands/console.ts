@@ -32,7 +32,10 @@ interface Options extends ClientCommandOptions {
 
 /** The default port of CMAK (Kafka Manager), which this console can replace. */
 const defaultPort = 9000
-/** Any other option starts a standalone console instead of printing a link. */
+/**
+ * The options that apply when printing a login link for an existing console. Any other option
+ * starts a standalone console instead.
+ */
 const linkOptions = new Set(['config', 'dir', 'url', 'json'])
 
 export async function openConsole(options: Options, command: Command): Promise<void> {
@@ -78,6 +81,7 @@ function validateUrl(option: string, text: string): string {
   throw new UsageError(`${option} must begin with http:// or https://.`)
 }
 
+/** A link has a URL fragment only if it carries a one-time login code. */
 const linkAdvice = ({ link }: ConsoleLink): string =>
   link.includes('#')
     ? 'The link can be used once and expires in 12 hours.'

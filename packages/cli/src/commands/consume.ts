@@ -161,8 +161,9 @@ async function assignedSource(
   const { tail: count } = options
   const tailBatches =
     count === undefined ? [] : [await newestRecords(client, positions, { count, readCommitted })]
-  // An explicit offset that is out of range is an error. Otherwise reset to the nearest available
-  // offset.
+  // `whenGone` is the offset reset policy (`auto.offset.reset`): `to` is the reset target, and
+  // `tell` is called for each reset. It is not set for an explicit --offset, which fails if it is
+  // out of range.
   const whenGone = {
     to: start.kind === 'latest' ? latest : earliest,
     tell: printOffsetReset,

@@ -60,8 +60,9 @@ export async function alter(name: string, options: ContextOptions): Promise<void
 }
 
 /**
- * Copies the properties, so their file can be deleted afterwards. Keystores are only referenced by
- * path.
+ * Builds a context (a saved cluster connection) from the options. The client properties are copied
+ * into it, so the `--command-config` file can be deleted afterwards. Keystores are only referenced
+ * by path.
  */
 async function buildContext(options: ContextOptions, before?: Context): Promise<Context> {
   const explicit = commandLineProperties(options)

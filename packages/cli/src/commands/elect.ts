@@ -61,6 +61,8 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
     .flat()
     .filter(({ partition }) => options.partition === undefined || partition === options.partition)
   if (reports.length === 0) return true
+  // `why` explains the state of the partition, and `choice.means` says what an unclean election
+  // would keep and lose. `choice` is null if no replica can be elected.
   const lines = reports
     .slice(0, explainedPartitionsMax)
     .flatMap(({ why, choice }) =>

@@ -18,6 +18,7 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
   const { status, rule, why, conditions, unchecked } = view.health
   const total = count(view.topics.flatMap(topic => topic.partitions).length, 'partition')
   const uncheckedLines = unchecked.map(check => dim(`Not checked: ${check}.`))
+  // `well` means that no health rule found a problem.
   if (rule === 'well') {
     const reassigningCount = view.underReplicatedPartitions
     const summary = `${total}, ${reassigningCount === 0 ? 'every replica in sync' : `${reassigningCount} being reassigned`}`
@@ -43,7 +44,12 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
 }
 
 /**
- * Scripts match these headings. Any other condition is printed with the message of its health rule.
+ * Returns the headings of the health rules that have fixed wording, which users' scripts match. Any
+ * other condition is printed with the message of its rule.
+ *
+ * `writesRefused` means below min.insync.replicas, `quarantined` means that committed records exist
+ * only in a stray directory, and `fragile` means reduced redundancy, such as under-replicated
+ * partitions.
  */
 function buildHeadings(
   { nodes, quorum }: ViewWithHealth,

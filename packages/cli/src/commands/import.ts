@@ -15,7 +15,10 @@ interface ImportOptions {
   readonly json?: boolean
 }
 
-/** Nodes are imported independently, so the command cannot detect either mistake. */
+/**
+ * Warns against two mistakes that leave a node with stale data. Each node is imported separately,
+ * so the command cannot detect them.
+ */
 const staleImportAdvice =
   'If Kafka is restarted on any node, empty the new directories and import all nodes again.\n' +
   'Never import a node after the Trimaran cluster has first started; start it empty instead.'
@@ -27,7 +30,8 @@ export async function importNode(directories: string[], options: ImportOptions):
     overrides: Object.fromEntries(parseOverrides(options.override)),
     environment: process.env,
   })
-  // The default is in the working directory, where a broker's data could fill the root volume.
+  // Require explicit log directories. The default one is in the working directory, where a broker's
+  // data could fill the root volume.
   if (!['log.dirs', 'log.dir'].some(key => config.properties.has(key)))
     throw new UsageError('Name the target directories with --config or -o log.dirs=DIRECTORY.')
   const paths = directories.flatMap(list => splitList(list))

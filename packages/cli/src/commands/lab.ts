@@ -15,6 +15,10 @@ interface LabOptions {
   readonly rate: number
 }
 
+/**
+ * `trimaran lab`: runs a temporary cluster under load, with a web console from which the user
+ * injects faults.
+ */
 export async function runLab({ port, consolePort, rate }: LabOptions): Promise<void> {
   if (rate > recordsPerSecondMax)
     throw new UsageError(

@@ -19,7 +19,10 @@ import { describePartitions } from '@trimaran/admin/partitions'
 
 type ElectionBlocker = NonNullable<KnownReplica['electionBlocker']>
 
-/** The explanation is optional, so it must not delay the table for long. */
+/**
+ * The timeout of each request made here. Explanations only supplement a command's main output, so
+ * they must not delay it for long.
+ */
 const timeoutMs = 3000
 
 /**
@@ -121,6 +124,10 @@ async function nullIfUnavailable<T>(request: () => Promise<T>): Promise<T | null
   }
 }
 
+/**
+ * Like `fetchReplicas`, but adds each replica's election blocker: the reason, if its broker reports
+ * one, why it cannot become leader.
+ */
 async function fetchReplicasWithBlockers(
   broker: KafkaConnection,
   nodeId: number,

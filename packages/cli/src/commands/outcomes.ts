@@ -6,8 +6,9 @@ import { printJson, printLine, printNotice, red } from '@trimaran/terminal/outpu
 import type { ResponseStatus } from '@trimaran/admin/client'
 
 /**
- * Prints the result of each item, treating the error `toleratedErrorCode` as success. The exit code
- * distinguishes partial from complete failure.
+ * Prints the result of each item, treating `toleratedErrorCode` as success. `successPrefix`
+ * precedes the name of a successful item, as in "Created topic". The exit code distinguishes
+ * partial from complete failure.
  */
 export function reportOutcomes(
   json: boolean | undefined,

@@ -11,7 +11,7 @@ import { CliError, UsageError } from '@trimaran/common/tool'
  * startup time.
  */
 const { get } = process.getBuiltinModule('node:http')
-/** Nodes reject longer profiles. */
+/** The longest CPU profile that a node accepts a request for. */
 const profileSecondsMax = 120
 /**
  * The profile duration for a load limited by record count, whose duration is not known in advance.
@@ -27,7 +27,10 @@ export interface ProfileOptions {
   readonly warmUp?: number
 }
 
-/** Runs a load while profiling every node of the local cluster. Fails if either fails. */
+/**
+ * Runs a load test while profiling every node of the local cluster. Throws if the load test or a
+ * profile fails.
+ */
 export async function withProfiles<T>(options: ProfileOptions, load: () => Promise<T>): Promise<T> {
   const { profile } = options
   if (profile === undefined) return load()

@@ -43,8 +43,8 @@ interface RecoverOptions extends ClusterCommandOptions, PropertyOptions {
 }
 
 /**
- * A voter that knows a leader responds within milliseconds. A voter without a leader blocks the
- * request.
+ * The timeout for asking a voter for its leader. A voter that knows a leader responds within
+ * milliseconds, and one without a leader does not respond.
  */
 const probeTimeoutMs = 2000
 
@@ -155,8 +155,8 @@ async function planFromBestNode(local: LocalNodes, options: RecoverOptions): Pro
 }
 
 /**
- * Other nodes abandon their quorum in favor of a recovered one, so recovery would destroy a working
- * quorum.
+ * Throws if another voter is still in a working quorum. Nodes abandon their quorum in favor of a
+ * recovered one, so a recovery would destroy it.
  */
 async function requireNoLeader(voters: readonly Voter[], options: PropertyOptions): Promise<void> {
   const security = await securityFor(null, options)
@@ -215,6 +215,11 @@ function partitionsElsewhere({ survivor, identity: { nodeId } }: RecoveryPlan): 
     .toSorted()
 }
 
+/**
+ * `survivor` is the metadata that the surviving node has. `history` identifies the quorum that
+ * wrote it, `knownOffset` is the offset that the node is known to have had before, and `problem`
+ * describes any corruption of its metadata log.
+ */
 function toPlanJson(plan: RecoveryPlan) {
   const { identity, survivor, problem, knownOffset, rebuiltTopics, otherVoters } = plan
   const { history, lastEpoch, endOffset, image } = survivor
@@ -237,12 +242,19 @@ function toPlanJson(plan: RecoveryPlan) {
   }
 }
 
+/**
+ * Printed if the recovery adds deny-all ACLs (a lockdown) because ACL changes may have been lost.
+ */
 const lockdownLines = [
   'Access: with an authorizer, only super.users have access afterwards, because revocations may be lost.',
   '        initial.acls is not reapplied, and initial users are recreated only if they are in super.users.',
   `        Review the users and ACLs, and then run: ${liftLockdownCommand}`,
 ]
 
+/**
+ * Describes the effect on tiered storage. A tier is the set of objects that one cluster owns in the
+ * bucket. The recovered cluster gets a new tier, and can only read its earlier one.
+ */
 function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
   const { tier } = survivor.image
   const isEnabled = new Settings(place.properties).boolean('remote.log.storage.system.enable')

@@ -125,7 +125,10 @@ function printResult(
   }
 }
 
-/** An even number of voters tolerates no more failures than one voter fewer. */
+/**
+ * Says how many failures the quorum tolerates. For an even number of voters, also points out that
+ * one more voter would tolerate one more failure.
+ */
 function faultToleranceText(voterCount: number): string {
   const toleratedFailures = Math.floor((voterCount - 1) / 2)
   const tolerance = `${count(voterCount, 'voter')} can tolerate ${toleratedFailures === 0 ? 'no failures' : count(toleratedFailures, 'failure')}`

@@ -302,6 +302,7 @@ async function pollUntilComplete(
       process.stderr.write(`${waiting}\n`)
     }
     lastPrinted = waiting
+    // `elsewhere`: no reassignment is in progress, but the replicas differ from the target.
     const mayBeStale = progress.some(({ state }) => state === 'elsewhere')
     if (moving.length === 0 && (!mayBeStale || ++rechecks > rechecksMax)) return progress
     await sleep(pollIntervalMs)

@@ -24,6 +24,9 @@ export interface BrokerLoad {
   bytes: number
 }
 
+/**
+ * After this long without progress, the progress line says that the replicas are not catching up.
+ */
 const stalledMs = 60_000
 const signalExitCodes = { SIGINT: 130, SIGTERM: 143 } as const
 

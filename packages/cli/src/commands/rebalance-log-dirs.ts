@@ -77,7 +77,10 @@ function printPlan({ logDirs, logDirMoves: moves }: LogDirPlan, options: Options
   )
 }
 
-/** Also adds the moves to `partitions`, so that the report is a plan for `reassign --file`. */
+/**
+ * Returns the JSON report of a rebalance with its log directory moves. Those moves are also merged
+ * into `partitions` as `log_dirs`, so that the report is a valid plan for `reassign --file`.
+ */
 export function reportWithLogDirs(layout: Layout, moves: readonly PlannedMove[], plan: LogDirPlan) {
   const reassigned = new Map(moves.map(move => [toPartitionName(move), move]))
   const byPartition = Map.groupBy(plan.logDirMoves, toPartitionName)

@@ -56,6 +56,10 @@ export async function describeRemoteCluster(
   return { ...view, health }
 }
 
+/**
+ * In the result, `answering` lists the voters that respond, and `canDecide` is true if the quorum
+ * is available.
+ */
 function quorumView({ quorum, brokers, descriptions }: Responses, health: Health): QuorumView {
   if (quorum === null) return { leader: -1, voters: [], answering: [], canDecide: false }
   const { leaderId, voters, missing } = quorum
@@ -95,6 +99,7 @@ function nodeView(
     host: broker?.host ?? null,
     port: broker?.port ?? -1,
     diskWaitMs: nodeState?.disk.waitMs ?? 0,
+    // The fatal error that terminated a node is not available over the Kafka protocol.
     lastWords: null,
     unreachable: (nodeState?.unreachable ?? []).map(peer => ({ ...peer, address: '' })),
     isReady: nodeState === null ? null : nodeState.waitsFor.length === 0,

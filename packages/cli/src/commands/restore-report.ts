@@ -3,7 +3,10 @@ import type { RestoredTopic, RestoreReport } from '@trimaran/common/restore-repo
 import { count } from '@trimaran/common/tool'
 import { printLine, printWarning, table } from '@trimaran/terminal/output'
 
-/** These have 50 partitions each, most of them empty. */
+/**
+ * The coordinators' internal topics. They have 50 partitions each, so the report omits the empty
+ * ones.
+ */
 const coordinatorTopics: ReadonlySet<string> = new Set([
   '__consumer_offsets',
   '__share_group_state',
@@ -12,6 +15,10 @@ const coordinatorTopics: ReadonlySet<string> = new Set([
 const formatTime = (timeMs: number | null): string =>
   timeMs === null ? 'never' : new Date(timeMs).toISOString().replace(/\.\d+Z$/, 'Z')
 
+/**
+ * `coverage` is `tiered` if the records stay in the bucket, and `backup` if they are downloaded.
+ * With `none` or `excluded`, the topic is restored without records.
+ */
 function rowsOf({ name, coverage, partitions }: RestoredTopic): (string | number)[][] {
   if (coverage === 'none' || coverage === 'excluded') return []
   return partitions

@@ -26,7 +26,10 @@ interface RestoreOptions extends ClientCommandOptions {
   readonly allowNoAuthorizer?: boolean
 }
 
-/** A broker reads a manifest for each partition, which takes about a minute per 10,000. */
+/**
+ * The timeout for planning and starting a restore. The broker reads each partition's manifest (its
+ * list of remote segments) from the bucket, which takes about a minute per 10,000 partitions.
+ */
 const planTimeoutMs = 30 * 60_000
 const pollIntervalMs = 250
 
@@ -62,7 +65,10 @@ async function send(
 const readProgress = (broker: KafkaConnection): Promise<RestoreProgress> =>
   send(broker, 'progress') as Promise<RestoreProgress>
 
-/** The brokers do the work, so running the command again only waits for a restore in progress. */
+/**
+ * Restores a cluster from its tiered storage bucket. The brokers perform the restore, so if one is
+ * already in progress, this command only waits for it.
+ */
 export async function restore(options: RestoreOptions): Promise<void> {
   await withClient(options, async client => {
     const broker = await client.anyBroker()
@@ -86,7 +92,8 @@ export async function restore(options: RestoreOptions): Promise<void> {
     if (report.blockers.length > 0) throw new CliError(report.blockers.join('\n'))
     if (isDryRun) return
     if (mustBegin) {
-      // Planning may have taken minutes.
+      // Check again, because clients may have written records during the minutes that planning can
+      // take.
       const empty = await requireEmptyTopics(client)
       await send(broker, 'begin', { tierId, emptyTopicIds: [...empty.keys()] })
       if (empty.size > 0)
@@ -120,7 +127,9 @@ async function listTopicsOnceOnline(client: ClusterClient) {
 }
 
 /**
- * Returns the names by ID. Clients and the schema registry create topics without writing to them.
+ * Throws if any topic has records. Otherwise returns the names of the empty topics by topic ID.
+ * Empty topics are allowed because clients and the schema registry create topics without writing to
+ * them.
  */
 async function requireEmptyTopics(client: ClusterClient): Promise<Map<string, string>> {
   const names = new Map<string, string>()

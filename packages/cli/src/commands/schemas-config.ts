@@ -27,7 +27,8 @@ export async function config(name: string | undefined, options: ConfigOptions): 
       '--reset requires a subject, and cannot be combined with --level or --mode.',
     )
   await withRegistry(options, async registry => {
-    // The level cannot change while the mode is READONLY, which determines the order of requests.
+    // The compatibility level cannot change while the mode is READONLY, so leave that mode before
+    // setting the level, and enter it afterwards.
     if (options.reset === true && subject !== null) {
       await registry.deleteSetting('mode', subject).catch(nullIfUnsupported)
       await registry.deleteSetting('compatibility', subject)
@@ -70,7 +71,7 @@ async function effectiveValue(
   return { value: await registry.setting(setting, null), source: 'global' }
 }
 
-/** Not every compatible registry has the routes for modes. */
+/** Some Confluent-compatible registries do not implement the `/mode` endpoints. */
 function nullIfUnsupported(error: unknown): null {
   if (hasStatus(error, 404) || hasStatus(error, 405)) return null
   throw error

@@ -24,6 +24,7 @@ interface ListOptions extends SchemasOptions {
   readonly deleted?: boolean
 }
 
+/** The registry's `error_code` for an unknown subject. */
 const subjectNotFound = 40401
 
 export async function list(subject: string | undefined, options: ListOptions): Promise<void> {

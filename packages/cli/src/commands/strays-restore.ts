@@ -1,3 +1,8 @@
+/**
+ * `trimaran strays restore`: produces quarantined records back into their partitions. These are
+ * records that a node moved to a `*-stray` directory instead of deleting them, for example when it
+ * truncated its log after an unclean election.
+ */
 import type { Command } from 'commander'
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
@@ -33,8 +38,8 @@ interface RestoreOptions
 }
 
 /**
- * Internal topics that cannot be restored, each with an alternative. Clients cannot write to them,
- * and their records refer to offsets and producers that no longer exist.
+ * Internal topics that cannot be restored, each with advice on what to do instead. Clients cannot
+ * write to them, and their records refer to offsets and producers that no longer exist.
  */
 const coordinatorTopics: ReadonlyMap<string, string> = new Map([
   ['__consumer_offsets', 'To set the offsets of a group, use trimaran groups reset.'],
@@ -121,7 +126,8 @@ const internalAdvice = (topic: string): string =>
 
 function isSelected({ metadata, isNamed }: StrayDirectory, { all }: RestoreOptions): boolean {
   if (isNamed) return true
-  // The only extra records in an outdated replica are keys that have since been deleted.
+  // An `outdated` directory is a replica that fell behind compaction and was rebuilt. The only
+  // records that it has and the partition lacks are those of keys that have since been deleted.
   if (metadata.restoredAtMs !== null || metadata.reason === 'outdated') return false
   return all === true || isLoss(metadata) || metadata.reason === 'unidentified'
 }
@@ -184,8 +190,8 @@ async function executePlans(
       const plan = await refreshPlan(client, planned, options)
       await writer.write(plan, onRecord)
       restoredCount += totalCounts([plan]).missing
-      // A record is counted only in the first log that contains it, so keep all directories if any
-      // record is past retention.
+      // Keep the directories if retention will delete any restored record again. Keep all of them,
+      // because a record in several directories is counted only in the first.
       if (totalCounts([plan]).pastRetention > 0) continue
       for (const directory of plan.comparisons
         .filter(isComplete)
@@ -199,8 +205,9 @@ async function executePlans(
 }
 
 /**
- * Records below the log start offset were not necessarily deleted on purpose: the offset also
- * advances when the only replica loses its files.
+ * True if the directory can be marked as restored: no record was skipped for being in an open
+ * transaction or below the log start offset. The latter were not necessarily deleted on purpose,
+ * because the log start offset also advances when the only replica loses its files.
  */
 const isComplete = ({ counts }: LogComparison): boolean => counts.open === 0 && counts.deleted === 0
 

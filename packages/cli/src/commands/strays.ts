@@ -1,3 +1,7 @@
+/**
+ * `trimaran strays list` and `strays delete`. A stray directory (`*-stray`) holds quarantined
+ * records: log segments that a node moved aside instead of deleting them.
+ */
 import { rmSync } from 'node:fs'
 import { CliError, count, UsageError } from '@trimaran/common/tool'
 import type { Cell } from '@trimaran/common/text-table'
@@ -77,6 +81,10 @@ const toStrayJson = ({ path, metadata }: StrayDirectory) => ({
   expires: expires(metadata),
 })
 
+/**
+ * `LOSS`: the directory has committed records that the cluster lost. `expires`: its node deletes it
+ * automatically. `kept`: it stays until an operator deletes it.
+ */
 function formatStrayState(metadata: StrayNote): Cell {
   if (metadata.restoredAtMs !== null) return 'restored'
   if (isLoss(metadata)) return painted(red, 'LOSS')

@@ -1,3 +1,8 @@
+/**
+ * `trimaran tier fork` and `tier take-over`. A tier is the set of objects that one cluster owns in
+ * the tiered storage bucket, under a prefix named after the tier ID. A restored, recovered or
+ * cloned cluster also reads the objects of an earlier tier.
+ */
 import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, count } from '@trimaran/common/tool'
@@ -19,6 +24,7 @@ type Plan = Pick<
 /** Long enough for the broker to report a timeout of the object store. */
 const requestTimeoutMs = 180_000
 
+/** With a null `expectedTierId`, only returns the plan. Otherwise performs the operation. */
 async function alterTier(
   client: ClusterClient,
   operation: Operation,

@@ -35,6 +35,7 @@ export async function status(
   })
 }
 
+/** `unable` lists the brokers that respond but do not support the DescribeNode API. */
 function explainMissingReport({ nodes, unable }: NodeDescriptions): string {
   if (nodes.size === 0)
     return unable.length > 0
@@ -45,6 +46,11 @@ function explainMissingReport({ nodes, unable }: NodeDescriptions): string {
     : 'Tiered storage is disabled. Set remote.log.storage.system.enable=true and configure a bucket on every broker. If you have, search the log for "tiered storage is disabled", which gives the reason.'
 }
 
+/**
+ * A tier is the set of objects that one cluster owns in the bucket. The recovery point here is that
+ * of disaster recovery (RPO): the age of the oldest change that a restore from the bucket would
+ * lose.
+ */
 function printReport(report: TierReport, listsPartitions: boolean): void {
   const { tierId, state, location, recoveryPointAgeMs: ageMs, recoveryPointTargetMs } = report
   const field = (name: string, value: string): void => printLine(name.padEnd(16) + printable(value))
@@ -67,7 +73,10 @@ function printReport(report: TierReport, listsPartitions: boolean): void {
   printFailures(report)
 }
 
-/** An outage affects every node in the same way, so one node's error stands for the others. */
+/**
+ * Prints one error per operation and reason, because an object store outage affects every node in
+ * the same way.
+ */
 function printFailures({ failures }: TierReport): void {
   for (const group of Map.groupBy(failures, each => `${each.operation}/${each.reason}`).values()) {
     const first = must(group[0], 'a group of failures is empty')

@@ -88,7 +88,10 @@ async function planTruncations(
   })
 }
 
-/** Counts offsets, so the result includes compacted records and transaction markers. */
+/**
+ * Describes what is deleted. The record count is the size of the offset range, so it also includes
+ * transaction markers and records removed by compaction.
+ */
 function truncationSummary(truncations: readonly Truncation[]): string {
   const records = truncations.reduce(
     (sum, truncation) => sum + truncation.toOffset - truncation.fromOffset,

@@ -53,7 +53,10 @@ export async function create(names: readonly string[], options: CreateOptions): 
   for (const topic of created) warnOfMinIsr(topic)
 }
 
-/** A response within this time means that the request was not retried. */
+/**
+ * A CreateTopics request that takes longer than this may have been retried, in which case its own
+ * first attempt can be the cause of TOPIC_ALREADY_EXISTS.
+ */
 const possibleRetryAfterMs = 3000
 
 /** Warns if a new topic rejects writes with acks=all while one node is down. */

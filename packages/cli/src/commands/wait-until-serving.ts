@@ -10,12 +10,15 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionOutcome } from '@trimaran/admin/partitions'
 import { findCorruptLeaders } from './leaderless.ts'
 
-/** A leader with a corrupt log first scans all of it, at a few hundred megabytes per second. */
+/**
+ * How long to wait for the new leaders. One with a corrupt log scans the whole log before it serves
+ * requests, at a few hundred megabytes per second.
+ */
 const waitMsMax = 60_000
 const pollIntervalMs = 100
 /**
- * Probe the earliest offset, because a new leader withholds the latest while too few replicas are
- * in sync.
+ * The ListOffsets timestamp for the earliest offset, which is used to probe a leader. A new leader
+ * may refuse to report the latest offset while too few replicas are in sync.
  */
 const earliest = -2
 

@@ -1,3 +1,7 @@
+/**
+ * `trimaran why`: diagnoses a cluster from its nodes' event journals. It prints the verdict (the
+ * current health), the incidents (groups of causally related events) and suggested fixes.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Command } from 'commander'
 import {
@@ -88,7 +92,8 @@ export async function why(args: string[], options: WhyOptions, command: Command)
     else if (isWatched) printJsonLine(jsonDocument(report, incidentsFor(report, query).shown))
     else printJson(jsonDocument(report, incidentsFor(report, query).shown))
     if (isWatched) return watch(report, read, query, options.json === true)
-    // If only the files could be read, the cluster is unhealthy regardless of its last recorded
+    // `well` means that no health rule found a problem. Without a `view`, no node responded and
+    // only journal files were read, so the cluster is unhealthy regardless of its last recorded
     // state.
     if (options.check === true && (report.verdict.rule !== 'well' || report.view === null))
       process.exitCode = exitCodes.partly
@@ -97,7 +102,10 @@ export async function why(args: string[], options: WhyOptions, command: Command)
 
 const printJsonLine = (value: unknown): void => printLine(printableJson(JSON.stringify(value)))
 
-/** In the JSON, `tellers` are the reporting nodes, and `silent` the unresponsive ones. */
+/**
+ * In the JSON, `tellers` are the nodes whose journals were read, `silent` the unresponsive ones,
+ * and `isCut` is true if older events were omitted.
+ */
 const jsonDocument = (
   { verdict, view, reportingNodes, unresponsive, isTruncated }: ClusterReport,
   incidents: readonly Incident[],
@@ -206,6 +214,7 @@ function stoppedClusterSummary(
       })),
     }
   }
+  // An active `away` condition means that the journal records the node as down.
   const stopped = new Set(activeConditions(history, 'away').map(({ node }) => node))
   const withoutShutdown = reportingNodes.filter(id => !stopped.has(id))
   const end =
@@ -216,6 +225,7 @@ function stoppedClusterSummary(
   }
 }
 
+/** Joins the non-empty blocks of lines, with a blank line between them. */
 const blocks = (...all: readonly (readonly string[])[]): string[] =>
   all
     .filter(lines => lines.length > 0)

@@ -1,7 +1,7 @@
 /**
- * The scripts delegate every completion to `trimaran __complete`, so they remain valid after an
- * upgrade. Each output line is a word, a tab and a description. Exit code 3 falls back to the
- * shell's file completion.
+ * The shell completion scripts. They delegate every completion to `trimaran __complete`, so they
+ * remain valid after an upgrade. Each output line is a word, a tab and a description. Exit code 3
+ * makes the shell complete file names instead.
  */
 import { UsageError } from '@trimaran/common/tool'
 

@@ -12,8 +12,9 @@ export interface OptionSpec<T> {
   readonly type?: T
   readonly configure?: (option: Option) => Option
   /**
-   * Resolves a value when the command runs, or null. Unlike a default it may be slow, because the
-   * help does not call it.
+   * Computes the option's value when the command runs, for example by finding the local cluster.
+   * Null leaves the value unchanged. Unlike a default, it may be slow, because the help does not
+   * call it.
    */
   readonly discover?: (explicit: ExplicitOptions) => Promise<Discovery<T> | null>
 }

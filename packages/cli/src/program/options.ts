@@ -27,6 +27,7 @@ export const propertyOptions = {
   ),
 }
 
+/** `hasFiles` is true for commands that also use `--dir` to access a local cluster's files. */
 const brokerOptions = (hasFiles: boolean) => ({
   '-b, --bootstrap-server <host:port,…>': {
     ...withVariable(
@@ -55,7 +56,11 @@ export interface ClientCommandOptions {
   readonly json?: boolean
 }
 
-/** The registry also depends on the options that select a cluster, so the value has all of them. */
+/**
+ * The `--registry` option. Which registry is used also depends on the options that select a
+ * cluster, so the value passed to the command is the whole set of explicit options, not just the
+ * URLs.
+ */
 const registry: Present<ExplicitOptions> = {
   help: `schema registry URLs; defaults to schema.registry.url, ${registryVariable}, the local cluster's registry, or http://localhost:8081`,
   isPresent: true,

@@ -24,7 +24,10 @@ export const contextVariable = 'TRIMARAN_CONTEXT'
 export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 export const registryVariable = 'TRIMARAN_REGISTRY_URL'
 
-/** Kept short, because a client can fall back to the default address. */
+/**
+ * The timeout for finding Compose containers. It is short because the command can fall back to the
+ * default address.
+ */
 const dockerTimeoutMs = 3000
 
 /** A cluster with its client properties, either inline from a context or as a file path. */
@@ -35,9 +38,10 @@ interface DiscoveredCluster extends Discovery<string> {
 }
 
 /**
- * Returns no value if `--bootstrap-server` is already correct, including through its variable or
- * default. With `hasFiles`, the command also uses `--dir` to access files, so `--dir` may be
- * combined with the other options.
+ * Resolves the bootstrap servers and security settings. The result has no `value` if the command
+ * should keep the value that `--bootstrap-server` already has from the command line, its
+ * environment variable or its default. With `hasFiles`, the command also uses `--dir` to access
+ * files, so `--dir` may be combined with `--bootstrap-server` or `--context`.
  */
 export async function chooseBrokers(
   explicit: ExplicitOptions,

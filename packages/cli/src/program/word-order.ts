@@ -39,6 +39,10 @@ export interface SortedWords {
   readonly rest: readonly string[]
 }
 
+/**
+ * Splits a command line into the command names (`path`), the options that precede the last of those
+ * names (`leading`), and the remaining words.
+ */
 export function sortWords(program: Command, words: readonly string[]): SortedWords {
   const path: string[] = []
   const leading: string[] = []

@@ -45,7 +45,11 @@ export class RecordDecoder {
     return new RecordDecoder(registry, parts, options.skipUndecodable === true)
   }
 
-  /** A failure of the registry always throws, because it would otherwise skip valid records. */
+  /**
+   * Decodes the key, the value or both. With `--skip-undecodable`, returns `skipped` for an invalid
+   * record. A failed registry request always throws, because valid records would otherwise be
+   * skipped.
+   */
   async decode(record: ConsumedRecord): Promise<ConsumedRecord | 'skipped'> {
     const decoded = { ...record }
     for (const part of this.#parts) {

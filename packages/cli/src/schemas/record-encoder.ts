@@ -28,7 +28,8 @@ export async function recordEncoder(
 ): Promise<RecordEncoder> {
   const key = schemaNameOf('key', topic, options)
   const value = schemaNameOf('value', topic, options)
-  // A warning would come too late, because unencoded records would already be in the topic.
+  // Fail instead of warning that --registry has no effect: by the time the user read the warning,
+  // unencoded records would already be in the topic.
   if (key === null && value === null)
     throw new UsageError('--registry requires --value-schema or --key-schema.')
   if (

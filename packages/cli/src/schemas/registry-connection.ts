@@ -14,7 +14,10 @@ export async function connectToRegistry(explicit: ExplicitOptions): Promise<Regi
   return new RegistryClient(httpTransport(selected.urls, await registrySecurity(selected)))
 }
 
-/** For commands without `--bootstrap-server`, whose discovery otherwise prints the warning. */
+/**
+ * Runs `work` with a registry client, for the `schemas` commands. Also prints any warning from
+ * selecting the cluster, which other commands print while resolving `--bootstrap-server`.
+ */
 export async function withRegistry(
   options: RegistryOptions,
   work: (registry: RegistryClient) => Promise<void>,

@@ -13,7 +13,10 @@ export interface SchemaFileOptions {
   readonly normalize?: boolean
 }
 
-/** Registries store about 1 MB, which can be several times larger in UTF-16 and with comments. */
+/**
+ * The size limit for a schema file. Registries store schemas of up to about 1 MB, but the file can
+ * be several times larger if it is UTF-16 or has comments.
+ */
 const fileBytesMax = 8_000_000
 
 const typesByExtension = new Map<string, SchemaType>([
@@ -28,7 +31,8 @@ export async function readSchemaFile(
   options: SchemaFileOptions,
 ): Promise<SchemaContent> {
   const schemaType = schemaTypeOf(file, options.type)
-  // Some registries compare the text, so a Windows checkout would register a new version.
+  // Normalize line endings. Some registries compare the text, so a checkout with CRLF would
+  // register a new version.
   const schema = decodeTextFile(await readBytes(file)).replaceAll('\r\n', '\n')
   if (schema.trim() === '') throw new UsageError(`${labelOf(file)} is empty.`)
   const references: SchemaReference[] = []

@@ -42,7 +42,8 @@ export async function selectRegistry(explicit: ExplicitOptions): Promise<Selecte
     : findLocalUrls(dir ?? process.env[clusterVariable] ?? defaultDirectory, brokers)
   const variableUrls = parseUrls(registryVariable, process.env[registryVariable] || undefined)
   const isNamed = (context ?? dir) !== undefined
-  // The variables for the brokers, the properties file and the registry describe one cluster.
+  // TRIMARAN_BOOTSTRAP_SERVER, TRIMARAN_COMMAND_CONFIG and TRIMARAN_REGISTRY_URL are assumed to
+  // describe the same cluster.
   const isFromVariables = !isNamed && process.env[bootstrapVariable] !== undefined
   const clusterUrls =
     urlsInProperties(inherited) ?? localUrls ?? (isFromVariables ? variableUrls : null)
@@ -65,7 +66,10 @@ export async function selectRegistry(explicit: ExplicitOptions): Promise<Selecte
   return { urls, properties, isBuiltIn: areAmong(urls, builtInUrls) }
 }
 
-/** TLS verifies that such a registry is on a host that Kafka's credentials are meant for. */
+/**
+ * True if the URL uses HTTPS and names a broker's host. The Kafka credentials may be sent to such a
+ * registry, because TLS verifies that it runs on a host that they are meant for.
+ */
 function isHttpsOnBrokerHost(text: string, brokers: string | undefined): boolean {
   const url = parseRegistryUrl(text)?.url
   const hosts = splitList(brokers).map(address => address.replace(/:\d+$/, ''))
@@ -91,7 +95,8 @@ function defaultUrls(directory: string | undefined, brokers: string | undefined)
     throw new UsageError(
       `The cluster in ${directory} has no schema registry. Start it with cluster up --registry, or specify --registry URL.`,
     )
-  // The same ID means different schemas in different registries.
+  // Warn, because a schema ID means different schemas in different registries, so the local
+  // registry is probably the wrong one for a remote cluster.
   if (splitList(brokers).some(each => !/^(?:localhost|127\.0\.0\.1|\[::1\])(?::|$)/.test(each)))
     printWarning(
       `Using the schema registry at ${defaultUrl} with a remote cluster. To select another, set --registry or ${urlKey}.`,

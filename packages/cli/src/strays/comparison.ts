@@ -1,7 +1,7 @@
 /**
- * Finds the quarantined records that are missing from their partition. Offsets cannot be used,
- * because the partition has reused them, and a restored or resent record has a new offset. Records
- * are therefore compared by content, counting duplicates.
+ * Finds the quarantined records (those in `*-stray` directories) that are missing from their
+ * partition. Offsets cannot be used, because the partition has reused them, and a restored or
+ * resent record has a new offset. Records are therefore compared by content, counting duplicates.
  */
 import type { DecodedRecord } from '@trimaran/protocol'
 import type { QuarantinedLog, TransactionOutcome } from './quarantined-log.ts'
@@ -32,7 +32,9 @@ export interface RecordCounts {
   missing: number
   present: number
   aborted: number
+  /** Records of transactions with no commit or abort marker. */
   open: number
+  /** Records below the partition's log start offset. */
   deleted: number
   /** Records of a compacted topic that have no key, or whose key has a newer value. */
   superseded: number

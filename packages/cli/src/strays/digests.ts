@@ -2,7 +2,8 @@ import { hash } from 'node:crypto'
 import type { DecodedRecord } from '@trimaran/protocol'
 
 /**
- * With 64-bit digests and ten million records, a collision occurs in about one of 300,000 restores.
+ * Returns the first 64 bits of the SHA-1 hash. With ten million records, a collision occurs in
+ * about one of 300,000 restores.
  */
 const computeDigest = (bytes: Uint8Array): bigint => hash('sha1', bytes, 'buffer').readBigUInt64BE()
 

@@ -1,4 +1,6 @@
-/** Formats a restore plan: which records are restored, skipped or lost. */
+/**
+ * Formats the plan of `strays restore`: which quarantined records are restored, skipped or lost.
+ */
 import { count } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
 import { type Plan, totalCounts } from './plan.ts'
@@ -9,7 +11,10 @@ const listStrayPaths = ({ comparisons }: Plan): string[] =>
 const countCorruptRanges = ({ comparisons }: Plan): number =>
   comparisons.reduce((sum, { log }) => sum + log.summary.corruptRangeCount, 0)
 
-/** In the JSON output, `lacking` counts missing records and `damagedPlaces` corrupt ranges. */
+/**
+ * In the JSON output, `folders` lists the stray directories, `lacking` counts missing records, and
+ * `damagedPlaces` counts corrupt ranges.
+ */
 export function planJson(plan: Plan) {
   const { missing, ...otherCounts } = totalCounts([plan])
   return {

@@ -1,3 +1,7 @@
+/**
+ * Plans `strays restore`: compares quarantined records (those in `*-stray` directories) with the
+ * partition that they are to be restored into.
+ */
 import { compare, emptyCounts, type RecordCounts, type LogComparison } from './comparison.ts'
 import type { QuarantinedLog } from './quarantined-log.ts'
 import type { Range, Target, TargetReader } from './target.ts'
@@ -28,8 +32,8 @@ export async function planFor(
   // Quarantined offsets are meaningless in another topic, even a recreated one with the same name.
   const isFromTarget = ({ metadata }: QuarantinedLog): boolean =>
     metadata.topic === target.name && (metadata.topicId ?? target.topicId) === target.topicId
-  // Skip records below the truncation point: they were never lost, and could match quarantined ones
-  // by coincidence.
+  // Do not read the partition below the offset to which it was truncated (`cutToOffset`). Those
+  // records were never lost, and could match quarantined ones by coincidence.
   const truncationOffsets = logs.map(log =>
     isFromTarget(log) && log.isTruncated ? (log.metadata.cutToOffset ?? 0) : 0,
   )
@@ -61,6 +65,10 @@ export async function planFor(
   return { target, partition, range, comparisons }
 }
 
+/**
+ * Sums the counts. Aborted, open and deleted records are counted in every quarantined log that has
+ * them, so for those the largest count within a partition is used.
+ */
 export function totalCounts(plans: readonly Plan[]): RecordCounts {
   const sum = emptyCounts()
   for (const { comparisons } of plans) {

@@ -24,7 +24,10 @@ export interface LogSummary {
   readonly outcomes: ReadonlyMap<string, TransactionOutcome>
 }
 
-/** The records that one node quarantined from one partition, in offset order. */
+/**
+ * The records that one node quarantined (moved to `*-stray` directories) from one partition, in
+ * offset order.
+ */
 export class QuarantinedLog {
   readonly directories: readonly StrayDirectory[]
   /** The `stray.json` metadata of the first directory. */
@@ -77,6 +80,10 @@ export class QuarantinedLog {
   }
 }
 
+/**
+ * `cut`: the leader was missing committed records. `tail`: the records were truncated in a failover
+ * and are not known to be committed.
+ */
 const wasTruncated = ({ reason }: StrayNote): boolean =>
   reason === 'cut' || reason === 'uncleanElection' || reason === 'tail'
 
@@ -119,9 +126,9 @@ function summarize(steps: Iterable<WalkStep>): LogSummary {
 }
 
 /**
- * Groups directories into quarantined logs. A follower may truncate in several steps, leaving a
- * transaction's marker in a different directory from its records, so adjacent truncations on one node
- * form a single log.
+ * Groups stray directories into quarantined logs. A follower may truncate in several steps, leaving
+ * a transaction's marker in a different directory from its records, so adjacent truncations on one
+ * node form a single log.
  */
 export function groupQuarantinedLogs(directories: readonly StrayDirectory[]): QuarantinedLog[] {
   const chains: [StrayDirectory, ...StrayDirectory[]][] = []

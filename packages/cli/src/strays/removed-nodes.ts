@@ -19,7 +19,10 @@ import { type StrayDirectory, straysOfNode, removedNodePrefix } from './stray-di
 export const listUnrestoredStrays = (nodePath: string): StrayDirectory[] =>
   straysOfNode(nodePath).filter(({ metadata }) => metadata.restoredAtMs === null)
 
-/** The replicas in an offline directory are as unreconciled as those of a node that is down. */
+/**
+ * True if the node is up and all of its log directories are online. Otherwise some replicas have
+ * not been compared with their leaders, and may hold records that exist nowhere else.
+ */
 export const isFullyOnline = ({ isUp, logDirs }: Layout['brokers'][number]): boolean =>
   isUp && logDirs.every(isOnline)
 
@@ -58,8 +61,8 @@ const hasRecords = (path: string): boolean =>
     )
 
 /**
- * Converts a replica into a stray directory for `strays restore`. Other directories are left
- * unchanged.
+ * Converts a replica into a stray directory for `strays restore`. Directories that are not replicas
+ * are left unchanged.
  */
 function quarantine(logDir: string, name: string): void {
   const parsed = parsePartitionDirectoryName(name)

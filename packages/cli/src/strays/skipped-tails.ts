@@ -6,9 +6,10 @@ import type { StrayDirectory } from './stray-directories.ts'
 const retentionMs = 7 * 24 * 3_600_000
 
 /**
- * Returns a warning about the log tails that a restore skips, or null if there are none. A replica
- * classifies truncated records by its own high watermark, which lags, and after a crash comes from
- * a checkpoint. A tail that is not marked as a loss can therefore hold acknowledged records.
+ * Returns a warning about the skipped `tail` directories, or null if there are none. These hold
+ * records that a replica truncated above its own high watermark, so they are not marked as data
+ * loss. They can still hold acknowledged records, because a follower's high watermark lags the
+ * leader's, and after a crash it comes from an older checkpoint.
  */
 export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string | null {
   const tails = skipped

@@ -1,4 +1,7 @@
-/** Finds `*-stray` directories in data directories. The nodes may be running. */
+/**
+ * Finds stray directories (`*-stray`), which hold quarantined records: log segments that a node
+ * moved aside instead of deleting them. The nodes may be running.
+ */
 import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -23,6 +26,7 @@ import type { ClusterCommandOptions } from '../program/options.ts'
 
 export interface StrayDirectory {
   readonly path: string
+  /** The contents of the directory's `stray.json`. */
   readonly metadata: StrayNote
   /** The segment paths, in offset order. */
   readonly segments: readonly string[]
@@ -31,8 +35,8 @@ export interface StrayDirectory {
 }
 
 /**
- * True for a directory that was quarantined because a new partition needed the same directory name.
- * Its metadata file describes the new, empty partition, so the origin of the records is unknown.
+ * True for a directory that was quarantined because a new partition needed its name. Its metadata
+ * file describes the new, empty partition, so the origin of the records is unknown.
  */
 export const hasUnknownOrigin = ({ reason, firstOffset, endOffset }: StrayNote): boolean =>
   reason === 'replaced' && endOffset !== null && endOffset === firstOffset
@@ -70,7 +74,10 @@ export async function findStrays(
   return { directories, cluster }
 }
 
-/** They are not searched, because `strays delete` must only affect the paths that it is given. */
+/**
+ * Warns if a node has log directories other than the given `paths`. Those directories are not
+ * searched automatically, because `strays delete` must only affect the paths that it is given.
+ */
 function warnOfOtherLogDirs(paths: readonly string[]): void {
   const given = new Set(paths.map(path => resolve(path)))
   for (const path of paths) {
@@ -134,9 +141,7 @@ function readStray(path: string, isNamed: boolean): StrayDirectory[] {
   return [{ path, segments, isNamed, metadata: parseStrayMetadata(bytes, { ...named, sizeBytes }) }]
 }
 
-/**
- * Returns the cluster id of the enclosing data directory, or null if the directory is not inside one.
- */
+/** Returns the cluster id of the enclosing data directory, or null if there is none. */
 export function readClusterId({ path }: StrayDirectory): string | null {
   const file = join(dirname(resolve(path)), 'meta.properties')
   if (!existsSync(file)) return null
@@ -144,8 +149,8 @@ export function readClusterId({ path }: StrayDirectory): string | null {
 }
 
 /**
- * The node stops reporting a restored directory and deletes it later. Until then, a faulty restore can
- * be repeated.
+ * Records the restore in `stray.json`. The node then stops reporting the directory as data loss,
+ * and deletes it later. Until then, a faulty restore can be repeated.
  */
 export function markRestored({ path, metadata }: StrayDirectory): void {
   const file = join(path, strayMetadataFileName)
@@ -158,8 +163,8 @@ const unreportedTimeoutMs = 5000
 const pollIntervalMs = 100
 
 /**
- * Waits until the running nodes stop reporting these directories, so that the next `cluster status` is
- * accurate.
+ * Waits until the running nodes stop reporting these directories, so that the next `cluster status`
+ * is accurate.
  */
 export async function waitUntilUnreported(
   { cluster }: FoundStrays,
@@ -170,8 +175,9 @@ export async function waitUntilUnreported(
   const deadlineMs = performance.now() + unreportedTimeoutMs
   while (performance.now() < deadlineMs) {
     const strays = (await cluster.observe()).flatMap(({ status }) => status?.strays ?? [])
-    // A `tail` directory holds records truncated from the end of a log. After the reporting window it
-    // no longer affects the health status and is polled only once a minute, so do not wait for it.
+    // A `tail` directory holds records truncated from the end of a log. After the reporting window
+    // it no longer affects the health status and is polled only once a minute, so do not wait for
+    // it.
     const watched = strays.filter(
       ({ isLoss, reason, restoredAtMs, setAsideAtMs }) =>
         isLoss ||

@@ -1,4 +1,4 @@
-/** The topic that records are restored into. */
+/** Describes, creates and reads the topic that `strays restore` writes to. */
 import {
   type ClusterClient,
   earliest,
@@ -26,7 +26,10 @@ export interface Target {
 
 /** Kafka's default of max.message.bytes. */
 const defaultBatchBytesMax = 1_048_588
-/** The default transaction timeout, plus time for the abort. */
+/**
+ * How long a read may make no progress. An open transaction blocks it until the default transaction
+ * timeout of 60 s, plus the time for the abort.
+ */
 const stallTimeoutMs = 75_000
 
 export async function fetchTargetTopic(client: ClusterClient, name: string): Promise<Target> {
@@ -100,6 +103,8 @@ export class TargetReader {
   constructor(client: ClusterClient, target: Target) {
     this.target = target
     this.#client = client
+    // `whenGone` is the offset reset policy (`auto.offset.reset`), and `tell` its callback. If
+    // retention deletes records during the read, silently continue from the earliest offset.
     const whenGone = { to: earliest, tell: () => {} } as const
     this.#reader = new PartitionReader(client, { readCommitted: true, whenGone })
   }

@@ -42,6 +42,10 @@ function wrapLine(line: string): string[] {
 export const paragraph = (text: string, tone: Severity | 'faint' = 'plain'): string[] =>
   text === '' ? [] : text.split('\n').flatMap(wrapLine).map(colours[tone])
 
+/**
+ * Formats the cluster's health. `sentence` states the problem, `why` its cause, `safe` that no data
+ * was lost, and `risk` the impact on clients and of one more failure.
+ */
 export function verdictLines({
   sentence,
   severity,
@@ -63,7 +67,10 @@ export function verdictLines({
   ]
 }
 
-/** Commands are printed unwrapped on their own line, so that they can be copied. */
+/**
+ * Formats the suggested fixes. Commands are printed unwrapped on their own line, so that they can
+ * be copied.
+ */
 export const remedyLines = (remedies: HealthVerdict['remedies']): string[] =>
   remedies.flatMap(({ text, command }) => [
     ...paragraph(text),
@@ -79,6 +86,8 @@ export function eventLines(
 ): string[] {
   const { sentence, detail, severity, rule, loss, cost, next } = describeEvent(event)
   const cause = history.find(event.cause)
+  // An event has an offset if it is replicated in the metadata log. Otherwise it is local to the
+  // node that reported it.
   const offset = offsetOf(event.id)
   const unknown =
     event.cause === null

@@ -90,6 +90,10 @@ export class Sources {
     return this.#processes().length > 0
   }
 
+  /**
+   * Returns how the cluster was started and selected, so that suggested commands can be run as
+   * printed. `clientWords` are the connection flags for those commands.
+   */
   #remedyContext(isLocalCluster: boolean): RemedyContext {
     const { hasExplicitBootstrap, bootstrapServer, context, commandConfig, dir } = this.#options
     const cluster = hasExplicitBootstrap
@@ -184,6 +188,8 @@ export class Sources {
     }
     const nodesWithEvent = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>
       new Set(events.filter(test).flatMap(({ about }) => about.nodes ?? []))
+    // Ids that start with `m` belong to replicated metadata events, which every journal has. Only
+    // local events show whose journal was read.
     const reportingNodes = new Set(
       events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node),
     )
@@ -202,7 +208,10 @@ export class Sources {
   }
 }
 
-/** Finds the journal of one data directory, or those of the nodes in a folder. */
+/**
+ * Returns the data directories that have a journal: `directory` itself, or otherwise the node
+ * directories in it.
+ */
 function journalsIn(directory: string): string[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return []
   const withJournal = (path: string): string[] =>

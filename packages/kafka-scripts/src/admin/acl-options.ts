@@ -105,6 +105,9 @@ export function removalFilters(
   )
 }
 
+/**
+ * Validates --producer and --consumer, the roles that stand for a client's usual set of operations.
+ */
 function checkRoles(options: ScriptOptions): void {
   for (const role of ['producer', 'consumer']) {
     for (const other of ['operation', 'deny-principal', 'deny-host'])

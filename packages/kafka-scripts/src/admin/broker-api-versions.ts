@@ -34,6 +34,7 @@ export const brokerApiVersions: Script = {
       return 0
     } catch (error) {
       if (!(error instanceof CliError) || isSecurityError(error)) throw error
+      // Kafka's client numbers its bootstrap servers -1, -2 and so on.
       const addresses = parseBootstrap(cluster.bootstrapServers).map(
         ({ host, port }, index) => `${host}:${port} (id: ${-1 - index} rack: null isFenced: false)`,
       )

@@ -55,6 +55,7 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
   const isControllerEndpoint = (await client.anyBroker()).versionOf(apis.metadata) === null
   const { brokers } = await client.request(apis.describeCluster, {
     includeClusterAuthorizedOperations: false,
+    // In DescribeCluster, endpoint type 1 means brokers and 2 means controllers.
     endpointType: isControllerEndpoint ? 2 : 1,
     includeFencedBrokers: options.has('include-fenced-brokers'),
   })

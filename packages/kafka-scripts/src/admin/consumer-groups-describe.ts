@@ -72,6 +72,7 @@ async function offsetTable(
     )
   const head =
     'GROUP TOPIC PARTITION LEADER-EPOCH CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID'
+  // LEADER-EPOCH (column 3) is shown only with --verbose.
   const all = [head.split(' '), ...rows]
   return isVerbose
     ? paddedTable([15, 15, 10, 15, 15, 15, 15, 15, 15, 0], all)
@@ -97,6 +98,8 @@ function memberTable(group: DescribedGroup, isVerbose: boolean): string[] {
     'GROUP CONSUMER-ID GROUP-INSTANCE-ID HOST CLIENT-ID #PARTITIONS CURRENT-EPOCH CURRENT-ASSIGNMENT TARGET-EPOCH TARGET-ASSIGNMENT UPGRADED'
   const widths = [15, 15, 17, 15, 15, 15, 15, 20, 15, 20, 0]
   const isMixed = new Set(members.map(({ isMigrating }) => isMigrating)).size > 1
+  // Column indexes: 2 is GROUP-INSTANCE-ID, 6 to 9 are the epochs and assignments, and 10 is
+  // UPGRADED.
   const hidden = [
     ...(members.some(({ instanceId }) => instanceId !== null) ? [] : [2]),
     ...(isVerbose ? [] : [6, 7, 8, 9]),

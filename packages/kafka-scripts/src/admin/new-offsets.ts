@@ -27,7 +27,10 @@ export const scenarioOptions = {
 export type Scenario = keyof typeof scenarioOptions
 export const scenarios = Object.keys(scenarioOptions) as Scenario[]
 
-/** A file names the partitions as well as their offsets. */
+/**
+ * One target for all selected partitions, or the lines of --from-file, which name the partitions as
+ * well as their offsets.
+ */
 export type ResetStrategy =
   | ResetTarget
   | { readonly kind: 'file'; readonly lines: readonly OffsetFileEntry[] }
@@ -59,7 +62,10 @@ export function parseResetStrategy(options: ScriptOptions, scenario: Scenario): 
   }
 }
 
-/** ListOffsets gives negative times other meanings, such as the end of the log. */
+/**
+ * Returns the reset target for a time, clamped to 0 because ListOffsets reserves negative
+ * timestamps for positions such as the end of the log.
+ */
 const since = (timestampMs: number): ResetTarget => ({
   kind: 'time',
   timestampMs: Math.max(0, Math.round(timestampMs)),

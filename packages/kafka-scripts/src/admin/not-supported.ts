@@ -60,6 +60,7 @@ function connectionOptionsIn(args: readonly string[]): ReturnType<typeof parseOp
 export const clientMetrics = unsupportedScript({
   purpose: 'Describes and alters client metrics subscriptions.',
   lists: ['--list', '--describe'],
+  // GetTelemetrySubscriptions
   apiKey: 71,
   reason: 'Client metrics are not collected. Each node serves its own metrics at /metrics.',
 })

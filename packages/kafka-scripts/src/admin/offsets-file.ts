@@ -20,7 +20,8 @@ interface Row {
 }
 
 /**
- * Spreadsheets write semicolons in locales with a decimal comma, and tabs when cells are copied.
+ * The accepted field separators. Spreadsheets write semicolons in locales with a decimal comma, and
+ * tabs when cells are copied.
  */
 const separators = [',', ';', '\t']
 const headerRow = /^(?:group,)?topic,partition,(?:new-)?offset$/i

@@ -16,7 +16,7 @@ import type { Script } from '../script.ts'
 import { tabbedTable } from './columns.ts'
 
 const minuteMs = 60_000
-/** This is the default of transaction.max.timeout.ms. */
+/** The default of --max-transaction-timeout, which equals that of transaction.max.timeout.ms. */
 const timeoutMinutesMax = 15
 /**
  * InitProducerId requires a timeout even though no transaction follows. Kafka's tool uses its

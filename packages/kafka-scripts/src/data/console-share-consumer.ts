@@ -82,7 +82,9 @@ export const consoleShareConsumer: Script = {
   },
 }
 
-/** Consumer properties that are group configs for a share group, and their names there. */
+/**
+ * Maps consumer properties that a share consumer cannot set to the group configs that replace them.
+ */
 const groupKeys = {
   'auto.offset.reset': 'share.auto.offset.reset',
   'isolation.level': 'share.isolation.level',

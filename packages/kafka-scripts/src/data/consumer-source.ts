@@ -169,6 +169,8 @@ class SinglePartitionSource implements RecordSource {
     const to = wanted.start === earliest ? earliest : latest
     this.#reader = new PartitionReader(client, {
       readCommitted: wanted.readCommitted,
+      // `whenGone` is the offset reset policy (`auto.offset.reset`) for an out-of-range offset:
+      // `to` is the reset target, and `tell` is called for each reset.
       whenGone: { to, tell: logOffsetReset },
     })
   }

@@ -127,6 +127,7 @@ async function measureLatency(
   reader: PartitionReader,
   size: number,
 ): Promise<number> {
+  // Fill the value with one random letter from A (65) to Z.
   const value = Buffer.alloc(size, 65 + Math.floor(Math.random() * 26))
   const startMs = performance.now()
   await producer.send({ key: null, value }, 0)

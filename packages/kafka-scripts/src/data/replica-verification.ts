@@ -15,7 +15,10 @@ import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { matchingTopics } from './topic-search.ts'
 import { formatErrorMessage } from '@trimaran/terminal/output'
 
-/** With this replica id, followers also serve the fetch. */
+/**
+ * Kafka's replica id for a debugging consumer, whose fetches are served by followers as well as
+ * leaders.
+ */
 const debuggingReplicaId = -2
 const reportIntervalMs = 30_000
 const fetchBytes = 1024 * 1024

@@ -45,6 +45,8 @@ export const simpleConsumerShell: Script = {
       const to = start === latest ? latest : earliest
       const reader = new PartitionReader(client, {
         readCommitted: false,
+        // `whenGone` is the offset reset policy (`auto.offset.reset`) for an out-of-range offset:
+        // `to` is the reset target, and `tell` is called for each reset.
         whenGone: { to, tell: logOffsetReset },
       })
       reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])

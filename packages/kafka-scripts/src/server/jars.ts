@@ -11,8 +11,8 @@ export const kafkaVersion = '4.3.1'
 const log4jVersion = '2.24.3'
 
 /**
- * All programs share one directory, so Maven resolves them together to get one version of each
- * library.
+ * The Maven artifacts to download. All programs share one `libs` directory, so Maven resolves them
+ * together to get one version of each library.
  */
 const artifacts = [
   ...['connect-runtime', 'connect-file', 'connect-mirror', 'kafka-tools', 'trogdor'].map(name => [

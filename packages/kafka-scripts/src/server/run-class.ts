@@ -49,7 +49,10 @@ const scriptOfClass: Readonly<Record<string, string>> = {
 
 const usage = 'USAGE: kafka-run-class.sh [-daemon] [-name NAME] [-loggc] CLASS [options]'
 
-/** Checks the package too, since a user's class may have the same simple name as one of Kafka's. */
+/**
+ * Returns the script that implements one of Kafka's tool classes. Checks the package too, since a
+ * user's class may have the same simple name as one of Kafka's.
+ */
 function scriptFor(className: string): string | undefined {
   const [, last = ''] =
     /^(?:(?:kafka|org\.apache\.(?:kafka|zookeeper))\.(?:\w+\.)*)?(\w+)$/.exec(className) ?? []

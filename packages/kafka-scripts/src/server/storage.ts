@@ -69,13 +69,18 @@ export const storage: Script = {
 }
 
 function loadServerProperties(options: ScriptOptions): ReadonlyMap<string, string> {
-  // An init container that formats the directory may not have the node's secrets.
+  // Resolve config provider references only in the keys that formatting needs, because an init
+  // container that formats the directory may not have the node's secrets.
   return new StaticResolver(parseProperties(readText(options.require('config')))).properties(key =>
     /^(?:log\.dirs?|metadata\.log\.dir|replaced\.log\.dir\.ids|(?:node|broker)\.id)$/.test(key),
   )
 }
 
-/** `directories` are as the file spells them, for the output. */
+/**
+ * Returns the log directories, both as absolute paths (`logDirs`) and as written in the config file
+ * (`directories`), for the output. `first` is the primary directory, which also holds the node's
+ * identity.
+ */
 function readLogDirs(settings: ReadonlyMap<string, string>) {
   const entries = configuredLogDirs(settings)
   const [first] = entries
@@ -145,8 +150,9 @@ function formatSecondaries(config: ReturnType<typeof readLogDirs>, nodeId: numbe
   const [missing] = findSecondaryLogDirs(config).missing
   const primary = claimDirectory(config.first, { clusterId: null, nodeId }, systemRandom())
   for (const directory of config.directories.filter(each => !isFormatted(each))) {
-    // Any empty path may be the mount point of the missing directory. This is not an error, because
-    // scripts format before each start, and the node can serve its other directories.
+    // While a previously formatted directory is missing, format no new one: the empty path may be
+    // the mount point of the missing disk. This is not an error, because scripts format before each
+    // start, and the node can serve its other directories.
     if (missing !== undefined) {
       printNotice(`${directory} was not formatted. ${missingLogDirText(missing)}`)
       continue

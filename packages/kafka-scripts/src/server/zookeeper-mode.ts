@@ -11,8 +11,8 @@ import { tryBootstrapLock, runningNodes, type RunningNode } from '../running-nod
  */
 
 /**
- * Keeps inter-node ports away from client ports, which are 9092, 9093, … or 19092, 29092, … in
- * tutorials.
+ * The distance of a node's default inter-node port from its client port. It avoids the client ports
+ * that tutorials use: 9092, 9093, … or 19092, 29092, ….
  */
 const nodePortOffset = 3300
 /** The start of Linux's ephemeral port range, where any port may be in use. */
@@ -35,6 +35,7 @@ export async function usesZookeeperDiscovery(given: ReadonlyMap<string, string>)
   const { isNew, role } = storedDiscoveryState(resolveDirectories(given))
   if (!isNew) return role !== null
   const [peer] = findEnsembleNodes(zookeeper)
+  // `hasMet` is true if that node discovered its peers through ZooKeeper.
   if (peer !== undefined) return peer.hasMet === true
   const address = readEnsembleAddress(given)
   if (address === null) return false

@@ -18,7 +18,7 @@ import { docker, DockerError, dockerSync } from './docker.ts'
  * because the port may not be published and the fault routes accept only local requests.
  */
 const httpAddress = 'http://127.0.0.1:8080'
-/** Allows for a slow response on a busy machine. */
+/** The timeout of an HTTP request to a node, which may be slow on a busy machine. */
 const responseTimeoutSeconds = 5
 /** Matches the stop grace period in the compose file. */
 const stopTimeoutSeconds = 20

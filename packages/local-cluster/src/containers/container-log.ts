@@ -6,7 +6,10 @@ import { dockerOutput } from './docker.ts'
  * container.
  */
 export function containerLog(containerId: string, firstLines: number): LogReader {
-  /** Docker's timestamps have a fixed width, so they compare as text. */
+  /**
+   * The timestamp of the last line returned. Docker's timestamps have a fixed width, so they
+   * compare as text.
+   */
   let seenUntil = ''
   return async () => {
     const range = seenUntil === '' ? ['--tail', String(firstLines)] : ['--since', seenUntil]

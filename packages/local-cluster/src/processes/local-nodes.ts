@@ -79,8 +79,8 @@ export class LocalNodes implements ManagedCluster {
   }
 
   /**
-   * SIGSTOP takes effect only when the process is next scheduled. Without /proc this cannot be
-   * observed.
+   * Waits until the process is stopped, because SIGSTOP takes effect only when it is next
+   * scheduled. Without /proc the state cannot be observed, so this returns immediately.
    */
   async #untilPaused(id: number): Promise<void> {
     const deadlineMs = performance.now() + (existsSync('/proc') ? exitTimeoutMs : 0)

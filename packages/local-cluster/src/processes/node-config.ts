@@ -134,7 +134,10 @@ function removalProblem(state: LocalCluster, node: LocalNode, key: string): stri
     : 'it is set for all nodes; remove it by passing the key alone to --override'
 }
 
-/** The other nodes and the cluster commands connect to the assigned ports on 127.0.0.1. */
+/**
+ * Returns why an edited value is rejected, or null. A listener must keep its assigned port on
+ * 127.0.0.1, where the other nodes and the `cluster` commands connect to it.
+ */
 function changeProblem(node: LocalNode, key: string, value: string): string | null {
   if (managedKeys.has(key)) return 'the cluster manages this key'
   const ports = new Map([

@@ -75,6 +75,7 @@ function readLastLines(path: string, count: number): ReturnType<typeof completeL
   }
 }
 
+/** The numeric level of a fatal entry in the JSON log. */
 const fatalLevel = 60
 
 /** Returns the fatal error that terminated a node, or null if it was stopped or killed. */

@@ -26,8 +26,8 @@ const nodeProcess = fileURLToPath(siblingModuleUrl(import.meta, 'node-process'))
  */
 export const mallocSettings = { MALLOC_ARENA_MAX: '1' }
 /**
- * Some Node releases, such as 22.15, start the thread pool before a program can resize it (see
- * server/src/run-node.ts).
+ * Sets the size of libuv's thread pool through the environment, because some Node releases, such as
+ * 22.15, start the pool before a program can resize it (see server/src/run-node.ts).
  */
 export const threadPoolSettings = { UV_THREADPOOL_SIZE: '16' }
 const nodeEnvironment = {
@@ -43,8 +43,10 @@ const nodeEnvironment = {
 const stopTimeoutMs = 20_000
 
 /**
- * An initial voter that has lost its disk must not bootstrap a new quorum, even if all other nodes
- * are down. If another node has been in the quorum, this one is configured to join instead.
+ * Returns the extra argument, if any, that makes a node join the quorum instead of bootstrapping
+ * it. An initial voter that has lost its disk must not bootstrap a new quorum, even if all other
+ * nodes are down. A node has been in the quorum if it has the quorum checkpoint file,
+ * `.trimaran_quorum`.
  */
 function joinArguments(directory: string, { nodes }: LocalCluster, id: number): string[] {
   const wasInQuorum = (nodeId: number): boolean =>

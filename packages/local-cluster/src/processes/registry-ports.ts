@@ -1,7 +1,10 @@
 import { UsageError } from '@trimaran/common/tool'
 import type { LocalCluster } from './state.ts'
 
-/** Maps Kafka's default port to the registry's, so that `--port` moves both. */
+/**
+ * The offset of a node's registry port from its client port, so that 9092 gives the usual 8081 and
+ * `--port` shifts both.
+ */
 const registryPortOffset = 8081 - 9092
 
 export interface RegistryOptions {

@@ -23,7 +23,8 @@ const readyTimeoutMs = 30_000
 const readyPollIntervalMs = 25
 
 export function newCluster(nodes: number, port: number, logDirCount = 1): LocalCluster {
-  // A cluster that was saved with more could never start.
+  // Check this before the cluster state is saved, because nodes with too many log directories could
+  // never start.
   if (logDirCount > logDirCountMax)
     throw new UsageError(`--log-dirs must be at most ${logDirCountMax}, not ${logDirCount}.`)
   return {

@@ -170,7 +170,10 @@ function isNodeProcess(pid: number, nodePath: string): boolean {
 /** Linux sets this flag (PF_EXITING) before it clears the command line of an exiting process. */
 const exitingFlag = 0x4
 
-/** `spawn` may return before the kernel has set the child's command line. */
+/**
+ * True for a child of this process that is not exiting. Such a process can have an empty command
+ * line, because `spawn` may return before the kernel has set it.
+ */
 function isJustSpawned(pid: number): boolean {
   const [, parent, , , , , flags] = processFields(pid)
   return Number(parent) === process.pid && (Number(flags) & exitingFlag) === 0
@@ -183,6 +186,7 @@ export function processState(directory: string, id: number): ProcessState {
   if (pid === null) return 'down'
   const [state] = processFields(pid)
   if (state === undefined) return existsSync('/proc') ? 'down' : 'running'
+  // Process states in /proc: Z (zombie) and X (dead) have exited; T and t are stopped.
   if (state === 'Z' || state === 'X') return 'down'
   return state === 'T' || state === 't' ? 'paused' : 'running'
 }

@@ -2,9 +2,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 /**
- * Holds the PID of the foreground `cluster up` that owns the cluster, in which Ctrl-C stops the
- * nodes. Once `cluster down` removes the file or another `up` replaces it, Ctrl-C in that process
- * leaves the nodes running.
+ * The file with the PID of the foreground `cluster up` process, where Ctrl-C stops the nodes. Once
+ * `cluster down` removes the file or another `cluster up` replaces it, Ctrl-C in the original
+ * process leaves the nodes running.
  */
 const terminalFile = (directory: string): string => join(directory, 'terminal.pid')
 
