@@ -38,7 +38,7 @@ function parseQuotaEntity(given: EntityInput): QuotaEntity {
   if (types.some(type => given[type] === '*') || given.user?.startsWith('User:') === true)
     throw new HttpError(
       400,
-      'Omit the User: prefix, and use null for the default entity. For names that conflict with this, use kafka-configs.',
+      'Omit the User: prefix, and use null instead of * for the default entity. If the name really is * or starts with User:, set its quota with kafka-configs.',
     )
   return Object.fromEntries(types.map(type => [type, given[type]]))
 }

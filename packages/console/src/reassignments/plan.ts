@@ -152,7 +152,9 @@ export async function previewReassignment(
         ? [`This replaces the ongoing reassignment of ${abbreviatedList(replaced)}.`]
         : []),
       ...(leaderless.length > 0
-        ? [`${abbreviatedList(leaderless)} cannot be replicated without a leader.`]
+        ? [
+            `There is no leader for ${abbreviatedList(leaderless)}, so the new replicas cannot catch up until one is elected.`,
+          ]
         : []),
       ...(throttle === undefined
         ? []

@@ -106,7 +106,8 @@ function remainingRange(input: Input<typeof exportFields>): Input<typeof rangeFi
   const spans = found.spans.map(({ partition, from, at, to }) =>
     found.isBackward ? { partition, from: at, at, to } : { partition, from, at: from, to: at },
   )
-  if (spans.length === 0) throw new HttpError(400, 'That search has not read any partition.')
+  if (spans.length === 0)
+    throw new HttpError(400, 'There is nothing to export: the search has not read any partition.')
   const cursor = input.cursor ?? cursorText({ ...found, isBackward: false, spans })
   return { ...input, partitions: spans.map(span => span.partition), cursor }
 }

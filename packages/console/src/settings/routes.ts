@@ -215,7 +215,7 @@ const changeSettings = action({
       return {
         sentence: `${key} of ${formatResourceLabel(input)} changes${from} to ${target}.`,
         loss: mayLose
-          ? `Records will be deleted if the default of ${key} retains less.`
+          ? `Records will be deleted if the default value of ${key} retains less data than the current value.`
           : dataLossWarning(key, old?.value ?? null, to ?? null),
         warnings: typeof to === 'string' ? settingWarnings(key, to, replicas) : [],
       }

@@ -208,7 +208,7 @@ function LastElection(): VNode | null {
   if (!election) return null
   return (
     <a href={href(['why'], { event: election.event })}>
-      <UserText>{`Last at ${clock(election.atMs)}: ${election.sentence} →`}</UserText>
+      <UserText>{`Last election at ${clock(election.atMs)}: ${election.sentence} →`}</UserText>
     </a>
   )
 }

@@ -29,7 +29,7 @@ const formatNames: Readonly<Record<string, string>> = {
   avro: 'Avro',
   protobuf: 'Protobuf',
   kafka: 'Fields',
-  binary: 'Fields?',
+  binary: 'Protobuf (guess)',
 }
 /** Tokens beyond this limit are rendered without syntax highlighting. */
 const highlightedMax = 6000

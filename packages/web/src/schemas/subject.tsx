@@ -25,7 +25,10 @@ interface DetailsProps {
 const levelDescriptions = new Map([
   ['NONE', 'New versions are not checked.'],
   ['BACKWARD', 'A new version must be able to read data written with the latest one.'],
-  ['BACKWARD_TRANSITIVE', 'A new version must be able to read data written with any earlier one.'],
+  [
+    'BACKWARD_TRANSITIVE',
+    'A new version must be able to read data written with every earlier version.',
+  ],
   ['FORWARD', 'The latest version must be able to read data written with a new one.'],
   ['FORWARD_TRANSITIVE', 'Every earlier version must be able to read data written with a new one.'],
   ['FULL', 'A new version must be backward and forward compatible with the latest one.'],
