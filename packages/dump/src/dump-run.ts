@@ -16,6 +16,7 @@ export interface DumpLogOptions {
   readonly metadata?: boolean
 }
 
+/** The state of one dump: its options, its output, and the batches and problems so far. */
 export class DumpRun {
   readonly options: DumpLogOptions
   problemCount = 0

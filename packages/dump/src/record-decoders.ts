@@ -36,6 +36,7 @@ export function classDecoder(keyClass?: string, valueClass?: string): RecordDeco
   }
 }
 
+/** Returns a byte range as a Buffer, without copying it. */
 export const part = (bytes: Uint8Array, at: number, length: number): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset + at, length)
 

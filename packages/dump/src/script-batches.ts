@@ -1,3 +1,4 @@
+/** Reads batches for the `kafka-dump-log.sh` compatible output. */
 import { int32At, verifyBatchCrc } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import type { ReadOnlyFile } from './read-only-file.ts'

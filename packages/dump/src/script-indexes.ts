@@ -1,3 +1,4 @@
+/** Prints `.index` and `.timeindex` files in the format of `kafka-dump-log.sh`. */
 import { CliError } from '@trimaran/common/tool'
 import {
   siblingPath,

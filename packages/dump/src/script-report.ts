@@ -2,7 +2,10 @@ import { resolve } from 'node:path'
 import type { OffsetPairs } from './offset-pairs.ts'
 import type { TextOutput } from './text-output.ts'
 
-/** The findings that Apache's tool prints to standard error after the last file, in this order. */
+/**
+ * The findings that `kafka-dump-log.sh` prints to standard error after the last file, in this
+ * order.
+ */
 export class ScriptReport {
   readonly #indexMismatches = new Map<string, Map<number, number>>()
   readonly #timeMismatches = new Map<string, string[]>()

@@ -22,6 +22,7 @@ export async function dumpAbortedAsKafka(path: string, output: TextOutput): Prom
 
 const producerEntriesAt = 10
 const producerEntryBytes = 46
+/** The start of the bytes that the CRC covers. The entry count is the first of them. */
 const checkedFrom = 6
 
 /**

@@ -8,7 +8,10 @@ import {
 } from '@trimaran/metadata'
 import { type Finding, rejection, warning } from './findings.ts'
 
-/** By Kafka's `ConfigResource.Type`. Type 16, client metrics subscriptions, has no equivalent. */
+/**
+ * The resource types by the ID of Kafka's `ConfigResource.Type`. Type 16, client metrics
+ * subscriptions, has no equivalent.
+ */
 export const configResourceTypes: ReadonlyMap<number, ConfigResourceType> = new Map([
   [2, 'topic'],
   [4, 'broker'],

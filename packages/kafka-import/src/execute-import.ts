@@ -50,7 +50,8 @@ export async function executeImport(
     if (fingerprintOf(source) !== plan.fingerprint)
       throw new CliError("Kafka's files changed during the import. Check that it is stopped.")
     formatDirectories(plan)
-    // The other directories are about to lose their markers, so this one must cover them.
+    // The other directories' markers are removed first, so this one must list their folders too, in
+    // case the import is interrupted in between.
     writeMarker(
       first,
       new Map(roots.map(root => [root === first ? ownDirectory : root, folderNames(plan, root)])),
@@ -69,7 +70,10 @@ export async function executeImport(
 const folderNames = ({ placements }: ImportPlan, root: string): string[] =>
   placements.find(({ path }) => path === root)?.folders.map(({ name }) => name) ?? []
 
-/** Leftovers must not reappear after a crash, because the new markers may not list them. */
+/**
+ * Removes the files of an interrupted import. They must not reappear after a crash, because the new
+ * markers may not list them.
+ */
 async function removeDurably(paths: readonly string[]): Promise<void> {
   for (const path of paths) await rm(path, { recursive: true })
   for (const parent of new Set(paths.map(path => dirname(path)))) syncDirectoryAt(parent)
@@ -105,7 +109,8 @@ async function copyFolders(
   placements: readonly Placement[],
   onProgress: (copiedBytes: number) => void,
 ): Promise<void> {
-  // Placement follows the same order, so consecutive folders are on different disks.
+  // Copy the largest folders first. They were assigned to directories in the same order, so
+  // consecutive folders are on different disks.
   const folders = placements
     .flatMap(target => target.folders.map(each => ({ ...each, to: join(target.path, each.name) })))
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
@@ -140,7 +145,10 @@ async function forEachConcurrently<T>(
   if (failures.length > 0) throw failures[0]
 }
 
-/** Returns the file's size. Unlike a hard link, a clone never passes writes on to the source. */
+/**
+ * Copies a file and returns its size. It uses a copy-on-write clone if possible, but no hard link,
+ * through which later writes would change Kafka's file.
+ */
 async function copyDurably(from: string, to: string): Promise<number> {
   await copyFile(from, to, constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE)
   const { mode, size } = await stat(to)
@@ -164,7 +172,10 @@ function writeCheckpoints({ path, folders }: Placement, cleanShutdown: Uint8Arra
   if (cleanShutdown !== null) disk.writeFileAtomic(cleanShutdownFileName, cleanShutdown)
 }
 
-/** The placement file keeps the first start from mistaking an unmounted volume for a new one. */
+/**
+ * Writes each directory's identity file and, if there are several, the placement file. Without the
+ * placement file, the node's first start would mistake an unmounted volume for a new one.
+ */
 function formatDirectories({ source, placements, configuredLogDirs }: ImportPlan): void {
   const primary = { ...source, directoryId: importedDirectoryId(source.clusterId, source.nodeId) }
   const all = placements.map((placement, at) => ({

@@ -29,7 +29,7 @@ export interface ImportPlan {
   /** Taken before the source was read, to detect a change during the import. */
   readonly fingerprint: string
   readonly targets: Targets
-  /** As the node names them. In `targets`, symbolic links are resolved. */
+  /** The entries of `log.dirs` as configured. In `targets`, symbolic links are resolved. */
   readonly configuredLogDirs: readonly string[]
   readonly placements: readonly Placement[]
   /** The metadata as this node last knew it. */
@@ -115,7 +115,10 @@ function requireSameNode(
   }
 }
 
-/** Only a majority of Kafka's own voters is sure to have all committed metadata. */
+/**
+ * Checks that the configured voters are Kafka's. Only a majority of Kafka's own voters is sure to
+ * have all committed metadata.
+ */
 function checkVoters(log: KafkaLog, { nodeId, roles, voters }: ImportConfig): Finding[] {
   const stored = latestVoters(log)
   const voterIds = stored?.map(({ voterId }) => voterId) ?? log.staticVoterIds
@@ -139,7 +142,10 @@ function checkDirectories({ nodeId, directories }: Source, translator: Translato
     )
 }
 
-/** Any finding makes the shutdown count as unclean, so that the replica is not trusted to lead. */
+/**
+ * Reports the assigned replicas that have no data here. Any finding makes the shutdown count as
+ * unclean, so that the replica is not trusted to lead.
+ */
 function checkReplicas(
   { nodeId }: Source,
   translator: Translator,

@@ -7,7 +7,10 @@ export type KafkaChange = Partial<Omit<KafkaRecordOf<'PartitionChangeRecord'>, '
 
 const unchangedLeader = -2
 
-/** Must match Kafka exactly, because other nodes may read the result from a Kafka snapshot. */
+/**
+ * Applies a PartitionChangeRecord. The result must match Kafka's exactly, because other nodes may
+ * read the same state from a Kafka snapshot.
+ */
 export function applyChange(before: KafkaPartition, change: KafkaChange): KafkaPartition {
   const { leader = unchangedLeader } = change
   return {
@@ -30,10 +33,11 @@ export const completeReplicas = ({ isr, eligibleLeaderReplicas }: KafkaPartition
 type OfflineState = Omit<PartitionRecord, 'kind' | 'leader' | 'leaderEpoch' | 'partitionEpoch'>
 
 /**
- * Only the last leader stays in the ISR, since only it is sure to have the records acknowledged
- * with `acks=1`. It therefore leads again, whichever node starts first. The other replicas with
- * every committed record form the last known ELR: if the last leader crashed or is lost, a recovery
- * election waits for them and compares the logs.
+ * Returns the state in which a partition is imported. Only the last leader stays in the ISR, since
+ * only it is sure to have the records acknowledged with `acks=1`. It therefore leads again,
+ * whichever node starts first. The other replicas with every committed record form the last known
+ * ELR: if the last leader crashed or is lost, a recovery election waits for them and compares the
+ * logs.
  */
 export function offlineState(kafka: KafkaPartition): OfflineState {
   const { topicId, partitionId, replicas, addingReplicas, removingReplicas, leader } = kafka

@@ -19,11 +19,17 @@ const deriveId = (text: string): Uuid =>
 export const importedDirectoryId = (clusterId: string, nodeId: NodeId): Uuid =>
   deriveId(`${clusterId} ${nodeId}`)
 
-/** The earliest timestamp takes precedence over a quorum that empty nodes bootstrap by mistake. */
+/**
+ * The quorum history ID of an imported cluster. It has the earliest possible timestamp, so it takes
+ * precedence over a quorum that empty nodes bootstrap by mistake.
+ */
 const importedHistory = (clusterId: string): string =>
   `19700101T000000000Z_${deriveId(clusterId).slice(0, 8)}`
 
-/** A snapshot cannot end at offset 0, as Kafka's initial state does. */
+/**
+ * Kafka's offsets are shifted by one, because its initial snapshot ends at offset 0, which a
+ * Trimaran snapshot cannot.
+ */
 const offsetShift = 1
 
 /** Kafka writes a snapshot in hash order, but our partitions must be created in ascending order. */
@@ -35,7 +41,7 @@ type QuorumSettings = Pick<ServerConfig, 'roles' | 'voters' | 'properties'>
 export interface ConvertedLog {
   readonly writes: readonly QuorumWrite[]
   readonly checkpoint: QuorumCheckpoint
-  /** Has the state at the end of the log. */
+  /** The translator, whose image has the metadata at the end of the log. */
   readonly translator: Translator
 }
 

@@ -17,7 +17,7 @@ import { type Finding, rejection } from './findings.ts'
 import { applyChange, offlineState } from './partition-state.ts'
 import type { KafkaChange, KafkaPartition } from './partition-state.ts'
 
-/** Returns what a broker's registration needs and Kafka's does not have. */
+/** Returns the fields of a broker registration that Kafka's record does not provide. */
 export type DescribeNode = (id: BrokerId) => { directoryId: Uuid; address: HostPort | undefined }
 
 const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const

@@ -3,11 +3,17 @@ import { join } from 'node:path'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { readIfPresent } from './source.ts'
 
-/** The name of one of Kafka's files, so that nodes of every release reject the directory. */
+/**
+ * The marker has the name of a Kafka file, because every Trimaran release refuses to start on a
+ * directory that looks like Kafka's.
+ */
 export const markerFileName = 'bootstrap.checkpoint'
 const heading = 'An import into this directory has not finished. Run trimaran import again.\n'
 
-/** The key of the marker's own directory, which may be mounted elsewhere for a rerun. */
+/**
+ * In a `Marker`, the key for the directory that contains it. It is not an absolute path, because
+ * the directory may be mounted elsewhere when the import is rerun.
+ */
 export const ownDirectory = '.'
 
 /** The names of the planned partition folders, by target directory. */
@@ -18,7 +24,7 @@ export function writeMarker(root: string, marker: Marker): void {
   new NodeDisk(root).writeFileAtomic(markerFileName, Buffer.from(text))
 }
 
-/** A missing or corrupt marker covers no directory, and neither does Kafka's file of that name. */
+/** Returns an empty map if the marker is missing or corrupt, or is Kafka's file of that name. */
 export function readMarker(root: string): Marker {
   const text = readIfPresent(join(root, markerFileName))?.toString() ?? ''
   if (!text.startsWith(heading)) return new Map()

@@ -42,13 +42,15 @@ export function appendAsLeader(
 ): AppendResult {
   const unstamped = readBatchHeader(batch, 0)
   assert(unstamped.sizeBytes === batch.length, 'a leader must append exactly one batch at a time')
-  // No batch confirms the epoch that an empty log loaded from its checkpoint, so it may be corrupt.
+  // In an empty log, the latest epoch comes only from the checkpoint file and no batch confirms it.
+  // If it is ahead of the leader epoch, treat it as corrupt and discard it.
   if (state.sizeBytes === 0 && leaderEpoch < state.epochs.latestEpoch) state.epochs.clear()
   assert(
     leaderEpoch >= state.epochs.latestEpoch,
     `cannot append in leader epoch ${leaderEpoch} after epoch ${state.epochs.latestEpoch}`,
   )
-  // Markers are exempt from the size limit, because nothing else can end their transaction.
+  // Transaction markers are exempt from the size limit, because nothing else can end their
+  // transaction.
   if (batch.length > state.log.config.segmentBytes && !unstamped.isControl) {
     const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${state.log.config.segmentBytes}`
     return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }

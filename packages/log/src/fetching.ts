@@ -18,14 +18,14 @@ export interface FetchLimits extends ReadLimits {
    * needs the aborted transactions.
    */
   readonly reader: 'replica' | 'readUncommitted' | 'readCommitted'
-  /** Large results from disk may be returned as a `region`. */
+  /** Allows returning a large result as a `region`: a file range that is sent with zero-copy. */
   readonly allowsRegion?: boolean
 }
 
 export interface Fetched {
   /** Complete batches. This may be a shared view, so do not modify it. */
   readonly records: Uint8Array
-  /** If set, the batches are in this region, and `records` is empty. */
+  /** If set, the batches are in this range of a segment file, and `records` is empty. */
   readonly region?: SegmentRegion | undefined
   /**
    * The aborted transactions that overlap these batches. Null unless the reader is read_committed.

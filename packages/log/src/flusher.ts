@@ -22,7 +22,10 @@ const noFlushes: readonly { end: Offset }[] = []
  * they are verified on use.
  */
 export class Flusher {
-  /** Until a move is committed, a restart uses the source, which is synced up to this offset. */
+  /**
+   * While a move to another log directory is uncommitted, a restart would use the source directory.
+   * This is the recovery point of that copy, and Infinity at all other times.
+   */
   sourceRecoveryPoint: Offset = Infinity
   readonly #context: LogContext
   readonly #segments: Segments
@@ -110,7 +113,8 @@ export class Flusher {
       if (this.#isAbandoned) return
       if (this.writeEpochs()) await this.#context.disk.settled(this.#segments.directory)
       if (this.#isAbandoned) return
-      // `settled` also resolves after a failure, which a secondary directory's node outlives.
+      // `settled` also resolves after a failed write, and the node keeps running if a secondary log
+      // directory fails, so check for a failure explicitly.
       const { failed } = this.#segments.context
       if (failed !== null) throw failed
       this.#recoveryPoint = Math.max(this.#recoveryPoint, flush.end)
@@ -142,7 +146,7 @@ export class Flusher {
     return this.#segments.endOffset(number, target) > this.#recoveryPoint
   }
 
-  /** Returns true if there was something to write. */
+  /** Writes the leader epoch checkpoint if it has changed. Returns whether it had. */
   writeEpochs(): boolean {
     if (!this.#epochs.isDirty) return false
     const path = `${this.#segments.directory}/${epochsFileName}`

@@ -17,8 +17,8 @@ const noStarts: EpochStart[] = []
 /**
  * Maps each leader epoch to its start offset. Invariant: both are strictly ascending. The
  * checkpoint file is a cache of the epochs in the batches, written when the log is flushed, rolled
- * or closed. Recovery rebuilds any later entries. The last epoch of a missing prefix is also kept,
- * but cannot be rebuilt.
+ * or closed. Recovery rebuilds any later entries. If the oldest segments were deleted manually,
+ * their last epoch is also kept, but cannot be rebuilt.
  */
 export class LeaderEpochs {
   #starts: EpochStart[]

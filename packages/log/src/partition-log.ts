@@ -97,6 +97,7 @@ export class PartitionLog {
     return this.#context.directory
   }
 
+  /** The free space of the log's volume. */
   get room(): DiskCapacity {
     return this.#context.room
   }

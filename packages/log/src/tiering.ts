@@ -54,7 +54,10 @@ export function measureTail(log: PartitionLog, offset: Offset): TailSize {
   return size
 }
 
-/** Unlike the last stable offset, this also covers transactions that start below the log start. */
+/**
+ * True if every transaction that starts below `offset` has a replicated marker. Unlike the last
+ * stable offset, this also covers transactions that start below the log start offset.
+ */
 export const isStableBelow = (log: PartitionLog, offset: Offset, highWatermark: Offset): boolean =>
   (stateOf(log).producers.firstUnstableOffset(highWatermark) ?? offset) >= offset
 
@@ -77,7 +80,8 @@ export async function readForUpload(
     if (log.version !== version || from < log.logStartOffset || to > log.logEndOffset) return null
     const { records } = yield* readFetch(state, from, limits)
     if (from < log.logStartOffset) return null
-    // A single batch proves nothing, because it may be an earlier one whose base offset is wrong.
+    // Contiguous batches confirm each other's offsets. A single batch does not, because it may be
+    // an earlier batch with a corrupt base offset.
     const hasSeveralBatches = records.length > 0 && records.length > batchSizeBytes(records, 0)
     if (hasSeveralBatches && isContiguous(records, from)) return records
     try {
@@ -109,7 +113,8 @@ function* verifyOffsets(state: LogState, from: Offset, to: Offset): Reading<void
   const { segments } = state
   for (const segment of segments.from(from)) {
     if (segment.baseOffset >= to) return
-    // The first batch beyond `to` may belong in the range, which only its successor shows.
+    // Scan two batches beyond `to`. The first may belong in the range and have a corrupt offset,
+    // which shows only when the second is out of order.
     let beyondCount = 0
     const start = yield* segment.positionOf(Math.max(from - 1, segment.baseOffset))
     yield* segment.scan({ from: start }, ({ header: { lastOffset }, position }) => {

@@ -41,7 +41,10 @@ export class WrittenEnd {
     else if (written !== null) this.#await({ written, end })
   }
 
-  /** Later appends count as written only after `done`, because a restart could not find them. */
+  /**
+   * Later appends count as written only after `done` resolves. Use this while a restart would not
+   * yet look for the log in its current directory.
+   */
   holdUntil(done: Promise<void>): void {
     this.#hold = done
     void done.then(() => {
@@ -70,7 +73,8 @@ export class WrittenEnd {
   }
 
   /**
-   * Until `written` resolves, a restart after a kill may find any part of the old log, or nothing.
+   * The log was emptied and now starts at `offset`. No offset counts as written until `written`
+   * resolves, because a restart before then may find any part of the old log, or nothing.
    */
   restartedAt(offset: Offset, written: Promise<void>): void {
     this.truncatedTo(0)

@@ -71,7 +71,7 @@ export interface RaftStatus {
   readonly hasContactedLeader: boolean
   /** At some point since startup, the listener had applied all committed entries. */
   readonly hasCaughtUp: boolean
-  /** Why the node has withdrawn from the quorum, or null if it is participating. */
+  /** Why the node has stopped participating in the quorum until its next restart, or null. */
   readonly withdrawalReason: Withdrawal | null
   /** Peers that belong to a different quorum history, with that history's ID. */
   readonly foreignPeers: ReadonlyMap<NodeId, HistoryName>
@@ -190,7 +190,7 @@ export class RaftDriver {
     this.#step({ kind: 'lookingUp', nodeId })
   }
 
-  /** Part of a large message was received from the peer or delivered to it. */
+  /** Reports progress of a large message: a part was received from the peer or delivered to it. */
   messageMoved(nodeId: NodeId, direction: 'incoming' | 'outgoing'): void {
     this.#step({ kind: direction === 'incoming' ? 'partReceived' : 'partDelivered', nodeId })
   }

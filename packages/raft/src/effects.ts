@@ -10,6 +10,7 @@ export type Input =
   | { readonly kind: 'changeVoters'; readonly change: VoterChange }
   /** This write and all earlier ones are durable. */
   | { readonly kind: 'persisted'; readonly writeId: number }
+  /** The connection to the peer broke. */
   | { readonly kind: 'peerGone'; readonly nodeId: NodeId }
   /**
    * The peer has been unresponsive for much longer than usual, although its connection is still

@@ -8,8 +8,8 @@ import type { NodeId } from '@trimaran/common'
 import { parkedFetchMaxMs } from './limits.ts'
 
 /**
- * A leader and its followers exchange messages once per parked fetch, so a healthy idle connection
- * is never probed.
+ * A peer is probed after this long without a message. An idle leader responds to each fetch within
+ * `parkedFetchMaxMs`, so a healthy connection is never probed.
  */
 const probeAfterMs = 1.5 * parkedFetchMaxMs
 /**
@@ -18,8 +18,8 @@ const probeAfterMs = 1.5 * parkedFetchMaxMs
  */
 export const suspicionTimeoutMinMs = 2 * probeAfterMs
 /**
- * Kafka's broker session timeout. A longer gap was an outage, and is not representative of a
- * working connection.
+ * Kafka's broker session timeout. A longer gap between messages was an outage, so it is ignored as
+ * not representative of a working connection.
  */
 const outageMs = 9_000
 /**
@@ -51,8 +51,8 @@ class RecentGaps {
   }
 
   /**
-   * Ignores a single long gap as an outlier, so that it does not slow the next failover. A second
-   * one counts.
+   * Returns the longest recent gap. If that reaches the minimum suspicion timeout, it is treated as
+   * an outlier and the second longest is used, so that one pause does not slow the next failover.
    */
   typicalMs(nowMs: number): number {
     const at = (this.#gaps[0]?.lengthMs ?? 0) >= suspicionTimeoutMinMs ? 1 : 0

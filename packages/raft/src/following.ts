@@ -17,8 +17,8 @@ type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
 export function onFetchResponse(q: Quorum, from: NodeId, response: FetchResponse): void {
   const { role } = q
   if (role.kind !== 'follower' || from !== role.leaderId || response.epoch !== q.epoch) return
-  // On a slow link, each parked fetch may be retried before its response arrives. The late response
-  // still shows that the leader is alive.
+  // On a slow link, a fetch that the leader has delayed (long poll) may be retried before its
+  // response arrives. The late response still shows that the leader is alive.
   if (response.fetchId === role.fetchId - 1 && response.outcome === 'entries')
     role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.timeoutMs)
   // A stale or duplicate response describes an earlier state of the log, and could truncate entries
@@ -93,8 +93,9 @@ export function fetchIfDue(q: Quorum): void {
 }
 
 /**
- * Delay before retrying a fetch that got no response. It allows for the parking time and the
- * network delay, but a lost response must not cost the entire fetch timeout.
+ * Delay before retrying a fetch that got no response. It allows for the time that the leader may
+ * delay the fetch and the network delay, but a lost response must not cost the entire fetch
+ * timeout.
  */
 const fetchRetryMs = (q: Quorum): number =>
   Math.min(2 * parkedFetchMs(q.config), q.config.fetchTimeoutMs / 2)
@@ -145,7 +146,8 @@ function truncateDiverging(q: Quorum, role: Follower, hint: SnapshotId | null): 
 }
 
 function startSnapshotDownload(q: Quorum, role: Follower, id: SnapshotId | null): void {
-  // Abandoning a load for each newer snapshot could starve it, so the download waits.
+  // Wait until the listener has finished loading the previous snapshot. If each newer snapshot
+  // interrupted the load, it might never finish.
   if (id === null || q.snapshotLoad !== null) retryLater(q, role)
   // The snapshot ends within this log's committed range but with an epoch that is not in this log,
   // so the two conflict.

@@ -10,7 +10,7 @@ import type { Offset, QuorumEpoch } from '@trimaran/common'
 export type HistoryName = string
 
 /**
- * Represents a history bootstrapped with metadata format 1, which had no IDs. It sorts before all
+ * The ID of a history bootstrapped with metadata format 1, which had no IDs. It sorts before all
  * others.
  */
 export const unnamedHistory: HistoryName = '0_unnamed'

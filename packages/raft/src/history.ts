@@ -15,8 +15,8 @@ import { becomeResigned, becomeUnattached } from './transitions.ts'
 /**
  * Epochs and offsets are meaningful only within one history: two independently bootstrapped quorums
  * both have an epoch 1. The first leader therefore writes a history ID into its first entry, each
- * node adopts the name permanently when that entry is committed, and every message carries it. Two
- * nodes communicate only if they have the same name, or neither has one yet.
+ * node adopts the ID permanently when that entry is committed, and every message carries it. Two
+ * nodes communicate only if they have the same ID, or neither has one yet.
  */
 
 /**
@@ -80,7 +80,7 @@ function onPeerHistory(q: Quorum, from: NodeId, peerHistory: HistoryName, messag
 /**
  * Returns whether this node must yield to the peer's history. A node that was a voter in one
  * history and is now in another has lost its disk and bootstrapped again. That shows which history
- * came first more reliably than the timestamps in their names.
+ * came first more reliably than the timestamps in their IDs.
  */
 function mustYield(
   q: Quorum,

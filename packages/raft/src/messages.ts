@@ -29,7 +29,8 @@ export interface SnapshotId {
 
 export type Message = MessageBody & {
   /**
-   * The sender's history, or empty if it has none yet. A node with metadata format 1 sends null.
+   * The sender's quorum history ID (see history-name.ts), or empty if it has none yet. A node with
+   * metadata format 1 sends null.
    */
   readonly history: HistoryName | null
   /**

@@ -11,7 +11,10 @@ export interface DurableVote {
   readonly votedFor: NodeId | null
   /** True once this node led `epoch`: a restarted leader never leads again in the same epoch. */
   readonly led: boolean
-  /** The node's history, once it knows that the bootstrap is committed. */
+  /**
+   * The node's quorum history ID (see history-name.ts), once it knows that the bootstrap is
+   * committed.
+   */
   readonly history?: HistoryName
   /** The voter's directory ID, if it has replaced the configured one. */
   readonly directoryId?: Uuid
@@ -126,6 +129,7 @@ export interface RaftConfig {
    * contact it.
    */
   readonly foundingDelayMs: number
+  /** The checkpoint found outside the store at startup, or null if there is none. */
   readonly recorded: QuorumCheckpoint | null
   /**
    * The newest entry format that the listener can read. The leader collects it from replicas, but

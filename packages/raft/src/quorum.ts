@@ -315,8 +315,8 @@ export class Quorum {
   }
 
   /**
-   * A leader that steps down responds to all parked fetches, so that its followers find out
-   * immediately.
+   * Changes the role. A leader that steps down responds to all delayed fetches, so that its
+   * followers find out immediately.
    */
   become(role: Role): void {
     const before = this.role

@@ -105,7 +105,7 @@ export class Raft {
         return role.roundEndsAtMs
       case 'leader': {
         const soonest = Math.min(role.checkQuorumAtMs, role.beginEpochResendAtMs)
-        // The first parked fetch has the earliest deadline.
+        // The first parked (delayed) fetch has the earliest deadline.
         for (const parked of role.parked.values()) return Math.min(soonest, parked.deadlineMs)
         return soonest
       }
@@ -208,7 +208,10 @@ function start(q: Quorum): void {
   becomeUnattached(q, q.random.between(coldStartMs.min, waitMsMax) + delayMs)
 }
 
-/** An election that the load has postponed must not wait for another election timeout. */
+/**
+ * Elections are postponed while a snapshot loads, so start a pending one soon instead of waiting
+ * for another election timeout.
+ */
 function endSnapshotLoad(q: Quorum): void {
   q.snapshotLoad = null
   const { role } = q

@@ -10,8 +10,8 @@ import { becomeResigned } from './transitions.ts'
 
 /**
  * The leader's side of replication: it serves fetches, tracks the offsets they acknowledge, and
- * advances the high watermark. A fetch with nothing to return is parked until there are new entries
- * or a new high watermark, or until its deadline.
+ * advances the high watermark. A fetch with nothing to return is parked (delayed, as in Kafka's
+ * purgatory) until there are new entries or a new high watermark, or until its deadline.
  */
 
 type FetchRequest = Extract<Message, { kind: 'fetchRequest' }>
@@ -152,8 +152,8 @@ export function onLeaderTimer(q: Quorum): void {
 }
 
 /**
- * An observer gets committed entries only, so it needs one response per entry instead of two, and
- * never truncates.
+ * Returns the offset up to which a replica may fetch. An observer gets committed entries only, so
+ * it needs one response per entry instead of two, and never truncates.
  */
 function visibleEndFor(q: Quorum, nodeId: NodeId, replica: ReplicaProgress | undefined): Offset {
   return q.voters.has(nodeId, replica?.directoryId ?? null) ? q.log.endOffset : q.highWatermark

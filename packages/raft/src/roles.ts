@@ -83,8 +83,8 @@ export interface Leader {
    */
   readonly replicas: Map<NodeId, ReplicaProgress>
   /**
-   * Fetches that wait for new entries or commits: at most one per replica, in the order of their
-   * deadlines.
+   * Delayed fetches, which wait for new entries or commits: at most one per replica, in the order
+   * of their deadlines.
    */
   readonly parked: Map<NodeId, ParkedFetch>
   /** When the leader next checks that a majority still fetches from it. */

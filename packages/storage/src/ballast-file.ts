@@ -5,12 +5,12 @@ import { promisify } from 'node:util'
 import type { Ballast } from './ballast.ts'
 
 /**
- * On open, LevelDB converts up to 4 MiB of its log into a table. On a small volume the ballast is
- * 1/64 of the capacity.
+ * The ballast must free enough space for LevelDB to open, which converts up to 4 MiB of its log
+ * into a table. On a small volume, it is limited to 1/64 of the capacity.
  */
 const ballastBytesMax = 4 * 1024 * 1024
 const volumeShare = 1 / 64
-/** A smaller remainder is released completely. */
+/** If halving the file would leave no more than this, the whole file is deleted. */
 const remainderBytesMin = 128 * 1024
 const chunkBytes = 256 * 1024
 /**
@@ -20,8 +20,9 @@ const chunkBytes = 256 * 1024
 const restoreBackoffMs = 10_000
 
 /**
- * The `.ballast` file of a directory. Each release frees half of it, so that some remains if the
- * volume fills again, or for the next start. Its content is meaningless, and it may be missing.
+ * The `.ballast` file of a directory, which reserves disk space for when the volume is full. Each
+ * release frees half of it, so that some remains if the volume fills again, or for the next start.
+ * Its content is meaningless, and it may be missing.
  */
 export class BallastFile implements Ballast {
   readonly #directory: string

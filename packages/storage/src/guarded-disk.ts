@@ -23,7 +23,10 @@ export class GuardedDisk implements ServingDisk {
   #failure: ClusterError | null = null
   #halted = false
 
-  /** `calls` is given if the node outlives a failure of this disk. */
+  /**
+   * Pass `calls` if the node keeps running after this disk fails, so that `fail` can reject the
+   * calls in flight.
+   */
   constructor(
     disk: ServingDisk,
     onFailure: (error: ClusterError) => void,
@@ -125,7 +128,7 @@ export class GuardedDisk implements ServingDisk {
   }
 
   async settled(directory?: string): Promise<void> {
-    // As in the disk below, a failure also ends the wait.
+    // Like the wrapped disk, resolve instead of rejecting after a failure.
     await this.#track(this.#disk.settled(directory)).catch(() => undefined)
   }
 

@@ -3,14 +3,15 @@ import { bean, type MetricsScope } from '@trimaran/common/metrics'
 import type { DiskStall } from '@trimaran/metadata'
 
 /**
- * Each kind can hang independently: the page cache may still accept writes, or still serve reads.
+ * Each kind of I/O can hang independently: the page cache may still accept writes, or still serve
+ * reads.
  */
 export type IoKind = 'write' | 'sync' | 'read' | 'metadata write' | 'probe'
 
 const checkIntervalMs = 500
 /**
- * While other operations of its kind complete, an operation is allowed this multiple of the
- * timeout.
+ * If other operations of the same kind still complete, a pending one counts as hung only after this
+ * multiple of the timeout.
  */
 const timeoutsWithProgress = 3
 
@@ -56,7 +57,10 @@ export class HungDiskDetector {
     return waitMs > 0 ? { waitMs, isHung: this.#hung !== null } : null
   }
 
-  /** True after half the timeout, before the followers that wait for the read count as lagging. */
+  /**
+   * True if a read has been pending for half the timeout. This is reported early, before the
+   * followers that wait for the read count as lagging.
+   */
   get areReadsStalled(): boolean {
     return this.#areReadsStalled
   }

@@ -1,10 +1,13 @@
 /**
  * Rejects a failed disk's calls in flight, which would otherwise never settle. Their callers, such
- * as the log cleaner, also work for the other disks.
+ * as the log cleaner, also serve the other disks and must not stay blocked.
  */
 export class PendingCalls {
   readonly #rejecters = new Set<(error: unknown) => void>()
-  /** Appends that share a write must also share its promise. */
+  /**
+   * Maps each call to its tracked promise. Callers compare promises to group appends that share a
+   * write, so tracking the same call twice must return the same promise.
+   */
   readonly #tracked = new WeakMap<Promise<unknown>, Promise<unknown>>()
   #failure: Error | null = null
 

@@ -18,7 +18,7 @@ export type TierOperation =
   | 'prune'
   | 'restore'
 
-/** Null stands for the whole cluster. */
+/** The partition that an operation is for, or null if it is for the whole cluster. */
 export type TierSubject = { readonly topicName: string; readonly partition: number } | null
 
 /** An operation that is blocked by something other than the object store. */
@@ -54,12 +54,15 @@ const keyOf = (operation: TierOperation, subject: TierSubject): string =>
 
 /** A failure is persistent if a retry fails this long after it. A failover takes less time. */
 const persistentAfterMs = 10_000
-/** Only clients retry reads, so nothing clears the problem after they have gone. */
+/**
+ * A read problem expires after this long. Only clients retry reads, so no success would clear it
+ * once they have disconnected.
+ */
 const readProblemMs = 300_000
 /** An outage fails every partition, so each operation and reason is logged once per interval. */
 const logIntervalMs = 60_000
 
-/** Retries do not help against these. */
+/** True for failures that retries cannot fix. */
 const needsOperator = (operation: TierOperation, reason: TierProblem['reason']): boolean =>
   reason === 'denied' ||
   reason === 'misconfigured' ||

@@ -19,7 +19,10 @@ const defaultTimeoutMs = 2000
  * socket's buffer is full, this many bytes therefore go through Node.
  */
 const probeBytes = 16 * 1024
-/** The client has disconnected, which the listener notices with its next write. */
+/**
+ * These errors are not logged. They mean that the client has disconnected, which the listener
+ * notices with its next write.
+ */
 const disconnectErrors: ReadonlySet<string> = new Set(['EPIPE', 'ECONNRESET', 'ETIMEDOUT'])
 
 interface Options {

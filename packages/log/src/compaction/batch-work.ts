@@ -61,6 +61,7 @@ export class BatchWork {
     return bytes.length === 0 ? [] : (yield* this.#run(rewriteBatches, { data, bytes })).bytes
   }
 
+  /** Yields the job like a disk read, so that the caller can run it inline or on a worker. */
   #run<Input, Output>(
     job: Job<Input, Output>,
     input: JobPayload<Input>,

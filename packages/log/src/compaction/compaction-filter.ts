@@ -128,8 +128,8 @@ function planRewrite(
 ): Rewrite | 'none' | 'emptied' {
   const { newest, endOffset } = rules.scanned
   const isPastHorizon = isPastDeleteHorizon(header, rules)
-  // A tombstone beyond the key table has not deleted anything yet, and the delete horizon applies
-  // to the entire batch.
+  // A tombstone beyond the scanned range has not removed its key's older records yet, so it must
+  // not expire. The delete horizon applies to the entire batch, so all of it must be scanned.
   const isScanned = header.lastOffset < endOffset
   const retained = new Uint8Array(keys.length / keyWords)
   let keptCount = 0
@@ -151,8 +151,8 @@ function planRewrite(
 }
 
 /**
- * A marker is removed once all batches of its transaction are gone and its delete horizon has
- * passed (KIP-534).
+ * A transaction marker is removed once all batches of its transaction are gone and its delete
+ * horizon has passed (KIP-534).
  */
 function filterMarker(
   bytes: Uint8Array,

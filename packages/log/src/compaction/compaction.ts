@@ -225,8 +225,8 @@ export class Compaction implements CompactionPass {
     for (let done = 0; done < reached.sources.length; yield) {
       const group = groupFrom(done, reached, segmentBytes)
       const first = group[0] as Segment
-      // Merging small neighbors does not justify copying a larger segment until they add up to its
-      // size.
+      // If the first segment is larger than the rest of the group together, do not copy it merely
+      // to merge the others into it.
       const canSkipCopy = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)
       if (canSkipCopy && (yield* this.#isUnchanged(first, ends[done] as Offset, rules))) {
         // Recovery assumes that segments below the cleaner checkpoint are durable.
@@ -258,9 +258,9 @@ export class Compaction implements CompactionPass {
   #replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: PreservedSnapshot): void {
     const state = this.#state
     const { segments } = state
-    // No snapshot records the sizes of the sources during the swap, so one that lost its tail in a
-    // power loss would be mistaken for a compacted one. They must therefore be durable, which they
-    // almost always are already.
+    // During the swap, no snapshot records the sizes of the source segments, so recovery would
+    // mistake one that lost its tail in a power loss for a compacted one. Sync them first, unless
+    // they are below the recovery point, as they almost always are.
     const last = segments.all.indexOf(sources.at(-1) as Segment)
     if (segments.endOffset(last, state.logEndOffset) > state.flusher.recoveryPoint) {
       for (const source of sources) source.file.queueSync()
@@ -278,8 +278,8 @@ export class Compaction implements CompactionPass {
   /** Builds the key table from `fromOffset` until the sources end or the table is full. */
   *#scanKeys(all: Sources, fromOffset: Offset, aborted: AbortedTransactions): Steps<ScannedKeys> {
     const newest = new NewestByKey(this.#state.context.compactionKeyBytesMax())
-    // Each additional pass would copy the log again. A log that has grown this much has mostly
-    // unique keys, which need no slot when the Bloom filter is used.
+    // If the keys do not fit in the table, more passes are needed, and each copies the log again. A
+    // mostly dirty log tends to have unique keys, which need no table slot with the Bloom filter.
     const mayUseBloomFilter = isMostlyDirty(all.sources, fromOffset)
     const withoutFilter = {
       readFrom: fromOffset,

@@ -6,6 +6,7 @@ import type { Offset } from '@trimaran/common'
  */
 const slotWords = 5
 const slotBytes = 4 * slotWords
+/** The largest relative offset that a slot can hold. */
 const distanceMax = 2 ** 31 - 2
 /**
  * At this load factor, a lookup of a missing key probes 13 slots. A key takes 20 B / 0.8 = 25 B.
@@ -23,13 +24,13 @@ const shardBytesMax = 512 * 1024
 const growthFactor = 4
 const firstSlotCountMin = 16
 /**
- * The fraction of the table given to the Bloom filter. A key then takes 2.5 B, including false
+ * The fraction of the memory given to the Bloom filter. A key then takes 2.5 B, including false
  * positives.
  */
 const filterShare = 1 / 4
 /**
- * Do not predict overflow below this fill level, because the first records of any log have new
- * keys.
+ * `needsFilter` predicts no overflow until this fraction of the table is used, because the first
+ * records of any log have mostly new keys.
  */
 const forecastShareMin = 1 / 8
 

@@ -81,7 +81,9 @@ export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
 /** What the clean shutdown marker or the incarnation marker records about the previous process. */
 export interface ProcessMarker {
   readonly brokerEpoch: number
-  /** False for Kafka and for older Trimaran releases, which keep no inventory. */
+  /**
+   * False for Kafka and for older Trimaran releases, which keep no log inventory (inventory.ts).
+   */
   readonly hasInventory: boolean
 }
 

@@ -50,7 +50,10 @@ const compactionKeyBytesMax = 128 * 1024 * 1024
  */
 const concurrentDirectorySyncsMax = 4
 
-/** One thread verifies file regions. Each queued region holds one of the disk's read slots. */
+/**
+ * Limits the concurrent checksum verifications for zero-copy fetches. A single thread runs them,
+ * and each one that is queued there occupies a read slot of the disk.
+ */
 const concurrentVerificationsMax = 4
 
 const spaceCheckIntervalMs = 1000
@@ -72,6 +75,7 @@ export interface LogDirectoryOptions {
   readonly zeroCopy?: ZeroCopyPort | undefined
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
+  /** Reports the free space of the volume. If omitted, space is unlimited. */
   readonly room?: DiskCapacity
   readonly openFileCountMax?: number
   /**
@@ -135,7 +139,10 @@ interface DirectoryEvents {
 /** Connects a directory to the other directories of its broker. */
 interface DirectoryObserver {
   failed(): void
-  /** The log's records must not be acknowledged until the result resolves. */
+  /**
+   * Called before a log's first append. Its records must not be acknowledged until the returned
+   * promise resolves, which means that the choice of this directory is durable.
+   */
   beforeFirstAppend(log: LogIdentity): Promise<void> | null
 }
 

@@ -148,8 +148,8 @@ export class DirectoryCheckpoints {
   }
 
   /**
-   * After a power loss, a checkpoint beyond the end of a truncated log would be mistaken for data
-   * loss.
+   * Lowers the checkpointed high watermark to the end of a truncated log. Otherwise, after a power
+   * loss, recovery would mistake the truncation for data loss.
    */
   lowerHighWatermark({ topicName, partition, logEndOffset }: LogOwner): void {
     if (this.highWatermark(topicName, partition) <= logEndOffset) return
@@ -226,8 +226,8 @@ export class DirectoryCheckpoints {
   }
 
   /**
-   * Recovery trusts the checkpointed recovery point and first dirty offset, so neither may stay
-   * ahead of a truncated log.
+   * Rewrites the checkpoints if the recovery point or first dirty offset is ahead of a truncated
+   * log, because recovery trusts both.
    */
   lowerRecoveryPoint(log: LogOwner, logs: Iterable<PartitionLog>): void {
     const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log)

@@ -11,6 +11,7 @@ export interface FoundLog {
   readonly partition: number
   /** Null if neither `partition.metadata` nor the inventory has the topic id. */
   readonly topicId: TopicId | null
+  /** The directory has an alternative name that avoids a case conflict (directory-names.ts). */
   readonly isAlias: boolean
 }
 

@@ -6,8 +6,8 @@ import { toInventoryKey } from './inventory-file.ts'
 /**
  * Assigns directory names to logs. The default file systems of macOS and Windows are
  * case-insensitive, so the topics `Orders` and `orders` would share a directory. The second log
- * therefore gets an alias. This applies on every file system, because a data directory may be
- * copied to another one.
+ * therefore gets an alias: a directory name that also contains its topic id. This applies on every
+ * file system, because a data directory may be copied to another one.
  */
 export class DirectoryNames {
   readonly #disk: ServingDisk

@@ -102,7 +102,10 @@ export function aliasDirectoryName(log: {
   return retiredDirectoryName({ ...log, unique: log.topicId, suffix: 'alias' })
 }
 
-/** An alias truncates a very long topic name. The full name is in `partition.metadata`. */
+/**
+ * True for a name from `aliasDirectoryName`. It may contain a truncated topic name, in which case
+ * only `partition.metadata` has the full one.
+ */
 export const isAliasDirectoryName = (name: string): boolean => name.endsWith('-alias')
 
 /**
@@ -123,7 +126,10 @@ export function retiredDirectoryName(options: {
 export const futureDirectoryName = ({ topicId, topicName, partition }: LogIdentity): string =>
   retiredDirectoryName({ topicName, partition, unique: topicId, suffix: 'future' })
 
-/** A very long topic name is truncated. */
+/**
+ * Parses a name from `futureDirectoryName`, or returns null. A very long topic name is truncated in
+ * the result.
+ */
 export function parseFutureDirectoryName(name: string): LogIdentity | null {
   const match = /^([\w.-]+)-(\d{1,10})\.([\w-]{22})-future$/.exec(name)
   if (match === null) return null
@@ -154,9 +160,10 @@ export function parentOf(path: string): string {
   return slash === 0 ? '/' : path.slice(0, slash)
 }
 
+/** An empty file that records a log's manually deleted oldest offsets. See missing-prefixes.ts. */
 export const missingMarkerPrefix = '.trimaran_missing_'
 
-/** A marker is an empty file whose name holds its value. */
+/** True for a start marker or missing-prefix marker: an empty file whose name holds its value. */
 export const isMarkerPath = (path: string): boolean =>
   [startMarkerPrefix, missingMarkerPrefix].some(
     prefix => path.startsWith(prefix, path.lastIndexOf('/') + 1) && /_\d+(_new)?$/.test(path),

@@ -1,6 +1,7 @@
 /**
  * Distinguishes a partition's directory from copies that an operator made of it. A copy has the
- * same topic id, so the name in the inventory decides. Copies are never opened or modified.
+ * same topic id, so the directory whose name is in the log inventory (inventory.ts) counts as the
+ * original. Copies are never opened or modified.
  */
 import { ClusterError, type TopicId } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
@@ -27,8 +28,8 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
   repairMistakenFolders(context, previous)
   const listed = Map.groupBy(previous.listed(), log => log.topicId)
   const folders = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
-  // Once the topic is removed from this node, only this file identifies the remaining folder as a
-  // copy.
+  // Copies found earlier are listed in a file. After the topic is removed from this node, nothing
+  // else shows that a remaining folder is a copy.
   const knownPath = `${directory}/${names.copiesFileName}`
   const knownText = disk.exists(knownPath) ? decodeText(disk.readFile(knownPath)) : ''
   const known = new Set(knownText.split('\n'))
@@ -127,7 +128,8 @@ class TopicFolders {
   }
 
   /**
-   * Without an inventory, a checkpointed name wins, then the longest log, then the shortest name.
+   * Guesses the real topic name if the inventory does not list the topic. Prefers a name that is in
+   * the checkpoints, then the longest log, then the shortest name.
    */
   #likeliestTopicName(knownCopies: ReadonlySet<string>): string | null {
     const all = this.#folders
@@ -141,7 +143,7 @@ class TopicFolders {
     return ranked[0]?.topicName ?? null
   }
 
-  /** Only a folder with every record of the missing log counts as the renamed original. */
+  /** Renames a folder back to the name of a missing log, if it has all of that log's records. */
   #restoreName(log: ListedLog, unlisted: Set<Folder>): void {
     const { disk, directory, logEvent } = this.#context
     const path = `${directory}/${standardName(log)}`

@@ -33,7 +33,10 @@ export function writeIncarnationMarker(
   else void written.then(writeContent).catch(ignoreFailure)
 }
 
-/** Without the file, the next process assumes that records may be lost, which is always safe. */
+/**
+ * A disk error can be ignored, because without the marker the next process assumes that records may
+ * have been lost, which is always safe.
+ */
 function ignoreFailure(error: unknown): void {
   if (!(error instanceof ClusterError)) throw error
 }

@@ -12,6 +12,7 @@ import { encodeText, decodeText } from './checkpoints.ts'
  *     tracks-first-writes
  */
 
+/** Identifies a log in the inventory, the list of logs in a data directory (inventory.ts). */
 export interface ListedName {
   /** Null if the log is known only from a checkpoint. */
   readonly topicId: TopicId | null
@@ -50,7 +51,10 @@ export interface InventoryContent {
   readonly tracksFirstWrites: boolean
 }
 
-/** A release that does not track first writes drops this line when it rewrites the file. */
+/**
+ * The line that sets `tracksFirstWrites`. An older release, which does not track first writes,
+ * drops it when it rewrites the file.
+ */
 export const trackingLine = 'tracks-first-writes'
 
 export const toInventoryKey = ({ topicId, topicName, partition }: ListedName): string =>

@@ -31,8 +31,9 @@ const slackBytes = 1024 * 1024
  * after a power loss. A recorded end offset has always been written to the log's files. It
  * decreases only on truncation or when data loss is accepted.
  *
- * The exception is a log's first entry, which is synced before the log's first write. That lets a
- * recovery election distinguish a log that never had records from one that lost them all.
+ * The exception is a log's first entry, which is synced before the log's first write. This
+ * "first-write tracking" lets a leader election after data loss distinguish a log that never had
+ * records from one that lost them all.
  */
 export class Inventory {
   readonly #context: LogContext
@@ -73,7 +74,10 @@ export class Inventory {
     this.#possiblyWritten = possiblyWritten
   }
 
-  /** Declares that no empty log here has lost records that an election still needs. */
+  /**
+   * Starts first-write tracking, after which an unlisted log is known to be empty. Call it only
+   * when no pending election depends on records that an empty log here may have lost.
+   */
   startTracking(): void {
     this.#possiblyWritten = []
     if (this.#tracksFirstWrites) return

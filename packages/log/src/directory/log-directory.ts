@@ -84,10 +84,14 @@ export class LogDirectory {
    * data may have been lost.
    */
   readonly previousBrokerEpoch: BrokerEpoch
-  /** Set only when `previousBrokerEpoch` is −1 solely because of specific partitions. */
+  /**
+   * The partitions that may have lost records, if they are the only reason why
+   * `previousBrokerEpoch` is −1. Otherwise null.
+   */
   readonly namedLosses: NamedLosses | null
   /** Like `previousBrokerEpoch`, but it disregards the logs in `incompleteAtStartup`. */
   readonly completeBrokerEpoch: BrokerEpoch
+  /** The logs that were corrupt at startup, or may be missing records. */
   readonly incompleteAtStartup: readonly ListedName[]
   readonly missingPrefixes: MissingPrefixes
   readonly #disk: ServingDisk
@@ -118,8 +122,8 @@ export class LogDirectory {
       appended: log => this.#inventory.onAppend(log),
       tailTorn: () => {
         this.#hasTornTail = true
-        // The next process will find nothing to truncate, but must still assume data loss if this
-        // one dies before it registers.
+        // If this process dies before it registers, the next one will find nothing to truncate, but
+        // must still assume data loss.
         this.distrustPageCache()
       },
       logTruncated: log => {
@@ -366,7 +370,10 @@ export class LogDirectory {
     if (folder !== undefined) this.#released.set(folder, log)
   }
 
-  /** Frees the folder name that an uncommitted move of an earlier replica may still hold. */
+  /**
+   * If an uncommitted move of an earlier replica has left a folder under this log's name,
+   * quarantines that folder to free the name.
+   */
   quarantineReleased(log: LogIdentity): void {
     if (this.#released.size === 0) return
     const folder = this.#context.names.pathOf(log)

@@ -20,7 +20,10 @@ export interface Loss extends ListedName {
   readonly isOfUnsyncedTail: boolean
 }
 
-/** Returns null unless `log` ends before its previous end offset. It is null if it is missing. */
+/**
+ * Returns the loss if the log ends before its previous end offset, and otherwise null. `log` is
+ * null if its directory is missing.
+ */
 export function detectLoss(
   listed: Omit<ListedLog, 'startOffset'>,
   log: PartitionLog | null,

@@ -95,7 +95,10 @@ export class MissingPrefixes {
     this.#store(log, found === undefined ? null : { ...found, toOffset })
   }
 
-  /** A prefix stops counting as missing once retention has moved the log start offset past it. */
+  /**
+   * Returns the log's missing prefix, or null. A prefix stops counting as missing once retention
+   * has moved the log start offset past it.
+   */
   of(log: PartitionLog): MissingPrefix | null {
     const prefix = this.#byLog.size === 0 ? undefined : this.#byLog.get(log)
     return prefix !== undefined && prefix.toOffset === log.logStartOffset ? prefix : null

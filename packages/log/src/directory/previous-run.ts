@@ -72,7 +72,8 @@ export class PreviousRun {
       (header.isClosed || marker === null)
     const isTrusted = processMarker !== null && (this.isInventoryComplete || !isInventoryMaintained)
     this.brokerEpoch = isTrusted ? processMarker.brokerEpoch : noEpoch
-    // Every release removes the clean shutdown marker, but the oldest leave the inventory closed.
+    // A closed inventory without a marker may mean that an old release has run since: every release
+    // removes the clean shutdown marker, but the oldest do not update the inventory.
     const mayBeStale =
       processMarker === null
         ? header?.isClosed === true || this.wasEarlierRelease
@@ -116,7 +117,10 @@ export class PreviousRun {
     this.#listed.set(toInventoryKey(log), log)
   }
 
-  /** The folder may hold records that were never committed, so its high watermark is dropped. */
+  /**
+   * Marks a log whose folder was replaced, and resets its high watermark, because the folder may
+   * hold records that were never committed.
+   */
   distrust(log: ListedName): void {
     this.#checkpoints.writeHighWatermarks([{ ...log, offset: 0 }])
     this.distrusted.push(log)

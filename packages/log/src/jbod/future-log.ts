@@ -12,7 +12,7 @@ import type { Segment } from '../segment/segment.ts'
 const chunkBytes = 1024 * 1024
 /** The last round starts when this little is left, which takes a few milliseconds to copy. */
 const lastRoundBytesMax = 4 * chunkBytes
-/** Bounds the appends that are buffered during the last round. With more, it is repeated. */
+/** If more than this is appended during the last round, that round is abandoned and retried. */
 const bufferedBytesMax = 16 * chunkBytes
 /** Syncing as the copy grows keeps each fsync short, so that the disk does not appear hung. */
 const syncEveryBytes = 32 * chunkBytes
@@ -56,7 +56,7 @@ export class FutureLog {
     this.#control = control
     this.#version = state.segments.version
     this.path = `${target.directory}/${names.futureDirectoryName(state.log)}`
-    // An earlier copy was kept because its source had failed.
+    // A copy from an earlier move may still exist. It was kept because its source had failed.
     if (target.disk.exists(this.path)) renameForRemoval(target, this.path, state.log, 'replaced')
     target.disk.makeDirectory(this.path)
   }
@@ -65,7 +65,7 @@ export class FutureLog {
     return this.#state.segments.all.reduce((sum, each) => sum + this.#copiedBytes(each), 0)
   }
 
-  /** The syncs that are still running in the background. The copy is not durable before them. */
+  /** The background syncs in flight. The copy is not durable until they complete. */
   get syncs(): Promise<void> | null {
     return this.#lastSync
   }
@@ -155,7 +155,10 @@ export class FutureLog {
     for (const name of derived) await this.#copyDerived(name)
   }
 
-  /** The indexes of the active segment are in memory, and are written when it is sealed. */
+  /**
+   * Returns the names of the index and snapshot files to copy. The active segment's indexes are
+   * left out, because they are in memory until it is sealed.
+   */
   #derivedNames(): string[] {
     const { context, segments } = this.#state
     return context.disk.list(segments.directory).filter(name => {
@@ -224,7 +227,7 @@ export class FutureLog {
     if (bytes !== null) this.#append(name, 0, [bytes])
   }
 
-  /** One write and one round of syncs overlap with the next read. */
+  /** Applies backpressure: at most one write and one round of syncs overlap with the next read. */
   async #awaitCapacity(): Promise<void> {
     await this.#lastWrite
     if (this.#unsyncedBytes >= syncEveryBytes) {

@@ -20,10 +20,16 @@ const preferredDirsMax = 100_000
 
 export interface LogDirsOptions {
   readonly primary: LogDirOptions & { readonly logs: LogDirectoryOptions }
-  /** A directory that holds replicas and is not listed here counts as replaced. */
+  /**
+   * The other entries of `log.dirs`. A directory that held replicas and is no longer listed is
+   * treated as a replaced disk.
+   */
   readonly secondaries: readonly LogDirOptions[]
   readonly isCordoned: (path: string) => boolean
-  /** False while a controller of an earlier release could ignore the failure of one. */
+  /**
+   * False until the cluster supports multiple log directories, because a controller of an earlier
+   * release would ignore the failure of a secondary directory.
+   */
   readonly mayUseSecondaries: () => boolean
 }
 
@@ -65,7 +71,7 @@ export class LogDirs implements BrokerLogs {
     this.wasCleanShutdown = this.#primary.wasCleanShutdown
     this.#placements = new Placements(this.#primary.context, this.dirs, stored)
     reconcile(this.dirs, this.#placements, this.#primary.completeBrokerEpoch)
-    // Without the file, a directory that is missing could have held any replica.
+    // Without the placement file, any replica could have been in a directory that is now missing.
     const isFileLost =
       stored === null && this.dirs.some(dir => dir !== first && dir.replicaCount > 0)
     const brokerEpoch = isFileLost ? noEpoch : this.#primary.completeBrokerEpoch
@@ -140,7 +146,8 @@ export class LogDirs implements BrokerLogs {
     placement.isInDoubt = false
     if (!placement.isDiskLost) return
     this.#placements.commit(placement)
-    // A folder that was found in another directory has no first append to wait for the placement.
+    // A new log waits for its placement to be durable at its first append. A log that was found in
+    // another directory already has files, so delay its acknowledgements here instead.
     const state = this.log(topicId, partition)?.fileState
     const saved = state && this.#placements.save()
     if (saved) state.written.holdUntil(saved)
@@ -177,8 +184,9 @@ export class LogDirs implements BrokerLogs {
   }
 
   /**
-   * Prefers the directory with the fewest replicas, as Kafka does. A cordoned or full one is the
-   * last resort, because the controller has already assigned the replica to this broker.
+   * Chooses the directory for a new replica. Prefers the one with the fewest replicas, as Kafka
+   * does. A cordoned or full one is the last resort, because the controller has already assigned
+   * the replica to this broker.
    */
   #choose({ topicId, partition }: ReplicaId): LogDir {
     const key = partitionKey(topicId, partition)
@@ -266,7 +274,10 @@ export class LogDirs implements BrokerLogs {
     for (const logs of this.#online) logs.resumeAfterLoss(log, options)
   }
 
-  /** The log may have moved since a lost first write, or its directory may have been replaced. */
+  /**
+   * The log must be known to be empty in every directory, because it may have moved after losing
+   * its first write. Returns false while the replica is in doubt, as after its disk was replaced.
+   */
   isKnownEmpty(log: PartitionLog): boolean {
     return (
       this.#placements.get(log.topicId, log.partition)?.isInDoubt === false &&
@@ -282,7 +293,10 @@ export class LogDirs implements BrokerLogs {
     this.dirOf(topicId, partition)?.change(logs => logs.delete(topicId, partition))
   }
 
-  /** Includes copies that were not served because the replica's own directory is offline. */
+  /**
+   * Also quarantines the replica's copies in other directories, which were kept because its own
+   * directory is offline.
+   */
   quarantine(topicId: TopicId, partition: number, reason?: StrayReason): void {
     const served = this.#logsOf({ topicId, partition })
     this.#changeAll(logs =>

@@ -165,7 +165,9 @@ export class LogMoves {
     placement.targetId = null
   }
 
-  /** The log has no files, and its first append waits until the placement is durable. */
+  /**
+   * Moves a log that has no files. Its first append will wait until the new placement is durable.
+   */
   #moveEmpty({ placement, log, source, target, from, to, hooks }: Move): void {
     from.release(log)
     to.adopt(log, 0)
@@ -288,7 +290,10 @@ export class LogMoves {
   }
 }
 
-/** A move must not be what makes a directory reject produce requests. */
+/**
+ * True if the directory can take `sizeBytes` more without becoming so full that it rejects produce
+ * requests.
+ */
 export const hasSpaceForMove = ({ room }: LogDirectory, sizeBytes: number): boolean =>
   room.state === 'hasRoom' && room.spareBytes('compaction') > sizeBytes
 

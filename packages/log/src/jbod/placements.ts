@@ -4,7 +4,7 @@ import { placementFileName } from '../directory/file-names.ts'
 import type { LogDir } from './log-dir.ts'
 import { formatPlacementFile, type PlacementFile, type StoredPlacement } from './placement-file.ts'
 
-/** Changes that nothing waits for are collected for this long, and share one write. */
+/** Delay before saving changes that no caller waits for, so that they share one write. */
 const saveDelayMs = 500
 
 export interface Placement extends StoredPlacement {
@@ -32,7 +32,10 @@ export class Placements {
   readonly #primary: LogContext
   readonly #dirs: readonly LogDir[]
   readonly #placements = new ByPartition<Placement>()
-  /** The stored file is the evidence of any loss, so it is kept until the controller knows. */
+  /**
+   * False until the broker has reported its lost replicas to the controller. Until then the
+   * placement file is the only evidence of the loss, and must not be overwritten.
+   */
   #isWritable = false
   #isDirty = true
   #pendingSave: Promise<void> | null = null
@@ -71,7 +74,7 @@ export class Placements {
     this.markChanged()
   }
 
-  /** Changes nothing on disk: see `commit`. */
+  /** Sets the directory that serves the replica, in memory only. `commit` makes it permanent. */
   serveFrom(placement: Placement, dir: LogDir | null): void {
     if (placement.dir !== null) placement.dir.replicaCount--
     if (dir !== null) dir.replicaCount++

@@ -1,4 +1,7 @@
-/** Compares the placements with the partition folders that startup has found. */
+/**
+ * Compares the recorded directory of each replica (its placement) with the partition folders found
+ * at startup.
+ */
 import { type BrokerEpoch, ClusterError, must, partitionKey, type TopicId } from '@trimaran/common'
 import type { LogIdentity } from '../directory/context.ts'
 import { renameForRemoval } from '../directory/directory-entries.ts'
@@ -77,7 +80,8 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
         'keep the newest folder and move the others out of log.dirs',
     )
   if (placement === undefined) return void placements.add(topicId, partition, first.dir)
-  // What a move left behind may be long outdated, but an election would take it for complete.
+  // A copy left by an interrupted move may be far out of date, but an election would treat it as
+  // complete.
   if (placement.isDiskLost && placement.copyId === first.dir.id)
     return removeDuplicate(first, placement)
   first.dir.logs?.context.logEvent('warn', 'partition folder found in another log directory', {
@@ -104,7 +108,7 @@ function removeDuplicate({ dir, log }: Copy, placement: Placement): void {
   })
 }
 
-/** A directory has not lost a replica that is complete in another one. */
+/** Clears a directory's recorded data loss for replicas that are complete in another directory. */
 function resolveLosses(
   dir: LogDir,
   logs: LogDirectory,
@@ -126,7 +130,10 @@ function resolveLosses(
   }
 }
 
-/** An incomplete copy is quarantined if it may be all that is left of the replica. */
+/**
+ * Deletes the partial copies left by interrupted moves. A copy is quarantined instead if it may be
+ * all that is left of the replica.
+ */
 function removeFutureFolders({ context }: LogDirectory, placements: Placements): void {
   for (const name of context.disk.list(context.directory)) {
     const log = parseFutureDirectoryName(name)

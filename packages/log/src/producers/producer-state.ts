@@ -53,8 +53,8 @@ export interface ProducerEntry {
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]
   /**
-   * Markers that this replica appended as leader. Only verification guards need them, so they are
-   * not in snapshots.
+   * The latest transaction markers that this replica appended as leader. They are needed only to
+   * detect that a transaction ended while a batch was being verified, so snapshots omit them.
    */
   markers?: {
     readonly lastOffset: Offset
@@ -428,8 +428,8 @@ function checkSequence(
   if (header.baseSequence < 0) return null
   const isNewEpoch = header.producerEpoch !== entry.producerEpoch
   const last = isNewEpoch ? undefined : entry.batches.at(-1)
-  // A marker has no sequence. If only a marker is known, the earlier batches may have been lost
-  // with a deleted topic.
+  // If only a transaction marker is known for this epoch, there is no last sequence, and the
+  // earlier batches may have been lost with a deleted topic. The guard then gives the sequence.
   const first = isNewEpoch ? 0 : (guard?.firstSequenceMax ?? 0)
   const expected = last === undefined ? first : (last.lastSequence + 1) % sequenceCount
   if (header.baseSequence === expected) return null

@@ -48,9 +48,9 @@ export function keepTail(state: LogState, options: TruncationOptions): Quarantin
 
 /**
  * Quarantines the records that a truncation is about to remove. Off the event loop, it creates a
- * stray folder with `stray.json` and a copy of the tail of the segment being truncated. Once that
- * is durable, the truncation moves the later segments into the folder. After a crash, each record
- * is therefore in the log, the folder, or both.
+ * stray folder (`…-stray` in the data directory) with `stray.json` and a copy of the tail of the
+ * segment being truncated. Once that is durable, the truncation moves the later segments into the
+ * folder. After a crash, each record is therefore in the log, the folder, or both.
  */
 export class QuarantinedTail {
   readonly path: string

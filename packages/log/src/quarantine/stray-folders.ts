@@ -34,13 +34,13 @@ const expiringAgeMaxMs = 7 * 24 * 3_600_000
 const expiringBytesMax = 1024 * 1024 * 1024
 const expiringCountMax = 1000
 /**
- * Minimum age before removal, even beyond the limits: a tail may contain acknowledged records, and
- * a restore may have failed.
+ * Minimum age before removal, even beyond the limits: a truncated tail may contain acknowledged
+ * records, and the restore of a folder may have failed.
  */
 const expiringAgeMinMs = 24 * 3_600_000
 /**
- * Operators restore and remove folders while the node runs. Some folders are polled at this
- * interval, and all once a minute.
+ * Operators restore and remove folders while the node runs. The folders that may hold lost records
+ * are polled at this interval, and all folders once a minute.
  */
 const pollIntervalMs = 1000
 const foldersPerPoll = 200

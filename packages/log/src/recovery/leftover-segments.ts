@@ -34,7 +34,8 @@ export function resolveSegmentsBelowStart(
     return files.segmentEndOffset(base, nextBase) === nextBase
   })
   if (!isContiguous) quarantine(closed, files, below)
-  // An operator has put segments back. Below the log start offset, retention would delete them.
+  // If an operator has put older segments back, lower the log start offset to include them.
+  // Otherwise retention would delete them again.
   const isRestored = isContiguous && isClean && markers.length === 1 && logStartOffset === marked
   return isRestored ? (below[0] ?? marked) : logStartOffset
 }

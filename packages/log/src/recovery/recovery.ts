@@ -144,9 +144,10 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
 }
 
 /**
- * Keeps the epoch of the last record of a missing prefix, so that a leader can verify a follower
- * whose log ends there and may be the last copy. Only the epoch checkpoint still has that epoch,
- * and it is complete only below the recovery point.
+ * Returns the first offset whose leader epoch is kept. If the oldest segments were deleted
+ * manually, that is the last deleted offset, so that a leader can verify a follower whose log ends
+ * there and may be the last copy. Only the epoch checkpoint still has that epoch, and it is
+ * complete only below the recovery point.
  */
 function firstOffsetWithEpoch(logStartOffset: Offset, options: OpenLogOptions): Offset {
   const keepsPreviousEpoch =
@@ -345,8 +346,8 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
 }
 
 /**
- * A segment that ends before the next one starts has lost its tail, regardless of the topic's
- * current cleanup policy.
+ * Describes the offset gap before a segment, or returns null if there is none. A segment that ends
+ * before the next one starts has lost its tail, regardless of the topic's current cleanup policy.
  */
 function orderProblem(
   segments: Segments,

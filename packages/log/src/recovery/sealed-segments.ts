@@ -20,8 +20,9 @@ export function expectedStartOffset(
   { logStartOffset, isClean, isListed }: LogCheckpoints,
 ): Offset {
   const { context, directory, startMarker, first } = segments
-  // Deleting files by age also removes the start marker, which every log with two segments has.
-  // After a kill this offset may be too low, which only makes other replicas retain more.
+  // Every log with two segments has a start marker (start-marker.ts), but an operator who deletes
+  // files by age removes it too. Use the recorded log start offset then. After a process kill it
+  // may be too low, which only makes other replicas retain more.
   if (startMarker.offset === null && isListed && (isClean || segments.all.length > 1))
     return logStartOffset
   let offset = startMarker.offset ?? first.baseOffset
@@ -34,7 +35,10 @@ export function expectedStartOffset(
   return Math.max(offset, logStartOffset)
 }
 
-/** Operators delete the oldest segments to free space. The rest of such a log is valid. */
+/**
+ * Records a missing prefix if the oldest segments are gone. Operators delete them to free space, so
+ * this does not count as corruption, and the rest of the log stays valid.
+ */
 export function checkFirstSegment(segments: Segments, checkpoints: LogCheckpoints): void {
   const fromOffset = expectedStartOffset(segments, checkpoints)
   const toOffset = segments.first.baseOffset
@@ -105,8 +109,8 @@ export function markIfUpgraded({ context, directory, startMarker, all }: Segment
 }
 
 /**
- * Returns whether compaction by the first build of 0.1.0, which wrote no closing batches, explains
- * why a segment ends before the next one starts.
+ * Returns whether compaction by the first build of 0.1.0, which did not pad segments to their end
+ * offset with an empty batch, explains why a segment ends before the next one starts.
  *
  * Such a segment is intact if the snapshot at its end records its size, or has no summary because a
  * compacted segment was about to replace it. The cleaner checkpoint is used if there is no

@@ -15,8 +15,8 @@ export interface Gaps {
   readonly firstOffset: Offset
   readonly offsetCount: number
   /**
-   * False if only the oldest segments or unsynced bytes are missing. In that case no device has
-   * failed, and there is nothing to restore.
+   * True if fsynced records are missing, so that this log may be salvaged and lead only after an
+   * unclean election. Missing oldest segments or unsynced bytes do not indicate a disk failure.
    */
   readonly needsUncleanElection: boolean
 }
@@ -54,12 +54,14 @@ export const listSegmentFiles = ({ all }: Segments): SegmentFile[] =>
   all.map(({ baseOffset, sizeBytes }) => ({ baseOffset, sizeBytes }))
 
 /**
- * Determines the readable part of a corrupt log. Scans the tail and any segment without a matching
- * summary.
+ * Determines the readable part of a corrupt log. Scans the segments at the end of the log, and any
+ * earlier one whose size differs from that recorded when it was sealed.
  */
 export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoints): SurvivingData {
   const { isClean, isAllWritten, recoveryPoint } = checkpoints
   const lastNonEmpty = segments.all.findLastIndex(segment => !segment.isEmpty)
+  // The segments from this index onward are always scanned: after an unclean shutdown, those from
+  // the recovery point, and otherwise only the last one that has data.
   const tail = Math.min(isClean ? Infinity : segments.floor(recoveryPoint), lastNonEmpty)
   const logStartOffset = expectedStartOffset(segments, checkpoints)
   let offsetCount = Math.max(0, segments.first.baseOffset - logStartOffset)
@@ -79,8 +81,8 @@ export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoint
     const isShort = valid.nextOffset < endOffset && endOffset < Infinity
     if (isShort && !isShortenedByCompaction(segments, number, checkpoints))
       gaps.push([valid.nextOffset, endOffset])
-    // A sealed segment is synced immediately, long before the checkpoint records it. Only a machine
-    // crash prevents that.
+    // A segment is fsynced when it rolls, long before the recovery point is checkpointed. Unless
+    // the machine crashed, treat every segment but the active one as synced.
     const isSynced = isClean || (isAllWritten && number < segments.all.length - 1)
     for (const [from, to] of gaps) {
       firstOffset = Math.min(firstOffset, from)
@@ -97,7 +99,10 @@ export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoint
   return { logStartOffset, logEndOffset, latestEpoch, gaps, files: listSegmentFiles(segments) }
 }
 
-/** Represents corruption at an unknown position in the log. */
+/**
+ * Returns the gaps for corruption at an unknown position. It assumes the worst case: no part of the
+ * log is intact. The offset count of 1 is a placeholder.
+ */
 export const unlocatedGaps = (logStartOffset: Offset): Gaps => ({
   firstOffset: logStartOffset,
   offsetCount: 1,

@@ -76,8 +76,8 @@ export class FilePool {
 export class PooledFile {
   readonly #pool: FilePool
   /**
-   * Null once the file exists. It is created on first use, or possibly a little later if that use
-   * is an append.
+   * Set until the file is created on disk. That happens on first use, or a little later if that use
+   * is an append (pending-files.ts).
    */
   #pending: PendingFile | null = null
   /** Resolves when the last append has been written. Null if it was written synchronously. */

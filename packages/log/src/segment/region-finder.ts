@@ -8,7 +8,7 @@ import { SegmentVerifier } from './segment-verifier.ts'
 import type { ReadLimits, Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
 
-/** What the log needs in order to serve file regions. */
+/** What the log needs in order to serve fetches as file regions, which are sent with `sendfile`. */
 export interface ZeroCopyPort {
   /** How long written or verified bytes may be sent without verifying them again. */
   readonly verifyIntervalMs: number
@@ -38,7 +38,10 @@ interface Cursor {
   readonly header: BatchHeader
 }
 
-/** Selects the batches that `Segment.read` would return, but reads only a few of their headers. */
+/**
+ * Finds the file region for a zero-copy fetch. It selects the batches that `Segment.read` would
+ * return, but reads only a few of their headers.
+ */
 export class RegionFinder {
   readonly #segment: Segment
   readonly #segments: Segments

@@ -6,7 +6,10 @@ import type { Segment } from './segment.ts'
 
 /** Below this size, the extra thread pool calls of a region cost more than copying its bytes. */
 export const regionBytesMin = 128 * 1024
-/** The protocol's `Writer` copies shorter values, which it cannot do with a region. */
+/**
+ * The minimum size of a shortened region. The protocol's `Writer` copies smaller values into its
+ * buffer, which it cannot do with a region.
+ */
 const prefixBytesMin = 4 * 1024
 
 interface RegionOwner extends ReadOwner {
@@ -19,7 +22,10 @@ interface RegionRange {
   readonly nextOffset: Offset
 }
 
-/** Complete batches of one segment. The first one has records. */
+/**
+ * A byte range of a segment file, for a zero-copy fetch. It holds complete batches, and the first
+ * one is not empty.
+ */
 export class SegmentRegion implements FileRegion {
   readonly length: number
   /** Above every offset in the region, and not above the last offset of the next batch. */
@@ -44,7 +50,10 @@ export class SegmentRegion implements FileRegion {
     return !file.isClosed && file.truncationCount === this.#truncationCount
   }
 
-  /** Shortens a valid region at an indexed batch, which needs no read. Null if there is none. */
+  /**
+   * Returns the start of a valid region, at most `maxBytes` long. It ends at a batch in the offset
+   * index, so no disk read is needed. Returns null if there is no suitable batch.
+   */
   prefix(maxBytes: number): SegmentRegion | null {
     if (this.length <= maxBytes) return this
     const { indexes, baseOffset } = this.#segment

@@ -1,6 +1,9 @@
-/** Enough for the writer and a dozen readers. A forgotten range is only verified again. */
+/** Enough for the writer and a dozen readers. An evicted range just has to be verified again. */
 const rangesMax = 64
-/** A range keeps its first timestamp, so it stops growing after this fraction of the window. */
+/**
+ * A range is extended only during this fraction of the window after its creation, because the added
+ * bytes expire with its original timestamp.
+ */
 const growthShare = 1 / 4
 
 interface Range {

@@ -398,8 +398,8 @@ export class SimDisk implements AsyncDisk {
   }
 
   /**
-   * @internal A sync fails once: the kernel marks the failed pages clean, and the next sync
-   * succeeds.
+   * @internal Injects a sync failure. As in Linux, the failed pages are marked clean, so the next
+   * sync succeeds without writing them.
    */
   failSync(inode: SimInode, path: string): void {
     try {

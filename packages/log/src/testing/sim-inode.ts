@@ -58,7 +58,7 @@ export class SimInode {
     return this.#buffer.subarray(0, this.#sizeBytes)
   }
 
-  /** What a power loss leaves at least. Returns a view, not a copy. */
+  /** The content that is guaranteed to survive a power loss. Returns a view, not a copy. */
   get durable(): Uint8Array {
     return this.#durable.subarray(0, this.#durableBytes)
   }

@@ -16,10 +16,16 @@ import { checkKey, checkPrefix } from '../key-check.ts'
 import { fromFileError, hasCode, unlessMissing } from './file-errors.ts'
 import { keysPerPage, walkKeys } from './walk-keys.ts'
 
-/** A hung volume must leave threads for the logs, even in Node's default pool of four. */
+/**
+ * The concurrent calls. If the volume hangs, they must leave threads for the partition logs, even
+ * in Node's default pool of four.
+ */
 const runningMax = 2
 const timeoutMs = 60_000
-/** A lock is held for one read and one rename. Breaking it early only fails its holder's call. */
+/**
+ * A lock that is held for longer than this is broken. It normally covers one read and one rename,
+ * and breaking it too early only fails its holder's call.
+ */
 const lockWaitMs = 1000
 const lockRetryMs = 5
 const publishAttemptsMax = 10
@@ -130,7 +136,8 @@ export class DirectoryStore implements ObjectStore {
   }
 
   /**
-   * The root is never created, because a mistyped or unmounted path would receive the last copy.
+   * Throws if the root directory is missing. It is never created, because the only copy of tiered
+   * records would then be written to a mistyped or unmounted path.
    */
   async #requireRoot(): Promise<void> {
     if ((await unlessMissing(fs.stat(this.#root)))?.isDirectory() === true) return

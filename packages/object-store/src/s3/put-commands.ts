@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto'
 import { Readable } from 'node:stream'
 import { PutObjectCommand, type PutObjectCommandInput } from '@aws-sdk/client-s3'
 
-/** Stores buffer each frame in memory, and limit its size. */
+/** The size of an `aws-chunked` frame. Stores buffer each frame in memory, and limit its size. */
 const frameBytes = 1024 * 1024
 
 function withHeaders(
@@ -23,7 +23,7 @@ function withHeaders(
   return command
 }
 
-/** Every store supports this form. */
+/** A PUT with a `Content-MD5` header, which every store supports. */
 export const putWithMd5 = (input: PutObjectCommandInput, bytes: Uint8Array): PutObjectCommand =>
   withHeaders(
     { ...input, Body: bytes, ContentMD5: createHash('md5').update(bytes).digest('base64') },

@@ -29,7 +29,10 @@ import {
 } from './s3-failures.ts'
 import type { Payload, S3Call, S3Result, S3Results } from './s3-messages.ts'
 
-/** For a smaller object, MD5 costs less CPU time than the request itself. */
+/**
+ * Smaller objects are sent with MD5 instead of CRC-32C, because for them MD5 costs less CPU time
+ * than the request itself.
+ */
 const crcBytesMin = 256 * 1024
 /** Ten times the default request limit, which bounds a batch and therefore a chunk. */
 const objectBytesMax = 1024 ** 3
@@ -85,7 +88,8 @@ export class S3Bucket {
   }
 
   /**
-   * A client caches credentials until their stated expiry, and waits forever for a hung refresh.
+   * Replaces the SDK client to reload its credentials. A client caches them until their stated
+   * expiry, and waits forever for a hung refresh.
    */
   reloadCredentials(): void {
     if (this.#config.credentials !== null || performance.now() < this.#reloadAtMs) return
@@ -204,8 +208,9 @@ export class S3Bucket {
   }
 
   /**
-   * A store may create a missing bucket on PUT, or report it as a missing object. Unlike
-   * HeadBucket, a listing works with a policy that is limited to the prefix.
+   * Throws if the bucket does not exist. Some stores would create a missing bucket on PUT, or
+   * report it as a missing object. Unlike HeadBucket, a listing works with a policy that is limited
+   * to the prefix.
    */
   async #confirmBucket(signal: AbortSignal): Promise<void> {
     await this.#list('bucket-probe', {}, signal)

@@ -1,3 +1,4 @@
+/** The messages between `S3Store` and its worker thread. */
 import type {
   ListOptions,
   ObjectPage,
@@ -5,7 +6,9 @@ import type {
   StoredObject,
 } from '@trimaran/common/object-store'
 
-/** Its buffer is transferred between the threads, so no other view may share it. */
+/**
+ * An object's bytes. The buffer is transferred between the threads, so no other view may share it.
+ */
 export type Payload = Uint8Array<ArrayBuffer>
 
 export type S3Call =

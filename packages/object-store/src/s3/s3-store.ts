@@ -39,7 +39,7 @@ export class S3Store implements ObjectStore {
     this.location = `s3://${config.bucket}/${config.prefix}`
     this.#config = config
     this.#calls = new CallQueue(runningMax, config.timeoutMs)
-    // An upgrade may replace the worker's files before the first call.
+    // Start the worker now, because an upgrade may replace its files before the first call.
     this.#thread = this.#startWorker()
   }
 

@@ -6,7 +6,7 @@ import { S3Bucket } from './s3-bucket.ts'
 import { classifyFailure, S3Failure } from './s3-failures.ts'
 import type { FromWorker, S3Call, S3Result, ToWorker } from './s3-messages.ts'
 
-/** These hide brief faults. Callers retry for as long as an outage lasts. */
+/** These few attempts only hide brief faults. Callers retry for as long as an outage lasts. */
 const attemptsMax = 3
 const backoffMs = 100
 
@@ -39,7 +39,8 @@ async function executeWithRetries(call: S3Call, signal: AbortSignal): Promise<S3
   for (let count = 1; ; count++) {
     try {
       const result = await attempt(call, signal)
-      // The socket of a failed attempt may still refer to the buffer.
+      // After a retry, do not return the PUT's buffer for reuse, because the socket of the failed
+      // attempt may still refer to it.
       return call.kind === 'put' && count > 1 ? null : result
     } catch (error) {
       const failure = classifyFailure(error, config)

@@ -139,7 +139,10 @@ const votersOf = ({ memory }: ObservedNode): readonly number[] =>
  * effects.
  */
 export class QuorumChecker {
-  /** Hash of the log below each committed end, and the epoch in which that was committed. */
+  /**
+   * Indexed by committed end offset: the hash of the log below it. `#committedInEpoch` has the
+   * epoch in which that offset was committed.
+   */
   readonly committed: number[] = [0]
   readonly #committedInEpoch: number[] = [0]
   readonly #nodes = new Map<number, ObservedNode>()

@@ -43,6 +43,7 @@ const retryEveryMs = 250
 export type Database = Level<string, Buffer>
 type Operation = { type: 'put'; key: string; value: Buffer } | { type: 'del'; key: string }
 
+/** What the store uses when the disk is full: reserved space to release, and a logger. */
 export interface WhenFull {
   readonly ballast: Ballast
   readonly logEvent: LogEvent

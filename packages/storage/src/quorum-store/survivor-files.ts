@@ -73,6 +73,7 @@ export function storedPartitions(dataDirectory: string): StoredPartition[] {
   })
 }
 
+/** The entries of a metadata directory: the LevelDB database and its `DurableMarker`. */
 export const storeNames = ['level', 'last-durable']
 
 /**

@@ -2,13 +2,15 @@ import { type AsyncFile, Slots } from '@trimaran/common'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
 /**
- * Four times the size of the thread pool, so that no thread waits for the event loop. Removing a
- * directory occupies threads for a long time, and nothing waits for it.
+ * The concurrent calls of each kind on a node with one disk: four times the size of the thread
+ * pool, so that no thread waits for the event loop. Directory removals get fewer, because they
+ * occupy threads for a long time and nothing waits for them.
  */
 const soleDiskCalls = { changes: 64, syncs: 64, reads: 64, names: 64, removals: 4 }
 /**
- * With several disks, the pool has 32 threads for each. These limits and one copy add up to that,
- * so a hung disk cannot block the threads of another.
+ * The concurrent calls of each kind on a node with several disks. The pool then has 32 threads per
+ * disk. These limits plus one file copy add up to 32, so a hung disk cannot block the threads of
+ * another.
  */
 const sharedPoolCalls = { changes: 16, syncs: 5, reads: 6, names: 3, removals: 1 }
 
@@ -24,8 +26,8 @@ export class Descriptors {
   readonly syncs: Slots
   readonly reads: Slots
   /**
-   * Renames and deletions need no descriptor, and on a full disk they may free the space that other
-   * changes are waiting for.
+   * Slots for renames and deletions. They are separate because these calls need no descriptor, and
+   * on a full disk may free the space that other changes are waiting for.
    */
   readonly names: Slots
   readonly removals: Slots

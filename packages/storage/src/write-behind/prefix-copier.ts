@@ -12,7 +12,10 @@ interface Options {
   readonly logEvent: LogEvent
 }
 
-/** Shortens a file by replacing it with a copy, which leaves its cached pages unchanged. */
+/**
+ * Truncates a file by replacing it with a copy of its start. Truncating in place could change page
+ * cache pages that `sendfile` has queued in a socket, and so corrupt a fetch response.
+ */
 export class PrefixCopier {
   readonly #options: Options
 

@@ -171,7 +171,8 @@ export class WriteBehindDisk implements ServingDisk {
         try {
           await (to.endsWith(deletedSuffix) ? renamed.catch(this.#tolerateMissing) : renamed)
         } catch (error) {
-          // An operator who deletes old files by age also deletes the markers.
+          // The log's markers are empty files. Recreate one that an operator has deleted, for
+          // example while deleting old files by age.
           if (!isMarkerPath(to)) throw error
           this.#tolerateMissing(error)
           await this.#disk.writeFileAtomicAsync(to, emptyBytes)

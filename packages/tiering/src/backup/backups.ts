@@ -9,7 +9,7 @@ import { MetadataBackupWriter } from './metadata-writer.ts'
 import { type BackupSource, PartitionBackupWriter } from './partition-writer.ts'
 import { BackupPruner } from './pruner.ts'
 
-/** Each holds two chunks in memory, which makes 32 MiB by default. */
+/** Each running backup holds two chunks in memory, so all of them use 32 MiB by default. */
 const concurrentBackupsMax = 4
 
 interface BackupPorts {
@@ -20,8 +20,9 @@ interface BackupPorts {
 }
 
 /**
- * Copies to the bucket what a restore needs besides the tiered topics. A backup starts within three
- * quarters of the recovery point, which leaves a quarter for the upload.
+ * Backs up what a restore needs besides the tiered topics: the cluster metadata, compacted topics
+ * and group state. A backup starts within three quarters of the recovery point objective
+ * (`remote.log.recovery.point.ms`), which leaves a quarter for the upload.
  */
 export class Backups {
   readonly #context: TierContext

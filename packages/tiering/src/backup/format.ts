@@ -9,7 +9,10 @@ export const groupOffsetsTopic = '__consumer_offsets'
 export const shareStateTopic = '__share_group_state'
 export const transactionsTopic = '__transaction_state'
 
-/** Transaction state is left out, because a restore completes every transaction. */
+/**
+ * True if the topic is backed up to the bucket. Transaction state is not, because backups hold only
+ * committed records, so no transaction is open after a restore.
+ */
 export const needsBackup = (topicName: string, isCompacted: boolean): boolean =>
   topicName !== transactionsTopic &&
   (isCompacted || topicName === groupOffsetsTopic || topicName === shareStateTopic)
@@ -88,8 +91,10 @@ export interface MetadataBackup {
   readonly hasAuthorizer: boolean
   readonly retentionDefaults: Readonly<Record<string, string>>
   /**
-   * The owner token of each inherited tier at this tier's first backup. If it has changed since,
-   * the earlier cluster is still in use, and this one is only a copy of it.
+   * The tiers (sets of objects under one ID) that this cluster inherited through a restore, fork or
+   * quorum recovery, each with the lease token in its owner object at this tier's first backup. If
+   * that token has changed since, the earlier cluster is still in use, and this one is only a copy
+   * of it.
    */
   readonly inherited: readonly { readonly id: string; readonly token: string | null }[]
 }
@@ -111,8 +116,8 @@ export interface PartitionBackup {
   readonly lastEpoch: LeaderEpoch
   readonly chunks: readonly (ChunkEntry & { readonly key: string })[]
   /**
-   * Backups up to this key have records that the log has lost, so they are not pruned yet. The key
-   * may belong to an inherited tier.
+   * Suspends pruning of the backups up to `key` until the given time, because they have records
+   * that the log has since lost. The key may belong to an inherited tier.
    */
   readonly hold: { readonly key: string; readonly untilWallMs: number } | null
 }

@@ -16,7 +16,10 @@ import {
 } from './format.ts'
 import { runInSlices } from './steps.ts'
 
-/** Operators change these rarely, and a restore cannot infer them from other objects. */
+/**
+ * A change to these metadata fields is backed up immediately. Operators change them rarely, and a
+ * restore cannot infer them from other objects.
+ */
 const adminFields = [
   'configs',
   'featureLevels',
@@ -25,7 +28,10 @@ const adminFields = [
   'clientQuotas',
   'delegationTokens',
 ] as const
-/** These change with every election, upload or block of producer IDs. */
+/**
+ * These fields change with every election, upload or block of producer IDs, so their backup waits
+ * for half the recovery point objective.
+ */
 const routineFields = ['topicsById', 'remoteLogs', 'nextProducerId'] as const
 
 function hasAdminChange(before: Image, after: Image): boolean {
@@ -37,7 +43,7 @@ function hasAdminChange(before: Image, after: Image): boolean {
   return before.topicsById.size !== after.topicsById.size
 }
 
-/** Backs up the cluster metadata while this broker is the tier's coordinator. */
+/** Backs up the cluster metadata. It runs on the broker that holds the tier's ownership lease. */
 export class MetadataBackupWriter {
   readonly #context: TierContext
   readonly #staticConfig: StaticConfig

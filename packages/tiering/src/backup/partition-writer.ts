@@ -20,12 +20,15 @@ import { runInSlices } from './steps.ts'
 
 /** Limits how long a changing partition's backup keeps values that compaction has removed. */
 const fullCopyIntervalMs = 24 * 3_600_000
-/** Each incremental backup adds a small chunk. This is more than a day's worth by default. */
+/**
+ * Each incremental backup adds a small chunk, and this many extra chunks force a full copy. By
+ * default, reaching it takes more than a day.
+ */
 const smallChunksMax = 500
 /** How long an operator has to recover records that only an earlier backup still has. */
 const holdMs = 7 * 24 * 3_600_000
 
-/** One leadership of a partition that needs backups. */
+/** A partition that needs backups, during one leader epoch in which this broker leads it. */
 export interface BackupSource {
   readonly log: PartitionLog
   readonly leaderEpoch: LeaderEpoch
@@ -38,7 +41,7 @@ type Position = Pick<PartitionBackup, 'startOffset' | 'nextOffset' | 'lastEpoch'
 /** A backup, or the part of one that was uploaded before a failure. */
 type Base = Omit<Position, 'lastEpoch'> & Pick<PartitionBackup, 'chunks' | 'fullCopyWallMs'>
 
-/** Backs up one partition during one leadership, incrementally where that is safe. */
+/** Backs up one partition during one leader epoch, incrementally where that is safe. */
 export class PartitionBackupWriter {
   readonly source: BackupSource
   readonly tier: Tier
@@ -72,7 +75,8 @@ export class PartitionBackupWriter {
   }
 
   /**
-   * A new leader cannot know how old its predecessor's pending changes are, so it does not wait.
+   * True if a backup should start. The first one is due immediately, because a new leader cannot
+   * know how old the changes are that its predecessor had not backed up.
    */
   isDue(): boolean {
     if (this.source.stableOffset() === null) return false
@@ -91,8 +95,8 @@ export class PartitionBackupWriter {
     }
     await verifyOwnership()
     const startedMs = clock.monotonicMs()
-    // A full copy that seems to fail may still appear, and the older chunks are then pruned. They
-    // must therefore not be used again.
+    // Forget the base before starting a full copy. Even if the copy appears to fail, its PUT may
+    // complete, and the older chunks are then pruned. A retry must therefore not extend them.
     if (this.#base !== null && !this.#canExtend(this.#base)) this.#base = null
     const name = this.#prefix + newBackupName(leaderEpoch, ++this.#sequence, random)
     const copied = await this.#copy(name, this.#base)
@@ -171,7 +175,8 @@ export class PartitionBackupWriter {
       base.startOffset <= log.logStartOffset &&
       nextOffset > log.logStartOffset &&
       nextOffset <= (this.source.stableOffset() ?? -1)
-    // Without a tombstone that has expired since, the backup would keep the deleted key.
+    // Compaction may have removed a tombstone before it was backed up. An incremental backup would
+    // then keep the deleted key.
     const mayMissTombstones =
       log.firstDirtyOffset > nextOffset &&
       nowWallMs - base.writtenWallMs >= log.config.deleteRetentionMs / 2
@@ -184,7 +189,7 @@ export class PartitionBackupWriter {
     return isPrefixOfLog && !mayMissTombstones && !isWasteful
   }
 
-  /** Returns null if this writer must stop. */
+  /** Returns the log's current range to back up, or null if this writer must stop. */
   #position(): Position | null {
     const context = this.#context
     const { log } = this.source
@@ -225,7 +230,8 @@ export class PartitionBackupWriter {
       }
       const fetched = await log.fetchAsync(offset, { ...limits, reader: 'readCommitted' })
       if (log.version !== version || log.logStartOffset !== target.startOffset) {
-        // Records that were just removed may have their replacements beyond the previous target.
+        // Compaction may have removed records whose newer values are beyond the previous target
+        // offset, so copy up to the current last stable offset instead.
         target = this.#position()
         version = log.version
         offset = Math.max(offset, log.logStartOffset)

@@ -22,14 +22,17 @@ import {
 } from './format.ts'
 import { collect } from './steps.ts'
 
-/** The older one is a fallback in case the newest is corrupt. */
+/** The second newest metadata backup is kept as a fallback in case the newest is corrupt. */
 const metadataBackupsKept = 2
 /** At about 150 bytes per key, a round holds 15 MB. The rest is left for the next round. */
 const keysPerRoundMax = 100_000
 
 interface Garbage {
   readonly keys: readonly string[]
-  /** Checked after the wait for the permit, when the image is newer than the listing. */
+  /**
+   * Confirms just before the deletion that the keys are still garbage. By then, the metadata image
+   * is newer than the listing.
+   */
   readonly isConfirmedBy?: (image: Image) => boolean
   /** Why a partition was skipped. It is reported after the others have been pruned. */
   readonly error?: ObjectStoreError
@@ -72,11 +75,18 @@ async function listMetadataKeys(store: ObjectStore, tierId: string): Promise<str
 const olderThan = (keys: readonly string[], backupKey = ''): string[] =>
   keys.filter(key => key < backupKey.slice(0, -backupSuffix.length))
 
-/** Deletes the backups that newer ones have replaced. It runs on the tier's coordinator. */
+/**
+ * Deletes the backups that newer ones have replaced. It runs on the broker that holds the tier's
+ * ownership lease.
+ */
 export class BackupPruner {
   readonly #context: TierContext
   readonly #ownership: Pick<Ownership, 'waitForDeletionPermit'>
-  /** Backups that refer to all of this many older keys, so an idle partition costs no download. */
+  /**
+   * The partitions with nothing to prune: maps the key of the newest backup to the number of older
+   * keys, all of which it references. While that number is unchanged, the backup is not downloaded
+   * again.
+   */
   #pruned = new Map<string, number>()
 
   constructor(context: TierContext, ownership: Pick<Ownership, 'waitForDeletionPermit'>) {
@@ -84,7 +94,7 @@ export class BackupPruner {
     this.#ownership = ownership
   }
 
-  /** A round takes at least the delete delay. */
+  /** Finds the obsolete backups and deletes them after `remote.log.delete.delay.ms`. */
   async runRound(): Promise<void> {
     const tier = activeTier(this.#context)
     const found: Garbage[] = []
@@ -177,7 +187,10 @@ export class BackupPruner {
     return false
   }
 
-  /** An inherited backup may be the last copy, unless the cluster's own one has its records. */
+  /**
+   * Returns the keys of a partition's backups in a tier that was taken over. They may be the last
+   * copy, so they are garbage only once this cluster has its own backup with all their records.
+   */
   async #replacedInheritedKeys(
     own: Tier,
     { topicId, partition, keys }: StoredPartition,

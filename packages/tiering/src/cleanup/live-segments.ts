@@ -12,7 +12,7 @@ export class LiveSegments {
   readonly #manifest: Manifest
   /** The loaded segments whose sequence number is at least that of the last query. */
   #window = new Map<string, number>()
-  /** The manifest's own segments count as the last page. */
+  /** The index of the next page to load. The segments listed in the manifest itself come last. */
   #nextPage = 0
   #loadedSequence = -1
   #queriedSequence = -1

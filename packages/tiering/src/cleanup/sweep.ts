@@ -18,7 +18,10 @@ import { LiveSegments } from './live-segments.ts'
 
 /** At 50 ms per request, this many concurrent deletions reach the sweeper's request rate. */
 const deletionsPerBatch = 10
-/** Expired segments come first in a listing. This many more keys usually fit in the same page. */
+/**
+ * Expired segments come first in a listing, so a partial sweep skips ahead to `tailSequence` after
+ * this many live keys. They usually fit in the same page of the listing.
+ */
 const headKeysMax = 500
 
 export interface SweepPorts {
@@ -33,7 +36,7 @@ export interface SweptPartition {
   readonly leaderEpoch: LeaderEpoch
   readonly ownTierId: string
   readonly tierIds: readonly string[]
-  /** The sweep lists only the oldest of the segments below this sequence number. */
+  /** Below this sequence number, the sweep lists only the oldest segments. 0 lists all of them. */
   readonly tailSequence: number
 }
 
@@ -44,9 +47,11 @@ export async function sweepPartition(ports: SweepPorts, partition: SweptPartitio
   const manifest =
     log.manifestKey === null ? null : await readManifest(ports.store, log.manifestKey)
   const documents = new Set([log.manifestKey, ...(manifest?.pages ?? []).map(({ key }) => key)])
-  // The own tier goes first, so that a conflict over an inherited one does not block it.
+  // Sweep the cluster's own tier first, so that an ownership conflict over an inherited tier does
+  // not block it.
   for (const tierId of partition.tierIds.toReversed()) {
     const segments = manifest === null ? null : new LiveSegments(ports.store, manifest)
+    // An object of an upload that may still be committed is not garbage.
     const isCommittable = (key: ParsedKey): boolean =>
       tierId === partition.ownTierId &&
       key.sequence > log.sequence &&

@@ -1,7 +1,8 @@
 /**
- * Deletes objects in rounds. A round takes the metadata image, waits for a deletion permit, and
- * then deletes what that image did not reference. Such an object is never referenced again, so a
- * round is safe even if the broker is no longer the leader or the coordinator.
+ * Garbage-collects the bucket in rounds. A round takes the metadata image, waits until deletion is
+ * safe (deletion-permit.ts), and then deletes what that image did not reference. Such an object is
+ * never referenced again, so a round is safe even if the broker has since lost its partition
+ * leadership or the ownership lease.
  */
 import { partitionKey, pause, TokenBucket, type TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
@@ -17,7 +18,10 @@ import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 
 /** Deletes up to 800 MiB of default chunks per second, at 6 % of S3's request limit per prefix. */
 const requestsPerSecond = 200
-/** The period of complete listings, which find late PUTs. It is 21 hours by default. */
+/**
+ * The rounds between complete listings, which find objects whose PUT completed late. By default,
+ * they take 21 hours.
+ */
 const fullSweepRounds = 128
 /**
  * This many transient failures without a successful request indicate an outage, and end the round.
@@ -146,7 +150,10 @@ export class Sweeper {
     this.#progress.set(key, { sequence, leaderEpoch, idleSweeps, dueRound, fullSweepRound })
   }
 
-  /** The topic is forgotten only by a round that finds nothing, which allows for late PUTs. */
+  /**
+   * Deletes a deleted topic's objects. The topic is dropped from the metadata only by a later round
+   * that finds none, because a PUT may complete late.
+   */
   async #sweepDeletedTopic(
     ports: SweepPorts,
     permit: DeletionPermit,
@@ -168,7 +175,10 @@ export class Sweeper {
     requireAccepted(response, `forget the deleted topic ${topicId}`)
   }
 
-  /** They may be the only copy of topics that `quorum recover` or a restore did not bring back. */
+  /**
+   * Logs the topics that are in the bucket but not in the metadata. They are not deleted, because
+   * they may be the only copy of topics that `quorum recover` or a restore did not bring back.
+   */
   async #reportUnknownTopics({ store }: SweepPorts, permit: DeletionPermit): Promise<void> {
     for (const tierId of permit.tierIds) {
       for await (const topicId of listDirectories(store, topicsPrefix(tierId))) {

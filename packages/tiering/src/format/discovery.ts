@@ -37,7 +37,10 @@ export async function listPartitionNumbers(store: ObjectStore, prefix: string): 
   return numbers
 }
 
-/** Returns the last of the tiers that has any object. A tier has none until it is active. */
+/**
+ * Returns the last of the tiers that has any object. A tier is the set of objects under one ID, and
+ * is empty until it becomes active.
+ */
 export async function findLastWrittenTier(
   store: ObjectStore,
   tierIds: readonly string[],
@@ -65,8 +68,9 @@ export async function findNewestManifest(
   const keys = await listCandidates(store, partitionPrefix(tierId, topicId, partition))
   if (keys.length < 2) return keys[0] === undefined ? null : readManifest(store, keys[0])
 
-  // The leader retried, and any attempt may be the committed one. Replicas may have deleted what
-  // that one covers, so prefer the longest, unless it is an orphan that has been partly swept.
+  // The leader retried the upload, and any of these manifests may be the committed one. Replicas
+  // may have deleted the local records that it covers, so prefer the longest, unless garbage
+  // collection has already deleted some of its objects.
   let best: { manifest: Manifest; isComplete: boolean } | null = null
   for (const key of keys) {
     const manifest = await readManifest(store, key)
@@ -106,8 +110,9 @@ const isUploadedWith =
     parseKey(key)?.sequence === log.sequence
 
 /**
- * True if the manifest was written after its partition had been swept. Nothing from earlier uploads
- * is left then, which distinguishes it from a live partition that has lost an object.
+ * True if the manifest was written after garbage collection had deleted its partition's objects.
+ * Nothing from earlier uploads is left then, which distinguishes it from a live partition that has
+ * lost an object.
  */
 export async function isSwept(store: ObjectStore, manifest: Manifest): Promise<boolean> {
   const isOwn = isUploadedWith(manifest)

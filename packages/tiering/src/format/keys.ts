@@ -1,4 +1,7 @@
-/** The layout of a partition's objects. See docs/internals/tiered-storage.md. */
+/**
+ * The keys of a partition's objects. All keys start with the cluster's random tier ID. See
+ * docs/internals/tiered-storage.md.
+ */
 import type { LeaderEpoch, Random, TopicId } from '@trimaran/common'
 
 export const topicsPrefix = (tierId: string): string => `${tierId}/topics/`

@@ -54,7 +54,10 @@ export const readManifest = (store: ObjectStore, key: string): Promise<Manifest>
 export const readPage = (store: ObjectStore, page: PageEntry): Promise<SegmentEntry[]> =>
   readJson(store, 'page', page.key) as Promise<SegmentEntry[]>
 
-/** The position of an entry is the number in its chunk's key. A chunk may have no batches. */
+/**
+ * Returns a segment's chunks. The array index of each is the number in its key. A chunk may have no
+ * batches.
+ */
 export const readIndex = (store: ObjectStore, segment: SegmentEntry): Promise<ChunkEntry[]> =>
   readJson(store, 'index', indexKey(segment.key)) as Promise<ChunkEntry[]>
 

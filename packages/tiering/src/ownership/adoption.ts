@@ -1,7 +1,7 @@
 /**
- * After `quorum recover`, the metadata may lack commits whose records the replicas have already
- * deleted. Adoption reads them back from the bucket. It writes no objects, and any broker can
- * repeat it after a failure.
+ * After `quorum recover`, the metadata may not list the latest uploads, whose records the replicas
+ * have already deleted locally. Adoption finds each partition's newest manifest in the bucket and
+ * records it in the metadata. It writes no objects, and any broker can repeat it after a failure.
  */
 import { partitionKey, Slots } from '@trimaran/common'
 import {
@@ -19,7 +19,10 @@ import { findLineage, warnAboutSuccessors } from './lineage.ts'
 import { addLostPartitions } from './lost-partitions.ts'
 import { changeTier, requireAccepted, sender } from './tier-updates.ts'
 
-/** Partitions are offline meanwhile. At 50 ms per request, 10,000 of them take about a minute. */
+/**
+ * Partitions are looked up concurrently, because they are offline until adoption ends. At 50 ms per
+ * request, 10,000 of them take about a minute.
+ */
 const partitionsPerBatch = 16
 
 interface Partition {
@@ -95,8 +98,8 @@ async function findNewerLog(
 
 async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Promise<void> {
   if (logs.length === 0) return
-  // The config goes first. A repeated adoption skips the logs that are already adopted, and an
-  // added partition would serve at once unless it is tiered.
+  // Enable tiering before adopting the logs, because a repeated adoption skips those that are
+  // already adopted. It also precedes adding partitions, which would serve at once if not tiered.
   for (const [topicId, logsOfTopic] of Map.groupBy(logs, log => log.topicId)) {
     const name = context.image().topicsById.get(topicId)?.name
     if (name !== undefined && !isTieredTopic(context.image(), name))
@@ -108,8 +111,9 @@ async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Prom
 }
 
 /**
- * The topic's total retention was lost with the change that enabled tiering. Its former retention
- * could expire most of the adopted records, so that becomes the local retention.
+ * Enables tiering for a topic whose config change was lost with the quorum. Its total retention is
+ * unknown, and the retention from before that change could expire most of the adopted records. That
+ * becomes the local retention, and the total retention becomes unlimited.
  */
 async function enableTiering(context: TierContext, topicName: string): Promise<void> {
   const former = effectiveTopicConfig(

@@ -1,6 +1,7 @@
 /**
- * A cluster that has lost its tier keeps rewriting `TIER_ID/conflict`. That suspends the winner's
- * deletions, because the winner may be the clone and the loser the production cluster.
+ * Two clusters started from copies of the same disks share one tier (key prefix in the bucket), and
+ * one of them loses its ownership. That cluster keeps rewriting `TIER_ID/conflict`, which suspends
+ * the other's deletions, because the loser may be the production cluster and the winner its clone.
  */
 import { randomUuid } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
@@ -10,12 +11,15 @@ import { decodeJson, encodeJson } from '../format/document.ts'
 import { TierError } from '../monitor.ts'
 import { conflictKey } from './owner-object.ts'
 
-/** One hour by default, which outlasts a restart of the cluster that wrote the marker. */
+/**
+ * A marker's lifetime in task intervals. It is one hour by default, which outlasts a restart of the
+ * cluster that wrote the marker.
+ */
 const lifetimeIntervals = 120
 
 interface Marker {
   readonly nonce: string
-  /** The writer decides, because the two clusters may have different task intervals. */
+  /** Stored in the marker, because the two clusters may have different task intervals. */
   readonly lifetimeMs: number
 }
 

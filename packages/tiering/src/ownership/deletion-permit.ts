@@ -7,9 +7,10 @@ import type { Lease } from './lease.ts'
 import { conflictKey, readOwner } from './owner-object.ts'
 
 /**
- * The first renewal writes a token that a clone may also have, and the second one a token that it
- * cannot have. Two more give the clone time to write its conflict marker. Renewals are counted
- * instead of time, because it cannot do so during a store outage.
+ * The lease renewals to wait for before deleting, so that a clone of this cluster is detected first
+ * (see lease.ts). The first renewal writes a token that the clone may also have, and the second a
+ * token that it cannot have. Two more give the clone time to write its conflict marker. Renewals
+ * are counted instead of time, because the clone cannot write during a store outage.
  */
 const renewalsMin = 4
 

@@ -1,9 +1,11 @@
 /**
- * Detects a cluster that was cloned from the same disks, and so has the same tier ID.
+ * Detects a cluster that was cloned from the same disks, and so has the same tier ID and writes to
+ * the same keys in the bucket.
  *
- * The owner object always holds the lease's `token` or `nextToken`. A renewal writes `nextToken` by
- * conditional PUT, and then commits it as `token` together with a new random `nextToken`. Clones
- * draw different tokens, so after two renewals one of them finds a token that it does not know.
+ * The object `TIER_ID/owner` always holds the lease's `token` or `nextToken`. A renewal writes
+ * `nextToken` by conditional PUT, and then commits it as `token` together with a new random
+ * `nextToken`. Clones draw different tokens, so after two renewals one of them finds a token that
+ * it does not know.
  */
 import { type BrokerId, randomUuid, Slots } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
@@ -60,7 +62,10 @@ export class Lease {
   readonly #context: TierContext
   readonly #renewals = new Slots(1)
   #isProbed = false
-  /** The lease that is known to be lost, so that a lasting conflict writes no more metadata. */
+  /**
+   * The tier state in which the lease was found to be lost. It is cached so that a lasting conflict
+   * does not cause a metadata update at every check.
+   */
   #lost: Tier | null = null
 
   constructor(context: TierContext) {

@@ -1,4 +1,7 @@
-/** Decides which tier in the bucket a recovered cluster continues. */
+/**
+ * Decides which tier (the objects under one ID in the bucket) a cluster continues after
+ * `quorum recover`.
+ */
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
@@ -31,7 +34,10 @@ export async function findLineage(context: TierContext, { inherited }: Tier): Pr
   return findForgottenLineage(context)
 }
 
-/** The recovered metadata may predate the tier, or have been rebuilt from the log directories. */
+/**
+ * Searches the bucket for a tier that the metadata do not name, because they predate it or were
+ * rebuilt from the log directories.
+ */
 async function findForgottenLineage(context: TierContext): Promise<string[]> {
   const all = await listCandidates(context)
   const directoryIds = new Set(directoryIdsOf(context.image()))
@@ -54,7 +60,10 @@ async function findForgottenLineage(context: TierContext): Promise<string[]> {
   return latest.flatMap(each => [...ancestorsOf(each), each.id])
 }
 
-/** Topic IDs are random, so only this cluster and its copies have them. */
+/**
+ * Lists the tiers that contain one of this cluster's topics. Topic IDs are random, so only this
+ * cluster and its copies have them.
+ */
 async function listCandidates({ store, image }: TierContext): Promise<Candidate[]> {
   const candidates: Candidate[] = []
   for await (const id of listDirectories(store, '')) {
@@ -68,19 +77,28 @@ async function listCandidates({ store, image }: TierContext): Promise<Candidate[
   return candidates
 }
 
-/** After a takeover, the owner object lists the tier itself and its successors too. */
+/**
+ * Returns the tiers that this one inherited. After a takeover, its owner object also lists the tier
+ * itself and its successors, which are left out.
+ */
 function ancestorsOf({ id, owner }: Candidate): readonly string[] {
   const ids = owner?.inheritedIds ?? []
   return ids.includes(id) ? ids.slice(0, ids.indexOf(id)) : ids
 }
 
-/** If both tiers were renewed at the same time, they belong to two clusters. */
+/**
+ * True if `later` is the successor of the other tier in the same cluster. If the other tier's lease
+ * was still renewed after `later` was created, they belong to two clusters.
+ */
 function continues(later: Candidate, { id, owner }: Candidate, clockSkewMs: number): boolean {
   if (later.owner === null || !ancestorsOf(later).includes(id)) return false
   return owner?.tierId !== id || owner.writtenWallMs <= later.owner.createdWallMs + clockSkewMs
 }
 
-/** A successor may be a fork that the recovered metadata lacks, or belong to another cluster. */
+/**
+ * Logs the tiers that inherit from `sourceId`. They are not adopted: each may be a fork that the
+ * recovered metadata lack, but may also belong to another cluster.
+ */
 export async function warnAboutSuccessors(context: TierContext, sourceId: string): Promise<void> {
   const { store, logEvent } = context
   for await (const tierId of listDirectories(store, '')) {

@@ -1,4 +1,8 @@
-/** The mutable objects of a tier: `owner`, `conflict` and `probe`. */
+/**
+ * The only objects under a tier's ID that are overwritten: `owner` holds the ownership lease
+ * (lease.ts), `conflict` shows that another cluster uses the tier (conflict-markers.ts), and
+ * `probe` tests conditional writes.
+ */
 import { randomUuid } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import type { Image, Tier } from '@trimaran/metadata'
@@ -9,7 +13,10 @@ export const ownerKey = (tierId: string): string => `${tierId}/owner`
 export const conflictKey = (tierId: string): string => `${tierId}/conflict`
 
 export interface Owner {
-  /** Never repeats, so neither does the object's version, and a late conditional PUT fails. */
+  /**
+   * The lease token. It never repeats, so neither does the object's version, and a delayed
+   * conditional PUT always fails.
+   */
   readonly token: string
   /** The writer's tier. It differs from the tier in the key after a takeover. */
   readonly tierId: string
@@ -59,7 +66,10 @@ export async function readOwner(store: ObjectStore, tierId: string): Promise<Sto
   }
 }
 
-/** Some S3-compatible stores ignore the conditions, which would let two clusters both renew. */
+/**
+ * Throws unless the store enforces conditional PUTs. Some S3-compatible stores ignore the
+ * conditions, which would let two clusters both renew the lease.
+ */
 export async function probeConditionalWrites(context: TierContext, tierId: string): Promise<void> {
   const { store, random } = context
   const key = `${tierId}/probe`

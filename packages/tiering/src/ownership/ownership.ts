@@ -10,10 +10,16 @@ import { currentTier, requireAccepted, sender, waitForImage } from './tier-updat
 
 /** The task intervals without a renewal after which the first other broker takes the lease. */
 const failoverIntervals = 3
-/** The first delay while the tier is not usable yet, because uploads or elections wait for it. */
+/**
+ * The initial retry delay while the tier is not usable yet. It is short, because uploads and
+ * elections wait for the tier.
+ */
 const startupPollMs = 100
 
-/** Creates or adopts the cluster's tier, and keeps proving that no other cluster writes to it. */
+/**
+ * Creates the cluster's tier (its key prefix in the bucket), or adopts the existing data after a
+ * quorum recovery. It then keeps renewing a lease, which proves that no other cluster writes there.
+ */
 export class Ownership {
   readonly #context: TierContext
   readonly #lease: Lease
@@ -108,7 +114,10 @@ export class Ownership {
     else this.#markers.reset()
   }
 
-  /** If the holder makes no progress, the other brokers step in, one more in each interval. */
+  /**
+   * True if this broker should renew the lease or run the adoption. The lease holder always should.
+   * If it makes no progress, the other brokers follow in order of their IDs, one per task interval.
+   */
   #isDue(tier: Tier): boolean {
     const { brokerId, clock } = this.#context
     const key = `${tier.id}/${tier.state}/${tier.lease.token}`

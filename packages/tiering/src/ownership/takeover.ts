@@ -1,4 +1,8 @@
-/** The operations behind `trimaran tier fork` and `trimaran tier take-over`. */
+/**
+ * The operations behind `trimaran tier fork` and `trimaran tier take-over`. A tier is a cluster's
+ * key prefix in the bucket. A fork moves the cluster to a new tier and only reads the earlier ones.
+ * A takeover fences their owners, and lets this cluster delete objects there.
+ */
 import { randomUuid } from '@trimaran/common'
 import { isMissingOrCorrupt, ObjectStoreError } from '@trimaran/common/object-store'
 import { newTier, type Tier } from '@trimaran/metadata'
@@ -20,7 +24,10 @@ export interface TakeoverTarget {
   readonly unknownTopicCount: number
 }
 
-/** The operator confirmed a plan for one tier, and a retried request must not fork twice. */
+/**
+ * Throws if the tier is no longer the one for which the operator confirmed the command. This also
+ * keeps a retried request from forking twice.
+ */
 function requireTier({ id }: Tier, expectedId: string): void {
   if (id === expectedId) return
   const message = `The cluster's tier is now ${id}, not ${expectedId}. See: trimaran tier status`
@@ -98,13 +105,15 @@ export async function takeOverTiers(
   const targets = await planTakeover(context)
   if (targets.length === 0) return targets
   const isTarget = (id: string): boolean => targets.some(({ tierId }) => tierId === id)
-  // The other cluster's manifests under a lost ID must not be mistaken for this one's in a restore.
+  // If this cluster has lost its own tier, fork first. Otherwise a restore could mistake the other
+  // cluster's manifests under that ID for this cluster's.
   const ownId = isTarget(expectedId) ? await forkTier(context, expectedId) : expectedId
   const tier = activeTier(context)
   requireTier(tier, ownId)
   for (const { id, isTakenOver } of tier.inherited.filter(each => isTarget(each.id))) {
     await fence(context, tier, id)
-    // This cluster may have written the marker. Another one rewrites it before deletions begin.
+    // Remove the conflict marker, which this cluster may have written itself. If another cluster
+    // still uses the tier, it writes the marker again before deletions begin.
     if (!isTakenOver) await context.store.delete(conflictKey(id))
   }
   await changeTier(context, current => {
@@ -114,7 +123,10 @@ export async function takeOverTiers(
   return targets
 }
 
-/** The write is conditional, so that it cannot complete late and undo a later takeover. */
+/**
+ * Overwrites a tier's owner object, so that its previous owner loses the lease. The write is
+ * conditional, so that it cannot complete late and undo a later takeover.
+ */
 async function fence(context: TierContext, tier: Tier, inheritedId: string): Promise<void> {
   const { store, random } = context
   const key = ownerKey(inheritedId)

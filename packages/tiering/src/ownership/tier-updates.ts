@@ -5,11 +5,18 @@ import { errorCodes } from '@trimaran/protocol'
 import type { TierContext } from '../context.ts'
 import { TierError } from '../monitor.ts'
 
-/** A broker that lags for longer than a broker session has lost contact with the quorum. */
+/**
+ * How long to wait for a change to reach the local metadata image. A broker that lags for longer
+ * than a broker session has lost contact with the quorum.
+ */
 const imageWaitMaxMs = 10_000
-/** Each lost race means that another broker's update succeeded, and those are rare. */
+/**
+ * The attempts at a compare-and-set of the tier. A few are enough, because one fails only if
+ * another broker's update succeeded, and updates are rare.
+ */
 export const updateAttemptsMax = 8
 
+/** The fields that identify this broker in a request to the controller. */
 export const sender = (context: TierContext): { brokerId: BrokerId; brokerEpoch: BrokerEpoch } => ({
   brokerId: context.brokerId,
   brokerEpoch: context.brokerEpoch(),

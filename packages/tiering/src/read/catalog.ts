@@ -21,9 +21,12 @@ const catalogBytesMin = 2 * 1024 * 1024
 /** Estimates of the heap size of a key, and of a parsed entry without one. */
 const keyBytes = 200
 const entryBytes = 120
-/** A block takes 10 KiB, where a manifest and a page can take 300 KiB. */
+/**
+ * Segment entries are cached in blocks of this many. A block takes 10 KiB, whereas a manifest and a
+ * page can take 300 KiB.
+ */
 const segmentsPerBlock = 32
-/** Allows as many consumers at distant offsets of one partition. */
+/** Each consumer that reads a different part of a partition needs one block. */
 const blocksPerPartitionMax = 64
 
 export interface ChunkLocation {
@@ -55,7 +58,10 @@ function findExtent(extents: readonly Extent[], offset: Offset): number {
   return -1
 }
 
-/** A document that was copied to the wrong key passes its checksum. */
+/**
+ * Throws unless the entries cover the offsets of their parent. The checksum would not detect an
+ * object that was copied to the wrong key.
+ */
 function requireCoverage(entries: readonly Extent[], parent: Extent, location: string): void {
   const { baseOffset, endOffset } = parent
   if (findExtent(entries, baseOffset) < 0 || findExtent(entries, endOffset - 1) < 0)

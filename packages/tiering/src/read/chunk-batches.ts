@@ -29,7 +29,10 @@ export function seekBatch(
   return { position, emptyBatch }
 }
 
-/** Lends a view of the batches from `position` that fit. `nextOffset` is −1 if none does. */
+/**
+ * Returns the batches from `position` that fit the limits, as a reference-counted view of the chunk
+ * (see `lend`). `nextOffset` is −1 if no batch fits.
+ */
 export function takeBatches(
   { records, aborted }: Chunk,
   position: number,

@@ -15,13 +15,17 @@ export const abandonedMs = 10_000
 /** Unused chunks are dropped after one to two such periods, to release their memory. */
 const expiryMs = 60_000
 /**
- * A fetch that has local records returns before its download ends. The chunk must then last until
- * the next fetch, which can take as long as the default `max.poll.interval.ms`.
+ * The expiry of a chunk that has not been read yet. A fetch that also has local records returns
+ * before its download ends. The chunk must then last until the next fetch, which can take as long
+ * as the default `max.poll.interval.ms`.
  */
 const unreadExpiryMs = 300_000
 /** How often queued downloads recheck pins and the quota, which is dynamic. */
 const admissionIntervalMs = 100
-/** Admission scans the cache, so small chunks are charged enough to limit their number. */
+/**
+ * Starting a download scans the cache, so the number of chunks is limited: each counts as at least
+ * 1/`chunksMax` of the cache size.
+ */
 const chunksMax = 1024
 /** The heap size of a decoded aborted transaction, plus its encoded size. */
 const abortedRangeBytes = 100

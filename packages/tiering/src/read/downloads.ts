@@ -8,11 +8,17 @@ import type { ReadContext, RemoteSource } from './source.ts'
 const retryBackoffMs = 1000
 /** A fetch queues one download at a time, so this allows about as many waiting consumers. */
 const pendingDownloadsMax = 1024
-/** Failures beyond these 1,024 are not cleared by a success, but expire in the monitor. */
+/**
+ * The last failure is remembered for up to 1,024 partitions, so that a successful read can clear it
+ * in the monitor. Evicted failures expire there instead.
+ */
 const problemBytes = 1024
 const allProblemsBytesMax = 1024 * problemBytes
 
-/** Adds to the error for a missing or corrupt object how to get past the offsets that it covers. */
+/**
+ * If the read fails because an object is missing or corrupt, adds a hint to the error on how to
+ * skip the offsets that the object covers.
+ */
 export async function withSkipHint<T>({ endOffset }: Extent, read: Promise<T>): Promise<T> {
   try {
     return await read
@@ -45,7 +51,10 @@ export class Downloads {
   readonly #context: ReadContext
   readonly #downloads = new Map<string, Download>()
   readonly #problems = new BoundedMap<Problem>(() => allProblemsBytesMax)
-  /** `Slots` has a fixed size, but `remote.log.reader.threads` is dynamic. */
+  /**
+   * The requests that wait for a free slot. The `Slots` semaphore is not used, because its size is
+   * fixed and `remote.log.reader.threads` is dynamic.
+   */
   readonly #slotWaiters: (() => void)[] = []
   #requestCount = 0
   #pendingCount = 0

@@ -146,7 +146,10 @@ export class RemoteReader {
     return new TimeSearch(this.#catalog, this.#chunks, source, query).run()
   }
 
-  /** Saves its progress through a gap, which may span more chunks than the cache holds. */
+  /**
+   * Finds the first batch with records at or after the cursor, using only the cache. It saves its
+   * progress through offsets without records, which may span more chunks than the cache holds.
+   */
   #seek(position: RemotePosition, cursor: Cursor): Seek {
     const { source } = position
     while (cursor.offset < endOf(position)) {

@@ -9,7 +9,10 @@ export interface RemoteSource {
   readonly topicName: string
   readonly leaderEpoch: LeaderEpoch
   readonly log: RemoteLog
-  /** Changes if the remote log may have been reset. Lookups by time do not need it. */
+  /**
+   * Changes whenever the partition's remote data may have been discarded, as when tiering is
+   * disabled and enabled again. Lookups by time do not need it.
+   */
   readonly generation?: number
   /**
    * Called when a download has ended or may be retried. Pass the same function with every read of
@@ -19,8 +22,9 @@ export interface RemoteSource {
 }
 
 /**
- * The key for state that is cached by offset, and so outlives a manifest. An offset is uploaded
- * again after a reset of the remote log, and possibly with other records after an election.
+ * The key for state that is cached by offset, and so outlives a manifest. It includes the
+ * generation and leader epoch, because an offset is uploaded again after the remote data was
+ * discarded, and may have other records after an election.
  */
 export const sourceKey = ({ log, leaderEpoch, generation = 0 }: RemoteSource): string =>
   `${partitionKey(log.topicId, log.partition)}/${leaderEpoch}/${generation}`

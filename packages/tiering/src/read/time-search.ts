@@ -37,7 +37,8 @@ export class TimeSearch {
 
   async run(): Promise<RecordPosition | null> {
     const { startOffset, retentionTimestampMs } = this.#source.log
-    // No remote timestamp is larger, so a lookup of a recent time works during a store outage.
+    // `retentionTimestampMs` is an upper bound of the remote timestamps, unless it was clamped. A
+    // lookup of a later time therefore needs no download, and works during a store outage.
     const isClamped = retentionTimestampMs === Number.MAX_SAFE_INTEGER
     if (isClamped || this.#isBetter(startOffset, retentionTimestampMs))
       await this.#searchEntries(await this.#catalog.manifest(this.#source))
@@ -100,7 +101,10 @@ export class TimeSearch {
   }
 }
 
-/** As in a local search, the header stands for a batch that cannot be decompressed. */
+/**
+ * As in a local search, falls back to the header's offset and timestamp if the batch cannot be
+ * decompressed.
+ */
 function recordTimestamps(
   batch: Uint8Array,
   header: BatchHeader,

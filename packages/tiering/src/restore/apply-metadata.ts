@@ -36,7 +36,10 @@ function* inRequests<T>(
   if (request.length > 0) yield request
 }
 
-/** ACLs that deny come first, so that no prefix of the records grants more than all of them. */
+/**
+ * Returns the records to restore. Deny ACLs come first, so that a partial restore never grants more
+ * access than the complete one.
+ */
 function* restorableRecords(image: Image): Steps<MetadataRecord[]> {
   const denials: MetadataRecord[] = []
   const others: MetadataRecord[] = []
@@ -48,7 +51,10 @@ function* restorableRecords(image: Image): Steps<MetadataRecord[]> {
   return [...denials, ...others]
 }
 
-/** A large topic is created in parts. Each but the last fills a request, so none has two. */
+/**
+ * Splits large topics into parts. Every part but the last fills a request, so no request has two
+ * parts of the same topic.
+ */
 function* topicParts({
   topics,
 }: RestoreJob): Generator<{ topic: TopicRequest; recordCount: number }> {

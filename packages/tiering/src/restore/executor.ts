@@ -23,14 +23,15 @@ import { type IdleReplica, loadReplica } from './load-replica.ts'
 
 const retryFirstMs = 50
 const retryMaxMs = 2000
-/** Each holds two chunks in memory, which makes 64 MiB by default. */
+/** Each replica being loaded holds two chunks in memory, so all of them use 64 MiB by default. */
 const concurrentLoadsMax = 8
 
 /** Returns null until the broker has created the replica, and while it is offline. */
 export type FindReplica = (topicId: TopicId, partition: number) => IdleReplica | null
 
 /**
- * It includes the broker epoch, because a broker may come back from a restart with an empty disk.
+ * The key of the object that shows that a broker has loaded its replicas. It includes the broker
+ * epoch, because a broker may come back from a restart with an empty disk.
  */
 const loadedKey = (tierId: string, id: BrokerId, epoch: BrokerEpoch): string =>
   `${restorePrefix(tierId)}loaded-${id}-${epoch}`
@@ -43,7 +44,7 @@ export class RestoreExecutor {
   readonly tierId: string
   readonly #context: TierContext
   readonly #findReplica: FindReplica
-  /** Set once its metadata have been applied. */
+  /** Null until the job's metadata have been applied. */
   #job: RestoreJob | null = null
   readonly #loadedBytes = new Map<string, number>()
   readonly #loaded = new WeakSet<IdleReplica['log']>()
@@ -95,7 +96,8 @@ export class RestoreExecutor {
     const context = this.#context
     const { store, brokerId } = context
     const brokerEpoch = context.brokerEpoch()
-    // Until then, a restarted broker may be replaying a restore that finished long ago.
+    // Wait until the metadata image has this broker's current registration. Until then, a restarted
+    // broker may be replaying the records of a restore that finished long ago.
     if (context.image().brokers.get(brokerId)?.epoch !== brokerEpoch) return
     if (this.#job === null) {
       const job = await readJob(store, this.tierId)

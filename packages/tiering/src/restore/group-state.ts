@@ -41,9 +41,9 @@ const memberRecordTypes: ReadonlySet<number> = new Set(
 )
 
 /**
- * Groups lose their members, which would delay the first rebalance. Their offsets are limited to
- * the restored end offsets, or consumers would skip the records that are produced there next.
- * Offset retention restarts, because the backup may be older than it.
+ * Removes the members of each group, because stale members would delay the first rebalance.
+ * Committed offsets are clamped to the restored end offsets, or consumers would skip the records
+ * that are produced there next. Offset retention restarts, because the backup may be older than it.
  *
  * Obsolete records become tombstones, so offsets in the log do not change. The output depends only
  * on the arguments, so all replicas get the same bytes.

@@ -1,4 +1,4 @@
-/** Fits a plan to the cluster that will execute it. */
+/** Turns a restore plan into a job for the target cluster, checking its brokers and configs. */
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RestoreReport } from '@trimaran/common/restore-report'
 import {
@@ -24,7 +24,10 @@ export interface JobOptions {
   readonly allowsNoAuthorizer: boolean
 }
 
-/** It is stored in the bucket, so that all brokers restore the same state, also after a restart. */
+/**
+ * Everything that the brokers need to run a restore. It is stored in the bucket, so that all of
+ * them restore the same state, even after a restart.
+ */
 export interface RestoreJob extends RestoreReport {
   readonly topics: readonly PlannedTopic[]
   readonly backup: MetadataBackup
@@ -48,7 +51,8 @@ export function createJob(
   const defaults = defaultsAfterRestore(image, context.image(), staticConfig)
   const otherDefault = (key: string): string | undefined =>
     defaults.map(each => each[key]).find(value => value !== backup.retentionDefaults[key])
-  // Other broker defaults could delete restored records at once.
+  // Where this cluster's retention defaults differ, keep the old ones as topic overrides. Otherwise
+  // restored records could be deleted immediately.
   const pinned = Object.entries(backup.retentionDefaults).filter(
     ([key]) => otherDefault(key) !== undefined,
   )
@@ -100,7 +104,10 @@ function defaultsAfterRestore(
   return Array.from(target.brokers.keys(), id => retentionDefaults(merged, staticConfig, id))
 }
 
-/** Brokers may still be starting, so the replication factor is never lowered implicitly. */
+/**
+ * Returns an error if a topic has more replicas than there are usable brokers. The replication
+ * factor is never lowered implicitly, because brokers may still be starting.
+ */
 function replicationBlockers(target: Image, topics: readonly PlannedTopic[]): string[] {
   const usable = [...target.brokers.values()].filter(
     broker => isBrokerActive(broker) && !isCordoned(target, broker.id),

@@ -59,13 +59,13 @@ interface Search extends Source {
   readonly warnings: string[]
 }
 
-/** What the bucket has of one partition. */
+/** The newest manifest or backup that was found for one partition. */
 interface Found {
   readonly planned: PlannedPartition
   readonly topicName: string
   readonly partitionCount: number
   readonly leaderEpoch: LeaderEpoch
-  /** It was written after the metadata backup. */
+  /** True if the manifest or backup was written after the metadata backup. */
   readonly isNewer: boolean
 }
 
@@ -180,7 +180,10 @@ class TopicPlanner {
     return this.#assemble({ id, name, configs, coverage }, found)
   }
 
-  /** A deposed leader can write a manifest after its deleted topic was swept and forgotten. */
+  /**
+   * True if the objects of all these manifests are gone. A deposed leader can write a manifest
+   * after its topic was deleted and garbage-collected, and that must not bring the topic back.
+   */
   async #areAllSwept(found: readonly Found[]): Promise<boolean> {
     const { store } = this.#search
     for (const { planned } of found) {
@@ -269,7 +272,8 @@ async function findRemoteLog(
   if (manifest?.log.manifestKey !== log.manifestKey)
     manifest = log.manifestKey === null ? null : await readManifest(store, log.manifestKey)
   const startOffset = Math.max(log.startOffset, known?.startOffset ?? 0)
-  // The controller adopts only sequence numbers above 0, and a start offset alone has none.
+  // The controller accepts only sequence numbers above 0, but a partition that has a start offset
+  // and no upload yet is still at 0.
   const remoteLog = { ...log, startOffset, sequence: Math.max(1, log.sequence) }
   const uploadTimeMs = manifest?.writtenWallMs ?? null
   return {

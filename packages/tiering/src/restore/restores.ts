@@ -10,10 +10,15 @@ import { createJob, jobKey, type JobOptions, readJob, reportOf, type RestoreJob 
 import { type PlanOptions, planRestore } from './plan.ts'
 import { RestoreError } from './source.ts'
 
-/** The command starts a plan within seconds. That of a dry run only takes up memory. */
+/**
+ * How long a plan is kept. `trimaran restore` starts its plan within seconds, and the plan of a dry
+ * run would otherwise stay in memory forever.
+ */
 const planLifetimeMs = 300_000
 
-/** Serves `trimaran restore` on one broker. Its methods throw RestoreError for a refusal. */
+/**
+ * Serves `trimaran restore` on one broker. Its methods throw RestoreError if they reject a request.
+ */
 export class Restores {
   readonly #context: TierContext
   readonly #staticConfig: StaticConfig

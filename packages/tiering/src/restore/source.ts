@@ -1,4 +1,4 @@
-/** Chooses the tier to restore among those in the bucket. */
+/** Chooses which tier to restore. A bucket can have several: each is one cluster's key prefix. */
 import type { ObjectStore } from '@trimaran/common/object-store'
 import {
   findNewestBackup,
@@ -78,7 +78,8 @@ export async function chooseSource(
       warnings.push(`Tier ${tierId} has records, but cannot be restored without a metadata backup.`)
     }
   }
-  // The new cluster has a backup too as soon as a client has created an empty topic in it.
+  // Prefer tiers with records, because the new cluster also has a metadata backup as soon as a
+  // client has created an empty topic in it.
   const candidates: Source[] = []
   for (const source of withRecords.size > 0 ? withRecords : sources)
     if (!(await isSuperseded(store, source, sources))) candidates.push(source)

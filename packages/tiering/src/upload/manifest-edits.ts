@@ -77,7 +77,10 @@ export async function dropSegmentsBelow(
   return { pages, segments: list.segments.filter(isLive) }
 }
 
-/** The cluster that owns an inherited tier may still be running, and replace its pages. */
+/**
+ * Copies the pages that belong to an inherited tier into this cluster's own tier. The cluster that
+ * owns them may still be running, and may replace them.
+ */
 export async function copyInheritedPages(
   writer: PageWriter,
   list: SegmentList,

@@ -26,9 +26,10 @@ import { SegmentUpload, type UploadedSegment, type UploadRange } from './segment
 const controllerTimeoutMs = 5_000
 
 /**
- * One step from a committed manifest to the next: it drops the segments below the start offset, and
- * appends `range` if there is one. After a failure, `run` resumes where it stopped. A commit with
- * an unknown outcome is repeated unchanged, so a leader proposes only one manifest per sequence.
+ * Writes a partition's next manifest and commits it to the cluster metadata through the controller.
+ * The manifest drops the segments below the start offset, and appends `range` if there is one.
+ * After a failure, `run` resumes where it stopped. A commit with an unknown outcome is repeated
+ * unchanged, so a leader proposes only one manifest per sequence number.
  */
 export class ManifestUpdate {
   readonly #context: TierContext

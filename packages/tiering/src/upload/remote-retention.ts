@@ -11,7 +11,7 @@ export interface Expiry {
   readonly cutoffWallMs: number
 }
 
-/** Applies to the oldest segment or page, by the same rules as local retention. */
+/** True if the oldest segment or page has expired, by the same rules as local retention. */
 export const isExpired = (entry: SegmentEntry, expiry: Expiry): boolean =>
   entry.endOffset <= expiry.startOffset ||
   (expiry.excessBytes > 0 && expiry.excessBytes >= entry.sizeBytes) ||

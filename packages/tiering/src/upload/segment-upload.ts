@@ -67,7 +67,7 @@ export class SegmentUpload {
       store.put(snapshotKey(this.#key), [encodeDocument('producers', this.#producers)]),
     ])
     const extent = combineExtents(this.#chunks)
-    // Some producers send nanoseconds, which the metadata cannot represent.
+    // Clamp the timestamp: some producers send nanoseconds, which the metadata cannot represent.
     const retentionTimestampMs =
       extent.maxTimestampMs < 0
         ? clock.wallMs()
