@@ -63,7 +63,7 @@ export type Fault = keyof typeof faultTable
 export type Remedy = (typeof faultTable)[Fault]['remedy']
 type FaultMechanism = (typeof faultTable)[Fault]['mechanism']
 /** A fault that deletes or corrupts files. */
-export type Harm = {
+export type FileFault = {
   [F in Fault]: (typeof faultTable)[F]['mechanism'] extends 'files' ? F : never
 }[Fault]
 export type Action = Fault | Remedy | 'back-up'
@@ -72,16 +72,16 @@ export const faults = Object.keys(faultTable) as readonly Fault[]
 export const isFault = (name: string): name is Fault => Object.hasOwn(faultTable, name)
 export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
 export const mechanismOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
-export const isFileFault = (name: string): name is Harm =>
+export const isFileFault = (name: string): name is FileFault =>
   isFault(name) && mechanismOf(name) === 'files'
 export const isStoreFault = (name: string): boolean =>
   isFault(name) && mechanismOf(name) === 'store'
 /** These faults can destroy data, so only a temporary cluster supports them. */
 export const isDestructive = (name: string): boolean =>
   isFault(name) && ['files', 'logDirs'].includes(mechanismOf(name))
-export const fileFaults: readonly Harm[] = faults.filter(isFileFault)
+export const fileFaults: readonly FileFault[] = faults.filter(isFileFault)
 /** These faults require an earlier `back-up` of the node. */
-export const restoreFaults: readonly Harm[] = ['restore-data', 'restore-quorum']
+export const restoreFaults: readonly FileFault[] = ['restore-data', 'restore-quorum']
 
 /** A node with `test.faults=true` serves these routes. */
 export const routes = {

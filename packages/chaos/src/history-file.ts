@@ -112,7 +112,12 @@ export class HistoryFile {
   beginDelivery(delivery: Omit<Delivery, 'invokedAt' | 'endedAt' | 'status'>): number {
     const op = this.#nextOp++
     const { requestedAt: invoked, ...rest } = delivery
-    const records = delivery.records.map(at => [at.offset, at.value, at.deliveryCount, at.outcome])
+    const records = delivery.records.map(record => [
+      record.offset,
+      record.value,
+      record.deliveryCount,
+      record.outcome,
+    ])
     this.#write({ f: 'deliver', type: 'invoke', op, invoked, time: this.now, ...rest, records })
     return op
   }

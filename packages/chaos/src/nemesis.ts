@@ -85,12 +85,15 @@ export class Nemesis {
     return this.#awaitElection('there is an active controller', ({ controller }) => controller)
   }
 
-  #awaitElection(action: string, pick: (view: Leaders) => number | undefined): Promise<number> {
+  #awaitElection(
+    description: string,
+    pick: (view: Leaders) => number | undefined,
+  ): Promise<number> {
     const poll = async (): Promise<number | null> => {
       const node = pick(await this.view()) ?? -1
       return node < 0 ? null : node
     }
-    return until(action, poll, this.#target.electionTimeoutMs, statusPollIntervalMs)
+    return until(description, poll, this.#target.electionTimeoutMs, statusPollIntervalMs)
   }
 
   /**

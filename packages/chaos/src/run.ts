@@ -3,7 +3,7 @@ import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { Prng } from '@trimaran/common'
 import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'
-import type { Scenario, Scene } from './scenarios/scenario.ts'
+import type { Scenario, ScenarioContext } from './scenarios/scenario.ts'
 import { Nemesis } from './nemesis.ts'
 import { isFault, remedyOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
@@ -169,14 +169,14 @@ export async function runRound(
   partitions: number,
   pause: (ms: number) => Promise<void>,
 ): Promise<void> {
-  const scene: Scene = {
+  const context: ScenarioContext = {
     nemesis,
     torture: nemesis,
     random,
     partitions,
     wait: (minMs, maxMs) => pause(random.between(minMs, maxMs)),
   }
-  await scenario.round(scene)
+  await scenario.round(context)
   await nemesis.revertAll()
 }
 

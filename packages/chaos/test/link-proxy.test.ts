@@ -93,8 +93,8 @@ test('data, FIN and RST pass in both directions', async () => {
 
 test('a partition blocks data, FIN and RST, and delivers them when it heals', async () => {
   const { dial, accepted, proxy, told, there } = await joined()
-  proxy.forward.isOpen = false
-  proxy.backward.isOpen = false
+  proxy.forward.isBlocked = true
+  proxy.backward.isBlocked = true
   told.socket.write('bcd')
   const late = await dial()
   accepted[0]?.write('news')
@@ -106,8 +106,8 @@ test('a partition blocks data, FIN and RST, and delivers them when it heals', as
   // The target does not see a connection that was opened during the partition.
   expect(accepted).toHaveLength(1)
   expect(late.events).toEqual([])
-  proxy.forward.isOpen = true
-  proxy.backward.isOpen = true
+  proxy.forward.isBlocked = false
+  proxy.backward.isBlocked = false
   await expect.poll(told.bytes).toBe(4)
   await expect.poll(there.bytes).toBe(4)
   await expect.poll(() => told.events).toEqual(['end'])
@@ -116,7 +116,7 @@ test('a partition blocks data, FIN and RST, and delivers them when it heals', as
 
 test('a connection opened during a partition is closed with the proxy, and may be reset earlier', async () => {
   const { dial, proxy } = await ends()
-  proxy.forward.isOpen = false
+  proxy.forward.isBlocked = true
   const reset = await dial()
   const waiting = await dial()
   reset.socket.write('a')
@@ -132,17 +132,17 @@ test('a process exit during a partition is detected only when the link heals', a
   const told = await dial()
   told.socket.write('a')
   await expect.poll(told.bytes).toBe(1)
-  proxy.backward.isOpen = false
+  proxy.backward.isBlocked = true
   accepted[0]?.resetAndDestroy()
   await sleep(moment)
   expect(told.events).toEqual([])
-  proxy.backward.isOpen = true
+  proxy.backward.isBlocked = false
   await expect.poll(() => told.events).toContain('close')
 })
 
 test('a single direction can be blocked', async () => {
   const { accepted, proxy, told, there } = await joined()
-  proxy.backward.isOpen = false
+  proxy.backward.isBlocked = true
   told.socket.write('b')
   accepted[0]?.write('c')
   await expect.poll(there.bytes).toBe(2)
@@ -155,7 +155,7 @@ test('a partition applies backpressure to the sender instead of buffering in mem
   const told = await dial()
   told.socket.write('a')
   await expect.poll(told.bytes).toBe(1)
-  proxy.forward.isOpen = false
+  proxy.forward.isBlocked = true
   const before = process.memoryUsage().arrayBuffers
   const chunk = Buffer.alloc(1024 * 1024)
   for (let sent = 0; sent < 64; sent++) told.socket.write(chunk)
@@ -163,7 +163,7 @@ test('a partition applies backpressure to the sender instead of buffering in mem
   // The kernel's buffers have taken some of the data. Most of it still waits at the sender.
   expect(told.socket.writableLength).toBeGreaterThan(32 * 1024 * 1024)
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(16 * 1024 * 1024)
-  proxy.forward.isOpen = true
+  proxy.forward.isBlocked = false
   await expect.poll(told.bytes, { timeout: 10_000 }).toBe(64 * chunk.length + 1)
 })
 
@@ -214,16 +214,16 @@ test('node faults block the correct directions of the correct links', async () =
   const heard = (): string =>
     [1, 2, 3]
       .flatMap(from => [1, 2, 3].filter(to => to !== from).map(to => ({ from, to })))
-      .filter(({ from, to }) => network.isOpen(from, to))
+      .filter(({ from, to }) => network.canReach(from, to))
       .map(({ from, to }) => `${from}${to}`)
       .join(' ')
   expect(heard()).toBe('12 13 21 23 31 32')
   network.inject(1, 'cut')
   expect(heard()).toBe('23 32')
-  expect(network.isOpenToClients(1)).toBe(true)
+  expect(network.isReachableByClients(1)).toBe(true)
   network.inject(1, 'unplug')
   expect(heard()).toBe('23 32')
-  expect(network.isOpenToClients(1)).toBe(false)
+  expect(network.isReachableByClients(1)).toBe(false)
   network.inject(1, 'mute')
   expect(heard()).toBe('21 23 31 32')
   network.inject(1, 'deafen')
@@ -236,7 +236,7 @@ test('node faults block the correct directions of the correct links', async () =
   expect(heard()).toBe('12 13 31 32')
   network.reconnect(2)
   expect(heard()).toBe('12 13 21 23 31 32')
-  expect(network.isOpenToClients(1)).toBe(true)
+  expect(network.isReachableByClients(1)).toBe(true)
   const settings = network.proxySettings({ id: 2, port: 1, nodePort: 2, httpPort: 3 })
   expect(settings.get('test.peer.addresses')).toMatch(/^1@127.0.0.1:\d+,3@127.0.0.1:\d+$/)
 })

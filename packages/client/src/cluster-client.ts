@@ -97,7 +97,7 @@ export function parseBootstrap(text: string): HostPort[] {
  * acks=all can block on an unresponsive replica. Metadata queries use a separate connection so that
  * they do not queue behind it.
  */
-type ConnectionPurpose = 'questions' | 'data' | 'node'
+type ConnectionPurpose = 'metadata' | 'data' | 'node'
 
 /** Discovers brokers, leaders and coordinators, and rediscovers them after a failover. */
 export class ClusterClient {
@@ -177,7 +177,7 @@ export class ClusterClient {
     let closedEarly: readonly [ConnectOptions, ClosedOnConnectError] | null = null
     for (const { host, port } of this.#candidates()) {
       try {
-        return await this.#open('questions', host, port)
+        return await this.#open('metadata', host, port)
       } catch (error) {
         if (!this.#allowsFailover(error)) throw error
         this.#markSuspect(`${host}:${port}`)
@@ -226,7 +226,7 @@ export class ClusterClient {
    */
   async quickestBroker(): Promise<KafkaConnection> {
     const probe = async ({ host, port }: HostPort): Promise<KafkaConnection> => {
-      const broker = await this.#open('questions', host, port)
+      const broker = await this.#open('metadata', host, port)
       const software = softwareOf(trimaranSoftwareName)
       await broker.requestUpTo(apis.apiVersions, 3, software, this.#queryTimeoutMs)
       return broker

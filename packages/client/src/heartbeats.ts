@@ -56,13 +56,13 @@ export class Heartbeats {
   readonly memberId: string = randomUuid({ bytes: randomBytes })
   readonly #client: ClusterClient
   readonly #options: HeartbeatOptions
-  #state: 'new' | 'outside' | 'member' | 'left' = 'new'
+  #state: 'new' | 'unjoined' | 'member' | 'left' = 'new'
   #epoch = joinEpoch
   #assignment: readonly TopicPartitions[] = []
   #intervalMs = intervalMsMin
   #timer: NodeJS.Timeout | undefined
   /** Serializes heartbeats, since each needs the epoch from the previous response. */
-  #last: Promise<void> = Promise.resolve()
+  #previousHeartbeat: Promise<void> = Promise.resolve()
 
   constructor(client: ClusterClient, options: HeartbeatOptions) {
     this.#client = client
@@ -95,7 +95,7 @@ export class Heartbeats {
 
   /** Ignores an unreachable coordinator, since the session timeout removes the member anyway. */
   async leave(): Promise<void> {
-    const mayBeKnown = this.#state === 'member' || this.#state === 'outside'
+    const mayBeKnown = this.#state === 'member' || this.#state === 'unjoined'
     this.#state = 'left'
     clearTimeout(this.#timer)
     if (!mayBeKnown) return
@@ -112,12 +112,12 @@ export class Heartbeats {
       if (!shouldSend()) return
       const coordinator = await this.#coordinator()
       if (!shouldSend()) return
-      if (this.#state === 'new') this.#state = 'outside'
+      if (this.#state === 'new') this.#state = 'unjoined'
       const response = await this.#send(coordinator, this.#epoch)
       if (shouldSend()) this.#handleResponse(response)
     }
-    const done = this.#last.then(() => this.#client.retry(attempt))
-    this.#last = done.catch(() => {}).then(() => this.#scheduleHeartbeat())
+    const done = this.#previousHeartbeat.then(() => this.#client.retry(attempt))
+    this.#previousHeartbeat = done.catch(() => {}).then(() => this.#scheduleHeartbeat())
     return done
   }
 
@@ -164,7 +164,7 @@ export class Heartbeats {
     const { isMember } = this
     const isDeleted = isMember && response.errorCode === errorCodes.GROUP_ID_NOT_FOUND
     const isFenced = isDeleted || fencingErrors.includes(response.errorCode)
-    this.#state = 'outside'
+    this.#state = 'unjoined'
     this.#epoch = joinEpoch
     this.#assignment = []
     if (isFenced && isMember) return

@@ -291,7 +291,7 @@ export class PartitionReader {
         { kind: 'offsetOutOfRange' },
       )
     }
-    if (!errorInfo(errorCode).retriable && errorCode !== errorCodes.UNKNOWN_TOPIC_ID) {
+    if (!errorInfo(errorCode).retriable) {
       throw new ClientError(
         `${position.topic}-${position.partition}: ${outcomeText(errorCode, null, position)}`,
       )

@@ -127,7 +127,7 @@ export class ShareConsumer {
   async poll(waitMs: number = defaultWaitMs): Promise<AcquiredRecord[]> {
     const deadlineMs = performance.now() + waitMs
     try {
-      await this.#sendAll(false)
+      await this.#sendAllAcknowledgements(false)
       while (this.#fetched.length === 0 && !this.isClosed) {
         await this.#startFetches()
         await this.#waitForChange(deadlineMs)
@@ -168,7 +168,7 @@ export class ShareConsumer {
    * Sends pending acknowledgements and returns the failures since the last `commit`, per partition.
    */
   async commit(): Promise<AcknowledgeFailure[]> {
-    await this.#sendAll(false)
+    await this.#sendAllAcknowledgements(false)
     const failures = [...this.#failures.values()]
     this.#failures.clear()
     return failures
@@ -192,7 +192,7 @@ export class ShareConsumer {
     this.#client.leave()
     try {
       for (const session of this.#sessions.values()) this.#uncommitted.add(session)
-      await this.#sendAll(true)
+      await this.#sendAllAcknowledgements(true)
       await this.#heartbeats.leave()
       return await this.commit()
     } finally {
@@ -200,14 +200,16 @@ export class ShareConsumer {
     }
   }
 
-  async #sendAll(isLast: boolean): Promise<void> {
-    const started = [...this.#uncommitted].map(session => this.#send(session, isLast))
+  async #sendAllAcknowledgements(closesSession: boolean): Promise<void> {
+    const started = [...this.#uncommitted].map(session =>
+      this.#sendAcknowledgements(session, closesSession),
+    )
     await Promise.all([...started, ...this.#sending])
   }
 
-  async #send(session: ShareSession, isLast: boolean): Promise<void> {
+  async #sendAcknowledgements(session: ShareSession, closesSession: boolean): Promise<void> {
     this.#uncommitted.delete(session)
-    const sending = session.commit(isLast).then(failures => {
+    const sending = session.commit(closesSession).then(failures => {
       for (const failure of failures) this.#failures.set(toPartitionName(failure), failure)
     })
     this.#sending.add(sending)
@@ -271,7 +273,7 @@ export class ShareConsumer {
       const session = await this.#getOrOpenSession(leaderId)
       // Acknowledge gaps now. The last response may have had only gaps, which hold back the group's
       // start offset.
-      await this.#send(session, false)
+      await this.#sendAcknowledgements(session, false)
       if (this.isClosed) return
       const { maxWaitMs = defaultWaitMs, maxRecords } = this.#options
       const fetched = await session.fetch(partitions, maxWaitMs, maxRecords)
@@ -279,7 +281,7 @@ export class ShareConsumer {
         for (const record of records) this.#origins.set(record, [session, topicPartition])
         this.#fetched = this.#fetched.concat(records)
       }
-      if (!fetched.isStale) return
+      if (!fetched.needsMetadataRefresh) return
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
       this.#client.doubt(leaderId)

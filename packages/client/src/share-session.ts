@@ -44,11 +44,17 @@ interface Member {
   readonly memberId: string
 }
 
+/** A request with this session epoch closes the session. */
 const finalEpoch = -1
 const epochMax = 2 ** 31 - 1
 const maxBytes = 8 * 1024 * 1024
 /** Kafka's default of `max.poll.records`. */
 const defaultMaxRecords = 500
+/**
+ * The wire values of `share.acquire.mode` (KIP-1206). `batchOptimized` acquires complete batches,
+ * even beyond `maxRecords`. `recordLimit` acquires at most `maxRecords`.
+ */
+const acquireModes = { batchOptimized: 0, recordLimit: 1 } as const
 
 /**
  * A member's share session with one leader. It ends with its connection, and the leader then
@@ -61,9 +67,12 @@ export class ShareSession {
   #isFetching = false
   #partitions: readonly ResolvedPartition[] = []
   /** Acknowledgements that wait for `commit`, by partition and first offset. */
-  #pendingAcks = new Map<string, { at: ResolvedPartition; ranges: Map<number, Acknowledgement> }>()
+  #pendingAcks = new Map<
+    string,
+    { topicPartition: ResolvedPartition; ranges: Map<number, Acknowledgement> }
+  >()
   /** Serializes requests, since each increments the session epoch. */
-  #last: Promise<unknown> = Promise.resolve()
+  #previousRequest: Promise<unknown> = Promise.resolve()
 
   constructor(connection: KafkaConnection, member: Member) {
     this.#connection = connection
@@ -75,7 +84,7 @@ export class ShareSession {
   }
 
   /**
-   * Acquires records, grouped by partition. `isStale` is true if a partition's leader has changed
+   * Acquires records, grouped by partition. `needsMetadataRefresh` is true if a partition's leader has changed
    * or is unavailable.
    * @throws ConnectionError if the session is closed
    */
@@ -83,7 +92,10 @@ export class ShareSession {
     partitions: readonly ResolvedPartition[],
     maxWaitMs: number,
     maxRecords: number | undefined,
-  ): Promise<{ acquired: Map<ResolvedPartition, AcquiredRecord[]>; isStale: boolean }> {
+  ): Promise<{
+    acquired: Map<ResolvedPartition, AcquiredRecord[]>
+    needsMetadataRefresh: boolean
+  }> {
     const requested = new Map(partitions.map(each => [partitionKey(each), each]))
     const forgotten = this.#partitions.filter(each => !requested.has(partitionKey(each)))
     this.#partitions = partitions
@@ -98,7 +110,8 @@ export class ShareSession {
         maxBytes,
         maxRecords: maxRecords ?? defaultMaxRecords,
         batchSize: maxRecords ?? defaultMaxRecords,
-        shareAcquireMode: maxRecords === undefined ? 0 : 1,
+        shareAcquireMode:
+          maxRecords === undefined ? acquireModes.batchOptimized : acquireModes.recordLimit,
         topics: byTopicId(partitions).map(each => ({
           topicId: each.topicId,
           partitions: each.partitions.map(partitionIndex => ({
@@ -110,23 +123,27 @@ export class ShareSession {
       }),
     )
     this.#isFetching = false
-    const fetched = { acquired: new Map<ResolvedPartition, AcquiredRecord[]>(), isStale: false }
+    const fetched = {
+      acquired: new Map<ResolvedPartition, AcquiredRecord[]>(),
+      needsMetadataRefresh: false,
+    }
     for (const { topicId, partitions: partitionResponses } of responses) {
       for (const { partitionIndex, errorCode, errorMessage, ...data } of partitionResponses) {
-        const at = requested.get(partitionKey({ topicId, partition: partitionIndex }))
-        if (at === undefined) continue
+        const topicPartition = requested.get(partitionKey({ topicId, partition: partitionIndex }))
+        if (topicPartition === undefined) continue
         if (errorCode !== errorCodes.NONE && !isTransient(errorCode))
           throw new ClientError(
-            `${toPartitionName(at)}: ${outcomeText(errorCode, errorMessage, at)}`,
+            `${toPartitionName(topicPartition)}: ${outcomeText(errorCode, errorMessage, topicPartition)}`,
           )
-        fetched.isStale ||= errorCode !== errorCodes.NONE
+        fetched.needsMetadataRefresh ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
-        const sent = fetchedRecords(data.records, 0, null, toPartitionName(at)).records
+        const sent = fetchedRecords(data.records, 0, null, toPartitionName(topicPartition)).records
         const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
-        for (const gap of gaps) this.acknowledge(at, { ...gap, type: acknowledgeTypes.gap })
-        const { topic, partition } = at
+        for (const gap of gaps)
+          this.acknowledge(topicPartition, { ...gap, type: acknowledgeTypes.gap })
+        const { topic, partition } = topicPartition
         fetched.acquired.set(
-          at,
+          topicPartition,
           records.map(record => ({ ...record, topic, partition, requestedAtMs, lockMs })),
         )
       }
@@ -134,30 +151,35 @@ export class ShareSession {
     return fetched
   }
 
-  acknowledge(at: ResolvedPartition, acknowledgement: Acknowledgement): void {
-    const waiting = this.#pendingAcks.get(partitionKey(at)) ?? { at, ranges: new Map() }
-    waiting.ranges.set(acknowledgement.firstOffset, acknowledgement)
-    this.#pendingAcks.set(partitionKey(at), waiting)
+  acknowledge(topicPartition: ResolvedPartition, acknowledgement: Acknowledgement): void {
+    const pending = this.#pendingAcks.get(partitionKey(topicPartition)) ?? {
+      topicPartition,
+      ranges: new Map(),
+    }
+    pending.ranges.set(acknowledgement.firstOffset, acknowledgement)
+    this.#pendingAcks.set(partitionKey(topicPartition), pending)
   }
 
   /**
    * Sends pending acknowledgements. The final request of a session also releases the remaining
    * locks.
    */
-  async commit(isLast = false): Promise<AcknowledgeFailure[]> {
-    const waiting = [...this.#pendingAcks.values()]
+  async commit(closesSession = false): Promise<AcknowledgeFailure[]> {
+    const pending = [...this.#pendingAcks.values()]
     this.#pendingAcks = new Map()
     // A final request would queue behind the fetch. Disconnecting releases the locks just as well.
-    if (waiting.length === 0 && isLast && this.#isFetching) this.#connection.close()
-    if (waiting.length === 0 && !(isLast && this.isOpen)) return []
-    const topics = [...Map.groupBy(waiting, ({ at }) => at.topicId)].map(([topicId, group]) => ({
-      topicId,
-      partitions: group.map(({ at, ranges }) => ({
-        partitionIndex: at.partition,
-        acknowledgementBatches: toAcknowledgementBatches(ranges.values()),
-      })),
-    }))
-    const isRenewAck = waiting.some(({ ranges }) =>
+    if (pending.length === 0 && closesSession && this.#isFetching) this.#connection.close()
+    if (pending.length === 0 && !(closesSession && this.isOpen)) return []
+    const topics = [...Map.groupBy(pending, ({ topicPartition }) => topicPartition.topicId)].map(
+      ([topicId, group]) => ({
+        topicId,
+        partitions: group.map(({ topicPartition, ranges }) => ({
+          partitionIndex: topicPartition.partition,
+          acknowledgementBatches: toAcknowledgementBatches(ranges.values()),
+        })),
+      }),
+    )
+    const isRenewAck = pending.some(({ ranges }) =>
       [...ranges.values()].some(({ type }) => type === acknowledgeTypes.renew),
     )
     const failure = (
@@ -172,25 +194,25 @@ export class ShareSession {
       const { responses } = await this.#enqueue(epoch =>
         this.#connection.request(apis.shareAcknowledge, {
           ...this.#member,
-          shareSessionEpoch: isLast ? finalEpoch : epoch,
+          shareSessionEpoch: closesSession ? finalEpoch : epoch,
           isRenewAck,
           topics,
         }),
       )
-      return waiting.flatMap(({ at }) => {
+      return pending.flatMap(({ topicPartition }) => {
         const response = responses
-          .find(({ topicId }) => topicId === at.topicId)
-          ?.partitions.find(({ partitionIndex }) => partitionIndex === at.partition)
+          .find(({ topicId }) => topicId === topicPartition.topicId)
+          ?.partitions.find(({ partitionIndex }) => partitionIndex === topicPartition.partition)
         if (response === undefined)
-          return failure(at, 'the response does not contain the partition')
+          return failure(topicPartition, 'the response does not contain the partition')
         const { errorCode, errorMessage } = response
         return errorCode === errorCodes.NONE
           ? []
-          : failure(at, outcomeText(errorCode, errorMessage, at))
+          : failure(topicPartition, outcomeText(errorCode, errorMessage, topicPartition))
       })
     } catch (error) {
       if (!(error instanceof ConnectionError) && !(error instanceof ClientError)) throw error
-      return waiting.map(({ at }) => failure(at, error.message))
+      return pending.map(({ topicPartition }) => failure(topicPartition, error.message))
     }
   }
 
@@ -201,7 +223,7 @@ export class ShareSession {
   #enqueue<Result extends { readonly errorCode: number; readonly errorMessage: string | null }>(
     request: (epoch: number) => Promise<Result>,
   ): Promise<Result> {
-    const done = this.#last.then(async () => {
+    const done = this.#previousRequest.then(async () => {
       const response = await request(this.#epoch)
       this.#epoch = (this.#epoch % epochMax) + 1
       const { errorCode, errorMessage } = response
@@ -209,7 +231,7 @@ export class ShareSession {
       const text = outcomeText(errorCode, errorMessage, { group: this.#member.groupId })
       throw isTransient(errorCode) ? new ConnectionError(text) : new ClientError(text)
     })
-    this.#last = done.catch(() => this.#connection.close())
+    this.#previousRequest = done.catch(() => this.#connection.close())
     return done
   }
 }
@@ -219,7 +241,6 @@ export class ShareSession {
  * recreation.
  */
 const transientErrors: readonly number[] = [
-  errorCodes.UNKNOWN_TOPIC_ID,
   errorCodes.UNKNOWN_SERVER_ERROR,
   errorCodes.FENCED_STATE_EPOCH,
 ]
@@ -237,10 +258,10 @@ export function selectAcquired<Sent extends { readonly offset: number }>(
 ): { records: (Sent & { readonly deliveryCount: number })[]; gaps: Range[] } {
   const records: (Sent & { readonly deliveryCount: number })[] = []
   const gaps: Range[] = []
-  let at = 0
+  let index = 0
   for (const { firstOffset, lastOffset, deliveryCount } of ranges.toSorted(byFirstOffset)) {
     let next = firstOffset
-    for (let record; (record = sent[at]) !== undefined && record.offset <= lastOffset; at++) {
+    for (let record; (record = sent[index]) !== undefined && record.offset <= lastOffset; index++) {
       if (record.offset < next) continue
       if (record.offset > next) gaps.push({ firstOffset: next, lastOffset: record.offset - 1 })
       records.push({ ...record, deliveryCount })

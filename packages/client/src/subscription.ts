@@ -106,9 +106,12 @@ export class Subscription {
           ? new ConsumerMember(client, groupId, this.#topicNames, member.remoteAssignor)
           : new GroupMember(client, groupId, this.#topicNames, member)
     }
-    const whenGone = { to: startAt === latest ? latest : earliest, tell: onOffsetReset } as const
+    const resetPolicy = { to: startAt === latest ? latest : earliest, tell: onOffsetReset } as const
     const mayReset = startAt !== 'none'
-    this.#reader = new PartitionReader(client, { readCommitted, ...(mayReset && { whenGone }) })
+    this.#reader = new PartitionReader(client, {
+      readCommitted,
+      ...(mayReset && { whenGone: resetPolicy }),
+    })
   }
 
   /** True if all assigned partitions have been read to the end. Always false during a rebalance. */
@@ -293,12 +296,12 @@ export class Subscription {
     for (const [key, group] of groups) {
       const [timestamp = '', topic = ''] = key.split(' ')
       const indexes = group.map(({ partition }) => partition)
-      const lookUp = (at: number): Promise<ReadonlyMap<number, number>> =>
-        listOffsets(this.#client, topic, indexes, at, readCommitted)
+      const lookUp = (target: number): Promise<ReadonlyMap<number, number>> =>
+        listOffsets(this.#client, topic, indexes, target, readCommitted)
       // If no record is that recent, start at the end offset from before the timestamp lookup.
-      const lastRecords = Number(timestamp) >= 0 ? await lookUp(latest) : null
+      const endOffsets = Number(timestamp) >= 0 ? await lookUp(latest) : null
       for (const [partition, offset] of await lookUp(Number(timestamp))) {
-        const next = offset < 0 ? (lastRecords?.get(partition) ?? 0) : offset
+        const next = offset < 0 ? (endOffsets?.get(partition) ?? 0) : offset
         starts.set(partitionName(topic, partition), next)
       }
     }

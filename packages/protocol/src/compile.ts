@@ -53,7 +53,7 @@ interface Context {
   readonly version: number
   readonly flexible: boolean
   readonly lines: string[]
-  names: number
+  nextVariableId: number
 }
 
 const onWire = (context: Context, field: Field): boolean =>
@@ -116,7 +116,7 @@ function fallbackSource(field: Field): string {
 /** Emits the code that reads a value, and returns the expression that holds it. */
 function decodeValue(context: Context, field: Field): string {
   const { wire } = field
-  const id = context.names++
+  const id = context.nextVariableId++
   const nullable = mayBeNull(context, field)
   if (typeof wire === 'string') {
     context.lines.push(`const v${id} = r.${scalarMethod(context, field, wire)}()`)
@@ -164,7 +164,7 @@ function decodeTagged(
     lines.push('r.skipTags()')
     return
   }
-  const id = context.names++
+  const id = context.nextVariableId++
   for (const [name, field] of fields) {
     values.set(name, `t${id}_${name}`)
     lines.push(`let t${id}_${name} = ${fallbackSource(field)}`)
@@ -185,17 +185,17 @@ function encodeValue(context: Context, field: Field, value: string, w: string): 
   const { wire, facts } = field
   const { lines } = context
   const nullable = mayBeNull(context, field)
-  const id = context.names++
+  const id = context.nextVariableId++
   // In a version where the field is not nullable, null is encoded as the empty value.
-  const known = facts.nullable !== undefined && !nullable
+  const encodesNullAsEmpty = facts.nullable !== undefined && !nullable
   if (typeof wire === 'string') {
     const empty = wire === 'string' ? "''" : 'emptyBytes'
     lines.push(
-      `${w}.${scalarMethod(context, field, wire)}(${known ? `${value} ?? ${empty}` : value})`,
+      `${w}.${scalarMethod(context, field, wire)}(${encodesNullAsEmpty ? `${value} ?? ${empty}` : value})`,
     )
   } else if ('array' in wire) {
     const method = lengthMethod(context, false)
-    lines.push(`const a${id} = ${known ? `${value} ?? []` : value}`)
+    lines.push(`const a${id} = ${encodesNullAsEmpty ? `${value} ?? []` : value}`)
     if (nullable) lines.push(`if (a${id} === null) ${w}.${method}(-1)`, 'else {')
     lines.push(`${w}.${method}(a${id}.length)`)
     lines.push(
@@ -206,7 +206,7 @@ function encodeValue(context: Context, field: Field, value: string, w: string): 
     lines.push('}')
     if (nullable) lines.push('}')
   } else {
-    const plain = known ? `${value} ?? ${fallbackSource({ wire, facts: {} })}` : value
+    const plain = encodesNullAsEmpty ? `${value} ?? ${fallbackSource({ wire, facts: {} })}` : value
     lines.push(`const x${id} = ${plain}`)
     if (nullable) lines.push(`if (x${id} === null) ${w}.int8(-1)`, 'else {', `${w}.int8(1)`)
     encodeStruct(context, wire.struct, `x${id}`, w)
@@ -225,7 +225,7 @@ function encodeStruct(context: Context, fields: Struct, value: string, w: string
 }
 
 function orFallback(context: Context, field: Field, member: string): string {
-  const id = context.names++
+  const id = context.nextVariableId++
   context.lines.push(
     `const o${id} = ${member} === undefined ? ${fallbackSource(field)} : ${member}`,
   )
@@ -242,13 +242,13 @@ function encodeTagged(
   const present: { field: Field; member: string; flag: string }[] = []
   for (const [name, field] of fields) {
     const member = orFallback(context, field, `${value}.${name}`)
-    const flag = `p${context.names++}`
+    const flag = `p${context.nextVariableId++}`
     lines.push(`const ${flag} = ${isNonDefaultSource(field, member)} ? 1 : 0`)
     present.push({ field, member, flag })
   }
   lines.push(`${w}.uvarint(${present.length === 0 ? '0' : present.map(p => p.flag).join(' + ')})`)
   for (const { field, member, flag } of present) {
-    const inner = `w${context.names++}`
+    const inner = `w${context.nextVariableId++}`
     lines.push(`if (${flag}) {`, `const ${inner} = new Writer()`)
     encodeValue(context, field, member, inner)
     lines.push(`${w}.taggedField(${field.facts.tag}, ${inner})`, '}')
@@ -279,9 +279,9 @@ export function codecSource(
   version: number,
   flexible: boolean,
 ): { decode: string; encode: string } {
-  const decoding: Context = { version, flexible, lines: [], names: 0 }
+  const decoding: Context = { version, flexible, lines: [], nextVariableId: 0 }
   const value = decodeStruct(decoding, fields)
-  const encoding: Context = { version, flexible, lines: [], names: 0 }
+  const encoding: Context = { version, flexible, lines: [], nextVariableId: 0 }
   encodeStruct(encoding, fields, 'm', 'w')
   return {
     decode: [...decoding.lines, `return ${value}`].join('\n'),
@@ -328,29 +328,29 @@ function lazyCompiler<S extends Struct>(definition: Message<S>): (version: numbe
   }
 }
 
-const known = new WeakMap<object, unknown>()
+const codecCache = new WeakMap<object, unknown>()
 
 /** Returns the codecs of an API's versions; always the same object for the same API. */
 export function codecsOf<Q extends Struct, R extends Struct>(
   definition: Api<Q, R>,
 ): ApiCodecs<Q, R> {
-  let codecs = known.get(definition) as ApiCodecs<Q, R> | undefined
+  let codecs = codecCache.get(definition) as ApiCodecs<Q, R> | undefined
   if (codecs === undefined) {
     const { name, versions, flexible, request, response } = definition
     codecs = {
       request: lazyCompiler({ name: `${name}.request`, versions, flexible, fields: request }),
       response: lazyCompiler({ name: `${name}.response`, versions, flexible, fields: response }),
     }
-    known.set(definition, codecs)
+    codecCache.set(definition, codecs)
   }
   return codecs
 }
 
 export function codecOf<S extends Struct>(definition: Message<S>, version: number): Codec<S> {
-  let codecs = known.get(definition) as ((version: number) => Codec<S>) | undefined
+  let codecs = codecCache.get(definition) as ((version: number) => Codec<S>) | undefined
   if (codecs === undefined) {
     codecs = lazyCompiler(definition)
-    known.set(definition, codecs)
+    codecCache.set(definition, codecs)
   }
   return codecs(version)
 }

@@ -77,7 +77,7 @@ const kafkajsConsumerDefaults = {
   retry: { ...retry, retries: 5 },
 }
 
-const platformatic = {
+const platformaticDefaults = {
   retries: 20,
   retryDelay: 50,
   sessionTimeout: 2000,
@@ -110,7 +110,7 @@ export class Clients {
     if (typeof Class !== 'function')
       throw new ClusterError('BAD_CONFIG', `connect: ${String(Class)} is not a class; ${examples}`)
     const methods = Class.prototype as Fields
-    const { as: user, ...more }: AuthenticateAs = given ?? {}
+    const { as: user, ...overrides }: AuthenticateAs = given ?? {}
     const { brokers } = this.#cluster
     const credentials = this.#cluster.credentials(user)
     const clientId = 'test'
@@ -124,19 +124,19 @@ export class Clients {
             {
               ...common,
               ...credentials.kafkajs,
-              ...('logLevel' in more ? {} : silentLogOptions()),
+              ...('logLevel' in overrides ? {} : silentLogOptions()),
             },
-            more,
+            overrides,
           )
         : deepMerge(
             deepMerge({ kafkaJS: { ...common, logLevel: logNothing } }, forConfluent(credentials)),
-            more,
+            overrides,
           )
       return this.#trackClients(new Class(options as never), isKafkajs, options)
     }
     if (hasAll(methods, ['close', 'listApis', 'metadata'])) {
-      const secured = deepMerge(forPlatformatic(credentials), more)
-      const options = { clientId, bootstrapBrokers: brokers, ...platformatic, ...secured }
+      const secured = deepMerge(forPlatformatic(credentials), overrides)
+      const options = { clientId, bootstrapBrokers: brokers, ...platformaticDefaults, ...secured }
       const client = new Class(options as never)
       // A client with open streams closes only with `force`. The other clients have no such
       // parameter.
@@ -150,7 +150,7 @@ export class Clients {
         bootstrapServers: brokers.join(),
         security: forTrimaranClient(credentials),
       }
-      const client = new Class({ ...connectionOptions, maxWaitMs: 50, ...more } as never)
+      const client = new Class({ ...connectionOptions, maxWaitMs: 50, ...overrides } as never)
       this.#closers.push(() => call(client, 'close'))
       return client
     }

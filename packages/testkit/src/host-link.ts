@@ -30,11 +30,11 @@ export class HostLink {
 
   /** `address` is the host's address, in the form `secret@path`. */
   constructor(address: string) {
-    const at = address.indexOf('@')
+    const separatorIndex = address.indexOf('@')
     const { port1, port2 } = new MessageChannel()
     const data: ThreadData = {
-      path: address.slice(at + 1),
-      secret: address.slice(0, at),
+      path: address.slice(separatorIndex + 1),
+      secret: address.slice(0, separatorIndex),
       port: port2,
       signal: this.#signal,
     }

@@ -6,7 +6,7 @@ export type {
   NodeReport,
   PartitionReport,
 } from './in-process/explain.ts'
-export type { FailNextOptions } from './in-process/failing-rule.ts'
+export type { FailNextOptions } from './in-process/fail-next-rule.ts'
 export type {
   ConfigValues,
   LogDirControls,
@@ -17,7 +17,7 @@ export type {
 } from './in-process/options.ts'
 export type { Failure } from './in-process/request-faults.ts'
 export type { OpenTransactionReport, TransactionReport } from './in-process/transactions.ts'
-export type { Refusal, SecurityFailure } from './in-process/refusals.ts'
+export type { Refusal, SecurityFailure } from './in-process/security-failures.ts'
 export type { Credentials } from '@trimaran/local-cluster/secure/credentials'
 export type {
   AclOperation,

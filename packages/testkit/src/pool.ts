@@ -13,10 +13,10 @@ interface Slot {
   /** Resolves when the cluster has started, or has been reset after the previous test. */
   ready: Promise<LocalCluster>
   /**
-   * The cluster while it is leased, `soon` while it is reserved but not ready, and null while it is
+   * The cluster while it is leased, `reserved` while a test waits for it to be ready, and null while it is
    * free.
    */
-  leased: LocalCluster | 'soon' | null
+  leased: LocalCluster | 'reserved' | null
 }
 
 /** The state in which a test releases its cluster. */
@@ -124,7 +124,7 @@ export class ClusterPool {
     const free = this.#slots.filter(({ leased }) => leased === null)
     const matching = free.find(slot => optionsKey(slot.options) === optionsKey(options))
     if (matching !== undefined) {
-      matching.leased = 'soon'
+      matching.leased = 'reserved'
       return matching
     }
     if (this.#slots.length >= this.#clustersMax) {
@@ -136,7 +136,7 @@ export class ClusterPool {
         () => {},
       )
     }
-    const slot: Slot = { options, ready: startCluster(options), leased: 'soon' }
+    const slot: Slot = { options, ready: startCluster(options), leased: 'reserved' }
     this.#slots.push(slot)
     return slot
   }

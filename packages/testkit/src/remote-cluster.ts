@@ -132,9 +132,9 @@ export class RemoteCluster implements TestCluster {
   }
 
   failNext(options: FailNextOptions): Failure {
-    const at = this.#requestSync('failNext', options)
-    const left = (): number => this.#requestSync('failure.left', at) as number
-    const happened = this.#request(this.failNext, 'failure.happened', at) as Promise<void>
+    const failureIndex = this.#requestSync('failNext', options)
+    const left = (): number => this.#requestSync('failure.left', failureIndex) as number
+    const happened = this.#request(this.failNext, 'failure.happened', failureIndex) as Promise<void>
     // A test need not await `happened`, so avoid an unhandled rejection.
     happened.catch(() => {})
     return {
@@ -142,7 +142,7 @@ export class RemoteCluster implements TestCluster {
         return left()
       },
       happened,
-      cancel: () => void this.#requestSync('failure.cancel', at),
+      cancel: () => void this.#requestSync('failure.cancel', failureIndex),
     }
   }
 

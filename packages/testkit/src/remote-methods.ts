@@ -100,7 +100,10 @@ export class RemoteMethods {
   #call(method: string, args: readonly unknown[]): unknown {
     const path = method.split('.')
     const name = path.pop() ?? ''
-    const owner = path.reduce((at, key) => at[key] as Members, this.#cluster as unknown as Members)
+    const owner = path.reduce(
+      (parent, key) => parent[key] as Members,
+      this.#cluster as unknown as Members,
+    )
     const member = owner[name]
     return typeof member === 'function' ? (member as Method).apply(owner, [...args]) : member
   }

@@ -53,7 +53,7 @@ interface Deadline {
  */
 export class ClusterWaits implements Until {
   readonly #sources: Sources
-  #stops = 0
+  #stopCount = 0
 
   static {
     const counts = { stored: 3, consumed: 3, members: 3, leader: 3 }
@@ -175,12 +175,12 @@ export class ClusterWaits implements Until {
     { expected, timeoutMs, deadlineMs, progress }: Deadline,
   ): Promise<T> {
     const { promise: timeout, reject } = Promise.withResolvers<never>()
-    let actual = progress?.()
+    let lastProgress = progress?.()
     const poll = (): void => {
-      if (progress?.() === actual)
+      if (progress?.() === lastProgress)
         reject(this.#error(timeoutMs, expected, 'the request did not complete'))
       else timer = setTimeout(poll, Math.max(timeoutMs + graceMs, requestMsMin))
-      actual = progress?.()
+      lastProgress = progress?.()
     }
     let timer = setTimeout(poll, Math.max(deadlineMs + graceMs - performance.now(), requestMsMin))
     const explained = request.catch((error: unknown) => {
@@ -197,13 +197,13 @@ export class ClusterWaits implements Until {
 
   /** Cancels all pending waits. The name is part of the released API. */
   stopped(): void {
-    this.#stops++
+    this.#stopCount++
   }
 
   async #until<T>(timeoutMs: number, { poll, expected, actual }: Wait<T>): Promise<T> {
     const deadlineMs = performance.now() + timeoutMs
-    for (const stops = this.#stops; ;) {
-      if (this.#stops !== stops) throw stoppedError()
+    for (const stopCount = this.#stopCount; ;) {
+      if (this.#stopCount !== stopCount) throw stoppedError()
       const found = poll()
       if (found !== null) return found
       this.#sources.throwIfStopped()
@@ -220,8 +220,8 @@ export class ClusterWaits implements Until {
 
   #error(timeoutMs: number, expected: string, actual: string): ClusterError {
     const report = this.#sources.cluster.explain()
-    const pluralize = `waited ${Math.round(timeoutMs)} ms for ${expected}, but ${actual}.\n\n${String(report)}`
-    return this.#sources.errors.attachTo(new ClusterError('RPC_TIMEOUT', pluralize))
+    const message = `waited ${Math.round(timeoutMs)} ms for ${expected}, but ${actual}.\n\n${String(report)}`
+    return this.#sources.errors.attachTo(new ClusterError('RPC_TIMEOUT', message))
   }
 }
 

@@ -16,7 +16,7 @@ import {
 } from '@trimaran/protocol'
 import type { Field, Struct } from '@trimaran/protocol'
 import { emptyImage } from '@trimaran/metadata'
-import { failingApi } from '../src/in-process/failing-api.ts'
+import { failNextApiOf } from '../src/in-process/fail-next-apis.ts'
 import { clientOf, leaderClient, start, within } from './support/clusters.ts'
 
 const { NOT_LEADER_OR_FOLLOWER, REQUEST_TIMED_OUT, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
@@ -248,7 +248,7 @@ const served = Object.values(apis).filter(api => errorResponses.has(api.key))
 test.for(served.map(api => [api.name, api] as const))(
   'a failed %s is a valid response that carries the error, in every version',
   ([, api]) => {
-    const failing = failingApi(api)
+    const failing = failNextApiOf(api)
     expect(failing).toBeDefined()
     const { min, max } = versionRange(api.versions)
     for (let version = min; version <= max; version++) {

@@ -117,11 +117,12 @@ function collectOperations(history: History): Op[] {
     byTransaction.set(id, createOp(`transaction ${id} of ${process}`, transaction))
   }
   const findOrCreateOp = (
-    part: Pick<Op, 'process' | 'invokedAt' | 'endedAt'> & { readonly transaction?: number },
+    request: Pick<Op, 'process' | 'invokedAt' | 'endedAt'> & { readonly transaction?: number },
     description: string,
   ): Op => {
-    const known = part.transaction === undefined ? undefined : byTransaction.get(part.transaction)
-    return known ?? createOp(`${description} of ${part.process}`, part)
+    const known =
+      request.transaction === undefined ? undefined : byTransaction.get(request.transaction)
+    return known ?? createOp(`${description} of ${request.process}`, request)
   }
   const read = readsByValue(history)
   for (const send of history.sends) {

@@ -19,7 +19,7 @@ export interface Operation {
  * records.
  */
 const operationsMax = 14
-const neighbours = 1
+const adjacentOffsets = 1
 
 /**
  * Collects the operations that involve the anomaly's values and offsets, and the faults between
@@ -29,7 +29,7 @@ export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
   const values = new Set(anomaly.values)
   const near = new Set<number>()
   for (const offset of anomaly.offsets) {
-    for (let at = offset - neighbours; at <= offset + neighbours; at++) near.add(at)
+    for (let at = offset - adjacentOffsets; at <= offset + adjacentOffsets; at++) near.add(at)
   }
   const operations: Operation[] = []
   const transactionIds = new Set<number | undefined>()

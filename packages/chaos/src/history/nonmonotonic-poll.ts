@@ -21,9 +21,12 @@ interface Position {
 export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Generator<Anomaly> {
   const transactions = transactionsById(history)
   const positions = new Map<string, Position>()
-  const startPosition = (position: Position | undefined, now: number | undefined) => {
+  const startPosition = (
+    position: Position | undefined,
+    currentTransaction: number | undefined,
+  ) => {
     const { transaction, last, before } = position ?? {}
-    if (transaction === undefined || transaction === now) return last
+    if (transaction === undefined || transaction === currentTransaction) return last
     const status = transactions.get(transaction)?.status
     return status === 'acked' ? last : status === 'failed' ? before : undefined
   }

@@ -36,9 +36,9 @@ export function faultCosts({ sends, faults }: History): FaultCost[] {
     partition,
     acks: Float64Array.from(acks).sort(),
   }))
-  return injections.map((fault, at) => {
+  return injections.map((fault, index) => {
     const next = injections.find(
-      (other, later) => later > at && other.at - fault.at > simultaneousMs,
+      (other, otherIndex) => otherIndex > index && other.at - fault.at > simultaneousMs,
     )
     const until = Math.min(next?.at ?? lastAt, lastAt)
     let worst: FaultCost = { fault, partition: '', silenceMs: 0 }
@@ -63,10 +63,10 @@ function longestGap(acks: Float64Array, from: number, until: number, lastAt: num
     else high = middle
   }
   let longest = 0
-  for (let at = low; at <= acks.length; at++) {
-    const earlier = acks[at - 1] ?? from
-    if (at > low && earlier >= until) break
-    longest = Math.max(longest, Math.min(acks[at] ?? lastAt, until) - earlier)
+  for (let index = low; index <= acks.length; index++) {
+    const earlier = acks[index - 1] ?? from
+    if (index > low && earlier >= until) break
+    longest = Math.max(longest, Math.min(acks[index] ?? lastAt, until) - earlier)
   }
   return longest
 }

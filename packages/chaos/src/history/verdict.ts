@@ -145,8 +145,9 @@ function countGroups({ assignments, polls, commits, deliveries }: History): Verd
   const totalRecords = (all: readonly { readonly records: readonly unknown[] }[]): number =>
     all.reduce((sum, { records }) => sum + records.length, 0)
   return [...names].toSorted().map(group => {
-    const isInGroup = (costs: { readonly group?: string }): boolean => costs.group === group
-    const isStored = (costs: { readonly status: string }): boolean => costs.status === 'acked'
+    const isInGroup = (operation: { readonly group?: string }): boolean => operation.group === group
+    const isStored = (operation: { readonly status: string }): boolean =>
+      operation.status === 'acked'
     return {
       group,
       generations: new Set(assignments.filter(isInGroup).map(({ generation }) => generation)).size,

@@ -57,7 +57,7 @@ export interface LabOptions {
 
 interface LessonRun {
   readonly lesson: Lesson
-  readonly bench: LessonContext
+  readonly context: LessonContext
   readonly steps: readonly Step[]
   readonly sinceMs: number
   readonly before: DeliveryCounts
@@ -158,7 +158,7 @@ export class Lab implements LabControls {
       const steps = lesson.steps(context)
       this.#lessonRun = {
         lesson,
-        bench: context,
+        context,
         steps,
         sinceMs: Date.now(),
         before: this.#orders.tally,
@@ -174,7 +174,7 @@ export class Lab implements LabControls {
     if (run === null || step === undefined)
       throw new CliError('No lesson is in progress. Choose a lesson.')
     this.#runExclusive(step.button, async () => {
-      await step.run(run.bench)
+      await step.run(run.context)
       if (step === run.steps.at(-1)) run.result = await this.#finishLesson(run)
       run.step++
     })

@@ -21,7 +21,7 @@ export class Ledger {
   /** The acknowledged offset of each record number. */
   readonly #acknowledgedOffsets = new Map<number, number>()
   /** The number at each offset, from `#start` to `#position`. */
-  readonly #found = new Map<number, number>()
+  readonly #idsByOffset = new Map<number, number>()
   #start = 0
   #position = 0
   #acknowledged = 0
@@ -45,20 +45,20 @@ export class Ledger {
     }
   }
 
-  recordAcknowledged(number: number, offset: number): void {
+  recordAcknowledged(recordId: number, offset: number): void {
     this.#acknowledged++
-    this.#acknowledgedOffsets.set(number, offset)
+    this.#acknowledgedOffsets.set(recordId, offset)
     this.acknowledgedEnd = Math.max(this.acknowledgedEnd, offset + 1)
   }
 
-  recordFound(number: number, offset: number): void {
-    this.#found.set(offset, number)
+  recordFound(recordId: number, offset: number): void {
+    this.#idsByOffset.set(offset, recordId)
     this.#position = offset + 1
   }
 
   /** Restarts the read. The tally is unchanged until the end of the log is reached again. */
   rewind(): void {
-    this.#found.clear()
+    this.#idsByOffset.clear()
     this.#position = this.#start
     this.auditedEnd = this.#start
   }
@@ -84,22 +84,23 @@ export class Ledger {
   }
 
   #auditBelow(end: number): { lost: number; duplicated: number } {
-    const numbers = new Set<number>()
+    const foundIds = new Set<number>()
     let duplicated = 0
-    for (const [offset, number] of this.#found) {
-      if (offset < end && numbers.has(number)) duplicated++
-      numbers.add(number)
+    for (const [offset, recordId] of this.#idsByOffset) {
+      if (offset < end && foundIds.has(recordId)) duplicated++
+      foundIds.add(recordId)
     }
     let lost = 0
-    for (const [number, offset] of this.#acknowledgedOffsets)
-      if (offset < end && !numbers.has(number)) lost++
+    for (const [recordId, offset] of this.#acknowledgedOffsets)
+      if (offset < end && !foundIds.has(recordId)) lost++
     return { lost, duplicated }
   }
 
   #discardBelow(start: number): void {
     this.#start = Math.max(this.#start, start)
-    for (const offset of this.#found.keys()) if (offset < start) this.#found.delete(offset)
-    for (const [number, offset] of this.#acknowledgedOffsets)
-      if (offset < start) this.#acknowledgedOffsets.delete(number)
+    for (const offset of this.#idsByOffset.keys())
+      if (offset < start) this.#idsByOffset.delete(offset)
+    for (const [recordId, offset] of this.#acknowledgedOffsets)
+      if (offset < start) this.#acknowledgedOffsets.delete(recordId)
   }
 }

@@ -84,8 +84,8 @@ export class GroupReader implements LoadMember {
       protocol === 'classic'
         ? new GroupMember(this.#client, group, [topic], { sessionTimeoutMs })
         : new ConsumerMember(this.#client, group, [topic])
-    const whenGone = { to: earliest, tell: () => void this.#stream++ } as const
-    this.#reader = new PartitionReader(this.#client, { readCommitted: true, whenGone })
+    const resetPolicy = { to: earliest, tell: () => void this.#stream++ } as const
+    this.#reader = new PartitionReader(this.#client, { readCommitted: true, whenGone: resetPolicy })
   }
 
   async step(): Promise<void> {
@@ -94,7 +94,9 @@ export class GroupReader implements LoadMember {
     const invokedAt = file.now
     const records = await this.#reader.poll(fetchWaitMs)
     recordPolls(this.#options, () => `${process}#${this.#stream}`, invokedAt, records, group)
-    const advanced = this.#reader.positions.filter(at => at.nextOffset !== this.#committed.get(at))
+    const advanced = this.#reader.positions.filter(
+      position => position.nextOffset !== this.#committed.get(position),
+    )
     if (advanced.length > 0) await this.#commit(advanced)
   }
 
@@ -138,21 +140,21 @@ export class GroupReader implements LoadMember {
     const invokedAt = file.now
     const found = await fetchCommitted(this.#offsets, group, owned)
     const [endedAt, coordinator] = [file.now, this.#offsets.lastCoordinator]
-    const committedOffsetOf = (at: AssignedPartition): number =>
-      found.get(partitionName(at.topic, at.partition)) ?? -1
-    const positions = owned.map(at => ({
-      ...at,
-      nextOffset: Math.max(0, committedOffsetOf(at)),
+    const committedOffsetOf = (assigned: AssignedPartition): number =>
+      found.get(partitionName(assigned.topic, assigned.partition)) ?? -1
+    const positions = owned.map(assigned => ({
+      ...assigned,
+      nextOffset: Math.max(0, committedOffsetOf(assigned)),
       highWatermark: -1,
     }))
     if ((await this.#commit(positions)) && this.#offsets.lastCoordinator === coordinator) {
-      for (const at of owned) {
-        const partition = historyPartitionName(at)
+      for (const assigned of owned) {
+        const partition = historyPartitionName(assigned)
         file.offsetFetch({
           process,
           group,
           partition,
-          offset: committedOffsetOf(at),
+          offset: committedOffsetOf(assigned),
           invokedAt,
           endedAt,
         })
@@ -170,9 +172,15 @@ export class GroupReader implements LoadMember {
     const member = this.#member
     const generation =
       member instanceof ConsumerMember && member.epoch > 0 ? member.epoch : member.generationId
-    const offsets = positions.map(at => ({ ...at, offset: at.nextOffset }))
-    const ops = offsets.map(({ offset, ...at }) =>
-      file.beginCommit({ process, group, generation, partition: historyPartitionName(at), offset }),
+    const offsets = positions.map(position => ({ ...position, offset: position.nextOffset }))
+    const ops = offsets.map(({ offset, ...position }) =>
+      file.beginCommit({
+        process,
+        group,
+        generation,
+        partition: historyPartitionName(position),
+        offset,
+      }),
     )
     try {
       const { memberId } = member
@@ -184,7 +192,7 @@ export class GroupReader implements LoadMember {
       return false
     }
     for (const op of ops) file.end('commit', op, 'ok')
-    for (const at of positions) this.#committed.set(at, at.nextOffset)
+    for (const position of positions) this.#committed.set(position, position.nextOffset)
     return true
   }
 }

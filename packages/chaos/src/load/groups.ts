@@ -17,7 +17,7 @@ import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
 import { GroupReader, type LoadMember } from './group-reader.ts'
 import { errorBackoffMs } from './partition-writer.ts'
-import { deliveryLimit, QueueWorker } from './queue-worker.ts'
+import { deliveryLimit, ShareGroupReader } from './share-group-reader.ts'
 import type { LoadTopic } from './topics.ts'
 
 export const groupTypes = ['classic', 'consumer', 'share'] as const
@@ -132,7 +132,9 @@ export class GroupLoad {
       const group = groupIdOf(topic.name, type)
       const options = { clientOptions, process, group, topic: topic.name, file, counters }
       const member =
-        type === 'share' ? new QueueWorker(options, random.fork(1)) : new GroupReader(type, options)
+        type === 'share'
+          ? new ShareGroupReader(options, random.fork(1))
+          : new GroupReader(type, options)
       this.#members.add(member)
       const untilMs = performance.now() + random.between(lifetimeMsMin, lifetimeMsMax)
       while (!this.#isStopped && (this.#isDraining || performance.now() < untilMs))
@@ -155,7 +157,9 @@ async function hasReadAll(
   if (type !== 'share') {
     const all = indexes.map(partition => ({ topic: name, partition }))
     const committed = await fetchCommitted(client, groupId, all)
-    return [...ends].every(([at, end]) => (committed.get(partitionName(name, at)) ?? 0) >= end)
+    return [...ends].every(
+      ([partition, end]) => (committed.get(partitionName(name, partition)) ?? 0) >= end,
+    )
   }
   const coordinator = await client.coordinator(groupId)
   const { groups } = await coordinator.request(apis.describeShareGroupOffsets, {

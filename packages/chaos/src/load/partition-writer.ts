@@ -3,7 +3,7 @@ import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from
 import type { Compression } from '@trimaran/protocol'
 import type { HistoryFile } from '../history-file.ts'
 import type { LoadCounters } from './counters.ts'
-import { keyedNumber, keyedRecord, plainRecord } from './records.ts'
+import { keyedContentOf, keyedRecord, plainRecord } from './records.ts'
 import type { LoadTopic } from './topics.ts'
 
 export interface PartitionWriterOptions {
@@ -85,7 +85,7 @@ export async function writeOnce(
   const { process, topic, partition, acks, transaction, file, counters } = options
   const values = counters.nextValues(count)
   const name = `${topic.name}/${partition}`
-  const keyed = topic.compaction === null ? null : values.map(keyedNumber)
+  const keyed = topic.compaction === null ? null : values.map(keyedContentOf)
   const op = file.beginSend({
     process,
     partition: name,

@@ -23,9 +23,9 @@ export interface ReadingOptions {
 
 const errorBackoffMs = 100
 /** Enough time to read all records of a run, which total a few hundred MB at most. */
-const drainTimeoutMs = 120_000
+const finalReadTimeoutMs = 120_000
 /** The final read is retried, because the cluster may not have fully recovered. */
-const drainAttempts = 3
+const finalReadAttempts = 3
 /**
  * How far a consumer rewinds after an error. Rereading from the start would add every record to the
  * history again.
@@ -166,7 +166,7 @@ export async function readAll(
     try {
       return await readOnce(options, blockedPartitions, `${options.process}#${attempt}`)
     } catch (error) {
-      if (attempt === drainAttempts) throw error
+      if (attempt === finalReadAttempts) throw error
       options.counters.recordError(error as Error)
     }
   }
@@ -178,7 +178,7 @@ async function readOnce(
   stream: string,
 ): Promise<readonly string[]> {
   const { client, file } = options
-  const deadlineMs = performance.now() + drainTimeoutMs
+  const deadlineMs = performance.now() + finalReadTimeoutMs
   const positions = await positionsFromStart(options)
   const ends = new Map<Position, number>()
   await Promise.all(

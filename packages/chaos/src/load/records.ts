@@ -1,7 +1,7 @@
 import type { ConsumedRecord, OutgoingRecord } from '@trimaran/client'
 
 /** The contents of a record in a compacted topic, derived from its number. */
-export interface KeyedNumber {
+export interface KeyedContent {
   readonly number: number
   readonly key: string
   /** Appended to the number in the value, to set the record's size. */
@@ -27,7 +27,7 @@ const utf8 = new TextDecoder()
 /**
  * Derives the key and value from the number alone, so that a consumer can verify the record's key.
  */
-export function keyedNumber(number: number): KeyedNumber {
+export function keyedContentOf(number: number): KeyedContent {
   // Knuth's multiplicative hash, which gives neighbouring numbers unrelated results.
   const hash = Math.imul(number, 0x9e_37_79_b1) >>> 0
   const isCold = (hash >>> 8) % coldEvery === 0
@@ -42,7 +42,7 @@ export const plainRecord = (number: number): OutgoingRecord => ({
 })
 
 /** A tombstone has no value, so it carries its number in a header. */
-export function keyedRecord({ number, key, padding, isTombstone }: KeyedNumber): OutgoingRecord {
+export function keyedRecord({ number, key, padding, isTombstone }: KeyedContent): OutgoingRecord {
   const text = Buffer.from(String(number))
   return isTombstone
     ? { key: Buffer.from(key), value: null, headers: [{ key: tombstoneHeader, value: text }] }
@@ -58,7 +58,7 @@ export function parseRecordNumber({ key, value, headers }: ConsumedRecord): numb
   const [digits = ''] = text.split(' ', 1)
   if (!/^\d{1,15}$/.test(digits)) return -1
   const number = Number(digits)
-  const sent = key === null ? plainRecord(number) : keyedRecord(keyedNumber(number))
+  const sent = key === null ? plainRecord(number) : keyedRecord(keyedContentOf(number))
   return equalOrBothNull(sent.key, key) && equalOrBothNull(sent.value, value) ? number : -1
 }
 

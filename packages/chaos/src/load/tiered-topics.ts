@@ -54,7 +54,7 @@ export class RemoteConsumer {
   readonly #random: Prng
   readonly #recordsPerRead: number
   #readCount = 0
-  #rejection: string | null = null
+  #outOfRangeProblem: string | null = null
 
   /** It adds at most `recordsPerSecond` to the history, like any other consumer. */
   constructor(options: ReadingOptions, random: Prng, recordsPerSecond: number) {
@@ -64,7 +64,7 @@ export class RemoteConsumer {
   }
 
   get problems(): string[] {
-    if (this.#rejection !== null) return [this.#rejection]
+    if (this.#outOfRangeProblem !== null) return [this.#outOfRangeProblem]
     return this.#readCount === 0 ? ['no record was read from the object store'] : []
   }
 
@@ -111,13 +111,13 @@ export class RemoteConsumer {
     const localStart = await this.#offset(topic, partition, earliestLocal)
     if (localStart <= start) return
     const offset = this.#random.between(start, localStart - 1)
-    const tell = (_: unknown, newStart: number): void => {
+    const onOffsetReset = (_: unknown, newStart: number): void => {
       if (newStart <= offset)
-        this.#rejection = `${topic}-${partition} reported tiered offset ${offset} as out of range`
+        this.#outOfRangeProblem = `${topic}-${partition} reported tiered offset ${offset} as out of range`
     }
     const reader = new PartitionReader(client, {
       readCommitted: true,
-      whenGone: { to: earliest, tell },
+      whenGone: { to: earliest, tell: onOffsetReset },
     })
     reader.assign([{ topic, partition, nextOffset: offset, highWatermark: -1 }])
     for (let fetches = 0; fetches < fetchesMax; fetches++) {

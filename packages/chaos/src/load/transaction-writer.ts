@@ -48,7 +48,7 @@ const endingWeights = {
    * The transactional ID is abandoned. This is rare, because consumers stall until the transaction
    * times out.
    */
-  vanish: 1,
+  abandon: 1,
 }
 type Ending = keyof typeof endingWeights
 const endings = Object.entries(endingWeights).flatMap(([ending, times]) =>
@@ -143,7 +143,7 @@ export class TransactionWriter {
           outcome = 'info'
           await this.#crash(producer)
           break
-        case 'vanish':
+        case 'abandon':
           this.#producer = null
           this.#idNumber++
       }

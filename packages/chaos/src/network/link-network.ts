@@ -78,17 +78,17 @@ export class LinkNetwork {
    * Returns true if traffic from `from` reaches `to`, regardless of which node opened the
    * connection.
    */
-  isOpen(from: number, to: number): boolean {
+  canReach(from: number, to: number): boolean {
     const directions = this.#links.flatMap(link => {
       if (link.from === from && link.to === to) return [link.proxy.forward]
       return link.from === to && link.to === from ? [link.proxy.backward] : []
     })
-    return directions.every(direction => direction.isOpen)
+    return directions.every(direction => !direction.isBlocked)
   }
 
-  isOpenToClients(node: number): boolean {
+  isReachableByClients(node: number): boolean {
     const proxy = this.#clients.get(node)
-    return proxy !== undefined && proxy.forward.isOpen && proxy.backward.isOpen
+    return proxy !== undefined && !proxy.forward.isBlocked && !proxy.backward.isBlocked
   }
 
   close(): void {
@@ -99,14 +99,14 @@ export class LinkNetwork {
   #apply(): void {
     for (const { from, to, proxy } of this.#links) {
       proxy.delayMs = Math.max(this.#delayMs(from), this.#delayMs(to))
-      proxy.forward.isOpen = this.#isReachable(from, to)
-      proxy.backward.isOpen = this.#isReachable(to, from)
+      proxy.forward.isBlocked = this.#isBlocked(from, to)
+      proxy.backward.isBlocked = this.#isBlocked(to, from)
     }
     for (const [node, proxy] of this.#clients) {
       proxy.delayMs = this.#delayMs(node)
-      const isOpen = this.#faults.get(node) !== 'unplug'
-      proxy.forward.isOpen = isOpen
-      proxy.backward.isOpen = isOpen
+      const isBlocked = this.#faults.get(node) === 'unplug'
+      proxy.forward.isBlocked = isBlocked
+      proxy.backward.isBlocked = isBlocked
     }
   }
 
@@ -114,8 +114,8 @@ export class LinkNetwork {
     return this.#faults.get(node) === 'slow-links' ? slowLinkDelayMs : 0
   }
 
-  #isReachable(from: number, to: number): boolean {
+  #isBlocked(from: number, to: number): boolean {
     const [sender, receiver] = [this.#faults.get(from), this.#faults.get(to)]
-    return !blocksOutbound.has(sender) && !blocksInbound.has(receiver)
+    return blocksOutbound.has(sender) || blocksInbound.has(receiver)
   }
 }

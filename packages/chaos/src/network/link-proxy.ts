@@ -19,24 +19,24 @@ const delayedBytesMax = 1024 * 1024
  */
 class DirectionState {
   delayMs = 0
-  #isOpen = true
+  #isBlocked = false
   #waiting: (() => void)[] = []
 
-  get isOpen(): boolean {
-    return this.#isOpen
+  get isBlocked(): boolean {
+    return this.#isBlocked
   }
 
-  set isOpen(isOpen: boolean) {
-    this.#isOpen = isOpen
-    if (!isOpen) return
+  set isBlocked(isBlocked: boolean) {
+    this.#isBlocked = isBlocked
+    if (isBlocked) return
     const waiting = this.#waiting
     this.#waiting = []
     for (const action of waiting) action()
   }
 
-  whenOpen(action: () => void): void {
-    if (this.#isOpen) action()
-    else this.#waiting.push(action)
+  whenUnblocked(action: () => void): void {
+    if (this.#isBlocked) this.#waiting.push(action)
+    else action()
   }
 }
 
@@ -67,12 +67,12 @@ class DelayStream extends Transform {
 
   override _transform(chunk: Buffer, _: BufferEncoding, callback: TransformCallback): void {
     this.#schedule(chunk.length, () => this.push(chunk))
-    if (this.#delayedBytes <= delayedBytesMax && this.#direction.isOpen) callback()
+    if (this.#delayedBytes <= delayedBytesMax && !this.#direction.isBlocked) callback()
     else this.#pendingCallback = callback
   }
 
-  override _flush(ended: TransformCallback): void {
-    this.#schedule(0, ended)
+  override _flush(callback: TransformCallback): void {
+    this.#schedule(0, callback)
   }
 
   #schedule(sizeBytes: number, deliver: () => void): void {
@@ -86,7 +86,7 @@ class DelayStream extends Transform {
     for (let next = this.#queue[0]; next !== undefined && !this.destroyed; next = this.#queue[0]) {
       const waitMs = next.dueMs - performance.now()
       if (waitMs > 0) return void setTimeout(() => this.#drain(), waitMs)
-      if (!this.#direction.isOpen) return this.#direction.whenOpen(() => this.#drain())
+      if (this.#direction.isBlocked) return this.#direction.whenUnblocked(() => this.#drain())
       this.#queue.shift()
       this.#delayedBytes -= next.sizeBytes
       next.deliver()
@@ -118,7 +118,7 @@ export class LinkProxy {
     this.#target = target
     this.#server = createServer({ allowHalfOpen: true, noDelay: true }, socket => {
       this.#track(socket)
-      this.forward.whenOpen(() => this.#connectTarget(socket))
+      this.forward.whenUnblocked(() => this.#connectTarget(socket))
     })
     this.#server.maxConnections = connectionsMax
   }
@@ -166,7 +166,7 @@ export class LinkProxy {
     from.pipe(new DelayStream(direction)).pipe(to)
     // Propagate a reset or a refused connection to the other side once this direction is open.
     from.on('close', hadError => {
-      direction.whenOpen(() => {
+      direction.whenUnblocked(() => {
         if (hadError) to.resetAndDestroy()
       })
     })

@@ -15,9 +15,9 @@ export const diskFull: Scenario = {
     "a leader's disk, or every disk, fills up mid-write; nodes must stay up and recover once space is freed",
   needs: ['fill-disk'],
   compacts: true,
-  async round(scene) {
-    const { nemesis, random, wait } = scene
-    const nodes = random.chance(1, 3) ? nemesis.nodes : [await randomLeader(scene)]
+  async round(context) {
+    const { nemesis, random, wait } = context
+    const nodes = random.chance(1, 3) ? nemesis.nodes : [await randomLeader(context)]
     await Promise.all(nodes.map(node => nemesis.inject('fill-disk', node)))
     await wait(500, 5000)
     await Promise.all(nodes.map(node => nemesis.revert('repair-disk', node)))

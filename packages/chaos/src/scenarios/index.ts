@@ -15,7 +15,7 @@ import { uncleanElection } from './unclean-election.ts'
 
 export type * from './scenario.ts'
 
-const single: readonly Scenario[] = [
+const mixableScenarios: readonly Scenario[] = [
   leaderKill,
   controllerKill,
   rollingRestart,
@@ -36,8 +36,8 @@ const single: readonly Scenario[] = [
  * with `--scenario ./file.ts`.
  */
 export const scenarios: readonly Scenario[] = [
-  ...single,
-  createMixScenario(single),
+  ...mixableScenarios,
+  createMixScenario(mixableScenarios),
   blackout,
   uncleanElection,
   operator,

@@ -6,8 +6,8 @@ export const createMixScenario = (scenarios: readonly Scenario[]): Scenario => (
   needs: ['kill'],
   compacts: true,
   wants: [...new Set(scenarios.flatMap(({ needs, wants }) => [...needs, ...(wants ?? [])]))],
-  round: scene =>
-    scene.random
-      .pick(scenarios.filter(({ needs }) => needs.every(fault => scene.nemesis.can.has(fault))))
-      .round(scene),
+  round: context =>
+    context.random
+      .pick(scenarios.filter(({ needs }) => needs.every(fault => context.nemesis.can.has(fault))))
+      .round(context),
 })

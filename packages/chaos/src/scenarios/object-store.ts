@@ -11,19 +11,19 @@ export const objectStore: Scenario = {
   compacts: true,
   // Each segment takes four synced objects, so uploads could not keep up with one per second.
   topicConfigs: { 'segment.ms': '4000' },
-  async round(scene) {
-    const { nemesis, random, wait } = scene
+  async round(context) {
+    const { nemesis, random, wait } = context
     for (const fault of shuffled(random, storeFaults)) {
-      const nodes = random.chance(2, 3) ? nemesis.nodes : [await randomLeader(scene)]
+      const nodes = random.chance(2, 3) ? nemesis.nodes : [await randomLeader(context)]
       await Promise.all(nodes.map(node => nemesis.inject(fault, node)))
       await wait(2000, 5000)
-      if (random.chance(1, 2)) await injectIntoLeader('kill', () => wait(500, 3000))(scene)
+      if (random.chance(1, 2)) await injectIntoLeader('kill', () => wait(500, 3000))(context)
       await nemesis.revertAll()
       await nemesis.healed()
       await wait(1000, 3000)
     }
     // The node must rebuild its replicas from the store and the leaders' local segments.
-    const leader = await randomLeader(scene)
+    const leader = await randomLeader(context)
     await nemesis.kill(leader)
     await nemesis.inject('new-disk', leader)
     await nemesis.start(leader)

@@ -1,17 +1,21 @@
-import { fileFaults, restoreFaults, type Harm } from '../faults.ts'
-import type { Scenario, Scene } from './scenario.ts'
+import { fileFaults, restoreFaults, type FileFault } from '../faults.ts'
+import type { Scenario, ScenarioContext } from './scenario.ts'
 import { randomLeader, shuffled } from './steps.ts'
 
-const takeDown = ({ nemesis, random }: Scene, node: number): Promise<void> =>
+const takeDown = ({ nemesis, random }: ScenarioContext, node: number): Promise<void> =>
   nemesis.inject(random.pick(['stop', 'kill'] as const), node)
 
 /**
  * A restore needs an outdated backup. Half of the time, a backup from an earlier round is reused.
  */
-async function prepareBackup(scene: Scene, fault: Harm, node: number): Promise<void> {
-  const { nemesis, random, wait } = scene
+async function prepareBackup(
+  context: ScenarioContext,
+  fault: FileFault,
+  node: number,
+): Promise<void> {
+  const { nemesis, random, wait } = context
   if (!restoreFaults.includes(fault) || (nemesis.hasBackup(node) && random.chance(1, 2))) return
-  await takeDown(scene, node)
+  await takeDown(context, node)
   await nemesis.backUp(node)
   await nemesis.start(node)
   await nemesis.healed()
@@ -19,11 +23,11 @@ async function prepareBackup(scene: Scene, fault: Harm, node: number): Promise<v
 }
 
 /** Applies a file fault to a leader or the controller while the other nodes keep running. */
-export async function corruptOneNode(scene: Scene, fault: Harm): Promise<void> {
-  const { nemesis, random, wait } = scene
-  const node = await (random.chance(1, 3) ? nemesis.controller() : randomLeader(scene))
-  await prepareBackup(scene, fault, node)
-  await takeDown(scene, node)
+export async function corruptOneNode(context: ScenarioContext, fault: FileFault): Promise<void> {
+  const { nemesis, random, wait } = context
+  const node = await (random.chance(1, 3) ? nemesis.controller() : randomLeader(context))
+  await prepareBackup(context, fault, node)
+  await takeDown(context, node)
   await nemesis.inject(fault, node)
   await wait(0, 1500)
   await nemesis.start(node)
@@ -34,14 +38,17 @@ export async function corruptOneNode(scene: Scene, fault: Harm): Promise<void> {
  * up to date. That node restarts first, usually followed by the node that stopped first and is
  * furthest behind. These two then form a majority without the most complete replica.
  */
-export async function corruptLastStoppedNode(scene: Scene, fault: Harm): Promise<void> {
-  const { nemesis, random, wait } = scene
+export async function corruptLastStoppedNode(
+  context: ScenarioContext,
+  fault: FileFault,
+): Promise<void> {
+  const { nemesis, random, wait } = context
   const order = shuffled(random, nemesis.nodes)
   const others = order.slice(0, -1)
   const last = order.at(-1) as number
-  await prepareBackup(scene, fault, last)
+  await prepareBackup(context, fault, last)
   for (const node of order) {
-    await takeDown(scene, node)
+    await takeDown(context, node)
     await wait(0, 2000)
   }
   await nemesis.inject(fault, last)
@@ -63,9 +70,9 @@ export const operator: Scenario = {
   needs: ['kill', 'stop', ...fileFaults],
   nodesMin: 3,
   compacts: true,
-  round: scene =>
-    scene.random.pick([corruptOneNode, corruptLastStoppedNode])(
-      scene,
-      scene.random.pick(fileFaults),
+  round: context =>
+    context.random.pick([corruptOneNode, corruptLastStoppedNode])(
+      context,
+      context.random.pick(fileFaults),
     ),
 }

@@ -1,12 +1,16 @@
 import type { Fault } from '../faults.ts'
-import type { Scenario, Scene } from './scenario.ts'
+import type { Scenario, ScenarioContext } from './scenario.ts'
 import { randomLeader, injectIntoLeader, waitAroundSessionTimeout } from './steps.ts'
 
 /** Isolates a node temporarily, using one of the given faults that the target supports. */
-async function isolate(scene: Scene, node: number, faults: readonly Fault[]): Promise<void> {
-  const { nemesis, random } = scene
+async function isolate(
+  context: ScenarioContext,
+  node: number,
+  faults: readonly Fault[],
+): Promise<void> {
+  const { nemesis, random } = context
   await nemesis.inject(random.pick(faults.filter(fault => nemesis.can.has(fault))), node)
-  await waitAroundSessionTimeout(scene)
+  await waitAroundSessionTimeout(context)
   await nemesis.reconnect(node)
 }
 
@@ -16,14 +20,14 @@ export const partition: Scenario = {
   needs: ['unplug'],
   compacts: true,
   wants: ['cut'],
-  round: async scene => isolate(scene, await randomLeader(scene), ['unplug', 'cut']),
+  round: async context => isolate(context, await randomLeader(context), ['unplug', 'cut']),
 }
 
 export const oneWayPartition: Scenario = {
   name: 'one-way-partition',
   words: 'traffic between a leader and the other nodes is blocked in one direction',
   needs: ['mute', 'deafen'],
-  round: async scene => isolate(scene, await randomLeader(scene), ['mute', 'deafen']),
+  round: async context => isolate(context, await randomLeader(context), ['mute', 'deafen']),
 }
 
 export const controllerPartition: Scenario = {
@@ -31,7 +35,7 @@ export const controllerPartition: Scenario = {
   words: 'the active controller is isolated by a network partition',
   needs: ['unplug'],
   wants: ['cut'],
-  round: async scene => isolate(scene, await scene.nemesis.controller(), ['unplug', 'cut']),
+  round: async context => isolate(context, await context.nemesis.controller(), ['unplug', 'cut']),
 }
 
 export const slowLinks: Scenario = {

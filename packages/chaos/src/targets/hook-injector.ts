@@ -71,8 +71,8 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
     let stdout = ''
     let stderr = ''
     let hasTimedOut = false
-    const appendTail = (words: string, chunk: Buffer): string =>
-      (words + chunk.toString()).slice(-2000)
+    const appendTail = (output: string, chunk: Buffer): string =>
+      (output + chunk.toString()).slice(-2000)
     child.stdout.on('data', (chunk: Buffer) => (stdout = appendTail(stdout, chunk)))
     child.stderr.on('data', (chunk: Buffer) => (stderr = appendTail(stderr, chunk)))
     const timer = setTimeout(() => {

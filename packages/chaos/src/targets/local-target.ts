@@ -17,7 +17,7 @@ import type { LinkNetwork } from '../network/link-network.ts'
 import { faults, mechanismOf, routes, type Action, type Fault } from '../faults.ts'
 import type { NodeFiles } from './node-files.ts'
 import type { NodeLogDirs } from './node-log-dirs.ts'
-import { pendingQuorumCondition } from './quorum-obstacle.ts'
+import { pendingQuorumCondition } from './quorum-recovery.ts'
 import type { Leaders, Target } from './target.ts'
 
 /** How long to wait for a killed process to exit. */

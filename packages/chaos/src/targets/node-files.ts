@@ -3,7 +3,7 @@ import { basename, join, relative } from 'node:path'
 import { logDirsOf, nodeDirectory, readPid } from '@trimaran/local-cluster/processes/state'
 import { equalBytes, type Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import type { Harm } from '../faults.ts'
+import type { FileFault } from '../faults.ts'
 
 const quorumDirectoryName = 'quorum'
 const partitionDirectoryPattern = /^[\w.-]+-\d+$/
@@ -49,7 +49,7 @@ export class NodeFiles {
     await this.#logFault(node, 'back-up', this.#logDirs(node))
   }
 
-  async applyFault(fault: Harm, node: number): Promise<void> {
+  async applyFault(fault: FileFault, node: number): Promise<void> {
     this.#requireStopped(node, fault)
     const affected = await this.#applyFault(fault, node)
     if (affected.length === 0) throw new CliError(`Node ${node} has no files for ${fault}.`)
@@ -72,31 +72,31 @@ export class NodeFiles {
   }
 
   /** Applies the fault, and returns a description of each affected file. */
-  async #applyFault(fault: Harm, node: number): Promise<readonly string[]> {
-    const data = this.#logDirs(node)
+  async #applyFault(fault: FileFault, node: number): Promise<readonly string[]> {
+    const logDirs = this.#logDirs(node)
     switch (fault) {
       case 'remove-partitions':
-        return mapSequentially(this.#randomSubset(await partitionsIn(data)), remove)
+        return mapSequentially(this.#randomSubset(await partitionsIn(logDirs)), remove)
       case 'empty-topic-ids':
-        return mapSequentially(this.#randomSubset(await topicIdFilesIn(data)), path =>
+        return mapSequentially(this.#randomSubset(await topicIdFilesIn(logDirs)), path =>
           truncateFile(path, 0),
         )
       case 'empty-segments':
-        return mapSequentially(await this.#randomSegments(data), ({ path }) =>
+        return mapSequentially(await this.#randomSegments(logDirs), ({ path }) =>
           truncateFile(path, 0),
         )
       case 'shorten-segments':
-        return mapSequentially(await this.#randomSegments(data), ({ path, sizeBytes }) =>
+        return mapSequentially(await this.#randomSegments(logDirs), ({ path, sizeBytes }) =>
           truncateFile(path, this.#random.between(1, sizeBytes - 1)),
         )
       case 'zero-pages':
-        return mapSequentially(await this.#randomSegments(data), segment =>
+        return mapSequentially(await this.#randomSegments(logDirs), segment =>
           this.#zeroPage(node, segment),
         )
       case 'remove-quorum':
-        return mapSequentially((await pathsIn(data)).filter(isQuorum), remove)
+        return mapSequentially((await pathsIn(logDirs)).filter(isQuorum), remove)
       case 'new-disk':
-        return mapSequentially(await pathsIn(data), remove)
+        return mapSequentially(await pathsIn(logDirs), remove)
       case 'restore-data':
         return this.#restore(node, path => !isQuorum(path))
       case 'restore-quorum':
@@ -115,8 +115,8 @@ export class NodeFiles {
   /**
    * Picks some partitions and returns one segment of each: the last non-empty one, or a random one.
    */
-  async #randomSegments(data: readonly string[]): Promise<readonly Segment[]> {
-    const logs = await Promise.all((await partitionsIn(data)).map(segmentsIn))
+  async #randomSegments(logDirs: readonly string[]): Promise<readonly Segment[]> {
+    const logs = await Promise.all((await partitionsIn(logDirs)).map(segmentsIn))
     return this.#randomSubset(logs.filter(segments => segments.length > 0)).map(segments =>
       this.#random.pick(this.#random.chance(1, 2) ? segments.slice(-1) : segments),
     )
@@ -137,11 +137,11 @@ export class NodeFiles {
   }
 
   async #restore(node: number, matches: (path: string) => boolean): Promise<readonly string[]> {
-    const [data, backup] = [this.#logDirs(node), this.#backupDirectory(node)]
+    const [logDirs, backup] = [this.#logDirs(node), this.#backupDirectory(node)]
     const saved = (await pathsIn(await pathsIn([backup]))).filter(matches)
     if (saved.length === 0)
       throw new CliError(`Node ${node} has no backup to restore; call nemesis.backUp first.`)
-    await mapSequentially((await pathsIn(data)).filter(matches), remove)
+    await mapSequentially((await pathsIn(logDirs)).filter(matches), remove)
     const nodePath = nodeDirectory(this.#directory, node)
     return mapSequentially(saved, path => copy(path, join(nodePath, relative(backup, path))))
   }
@@ -239,24 +239,24 @@ async function pathsIn(directories: readonly string[], kind?: 'isDirectory'): Pr
   return (await Promise.all(found)).flat()
 }
 
-const partitionsIn = async (data: readonly string[]): Promise<string[]> =>
-  (await pathsIn(data, 'isDirectory')).filter(path =>
+const partitionsIn = async (logDirs: readonly string[]): Promise<string[]> =>
+  (await pathsIn(logDirs, 'isDirectory')).filter(path =>
     partitionDirectoryPattern.test(basename(path)),
   )
 
-const filesIn = async (folder: string, matches: (name: string) => boolean): Promise<string[]> =>
-  (await namesIn(folder, 'isFile')).filter(matches).map(name => join(folder, name))
+const filesIn = async (directory: string, matches: (name: string) => boolean): Promise<string[]> =>
+  (await namesIn(directory, 'isFile')).filter(matches).map(name => join(directory, name))
 
-async function topicIdFilesIn(data: readonly string[]): Promise<string[]> {
-  const found = (await partitionsIn(data)).map(folder =>
-    filesIn(folder, name => name === 'partition.metadata'),
+async function topicIdFilesIn(logDirs: readonly string[]): Promise<string[]> {
+  const found = (await partitionsIn(logDirs)).map(directory =>
+    filesIn(directory, name => name === 'partition.metadata'),
   )
   return (await Promise.all(found)).flat()
 }
 
 /** Returns the segments that are large enough to truncate. */
-async function segmentsIn(folder: string): Promise<Segment[]> {
-  const paths = await filesIn(folder, name => segmentFile.test(name))
+async function segmentsIn(directory: string): Promise<Segment[]> {
+  const paths = await filesIn(directory, name => segmentFile.test(name))
   const sized = paths.map(async path => ({ path, sizeBytes: (await stat(path)).size }))
   return (await Promise.all(sized)).filter(({ sizeBytes }) => sizeBytes > 1)
 }

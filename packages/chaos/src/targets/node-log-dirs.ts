@@ -22,16 +22,16 @@ const crashDelayMaxMs = 20_000
 /** A small replica moves within a few fsyncs. */
 const movePollIntervalMs = 5
 
-const describe = async (broker: KafkaConnection) =>
+const describeLogDirs = async (broker: KafkaConnection) =>
   (await broker.request(apis.describeLogDirs, { topics: null })).results
 
-const replicasIn = (directories: Awaited<ReturnType<typeof describe>>) =>
+const replicasIn = (directories: Awaited<ReturnType<typeof describeLogDirs>>) =>
   directories.flatMap(({ logDir, topics }) =>
     topics.flatMap(({ name, partitions }) => partitions.map(each => ({ ...each, name, logDir }))),
   )
 
 const countMoves = async (broker: KafkaConnection): Promise<number> =>
-  replicasIn(await describe(broker)).filter(({ isFutureKey }) => isFutureKey).length
+  replicasIn(await describeLogDirs(broker)).filter(({ isFutureKey }) => isFutureKey).length
 
 /** Fails and replaces the log directories of a temporary cluster, and moves their replicas. */
 export class NodeLogDirs {
@@ -54,7 +54,7 @@ export class NodeLogDirs {
     await postToNode(requireNode(this.#cluster.state, node), route)
     await this.#withBroker(node, broker => {
       const isOffline = async (): Promise<boolean> =>
-        (await describe(broker))[index]?.errorCode === errorCodes.KAFKA_STORAGE_ERROR
+        (await describeLogDirs(broker))[index]?.errorCode === errorCodes.KAFKA_STORAGE_ERROR
       return until(`${path} is offline`, isOffline, stepTimeoutMs)
     })
   }
@@ -80,9 +80,11 @@ export class NodeLogDirs {
    */
   crashDuringMoves(node: number, crash: () => Promise<void>): Promise<void> {
     const paths = this.#pathsOf(node)
-    const remainingShare = this.#random.between(50, 100) / 100
+    const remainingFraction = this.#random.between(50, 100) / 100
     return this.#withBroker(node, async broker => {
-      const replicas = replicasIn(await describe(broker)).filter(({ isFutureKey }) => !isFutureKey)
+      const replicas = replicasIn(await describeLogDirs(broker)).filter(
+        ({ isFutureKey }) => !isFutureKey,
+      )
       const dirs = paths.map((path, at) => {
         const moved = replicas.filter(({ logDir }) => logDir === paths.at(at - 1))
         const topics = Array.from(
@@ -98,7 +100,7 @@ export class NodeLogDirs {
       const deadlineMs = performance.now() + crashDelayMaxMs
       const isDue = async (): Promise<boolean> =>
         performance.now() > deadlineMs ||
-        (await countMoves(broker)) <= Math.ceil(replicas.length * remainingShare)
+        (await countMoves(broker)) <= Math.ceil(replicas.length * remainingFraction)
       await until(`node ${node} moves replicas`, isDue, stepTimeoutMs, movePollIntervalMs)
       await crash()
     })
@@ -108,7 +110,7 @@ export class NodeLogDirs {
   async pendingCondition(): Promise<PendingCondition | null> {
     for (const node of this.#cluster.nodeIds) {
       const detail = await this.#withBroker(node, async broker => {
-        const directories = await describe(broker)
+        const directories = await describeLogDirs(broker)
         const offline = directories.find(({ errorCode }) => errorCode !== errorCodes.NONE)
         if (offline !== undefined) return `${offline.logDir} is offline`
         const moving = replicasIn(directories).filter(({ isFutureKey }) => isFutureKey)

@@ -22,7 +22,7 @@ export async function parseBearerCredentials(
   jaas: Options,
 ): Promise<BearerLogin> {
   const { settings } = reader
-  rejectAssertions(settings)
+  rejectJwtAssertionSettings(settings)
   const config = parsePairs(settings(`${prefix}config`)?.value, /\s+/)
   const extensions = new Map([
     ...parsePairs(settings(`${prefix}extensions`)?.value, /,/),
@@ -47,7 +47,7 @@ export async function parseBearerCredentials(
   return { mechanism: 'OAUTHBEARER', token, extensions: Object.fromEntries(extensions) }
 }
 
-function rejectAssertions(settings: Settings): void {
+function rejectJwtAssertionSettings(settings: Settings): void {
   const retriever = filled(settings(`${prefix}jwt.retriever.class`))
   const isKnown = /^org\.apache\.kafka\..*\.(Default|ClientCredentials|File)JwtRetriever$/
   const unsupportedSetting =

@@ -5,7 +5,7 @@ import { authenticationError, ClientError } from '../errors.ts'
 import { buildTlsOptions } from '../open-socket.ts'
 import type { TokenEndpoint } from '../security.ts'
 
-interface Grant {
+interface CachedToken {
   readonly token: string
   /** `Date.now` times, because that clock keeps running while the machine is suspended. */
   readonly renewMs: number
@@ -21,31 +21,31 @@ const refreshFraction = 0.7
 /** The assumed lifetime of a token without an expiry time. */
 const unknownLifetimeMs = 60_000
 
-const grants = new WeakMap<TokenEndpoint, Grant>()
-const pendingGrants = new WeakMap<TokenEndpoint, Promise<Grant>>()
+const cachedTokens = new WeakMap<TokenEndpoint, CachedToken>()
+const pendingRequests = new WeakMap<TokenEndpoint, Promise<CachedToken>>()
 
 /**
  * Returns the token shared by all connections. If a refresh fails, the previous token is used until
  * it expires.
  */
 export async function getAccessToken(endpoint: TokenEndpoint): Promise<string> {
-  const last = grants.get(endpoint)
+  const last = cachedTokens.get(endpoint)
   if (last !== undefined && Date.now() < last.renewMs) return last.token
   const pending =
-    pendingGrants.get(endpoint) ??
-    requestGrant(endpoint).finally(() => pendingGrants.delete(endpoint))
-  pendingGrants.set(endpoint, pending)
+    pendingRequests.get(endpoint) ??
+    requestToken(endpoint).finally(() => pendingRequests.delete(endpoint))
+  pendingRequests.set(endpoint, pending)
   try {
-    const grant = await pending
-    grants.set(endpoint, grant)
-    return grant.token
+    const fresh = await pending
+    cachedTokens.set(endpoint, fresh)
+    return fresh.token
   } catch (error) {
     if (last !== undefined && Date.now() < last.expiryMs) return last.token
     throw error
   }
 }
 
-async function requestGrant(endpoint: TokenEndpoint): Promise<Grant> {
+async function requestToken(endpoint: TokenEndpoint): Promise<CachedToken> {
   // Other parts of the URL may contain secrets.
   const { origin, pathname } = new URL(endpoint.url)
   const name = `${origin}${pathname}`
@@ -99,7 +99,7 @@ async function post(endpoint: TokenEndpoint): Promise<HttpResponse> {
   return { status: response.statusCode ?? 0, text }
 }
 
-function parseTokenResponse(name: string, { status, text }: HttpResponse): Grant {
+function parseTokenResponse(name: string, { status, text }: HttpResponse): CachedToken {
   if (status >= 500 || status === 429) throw new Error(`HTTP ${status}`)
   const fields = parseJsonObject(text)
   if (status >= 300) {

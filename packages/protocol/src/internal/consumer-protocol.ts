@@ -63,16 +63,16 @@ export type ConsumerAssignment = Decoded<(typeof consumerProtocolAssignment)['fi
  */
 export function decodeConsumerSubscription(encoded: Uint8Array): ConsumerSubscription {
   try {
-    return decodeForward(consumerProtocolSubscription, encoded)
+    return decodeKnownFields(consumerProtocolSubscription, encoded)
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
-    return decodeForward(consumerProtocolSubscription, encoded, 0)
+    return decodeKnownFields(consumerProtocolSubscription, encoded, 0)
   }
 }
 
 /** @throws ProtocolError if the input is not an assignment */
 export const decodeConsumerAssignment = (encoded: Uint8Array): ConsumerAssignment =>
-  decodeForward(consumerProtocolAssignment, encoded)
+  decodeKnownFields(consumerProtocolAssignment, encoded)
 
 export const encodeConsumerSubscription = (
   value: Encodable<(typeof consumerProtocolSubscription)['fields']>,
@@ -84,7 +84,7 @@ export const encodeConsumerAssignment = (
   version: number = knownVersionMax,
 ): Uint8Array => encodeVersioned(consumerProtocolAssignment, version, value)
 
-function decodeForward<S extends Struct>(
+function decodeKnownFields<S extends Struct>(
   definition: Message<S>,
   encoded: Uint8Array,
   lastVersion = knownVersionMax,

@@ -146,18 +146,18 @@ function recordBytes(record: RecordToEncode, index: number, baseTimestampMs: num
     1 +
     varlongBytes(record.timestampMs - baseTimestampMs) +
     varintBytes(record.offsetDelta ?? index) +
-    partBytes(record.key) +
-    partBytes(record.value) +
+    nullableBytesSize(record.key) +
+    nullableBytesSize(record.value) +
     varintBytes(headers.length)
   for (const header of headers) {
     const keyBytes = Buffer.byteLength(header.key)
-    size += varintBytes(keyBytes) + keyBytes + partBytes(header.value)
+    size += varintBytes(keyBytes) + keyBytes + nullableBytesSize(header.value)
   }
   return size
 }
 
-const partBytes = (part: Uint8Array | null | undefined): number =>
-  part === null || part === undefined ? 1 : varintBytes(part.length) + part.length
+const nullableBytesSize = (field: Uint8Array | null | undefined): number =>
+  field === null || field === undefined ? 1 : varintBytes(field.length) + field.length
 
 function writeRecord(
   bytes: Buffer,
@@ -169,23 +169,27 @@ function writeRecord(
   bytes[start] = 0
   let at = writeVarlong(bytes, start + 1, record.timestampMs - baseTimestampMs)
   at = writeVarint(bytes, at, record.offsetDelta ?? index)
-  at = writePart(bytes, at, record.key)
-  at = writePart(bytes, at, record.value)
+  at = writeNullableBytes(bytes, at, record.key)
+  at = writeNullableBytes(bytes, at, record.value)
   const headers = record.headers ?? []
   at = writeVarint(bytes, at, headers.length)
   for (const header of headers) {
     at = writeVarint(bytes, at, Buffer.byteLength(header.key))
     at += bytes.write(header.key, at)
-    at = writePart(bytes, at, header.value)
+    at = writeNullableBytes(bytes, at, header.value)
   }
   return at
 }
 
-function writePart(bytes: Uint8Array, start: number, part: Uint8Array | null | undefined): number {
-  if (part === null || part === undefined) return writeVarint(bytes, start, -1)
-  const at = writeVarint(bytes, start, part.length)
-  bytes.set(part, at)
-  return at + part.length
+function writeNullableBytes(
+  bytes: Uint8Array,
+  start: number,
+  field: Uint8Array | null | undefined,
+): number {
+  if (field === null || field === undefined) return writeVarint(bytes, start, -1)
+  const at = writeVarint(bytes, start, field.length)
+  bytes.set(field, at)
+  return at + field.length
 }
 
 function writeVarint(bytes: Uint8Array, start: number, value: number): number {
@@ -232,8 +236,8 @@ export function decodeBatch(
         header.timestampType === 'logAppendTime'
           ? header.maxTimestampMs
           : header.baseTimestampMs + cursor.timestampDelta,
-      key: part(cursor.bytes, cursor.keyAt, cursor.keyLength),
-      value: part(cursor.bytes, cursor.valueAt, cursor.valueLength),
+      key: viewOrNull(cursor.bytes, cursor.keyAt, cursor.keyLength),
+      value: viewOrNull(cursor.bytes, cursor.valueAt, cursor.valueLength),
       headers: cursor.headerCount === 0 ? noHeaders : readHeaders(cursor),
     })
   }
@@ -284,10 +288,10 @@ function readHeaders(cursor: RecordCursor): RecordHeader[] {
   const { bytes } = cursor
   cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
     const key = Buffer.from(bytes.buffer, bytes.byteOffset + keyAt, keyLength).toString('utf8')
-    headers.push({ key, value: part(bytes, valueAt, valueLength) })
+    headers.push({ key, value: viewOrNull(bytes, valueAt, valueLength) })
   })
   return headers
 }
 
-const part = (bytes: Uint8Array, at: number, length: number): Uint8Array | null =>
+const viewOrNull = (bytes: Uint8Array, at: number, length: number): Uint8Array | null =>
   length < 0 ? null : new Uint8Array(bytes.buffer, bytes.byteOffset + at, length)

@@ -29,7 +29,7 @@ export const clockControls = (
    */
   jump: async (to: Date | number): Promise<void> => {
     clock.jump(checkDate('clock.jump', to))
-    maintenance.retainAll()
+    maintenance.applyRetention()
   },
   nowMs: (): number => clock.wallMs(),
 })

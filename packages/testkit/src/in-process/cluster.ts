@@ -17,7 +17,7 @@ import { ClusterClock } from './cluster-clock.ts'
 import { ClusterRegistry } from './cluster-registry.ts'
 import { type EventFilter, EventLog } from './event-log.ts'
 import { type ClusterReport, explain } from './explain.ts'
-import { failingRule, type FailNextOptions } from './failing-rule.ts'
+import { parseFailNextRule, type FailNextOptions } from './fail-next-rule.ts'
 import { requireRunningTimers } from './fake-timers.ts'
 import { warnIfNotStopped } from './unstopped-warning.ts'
 import { Groups } from './groups.ts'
@@ -29,11 +29,11 @@ import { Members } from './members.ts'
 import { checkContacts, checkCut, checkName, checkStart } from './option-rules.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { partitionSides } from './partition-sides.ts'
-import { SecurityFailures } from './refusals.ts'
+import { SecurityFailures } from './security-failures.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { ClusterSecurity, type User } from './security.ts'
 import { Settings } from './settings.ts'
-import { awaitIdle } from './settled.ts'
+import { awaitIdle } from './await-idle.ts'
 import { createBucket } from './tiered-storage.ts'
 import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
@@ -433,7 +433,7 @@ export class Cluster implements AsyncDisposable {
    * delayed.
    */
   failNext(options: FailNextOptions): Failure {
-    const rule = failingRule(options)
+    const rule = parseFailNextRule(options)
     if (rule.nodeId !== undefined) this.#members.get(rule.nodeId)
     return this.#requests.failNext(rule)
   }

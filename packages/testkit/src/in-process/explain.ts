@@ -14,11 +14,11 @@ import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/
 import { warningLines } from '@trimaran/server/warning-lines'
 import { textTable } from '@trimaran/common/text-table'
 import { computeHealth } from '@trimaran/diagnostics/health'
-import { describeEffect } from './failing-rule.ts'
+import { describeEffect } from './fail-next-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
 import type { Members } from './members.ts'
-import { type SecurityFailure, securityFailureText } from './refusals.ts'
+import { type SecurityFailure, securityFailureText } from './security-failures.ts'
 import { groupColumns, groupRows } from './group-rows.ts'
 import type { RequestFaults } from './request-faults.ts'
 import { openTransactionsIn, collectTransactions } from './transactions.ts'
@@ -149,7 +149,7 @@ export function explain(sources: {
     transactions,
     cuts,
     failing: requests.rules.map(rule => ({
-      api: rule.failing.api.name,
+      api: rule.target.api.name,
       error: describeEffect(rule),
       left: rule.left,
       nodeId: rule.nodeId ?? null,
@@ -204,7 +204,7 @@ function buildPartitionReports(
   return partitions.map(each => {
     const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
     const hostedReplicas = locals.get(`${topicId}/${partition}`) ?? []
-    const led = hostedReplicas.find(({ nodeId }) => nodeId === leader)
+    const leaderReplica = hostedReplicas.find(({ nodeId }) => nodeId === leader)
     const localReplicas = hostedReplicas.map(({ nodeId, local }) => ({ nodeId, ...local }))
     return {
       topic,
@@ -213,8 +213,8 @@ function buildPartitionReports(
       leaderEpoch,
       replicas,
       isr,
-      highWatermark: led?.local.highWatermark ?? null,
-      lastStableOffset: led?.local.lastStableOffset ?? null,
+      highWatermark: leaderReplica?.local.highWatermark ?? null,
+      lastStableOffset: leaderReplica?.local.lastStableOffset ?? null,
       openTransactions: openTransactionsOf(each),
       logEndOffsets: localReplicas.map(({ nodeId, logEndOffset }) => ({ nodeId, logEndOffset })),
       leading: localReplicas.filter(({ role }) => role === 'leader').map(({ nodeId }) => nodeId),
@@ -234,7 +234,7 @@ function buildPartitionReports(
 function formatReport(report: Omit<ClusterReport, 'toString'>): string {
   const { clusterId, controller, nodes, partitions, cuts, failing, clockAheadMs } = report
   const quorum = nodes.find(({ nodeId }) => nodeId === controller)?.status?.quorum
-  const led =
+  const controllerText =
     quorum === undefined
       ? 'no active controller'
       : `controller ${controller}, epoch ${quorum.epoch}, metadata committed up to ${quorum.highWatermark}`
@@ -246,7 +246,7 @@ function formatReport(report: Omit<ClusterReport, 'toString'>): string {
   return [
     ...report.refusals.map(securityFailureText),
     ...(report.refusals.length === 0 ? [] : ['']),
-    `Cluster ${clusterId}: ${led}.`,
+    `Cluster ${clusterId}: ${controllerText}.`,
     ...healthLines(report.health),
     ...warningLines(
       nodes.map(({ nodeId, status }) => ({ id: nodeId, warnings: status?.warnings ?? [] })),

@@ -21,17 +21,17 @@ import {
 } from '@trimaran/protocol'
 import type { RequestHeader } from '@trimaran/protocol'
 import type { PendingResponse } from '@trimaran/server/node-host'
-import type { FailingRule } from './failing-rule.ts'
+import type { FailNextRule } from './fail-next-rule.ts'
 
 type Body = Record<string, unknown>
 
-export interface FailingRequest {
+export interface DecodedRequest {
   readonly header: RequestHeader
   readonly body: Body
 }
 
 /** Returns null if the request cannot be decoded, leaving the broker to report the error. */
-export function decode(frame: Uint8Array): FailingRequest | null {
+export function decodeRequest(frame: Uint8Array): DecodedRequest | null {
   try {
     const reader = new Reader(frame)
     const header = decodeRequestHeader(reader)
@@ -56,11 +56,11 @@ export interface Split {
 
 /** Returns null if the rule fails nothing in this request. */
 export function splitRequest(
-  { failing, topic }: FailingRule,
+  { target, topic }: FailNextRule,
   request: Body,
   metadata: Image,
 ): Split | null {
-  const { topics } = failing
+  const { topics } = target
   if (topics === null) return { failing: request, rest: null, isAffected: () => true }
   const isAffected = (item: Body): boolean =>
     topic === undefined || topicNameOf(item, metadata) === topic
@@ -68,10 +68,10 @@ export function splitRequest(
   const affected = requested.filter(isAffected)
   const others = requested.filter(item => !isAffected(item))
   if (affected.length === 0) return null
-  const rest = { ...request, ...topics.restFields, [topics.requestField]: others }
+  const rest = { ...request, ...topics.forwardedFields, [topics.requestField]: others }
   return {
     failing: { ...request, [topics.requestField]: affected },
-    rest: others.length > 0 || topics.needsRest === true ? rest : null,
+    rest: others.length > 0 || topics.alwaysForwards === true ? rest : null,
     isAffected,
   }
 }
@@ -87,18 +87,18 @@ function topicNameOf(item: Body, metadata: Image): unknown {
 }
 
 const encodeInjected = (
-  { failing }: FailingRule,
-  { header }: FailingRequest,
+  { target }: FailNextRule,
+  { header }: DecodedRequest,
   body: Body,
 ): PendingResponse =>
   Promise.resolve(
-    encodeResponse(failing.api, header.apiVersion, header.correlationId, body as never),
+    encodeResponse(target.api, header.apiVersion, header.correlationId, body as never),
   )
 
 /** Builds the response to a request that a `failNext` rule fails in whole or in part. */
 export async function injectedResponse(options: {
-  readonly rule: FailingRule
-  readonly request: FailingRequest
+  readonly rule: FailNextRule
+  readonly request: DecodedRequest
   readonly split: Split
   readonly metadata: Image
   /** Passes `frame` to the node, or the original request if `frame` is omitted. */
@@ -106,23 +106,23 @@ export async function injectedResponse(options: {
   readonly sleep: (delayMs: number) => Promise<void>
 }): PendingResponse {
   const { rule, request, split, metadata, callNode, sleep } = options
-  const { errorCode, isStored, delayMs } = rule
-  const forwardsAll = isStored || errorCode === null
+  const { errorCode, executesRequest, delayMs } = rule
+  const forwardsAll = executesRequest || errorCode === null
   const parts = forwardsAll ? await callNode() : await forwardRest(rule, request, split, callNode)
   const nodeResponse = parts && (await withOpenRegions(parts, readRegions).catch(closeIfUnreadable))
   if (delayMs > 0) await sleep(delayMs)
   if (errorCode === null) {
-    if (isStored) throw new CloseConnection('response dropped by failNext')
+    if (executesRequest) throw new CloseConnection('response dropped by failNext')
     return nodeResponse
   }
   // A producer with acks=0 gets no response. As in Kafka, an error is signaled by closing the
   // connection.
   if (isAcksZero(rule, request.body)) throw new CloseConnection('acks=0 request failed by failNext')
-  const failed = rule.failing.errorResponse(split.failing as never, errorCode, metadata) as Body
-  const { topics } = rule.failing
+  const failed = rule.target.errorResponse(split.failing as never, errorCode, metadata) as Body
+  const { topics } = rule.target
   if (nodeResponse === null || topics === null) return encodeInjected(rule, request, failed)
   const reader = responseReader(Buffer.concat(nodeResponse).subarray(sizeBytes))
-  const { api } = rule.failing
+  const { api } = rule.target
   const body = decodeResponse(api, request.header.apiVersion, reader).body as Body
   const { responseField: list } = topics
   const served = (body[list] as readonly Body[]).filter(item =>
@@ -140,17 +140,17 @@ function closeIfUnreadable(error: unknown): never {
 
 /** Passes the non-failing part of a request to the node. Resolves with null if there is none. */
 function forwardRest(
-  { failing }: FailingRule,
-  { header }: FailingRequest,
+  { target }: FailNextRule,
+  { header }: DecodedRequest,
   { rest }: Split,
   forward: (frame: Uint8Array) => PendingResponse,
 ): PendingResponse {
   if (rest === null) return Promise.resolve(null)
-  const frame = encodeRequest(failing.api, header.apiVersion, header, rest as never)
+  const frame = encodeRequest(target.api, header.apiVersion, header, rest as never)
   return forward(Buffer.concat(frame).subarray(sizeBytes))
 }
 
 const sizeBytes = 4
 
-const isAcksZero = ({ failing }: FailingRule, request: Body): boolean =>
-  failing.api.key === apis.produce.key && request['acks'] === 0
+const isAcksZero = ({ target }: FailNextRule, request: Body): boolean =>
+  target.api.key === apis.produce.key && request['acks'] === 0

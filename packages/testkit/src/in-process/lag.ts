@@ -89,19 +89,25 @@ const sumOver = (members: Members, topic: TopicImage, lagOf: (log: Log) => numbe
   topic.partitions.reduce((sum, { partition, leader }) => {
     const broker = members.liveNode(leader)?.broker
     if (!broker) return Infinity
-    const at = { topicId: topic.id, partition }
+    const topicPartition = { topicId: topic.id, partition }
     const [start, end] = [
-      listOffset(broker, at, earliestTimestamp),
-      listOffset(broker, at, latestTimestamp),
+      listOffset(broker, topicPartition, earliestTimestamp),
+      listOffset(broker, topicPartition, latestTimestamp),
     ]
-    return start === null || end === null ? Infinity : sum + lagOf({ ...at, broker, start, end })
+    return start === null || end === null
+      ? Infinity
+      : sum + lagOf({ ...topicPartition, broker, start, end })
   }, 0)
 
 /** Returns null if the leader cannot currently serve the request. */
-function listOffset(broker: Broker, at: TopicPartitionId, timestamp: number): number | null {
+function listOffset(
+  broker: Broker,
+  topicPartition: TopicPartitionId,
+  timestamp: number,
+): number | null {
   const isolation = 'readUncommitted'
   const found = broker.replicas.reads.listOffset({
-    ...at,
+    ...topicPartition,
     timestamp,
     isolation,
     currentLeaderEpoch: -1,
@@ -129,7 +135,7 @@ function countSkippedFrom(
   const { producers } = reads.producers(topicId, partition)
   const hasMarkers = [...producers].some(({ coordinatorEpoch }) => coordinatorEpoch >= 0)
   if (!hasMarkers) return 0
-  const part = {
+  const fetchPartition = {
     topicId,
     partition,
     currentLeaderEpoch: -1,
@@ -143,7 +149,7 @@ function countSkippedFrom(
       maxBytes: chunkBytes,
       isolation: skipsAborted ? 'readCommitted' : 'readUncommitted',
       allowFollower: false,
-      partitions: [{ ...part, fetchOffset }],
+      partitions: [{ ...fetchPartition, fetchOffset }],
     })
     const skipped = read && skippedOffsets(read.records, fetchOffset, read.abortedTransactions)
     if (skipped === undefined || skipped.nextOffset <= fetchOffset) return total

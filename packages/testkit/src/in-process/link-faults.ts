@@ -36,9 +36,9 @@ export class LinkFaults {
   readonly #inFlight = new Map<string, number>()
 
   wrap(nodeId: NodeId, links: PeerLinks, gate: PauseGate): PeerLinks {
-    const end = new FaultyLinks(nodeId, links, gate, this)
-    this.#nodeLinks.set(nodeId, end)
-    return end
+    const nodeLinks = new FaultyLinks(nodeId, links, gate, this)
+    this.#nodeLinks.set(nodeId, nodeLinks)
+    return nodeLinks
   }
 
   get cuts(): readonly Cut[] {
@@ -60,10 +60,10 @@ export class LinkFaults {
   }
 
   heal(): void {
-    const onHealed = this.cuts
+    const healedCuts = this.cuts
     this.#blockedLinks.clear()
     const pairs = new Map<string, Cut>()
-    for (const { from, to } of onHealed) {
+    for (const { from, to } of healedCuts) {
       pairs.set(toLinkKey(from, to), { from, to })
       pairs.set(toLinkKey(to, from), { from: to, to: from })
     }
@@ -72,13 +72,13 @@ export class LinkFaults {
 
   /** Notifies the nodes that connected to this node during its pause that it is now reachable. */
   onResumed(nodeId: NodeId): void {
-    for (const end of this.#nodeLinks.values()) end.deliverPending(nodeId)
+    for (const nodeLinks of this.#nodeLinks.values()) nodeLinks.deliverPending(nodeId)
   }
 
   /** Frames in flight from or to a killed node are lost. */
   onKilled(nodeId: NodeId): void {
     this.#nodeLinks.delete(nodeId)
-    for (const second of this.#nodeLinks.keys()) this.clearInFlight(nodeId, second)
+    for (const peer of this.#nodeLinks.keys()) this.clearInFlight(nodeId, peer)
   }
 
   isPaused(nodeId: NodeId): boolean {

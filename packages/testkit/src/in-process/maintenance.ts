@@ -60,7 +60,7 @@ export class Maintenance {
   }
 
   /** Runs the retention check on all logs now, without waiting for its interval. */
-  retainAll(): void {
+  applyRetention(): void {
     for (const { broker } of this.#admin.members.running) broker?.replicas.applyRetention()
   }
 

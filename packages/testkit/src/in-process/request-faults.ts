@@ -3,8 +3,8 @@ import { type Clock, ClusterError, type NodeId, pause, registryClientId } from '
 import type { Image } from '@trimaran/metadata'
 import { apis, Reader } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
-import { injectedResponse, decode, splitRequest } from './injected-response.ts'
-import type { FailingRule } from './failing-rule.ts'
+import { injectedResponse, decodeRequest, splitRequest } from './injected-response.ts'
+import type { FailNextRule } from './fail-next-rule.ts'
 import type { PauseGate } from './pause-gate.ts'
 
 /**
@@ -39,7 +39,7 @@ export interface IncomingRequest {
   readonly image: () => Image | undefined
 }
 
-interface Rule extends FailingRule {
+interface Rule extends FailNextRule {
   left: number
   /** The number of affected requests that have completed. */
   completed: number
@@ -59,11 +59,11 @@ export class RequestFaults {
     return this.#rules
   }
 
-  failNext(failingRule: FailingRule): Failure {
+  failNext(definition: FailNextRule): Failure {
     const happened = Promise.withResolvers<void>()
     // A caller that does not wait for the promise must not cause an unhandled rejection.
     happened.promise.catch(() => {})
-    const rule: Rule = { ...failingRule, left: failingRule.times, completed: 0, happened }
+    const rule: Rule = { ...definition, left: definition.times, completed: 0, happened }
     this.#rules.push(rule)
     return {
       get left() {
@@ -114,10 +114,10 @@ export class RequestFaults {
     // An unauthenticated client must not get a response to any other API, even an injected one.
     if (connection.principal === null && !authenticationKeys.includes(apiKey)) return null
     const rules = this.#rules.filter(
-      rule => rule.failing.api.key === apiKey && (rule.nodeId ?? nodeId) === nodeId,
+      rule => rule.target.api.key === apiKey && (rule.nodeId ?? nodeId) === nodeId,
     )
     const metadata = image()
-    const request = rules.length === 0 ? null : decode(frame)
+    const request = rules.length === 0 ? null : decodeRequest(frame)
     if (request === null || metadata === undefined) return null
     if (request.header.clientId === testkitClientId) return null
     for (const rule of rules) {

@@ -41,9 +41,9 @@ const oneOrMore =
   (value, name) =>
     [value].flat().flatMap(each => rule(each, name))
 
-const notOperations = ['any', 'createTokens', 'describeTokens', 'twoPhaseCommit']
+const unsupportedOperations = ['any', 'createTokens', 'describeTokens', 'twoPhaseCommit']
 const operations = oneOrMore(
-  oneOf(Object.keys(aclOperations).filter(name => !notOperations.includes(name))),
+  oneOf(Object.keys(aclOperations).filter(name => !unsupportedOperations.includes(name))),
 )
 const names = oneOrMore(
   is('a non-empty string', value => typeof value === 'string' && value !== ''),

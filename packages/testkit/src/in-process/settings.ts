@@ -104,18 +104,18 @@ export class Settings {
 type Values = ReadonlyMap<string, string> | undefined
 
 function diffConfigs(
-  now: Values,
-  before: Values,
+  current: Values,
+  desired: Values,
 ): {
   readonly name: string
   readonly operation: 'set' | 'delete'
   readonly value: string | null
 }[] {
-  const names = new Set([...(now?.keys() ?? []), ...(before?.keys() ?? [])])
+  const names = new Set([...(current?.keys() ?? []), ...(desired?.keys() ?? [])])
   return [...names]
-    .filter(name => now?.get(name) !== before?.get(name))
+    .filter(name => current?.get(name) !== desired?.get(name))
     .map(name => {
-      const value = before?.get(name) ?? null
+      const value = desired?.get(name) ?? null
       return { name, operation: value === null ? 'delete' : 'set', value }
     })
 }

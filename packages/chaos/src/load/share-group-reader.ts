@@ -17,7 +17,7 @@ const percent = { release: 3, reject: 1 }
 const pollWaitMs = 200
 
 /** A share group consumer that accepts most records, and releases or rejects the rest. */
-export class QueueWorker implements LoadMember {
+export class ShareGroupReader implements LoadMember {
   readonly #options: MemberOptions
   readonly #random: Prng
   readonly #consumer: ShareConsumer
@@ -35,7 +35,7 @@ export class QueueWorker implements LoadMember {
     const ops: (readonly [op: number, partition: string])[] = []
     for (const fetched of Map.groupBy(
       records,
-      at => `${historyPartitionName(at)} ${at.requestedAtMs}`,
+      record => `${historyPartitionName(record)} ${record.requestedAtMs}`,
     ).values()) {
       const first = fetched[0] as AcquiredRecord
       const partition = historyPartitionName(first)

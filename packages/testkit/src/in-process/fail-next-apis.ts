@@ -9,12 +9,12 @@ interface TopicLists {
   /** The response field that lists topics. */
   readonly responseField: string
   /** Field overrides for the request that carries the non-failing topics. */
-  readonly restFields?: object
+  readonly forwardedFields?: object
   /** True if the response needs data from the broker even when all topics fail. */
-  readonly needsRest?: boolean
+  readonly alwaysForwards?: boolean
 }
 
-export interface FailingApi {
+export interface FailNextApi {
   readonly api: Api
   readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown
   /** Null if errors apply to the whole request. */
@@ -29,11 +29,11 @@ const topicListsByKey = new Map<number, TopicLists>([
   [apis.produce.key, { requestField: 'topicData', responseField: 'responses' }],
   [
     apis.fetch.key,
-    { requestField: 'topics', responseField: 'responses', restFields: withoutSession },
+    { requestField: 'topics', responseField: 'responses', forwardedFields: withoutSession },
   ],
   [apis.listOffsets.key, sameNames],
   // Without brokers in the response, a client would have no node to retry on.
-  [apis.metadata.key, { ...sameNames, needsRest: true }],
+  [apis.metadata.key, { ...sameNames, alwaysForwards: true }],
   [apis.offsetCommit.key, sameNames],
   [apis.createTopics.key, sameNames],
   [apis.deleteRecords.key, sameNames],
@@ -45,7 +45,7 @@ const topicListsByKey = new Map<number, TopicLists>([
 ])
 
 /** Returns undefined for an API that brokers do not serve. */
-export function failingApi(api: Api): FailingApi | undefined {
+export function failNextApiOf(api: Api): FailNextApi | undefined {
   const errorResponse = errorResponses.get(api.key)
   return errorResponse && { api, errorResponse, topics: topicListsByKey.get(api.key) ?? null }
 }

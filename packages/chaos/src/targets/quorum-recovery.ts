@@ -27,11 +27,11 @@ export async function pendingQuorumCondition(
         ({ replicaId, logEndOffset }) => replicaId === node && logEndOffset >= quorum.highWatermark,
       ) &&
       !quorum.observers.some(({ replicaId }) => replicaId === node)
-    const missing = nodes.find(node => !isCaughtUpVoter(node))
-    if (missing === undefined) return null
+    const laggingNode = nodes.find(node => !isCaughtUpVoter(node))
+    if (laggingNode === undefined) return null
     return {
-      awaited: `node ${missing} to be a voter`,
-      detail: `node ${missing} is not a caught-up voter`,
+      awaited: `node ${laggingNode} to be a voter`,
+      detail: `node ${laggingNode} is not a caught-up voter`,
     }
   } catch (error) {
     return { awaited: 'the quorum to respond', detail: (error as Error).message }

@@ -2,7 +2,7 @@ import type { NodeId } from '@trimaran/common'
 import { apiByKey, apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ApiName, ErrorName } from '@trimaran/protocol'
 import { badConfig, check, is, optional, required, text, integer } from './arguments.ts'
-import { failingApi, type FailingApi } from './failing-api.ts'
+import { failNextApiOf, type FailNextApi } from './fail-next-apis.ts'
 
 /**
  * The effect of `failNext`: respond with an `error`, drop the response `after` the request is
@@ -31,18 +31,18 @@ export interface FailNextOptions {
   readonly topic?: string
 }
 
-export interface FailingRule {
-  readonly failing: FailingApi
+export interface FailNextRule {
+  readonly target: FailNextApi
   /** Null if the rule does not change the response body. */
   readonly errorCode: number | null
-  readonly isStored: boolean
+  readonly executesRequest: boolean
   readonly delayMs: number
   readonly times: number
   readonly nodeId: NodeId | undefined
   readonly topic: string | undefined
 }
 
-const noEffect = "no effect specified; set error, after: 'stored', or delayMs"
+const noEffectMessage = "no effect specified; set error, after: 'stored', or delayMs"
 
 const isDuration = (value: unknown): boolean => Number.isFinite(value) && Number(value) >= 0
 
@@ -53,7 +53,7 @@ const resolveErrorCode = (error: unknown): number | undefined => {
   return isError ? (code as number) : undefined
 }
 
-export function failingRule(options: FailNextOptions): FailingRule {
+export function parseFailNextRule(options: FailNextOptions): FailNextRule {
   check<FailNextOptions>(
     'failNext',
     {
@@ -62,7 +62,7 @@ export function failingRule(options: FailNextOptions): FailingRule {
       ),
       error: (error, name) => {
         if (error === undefined)
-          return options.after === undefined && !options.delayMs ? [noEffect] : []
+          return options.after === undefined && !options.delayMs ? [noEffectMessage] : []
         const advice = 'is not a Kafka error; use a name such as NOT_LEADER_OR_FOLLOWER'
         return resolveErrorCode(error) === undefined
           ? [`${name}: ${String(error as string)} ${advice}`]
@@ -83,21 +83,21 @@ export function failingRule(options: FailNextOptions): FailingRule {
     const names = Object.keys(apis).join(', ')
     throw badConfig('failNext', [`unknown API ${api}; the APIs are ${names}`])
   }
-  const failing = failingApi(definition)
-  if (failing === undefined)
+  const target = failNextApiOf(definition)
+  if (target === undefined)
     throw badConfig('failNext', [`${definition.name} requests are not supported`])
-  if (topic !== undefined && failing.topics === null) {
+  if (topic !== undefined && target.topics === null) {
     const reason = `${definition.name} has no per-topic errors; omit topic`
     throw badConfig('failNext', [reason])
   }
   const errorCode = resolveErrorCode(error) ?? null
-  return { failing, errorCode, isStored: after === 'stored', delayMs, times, nodeId, topic }
+  return { target, errorCode, executesRequest: after === 'stored', delayMs, times, nodeId, topic }
 }
 
 /** Describes a rule's effect, such as `REQUEST_TIMED_OUT, after it was stored`. */
-export function describeEffect({ errorCode, isStored, delayMs }: FailingRule): string {
+export function describeEffect({ errorCode, executesRequest, delayMs }: FailNextRule): string {
   const response = errorCode === null ? [] : [errorInfo(errorCode).name]
-  const stored = isStored
+  const stored = executesRequest
     ? [errorCode === null ? 'stored, response dropped' : 'after it was stored']
     : []
   return [...response, ...stored, ...(delayMs > 0 ? [`delayed by ${delayMs} ms`] : [])].join(', ')
