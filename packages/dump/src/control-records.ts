@@ -7,7 +7,7 @@ import {
   snapshotHeaderRecord,
   votersRecord,
 } from './messages/control-messages.ts'
-import { part } from './record-decoders.ts'
+import { bufferView } from './record-decoders.ts'
 
 /** Labels and definitions of the values of control records, by the type in the record's key. */
 const controlMessages: ReadonlyMap<number, readonly [string, Message]> = new Map([
@@ -28,8 +28,8 @@ export function controlText({
   valueLength,
 }: RecordCursor): string {
   if (keyLength < 4) throw new ProtocolError('a control record has no type')
-  const type = part(bytes, keyAt, keyLength).readInt16BE(2)
-  const value = part(bytes, valueAt, Math.max(0, valueLength))
+  const type = bufferView(bytes, keyAt, keyLength).readInt16BE(2)
+  const value = bufferView(bytes, valueAt, Math.max(0, valueLength))
   const marker = markerNames[type]
   if (marker !== undefined) {
     if (value.length < 6) throw new ProtocolError('a transaction marker is truncated')

@@ -75,8 +75,8 @@ async function dumpPath(path: string, run: DumpRun): Promise<void> {
 
 async function dumpPartition(segments: readonly string[], run: DumpRun): Promise<void> {
   const { fromOffset = 0 } = run.options
-  for (const [number, segment] of segments.entries()) {
-    const next = segments[number + 1]
+  for (const [index, segment] of segments.entries()) {
+    const next = segments[index + 1]
     if (run.isDone) return
     if (next !== undefined && parseBaseOffset(next) <= fromOffset) continue
     await continueOnError(segment, run, () =>

@@ -48,8 +48,8 @@ class OffsetEntries {
     this.count = Math.floor(file.sizeBytes / offsetEntryBytes)
   }
 
-  at(number: number): { readonly offset: number; readonly position: number } {
-    const entry = this.#file.view(number * offsetEntryBytes, offsetEntryBytes)
+  at(entryNumber: number): { readonly offset: number; readonly position: number } {
+    const entry = this.#file.view(entryNumber * offsetEntryBytes, offsetEntryBytes)
     return { offset: this.#baseOffset + entry.readInt32BE(0), position: entry.readInt32BE(4) }
   }
 }
@@ -63,9 +63,9 @@ export function* checkedOffsetEntries(
   const index = new ReadOnlyFile(path)
   try {
     const entries = new OffsetEntries(index, baseOffset)
-    for (let number = 0; number < entries.count; number++) {
-      const { offset, position } = entries.at(number)
-      if (offset === baseOffset && number > 0) return
+    for (let entryNumber = 0; entryNumber < entries.count; entryNumber++) {
+      const { offset, position } = entries.at(entryNumber)
+      if (offset === baseOffset && entryNumber > 0) return
       const end = Math.min(log.sizeBytes, position + batchBytesMax)
       const batch = position < 0 ? null : batchAt(log, position, end)
       yield { offset, position, lastOffset: batch === null ? null : Number(readLastOffset(batch)) }

@@ -30,14 +30,14 @@ export function classDecoder(keyClass?: string, valueClass?: string): RecordDeco
   return cursor => {
     const { bytes, keyAt, keyLength, valueAt, valueLength } = cursor
     return {
-      key: keyLength < 0 ? null : decodeKey(part(bytes, keyAt, keyLength)),
-      value: valueLength < 0 ? null : decodeValue(part(bytes, valueAt, valueLength)),
+      key: keyLength < 0 ? null : decodeKey(bufferView(bytes, keyAt, keyLength)),
+      value: valueLength < 0 ? null : decodeValue(bufferView(bytes, valueAt, valueLength)),
     }
   }
 }
 
 /** Returns a byte range as a Buffer, without copying it. */
-export const part = (bytes: Uint8Array, at: number, length: number): Buffer =>
+export const bufferView = (bytes: Uint8Array, at: number, length: number): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset + at, length)
 
 function resolveDecoder(name: string | undefined): BytesDecoder {

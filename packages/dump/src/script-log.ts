@@ -17,7 +17,7 @@ import { CliError } from '@trimaran/common/tool'
 import { controlText } from './control-records.ts'
 import { OffsetPairs } from './offset-pairs.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
-import { part, type RecordDecoder } from './record-decoders.ts'
+import { bufferView, type RecordDecoder } from './record-decoders.ts'
 import { batchAt, isValid, readLastOffset, type StoredBatch } from './script-batches.ts'
 import type { TextOutput } from './text-output.ts'
 
@@ -99,8 +99,8 @@ function batchLine(batch: StoredBatch): string {
   const attributes = bytes.readInt16BE(21)
   const compression = compressions[attributes & compressionMask]
   if (compression === undefined) {
-    const number = attributes & compressionMask
-    throw new CliError(`The batch at byte ${position} has the unknown compression ${number}.`)
+    const codecId = attributes & compressionMask
+    throw new CliError(`The batch at byte ${position} has the unknown compression ${codecId}.`)
   }
   const baseSequence = bytes.readInt32BE(53)
   const lastOffsetDelta = bytes.readInt32BE(23)
@@ -199,7 +199,7 @@ class RecordMetadata {
 function headerKeys(cursor: RecordCursor): string {
   const keys: string[] = []
   cursor.forEachHeader((keyAt, keyLength) => {
-    keys.push(part(cursor.bytes, keyAt, keyLength).toString('utf8'))
+    keys.push(bufferView(cursor.bytes, keyAt, keyLength).toString('utf8'))
   })
   return keys.join(',')
 }

@@ -11,7 +11,7 @@ import { controlText } from './control-records.ts'
 import type { BatchItem, RecordItem } from './dump-items.ts'
 import type { DumpRun } from './dump-run.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
-import { classDecoder, part, type RecordDecoder } from './record-decoders.ts'
+import { bufferView, classDecoder, type RecordDecoder } from './record-decoders.ts'
 import { decompressedBytesMax } from './script-log.ts'
 
 type WalkedBatch = Extract<WalkStep, { readonly kind: 'batch' }>
@@ -104,8 +104,9 @@ function recordItem(
 function readHeaders(cursor: RecordCursor): { key: string; value: string | null }[] {
   const headers: { key: string; value: string | null }[] = []
   cursor.forEachHeader((keyAt, keyLength, valueAt, valueLength) => {
-    const value = valueLength < 0 ? null : part(cursor.bytes, valueAt, valueLength).toString('utf8')
-    headers.push({ key: part(cursor.bytes, keyAt, keyLength).toString('utf8'), value })
+    const value =
+      valueLength < 0 ? null : bufferView(cursor.bytes, valueAt, valueLength).toString('utf8')
+    headers.push({ key: bufferView(cursor.bytes, keyAt, keyLength).toString('utf8'), value })
   })
   return headers
 }

@@ -37,8 +37,8 @@ export function dumpSmallFile(path: string, run: DumpRun): boolean {
 
 function abortedTransactions(bytes: Uint8Array): DumpItem[] | null {
   if (bytes.length % abortedEntryBytes !== 0) return null
-  return Array.from({ length: bytes.length / abortedEntryBytes }, (_, number) => {
-    const at = number * abortedEntryBytes
+  return Array.from({ length: bytes.length / abortedEntryBytes }, (_, index) => {
+    const at = index * abortedEntryBytes
     return {
       kind: 'abortedTransaction',
       producerId: int64At(bytes, at + 2),

@@ -12,7 +12,7 @@ import type { KeyedMessages } from './messages/keyed-messages.ts'
 import { readMetadataFrame } from './messages/metadata-messages.ts'
 import { shareMessages } from './messages/share-messages.ts'
 import { transactionMessages } from './messages/transaction-messages.ts'
-import { part, type RecordDecoder, type RecordText } from './record-decoders.ts'
+import { bufferView, type RecordDecoder, type RecordText } from './record-decoders.ts'
 
 const coordinatorDecoder =
   (
@@ -23,7 +23,7 @@ const coordinatorDecoder =
     const { bytes, keyAt, keyLength, valueAt, valueLength } = cursor
     if (keyLength < 0) throw new ProtocolError(`the record of offset ${offset} has no key`)
     try {
-      const reader = new Reader(part(bytes, keyAt, keyLength))
+      const reader = new Reader(bufferView(bytes, keyAt, keyLength))
       const type = reader.int16()
       const found = messages.get(type)
       if (found === undefined) {
@@ -31,7 +31,7 @@ const coordinatorDecoder =
       }
       const key = `{"type":"${type}","data":${messageText(found.key, 0, reader)}}`
       if (valueLength < 0) return { key, value: '<DELETE>' }
-      const value = versionedText(found.value, part(bytes, valueAt, valueLength))
+      const value = versionedText(found.value, bufferView(bytes, valueAt, valueLength))
       return { key, value: finishValue(type, value) }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
@@ -85,7 +85,7 @@ export const clusterMetadataDecoder: RecordDecoder = (cursor, offset) => {
 const scramKeys = /(,"(?:salt|storedKey|serverKey)":)"[^"]*"/g
 
 function metadataText({ bytes, valueAt, valueLength }: RecordCursor): string {
-  const reader = new Reader(part(bytes, valueAt, Math.max(0, valueLength)))
+  const reader = new Reader(bufferView(bytes, valueAt, Math.max(0, valueLength)))
   const { definition, version } = readMetadataFrame(reader)
   const name = definition.name.replaceAll(/(?<=.)(?=[A-Z])/g, '_').toUpperCase()
   const data = messageText(definition, version, reader).replaceAll(scramKeys, '$1"[hidden]"')

@@ -33,8 +33,8 @@ export function configFinding(
       `Topic ${name} uses tiered storage, so its records are not all on disk. In Kafka, copy it to a topic without tiering and delete it.`,
     )
   }
-  const ofBroker = type === 'broker' ? brokerConfigFinding(subject, name, key, value) : null
-  if (ofBroker !== null) return ofBroker
+  const brokerFinding = type === 'broker' ? brokerConfigFinding(subject, name, key, value) : null
+  if (brokerFinding !== null) return brokerFinding
   const def = configDefOf(type, key)
   if (def === undefined || (type === 'broker' && def.dynamic === 'readOnly'))
     return warning(`${subject} is not supported and is not imported.`)

@@ -105,7 +105,7 @@ export async function isKafkaRunning({ directories, metadataFolder }: Source): P
 function lockIdOf(path: string): string {
   const { dev, ino } = attempt(path, () => fs.statSync(path, { bigint: true }))
   const device = [(dev >> 8n) & 0xfffn, (dev & 0xffn) | ((dev >> 12n) & 0xfff00n)]
-  return [...device.map(number => number.toString(16).padStart(2, '0')), ino].join(':')
+  return [...device.map(deviceNumber => deviceNumber.toString(16).padStart(2, '0')), ino].join(':')
 }
 
 const describeFiles = (folder: string): string =>

@@ -44,10 +44,10 @@ export function resolveTargets(given: Targets, source: Source): Targets {
   for (const [at, path] of roots.entries()) {
     const overlaps = (other: string): boolean => contains(other, path) || contains(path, other)
     const key = at < targets.logDirs.length ? 'log.dirs' : 'metadata.log.dir'
-    const ofKafka = source.directories.find(directory => overlaps(directory.path))
-    if (ofKafka !== undefined) {
+    const overlappedSource = source.directories.find(directory => overlaps(directory.path))
+    if (overlappedSource !== undefined) {
       throw new CliError(
-        `The target ${path} overlaps Kafka's directory ${ofKafka.path}, which must stay unchanged. Set ${key} to a new directory, in the file or with -o ${key}=PATH.`,
+        `The target ${path} overlaps Kafka's directory ${overlappedSource.path}, which must stay unchanged. Set ${key} to a new directory, in the file or with -o ${key}=PATH.`,
       )
     }
     const earlier = roots.slice(0, at).find(overlaps)

@@ -50,8 +50,12 @@ export function isInMemory(
   if (state.tail?.contains(offset) !== true) return false
   const { segments } = state
   if (reader !== 'readCommitted') return true
-  for (let number = segments.floor(offset); number < segments.all.length - 1; number++)
-    if (segments.at(number).indexes === null) return false
+  for (
+    let segmentIndex = segments.floor(offset);
+    segmentIndex < segments.all.length - 1;
+    segmentIndex++
+  )
+    if (segments.at(segmentIndex).indexes === null) return false
   return true
 }
 

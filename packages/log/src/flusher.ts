@@ -139,11 +139,11 @@ export class Flusher {
    * Re-evaluated after each await, because retention or truncation may have removed the segment.
    */
   #needsSync(segment: Segment, target: Offset): boolean {
-    const number = this.#segments.all.indexOf(segment)
-    if (number < 0 || this.#isAbandoned || segment.isEmpty || segment.baseOffset >= target) {
+    const segmentIndex = this.#segments.all.indexOf(segment)
+    if (segmentIndex < 0 || this.#isAbandoned || segment.isEmpty || segment.baseOffset >= target) {
       return false
     }
-    return this.#segments.endOffset(number, target) > this.#recoveryPoint
+    return this.#segments.endOffset(segmentIndex, target) > this.#recoveryPoint
   }
 
   /** Writes the leader epoch checkpoint if it has changed. Returns whether it had. */

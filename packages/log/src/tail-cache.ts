@@ -29,7 +29,7 @@ const tailBatchesMax = 1024
 const firstBlockBytes = 1024
 const blockBytesMax = 256 * 1024
 /** A batch is cached by reference only if it fills this fraction of the buffer that it retains. */
-const referencedShareMin = 7 / 8
+const referencedFractionMin = 7 / 8
 
 /**
  * Consecutive batches, laid out as in the file. Written bytes never change, so readers can be given
@@ -75,7 +75,7 @@ export class TailCache {
   #first = 0
   #sizeBytes = 0
   #bytesMax = defaultBytesMax
-  #hasGrown = false
+  #hasRecentAppend = false
   /** Bytes appended since the last lookup. */
   #unreadBytes = 0
 
@@ -93,7 +93,7 @@ export class TailCache {
     this.#unreadBytes += sizeBytes
     // Any reader now lags by more than the cache can hold, so stop copying until the next lookup.
     if (this.#unreadBytes > expandedBytesMax) return this.clear()
-    this.#hasGrown = true
+    this.#hasRecentAppend = true
     const block = this.#blockFor(bytes)
     const at = block.used - sizeBytes
     this.#batches.push({ baseOffset, endOffset, block, at, sizeBytes })
@@ -124,9 +124,9 @@ export class TailCache {
   }
 
   #shrinkWhenIdle(): void {
-    this.#hasGrown = false
+    this.#hasRecentAppend = false
     this.#budget.schedule(idleMs, () => {
-      if (this.#hasGrown) return this.#shrinkWhenIdle()
+      if (this.#hasRecentAppend) return this.#shrinkWhenIdle()
       this.#bytesMax = defaultBytesMax
       if (this.#batches.length === 0) return undefined
       this.#trim()
@@ -264,7 +264,7 @@ export class TailCache {
  */
 function referenceAsBlock(batch: Uint8Array): Block | null {
   if (batch.length < blockBytesMax || !isOwned(batch)) return null
-  if (batch.length < batch.buffer.byteLength * referencedShareMin) return null
+  if (batch.length < batch.buffer.byteLength * referencedFractionMin) return null
   retain(batch)
   return { bytes: Buffer.from(batch.buffer), used: batch.byteOffset + batch.length }
 }
@@ -281,10 +281,10 @@ export class TailBudget {
   readonly #sizes = new Map<TailCache, number>()
   #totalBytes = 0
 
-  constructor(bytesMax: number, later: (delayMs: number, work: () => void) => void) {
+  constructor(bytesMax: number, schedule: (delayMs: number, work: () => void) => void) {
     this.#bytesMax = bytesMax
     this.logBytesMax = Math.min(bytesMax / 4, expandedBytesMax)
-    this.schedule = later
+    this.schedule = schedule
   }
 
   onAppend(tail: TailCache): void {

@@ -40,14 +40,18 @@ export function measureTail(log: PartitionLog, offset: Offset): TailSize {
   const size = { bytesMin: 0, bytes: 0, sealedBytes: 0, sealedSegments: 0 }
   const segments = log.fileState?.segments
   if (segments === undefined) return size
-  for (let number = Math.max(0, segments.floor(offset)); number < segments.all.length; number++) {
-    const { baseOffset, sizeBytes } = segments.at(number)
-    const endOffset = segments.endOffset(number, log.logEndOffset)
+  for (
+    let segmentIndex = Math.max(0, segments.floor(offset));
+    segmentIndex < segments.all.length;
+    segmentIndex++
+  ) {
+    const { baseOffset, sizeBytes } = segments.at(segmentIndex)
+    const endOffset = segments.endOffset(segmentIndex, log.logEndOffset)
     if (endOffset <= offset) continue
-    const share = baseOffset >= offset ? 1 : (endOffset - offset) / (endOffset - baseOffset)
+    const fraction = baseOffset >= offset ? 1 : (endOffset - offset) / (endOffset - baseOffset)
     if (baseOffset >= offset) size.bytesMin += sizeBytes
-    size.bytes += Math.ceil(sizeBytes * share)
-    if (number === segments.all.length - 1) break
+    size.bytes += Math.ceil(sizeBytes * fraction)
+    if (segmentIndex === segments.all.length - 1) break
     size.sealedBytes = size.bytes
     size.sealedSegments++
   }

@@ -41,12 +41,12 @@ function* planTruncation(state: LogState, offset: Offset): Reading<TruncationPla
 
 /** Returns the prepared plan, if it is for `offset` and the log has not changed since. */
 function preparedPlan(
-  { nextTruncation: cut, segments, logEndOffset }: LogState,
+  { nextTruncation: plan, segments, logEndOffset }: LogState,
   offset: Offset,
 ): TruncationPlan | null {
-  if (cut === null || cut instanceof Promise || cut.offset !== offset) return null
-  const isSameLog = cut.version === segments.version && cut.logEndOffset === logEndOffset
-  return isSameLog && cut.segment.indexes !== null ? cut : null
+  if (plan === null || plan instanceof Promise || plan.offset !== offset) return null
+  const isSameLog = plan.version === segments.version && plan.logEndOffset === logEndOffset
+  return isSameLog && plan.segment.indexes !== null ? plan : null
 }
 
 /** See PartitionLog.prepareTruncation. */

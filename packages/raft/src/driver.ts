@@ -139,7 +139,7 @@ export class RaftDriver {
   #stopped = false
   /** Callbacks that resolve the `resign` calls that are waiting for the next leader. */
   #resigning: (() => void)[] = []
-  #lastRole = ''
+  #lastRoleKey = ''
   #lastVoters: readonly Voter[] | null = null
   #lastCheckpoint: QuorumCheckpoint | null = null
   #lastProblemKey: string
@@ -474,8 +474,8 @@ export class RaftDriver {
       }
     }
     const seen = `${role.kind} ${epoch} ${leaderId}`
-    if (seen === this.#lastRole) return
-    this.#lastRole = seen
+    if (seen === this.#lastRoleKey) return
+    this.#lastRoleKey = seen
     const fields = { nodeId, role: role.kind, epoch, leaderId }
     this.#options.logEvent?.('info', 'quorum role changed', fields)
   }

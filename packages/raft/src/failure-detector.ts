@@ -55,8 +55,8 @@ class RecentGaps {
    * an outlier and the second longest is used, so that one pause does not slow the next failover.
    */
   typicalMs(nowMs: number): number {
-    const at = (this.#gaps[0]?.lengthMs ?? 0) >= suspicionTimeoutMinMs ? 1 : 0
-    const gap = this.#gaps[at]
+    const index = (this.#gaps[0]?.lengthMs ?? 0) >= suspicionTimeoutMinMs ? 1 : 0
+    const gap = this.#gaps[index]
     return gap === undefined ? 0 : decayedLengthMs(gap, nowMs)
   }
 }

@@ -65,8 +65,8 @@ export function hasEntriesDroppedByRecovery(
  */
 export function takesPrecedence(name: HistoryName, other: HistoryName): boolean {
   const [parts, others] = [name.split('.'), other.split('.')]
-  const at = parts.findIndex((part, index) => part !== others[index])
-  if (at < 0) return false
-  const isLater = (parts[at] ?? '') > (others[at] ?? '')
-  return at === 0 ? !isLater : isLater
+  const firstDifference = parts.findIndex((part, index) => part !== others[index])
+  if (firstDifference < 0) return false
+  const isLater = (parts[firstDifference] ?? '') > (others[firstDifference] ?? '')
+  return firstDifference === 0 ? !isLater : isLater
 }

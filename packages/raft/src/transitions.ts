@@ -141,11 +141,11 @@ export function becomeResigned(q: Quorum): void {
  * without a pre-vote. The others wait according to their rank.
  */
 export function runAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
-  const at = preferredSuccessors.indexOf(q.nodeId)
-  if (at === 0 && q.isVoter && !q.isLeaving && q.snapshotLoad === null) {
+  const successorIndex = preferredSuccessors.indexOf(q.nodeId)
+  if (successorIndex === 0 && q.isVoter && !q.isLeaving && q.snapshotLoad === null) {
     becomeCandidate(q)
     return
   }
-  const rank = at < 0 ? preferredSuccessors.length : at
+  const rank = successorIndex < 0 ? preferredSuccessors.length : successorIndex
   becomeUnattached(q, rank * successorStepMs + q.random.between(0, successorStepMs))
 }

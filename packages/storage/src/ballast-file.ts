@@ -9,7 +9,7 @@ import type { Ballast } from './ballast.ts'
  * into a table. On a small volume, it is limited to 1/64 of the capacity.
  */
 const ballastBytesMax = 4 * 1024 * 1024
-const volumeShare = 1 / 64
+const volumeFraction = 1 / 64
 /** If halving the file would leave no more than this, the whole file is deleted. */
 const remainderBytesMin = 128 * 1024
 const chunkBytes = 256 * 1024
@@ -61,7 +61,7 @@ export class BallastFile implements Ballast {
   async #grow(): Promise<void> {
     const restoreAtMs = this.#restoreAtMs
     const { bsize, blocks, bavail } = await fs.promises.statfs(this.#directory)
-    const wantedBytes = Math.min(ballastBytesMax, Math.floor(bsize * blocks * volumeShare))
+    const wantedBytes = Math.min(ballastBytesMax, Math.floor(bsize * blocks * volumeFraction))
     if (bsize * bavail < 4 * wantedBytes) return
     const file = await fs.promises.open(this.#path, 'a')
     try {

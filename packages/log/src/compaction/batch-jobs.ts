@@ -110,8 +110,8 @@ export const rewriteBatches: Job<readonly Rewrite[], null> = {
   name: 'rewrite-batches',
   run: ({ data, bytes }) => ({
     data: null,
-    bytes: bytes.map((batch, number) => {
-      const { retained, horizonMs } = data[number] as Rewrite
+    bytes: bytes.map((batch, batchIndex) => {
+      const { retained, horizonMs } = data[batchIndex] as Rewrite
       const kept = decodeRecords(batch).filter((_, at) => retained[at] === 1)
       return reencodeBatch(readBatchHeader(batch, 0), kept, horizonMs)
     }),

@@ -96,11 +96,11 @@ const isPastDeleteHorizon = (header: BatchHeader, rules: FilterRules): boolean =
   rules.canRemoveTombstones && header.hasDeleteHorizon && rules.nowWallMs >= header.baseTimestampMs
 
 /** Returns false if the batch can be filtered from its header alone. */
-export function needsKeys(header: BatchHeader, { aborted, scanned: noted }: FilterRules): boolean {
+export function needsKeys(header: BatchHeader, { aborted, scanned }: FilterRules): boolean {
   if (header.isControl || aborted.has(header)) return false
   if (header.recordCount === 0) return true
-  if (header.baseOffset >= noted.endOffset) return false
-  return header.baseOffset < noted.fromOffset || header.lastOffset >= noted.liveEndOffset
+  if (header.baseOffset >= scanned.endOffset) return false
+  return header.baseOffset < scanned.fromOffset || header.lastOffset >= scanned.liveEndOffset
 }
 
 /**
@@ -134,7 +134,7 @@ function planRewrite(
   const retained = new Uint8Array(keys.length / keyWords)
   let keptCount = 0
   let needsHorizon = false
-  for (let number = 0, at = 0; at < keys.length; number++, at += keyWords) {
+  for (let recordIndex = 0, at = 0; at < keys.length; recordIndex++, at += keyWords) {
     const kind = keys[at + kindWord]
     const offset = header.baseOffset + (keys[at + offsetDeltaWord] as number)
     if (kind === recordKinds.keyless || newest.isSuperseded(keys, at, offset)) continue
@@ -142,7 +142,7 @@ function planRewrite(
       if (isPastHorizon) continue
       needsHorizon ||= !header.hasDeleteHorizon
     }
-    retained[number] = 1
+    retained[recordIndex] = 1
     keptCount++
   }
   if (keptCount === 0) return 'emptied'

@@ -208,7 +208,7 @@ export class Compaction implements CompactionPass {
       for (let at = 0; at < index.count; at++) aborted.add(abortedAt(index, at))
       yield
     }
-    const ends = sources.map((_, number) => segments.endOffset(number, Infinity))
+    const ends = sources.map((_, segmentIndex) => segments.endOffset(segmentIndex, Infinity))
     const scanned = yield* this.#scanKeys({ sources, ends }, dirtyFrom, aborted)
     const rules: FilterRules = {
       scanned,
@@ -327,8 +327,8 @@ export class Compaction implements CompactionPass {
       return true
     }
     let hasCapacity = true
-    for (const [number, segment] of sources.entries()) {
-      if ((ends[number] as Offset) <= readFrom) continue
+    for (const [segmentIndex, segment] of sources.entries()) {
+      if ((ends[segmentIndex] as Offset) <= readFrom) continue
       for (let position = 0; hasCapacity && position < segment.sizeBytes; yield) {
         const step = yield* this.#read(segment, position)
         hasCapacity = yield* this.#work.visitWithKeys(step.batches, isWanted, fits)
@@ -351,7 +351,7 @@ export class Compaction implements CompactionPass {
   *#isUnchanged(segment: Segment, endOffset: Offset, passRules: FilterRules): Steps<boolean> {
     const producersWithData = new Set(passRules.producersWithData)
     const rules = { ...passRules, producersWithData, openAtStart: new Set<ProducerId>() }
-    let isOpenLoaded = false
+    let hasLoadedOpenTransactions = false
     let nextOffset = segment.baseOffset
     const isBatchUnchanged = (
       { bytes, header }: BatchWithHeader,
@@ -370,7 +370,11 @@ export class Compaction implements CompactionPass {
     }
     for (let position = 0; position < segment.sizeBytes; yield) {
       const step = yield* this.#read(segment, position)
-      isOpenLoaded ||= yield* this.#loadOpenTransactions(segment.baseOffset, step.batches, rules)
+      hasLoadedOpenTransactions ||= yield* this.#loadOpenTransactions(
+        segment.baseOffset,
+        step.batches,
+        rules,
+      )
       if (
         !(yield* this.#work.visitWithKeys(
           step.batches,
@@ -411,7 +415,7 @@ export class Compaction implements CompactionPass {
     const { config } = this.#limits
     const cleaned = yield* segments.createCleanedSegment(group)
     const rules = { ...passRules, openAtStart: new Set<ProducerId>() }
-    let isOpenLoaded = false
+    let hasLoadedOpenTransactions = false
     let nextOffset = cleaned.baseOffset
     let last = { maxTimestampMs: -1, partitionLeaderEpoch: -1 }
     let isComplete = false
@@ -430,7 +434,7 @@ export class Compaction implements CompactionPass {
       for (const segment of group) {
         for (let position = 0; position < segment.sizeBytes; yield) {
           const step = yield* this.#read(segment, position)
-          isOpenLoaded ||= yield* this.#loadOpenTransactions(
+          hasLoadedOpenTransactions ||= yield* this.#loadOpenTransactions(
             cleaned.baseOffset,
             step.batches,
             rules,

@@ -7,7 +7,7 @@ import type { Offset } from '@trimaran/common'
 const slotWords = 5
 const slotBytes = 4 * slotWords
 /** The largest relative offset that a slot can hold. */
-const distanceMax = 2 ** 31 - 2
+const relativeOffsetMax = 2 ** 31 - 2
 /**
  * At this load factor, a lookup of a missing key probes 13 slots. A key takes 20 B / 0.8 = 25 B.
  */
@@ -27,12 +27,12 @@ const firstSlotCountMin = 16
  * The fraction of the memory given to the Bloom filter. A key then takes 2.5 B, including false
  * positives.
  */
-const filterShare = 1 / 4
+const filterFraction = 1 / 4
 /**
  * `needsFilter` predicts no overflow until this fraction of the table is used, because the first
  * records of any log have mostly new keys.
  */
-const forecastShareMin = 1 / 8
+const forecastFractionMin = 1 / 8
 
 interface Shard {
   slots: Int32Array
@@ -73,14 +73,14 @@ export class NewestByKey {
   }
 
   /**
-   * Returns true if a Bloom filter fits and, extrapolating from the `readShare` of records read so
+   * Returns true if a Bloom filter fits and, extrapolating from the `readFraction` of records read so
    * far, the keys will overflow the table without one.
    */
-  needsFilter(readShare: number): boolean {
-    if (this.#slotCountMax * filterShare < 1) return false
+  needsFilter(readFraction: number): boolean {
+    if (this.#slotCountMax * filterFraction < 1) return false
     const keyCount = this.#shards.reduce((sum, shard) => sum + shard.keyCount, 0)
-    const usedShare = keyCount / (this.#shards.length * this.#slotCountMax * loadMax)
-    return usedShare >= forecastShareMin && usedShare > readShare
+    const usedFraction = keyCount / (this.#shards.length * this.#slotCountMax * loadMax)
+    return usedFraction >= forecastFractionMin && usedFraction > readFraction
   }
 
   /**
@@ -91,7 +91,7 @@ export class NewestByKey {
    */
   keepOnlyRepeated(): boolean {
     const wordCount = this.#slotCountMax * slotWords
-    const filterSlotCount = Math.floor(this.#slotCountMax * filterShare)
+    const filterSlotCount = Math.floor(this.#slotCountMax * filterFraction)
     if (filterSlotCount === 0) return false
     this.#slotCountMax -= filterSlotCount
     for (const shard of this.#shards) {
@@ -116,7 +116,7 @@ export class NewestByKey {
   /** Records the offset of a key. Returns false if the table is full. */
   set(words: Int32Array, from: number, offset: Offset): boolean {
     const baseOffset = (this.#baseOffset ??= offset)
-    if (offset - baseOffset > distanceMax) return false
+    if (offset - baseOffset > relativeOffsetMax) return false
     // Offsets can be out of order only in a compressed batch that was never validated.
     if (offset < baseOffset) return true
     const shard = this.#shardOf(words, from)

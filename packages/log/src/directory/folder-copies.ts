@@ -151,15 +151,17 @@ class TopicFolders {
     // No file records the partition number, so the folder name must include it if the topic has
     // several partitions here.
     const partitionInName = ({ name, parsedName }: Folder): number | null => {
-      const number =
+      const partitionNumber =
         /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? parsedName?.partition
-      return number === undefined ? null : Number(number)
+      return partitionNumber === undefined ? null : Number(partitionNumber)
     }
     const matchesPartition = (folder: Folder): boolean => {
       if (folder.parsedName?.topicName === log.topicName && !this.#previous.isInventoryComplete)
         return false
-      const number = partitionInName(folder)
-      return number === null ? this.#listed.length === 1 : number === log.partition
+      const partitionNumber = partitionInName(folder)
+      return partitionNumber === null
+        ? this.#listed.length === 1
+        : partitionNumber === log.partition
     }
     const [longest] = [...unlisted]
       .filter(matchesPartition)

@@ -58,8 +58,8 @@ export class Inventory {
   }
 
   /** Replaces the list, durably. */
-  replace(stamp: InventoryHeader, logs: Iterable<ListedLog>): void {
-    this.#header = stamp
+  replace(header: InventoryHeader, logs: Iterable<ListedLog>): void {
+    this.#header = header
     this.#appendedLogs.clear()
     this.#logs.clear()
     for (const log of [...this.#possiblyWritten, ...logs]) this.#logs.set(toInventoryKey(log), log)

@@ -32,7 +32,7 @@ function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
   })
 }
 
-const reaches = ({ fromOffset, toOffset }: MissingPrefix, logStartOffset: Offset): boolean =>
+const extendsTo = ({ fromOffset, toOffset }: MissingPrefix, logStartOffset: Offset): boolean =>
   fromOffset < logStartOffset && logStartOffset <= toOffset
 
 /** Like `MissingPrefixes.of`, for a log that is still being opened. */
@@ -40,7 +40,7 @@ export const hasMissingPrefix = (
   disk: ServingDisk,
   directory: string,
   logStartOffset: Offset,
-): boolean => readMarkers(disk, directory).some(prefix => reaches(prefix, logStartOffset))
+): boolean => readMarkers(disk, directory).some(prefix => extendsTo(prefix, logStartOffset))
 
 function writeMarker(disk: ServingDisk, directory: string, prefix: MissingPrefix | null): void {
   const path = prefix && markerPath(directory, prefix)
@@ -91,7 +91,7 @@ export class MissingPrefixes {
     const toOffset = log.logStartOffset
     const markers = readMarkers(this.#context.disk, log.directory)
     if (markers.length === 0) return
-    const found = markers.find(prefix => reaches(prefix, toOffset))
+    const found = markers.find(prefix => extendsTo(prefix, toOffset))
     this.#store(log, found === undefined ? null : { ...found, toOffset })
   }
 

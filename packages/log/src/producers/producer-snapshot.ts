@@ -153,7 +153,7 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | nu
   let at = headBytes
   if (at + count * entryBytes > bytes.length) return null
   const entries: ProducerEntry[] = []
-  for (let number = 0; number < count; number++) {
+  for (let index = 0; index < count; index++) {
     entries.push(readEntry(bytes, at))
     at += entryBytes
   }
@@ -200,7 +200,7 @@ function readExtension(
       return null
     }
     const older: ProducedBatch[] = []
-    for (let number = 0; number < olderCount; number++, at += olderBatchBytes) {
+    for (let index = 0; index < olderCount; index++, at += olderBatchBytes) {
       older.push({
         lastSequence: int32At(bytes, at),
         lastOffset: int64At(bytes, at + 4),
@@ -215,7 +215,7 @@ function readExtension(
   at += 4
   if (completedCount < 0 || !hasBytes(completedCount * completedTransactionBytes + 1)) return null
   const unreplicated: { firstOffset: Offset; lastOffset: Offset }[] = []
-  for (let number = 0; number < completedCount; number++, at += completedTransactionBytes) {
+  for (let index = 0; index < completedCount; index++, at += completedTransactionBytes) {
     unreplicated.push({ firstOffset: int64At(bytes, at), lastOffset: int64At(bytes, at + 8) })
   }
   const flags = bytes[at++]!

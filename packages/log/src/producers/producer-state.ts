@@ -102,7 +102,7 @@ const noEntries = new Map<ProducerId, ProducerEntry>()
 const noneOpen = new Map<ProducerId, Offset>()
 const noneUnreplicated: OffsetSpan[] = []
 
-const next: ProducerCheckResult = { kind: 'next' }
+const accepted: ProducerCheckResult = { kind: 'next' }
 
 /**
  * The producer state of a partition: the last five batches of each producer and the first offsets
@@ -167,7 +167,7 @@ export class ProducerStates {
     const opening = header.isTransactional
       ? this.#checkTransactionStart(entry, header, leaderEpoch, options?.guard)
       : null
-    if (entry === undefined) return opening ?? next
+    if (entry === undefined) return opening ?? accepted
     const duplicate = findDuplicate(entry, header)
     if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
     return (
@@ -440,7 +440,7 @@ function checkSequence(
 }
 
 function checkTransaction(entry: ProducerEntry, header: BatchHeader): ProducerCheckResult {
-  if (entry.currentTransactionFirstOffset < 0 || header.isTransactional) return next
+  if (entry.currentTransactionFirstOffset < 0 || header.isTransactional) return accepted
   return rejected(
     errorCodes.INVALID_TXN_STATE,
     `producer ${header.producerId} sent a non-transactional batch while it has an open transaction`,
@@ -453,7 +453,7 @@ function checkMarker(
   marker: StoredMarker,
   transactionVersion: number,
 ): ProducerCheckResult {
-  if (entry === undefined) return next
+  if (entry === undefined) return accepted
   const stale = checkEpoch(entry, header)
   if (stale !== null) return stale
   // A version 2 marker has the epoch of the producer's next transaction. If that transaction is
@@ -475,5 +475,5 @@ function checkMarker(
       `the marker has coordinator epoch ${marker.coordinatorEpoch}, but the log has seen epoch ${entry.coordinatorEpoch}`,
     )
   }
-  return next
+  return accepted
 }

@@ -220,10 +220,10 @@ export class StrayFolders {
       .filter(expires)
       .sort((a, b) => expiringSinceMs(b) - expiringSinceMs(a))
     let sizeBytes = 0
-    for (const [number, stray] of newestFirst.entries()) {
+    for (const [index, stray] of newestFirst.entries()) {
       sizeBytes += stray.sizeBytes ?? 0
       const ageMs = nowMs - expiringSinceMs(stray)
-      const isOverLimit = isSpaceLow || sizeBytes > expiringBytesMax || number >= expiringCountMax
+      const isOverLimit = isSpaceLow || sizeBytes > expiringBytesMax || index >= expiringCountMax
       const canExpireEarly = stray.reason === 'outdated' || ageMs >= expiringAgeMinMs
       if (ageMs < expiringAgeMaxMs && !(isOverLimit && canExpireEarly)) continue
       this.#byPath.delete(stray.path)

@@ -106,7 +106,7 @@ export function parseStrayMetadata(
   found: Pick<StrayNote, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
 ): StrayNote {
   const fields = parseFields(bytes)
-  const number = (key: string): number | null => {
+  const numberField = (key: string): number | null => {
     const value = fields[key]
     return typeof value === 'number' && Number.isSafeInteger(value) && value >= 0 ? value : null
   }
@@ -118,12 +118,12 @@ export function parseStrayMetadata(
     reason: reasons.find(reason => reason === fields['reason']) ?? 'unknown',
     // The folder name truncates a very long topic name.
     topic: typeof topic === 'string' && topic.startsWith(found.topic) ? topic : found.topic,
-    setAsideAtMs: number('setAsideAtMs'),
-    firstOffset: number('firstOffset'),
-    endOffset: number('endOffset'),
-    cutToOffset: number('cutToOffset'),
-    highWatermark: number('highWatermark'),
-    restoredAtMs: number('restoredAtMs'),
+    setAsideAtMs: numberField('setAsideAtMs'),
+    firstOffset: numberField('firstOffset'),
+    endOffset: numberField('endOffset'),
+    cutToOffset: numberField('cutToOffset'),
+    highWatermark: numberField('highWatermark'),
+    restoredAtMs: numberField('restoredAtMs'),
   }
 }
 

@@ -93,9 +93,9 @@ function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number
 }
 
 function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
-  const number = segments.floor(offset)
-  if (number < 0) return null
-  const segment = segments.at(number)
+  const segmentIndex = segments.floor(offset)
+  if (segmentIndex < 0) return null
+  const segment = segments.at(segmentIndex)
   return readSync(segment.headerAt(readSync(segment.positionOf(offset))))
 }
 
@@ -107,10 +107,10 @@ function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
 function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
   const epochs = new LeaderEpochs([], true)
   let nextOffset: Offset | null = null
-  for (let number = 0; number < count; number++) {
-    const next = segments.all[number + 1]
+  for (let segmentIndex = 0; segmentIndex < count; segmentIndex++) {
+    const next = segments.all[segmentIndex + 1]
     const endEpoch = next === undefined ? null : readSync(next.headerAt(0))?.partitionLeaderEpoch
-    const scan = segments.at(number).scan({ from: 0 }, ({ header }) => {
+    const scan = segments.at(segmentIndex).scan({ from: 0 }, ({ header }) => {
       if (header.partitionLeaderEpoch > epochs.latestEpoch) {
         epochs.assign(header.partitionLeaderEpoch, nextOffset ?? header.baseOffset)
       }

@@ -286,7 +286,7 @@ function loadAfterCleanShutdown(segments: Segments, options: OpenLogOptions): Lo
 }
 
 interface Corruption {
-  readonly number: number
+  readonly segmentIndex: number
   readonly position: number
   readonly offset: Offset
   readonly problem: string
@@ -304,13 +304,17 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
   let nextOffset = start.baseOffset
   let scannedBytes = 0
   let corruption: Corruption | null = null
-  for (let number = from; number < segments.all.length && corruption === null; number++) {
-    const segment = segments.at(number)
-    const order = orderProblem(segments, number, nextOffset, options)
+  for (
+    let segmentIndex = from;
+    segmentIndex < segments.all.length && corruption === null;
+    segmentIndex++
+  ) {
+    const segment = segments.at(segmentIndex)
+    const order = orderProblem(segments, segmentIndex, nextOffset, options)
     if (order !== null) {
       corruption = {
-        number: number - 1,
-        position: segments.at(number - 1).sizeBytes,
+        segmentIndex: segmentIndex - 1,
+        position: segments.at(segmentIndex - 1).sizeBytes,
         offset: nextOffset,
         problem: order,
       }
@@ -318,15 +322,20 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
     }
     // A crash during a roll or compaction leaves no summary. Write one, or later data loss would be
     // mistaken for compaction.
-    if (number > from && !hasMatchingSummary(segments, number - 1)) {
+    if (segmentIndex > from && !hasMatchingSummary(segments, segmentIndex - 1)) {
       const kept = readSync(segments.preservedSnapshotAt(segment.baseOffset, producers))
-      segments.writeSummary(segments.at(number - 1), kept)
+      segments.writeSummary(segments.at(segmentIndex - 1), kept)
     }
     const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
     scannedBytes += segment.sizeBytes
     nextOffset = scan.nextOffset
     if (scan.problem !== null) {
-      corruption = { number, position: scan.position, offset: nextOffset, problem: scan.problem }
+      corruption = {
+        segmentIndex,
+        position: scan.position,
+        offset: nextOffset,
+        problem: scan.problem,
+      }
     }
   }
   const truncatedBytes =
@@ -351,17 +360,17 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
  */
 function orderProblem(
   segments: Segments,
-  number: number,
+  segmentIndex: number,
   nextOffset: Offset,
   options: OpenLogOptions,
 ): string | null {
-  const segment = segments.at(number)
+  const segment = segments.at(segmentIndex)
   if (segment.baseOffset < nextOffset) {
     throw new ClusterError('CORRUPT', `${segment.file.path} overlaps the previous segment`)
   }
   if (segment.baseOffset === nextOffset) return null
-  if (hasMatchingSummary(segments, number - 1)) return null
-  if (isShortenedByCompaction(segments, number - 1, options)) return null
+  if (hasMatchingSummary(segments, segmentIndex - 1)) return null
+  if (isShortenedByCompaction(segments, segmentIndex - 1, options)) return null
   return `offsets missing before segment ${segment.baseOffset}`
 }
 
@@ -410,8 +419,8 @@ function truncateAtCorruption(
   corruption: Corruption,
   options: OpenLogOptions,
 ): number {
-  const segment = segments.at(corruption.number)
-  const later = segments.all.slice(corruption.number + 1)
+  const segment = segments.at(corruption.segmentIndex)
+  const later = segments.all.slice(corruption.segmentIndex + 1)
   const { file } = segment
   const fail = (explanation: string): never => {
     throw new ClusterError(
@@ -455,7 +464,7 @@ function truncateAtCorruption(
     quarantine = { directory: readSync(quarantining), fromOffset: corruption.offset }
   }
   withTruncationMarker(segments, () => {
-    segments.removeFrom(corruption.number + 1, 0, quarantine)
+    segments.removeFrom(corruption.segmentIndex + 1, 0, quarantine)
     if (corruption.position < file.sizeBytes) file.truncate(corruption.position)
   })
   return truncatedBytes

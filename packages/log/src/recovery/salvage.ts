@@ -97,8 +97,8 @@ export class Salvage {
     }
     const files: SegmentFile[] = []
     let last: Segment | null = null
-    for (const [number, source] of segments.all.entries()) {
-      const endOffset = segments.endOffset(number, Infinity)
+    for (const [segmentIndex, source] of segments.all.entries()) {
+      const endOffset = segments.endOffset(segmentIndex, Infinity)
       const { scanned, sizeBytes } = yield* this.#repair(source, endOffset, replayed)
       files.push({ baseOffset: source.baseOffset, sizeBytes })
       last = scanned

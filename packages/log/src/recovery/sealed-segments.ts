@@ -52,10 +52,11 @@ export function checkFirstSegment(segments: Segments, checkpoints: LogCheckpoint
  * @throws ClusterError CORRUPT
  */
 export function checkSealed(segments: Segments, count: number, checkpoints: LogCheckpoints): void {
-  for (let number = 0; number < count; number++) {
-    const segment = segments.at(number)
-    const endOffset = segments.at(number + 1).baseOffset
-    if (endOffset <= checkpoints.logStartOffset || hasMatchingSummary(segments, number)) continue
+  for (let segmentIndex = 0; segmentIndex < count; segmentIndex++) {
+    const segment = segments.at(segmentIndex)
+    const endOffset = segments.at(segmentIndex + 1).baseOffset
+    if (endOffset <= checkpoints.logStartOffset || hasMatchingSummary(segments, segmentIndex))
+      continue
     let nextOffset = segment.baseOffset
     const range = { from: 0, to: segment.sizeBytes, minOffset: nextOffset, verify: true }
     const { problem, position } = readSync(
@@ -68,7 +69,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
     if (nextOffset > endOffset)
       throw new ClusterError('CORRUPT', `${path} overlaps the next segment`)
     const isShort =
-      nextOffset < endOffset && !isShortenedByCompaction(segments, number, checkpoints)
+      nextOffset < endOffset && !isShortenedByCompaction(segments, segmentIndex, checkpoints)
     if (isShort || problem !== null) {
       throw new ClusterError(
         'CORRUPT',
@@ -86,17 +87,20 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
  * Returns the summary in the snapshot at the end of a sealed segment: null if the snapshot has
  * none, undefined if there is no valid snapshot.
  */
-function readSegmentSummary(segments: Segments, number: number): SegmentSummary | null | undefined {
-  const { baseOffset } = segments.at(number + 1)
+function readSegmentSummary(
+  segments: Segments,
+  segmentIndex: number,
+): SegmentSummary | null | undefined {
+  const { baseOffset } = segments.at(segmentIndex + 1)
   return readSync(readSnapshot(segments.context.disk, segments.directory, baseOffset))?.summary
 }
 
 const matches = (summary: SegmentSummary, segment: Segment): boolean =>
   summary.baseOffset === segment.baseOffset && summary.sizeBytes === segment.sizeBytes
 
-export function hasMatchingSummary(segments: Segments, number: number): boolean {
-  const summary = readSegmentSummary(segments, number) ?? null
-  return summary !== null && matches(summary, segments.at(number))
+export function hasMatchingSummary(segments: Segments, segmentIndex: number): boolean {
+  const summary = readSegmentSummary(segments, segmentIndex) ?? null
+  return summary !== null && matches(summary, segments.at(segmentIndex))
 }
 
 /**
@@ -119,11 +123,11 @@ export function markIfUpgraded({ context, directory, startMarker, all }: Segment
  */
 export function isShortenedByCompaction(
   segments: Segments,
-  number: number,
+  segmentIndex: number,
   { firstDirtyOffset }: LogCheckpoints,
 ): boolean {
-  const segment = segments.at(number)
-  const summary = readSegmentSummary(segments, number)
+  const segment = segments.at(segmentIndex)
+  const summary = readSegmentSummary(segments, segmentIndex)
   const isOfEarlierRelease = segments.startMarker.offset === null
   const { context, directory } = segments
   if (!isOfEarlierRelease && !context.disk.exists(`${directory}/${upgradedFileName}`)) return false
@@ -132,5 +136,5 @@ export function isShortenedByCompaction(
   if (summary === null) return isOfEarlierRelease || !segment.isEmpty
   if (summary !== undefined && matches(summary, segment)) return true
   const mayBeOld = isOfEarlierRelease || (summary === undefined && !segment.isEmpty)
-  return mayBeOld && segments.at(number + 1).baseOffset <= firstDirtyOffset
+  return mayBeOld && segments.at(segmentIndex + 1).baseOffset <= firstDirtyOffset
 }

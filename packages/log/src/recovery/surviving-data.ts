@@ -62,16 +62,22 @@ export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoint
   const lastNonEmpty = segments.all.findLastIndex(segment => !segment.isEmpty)
   // The segments from this index onward are always scanned: after an unclean shutdown, those from
   // the recovery point, and otherwise only the last one that has data.
-  const tail = Math.min(isClean ? Infinity : segments.floor(recoveryPoint), lastNonEmpty)
+  const firstScannedIndex = Math.min(
+    isClean ? Infinity : segments.floor(recoveryPoint),
+    lastNonEmpty,
+  )
   const logStartOffset = expectedStartOffset(segments, checkpoints)
   let offsetCount = Math.max(0, segments.first.baseOffset - logStartOffset)
   let firstOffset = offsetCount > 0 ? logStartOffset : Infinity
   let needsUncleanElection = false
   let latestEpoch = noEpoch
   let logEndOffset = logStartOffset
-  for (const [number, { file, baseOffset }] of segments.all.entries()) {
-    const endOffset = segments.endOffset(number, Infinity)
-    if (endOffset <= logStartOffset || (number < tail && hasMatchingSummary(segments, number)))
+  for (const [segmentIndex, { file, baseOffset }] of segments.all.entries()) {
+    const endOffset = segments.endOffset(segmentIndex, Infinity)
+    if (
+      endOffset <= logStartOffset ||
+      (segmentIndex < firstScannedIndex && hasMatchingSummary(segments, segmentIndex))
+    )
       continue
     const bounds = { baseOffset, endOffset, minEpoch: latestEpoch, maxEpoch: Infinity }
     const valid = readSync(scanValidBatches(file, bounds))
@@ -79,11 +85,11 @@ export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoint
       ({ offset, nextOffset }) => [offset, nextOffset ?? offset] as const,
     )
     const isShort = valid.nextOffset < endOffset && endOffset < Infinity
-    if (isShort && !isShortenedByCompaction(segments, number, checkpoints))
+    if (isShort && !isShortenedByCompaction(segments, segmentIndex, checkpoints))
       gaps.push([valid.nextOffset, endOffset])
     // A segment is fsynced when it rolls, long before the recovery point is checkpointed. Unless
     // the machine crashed, treat every segment but the active one as synced.
-    const isSynced = isClean || (isAllWritten && number < segments.all.length - 1)
+    const isSynced = isClean || (isAllWritten && segmentIndex < segments.all.length - 1)
     for (const [from, to] of gaps) {
       firstOffset = Math.min(firstOffset, from)
       offsetCount += to - from

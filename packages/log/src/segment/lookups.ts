@@ -102,10 +102,10 @@ function recordTimestamps(batch: ScannedBatch): readonly { offset: Offset; times
 
 /** Returns true if more than `warmBytes` of the log follow `offset`. */
 export function isCold(segments: Segments, offset: Offset): boolean {
-  const number = Math.max(0, segments.floor(offset))
+  const segmentIndex = Math.max(0, segments.floor(offset))
   const { warmBytes } = segments.context
-  let behindBytes = -segments.at(number).estimatePosition(offset)
-  for (let at = number; at < segments.all.length && behindBytes < warmBytes; at++)
+  let behindBytes = -segments.at(segmentIndex).estimatePosition(offset)
+  for (let at = segmentIndex; at < segments.all.length && behindBytes < warmBytes; at++)
     behindBytes += segments.at(at).sizeBytes
   return behindBytes >= warmBytes
 }

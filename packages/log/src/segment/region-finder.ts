@@ -106,13 +106,13 @@ export class RegionFinder {
     const segment = this.#segment
     const { offsets } = yield* this.#segments.readIndexes(segment)
     const entry = lastEntryWithin(offsets, segment.baseOffset, positionMax, endOffset)
-    const endOf = ({ position, header }: Cursor): number => position + header.sizeBytes
+    const endPositionOf = ({ position, header }: Cursor): number => position + header.sizeBytes
     const isExcluded = (batch: Cursor): boolean =>
-      endOf(batch) > positionMax || batch.header.lastOffset >= endOffset
+      endPositionOf(batch) > positionMax || batch.header.lastOffset >= endOffset
     const { sizeBytes } = segment
     const last = yield* this.#seek(
       Math.max(entry?.position ?? 0, first.position),
-      batch => isExcluded(batch) || endOf(batch) === sizeBytes,
+      batch => isExcluded(batch) || endPositionOf(batch) === sizeBytes,
     )
     if (last === null) return null
     // No checksum covers a base offset, and a scan cannot check the order of its first batch.

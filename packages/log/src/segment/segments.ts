@@ -198,8 +198,8 @@ export class Segments implements SegmentOwner {
     return low
   }
 
-  at(number: number): Segment {
-    return must(this.#list[number], `the log has no segment ${number}`)
+  at(index: number): Segment {
+    return must(this.#list[index], `the log has no segment ${index}`)
   }
 
   /**
@@ -216,8 +216,8 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns the base offset of the next segment, or the log end offset for the active segment. */
-  endOffset(number: number, logEndOffset: Offset): Offset {
-    return this.#list[number + 1]?.baseOffset ?? logEndOffset
+  endOffset(index: number, logEndOffset: Offset): Offset {
+    return this.#list[index + 1]?.baseOffset ?? logEndOffset
   }
 
   producersAt(offset: Offset): Reading<ProducerStates> {
@@ -461,7 +461,7 @@ export class Segments implements SegmentOwner {
   replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: PreservedSnapshot): void {
     const { disk } = this.context
     this.#version++
-    const number = this.#list.indexOf(must(sources[0], 'no source segments to compact'))
+    const index = this.#list.indexOf(must(sources[0], 'no source segments to compact'))
     clearSegmentSummary(disk, endSnapshot)
     const path = this.#segmentPath(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
@@ -472,7 +472,7 @@ export class Segments implements SegmentOwner {
     disk.rename(`${path}${swapSuffix}`, path)
     cleaned.file.path = path
     disk.queueDirectorySync(this.directory)
-    this.#list.splice(number, sources.length, cleaned)
+    this.#list.splice(index, sources.length, cleaned)
     cleaned.isDetached = false
     this.indexesOf(cleaned)
     this.writeSummary(cleaned, endSnapshot)
@@ -495,18 +495,18 @@ export class Segments implements SegmentOwner {
   }
 
   /**
-   * Removes the segments from index `number` onward and queues a directory sync. The last is
+   * Removes the segments from index `index` onward and queues a directory sync. The last is
    * removed first, so that a crash leaves a shorter log without a gap.
    */
-  removeFrom(number: number, delayMs: number, quarantine?: QuarantineTarget): void {
+  removeFrom(index: number, delayMs: number, quarantine?: QuarantineTarget): void {
     const { disk } = this.context
     const paths: string[] = []
-    const isAnyOnDisk = this.#list[number]?.file.isPending === false
+    const isAnyOnDisk = this.#list[index]?.file.isPending === false
     this.#version++
-    while (this.#list.length > number)
+    while (this.#list.length > index)
       this.#renameForRemoval(this.#list.pop() as Segment, paths, { quarantine })
     // The indexes of the new active segment must stay in memory.
-    if (number > 0) this.context.indexes.forget(this.active)
+    if (index > 0) this.context.indexes.forget(this.active)
     this.context.removeLater(paths, delayMs)
     if (!isAnyOnDisk) return
     if (quarantine !== undefined) {

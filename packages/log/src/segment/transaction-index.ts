@@ -27,8 +27,8 @@ export function appendAborted(index: IndexEntries, aborted: AbortedTransaction):
   setInt64(bytes, at + 26, aborted.lastStableOffset)
 }
 
-export function abortedAt(index: IndexEntries, number: number): AbortedTransaction {
-  const at = number * abortedEntryBytes
+export function abortedAt(index: IndexEntries, entryNumber: number): AbortedTransaction {
+  const at = entryNumber * abortedEntryBytes
   const { bytes } = index
   return {
     producerId: int64At(bytes, at + 2),

@@ -4,7 +4,7 @@ const rangesMax = 64
  * A range is extended only during this fraction of the window after its creation, because the added
  * bytes expire with its original timestamp.
  */
-const growthShare = 1 / 4
+const growthFraction = 1 / 4
 
 interface Range {
   readonly from: number
@@ -26,7 +26,7 @@ export class VerifiedRanges {
     const ranges = this.#ranges
     for (let at = ranges.length - 1; at >= 0; at--) {
       const range = ranges[at] as Range
-      if (nowMs - range.verifiedMs >= this.#windowMs * growthShare) break
+      if (nowMs - range.verifiedMs >= this.#windowMs * growthFraction) break
       if (range.from <= from && from <= range.to) {
         range.to = Math.max(range.to, to)
         return

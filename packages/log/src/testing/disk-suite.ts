@@ -65,7 +65,7 @@ const checks: Record<string, (disk: DiskCalls) => void | Promise<void>> = {
   },
   'many parts in one append arrive complete'(disk) {
     const file = disk.open('a', { create: true })
-    const parts = Array.from({ length: 3000 }, (_, number) => bytes(number & 0xff))
+    const parts = Array.from({ length: 3000 }, (_, index) => bytes(index & 0xff))
     file.append(parts)
     expectBytes(file.read(0, 3000), concatBytes(parts))
     file.close()

@@ -12,7 +12,7 @@ export class FaultyQuorumStore implements QuorumStore {
   readonly #store: QuorumStore
   readonly #faults: DiskFaults
   #waiting = 0
-  #last: Promise<void> = Promise.resolve()
+  #lastWrite: Promise<void> = Promise.resolve()
 
   constructor(store: QuorumStore, faults: DiskFaults) {
     this.#store = store
@@ -25,7 +25,7 @@ export class FaultyQuorumStore implements QuorumStore {
       return
     }
     this.#waiting++
-    this.#last = this.#last.then(async () => {
+    this.#lastWrite = this.#lastWrite.then(async () => {
       await this.#faults.delay()
       while (this.#faults.isFull) await sleep(retryEveryMs)
       this.#waiting--

@@ -4,7 +4,7 @@
  * settle, because the stored state is unknown and no caller may assume that its work is done.
  */
 export class KeyedQueue {
-  readonly #last = new Map<string, Promise<void>>()
+  readonly #lastTaskByKey = new Map<string, Promise<void>>()
   /** Unfinished work since the last `waitForAll`, whose barrier covers all earlier work. */
   readonly #recent = new Set<Promise<void>>()
   readonly #failed: (error: unknown) => void
@@ -20,13 +20,13 @@ export class KeyedQueue {
   }
 
   isLast(key: string, done: Promise<void>): boolean {
-    return this.#last.get(key) === done
+    return this.#lastTaskByKey.get(key) === done
   }
 
   run(keys: readonly string[], work: () => Promise<void>): Promise<void> {
     const before: Promise<void>[] = []
     for (const key of keys) {
-      const last = this.#last.get(key)
+      const last = this.#lastTaskByKey.get(key)
       if (last !== undefined) before.push(last)
     }
     return this.#add(keys, before, work)
@@ -41,8 +41,8 @@ export class KeyedQueue {
 
   /** Makes later work under `key` wait for the earlier work under `other`. */
   waitFor(key: string, other: string): void {
-    const before = [key, other].flatMap(each => this.#last.get(each) ?? [])
-    if (this.#last.has(other)) void this.#add([key], before, async () => {})
+    const before = [key, other].flatMap(each => this.#lastTaskByKey.get(each) ?? [])
+    if (this.#lastTaskByKey.has(other)) void this.#add([key], before, async () => {})
   }
 
   /**
@@ -50,9 +50,9 @@ export class KeyedQueue {
    * after a failure.
    */
   async settled(key?: string): Promise<void> {
-    if (key !== undefined) return this.#untilDoneOrFailed(this.#last.get(key))
-    while (this.#last.size > 0 && !this.#hasFailed)
-      await this.#untilDoneOrFailed(Promise.all(this.#last.values()))
+    if (key !== undefined) return this.#untilDoneOrFailed(this.#lastTaskByKey.get(key))
+    while (this.#lastTaskByKey.size > 0 && !this.#hasFailed)
+      await this.#untilDoneOrFailed(Promise.all(this.#lastTaskByKey.values()))
   }
 
   async #untilDoneOrFailed(done: Promise<unknown> | undefined): Promise<void> {
@@ -70,9 +70,10 @@ export class KeyedQueue {
   ): Promise<void> {
     const ended: Promise<void> = this.#perform(before, work, () => {
       this.#recent.delete(ended)
-      for (const key of keys) if (this.#last.get(key) === ended) this.#last.delete(key)
+      for (const key of keys)
+        if (this.#lastTaskByKey.get(key) === ended) this.#lastTaskByKey.delete(key)
     })
-    for (const key of keys) this.#last.set(key, ended)
+    for (const key of keys) this.#lastTaskByKey.set(key, ended)
     this.#recent.add(ended)
     return ended
   }

@@ -5,7 +5,7 @@ import { isBelow, parentOf } from './path-map.ts'
  */
 interface NameChange {
   /** Sequence number, in call order. */
-  readonly number: number
+  readonly sequence: number
   readonly from: string | null
   readonly to: string | null
 }
@@ -32,7 +32,7 @@ export class PendingNames {
   }
 
   #add(from: string | null, to: string | null): () => void {
-    const change = { number: this.#count++, from, to }
+    const change = { sequence: this.#count++, from, to }
     const paths = [from, to].filter(path => path !== null)
     for (const path of paths) this.#byPath.set(path, [...(this.#byPath.get(path) ?? []), change])
     return () => {
@@ -52,7 +52,7 @@ export class PendingNames {
     let at = path
     const candidates = [path]
     let change = this.#lastBefore(Infinity, at)
-    for (; change !== null; change = this.#lastBefore(change.number, at)) {
+    for (; change !== null; change = this.#lastBefore(change.sequence, at)) {
       const { from, to } = change
       if (from === null || to === null || !(at === to || isBelow(at, to))) return [path]
       at = from + at.slice(to.length)
@@ -61,12 +61,12 @@ export class PendingNames {
     return candidates
   }
 
-  /** Returns the last change before `number` that affects the path or one of its ancestors. */
-  #lastBefore(number: number, path: string): NameChange | null {
+  /** Returns the last change before `sequence` that affects the path or one of its ancestors. */
+  #lastBefore(sequence: number, path: string): NameChange | null {
     let last: NameChange | null = null
     for (let at = path; at !== ''; at = parentOf(at)) {
-      const change = this.#byPath.get(at)?.findLast(each => each.number < number)
-      if (change !== undefined && (last === null || change.number > last.number)) last = change
+      const change = this.#byPath.get(at)?.findLast(each => each.sequence < sequence)
+      if (change !== undefined && (last === null || change.sequence > last.sequence)) last = change
     }
     return last
   }

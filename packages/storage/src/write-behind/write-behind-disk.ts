@@ -38,8 +38,8 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #hungDisk: HungDiskDetector | undefined
   readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
   readonly #copier: PrefixCopier | undefined
-  readonly #names = new PendingNames()
-  readonly #known: KnownNames
+  readonly #pendingNames = new PendingNames()
+  readonly #knownNames: KnownNames
   /** Files that are open or have pending changes, by path. */
   readonly #files = new PathMap<WriteBehindFile>()
   readonly #descriptors: Descriptors
@@ -72,7 +72,7 @@ export class WriteBehindDisk implements ServingDisk {
     this.#copier = options.copier
     this.#disk = options.disk
     this.#root = options.root
-    this.#known = new KnownNames(options.root, directory => this.#listNow(directory))
+    this.#knownNames = new KnownNames(options.root, directory => this.#listNow(directory))
     this.#queue = new KeyedQueue(error => {
       // The only remaining write records the failure on disk, and it must be synchronous.
       this.#isWriteBehind = false
@@ -115,8 +115,8 @@ export class WriteBehindDisk implements ServingDisk {
       options.sizeBytes ?? (isNew ? 0 : () => this.#openSync(file).sizeBytes),
     )
     if (isNew) {
-      this.#known.created(path)
-      const created = this.#names.created(path)
+      this.#knownNames.created(path)
+      const created = this.#pendingNames.created(path)
       const done = this.#change('create', file, async () => {
         await this.#openAsync(file, path, { create: true })
         created()
@@ -125,18 +125,18 @@ export class WriteBehindDisk implements ServingDisk {
       file.written = done
     } else if (!this.#isWriteBehind && options.sizeBytes === undefined) {
       this.#descriptors.attach(file, this.#disk.open(path, options))
-      if (!exists) this.#known.created(path)
+      if (!exists) this.#knownNames.created(path)
     }
     this.#files.set(path, file)
     return file
   }
 
   exists(path: string): boolean {
-    return this.#isRootOrAncestor(path) ? this.#disk.exists(path) : this.#known.has(path)
+    return this.#isRootOrAncestor(path) ? this.#disk.exists(path) : this.#knownNames.has(path)
   }
 
   list(directory: string): readonly string[] {
-    return this.#known.list(directory)
+    return this.#knownNames.list(directory)
   }
 
   /** Returns true for the root and its ancestors, which always exist. */
@@ -145,15 +145,17 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   #listNow(directory: string): readonly string[] {
-    return this.#names.possiblePaths(directory).flatMap(diskPath => this.#disk.list(diskPath))
+    return this.#pendingNames
+      .possiblePaths(directory)
+      .flatMap(diskPath => this.#disk.list(diskPath))
   }
 
   makeDirectory(directory: string): void {
     if (!this.#isWriteBehind) this.#disk.makeDirectory(directory)
     if (this.#isRootOrAncestor(directory) || this.exists(directory)) return undefined
-    this.#known.directoryCreated(directory)
+    this.#knownNames.directoryCreated(directory)
     if (!this.#isWriteBehind) return undefined
-    const created = this.#names.created(directory)
+    const created = this.#pendingNames.created(directory)
     void this.#run('make directory', [directory], async () => {
       await this.#disk.makeDirectoryAsync(directory)
       created()
@@ -164,8 +166,8 @@ export class WriteBehindDisk implements ServingDisk {
   rename(from: string, to: string): void {
     if (this.#isWriteBehind) {
       if (!this.exists(from)) throw notFoundError('rename', from)
-      this.#known.moved(from, to)
-      const moved = this.#names.moved(from, to)
+      this.#knownNames.moved(from, to)
+      const moved = this.#pendingNames.moved(from, to)
       void this.#run('rename', [from, to], async () => {
         const renamed = this.#disk.renameAsync(from, to)
         try {
@@ -181,7 +183,7 @@ export class WriteBehindDisk implements ServingDisk {
       })
     } else {
       this.#disk.rename(from, to)
-      this.#known.moved(from, to)
+      this.#knownNames.moved(from, to)
     }
     this.#files.delete(to)
     for (const [path, file] of this.#files.take(from)) {
@@ -199,15 +201,15 @@ export class WriteBehindDisk implements ServingDisk {
   removeFile(path: string): void {
     if (this.#isWriteBehind) {
       if (!this.exists(path)) throw notFoundError('remove', path)
-      this.#known.removed(path)
-      const removed = this.#names.removed(path)
+      this.#knownNames.removed(path)
+      const removed = this.#pendingNames.removed(path)
       void this.#run('remove', [path], async () => {
         await this.#disk.removeFileAsync(path).catch(this.#tolerateMissing)
         removed()
       })
     } else {
       this.#disk.removeFile(path)
-      this.#known.removed(path)
+      this.#knownNames.removed(path)
     }
     this.#files.delete(path)
   }
@@ -217,8 +219,8 @@ export class WriteBehindDisk implements ServingDisk {
    * decides what to do.
    */
   async removeDirectory(directory: string): Promise<void> {
-    this.#known.removed(directory)
-    const removed = this.#names.removed(directory)
+    this.#knownNames.removed(directory)
+    const removed = this.#pendingNames.removed(directory)
     this.#files.take(directory)
     let failure: unknown = null
     const remove = async (): Promise<void> => {
@@ -229,7 +231,7 @@ export class WriteBehindDisk implements ServingDisk {
     }
     await this.#run('remove directory', [directory], remove, this.#descriptors.removals)
     if (failure === null) return
-    this.#known.created(directory)
+    this.#knownNames.created(directory)
     throw failure
   }
 
@@ -274,10 +276,10 @@ export class WriteBehindDisk implements ServingDisk {
 
   replaceFile(path: string, content: Uint8Array): void {
     if (!this.#isWriteBehind) this.#disk.writeFileAtomic(path, content)
-    this.#known.created(path)
+    this.#knownNames.created(path)
     if (!this.#isWriteBehind) return undefined
     const file = new WriteBehindFile(path, 0)
-    const created = this.#names.created(path)
+    const created = this.#pendingNames.created(path)
     const write = { parts: [] }
     file.append([content], write)
     this.#files.set(path, file)
@@ -537,7 +539,7 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   #atCurrentPath<T>(path: string, access: (diskPath: string) => T): T {
-    const diskPaths = this.#names.possiblePaths(path)
+    const diskPaths = this.#pendingNames.possiblePaths(path)
     for (const diskPath of diskPaths.slice(0, -1)) {
       try {
         return access(diskPath)

@@ -56,11 +56,16 @@ async function* listPartitions(
   const prefix = topicBackupsPrefix(tierId)
   let current: StoredPartition | null = null
   for await (const key of listKeys(store, prefix)) {
-    const [, topicId, number] = /^([^/]+)\/(\d+)\/[^/]+$/.exec(key.slice(prefix.length)) ?? []
+    const [, topicId, partitionText] =
+      /^([^/]+)\/(\d+)\/[^/]+$/.exec(key.slice(prefix.length)) ?? []
     if (topicId === undefined || parseBackupKey(key) === null) continue
-    if (current === null || current.topicId !== topicId || current.partition !== Number(number)) {
+    if (
+      current === null ||
+      current.topicId !== topicId ||
+      current.partition !== Number(partitionText)
+    ) {
       if (current !== null) yield current
-      current = { topicId, partition: Number(number), keys: [] }
+      current = { topicId, partition: Number(partitionText), keys: [] }
     }
     current.keys.push(key)
   }

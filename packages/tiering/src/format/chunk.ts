@@ -31,8 +31,8 @@ export function encodeChunk(
 ): { readonly entry: ChunkEntry; readonly parts: readonly Uint8Array[] } {
   const trailer = new Uint8Array(aborted.length * abortedEntryBytes)
   const view = new DataView(trailer.buffer)
-  for (const [number, { producerId, firstOffset, lastOffset }] of aborted.entries()) {
-    const at = number * abortedEntryBytes
+  for (const [index, { producerId, firstOffset, lastOffset }] of aborted.entries()) {
+    const at = index * abortedEntryBytes
     view.setBigInt64(at, BigInt(producerId))
     view.setBigInt64(at + 8, BigInt(firstOffset))
     view.setBigInt64(at + 16, BigInt(lastOffset))

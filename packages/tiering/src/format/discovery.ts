@@ -138,7 +138,7 @@ async function hasOwnObjects(store: ObjectStore, manifest: Manifest): Promise<bo
     for (const page of manifest.pages.filter(isOwn)) await readPage(store, page)
     for (const segment of manifest.segments.filter(isOwn)) {
       const chunks = await readIndex(store, segment)
-      const missing = new Set(chunks.map((_, number) => chunkKey(segment.key, number)))
+      const missing = new Set(chunks.map((_, chunkIndex) => chunkKey(segment.key, chunkIndex)))
       missing.add(snapshotKey(segment.key))
       for await (const key of listKeys(store, segment.key)) missing.delete(key)
       if (missing.size > 0) return false

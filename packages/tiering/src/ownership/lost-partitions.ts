@@ -23,15 +23,19 @@ export async function addLostPartitions(
   const image = context.image()
   const topic = image.topicsById.get(topicId)
   const partitionCount = Math.max(...logs.map(({ partition }) => partition + 1))
-  const [model] = topic?.partitions ?? []
-  if (topic === undefined || model === undefined || partitionCount <= topic.partitions.length)
+  const [firstPartition] = topic?.partitions ?? []
+  if (
+    topic === undefined ||
+    firstPartition === undefined ||
+    partitionCount <= topic.partitions.length
+  )
     return
   const brokerCount = [...image.brokers.keys()].filter(id => !isCordoned(image, id)).length
   const extended = {
     topicId,
     name: topic.name,
     partitionCount,
-    replicationFactor: Math.max(1, Math.min(targetReplicationFactor(model), brokerCount)),
+    replicationFactor: Math.max(1, Math.min(targetReplicationFactor(firstPartition), brokerCount)),
     leaderEpoch: Math.max(...logs.map(({ epochs }) => epochs.at(-1)?.epoch ?? 0)) + epochMargin,
     configs: [],
   }

@@ -1,7 +1,7 @@
 import { release, share, TokenBucket } from '@trimaran/common'
 import { type Chunk, decodeChunk } from '../format/chunk.ts'
 import { readObject } from '../format/document.ts'
-import { catalogShare, type ChunkLocation } from './catalog.ts'
+import { catalogFraction, type ChunkLocation } from './catalog.ts'
 import { type Downloads, withSkipHint } from './downloads.ts'
 import type { ReadContext, RemoteSource } from './source.ts'
 
@@ -71,7 +71,7 @@ export class ChunkCache {
   }
 
   get bytesMax(): number {
-    return this.#context.config().cacheBytes * (1 - catalogShare)
+    return this.#context.config().cacheBytes * (1 - catalogFraction)
   }
 
   get(key: string): Chunk | undefined {

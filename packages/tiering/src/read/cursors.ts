@@ -25,7 +25,7 @@ export interface Cursor {
 }
 
 /** A share consumer continues inside the previous read, and other consumers at its end. */
-const continues = (cursor: Cursor, offset: Offset): boolean =>
+const continuesAt = (cursor: Cursor, offset: Offset): boolean =>
   cursor.fetchOffset <= offset && offset <= cursor.nextOffset
 
 /** Recognizes sequential consumers by their offsets, because fetches do not identify them. */
@@ -42,7 +42,7 @@ export class Cursors {
     const usedMs = this.#clock.monotonicMs()
     const last = this.#byPartition
       .get(sourceKey(source))
-      ?.find(each => continues(each, fetchOffset))
+      ?.find(each => continuesAt(each, fetchOffset))
     if (last?.fetchOffset === fetchOffset) return { ...last, usedMs }
     // The chunks that are read ahead for a slower consumer could be evicted before it reads them.
     const isSequential = last !== undefined && usedMs - last.usedMs < abandonedMs
@@ -59,7 +59,9 @@ export class Cursors {
 
   save(source: RemoteSource, cursor: Cursor): void {
     const key = sourceKey(source)
-    const others = this.#byPartition.get(key)?.filter(each => !continues(each, cursor.fetchOffset))
+    const others = this.#byPartition
+      .get(key)
+      ?.filter(each => !continuesAt(each, cursor.fetchOffset))
     const cursors = [cursor, ...(others ?? [])].slice(0, cursorsPerPartitionMax)
     this.#byPartition.set(key, cursors, cursors.length * cursorBytes)
   }

@@ -17,8 +17,8 @@ export type { RemoteSource } from './source.ts'
  * How much of the cache may be in use after a download that no fetch is blocked on: one for another
  * partition of a fetch, or a read-ahead. The rest stays available to other consumers.
  */
-const prefetchShare = 3 / 4
-const readAheadShare = 1 / 2
+const prefetchFraction = 3 / 4
+const readAheadFraction = 1 / 2
 /** Read-ahead is this multiple of what a consumer has read, so a single fetch causes none. */
 const readAheadFactor = 16
 /** Limits the work per fetch if chunks are small. It is three times the default concurrency. */
@@ -57,7 +57,7 @@ type Seek =
   | { readonly kind: 'miss'; readonly target: ChunkLocation | CatalogMiss }
   | Exhausted
 
-const endOf = ({ source, localStartOffset }: RemotePosition): Offset =>
+const remoteEndOffsetOf = ({ source, localStartOffset }: RemotePosition): Offset =>
   Math.min(source.log.endOffset, localStartOffset)
 
 /**
@@ -99,7 +99,8 @@ export class RemoteReader {
     const { fetched, nextOffset } = takeBatches(chunk, at, limits)
     const sizeBytes = fetched.records.length
     if (sizeBytes > 0) this.#cursors.save(source, { ...cursor, nextOffset, sizeBytes })
-    const isConsumed = at + sizeBytes === chunk.records.length || nextOffset >= endOf(position)
+    const isConsumed =
+      at + sizeBytes === chunk.records.length || nextOffset >= remoteEndOffsetOf(position)
     this.#chunks.setConsumed(target.key, isConsumed)
     return { kind: 'records', fetched }
   }
@@ -122,7 +123,7 @@ export class RemoteReader {
     for (const position of positions) {
       const { source, fetchOffset } = position
       const cursor = this.#cursors.at(source, fetchOffset)
-      if (cursor.offset >= endOf(position)) continue
+      if (cursor.offset >= remoteEndOffsetOf(position)) continue
       const target = this.#catalog.locate(source, cursor.offset)
       const state = this.#stateOf(source, target)
       if (state instanceof ObjectStoreError) continue
@@ -132,11 +133,11 @@ export class RemoteReader {
       if ('entry' in target) active.push({ position, from: target.entry.endOffset, cursor })
     }
     for (const { source, target } of missing) {
-      if (!isBlocked && !this.#canPrefetch(target, prefetchShare)) return
+      if (!isBlocked && !this.#canPrefetch(target, prefetchFraction)) return
       this.#download(source, target)
       isBlocked = false
     }
-    const bytesMax = (this.#chunks.bytesMax * readAheadShare) / positions.length
+    const bytesMax = (this.#chunks.bytesMax * readAheadFraction) / positions.length
     for (const { position, from, cursor } of active)
       this.#readAhead(position, from, Math.min(cursor.sequentialBytes * readAheadFactor, bytesMax))
   }
@@ -152,7 +153,7 @@ export class RemoteReader {
    */
   #seek(position: RemotePosition, cursor: Cursor): Seek {
     const { source } = position
-    while (cursor.offset < endOf(position)) {
+    while (cursor.offset < remoteEndOffsetOf(position)) {
       const target = this.#catalog.locate(source, cursor.offset)
       if (!('entry' in target)) return { kind: 'miss', target }
       if (target.entry.sizeBytes > 0) {
@@ -179,7 +180,7 @@ export class RemoteReader {
     let offset = from
     let distanceBytes = 0
     for (let count = 0; count < readAheadChunksMax; count++) {
-      if (distanceBytes >= 2 * sizeBytes || offset >= endOf(position)) break
+      if (distanceBytes >= 2 * sizeBytes || offset >= remoteEndOffsetOf(position)) break
       const target = this.#catalog.locate(source, offset)
       if ('entry' in target) {
         const isWanted = distanceBytes < sizeBytes && target.entry.sizeBytes > 0
@@ -191,7 +192,7 @@ export class RemoteReader {
       distanceBytes += extent.sizeBytes
     }
     for (const chunk of missingChunks) {
-      if (!this.#canPrefetch(chunk, readAheadShare)) return
+      if (!this.#canPrefetch(chunk, readAheadFraction)) return
       this.#download(source, chunk)
     }
   }
@@ -203,8 +204,8 @@ export class RemoteReader {
     return this.#chunks.get(key) === undefined ? this.#downloads.watch(key, source) : 'cached'
   }
 
-  #canPrefetch(target: ChunkLocation | CatalogMiss, share: number): boolean {
-    return this.#chunks.canPrefetch('entry' in target ? target.entry.sizeBytes : 0, share)
+  #canPrefetch(target: ChunkLocation | CatalogMiss, fraction: number): boolean {
+    return this.#chunks.canPrefetch('entry' in target ? target.entry.sizeBytes : 0, fraction)
   }
 
   #download(source: RemoteSource, target: ChunkLocation | CatalogMiss): void {

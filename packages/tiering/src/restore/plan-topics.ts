@@ -212,13 +212,13 @@ class TopicPlanner {
     if (topic.coverage !== 'excluded')
       for (const { planned } of found) partitions[planned.partition] = planned
     // A topic without metadata gets the highest replication factor of the other topics.
-    const models =
+    const referencePartitions =
       known.length > 0
         ? known
         : [...image.topicsById.values()].flatMap(each => each.partitions[0] ?? [])
     return {
       ...topic,
-      replicationFactor: Math.max(1, highest(models.map(targetReplicationFactor))),
+      replicationFactor: Math.max(1, highest(referencePartitions.map(targetReplicationFactor))),
       leaderEpoch: highest([...known, ...found].map(each => each.leaderEpoch)) + epochMargin,
       partitions,
     }
@@ -238,8 +238,8 @@ class TopicPlanner {
     const numbers = new Set(await this.#listPartitions(`${topicsPrefix(tierId)}${id}/`))
     for (const { partition } of image.topicsById.get(id)?.partitions ?? [])
       if (image.remoteLogs.has(partitionKey(id, partition))) numbers.add(partition)
-    const lookups = [...numbers].map(number =>
-      this.#lookUp(() => findRemoteLog(this.#search, id, number)),
+    const lookups = [...numbers].map(partitionNumber =>
+      this.#lookUp(() => findRemoteLog(this.#search, id, partitionNumber)),
     )
     return (await Promise.all(lookups)).filter(each => each !== null)
   }
@@ -250,8 +250,10 @@ class TopicPlanner {
     for (const tierId of this.#search.tierIds.toReversed()) {
       const numbers = await this.#listPartitions(`${topicBackupsPrefix(tierId)}${id}/`)
       const lookups = numbers
-        .filter(number => !found.has(number))
-        .map(number => this.#lookUp(() => findBackup(this.#search, tierId, id, number)))
+        .filter(partitionNumber => !found.has(partitionNumber))
+        .map(partitionNumber =>
+          this.#lookUp(() => findBackup(this.#search, tierId, id, partitionNumber)),
+        )
       for (const each of await Promise.all(lookups))
         if (each !== null) found.set(each.planned.partition, each)
     }

@@ -103,10 +103,10 @@ export class SegmentUpload {
     return true
   }
 
-  async #readChunk(number: number): Promise<EncodedChunk | null> {
+  async #readChunk(chunkIndex: number): Promise<EncodedChunk | null> {
     const log = this.#log
-    const previous = this.#chunks[number]
-    const from = this.#chunks[number - 1]?.endOffset ?? this.range.baseOffset
+    const previous = this.#chunks[chunkIndex]
+    const from = this.#chunks[chunkIndex - 1]?.endOffset ?? this.range.baseOffset
     const { endOffset } = previous ?? this.range
     const { version } = log
     const records = this.#isGap
@@ -118,7 +118,7 @@ export class SegmentUpload {
     if (log.version !== version || log.logStartOffset > (this.#isGap ? to : from)) return null
     const chunk = encodeChunk({ records, aborted }, from, to)
     if (previous !== undefined && !isSameChunk(previous, chunk.entry)) return null
-    this.#chunks[number] = chunk.entry
+    this.#chunks[chunkIndex] = chunk.entry
     return chunk
   }
 }
