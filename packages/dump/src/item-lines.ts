@@ -30,7 +30,7 @@ export function itemLine(item: DumpItem): string {
     case 'timeEntry':
       return `  ${timeText(item.timestampMs)}  up to offset ${item.offset}`
     case 'abortedTransaction':
-      return `  producer ${item.producerId} aborted offsets ${item.firstOffset} to ${item.lastOffset}; stable below ${item.lastStableOffset}`
+      return `  producer ${item.producerId} aborted offsets ${item.firstOffset} to ${item.lastOffset}; last stable offset ${item.lastStableOffset}`
     case 'producer':
       return producerLine(item)
     case 'checkpoint':

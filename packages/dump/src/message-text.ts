@@ -104,7 +104,7 @@ const doubleText = (value: number): string =>
   Number.isFinite(value) ? javaDecimal(value) : `"${value}"`
 
 function nullText(mayBeNull: boolean): string {
-  if (!mayBeNull) throw new ProtocolError('null where the message allows none')
+  if (!mayBeNull) throw new ProtocolError('a non-nullable field is null')
   return 'null'
 }
 

@@ -33,7 +33,10 @@ export function batchAt(file: ReadOnlyFile, position: number, end: number): Stor
   const sizeBytes = length + lengthEnd
   if (position > end - sizeBytes) return null
   const format = head.readInt8(formatAt)
-  if (format < 2) throw new CliError(`${where}: batches of format ${format} are not supported.`)
+  if (format < 2)
+    throw new CliError(
+      `${where}: message format v${format}, from before Kafka 0.11, is not supported.`,
+    )
   const bytes = file.view(position, Math.max(sizeBytes, headerBytes))
   if (bytes.length < headerBytes)
     throw new CliError(`${where}: the batch is shorter than its header.`)

@@ -158,14 +158,14 @@ function checkReplicas(
       const isEmpty = folder.isUnused && segmentPaths(folder.path).length === 0
       return isEmpty ? [warning(`${folder.path} has no segments. The replica starts empty.`)] : []
     }
-    const problem = `Partition ${name} has no folder on this node`
+    const problem = `Partition ${name} has no directory on this node`
     if (completeReplicas(state).some(id => id !== nodeId))
       return [warning(`${problem}. It is replicated from other nodes.`)]
     const override =
       folder === undefined
-        ? `create the empty folder ${name} in one of Kafka's log directories`
-        : `replace ${folder.path}, which has another topic ID, with an empty folder`
-    const message = `${problem}, and no other replica is in the ISR or ELR. Check that all of Kafka's log.dirs are listed and mounted, or restore the folder. To accept the loss of its records, ${override}.`
+        ? `create the empty directory ${name} in one of Kafka's log directories`
+        : `replace ${folder.path}, which has another topic ID, with an empty directory`
+    const message = `${problem}, and no other replica is in the ISR or ELR. Check that all of Kafka's log.dirs are listed and mounted, or restore the partition's directory. To accept the loss of its records, ${override}.`
     return [rejection(message)]
   })
 }
@@ -222,7 +222,7 @@ function checkGroups(
     .flatMap(({ path }) => findStreamsGroups(path))
     .map(id =>
       warning(
-        `Streams group ${id} keeps only its offsets. Run its application with group.protocol=classic.`,
+        `Streams group ${id} is not supported, so only its committed offsets are imported. Run its application with group.protocol=classic.`,
       ),
     )
 }

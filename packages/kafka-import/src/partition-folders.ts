@@ -73,7 +73,7 @@ export function findPartitionFolders(
         const offsets = { checkpoints: checkpoints.get(name) ?? new Map() }
         folders.set(name, { path, name, ...parsed, ...offsets, ...inspectFolder(path, findings) })
       } else {
-        const message = `Partition ${name} is in both ${duplicate.path} and ${path}. Move the outdated folder out of Kafka's directories.`
+        const message = `Partition ${name} is in both ${duplicate.path} and ${path}. Move the outdated copy out of Kafka's directories.`
         findings.push(rejection(message))
       }
     }

@@ -21,7 +21,7 @@ export function checkSegmentGaps({ path, checkpoints }: PartitionFolder): Findin
     if (next === undefined || next <= logStartOffset) continue
     const endOffset = readEndOffset(path, baseOffset)
     if (endOffset === null || endOffset >= next) continue
-    const message = `${path} has no segment for offsets ${endOffset} to ${next - 1}. Unless the topic was compacted earlier, records are missing: restore the folder from another replica, and import again.`
+    const message = `${path} has no segment for offsets ${endOffset} to ${next - 1}. Unless the topic was compacted earlier, records are missing: restore the directory from another replica, and import again.`
     return [warning(message)]
   }
   return []

@@ -61,7 +61,9 @@ export function resolveTargets(given: Targets, source: Source): Targets {
 function requireWritable(path: string, key: string): void {
   const existing = existingAncestor(path)
   const unusable = (problem: string): CliError =>
-    new CliError(`The target ${path} cannot be used: ${existing} ${problem}. Change it or ${key}.`)
+    new CliError(
+      `The target ${path} cannot be used: ${existing} ${problem}. Fix that path, or set ${key} to another directory.`,
+    )
   if (statOf(existing)?.isDirectory() !== true) throw unusable('is not a directory')
   try {
     fs.accessSync(existing, fs.constants.W_OK | fs.constants.X_OK)
@@ -99,7 +101,7 @@ export function findLeftovers(targets: Targets): string[] {
         const isWritten = folders.has(path) || writtenNames.includes(name.replace(/\.tmp$/, ''))
         if (planned !== undefined && isWritten) return [path]
         throw new CliError(
-          `The target ${directory} is not empty: it contains ${name}. Unless this node is already imported, use empty directories.`,
+          `The target ${directory} is not empty: it contains ${name}. If this node was already imported, do not import it again. Otherwise use empty directories.`,
         )
       })
     return visit(root)

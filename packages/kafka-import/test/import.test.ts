@@ -178,7 +178,9 @@ test('a deleted tiered topic is accepted, and an unknown record type is not', as
   const tiered = config(2, 'orders', 'remote.storage.enable', 'true')
   const removal = record('RemoveTopicRecord', { topicId: kafka.idOf('orders') })
   expect((await createNode([tiered, removal]).plan()).errors).toEqual([])
-  await expect(createNode([Uint8Array.of(1, 99, 0)]).plan()).rejects.toThrow('metadata record 99')
+  await expect(createNode([Uint8Array.of(1, 99, 0)]).plan()).rejects.toThrow(
+    'unknown metadata record type 99',
+  )
 })
 
 const legacySegment = Buffer.alloc(40).fill(28, 11, 12).fill(1, 16, 17)
@@ -215,7 +217,7 @@ test.each([
   expect(await plan()).toMatchObject({
     cleanShutdownMarker: null,
     errors: [],
-    [level]: [expect.stringContaining('lost-0 has no folder')],
+    [level]: [expect.stringContaining('lost-0 has no directory')],
   })
   fs.mkdirSync(join(a, 'lost-0'))
   expect(await plan()).toMatchObject({ cleanShutdownMarker: null, errors: [] })

@@ -212,11 +212,11 @@ export type KafkaRecordOf<K extends KafkaRecord['kind']> = Extract<KafkaRecord, 
 /** Reads the header of a record's value. @throws ProtocolError for an unknown type or version */
 export function readMetadataFrame(reader: Reader): { definition: Message; version: number } {
   const frameVersion = reader.uvarint()
-  if (frameVersion !== 1) throw new ProtocolError(`there is no frame version ${frameVersion}`)
+  if (frameVersion !== 1) throw new ProtocolError(`unknown frame version ${frameVersion}`)
   const type = reader.uvarint()
   const version = reader.uvarint()
   const definition = metadataMessages.get(type)
-  if (definition === undefined) throw new ProtocolError(`there is no metadata record ${type}`)
+  if (definition === undefined) throw new ProtocolError(`unknown metadata record type ${type}`)
   if (!inVersions(definition.versions, version))
     throw new ProtocolError(`there is no version ${version} of ${definition.name}`)
   return { definition, version }

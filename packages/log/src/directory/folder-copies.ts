@@ -44,7 +44,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
         topicId,
         hint:
           'move it out of the data directory. To restore it instead, stop the node and put it ' +
-          "in place of the partition's folder",
+          "in place of the partition's directory",
       })
     }
   }
@@ -181,7 +181,7 @@ class TopicFolders {
     logEvent('warn', 'renamed partition folder restored', {
       from: `${directory}/${folder.name}`,
       path,
-      hint: 'to discard a replica, move its folder out of the data directory',
+      hint: 'to discard a replica, move its partition directory out of the data directory',
     })
   }
 

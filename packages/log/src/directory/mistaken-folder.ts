@@ -50,7 +50,9 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
     context.logEvent('warn', 'partition was served from a folder with another name', {
       served: copy.directory,
       path,
-      hint: 'this is corrected. If `trimaran strays list` shows a loss, run `trimaran strays restore`',
+      hint:
+        'the partition now uses the directory with its own name. If `trimaran strays list` shows ' +
+        'lost records, run `trimaran strays restore` to append them to the partition',
     })
   }
 }

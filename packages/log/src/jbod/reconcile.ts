@@ -77,7 +77,7 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
     throw new ClusterError(
       'WRONG_DIRECTORY',
       `${copies.map(({ log }) => log.directory).join(' and ')} hold the same partition; ` +
-        'keep the newest folder and move the others out of log.dirs',
+        'keep the newest copy and move the others out of log.dirs',
     )
   if (placement === undefined) return void placements.add(topicId, partition, first.dir)
   // A copy left by an interrupted move may be far out of date, but an election would treat it as

@@ -96,7 +96,7 @@ function quarantine(closed: ClosedLog, files: LogFiles, bases: readonly Offset[]
     segmentCount: bases.length,
     keptIn,
     hint:
-      'the log had already removed these segments. Delete the folder in keptIn if you do not ' +
-      'need them, and copy data directories with rsync --delete',
+      'the log had already removed these segments. If you do not need them, delete the ' +
+      'directory named by keptIn. Copy data directories with rsync --delete to avoid this',
   })
 }

@@ -39,8 +39,9 @@ export const deletionsSuspended = (store: ObjectStore, tierId: string): TierErro
   new TierError(
     'notOwner',
     `Another cluster also uses ${store.location}${tierId}/, so deletions there are suspended. ` +
-      'If this cluster is the clone, run `trimaran tier fork`. Otherwise stop or fork the other ' +
-      `cluster. Deletions resume ${lifetimeIntervals} task intervals later (one hour by default).`,
+      'If this cluster is the clone, run `trimaran tier fork`, which gives it its own tier and ' +
+      'deletes nothing. Otherwise stop or fork the other cluster. ' +
+      `Deletions resume ${lifetimeIntervals} task intervals later (one hour by default).`,
   )
 
 /** Expires markers by the local monotonic clock, so clock skew between clusters does not matter. */

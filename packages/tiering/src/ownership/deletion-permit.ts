@@ -66,7 +66,9 @@ export class DeletionPermit {
     throw new TierError(
       'notOwner',
       `The cluster no longer owns the inherited tier ${store.location}${tierId}/, and another ` +
-        'cluster may delete its objects. Run `trimaran tier take-over` to own it again.',
+        'cluster may delete its objects. Run `trimaran tier take-over` to own it again. That ' +
+        "stops the other cluster's uploads there, and permanently deletes the records that this " +
+        "cluster's partitions lack.",
     )
   }
 }

@@ -36,9 +36,11 @@ export class OwnershipConflict extends TierError {
         : `The cluster with tier ${owner.tierId} has taken over ${location}${tierId}/.`
     super(
       'notOwner',
-      `${cause} Uploads and deletions are stopped. If this cluster was rolled back to a disk ` +
-        'snapshot, `trimaran quorum recover` adopts the newer data. Otherwise run ' +
-        '`trimaran tier take-over` to own the data, or `trimaran tier fork` to leave it.',
+      `${cause} Uploads and deletions are stopped. After a rollback to a disk snapshot, run ` +
+        '`trimaran quorum recover` to adopt the newer uploads. Otherwise, ' +
+        "`trimaran tier take-over` stops the other cluster's uploads and permanently deletes " +
+        "the records that this cluster's partitions lack; `trimaran tier fork` gives this " +
+        'cluster its own tier and deletes nothing.',
     )
     this.tierId = tierId
   }
@@ -49,7 +51,8 @@ const missingOwner = ({ store, brokerId }: TierContext, tierId: string): ObjectS
     'missing',
     `Broker ${brokerId} cannot find ${store.location}${ownerKey(tierId)}. Check that all brokers ` +
       'use the bucket and key prefix that the cluster started with. If the object was deleted, ' +
-      'run `trimaran tier take-over`.',
+      'run `trimaran tier take-over` to resume uploads. That permanently deletes any uploaded ' +
+      "records that this cluster's partitions lack.",
   )
 
 interface LeaseState {

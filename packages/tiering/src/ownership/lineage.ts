@@ -53,8 +53,8 @@ async function findForgottenLineage(context: TierContext): Promise<string[]> {
     throw new TierError(
       'notOwner',
       `The tiers ${latest.map(({ id }) => id).join(' and ')} in ${context.store.location} could ` +
-        "each be this cluster's. Move those of its clones to another key prefix, or restore the " +
-        'right one into a new cluster with `trimaran restore`.',
+        "each be this cluster's. Move the tiers that belong to its clones to another key " +
+        'prefix, or restore the right tier into a new cluster with `trimaran restore`.',
     )
   }
   return latest.flatMap(each => [...ancestorsOf(each), each.id])
