@@ -1,4 +1,7 @@
-/** Byte helpers for pure packages, which use Uint8Array instead of Node's Buffer. */
+/**
+ * Byte helpers for the packages that do not depend on Node, and so use Uint8Array instead of Node's
+ * Buffer.
+ */
 
 export const emptyBytes: Uint8Array = new Uint8Array(0)
 

@@ -18,7 +18,7 @@ export interface Lag {
    * includes deleted records, and is negative if the log was truncated below the committed offset.
    */
   readonly lag: number | null
-  /** The lag or, without a committed offset, the length of the log. */
+  /** Equals `lag`, or the length of the log if the group has no committed offset. */
   readonly lagMax: number | null
   /** The part of `lagMax` that is still in the log. */
   readonly unread: number | null
@@ -33,7 +33,8 @@ export function consumerLag({ offset, start, end, shareLag }: GroupPosition): La
 }
 
 /**
- * A total is unknown if any part is. A negative lag does not cancel the lag of other partitions.
+ * Sums the lag of several partitions. A sum is null if the value of any partition is unknown. A
+ * negative lag counts as 0, so that it does not cancel the lag of other partitions.
  */
 export function totalLag(lags: readonly Lag[]): Lag {
   const sum = (key: keyof Lag): number | null =>

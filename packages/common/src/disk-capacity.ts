@@ -1,6 +1,9 @@
 /**
- * - `hasRoom`: the volume has free space above its reserve. Nodes report this name, so it is
- *   stable.
+ * How full a log volume is. The reserve (`disk.reserve.bytes`) is the free space that producers may
+ * not use.
+ *
+ * - `hasRoom`: the volume has more free space than its reserve. Nodes report this name, so it must
+ *   not change.
  * - `full`: only the reserve is left. The node rejects produce requests, but still accepts
  *   coordinator writes.
  * - `exhausted`: the reserve is used up too. The remaining space is kept for the quorum,
@@ -10,6 +13,8 @@ export type DiskState = (typeof diskStates)[number]
 export const diskStates = ['hasRoom', 'full', 'exhausted'] as const
 
 /**
+ * The kinds of write that have their own free space threshold:
+ *
  * - `replication`: records that the leader has accepted and cannot commit without this replica.
  * - `compaction`: rewritten segments, which will free space.
  * - `repair`: files that a replica needs in order to recover.
@@ -24,12 +29,16 @@ export interface DiskCapacity {
   /** The message that tells clients and operators why writes are rejected. */
   readonly refusal: string
   /**
-   * Retention deletes whole segments, so a small volume caps their size below the topic's config.
+   * The maximum segment size on this volume. Retention deletes only whole segments, so on a small
+   * volume they must be smaller than `segment.bytes` would allow.
    */
   readonly segmentBytesMax: number
-  /** Returns the bytes still available for this use. Negative if it has exceeded its share. */
+  /**
+   * Returns how many more bytes this kind of write may use. The result is negative if free space is
+   * already below its threshold.
+   */
   spareBytes(use: CapacityUse): number
-  /** The listener may be called in the middle of a write. */
+  /** Registers a listener for changes of `state`. It may be called in the middle of a write. */
   onStateChange?(listener: () => void): void
 }
 

@@ -3,8 +3,9 @@ import { assert } from './assert.ts'
 import type { DescriptorRange } from './ports.ts'
 
 /**
- * Verified batches in a segment file, which a response can contain in place of their bytes. A
- * region holds no resource until it is opened, so an unused one can simply be dropped.
+ * A range of a segment file whose batches have passed their checksum verification. A response can
+ * contain a region in place of its bytes, so that they can be sent with `sendfile`. A region holds
+ * no resource until it is opened, so an unused one can simply be dropped.
  */
 export interface FileRegion {
   readonly length: number
@@ -12,10 +13,16 @@ export interface FileRegion {
   open(): OpenRegion
 }
 
-/** `from` is relative to the region. Calls reject with a ClusterError once the bytes are gone. */
+/**
+ * A region whose file is held open. `from` is a byte position relative to the start of the region.
+ * Calls reject with a ClusterError if the bytes can no longer be read.
+ */
 export interface OpenRegion {
   readonly length: number
-  /** Passes the rest of the region to `transfer`. Resolves with null if only `read` is possible. */
+  /**
+   * Passes the file range from `from` to the end of the region to `transfer`. Resolves with null if
+   * no file descriptor is available; the caller must then use `read`.
+   */
   send<T>(from: number, transfer: (range: DescriptorRange) => Promise<T>): Promise<T | null>
   read(from: number, lengthBytes: number): Promise<Uint8Array>
   close(): void

@@ -8,7 +8,10 @@ interface SizeStyle {
   readonly roundsFirst: boolean
 }
 
-/** The styles differ because each is part of a released output. Scripts parse `table`. */
+/**
+ * Size formats for messages (`prose`), CLI tables (`table`) and the web console (`web`). They
+ * cannot be unified, because each has been released, and scripts parse the CLI tables.
+ */
 const sizeStyles = {
   prose: { units: ['B', 'kB', 'MB', 'GB', 'TB'], keepsTrailingZero: false, roundsFirst: false },
   table: { units: ['B', 'KB', 'MB', 'GB', 'TB'], keepsTrailingZero: true, roundsFirst: false },

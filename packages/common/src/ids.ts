@@ -64,4 +64,5 @@ export const uuidPattern: RegExp = /^[A-Za-z0-9_-]{21}[AQgw]$/
 export const partitionKey = (topicId: TopicId, partition: number): string =>
   `${topicId}/${partition}`
 
+/** The `client.id` of the Kafka requests that the built-in schema registry sends. */
 export const registryClientId = 'trimaran-schema-registry'

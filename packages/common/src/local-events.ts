@@ -1,8 +1,11 @@
-/** The facts of local events, which only the observing node stores. */
+/**
+ * The payloads (`facts`) of local events in the event journal. A local event is stored only on the
+ * node that observed it, and is not replicated.
+ */
 import type { LeaderEpoch, NodeId, Offset, ProducerId } from './ids.ts'
 import type { QuorumFacts } from './replicated-events.ts'
 
-/** Absent on a node with one log directory. */
+/** Names the affected log directory. The field is absent on a node with one log directory. */
 interface LogDirFacts {
   readonly logDirectory?: string
 }
@@ -30,13 +33,15 @@ export type RebalanceReason =
   | 'rejoined'
   /** A member of a consumer group or a share group has subscribed to other topics. */
   | 'subscriptionChanged'
-  /** A topic that such a group subscribes to was created, expanded or deleted. */
+  /**
+   * A topic that a consumer group or share group subscribes to was created, expanded or deleted.
+   */
   | 'topicsChanged'
   /** Most members of a consumer group now request a different assignor. */
   | 'assignorChanged'
   /** A member of a consumer group did not revoke partitions within its `max.poll.interval.ms`. */
   | 'revocationTimeout'
-  /** The group changed its type while partitions were being reassigned. */
+  /** The group was converted between `classic` and `consumer` while its assignment was changing. */
   | 'converted'
   /** A static member restarted. */
   | 'replaced'
@@ -79,7 +84,10 @@ export interface LocalFacts extends QuorumFacts {
    */
   'node.started': {
     readonly version: string
-    /** How the previous process ended. `killed` means no final event, and `unknown` no journal. */
+    /**
+     * How the previous process ended. `killed` means that it recorded no final event, and `unknown`
+     * that there is no earlier journal.
+     */
     readonly previous: 'stopped' | 'died' | 'killed' | 'unknown'
     readonly previousVersion: string | null
     /**
@@ -113,12 +121,12 @@ export interface LocalFacts extends QuorumFacts {
 
   /**
    * Free space fell to four or two times the disk reserve. `fullInMs` is extrapolated from the time
-   * since the previous halving.
+   * that free space took to fall from the previous threshold.
    */
   'disk.low': LogDirFacts & DiskFacts & { readonly fullInMs: number | null }
   /**
    * The disk is full. The state `full` rejects produce requests, and `exhausted` also rejects
-   * commits.
+   * offset commits.
    */
   'disk.full': LogDirFacts & DiskFacts & { readonly state: 'full' | 'exhausted' }
   /** Space is available again. Ends `disk.full` or `disk.low`. */

@@ -58,6 +58,7 @@ export const texts = <T extends string>(number: number): Field<readonly T[]> =>
   repeated(number, 'text')
 export const list = <F extends Fields>(number: number, fields: F): Field<readonly MessageOf<F>[]> =>
   repeated(number, { fields })
+/** A list of lists of integers. */
 export const intLists = <T extends number>(number: number): Field<readonly (readonly T[])[]> =>
   repeated(number, { items: ints(1) })
 

@@ -1,6 +1,10 @@
 import type { Offset } from './ids.ts'
 
-/** Parks responses in offset order until the log's high watermark reaches their offset. */
+/**
+ * Delays responses until the high watermark of a log reaches their offset, like a purgatory in
+ * Kafka. `settle` is called once for each: with `passed` when its offset is reached, or with
+ * `failed` by `failAll`.
+ */
 export class OffsetWaiters<T> {
   readonly #settle: (value: T, outcome: 'passed' | 'failed') => void
   /** Sorted by offset, then by arrival. */
@@ -14,6 +18,7 @@ export class OffsetWaiters<T> {
     return this.#parked.length
   }
 
+  /** Delays `value` until the high watermark is at least `offset`. */
   park(offset: Offset, value: T): void {
     let at = this.#parked.length
     while (at > 0 && (this.#parked[at - 1] as { offset: Offset }).offset > offset) at--
@@ -33,8 +38,8 @@ export class OffsetWaiters<T> {
   }
 
   /**
-   * Fails all parked responses. Their outcome is unknown once the node has lost leadership or the
-   * log.
+   * Fails all delayed responses. Called when the node has lost leadership or the log, after which
+   * it cannot know whether their records will be committed.
    */
   failAll(): void {
     for (const waiter of this.#parked.splice(0)) this.#settle(waiter.value, 'failed')

@@ -1,6 +1,7 @@
 /**
- * The health warning for an overridden setting. Warnings travel as text, so they are redacted as
- * text.
+ * The health warning for a static config whose value is overridden, for example by a dynamic
+ * config. Nodes report warnings as plain strings, so the redaction for users who may not describe
+ * configs has to match the text.
  */
 import type { NodeId } from './ids.ts'
 import type { LocalFacts } from './local-events.ts'
@@ -16,7 +17,10 @@ const overridePattern = /^(Node \d+) is configured with \S+, but the effective v
 const redacted =
   '$1 has an overridden setting. The details require DESCRIBE_CONFIGS on the cluster.'
 
-/** Keeps a warning without key or values, so that the health verdict is the same for every user. */
+/**
+ * Removes the key and values from each override warning. The warning itself is kept, so that the
+ * health status is the same for every user.
+ */
 export const redactOverrideWarnings = (warnings: readonly string[]): string[] => [
   ...new Set(warnings.map(text => text.replace(overridePattern, redacted))),
 ]

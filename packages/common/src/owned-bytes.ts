@@ -9,8 +9,8 @@ const owned = new WeakSet<ArrayBufferLike>()
 /** Freeing smaller buffers costs more than it saves. */
 const ownedBytesMin = 4 * 1024
 /**
- * The most framing a buffer may have around its content. A buffer with more is one of Node's shared
- * pools.
+ * The most bytes by which a buffer may be larger than the view that is marked as owned, to allow
+ * for a frame header. A larger buffer is one of Node's shared pools, and must not be freed.
  */
 const framingBytesMax = 64
 
@@ -30,7 +30,9 @@ export const isOwned = (bytes: Uint8Array): boolean => bytes.length > 0 && owned
 
 /** Reference counts of buffers that are still being read, for example by a pending disk write. */
 const referenceCounts = new WeakMap<ArrayBufferLike, { count: number; isFreed: boolean }>()
-/** Each of these views holds its buffer until it is freed. */
+/**
+ * The views returned by `lend`. Each holds a reference to its buffer until it is passed to `free`.
+ */
 const lent = new WeakSet<Uint8Array>()
 
 /**

@@ -1,6 +1,7 @@
 /**
- * The interfaces for all I/O, time and randomness. Production and the simulator implement them and
- * pass the same conformance suites. Nothing else in a pure package may be nondeterministic.
+ * The ports (injected interfaces) for all I/O, time and randomness. Production and the simulator
+ * implement them and pass the same conformance suites. The packages that the simulator runs must
+ * have no other source of nondeterminism.
  */
 
 export interface Clock {
@@ -167,8 +168,8 @@ export interface ServingDisk extends DiskCalls<ServingFile> {
    */
   replaceFile(path: string, content: Uint8Array): void
   /**
-   * Nothing is durable yet when this returns. The earlier creations, renames and removals in the
-   * directory become durable before any later change of its queue is written.
+   * Queues an fsync of the directory and returns immediately. The earlier creations, renames and
+   * removals in the directory become durable before any later change of its queue is written.
    */
   queueDirectorySync(directory: string): void
   /**
@@ -190,8 +191,8 @@ export interface ServingFile extends FileCalls {
    */
   readonly written: Promise<void> | null
   /**
-   * Nothing is durable yet when this returns. The earlier appends and truncations become durable
-   * before any later change of the file's queue is written.
+   * Queues an fsync of the file and returns immediately. The earlier appends and truncations become
+   * durable before any later change of the file's queue is written.
    */
   queueSync(): void
   /**

@@ -26,7 +26,8 @@ export const printableLines = (text: string): string =>
   )
 
 /**
- * Escapes what `JSON.stringify` leaves, such as the one-byte CSI. The parsed value is unchanged.
+ * Escapes the control characters that `JSON.stringify` leaves unescaped, such as U+009B, which
+ * starts a terminal escape sequence. The parsed value is unchanged.
  */
 export const printableJson = (json: string): string =>
   json.replaceAll(unprintable, each => (each < ' ' ? each : `\\u${hex(each, 4)}`))

@@ -21,7 +21,10 @@ export type PrivateApi = (typeof privateApis)[number]
 /** test-cluster/runtimes/ runs on each of these. Add a version only when those tests pass on it. */
 export const testedNodeMajors: readonly number[] = [22, 24, 26]
 
-/** Holds `all`, or a comma-separated list of names. Threads and child processes inherit it. */
+/**
+ * The environment variable that disables private APIs: `all`, or a comma-separated list of names.
+ * Threads and child processes inherit it.
+ */
 const variable = 'TRIMARAN_DISABLE_PRIVATE_APIS'
 
 interface Runtime {
@@ -41,7 +44,7 @@ export function canUsePrivateApi(api: PrivateApi, runtime: Runtime = process): b
   // Bun and Deno report a Node version too, but their internals differ.
   const { node = '', bun, deno } = runtime.versions
   if (bun !== undefined || deno !== undefined) return false
-  // This one depends on Jest instead of Node, and its caller checks that.
+  // `jest-state` depends on the version of Jest instead of Node. Its caller checks that version.
   return api === 'jest-state' || testedNodeMajors.includes(Number.parseInt(node, 10))
 }
 
@@ -51,7 +54,8 @@ function isDisabled(api: PrivateApi, runtime: Runtime): boolean {
   const validNames = ['all', ...privateApis]
   const unknown = names.find(name => !validNames.includes(name))
   if (unknown === undefined) return names.includes('all') || names.includes(api)
-  // The user wants to turn something off, and the fallbacks are always safe.
+  // A misspelled name disables all private APIs: the user wants to disable one of them, and the
+  // fallbacks are always safe.
   if (value !== lastInvalidValue)
     runtime.emitWarning(
       `${variable} has the unknown name ${JSON.stringify(unknown)}, so all private APIs are ` +

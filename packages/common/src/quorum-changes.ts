@@ -4,7 +4,10 @@ import type { NodeId, QuorumEpoch } from './ids.ts'
 export interface WonElection {
   /** The last leader known to the node, possibly the node itself. */
   readonly former: NodeId | null
-  /** `silent` means that the previous leader was unresponsive. */
+  /**
+   * Why the election was held. `silent` means that the previous leader was unresponsive.
+   * `QuorumLeaderReason` in replicated-events.ts describes all values.
+   */
   readonly reason: 'started' | 'linkBroken' | 'silent' | 'resigned' | 'noMajority' | 'challenged'
   readonly votes: readonly NodeId[]
   /**
@@ -15,8 +18,9 @@ export interface WonElection {
 }
 
 /**
- * A control entry written by the quorum itself. The controller copies it into the event metadata of
- * its next batch, from which the journal derives an event.
+ * A leader election or voter change, which Raft records as a control entry in the metadata log. The
+ * controller copies it into the audit header of the next entry that it appends, from which every
+ * node derives a journal event.
  */
 export type QuorumChange =
   | {
@@ -24,7 +28,7 @@ export type QuorumChange =
       readonly epoch: QuorumEpoch
       readonly leader: NodeId
       readonly isFirst: boolean
-      /** Null unless this is the current epoch. */
+      /** How the election was won. Null unless `epoch` is the current epoch. */
       readonly election: WonElection | null
     }
   | {
@@ -32,6 +36,9 @@ export type QuorumChange =
       readonly voters: readonly NodeId[]
       readonly added: readonly NodeId[]
       readonly removed: readonly NodeId[]
-      /** `asked` means that an operator requested the change. */
+      /**
+       * `asked`: an operator requested the change. `diskLost`: a voter that lost its disk was
+       * removed. `diskReplaced`: such a voter was added again with its new disk.
+       */
       readonly reason: 'asked' | 'diskLost' | 'diskReplaced'
     }

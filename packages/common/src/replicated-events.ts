@@ -1,7 +1,8 @@
 /**
- * The facts of replicated events, which every node derives from the metadata log. `node` is the
- * controller that made the decision. `about.nodes` is the subject for `node.*`, `broker.*`,
- * `replica.*` and `disk.*`, and otherwise the nodes named in the facts.
+ * The payloads (`facts`) of the replicated events in the event journal, which every node derives
+ * from the metadata log. `node` is the controller that made the decision. `about.nodes` is the
+ * subject for `node.*`, `broker.*`, `replica.*` and `disk.*`, and otherwise the nodes named in the
+ * facts.
  */
 import type { NodeId, QuorumEpoch } from './ids.ts'
 
@@ -81,7 +82,7 @@ export type PartitionReason =
   | 'caughtUp'
   | 'logDirOffline'
   | 'logDirOnline'
-  /** Brokers reported the state of their replicas. */
+  /** Brokers reported how much of the log their replicas have, for a recovery election. */
   | 'copiesReported'
   /** A new controller elected leaders for partitions that its predecessor left offline. */
   | 'newController'
@@ -95,7 +96,10 @@ export type PartitionReason =
 
 export interface ConfigChangeFacts {
   readonly key: string
-  /** Null means the default. Both are null for a secret, and long values are truncated. */
+  /**
+   * The old and the new value. Null means the default. Both are null for a secret, and long values
+   * are truncated.
+   */
   readonly from: string | null
   readonly to: string | null
   readonly isSecret: boolean
@@ -113,7 +117,10 @@ export interface AclFacts {
 }
 
 export interface QuotaChangeFacts {
-  /** A part is null for the default, and missing if the entity does not have it. */
+  /**
+   * The quota entity. A component is null for the default user, client id or IP, and absent if the
+   * entity does not have that component.
+   */
   readonly entity: {
     readonly user?: string | null
     readonly clientId?: string | null

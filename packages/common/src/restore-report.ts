@@ -9,7 +9,7 @@ export interface RestoreReport {
   readonly userCount: number
   readonly topics: readonly RestoredTopic[]
   readonly warnings: readonly string[]
-  /** The reasons why this cluster cannot restore it. */
+  /** The reasons why this cluster cannot restore the backup; empty if it can. */
   readonly blockers: readonly string[]
 }
 
@@ -17,7 +17,10 @@ export interface RestoredTopic {
   readonly id: string
   readonly name: string
   readonly replicationFactor: number
-  /** Records stay in the bucket if `tiered`, and are downloaded if `backup`. Others are lost. */
+  /**
+   * What the restore does with the records. `tiered`: they stay in the bucket and are read from
+   * there. `backup`: they are downloaded. `excluded` and `none`: they are not restored.
+   */
   readonly coverage: 'tiered' | 'backup' | 'excluded' | 'none'
   readonly partitions: readonly RestoredPartition[]
 }
@@ -25,7 +28,10 @@ export interface RestoredTopic {
 export interface RestoredPartition {
   readonly partition: number
   readonly startOffset: number
-  /** Markers for the transactions that are open here are appended after it. */
+  /**
+   * The end offset of the restored records. Transaction markers are appended after it for the
+   * transactions that are still open at this offset.
+   */
   readonly endOffset: number
   readonly sizeBytes: number
   /** Null if nothing was uploaded. */

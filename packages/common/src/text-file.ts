@@ -4,7 +4,7 @@
  */
 export type TextEncoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-/** Every runtime has this class, but this package is compiled without the types of any. */
+/** Every JavaScript runtime has this class, but this package is compiled without runtime types. */
 declare const TextDecoder: new (
   encoding: string,
   options?: { readonly fatal: boolean },

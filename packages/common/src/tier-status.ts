@@ -5,15 +5,22 @@
 
 /** The state of tiered storage on one broker. */
 export interface TierStatus {
-  /** Null until the controller has created the tier. */
+  /**
+   * The id of this cluster's tier: the set of objects in the bucket that the cluster owns. Null
+   * until the controller has created it.
+   */
   readonly tierId: string | null
   /** `creating`, `active`, `adopting` or `restoring` */
   readonly state: string
-  /** The tiers that this cluster reads from after a restore, a quorum recovery or a fork. */
+  /**
+   * The tiers of earlier clusters that this one still reads from after a restore, a quorum recovery
+   * or `trimaran tier fork`. The cluster deletes none of their objects before
+   * `trimaran tier take-over`.
+   */
   readonly inherited: readonly { readonly id: string; readonly isTakenOver: boolean }[]
   /** The bucket and prefix. Null without DESCRIBE_CONFIGS on the cluster. */
   readonly location: string | null
-  /** `remote.log.recovery.point.ms` */
+  /** The recovery point objective (RPO), from `remote.log.recovery.point.ms`. */
   readonly recoveryPointTargetMs: number
   /**
    * The bytes that this broker's leaders have yet to upload, and the age of the oldest. Topics with

@@ -19,7 +19,9 @@ export class TokenBucket {
     return this.#perSecond
   }
 
-  /** Keeps the debt, so that changing the rate cannot bypass it. */
+  /**
+   * Changes the rate. A negative balance is kept, so that a rate change does not end throttling.
+   */
   setRate(perSecond: number, burst: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#perSecond = perSecond
@@ -54,17 +56,22 @@ export class TokenBucket {
   }
 }
 
-/** Clients choose the keys, so their number is capped. At about 300 bytes each, these take 3 MB. */
+/**
+ * The maximum number of buckets in a `TokenBuckets`, whose keys are chosen by clients. At about 300
+ * bytes each, this many take 3 MB.
+ */
 export const bucketsMax = 10_000
 /**
- * A sweep takes a fraction of a millisecond, so a flood of new keys may trigger it only this often.
+ * The minimum interval between scans for evictable buckets. A scan takes a fraction of a
+ * millisecond, which is too much to repeat for each new key.
  */
 const sweepIntervalMs = 1_000
 
 /**
- * Up to `bucketsMax` buckets by key, plus one per `sharedKey`. Full buckets are evicted to make
- * space. If none is full, a new key uses the bucket of its `sharedKey`, which clients must not be
- * able to choose.
+ * Token buckets by key, with bounded memory. At `bucketsMax`, buckets that have refilled completely
+ * are evicted, since they are equivalent to new ones. If none can be evicted, a new key shares the
+ * overflow bucket of its `sharedKey`. There is one overflow bucket per `sharedKey`, so clients must
+ * not be able to choose that key.
  */
 export class TokenBuckets<B extends TokenBucket = TokenBucket> {
   readonly #buckets = new Map<string, B>()

@@ -26,6 +26,7 @@ export type VoterChange =
   | { readonly kind: 'add'; readonly voter: Voter }
   | { readonly kind: 'remove'; readonly nodeId: NodeId; readonly directoryId: Uuid | null }
 
+/** Why a voter change was rejected. */
 export type VoterChangeError =
   /** This node is not the leader, or has not committed an entry in its epoch yet. */
   | 'notLeading'

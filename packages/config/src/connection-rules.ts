@@ -20,7 +20,7 @@ export interface ConnectionLimit {
 export interface ConnectionRules {
   readonly broker: ConnectionLimit
   forListener(name: string): ConnectionLimit
-  /** The default for addresses without an entry in the two maps. */
+  /** The default for addresses without an entry in `countByIp` or `rateByIp`. */
   readonly defaultPerIp: ConnectionLimit
   readonly countByIp: ReadonlyMap<string, number>
   readonly rateByIp: ReadonlyMap<string, number>

@@ -37,7 +37,8 @@ const enabledPasswordMechanisms = ({ sasl }: ConsoleContext, listenerName: strin
   )
 
 /**
- * Prefers other listeners to the inter-broker one, because the console shows commands for clients.
+ * Returns the listener to which console requests are attributed. The inter-broker listener is the
+ * last choice, because the console shows this listener's address in commands for clients.
  */
 function chooseListener(
   context: ConsoleContext,
@@ -104,7 +105,8 @@ export function parseConsoleConfig(
     text('console.listener.name').toUpperCase(),
     usesKafkaUsers,
   )
-  // A controller does not know how the brokers' listeners are secured.
+  // A controller-only node does not know how the brokers' listeners are secured, so it accepts an
+  // access key only if its own configuration has no security settings.
   const hasKey = !usesKafkaUsers && (listenerName !== null || !links.isAnythingSecured)
   const hasToken = text('http.token') !== '' || text('http.token.file') !== ''
   const hasTls = listeners.some(({ name }) => securityProtocols.get(name) === 'SSL')

@@ -100,6 +100,7 @@ export function storeSecondaryIds(
     writeIdentity(directory, primary, primaryLines(storedRole(directory), ids))
 }
 
+/** Returns the lines of meta.properties that only the first log directory has. */
 const primaryLines = (role: DiscoveryRole | null, secondaryIds: readonly Uuid[]): string[] => [
   ...(role === null ? [] : [`${roleKey}=${role}`]),
   ...(secondaryIds.length === 0 ? [] : [`${secondariesKey}=${secondaryIds.join()}`]),

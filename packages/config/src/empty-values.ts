@@ -11,7 +11,8 @@ const keysRequiringValue: ReadonlySet<string> = new Set([
   'metadata.log.dir',
 ])
 /**
- * An empty value of these keys never falls back to `./data`, which would hide the node's records.
+ * The data directory keys. An empty value falls back only to the container image's default, and is
+ * otherwise an error: with `./data` the node would start without its existing records.
  */
 const directoryKeys: ReadonlySet<string> = new Set(['log.dir', 'log.dirs'])
 

@@ -1,6 +1,9 @@
 import { Settings } from '@trimaran/metadata'
 
-/** The HTTP port reads `listener.name.http.ssl.*`, and falls back to `ssl.*`. */
+/**
+ * The listener name in the HTTP port's TLS settings. The port reads `listener.name.http.ssl.*`, and
+ * falls back to `ssl.*`.
+ */
 export const httpListenerName = 'HTTP'
 
 export const hasHttpTls = (properties: ReadonlyMap<string, string>): boolean =>

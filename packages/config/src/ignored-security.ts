@@ -27,7 +27,7 @@ interface Restriction {
   readonly prefixes: readonly string[]
 }
 
-/** Each row lists alternative keys for one restriction. */
+/** The node-wide keys that restrict access. The keys in one row are alternatives for each other. */
 const nodeRestrictions = [
   ['authorizer.class.name'],
   ['console.password'],
@@ -43,9 +43,12 @@ const isRestrictive = (key: string, value: string): boolean =>
   key === 'http.trust.loopback'
     ? /^false$/i.test(value)
     : !/^(?:auto|false|none|off|requested|)$/i.test(value)
+/** An unknown key within this edit distance of a restriction counts as a misspelling of it. */
 const typosMax = 2
 
-/** Throws BAD_CONFIG. */
+/**
+ * Returns warnings about ignored security settings. Throws BAD_CONFIG if one would grant access.
+ */
 export function checkIgnoredSecurity(
   given: Properties,
   environment: Environment,
@@ -76,7 +79,10 @@ export function checkIgnoredSecurity(
 
 const toListenerPrefix = (listener: string): string => `listener.name.${listener.toLowerCase()}.`
 
-/** As in Kafka, a SASL_SSL listener ignores the key without a prefix. */
+/**
+ * Returns the prefixes with which `ssl.client.auth` applies to a listener. As in Kafka, a SASL_SSL
+ * listener ignores the key without a prefix.
+ */
 const clientAuthPrefixes = (listener: string, protocol: SecurityProtocol): string[] =>
   usesSasl(protocol) ? [toListenerPrefix(listener)] : [toListenerPrefix(listener), '']
 
@@ -109,7 +115,10 @@ function missingRestrictions(
   return missing
 }
 
-/** Without a trust store, a listener accepts client certificates from any public CA. */
+/**
+ * Returns the trust store keys of listeners that request client certificates but have no trust
+ * store. Such a listener accepts certificates from any public CA.
+ */
 function missingTrustStores(
   given: Properties,
   environment: Environment,
@@ -141,7 +150,10 @@ function intendedKey(key: string, { name, prefixes }: Restriction): string | nul
   )
 }
 
-/** In a properties file, a rule on a line of its own is parsed as another key. */
+/**
+ * Throws if an unknown key looks like an ACL rule. That happens if `initial.acls` spans several
+ * lines of a properties file without `\`, so that each further line is parsed as its own key.
+ */
 function rejectStrayAcl(given: Properties, key: string, value: string): void {
   const line = `${key} ${value}`
   const resemblesRule = /\buser\b.*\s"?(?:topic|group|cluster|transactional|delegation)/i.test(line)
@@ -156,7 +168,10 @@ function rejectStrayAcl(given: Properties, key: string, value: string): void {
   )
 }
 
-/** With these settings, Kafka rejects client certificates that this node would accept. */
+/**
+ * Throws for certificate checks that Trimaran does not support: revocation checks and custom trust
+ * managers. Ignoring them would accept client certificates that Kafka rejects.
+ */
 function rejectCertificateChecks(
   given: Properties,
   environment: Environment,

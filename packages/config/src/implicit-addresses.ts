@@ -1,4 +1,7 @@
-/** Bind addresses of ports that the configuration does not list. They follow `listeners`. */
+/**
+ * Derives the bind addresses of the inter-node and HTTP ports from `listeners`, if the
+ * configuration does not set them.
+ */
 import { type HostPort, isWildcardHost } from '@trimaran/common'
 import { isLoopbackHost, type NamedAddress, optionalAddress } from './listeners.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
@@ -22,7 +25,8 @@ export function implicitNodeHosts(
 ): { readonly bind: Omit<BindAddress, 'port'>; readonly advertisedHost: string | null } {
   const { name, host } = resolveInterBrokerListener(topology) ?? { host: '' }
   if (isWildcardHost(host)) return { bind: { host: '' }, advertisedHost: null }
-  // Existing single nodes have this address in their metadata; another would be a relocation.
+  // A single node advertises its bind host, which existing nodes have stored in their metadata.
+  // With a different address, the node would treat its data as moved or restored from a copy.
   if (topology.isStandalone && topology.listeners.every(each => each.host === host))
     return { bind: { host }, advertisedHost: host }
   const advertisedHost = topology.advertised.find(each => each.name === name)?.host ?? host
@@ -33,7 +37,12 @@ export function implicitNodeHosts(
   return { bind: { host, extraHost }, advertisedHost }
 }
 
-/** Narrows the container's default HTTP address. Health checks and tools still get loopback. */
+/**
+ * Returns the bind address of the HTTP port. If `http.listener` is only the container image's
+ * default (all interfaces), the port binds no more widely than the node's other listeners, plus
+ * loopback for health checks and tools. The node also starts if a default port is in use
+ * (`isSpare`).
+ */
 export function resolveHttpAddress(
   given: ReadonlyMap<string, string>,
   isExplicit: boolean,

@@ -1,6 +1,6 @@
 /**
- * Reads `initial.acls`: rules such as `ALLOW User:alice READ,WRITE Topic:PREFIXED:orders-
- * 10.0.0.7`.
+ * Reads `initial.acls`, which has rules such as
+ * `ALLOW User:alice READ,WRITE Topic:PREFIXED:orders- 10.0.0.7`.
  */
 import { type Acl, aclProblem, canMatchHost } from '@trimaran/metadata'
 import {
@@ -39,7 +39,10 @@ const canMatchOperation = ({ resourceType, operation }: Acl): boolean =>
   isOperationOf(resourceType, operation) ||
   (resourceType === resourceTypes.cluster && operation === aclOperations.delete)
 
-/** A rule still has its intended effect if one of its operations applies to the resource type. */
+/**
+ * Warns about operations that the resource type does not have. Throws only for a DENY rule in which
+ * no operation applies, because it would deny nothing.
+ */
 function operationNotices(rule: string, acls: readonly Acl[]): ConfigNotice[] {
   const unused = acls.filter(acl => !canMatchOperation(acl))
   if (unused[0] === undefined) return []

@@ -19,8 +19,8 @@ const legacyKeys: ReadonlySet<string> = new Set([
 ])
 
 /**
- * Keys that name Java classes, which cannot be loaded. They are rejected because ignoring one would
- * silently skip its checks.
+ * Keys that name Java plugin classes, which cannot be loaded. They are rejected, because ignoring
+ * one would silently disable the policy or quota that the class enforces.
  */
 export const rejectedKeys: readonly string[] = [
   'create.topic.policy.class.name',
@@ -31,10 +31,14 @@ export const rejectedKeys: readonly string[] = [
 export const storeKeyPrefix = (given: ReadonlyMap<string, string>): string =>
   given.get('remote.log.storage.manager.impl.prefix')?.trim() || 'rsm.config.'
 
-/** The endpoint is not among these, because a URL can contain credentials. */
+/**
+ * The object store keys whose values may be displayed. The endpoint is excluded, because a URL can
+ * contain credentials.
+ */
 const storeLocationKey =
   /^rsm\.config\.(?:key\.prefix|storage\.(?:root|s3\.(?:bucket\.name|region)))$/
 
+/** `store` is a key of tiered storage's object store, and `client` a key for a client or plugin. */
 export type KeyKind = 'known' | 'store' | 'zookeeper' | 'client' | 'unknown'
 
 export function kindOfKey(key: string): KeyKind {

@@ -45,8 +45,8 @@ export interface LinkPlan {
   /** The links or a listener are secured, or there is an authorizer. */
   readonly isAnythingSecured: boolean
   /**
-   * `none`: neither a quorum nor ZooKeeper is configured. `unknown`: this node can run alone, but
-   * others may join.
+   * Whether the node has peers. `some`: the configuration implies other nodes. `unknown`: this node
+   * can run alone, but others may join. `none`: neither a quorum nor ZooKeeper is configured.
    */
   readonly peers: 'none' | 'unknown' | 'some'
   /** The controller hosts that Kafka would connect to. */
@@ -131,7 +131,10 @@ function parseSecretFallback(
   )
 }
 
-/** Returns the SASL mechanism, in upper case, with which Kafka's nodes authenticate there. */
+/**
+ * Returns the SASL mechanism, in upper case, with which Kafka nodes would authenticate to each
+ * other on this listener.
+ */
 export function resolveLinkMechanism(
   properties: ReadonlyMap<string, string>,
   { name, mechanismKey }: NodeListener,
@@ -141,7 +144,7 @@ export function resolveLinkMechanism(
   return splitList(mechanismSetting?.value.toUpperCase() ?? '')[0] ?? ''
 }
 
-/** Returns the JAAS configuration of that mechanism. */
+/** Returns the JAAS configuration of the listener's inter-node SASL mechanism. */
 export function findLinkJaasConfig(
   properties: ReadonlyMap<string, string>,
   listener: NodeListener,

@@ -48,7 +48,8 @@ export function resolveProtocols(
   }
   const isSecured = [...protocols.values()].some(protocol => protocol !== 'PLAINTEXT')
   const defaulted = unmapped.filter(name => isSecured || !controllers.includes(name))
-  // A secure entry whose name matches no listener may be a misspelling of the missing entry.
+  // An unmapped listener defaults to PLAINTEXT only if the map has no custom name with TLS or SASL,
+  // because that name may be a misspelling of the unmapped listener's.
   const hasSecureEntry = [...map].some(([name, text]) => text !== name && /SSL|SASL/.test(text))
   if (defaulted.length > 0 && (isSecured || hasSecureEntry)) {
     const [name] = defaulted

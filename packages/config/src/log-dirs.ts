@@ -3,7 +3,10 @@ import { basename, dirname, join, resolve, sep } from 'node:path'
 import { splitList } from './listeners.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
-/** Each directory needs threads, and a useful share of the node's memory and file descriptors. */
+/**
+ * The maximum number of log directories. Each needs threads, and a useful share of the node's
+ * memory and file descriptors.
+ */
 export const logDirCountMax = 32
 
 /** Resolves the symbolic links in the part of the path that can be read. */

@@ -12,7 +12,10 @@ import type { ConfigSources } from './server-config.ts'
 type Properties = ReadonlyMap<string, string>
 
 export interface MergedSources {
-  /** The properties with their config provider references. The other fields are resolved. */
+  /**
+   * The merged properties before config provider references are resolved. In all other fields they
+   * are resolved.
+   */
   readonly original: Properties
   readonly resolved: Properties
   /** For the object store's keys, which are resolved only if tiered storage is enabled. */
@@ -64,7 +67,8 @@ function resolveEnvironment(given: FromEnvironment, resolver: StaticResolver): F
     ...given,
     variables: resolver.variables(given.variables),
     formatArguments: resolver.credential('STORAGE_FORMAT_ARGS', given.formatArguments),
-    // The colon of a reference would be mistaken for the one before the port.
+    // Resolve references before removing the hosts, because the colon in `${provider:key}` would be
+    // mistaken for the one before the port.
     listeners:
       given.listeners &&
       withoutHosts(

@@ -91,8 +91,8 @@ function loopbackNotices(
 }
 
 /**
- * Without this check, the node would conflict with itself and exit with a confusing "address
- * already in use".
+ * Throws if a client listener has the inter-node port. Otherwise the node would bind the port
+ * twice, and exit with a confusing "address already in use".
  */
 function requireDistinctPort(
   given: ReadonlyMap<string, string>,

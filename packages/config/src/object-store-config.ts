@@ -39,7 +39,10 @@ export interface S3StoreConfig {
 
 export type ObjectStoreConfig = DirectoryStoreConfig | S3StoreConfig
 
-/** These are never among a node's properties, so no config listing can reveal a credential. */
+/**
+ * The definitions of the object store keys. They are kept out of the node's properties, so that no
+ * config listing can reveal a credential.
+ */
 export const objectStoreConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
   `
 rsm.config.key.prefix | string | null | R |  | Prefix of all object keys, such as production/.
@@ -61,10 +64,16 @@ rsm.config.storage.s3.storage.class | string | null | R |  | Storage class of ne
 )
 
 const enableKey = 'remote.log.storage.system.enable'
-/** A node's minimum of 192 MiB, plus the S3 client's thread and the buffers of transfers. */
+/**
+ * The minimum memory with tiered storage: 192 MiB for the node, plus the S3 client's thread and the
+ * transfer buffers.
+ */
 const memoryMibMin = 384
 
-/** Ignoring one of these would upload unencrypted data, or use the wrong identity. */
+/**
+ * Matches unsupported keys about encryption or credentials. Ignoring one would upload unencrypted
+ * data, or use the wrong identity.
+ */
 const securityKey = /encrypt(?!ion\.key)|\bsse\b|\bkms\b|credential|\brole\b/
 /** The default credential chain includes the equivalents of these Java classes. */
 const standardProvider =

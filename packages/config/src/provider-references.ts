@@ -10,7 +10,10 @@ type Properties = ReadonlyMap<string, string>
 
 const isSecret = (key: string): boolean => settingDef(key)?.sensitive === true
 
-/** A literal reference in these keys would name a principal, an audience or a rule. */
+/**
+ * Keys that control access. An unresolved reference in them is an error, because its literal text
+ * would be used as a principal, a token audience or an ACL rule.
+ */
 const accessKey = /^(?:initial\.acls|super\.users|node\.link\.principals)$|oauthbearer\.expected\./
 /** An empty value in these keys turns off a protection. */
 const protectionKeys = [

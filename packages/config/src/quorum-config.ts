@@ -49,7 +49,8 @@ export function resolveQuorum(
   if (first === undefined) return { voters: null, joins: [] }
   const roles = given.get('process.roles') ?? ''
   const isController = roles === '' || roles.includes('controller')
-  // The formatted list is only for bootstrapping: the quorum may since have grown or moved.
+  // The --initial-controllers stored by `kafka-storage format` apply only until the node has joined
+  // a quorum, because the voters may have changed since.
   const formatted =
     isController && !hasJoinedQuorum(given)
       ? initialControllers(readFormatArguments(given), 'kafka-storage format --initial-controllers')
@@ -80,8 +81,8 @@ function initialControllers(
 }
 
 /**
- * A server with this node's own port is this node, unless the configuration gives this node another
- * host name.
+ * Returns true if a bootstrap server is this node itself: it has this node's inter-node port, and
+ * the configuration does not give this node a different host name.
  */
 function isSelfAddress(server: HostPort, given: ReadonlyMap<string, string>): boolean {
   const selfAddress = readSelfAddress(given)

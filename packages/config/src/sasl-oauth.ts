@@ -97,8 +97,8 @@ export function parseBearerConfig(settings: MechanismSettings): BearerConfig {
 }
 
 /**
- * An attacker who replaces the keys in transit can authenticate as any user, so an HTTP URL must be
- * on Kafka 4's allowlist.
+ * Validates the JWKS URL. An attacker who replaces the keys in transit can authenticate as any
+ * user, so a plain HTTP URL must be listed in the system property with which Kafka 4 allows URLs.
  */
 function checkUrl(
   url: { readonly key: string; readonly value: string },

@@ -160,7 +160,8 @@ type UserPassword = readonly [name: string, password: string]
 type BitnamiUsers = Readonly<Record<'clients' | 'broker' | 'controller', readonly UserPassword[]>>
 
 /**
- * Bitnami's image has a well-known default password. Here a user without a password is rejected.
+ * Reads the users from the variables of Bitnami's image. A user without a password is an error,
+ * whereas that image would assign a well-known default password.
  */
 function bitnamiUsers(environment: Environment): BitnamiUsers {
   const userPasswords = (

@@ -57,7 +57,10 @@ const builtInHandlers: readonly string[] = [
   `${kafkaSecurity}.scram.internals.ScramServerCallbackHandler`,
   ...Object.values(bearerHandlers).flat(),
 ]
-/** Clients re-authenticate several seconds before the session expires (kafkajs: 10 s). */
+/**
+ * A `connections.max.reauth.ms` below this causes a warning, because clients re-authenticate
+ * several seconds before the SASL session expires (kafkajs: 10 s).
+ */
 const shortSessionMs = 60_000
 
 /**
@@ -94,7 +97,10 @@ export function resolveSaslListeners(
   return configs
 }
 
-/** A broker that no client can use must not lead partitions. `undefined` means no SASL. */
+/**
+ * Throws if every client listener uses SASL and has no usable mechanism, because such a broker must
+ * not lead partitions. An `undefined` entry is a listener without SASL.
+ */
 function requireUsableListener(configs: readonly (SaslListenerConfig | undefined)[]): void {
   const reason = configs[0]?.disabled[0]?.reason
   if (reason !== undefined && configs.every(each => each?.mechanisms.length === 0))

@@ -4,7 +4,7 @@ import { hasPlaceholder } from '@trimaran/security/config-providers'
 import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 
-/** Attempts to guess these secrets are not rate limited, so they must be long. */
+/** The minimum length of a secret. It must be long, because guesses are not rate limited. */
 const lengthMin = 16
 
 const fileKeys = { 'http.token': 'http.token.file', 'node.link.secret': 'node.link.secret.file' }

@@ -111,9 +111,12 @@ export interface ConfigSources {
   readonly constrainedBytes?: number
 }
 
-/** Kafka's default, /tmp/kafka-logs, is cleared at boot on many systems. */
+/**
+ * The default of `log.dirs`. It differs from Kafka's /tmp/kafka-logs, which many systems clear at
+ * boot.
+ */
 const defaultDataDirectory = 'data'
-/** With a smaller budget, waiting long-poll requests could exhaust it. */
+/** The minimum of `queued.max.request.bytes`. Waiting long polls could exhaust a smaller budget. */
 const queuedBytesMin = 1024 * 1024
 
 /**

@@ -39,6 +39,8 @@ export function checkTlsKeys(
   { securityProtocols: kafkaProtocols, isSecured }: ListenerProtocols,
 ): readonly ConfigNotice[] {
   const securityProtocols = new Map(kafkaProtocols)
+  // The HTTP and registry ports count as SASL_SSL listeners, because they too ignore
+  // `ssl.client.auth` without a listener prefix.
   if (hasHttpTls(given)) securityProtocols.set(httpListenerName, 'SASL_SSL')
   if (hasRegistryTls(given)) securityProtocols.set(registryListenerName, 'SASL_SSL')
   const protocols = [...securityProtocols.values()]

@@ -35,7 +35,8 @@ export interface DiscoveryConfig {
   /** The setting that implies a multi-broker cluster; null if there is none. */
   readonly multiBrokerHint: string | null
   /**
-   * Only the node id implies other brokers, so the broker with id 1 may believe that it is alone.
+   * True if only this node's id (above 1) suggests other brokers. A broker with id 1 and the same
+   * configuration has no such hint, and may have started as a single-node cluster.
    */
   readonly mayHaveStandalonePeer: boolean
   /** A suggested `controller.quorum.voters` setting that would replace ZooKeeper. */
@@ -70,13 +71,13 @@ const replicationKeys = [
 /** Kafka generates broker ids above this value, so such an id does not imply other brokers. */
 const reservedBrokerIdMax = 1000
 /**
- * The suggested inter-node port. Published compose files use 9092 to 9094 for clients, also with
- * the prefix 1, 2 or 3.
+ * The inter-node port in the suggested `controller.quorum.voters`. It avoids the client ports of
+ * published compose files: 9092 to 9094, and those ports plus 10000, 20000 or 30000.
  */
 const proposedPort = 9193
 const voterCountMin = 3
 const defaultZookeeperPort = 2181
-/** Kafka's default for both timeouts. */
+/** Kafka's default for the ZooKeeper connection and session timeouts. */
 const defaultTimeoutMs = 18_000
 const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
 

@@ -19,8 +19,8 @@ const guaranteedInFlight = 5
  */
 const pipelinedMax = 16
 /**
- * A client's requests wait while it has more unread response bytes than this. One response per API
- * may exceed it.
+ * A client's requests wait while it has more unread response bytes than this. The responses that
+ * are already being built, at most one per API, may exceed the limit.
  */
 const unreadBytesMax = 1024 * 1024
 /**
@@ -50,13 +50,13 @@ const unreadStallMs = 10_000
 const unfinishedStallMs = 5_000
 const progressBytes = 64 * 1024
 /**
- * The connection that is privileged to finish its frame (see `ByteBudget`) loses the privilege if
- * it sends nothing for this long.
+ * When request memory is short, `ByteBudget` lets one privileged connection keep reading to finish
+ * its frame. The connection loses that privilege if it sends nothing for this long.
  */
 const privilegedIdleMs = 50
 /**
- * Produce responses are always small, and Produce is the only request that clients pipeline for
- * speed.
+ * Only Produce may have several requests in flight on a connection: its responses are always small,
+ * and it is the only request that clients pipeline for speed.
  */
 const produceKey = apis.produce.key
 /**
@@ -135,14 +135,17 @@ export class Admission {
   #unwrittenBytes = 0
   /** Response bytes that were written to the socket but not yet read by the client. */
   #unreadBytes = 0
+  /** When the client was last seen reading responses, or last had none left to read. */
   #readMs: number
   /** When the current wait for more of the frame started; null while the socket is paused. */
   #receivingSinceMs: number | null = null
   /** Time without progress that accumulated before the socket was last paused. */
   #stalledMs = 0
+  /** Bytes received since the client last counted as making progress (see `progressBytes`). */
   #sentBytes = 0
   #privilegeTimer: NodeJS.Timeout | null = null
   #isClosed = false
+  /** True once `FirstFetches` no longer delays this connection's first fetch. */
   #mayFetch = false
   /**
    * Since when the client has continuously been at its in-flight limit with more requests waiting;

@@ -1,8 +1,12 @@
-/** Partial frames of stalled clients may use this fraction of the limit. */
+/**
+ * The privilege passes from a stalled client to the next only while partial frames use less than
+ * this fraction of the limit.
+ */
 const stalledFramesShare = 7 / 8
 /**
- * Complete frames up to this fraction of the limit may be long polls, which are not released soon.
- * Partial frames therefore do not wait for their release.
+ * While complete frames use less than this fraction of the limit, they may all be long polls, which
+ * hold their memory for a long time. A client is then allowed to finish its partial frame even
+ * though the budget is full.
  */
 const longPollShare = 1 / 8
 /**
@@ -16,9 +20,9 @@ const preallocationShare = 1 / 8
  * being handled. Above the limit, connections stop reading until bytes are released, and then
  * resume in FIFO order.
  *
- * Partial frames never release memory, so they could deadlock and may use only half of the limit.
- * Beyond that, one connection at a time is privileged to finish its frame, as long as complete
- * frames do not fill the rest.
+ * A partial frame releases no memory until it is complete, so a budget filled with partial frames
+ * would deadlock. They may therefore use only half of the limit. Beyond that, one connection at a
+ * time is privileged to finish its frame, as long as complete frames do not fill the rest.
  */
 export class ByteBudget {
   readonly #limitBytes: number

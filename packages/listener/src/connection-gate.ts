@@ -14,7 +14,10 @@ export const noRules: ConnectionRules = {
   burstSeconds: 1,
 }
 
-/** Extra connections on the reserved listener; enough for a few admin tools. */
+/**
+ * How many connections the inter-broker listener may have beyond `max.connections`; enough for a
+ * few admin tools.
+ */
 export const reservedCount = 16
 /**
  * Maximum connections waiting on a rate limit, equal to the listen backlog. Further ones are

@@ -2,7 +2,10 @@ import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { waitingMax } from './connection-gate.ts'
 
-/** About the duration of one slice of a snapshot load. */
+/**
+ * How often to check whether the load has finished. A snapshot is loaded in slices of about this
+ * duration.
+ */
 const pollIntervalMs = 20
 
 /**

@@ -10,7 +10,8 @@ import type { KeySource } from '@trimaran/config/sasl-oauth'
 
 const documentBytesMax = 1024 * 1024
 /**
- * Short enough that an authentication waiting for the keys still finishes within its 10 s timeout.
+ * The timeout for loading the key set. It is short enough that an authentication that waits for the
+ * keys still finishes within its own 10 s timeout.
  */
 const readTimeoutMs = 5_000
 /**
@@ -154,7 +155,10 @@ export class Jwks {
   }
 }
 
-/** Providers may list the operations of the key pair. WebCrypto rejects `sign` on a public key. */
+/**
+ * A JSON.parse reviver that keeps only `verify` in `key_ops`. Providers may list the operations of
+ * the whole key pair, and WebCrypto rejects `sign` on a public key.
+ */
 const verifyOnly = (name: string, value: unknown): unknown =>
   name === 'key_ops' && Array.isArray(value) ? value.filter(each => each === 'verify') : value
 

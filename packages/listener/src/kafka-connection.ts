@@ -45,11 +45,13 @@ const framesPerIteration = 64
  */
 const readAheadBytes = 64 * 1024
 /**
- * TCP does not reveal whether a client that has sent FIN is still reading. It may be gone, with a
- * 24-day long poll still open.
+ * How long a half-closed connection may stay open without progress. TCP does not reveal whether a
+ * client that has sent FIN is still reading. Without a timeout, a dead client could keep a long
+ * poll open for up to 24 days.
  */
 const defaultHalfClosedMaxMs = 10_000
 const sizeFieldBytes = 4
+/** How long a closing connection waits for the client to close its side; see `#end`. */
 const lingerMs = 1_000
 
 /**
@@ -81,6 +83,7 @@ export interface ListenerContext {
 
 /** An entry in the response queue, which is in request order. */
 interface ResponseSlot extends RequestInFlight {
+  /** Undefined while the request is being handled, and null if it has no response. */
   response: readonly Uint8Array[] | null | undefined
   responseBytes: number
   closeReason: string | null
@@ -317,7 +320,8 @@ export class KafkaConnection {
 
   /**
    * The request stays in flight while its regions are sent, so it keeps its memory reservation and
-   * later responses wait. A response that is itself waiting is read into memory instead.
+   * later responses wait. If earlier responses are still pending, the regions are read into memory
+   * instead of being sent with `sendfile`.
    */
   #sendRegions(slot: ResponseSlot, response: readonly ResponsePart[]): void {
     if (this.context.closed) return this.#onResponse(slot, null)

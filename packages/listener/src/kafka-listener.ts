@@ -55,10 +55,16 @@ export interface KafkaListenerOptions {
   failed(error: unknown): void
 }
 
+/** How often connections are checked for timeouts. */
 const sweepIntervalMs = 1_000
 
+/** A port with `isSpare` is only a default, and is skipped if it is in use. */
 const isRequired = ({ isSpare }: NamedAddress): boolean => isSpare !== true
 
+/**
+ * The socket server for Kafka clients. It owns the ports and connections of all of a node's
+ * listeners, and the memory budgets that they share.
+ */
 export class KafkaListener {
   readonly #options: KafkaListenerOptions
   readonly #listener: ListenerContext

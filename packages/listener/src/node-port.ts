@@ -4,12 +4,13 @@ import type { BindAddress } from '@trimaran/runtime/addresses'
 import { TcpPorts } from './tcp-ports.ts'
 
 /**
- * The first bytes of HTTP/2, and so of gRPC. As the size of a Kafka request they would be 1.25 GiB.
+ * The first bytes of HTTP/2, and so of gRPC. No Kafka request starts with them, because as a size
+ * prefix they would mean 1.25 GiB.
  */
 const http2Preface = 'PRI '
 /**
- * The first bytes of a secured link (see handshake.ts in the transport package). As a request size
- * they would be 1.3 GiB.
+ * The first bytes of a secured inter-node link (see handshake.ts in the transport package). As the
+ * size prefix of a Kafka request they would mean 1.3 GiB.
  */
 export const securedPreface = 'TRMN'
 /**

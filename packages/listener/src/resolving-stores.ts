@@ -15,6 +15,7 @@ function tryResolve(staticConfig: Properties, dynamic: Properties): Properties |
   }
 }
 
+/** Wraps `tls.check`, which validates a dynamic config, to resolve its references first. */
 export const resolvingCheck =
   (tls: TlsListeners, staticConfig: Properties): TlsListeners['check'] =>
   (dynamic, listenerNames) => {
@@ -24,6 +25,7 @@ export const resolvingCheck =
       : tls.check(resolved, listenerNames)
   }
 
+/** Wraps `stores.follow`, which applies a dynamic config, to resolve its references first. */
 export const resolvingFollower = (
   stores: DynamicConfigTarget,
   staticConfig: Properties,

@@ -25,7 +25,9 @@ const batchShare = 1 / 4
 export class ResponseBudget {
   readonly #limitBytes: number
   readonly #recordBytesMax: number
+  /** Fetches that wait for memory for their records. */
   readonly #fetches = new Set<Reservation>()
+  /** Connections whose next request, other than a fetch, waits for memory. */
   readonly #others = new Map<object, () => void>()
   #heldBytes = 0
   #isAdmitting = false

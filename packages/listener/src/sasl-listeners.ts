@@ -27,8 +27,8 @@ import { RateLimitedLogger } from './rate-limited-logger.ts'
  */
 const defaultAuthTimeoutMs = 10_000
 /**
- * Enough for sixteen frames at the default size limit, or for thousands of ordinary
- * authentications.
+ * The minimum memory budget for unauthenticated connections. Enough for sixteen frames at the
+ * default size limit, or for thousands of ordinary authentications.
  */
 const poolBytesMin = 8 * 1024 * 1024
 

@@ -5,7 +5,10 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 export interface SocketReceiver {
   /** The receiver owns the chunk. */
   onChunk(chunk: Buffer): void
-  /** The bytes are in the read target, or in a buffer that the next read of any socket reuses. */
+  /**
+   * The bytes are valid only during the call, unless they are in the buffer from `readTarget`.
+   * Otherwise they are in a shared buffer, which the next read of any socket overwrites.
+   */
   onBorrowed(bytes: Buffer): void
   /** Returns where the next read should go, if anywhere. It must not be freed before that read. */
   readTarget(): Buffer | null
@@ -58,9 +61,9 @@ function enableDirectReads(socket: Socket, receiver: SocketReceiver): void {
     }
     return !socket.isPaused()
   }
-  // Node may read again without having updated that pointer: TLS delivers records during a write or
-  // after `destroy`, and a worker thread can be terminated during the callback. Both therefore use
-  // only the shared buffer, which is never freed.
+  // Node may read again before it has switched to a new read target: TLS delivers records during a
+  // write or after `destroy`, and a worker thread can be terminated during the callback. TLS
+  // sockets and worker threads therefore use only the shared buffer, which is never freed.
   if (isMainThread && !('encrypted' in socket)) {
     internals[nextBuffer] = (): Buffer => {
       const target = receiver.readTarget() ?? shared

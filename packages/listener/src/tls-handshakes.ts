@@ -9,8 +9,8 @@ import { addressPairOf, createTlsServer } from './tls-server.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
 
 /**
- * The first byte of a TLS connection. At the start of a Kafka request it would mean a size of 352
- * MiB.
+ * The first byte of a TLS connection. No Kafka request starts with it, because its size prefix
+ * would then mean at least 352 MiB.
  */
 const handshakeRecord = 0x16
 /** OpenSSL's errors for first bytes that are not TLS. It sends no alert for them. */
@@ -113,7 +113,8 @@ export class TlsHandshakes {
     socket.on('error', () => {}).on('close', closed)
     // Node sizes a connection's TLS input buffer by its first read. After a peek, that is the size
     // of the ClientHello instead of 64 KiB, and bulk input takes four times as many system calls.
-    // The fallback has to peek, because it cannot attribute every handshake error.
+    // Without the private `_parent` property, not every handshake error can be matched to its
+    // connection, so the first byte must be peeked to detect plaintext clients.
     if (this.#usesParent && socket.readableLength === 0) {
       start()
       return
@@ -172,8 +173,9 @@ export class TlsHandshakes {
   }
 
   /**
-   * Node has no public API to get the underlying socket of a TLS socket. The fallback cannot match
-   * a socket that is already destroyed, so some failed handshakes are not logged.
+   * Node has no public API to get the underlying socket of a TLS socket. If the private `_parent`
+   * property may not be used, sockets are matched by their addresses. That fails for a socket that
+   * is already destroyed, so some failed handshakes are not logged.
    */
   #handshakeOf(socket: TLSSocket): Handshake | undefined {
     const underlying = this.#usesParent

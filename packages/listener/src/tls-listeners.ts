@@ -205,7 +205,8 @@ export class TlsListeners {
     previous: TlsMaterial | null = null,
   ): Promise<TlsMaterial> {
     const settings = this.#resolveTlsSettings(listenerName, dynamic)
-    // The JVM option is usually meant for outgoing connections, so it is read only if needed.
+    // -Djavax.net.ssl.trustStore is usually meant for outgoing connections, so that store is read
+    // only if the listener requests client certificates.
     const trust = parseClientAuth(settings) === 'none' ? undefined : this.#options.jvmTrustStore
     const current = this.#states.get(listenerName)?.handshakes.material.certificate
     const material = await loadTls(withJvmTrustStore(settings, trust), 'server', {

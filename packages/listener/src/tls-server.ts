@@ -11,8 +11,8 @@ export const addressPairOf = (socket: Socket): string =>
  * a bare TLSSocket, it reports the result of client certificate verification.
  */
 export function createTlsServer(options: TlsOptions): Server {
-  // The fallback is stricter: it trusts only chains that end in a root certificate of the trust
-  // store.
+  // Without the private API the server is stricter: it trusts only chains that end in a root
+  // certificate of the trust store.
   if (!canUsePrivateApi('tls-context')) return createServer(options)
   // Node's server does not pass `allowPartialTrustChain` to its context, and has no public API for
   // supplying a context.

@@ -12,7 +12,10 @@ import {
 import type { BearerConfig, SignedTokens, UnsignedTokens } from '@trimaran/config/sasl-oauth'
 import { Jwks } from './jwks.ts'
 
-/** Excludes `none`, and HS256, with which anyone could sign using the public key. */
+/**
+ * The accepted signature algorithms. `none` is excluded, and so is HS256, with which anyone could
+ * sign a token using the public key.
+ */
 const algorithms = ['RS', 'PS', 'ES'].flatMap(family => [256, 384, 512].map(bits => family + bits))
 
 /** The message is logged, so it must not quote the token. */
@@ -85,8 +88,8 @@ async function signedClaims(
     ...(audiences.length > 0 && { audience: [...audiences] }),
     ...(issuer !== null && { issuer }),
   })
-  // As in Kafka. Otherwise any token from the provider would be accepted, even one issued for
-  // another application.
+  // As in Kafka, a token with an audience is rejected if no audience is configured. Otherwise any
+  // token from the provider would be accepted, even one issued for another application.
   if (audiences.length === 0 && payload.aud !== undefined)
     throw new InvalidTokenError(
       'the token has an audience; add it to sasl.oauthbearer.expected.audience',
@@ -95,7 +98,8 @@ async function signedClaims(
 }
 
 /**
- * Several keys match if the provider lists one twice, reuses a `kid`, or the token has no `kid`.
+ * Verifies the token, trying each matching key. Several keys match if the provider lists one twice,
+ * reuses a `kid`, or the token has no `kid`.
  */
 async function verifyWithKeySet(
   token: string,

@@ -46,10 +46,16 @@ let hasSpareMemory = false
 
 /** A scavenge runs after this many bytes of dead buffers, long before V8 would start a full GC. */
 let deadBytesMax = Infinity
-/** Null unless this is a dedicated node process. Other processes leave collection to V8. */
+/**
+ * The bytes of dead buffers since the last scavenge. Null unless this is a dedicated node process,
+ * because other processes leave collection to V8.
+ */
 let deadBytes: number | null = null
 
-/** Counts buffers that a library has released and that only a garbage collection can free. */
+/**
+ * Counts dead buffers, which are no longer used but which only a garbage collection can free, and
+ * triggers a scavenge (minor GC) when enough have accumulated.
+ */
 export function countDeadBuffers(sizeBytes: number): void {
   if (deadBytes === null) return
   deadBytes += sizeBytes
@@ -100,8 +106,8 @@ const idleChecksMin = 4
  */
 const busyChecksMin = 5
 /**
- * A warm node waits about five minutes before collecting, because the next load would run at half
- * speed afterwards.
+ * Idle checks before a warm node collects: about five minutes. The collection deoptimizes code, so
+ * the next load would run at half speed at first.
  */
 const idleChecksWhenWarmMin = 120
 /**
@@ -110,10 +116,14 @@ const idleChecksWhenWarmMin = 120
  */
 const idleCpuShare = 0.03
 /**
- * Minimum heap growth since the last collection. An idle node takes several minutes to reach it.
+ * An idle collection runs only if the heap has grown this much since the last one. An idle node
+ * takes several minutes to reach it.
  */
 const grownBytesMin = 6 * 1024 * 1024
-/** A heap up to this size gets several collections in a row, which take 2 ms per MB in use. */
+/**
+ * A heap up to this size gets V8's `last-resort` collection: several full GCs in a row, which take
+ * 2 ms per MB in use.
+ */
 const thoroughBytesMax = 32 * 1024 * 1024
 /**
  * A heap up to this size is collected once, and V8 releases pages gradually. Larger heaps are left
@@ -176,8 +186,8 @@ function raiseMallocTrimThreshold(): void {
 }
 
 /**
- * V8 shrinks an idle heap after eight seconds, which also deoptimizes code. Only the V8 of Node 24
- * has this flag.
+ * Enables or disables V8's shrinking of a heap that has been idle for eight seconds, which also
+ * deoptimizes code. Only the V8 of Node 24 has this flag.
  */
 function setMemoryReducer(isAllowed: boolean): void {
   if (!process.versions.node.startsWith('24.')) return

@@ -27,9 +27,9 @@ interface CacheEntry {
 }
 
 /**
- * Caches the addresses of peer host names. Nothing waits for DNS: a dial uses the cached addresses
- * and starts a lookup for the next dial. A failed lookup keeps the cached addresses, so the cluster
- * survives a DNS outage.
+ * Caches the addresses of peer host names. Nothing waits for DNS: a connection attempt uses the
+ * cached addresses and starts a lookup for the next attempt. A failed lookup keeps the cached
+ * addresses, so the cluster survives a DNS outage.
  */
 export class HostNames {
   readonly #clock: Clock

@@ -26,7 +26,7 @@ export interface LoggerOptions {
   readonly format?: 'json' | 'text'
   /** File descriptor; standard output by default. */
   readonly descriptor?: number
-  /** The file is rotated if the descriptor is this one. */
+  /** If `descriptor` refers to the file at this path, the file is rotated when it grows large. */
   readonly path?: string | undefined
 }
 

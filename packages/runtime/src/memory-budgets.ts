@@ -1,8 +1,8 @@
 /**
  * All buffer budgets of a node, derived from the process's memory limit. The write-behind queue and
- * the inter-node links need no budget of their own: a leader queues only what its requests hold, a
- * follower queues `unwrittenBytes` per leader, and a response to a follower holds less than 1 MiB
- * in addition to its first batch.
+ * the inter-node links need no budget of their own: a leader queues only records that
+ * `requestBytes` already counts, a follower queues `unwrittenBytes` per leader, and a response to a
+ * follower holds less than 1 MiB in addition to its first batch.
  */
 import { Settings } from '@trimaran/metadata'
 
@@ -14,19 +14,27 @@ export const memoryLimitKey = 'memory.limit.bytes'
  */
 const ranges = {
   /**
-   * Two of the largest frames, or 5,000 of 50 KiB. Kafka's `queued.max.request.bytes` has no
-   * default limit.
+   * Requests being received or handled: two of the maximum size, or 5,000 of 50 KiB. In Kafka,
+   * `queued.max.request.bytes` is unlimited by default.
    */
   requestBytes: { most: 256 * MiB, least: 4 * MiB },
-  /** Sixty maximum-size fetch responses, plus an eighth for other responses. */
+  /**
+   * Responses that clients have not read yet: sixty fetch responses of the maximum size, plus an
+   * eighth for other responses.
+   */
   responseBytes: { most: 275 * MiB, least: 4 * MiB },
+  /** The cache of the most recently appended batches of all logs. */
   tailBytes: { most: 64 * MiB, least: 2 * MiB },
-  /** Applies once to sealed segments and once to active ones. A full 1 GiB segment needs 2 MiB. */
+  /**
+   * Segment indexes in memory. Closed and active segments each have a budget of this size. The
+   * index of a full 1 GiB segment needs 2 MiB.
+   */
   indexBytes: { most: 64 * MiB, least: 4 * MiB },
   /** Records from one leader that a follower has not yet written to disk. */
   unwrittenBytes: { most: 16 * MiB, least: MiB },
+  /** The log cleaner's dedupe buffer. */
   compactionKeyBytes: { most: 128 * MiB, least: 2 * MiB },
-  /** Bytes of dead buffers that trigger a scavenge. */
+  /** Bytes of unused buffers after which the node triggers a minor GC to free them. */
   deadBytes: { most: 8 * MiB, least: 2 * MiB },
 } as const
 
@@ -38,8 +46,8 @@ const baseBytes = 128 * MiB
  */
 const fullBudgetLimitBytes = 2048 * MiB
 /**
- * A thread takes 20 MiB, or about 100 MiB while recompressing the largest batch. Half of the memory
- * is reserved for the budgets.
+ * The spare memory required per worker thread. A thread takes 20 MiB, or about 100 MiB while
+ * recompressing the largest batch, and half of the memory is reserved for the budgets above.
  */
 const spareBytesPerThread = 256 * MiB
 export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {

@@ -18,7 +18,7 @@ interface Lookup {
 export interface ProviderClass {
   /** The parameter that restricts what the provider may read. */
   readonly allowlistParam: string
-  /** Throws an error that does not contain the value. */
+  /** Returns the referenced value. Error messages never contain the value. */
   read(lookup: Lookup): string
 }
 
@@ -63,7 +63,10 @@ export const providerClasses: ReadonlyMap<string, ProviderClass> = new Map([
   ['io.strimzi.kafka.EnvVarConfigProvider', env],
 ])
 
-/** Reads are synchronous. This is also the size limit of a Kubernetes Secret. */
+/**
+ * The maximum file size, because files are read synchronously. A Kubernetes Secret has the same
+ * limit.
+ */
 const fileBytesMax = 1024 * 1024
 
 function readAllowedFile(path: string, allowlist = ''): string {

@@ -8,17 +8,26 @@ import { badSetting } from './settings.ts'
 
 const listKey = 'config.providers'
 const referencePattern = /\$\{([^{}:]*):(?:([^}:]*):)?([^}]*)\}/g
-/** An empty value would disable these credentials. An empty key store password is valid. */
+/**
+ * Keys of credentials that must not resolve to an empty value, which would disable them. Key store
+ * passwords are not included, because an empty one is valid.
+ */
 const credentialKey =
   /(?:jaas\.config|(?:sasl|console)\.password|secret(?:\.key)?|token|credentials)$/
 
 export const isProviderKey = (key: string): boolean => `${key}.`.startsWith(`${listKey}.`)
 
-/** Requires a plausible provider name, so that random passwords rarely match. */
+/**
+ * Matches `${provider:…}` only with a plausible provider name, so that random passwords rarely
+ * match.
+ */
 const plausibleReference = /\$\{\s*[\w.-]+\s*:[^}]*\}/g
 export const hasReference = (text: string): boolean => text.search(plausibleReference) !== -1
 
-/** A common provider name, a secret's name, a path or an environment variable. */
+/**
+ * Text that is typical of a real reference: a common provider name, a word such as `secret`, a path
+ * or an environment variable.
+ */
 const typicalReference = [/env|file|dir|vault|secret|pass|token|:\//i, /[A-Z]+_[A-Z]+/]
 
 /**
@@ -70,7 +79,10 @@ export class ConfigProviders {
     )
   }
 
-  /** Throws BAD_CONFIG where Kafka would use the text of the reference as the value. */
+  /**
+   * Returns `text` with its references resolved. Throws BAD_CONFIG if a declared provider cannot
+   * resolve one, whereas Kafka would use the literal text of the reference as the value.
+   */
   resolve(key: string, text: string, options: ResolveOptions): string {
     const { isStrict, hasNames = false, isRemote = false } = options
     const isIntended = hasNames || this.#isConfigured || hasPlaceholder(text)
@@ -140,7 +152,8 @@ export function redactResolved(
   for (const [key, reference] of original) {
     const value = resolved.get(key) ?? ''
     if (value === '' || !hasReference(reference) || !message.includes(key)) continue
-    // These errors never quote the value. Replacing an ordinary word would reveal a weak password.
+    // Errors about credentials never quote the value, so there is nothing to redact. If a weak
+    // password matched an ordinary word of the message, replacing that word would reveal it.
     if (credentialKey.test(key) || key.endsWith('password')) continue
     const escaped = value.replaceAll(/[$()*+.?[\\\]^{|}]/g, '\\$&')
     redacted = redacted.replaceAll(

@@ -8,7 +8,10 @@ export interface DerElement {
 }
 
 const versionTag = 0xa0
-/** The serial number, the algorithm, the issuer and the validity come first. */
+/**
+ * The index of the subject in a certificate without a version field. It follows the serial number,
+ * the signature algorithm, the issuer and the validity.
+ */
 const subjectIndex = 4
 
 /** Returns the subject of a DER certificate. Throws a RangeError if the input is malformed. */

@@ -21,12 +21,16 @@ const oids = {
   trustedUsage: '2.16.840.1.113894.746875.1.1',
 }
 const digests = ['md5', 'sha1', 'sha256', 'sha384', 'sha512'] as const
-/** Java's limit. It keeps a corrupt count from hanging startup. */
+/**
+ * The maximum iteration count of a key derivation, as in Java. It keeps a corrupt count from
+ * hanging startup.
+ */
 const iterationsMax = 5_000_000
 /** The purpose byte that selects a MAC key in the key derivation of RFC 7292. */
 const macKeyId = 3
 
-// Forge's PBKDF2 is thirty times slower, and wrong for non-ASCII passwords.
+// Replace Forge's PBKDF2 with Node's. Forge's is thirty times slower, and wrong for non-ASCII
+// passwords.
 Object.assign(forge.pkcs5, {
   pbkdf2: (
     ...[password, salt, count, length, digest]: [
@@ -60,6 +64,7 @@ function childrenOf({ value }: Asn1): readonly Asn1[] {
   return value
 }
 
+/** Returns the descendant of an ASN.1 node at a path of child indexes. */
 function at(node: Asn1, ...[index, ...rest]: readonly number[]): Asn1 {
   if (index === undefined) return node
   const child = childrenOf(node)[index]

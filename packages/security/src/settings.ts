@@ -27,7 +27,10 @@ export function createSettingsLookup(
   }
 }
 
-/** Treats an empty value as unset, because compose files often contain `${NAME:-}`. */
+/**
+ * Returns the setting, or undefined if it is missing or blank. A blank value counts as unset,
+ * because compose files often contain `${NAME:-}`.
+ */
 export const filled = (setting: Setting | undefined): Setting | undefined =>
   setting?.value.trim() === '' ? undefined : setting
 

@@ -5,7 +5,7 @@ import { printable } from '@trimaran/common/printable'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { badSetting, type Setting } from './settings.ts'
 
-/** For comparison, a bundle of all public CAs is about 250 kB. */
+/** The maximum size of a key store or trust store. A bundle of all public CAs is about 250 kB. */
 const storeBytesMax = 8 * 1024 * 1024
 
 const advice: Readonly<Record<string, string>> = {
@@ -13,7 +13,10 @@ const advice: Readonly<Record<string, string>> = {
   EACCES: 'is not readable by the user of this process; change its owner or permissions',
 }
 
-/** A drive letter without a separator, or a control character such as the `\n` of `\node.pem`. */
+/**
+ * Matches a Windows path whose backslashes a properties file has read as escapes: a drive letter
+ * without a separator, or a control character such as the `\n` of `\node.pem`.
+ */
 const unescapedWindowsPath = /^[a-z]:[^\\/]|[\t\n\f\r]/i
 
 function describeReadError(path: string, code: string): string {

@@ -33,7 +33,10 @@ export interface TlsMaterial {
   readonly warnings: readonly string[]
 }
 
-/** The Kafka and Java defaults, which are the only values accepted for these keys. */
+/**
+ * Keys that name Java classes, each with its default. Any other value is rejected, because Java
+ * classes cannot be loaded.
+ */
 const builtInClasses: Readonly<Record<string, string | null>> = {
   'ssl.engine.factory.class': 'org.apache.kafka.common.security.ssl.DefaultSslEngineFactory',
   'ssl.provider': 'SunJSSE',

@@ -6,7 +6,8 @@ const versions = ['TLSv1.2', 'TLSv1.3'] as const
 type Version = (typeof versions)[number]
 type VersionsAndSuites = Pick<SecureContextOptions, 'minVersion' | 'maxVersion' | 'ciphers'>
 /**
- * Many config files still list these. Java also accepts the names without enabling the protocols.
+ * Protocol versions that are ignored with a warning, because many config files still list them.
+ * Java also accepts the names without enabling the protocols.
  */
 const obsoleteVersions: readonly string[] = ['SSLv2Hello', 'SSLv3', 'TLSv1', 'TLSv1.1']
 

@@ -11,10 +11,13 @@ import {
 
 export type StoreFault = 'failed' | 'hung' | 'flaky'
 
-/** Shorter than a real timeout, so that calls time out within one chaos round. */
+/**
+ * How long a call to a hung store takes to fail. It is shorter than the real timeout, so that calls
+ * time out while a chaos test still has the fault injected.
+ */
 const defaultTimeoutMs = 2000
 
-/** Injects faults into a node's calls to its object store. Stored objects are never damaged. */
+/** Injects faults into a node's calls to its object store. Stored objects are never corrupted. */
 export class FaultyObjectStore implements ObjectStore {
   readonly location: string
   fault: StoreFault | null = null
@@ -66,7 +69,8 @@ export class FaultyObjectStore implements ObjectStore {
     if (this.fault === 'failed') throw this.#error('unavailable', 'is unavailable')
     if (this.fault === 'hung') {
       await this.#delay(this.#timeoutMs)
-      // The caller has timed out by then, so nobody receives the outcome.
+      // The request still reaches the store after the caller has timed out, as a delayed request
+      // can. Nobody receives its result.
       void Promise.allSettled([this.#delay(this.#random.between(0, this.#timeoutMs)).then(send)])
       throw this.#error('timeout', 'timed out')
     }

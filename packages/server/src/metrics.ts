@@ -24,7 +24,7 @@ const msPerSecond = 1000
 const sampleIntervalMs = 100
 /**
  * Below this utilization, a node without clients has no requests to delay and is sampled only once
- * per tick.
+ * per second.
  */
 const busyShareMin = 0.05
 /** The interval at which Kafka updates the rates of its beans. */

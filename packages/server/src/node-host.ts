@@ -56,7 +56,10 @@ export interface NodeStorage {
   abandon(): Promise<void>
 }
 
-/** Fault injection wrappers around a node's ports. They are not used in production. */
+/**
+ * Fault injection wrappers around a node's clock, inter-node links and request handler. They are
+ * not used in production.
+ */
 export interface PortFaults {
   readonly clock: Clock
   links(links: PeerLinks): PeerLinks
@@ -83,7 +86,7 @@ export interface NodeHostOptions {
   /** Replaces the store that `config.objectStore` describes. */
   readonly objectStore?: ObjectStore | undefined
   readonly wrapObjectStore?: ((store: ObjectStore) => ObjectStore) | undefined
-  /** See NodeConfig. */
+  /** How long a new sole voter waits before it bootstraps a quorum; see `NodeConfig`. */
   readonly foundingDelayMs?: number
   /**
    * After a clean shutdown, the broker reclaims preferred leadership as soon as it is in sync. Test
@@ -103,6 +106,7 @@ export class NodeHost {
   readonly warningSources = new Set<{ warnings(): readonly string[] }>()
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
+  /** Keeps a node that runs on restored data from connecting to the original cluster. */
   readonly #copyGuard: OpenCopyGuard | null
   readonly #listener: KafkaListener
   readonly #storage: NodeStorage
@@ -194,8 +198,8 @@ export class NodeHost {
     } catch (error) {
       // Close whatever was opened: a port conflict must not leave the data directory locked.
       const [links, , storage] = await Promise.allSettled(opening)
-      // Only after all have settled: a listener that is closed while opening never reports its
-      // result.
+      // Destroy the listener only now. If it were closed while still opening, its `listen` promise
+      // would never settle.
       listener.destroy()
       if (links.status === 'fulfilled') links.value.close()
       if (storage.status === 'fulfilled') await storage.value.abandon()
@@ -291,7 +295,7 @@ export class NodeHost {
     if (this.#node !== null) this.#links.suggest(peers)
   }
 
-  /** Returns true if there is a link to the node. Otherwise it dials the node. */
+  /** Returns true if there is a link to the node. Otherwise it starts connecting. */
   reach(nodeId: number): boolean {
     return this.#links.reach(nodeId)
   }
@@ -412,7 +416,8 @@ export class NodeHost {
       clock: faults?.clock ?? clock,
       logEvent,
       reach: nodeId => this.reach(nodeId),
-      // A node that crashed may crash again, and each leader crash stalls its clients.
+      // Reclaim leadership only after a clean shutdown. A node that crashed may crash again, and
+      // each leader crash stalls its clients.
       reclaimsLeadership: reclaimsLeadership && isBalanced && node.hadStoppedCleanly,
     })
   }

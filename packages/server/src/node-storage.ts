@@ -48,7 +48,8 @@ export interface DiskStorageOptions {
 export async function openDiskStorage(options: DiskStorageOptions): Promise<StorageOnDisk> {
   const dataDirectory = resolve(options.dataDirectory)
   const metadataDirectory = resolve(options.metadataDirectory)
-  // Earlier releases created their store next to Kafka's files, and those nodes must still start.
+  // Skip the check if a Trimaran metadata log exists: earlier releases could create one next to
+  // Kafka's files, and those nodes must still start.
   if (!existsSync(join(metadataDirectory, 'level'))) rejectKafkaDataDirectory(metadataDirectory)
   mkdirSync(dataDirectory, { recursive: true })
   const locks: (() => Promise<void>)[] = []
@@ -141,7 +142,10 @@ async function lockDirectory(directory: string): Promise<() => Promise<void>> {
   return () => lock.close()
 }
 
-/** Kafka's tools accept only absolute paths. Nothing is written to this one. */
+/**
+ * The log directory that an in-memory node reports, because Kafka's tools accept only absolute
+ * paths. Nothing is written there.
+ */
 export const memoryLogDirectory = '/memory/data'
 
 /** The storage of an in-memory node. Like a disk, it survives a kill and restart. */

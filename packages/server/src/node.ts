@@ -66,8 +66,8 @@ import { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 export type { ClusterNodeOptions } from './node/node-options.ts'
 
 /**
- * Container runtimes send SIGKILL ten seconds after SIGTERM. Half of that time is left for closing
- * the logs.
+ * How long shutdown waits for a leadership transfer. Container runtimes send SIGKILL ten seconds
+ * after SIGTERM, and the other half of that time is for closing the logs.
  */
 const leadershipTransferTimeoutMs = 5_000
 
@@ -199,7 +199,10 @@ export class ClusterNode {
     return this.#channel
   }
 
-  /** False until the broker first starts serving clients. */
+  /**
+   * True once the broker has been registered and unfenced, and so has started serving clients. It
+   * stays true if the broker is fenced later.
+   */
   get hasBeenAdmitted(): boolean {
     return this.#startGate.isOpen
   }
@@ -255,7 +258,8 @@ export class ClusterNode {
         failStop.guard(() => this.raft.messageMoved(nodeId, direction)),
       lookingUp: nodeId => failStop.guard(() => this.raft.lookingUp(nodeId)),
       isMember: nodeId => this.#addresses.isMember(nodeId),
-      // Any peer may be a broker in the new image, and brokers get no plaintext fallback.
+      // Brokers may not fall back to plaintext links. While a snapshot loads, any peer may turn out
+      // to be a broker.
       isBroker: nodeId => this.raft.isLoadingSnapshot || this.#addresses.isBroker(nodeId),
     })
     failStop.guard(() => this.raft.start())

@@ -86,7 +86,10 @@ const shutdownDeadlineMs = 30_000
  * shut down gracefully. A long log recovery is abandoned.
  */
 const openingGraceMs = 5_000
-/** Quorum members redial a missing voter at least every 200 ms. This allows two attempts. */
+/**
+ * How long a new sole voter waits before it bootstraps a quorum, in case it belongs to an existing
+ * one. That quorum's members reconnect at least every 200 ms, so this allows two attempts.
+ */
 const bootstrapDelayMs = 500
 
 /**
@@ -179,14 +182,20 @@ function storedDiscovery(config: ServerConfig): StoredDiscoveryState | null {
   }
 }
 
-/** Pool threads mostly wait for the disk, and cost little memory. */
+/**
+ * The size of libuv's thread pool. Its threads mostly wait for the disk, and cost little memory.
+ */
 const threadPoolSize = 16
-/** The most calls that one of several disks has in flight (write-behind/descriptors.ts). */
+/**
+ * Extra pool threads for each additional log directory. This is the most I/O calls that one
+ * directory has in flight (write-behind/descriptors.ts), so a hung disk cannot block the others.
+ */
 const threadsPerLogDir = 32
 
 /**
- * Node reads the size when the pool is first used. With the default of four threads, small writes
- * would queue behind other clients' large writes and behind every fsync.
+ * Enlarges libuv's thread pool. Call it early, because Node reads the size when the pool is first
+ * used. With the default of four threads, small writes would queue behind other clients' large
+ * writes and behind every fsync.
  */
 function widenThreadPool(logDirCount: number): void {
   const size = Number((process.env['UV_THREADPOOL_SIZE'] ??= String(threadPoolSize)))
@@ -262,7 +271,8 @@ async function open(
   })
   const ports = { random, logEvent, host: () => host }
   const { config, clusterId } = await claimIdentity(initialConfig, stored, space, ports)
-  // A newly generated cluster ID cannot be shared with other nodes.
+  // No other node can have a newly generated cluster ID, so such a node need not wait for an
+  // existing quorum before it bootstraps.
   const isAlone = initialConfig.clusterId === null && stored?.isNew !== false
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
     const hostContext = { config, clusterId, random, logEvent, space, faults, isAlone }
@@ -275,7 +285,8 @@ async function open(
     return [host, started]
   }
   const [{ endpoints, boundPorts }, first] = await start()
-  // Until the flush, Node keeps a copy of the compiled code, and a killed node leaves no cache.
+  // Write the compile cache now instead of at exit. That frees its copy in memory, and leaves a
+  // cache even if the node is killed.
   module.flushCompileCache?.()
   if (config.tunesV8 && canUsePrivateApi('v8-flags')) tuneV8(random, config.memory)
   logEvent('info', 'node started', {

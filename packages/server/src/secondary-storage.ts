@@ -88,7 +88,11 @@ export async function openSecondaryLogDirs(options: Options): Promise<SecondaryL
   return opened
 }
 
-/** Creates the file before the first secondary directory, so that its absence shows a loss. */
+/**
+ * Reads the placement file, which records the log directory of each replica. Returns null if it is
+ * missing. The file is created before the first secondary directory is added, so that if it is
+ * missing later, it is known to have been lost.
+ */
 function loadPlacements(
   { primaryPath, primary, createDisk }: Options,
   found: readonly unknown[],

@@ -17,8 +17,9 @@ interface Directories {
 
 /**
  * Frees the disk space that startup needs. The partition logs and the metadata log each have their
- * own ballast: they may be on different volumes, and on a shared volume records must not use the
- * last bytes that votes need.
+ * own ballast (a file that reserves space and is shrunk when the disk is full): they may be on
+ * different volumes, and on a shared volume records must not use the last bytes that Raft votes
+ * need.
  */
 export class StartupSpace {
   readonly logBallast: Ballast
@@ -76,8 +77,8 @@ export class StartupSpace {
   }
 
   /**
-   * Removes the folders of deleted partitions, which startup would remove anyway. Returns true if
-   * there were any.
+   * Removes the directories of deleted partitions, which startup would remove anyway. Returns true
+   * if there were any.
    */
   async #removeDeleted(): Promise<boolean> {
     const { isRetiredForDeletion } = await import('@trimaran/log/formats')

@@ -21,7 +21,8 @@ export interface MissingLogDir {
 }
 
 /**
- * Returns null unless this is the first of a node's several directories.
+ * Reads the placement file, which records the log directory of each replica. Returns null unless
+ * this is the first of a node's several directories.
  * @throws ClusterError CORRUPT
  */
 export function readPlacementFile(directory: string): PlacementFile | null {

@@ -24,7 +24,7 @@ export interface NodeStrays {
   readonly strays: readonly StrayStatus[]
 }
 
-/** The summary lists at most this many folders. */
+/** The summary lists at most this many quarantined logs. */
 const foldersMax = 5
 
 export const offsetsText = (stray: Pick<StrayStatus, 'firstOffset' | 'endOffset'>): string | null =>
@@ -33,8 +33,8 @@ export const offsetsText = (stray: Pick<StrayStatus, 'firstOffset' | 'endOffset'
     : `${stray.firstOffset} to ${stray.endOffset - 1}`
 
 /**
- * Returns a heading and one line for each of the first folders that hold committed records, or
- * nothing if there are none.
+ * Returns a heading and one line for each of the first quarantined logs that hold committed
+ * records, or nothing if there are none.
  */
 export function lossLines(nodes: readonly NodeStrays[]): string[] {
   const losses = nodes
@@ -57,8 +57,8 @@ export function lossLines(nodes: readonly NodeStrays[]): string[] {
 }
 
 /**
- * Returns one line about the folders that hold no lost records and never expire, or nothing if
- * there are none.
+ * Returns one line about the quarantined logs that hold no lost records and never expire, or
+ * nothing if there are none.
  */
 export function otherStrayLines(nodes: readonly NodeStrays[]): string[] {
   const others = nodes.flatMap(({ id, strays }) =>

@@ -12,10 +12,15 @@ export class ZeroCopyFetch implements ZeroCopyPort {
   readonly verifyIntervalMs: number
   readonly #logEvent: LogEvent
   readonly #threadCountMax: number
-  /** Null until the first large fetch. */
+  /**
+   * Whether `sendfile` can be used. Null until the first large fetch loads the zero-copy package.
+   */
   #isAvailable: boolean | Promise<boolean> | null
   #sender: ResponseSender | null = null
-  /** One thread per log directory, because a read from a hung disk blocks its thread. */
+  /**
+   * The threads that verify checksums before a range is sent. There is one per log directory,
+   * because a read from a hung disk blocks its thread.
+   */
   readonly #verifiers = new Map<string, RangeVerifier>()
   #createVerifier: (() => RangeVerifier) | null = null
   #calls: SystemCalls | null = null

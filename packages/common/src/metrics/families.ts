@@ -4,11 +4,12 @@ import type { Meter, RecentValues } from './rates.ts'
 export type MetricKind = 'counter' | 'gauge' | 'histogram'
 export type MetricLabels = Readonly<Record<string, string>>
 
+/** Identifies a metric by the name of the equivalent JMX MBean (bean) in Kafka. */
 export interface MetricName {
   /** The bean's domain, such as `kafka.server`, `kafka.network` or `kafka.controller`. */
   readonly domain: string
   readonly type: string
-  /** The bean's `name`. That of a counter ends in `PerSec`. */
+  /** The bean's `name`. A counter's name ends in `PerSec`. */
   readonly name: string
   /** Describes the metric and its unit. A family uses the text of its first series. */
   readonly help: string
@@ -29,6 +30,7 @@ export class Counter {
   }
 }
 
+/** A Prometheus metric family: all series of one metric, keyed by their formatted labels. */
 export interface Family {
   readonly name: MetricName
   readonly kind: MetricKind
@@ -37,8 +39,9 @@ export interface Family {
 export interface Series {
   readonly labels: MetricLabels
   readonly metric: Counter | Histogram | (() => number)
-  /** Null until the first sample after the counter became nonzero. */
+  /** The rates of a counter. Null until the first sample after the counter became nonzero. */
   meter: Meter | null
+  /** The recent distribution of a histogram. Null until the first sample that finds a value. */
   recent: RecentValues | null
 }
 

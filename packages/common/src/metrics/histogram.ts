@@ -42,6 +42,7 @@ export class Histogram {
     this.counts[bucket] = (this.counts[bucket] as number) + 1
   }
 
+  /** Returns the inclusive upper bound of the bucket with this index. */
   endOf(bucket: number): number {
     return this.bounds.smallest * 2 ** bucket
   }

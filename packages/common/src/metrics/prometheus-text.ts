@@ -4,8 +4,9 @@ import type { Histogram } from './histogram.ts'
 import { aliasNames, prometheusName } from './published-names.ts'
 
 /**
- * A family with up to this many series is repeated under its aliases. For larger families that
- * would slow down scrapes, so aliases get only the all-topics series.
+ * Each metric is also exported under the alias names that common Kafka dashboards use. If it has
+ * more series than this, repeating them all would slow down scrapes, so the aliases get only the
+ * series without labels (the total over all topics).
  */
 const aliasedSeriesMax = 1_000
 
@@ -61,6 +62,7 @@ function pushAliases(
   canonicalName: string,
   samples: readonly string[],
 ): void {
+  // A sample without labels starts with the space before its value.
   const aliasedSamples =
     samples.length > aliasedSeriesMax ? samples.filter(text => text.startsWith(' ')) : samples
   if (aliasedSamples.length === 0) return

@@ -1,12 +1,14 @@
 import type { MetricKind, MetricName } from './families.ts'
 
 /**
- * Kafka exposes JMX beans, not Prometheus names. Each exporter's rules derive different names, and
- * each published dashboard depends on one rule set. `prometheusName` follows the JMX exporter's
- * example and Strimzi. This returns the aliases: `…persec` for Confluent and Grafana Cloud,
- * `…persec_total` for exporters since version 1, and `…persec_count` and `…_value` for Bitnami's
- * charts. Kafka implements percentages as meters, and rule sets differ in which attribute they
- * export.
+ * Returns the additional Prometheus names under which a metric is exported. Kafka exposes JMX
+ * beans, not Prometheus names. Each exporter's rules derive different names from them, and each
+ * published dashboard depends on one rule set.
+ *
+ * `prometheusName` follows the JMX exporter's example and Strimzi. The aliases are `…persec` for
+ * Confluent and Grafana Cloud, `…persec_total` for the JMX exporter since version 1, and
+ * `…persec_count` and `…_value` for Bitnami's charts. Percentages get two aliases, because Kafka
+ * implements them as meters, and rule sets differ in which attribute of the meter they export.
  */
 export function aliasNames(name: MetricName, kind: MetricKind): readonly string[] {
   const { domain, type } = name
@@ -27,7 +29,10 @@ export function aliasNames(name: MetricName, kind: MetricKind): readonly string[
   return type === 'KafkaController' ? [`${joinName(domain, type, name.name)}_value`] : []
 }
 
-/** Types whose beans without further keys get a `total_` in Bitnami's names. */
+/**
+ * For these bean types, Bitnami's exporter rules insert `total_` before the name of a bean that has
+ * no keys other than `type` and `name`.
+ */
 const bitnamiTotalTypes = new Set(['ReplicaManager', 'KafkaServer'])
 
 export function prometheusName({ domain, type, name }: MetricName, kind: MetricKind): string {

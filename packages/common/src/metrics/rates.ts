@@ -54,8 +54,8 @@ export class Meter {
 const decayPerSecond = 0.015
 
 /**
- * The recent values of a histogram. They decay only when new values arrive, because otherwise they
- * remain the best estimate.
+ * An exponentially decaying copy of a histogram, from which recent quantiles are estimated. Old
+ * values decay only when new ones arrive, so an idle histogram keeps its last quantiles.
  */
 export class RecentValues {
   readonly #histogram: Histogram

@@ -79,8 +79,8 @@ export class MetricsRegistry {
   }
 
   /**
-   * Updates the rates and recent values. The node calls this every few seconds, so that counting
-   * itself stays cheap.
+   * Updates the rates of all counters and the recent quantiles of all histograms. The node calls
+   * this every few seconds, so that counting itself stays cheap.
    */
   sample(nowMs: number): void {
     const sinceMs = this.#sampledAtMs ?? nowMs

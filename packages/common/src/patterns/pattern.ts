@@ -31,7 +31,10 @@ interface State {
   /** Null for an epsilon state, which leads to all its successors without consuming input. */
   readonly condition: Extract<Expression, { kind: 'character' }> | Assertion | null
   readonly successors: State[]
-  /** The last round in which the automaton was in this state. */
+  /**
+   * The `#round` in which this state was last reached. Each epsilon closure is one round, so this
+   * serves as its visited mark.
+   */
   round: number
 }
 

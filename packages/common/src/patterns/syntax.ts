@@ -7,18 +7,19 @@
 export type Dialect = 're2' | 'ecmascript'
 
 /**
- * Enough for an alternation of a few hundred topic names. Parsing that takes a few milliseconds.
+ * The maximum pattern length: enough for an alternation of a few hundred topic names, which takes a
+ * few milliseconds to parse.
  */
 const patternLengthMax = 10_000
 /** Limits recursion in the parser and in code that walks its result. */
 const depthMax = 500
-/** Each distinct character class takes tens of microseconds to compile. */
+/** The maximum number of distinct character classes. Each takes tens of microseconds to compile. */
 const classesMax = 500
-/** RE2 has the same limit. */
+/** The maximum count in a repetition such as `{n}`. RE2 has the same limit. */
 const repeatCountMax = 1000
 /**
- * A class such as `\pL` has hundreds of ranges, and JavaScript takes up to a millisecond to compile
- * it.
+ * The maximum number of Unicode classes. A class such as `\pL` has hundreds of ranges, and
+ * JavaScript takes up to a millisecond to compile it.
  */
 const unicodeClassesMax = 8
 

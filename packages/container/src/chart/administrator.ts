@@ -26,10 +26,14 @@ import type { RunCommand } from '../image/command-line.ts'
 import type { Plan } from './plan.ts'
 
 /**
- * Provisioning volumes and pulling images can be slow. Helm's own timeout usually expires first.
+ * How long a hook waits for the cluster to become available. Provisioning volumes and pulling
+ * images can be slow. Helm's own timeout usually expires first.
  */
 const availabilityTimeoutMs = 15 * 60_000
-/** A new password propagates to every broker well within this time. */
+/**
+ * How long authentication failures are retried. A new password reaches every broker well within
+ * this time.
+ */
 const authenticationTimeoutMs = 20_000
 const backoffMs = 500
 
@@ -75,6 +79,7 @@ export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
   }
 }
 
+/** Returns whether the cluster accepts these credentials. */
 export const isAccepted = (plan: Plan, credentials: Login): Promise<boolean> =>
   withAdminClient(plan, credentials, client => client.metadata([])).then(
     () => true,

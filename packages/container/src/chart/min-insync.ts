@@ -43,8 +43,8 @@ export async function reconcileMinInsync(client: ClusterClient, wanted: number):
 
 /**
  * Describes the topics that would reject writes with the new value, or returns null if there are
- * none. The replication factor caps the value, so topics with at most `stored` replicas are
- * unaffected.
+ * none. The effective minimum is capped at a topic's replication factor, so topics with at most
+ * `stored` replicas are unaffected.
  */
 async function availabilityRisk(
   client: ClusterClient,

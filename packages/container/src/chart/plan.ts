@@ -34,7 +34,7 @@ export interface ReleaseParameters {
   readonly controllers: number
   readonly replicas: number
   readonly volumeBytes: number
-  /** The pods restart if this changes. */
+  /** A checksum of the values whose change restarts the pods. */
   readonly podsChecksum: string
 }
 
@@ -46,12 +46,18 @@ export interface Plan extends ReleaseParameters {
   readonly name: string
   readonly namespace: string
   readonly bootstrapServer: string
-  /** 0 if `extraEnv` takes the value from a reference; absent in the chart of 0.3.0. */
+  /**
+   * The configured `min.insync.replicas`. It is 0 if the chart cannot know it, because `extraEnv`
+   * sets it with `valueFrom`. The chart of 0.3.0 omits it.
+   */
   readonly minInsyncReplicas?: number
   readonly scaleDown: 'drain' | 'refuse'
   readonly restartWhileUnready: boolean
   readonly tlsSecret: string
-  /** Null if the certificate is provided by the user or by cert-manager. */
+  /**
+   * The host names for the certificate that the chart issues. Null if the user or cert-manager
+   * provides the certificate.
+   */
   readonly ownCertificateHosts: readonly string[] | null
   readonly users: Readonly<Record<string, DesiredUser>>
   readonly topics: Readonly<Record<string, DesiredTopic>>

@@ -63,7 +63,8 @@ export async function prepare(
   const drainedFrom = before?.drainedFrom ?? null
   const state: State = {
     ...releaseParameters(plan),
-    // The provision hook updates these three after the upgrade has been applied.
+    // The provision hook updates `replicas`, `podsChecksum` and `volumeBytes` after the upgrade has
+    // been applied.
     replicas: Math.max(plan.replicas, before?.replicas ?? 0),
     podsChecksum: (before ?? plan).podsChecksum,
     volumeBytes: (before ?? plan).volumeBytes,

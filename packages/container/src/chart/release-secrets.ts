@@ -132,8 +132,8 @@ export class ReleaseSecrets {
   }
 
   /**
-   * A new cluster is bootstrapped with this password, and the hooks authenticate with it to set the
-   * next one.
+   * Records the admin password that the cluster accepts. A new cluster is bootstrapped with it, and
+   * when the password changes, the hooks authenticate with it to set the new one.
    */
   async setKnownPassword(password: string): Promise<void> {
     if ((await this.knownPassword()) === password) return

@@ -30,8 +30,9 @@ const ordinalOf = ({ name }: ListedObject): number => Number(/\d+$/.exec(name)?.
 
 /**
  * Returns the unready pods that would still be down when a rollout stops a ready pod. A StatefulSet
- * replaces pods from the highest ordinal down and ignores the readiness of lower ones. After a
- * failed upgrade the result is empty, so a rollback is allowed.
+ * replaces pods from the highest ordinal down and ignores the readiness of lower ones. A failed
+ * upgrade leaves only the highest-numbered pods unready, so the result is then empty and a rollback
+ * is allowed.
  */
 export const unreadyDuringRollout = (pods: readonly ListedObject[]): ListedObject[] =>
   pods.filter(

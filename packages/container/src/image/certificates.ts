@@ -4,7 +4,10 @@ import type { ConfigNotice } from '@trimaran/config/notices'
 
 type Variables = Record<string, string | undefined>
 
-/** Bitnami's image copies the first directory over the second. */
+/**
+ * The config directories of Bitnami's image, in order of precedence: that image copies the first
+ * over the second.
+ */
 const bitnamiDirectories = ['/bitnami/kafka/config', '/opt/bitnami/kafka/config']
 
 /**

@@ -68,8 +68,9 @@ function readFiles(variables: Record<string, string | undefined>): void {
 }
 
 /**
- * Apache's and Confluent's images take file names, which map to Kafka's keystore paths or to the
- * passwords in those files.
+ * Pairs of KAFKA_SSL_… variables. In Apache's and Confluent's images, the first names a file in the
+ * secrets directory. The second is set to that file's path (`…_LOCATION`) or content
+ * (`…_PASSWORD`).
  */
 const credentials = [
   ['KEYSTORE_FILENAME', 'KEYSTORE_LOCATION'],
@@ -89,8 +90,8 @@ function readCredentials(
     delete variables[name]
     if (file === '') continue
     const path = join(secretsDirectory, file)
-    // Those images use these variables only if a listener is named SSL, so compose files often set
-    // both forms.
+    // Apache's and Confluent's images read the file only if a listener is named SSL, so compose
+    // files often set both variables. If the file is missing, the direct setting applies.
     if (variables[`KAFKA_SSL_${to}`] && !existsSync(path)) continue
     variables[`KAFKA_SSL_${to}`] = to.endsWith('_LOCATION') ? path : readVariableFile(name, path)
   }

@@ -7,14 +7,14 @@ import type { StartedNode } from '@trimaran/server/run-node'
  * the node's address from this file.
  */
 const addressFile = '/run/trimaran/health'
-/** The default broker address of the image's `rpk` script. */
+/** The file from which the image's `rpk` script reads its default broker address. */
 const brokerFile = '/run/trimaran/broker'
 
 const reachableHost = ({ host }: HostPort): string => (isWildcardHost(host) ? '127.0.0.1' : host)
 
 /**
- * The second line holds the node's data directory if it serves a console, for use by
- * `trimaran console`.
+ * Writes the HTTP address for the image's health check. If the node serves a console, a second line
+ * holds its data directory, where `trimaran console` finds the console key.
  */
 export function writeHealthAddress(address: HostPort, dataDirectory = ''): void {
   writeAddressFile(addressFile, `${reachableHost(address)} ${address.port}\n${dataDirectory}`)

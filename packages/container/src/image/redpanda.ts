@@ -48,7 +48,10 @@ const kafkaKeys: ReadonlyMap<string, string> = new Map([
 
 const securityPattern =
   /sasl|scram|tls|ssl|auth|acl|user|password|oidc|kerberos|audit|fips|cert|nodelete|noproduce/i
-/** Ignoring these could bind a wider address, split a cluster, or hide security settings. */
+/**
+ * Redpanda options that have no translation and cannot be ignored: that could bind a wider address
+ * than intended, split a cluster, or drop security settings.
+ */
 const untranslatable = /^(?:--config$|redpanda$|(?:advertised_)?kafka_api|rpc_server|seed_servers)/
 const registryProperties = /^schema_registry(?:$|\.schema_registry_api)/
 const configFiles = ['etc/redpanda/redpanda.yaml', 'etc/redpanda/.bootstrap.yaml']
@@ -154,12 +157,16 @@ function translateRegistry(
   )
   if (urls.length > 0)
     return { overrides: { [key]: [...new Set(urls)].join(',') }, defaultRegistryPort: null }
-  // These properties are ignored, and the default could bind a wider address than they specify.
+  // Redpanda's `schema_registry` properties are not translated. If any is set, serve no default
+  // registry, because it could bind a wider address than they specify.
   const hasProperties = options.some(([name]) => registryProperties.test(name))
   return { overrides: {}, defaultRegistryPort: hasProperties ? null : registryPort }
 }
 
-/** Messages name options, never their values, which may be secrets. */
+/**
+ * Throws if an untranslated option, a Redpanda config file or Redpanda data cannot safely be
+ * ignored. The errors name options but never their values, which may be secrets.
+ */
 function rejectUnsafe(ignored: readonly Option[], environment: Variables, root: string): void {
   const enablesSecurity = ([name, value]: Option): boolean =>
     // A property's value can hold further properties.

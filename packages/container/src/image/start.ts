@@ -16,8 +16,8 @@ import type { TranslatedCommand } from './redpanda.ts'
 const jvmOption = '-loggc'
 const daemon = /^--?daemon$/
 /**
- * Falls back to another port if this one is in use, because a compose file written for Kafka may
- * assign it to another service.
+ * The image's default for `http.listener`. If the port is in use, the node falls back to a free
+ * one, because a compose file written for Kafka may assign it to another service.
  */
 const httpDefault = '0.0.0.0:8080'
 
@@ -147,6 +147,7 @@ export async function configure(
     config = await withDefaultRegistry(config, defaultRegistryPort, load)
   }
   const { httpListener } = config
+  // `isSpare` marks a default port, which the node replaces with a free one if it is in use.
   const isSpare =
     httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === httpDefault
   return {

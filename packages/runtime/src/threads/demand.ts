@@ -35,6 +35,7 @@ export class Demand {
     if (this.#busyMs >= offloadShare * windowMs) this.needsThread(nowMs)
   }
 
+  /** Requests at least one worker thread for the next `lingerMs`. */
   needsThread(nowMs: number): void {
     this.#offloadUntilMs = nowMs + lingerMs
   }

@@ -21,7 +21,8 @@ const defaultIdleMs = 30_000
 /** Backoff after a thread fails: the next one may fail too, and each start costs CPU time. */
 const restartBackoffMs = 10_000
 /**
- * With two messages per thread, the next one is already queued when a thread finishes the first.
+ * The maximum messages (batches of jobs) in flight per thread. With two, the next is already queued
+ * when the thread finishes the first.
  */
 const messagesPerThread = 2
 /**

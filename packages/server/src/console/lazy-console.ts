@@ -10,10 +10,11 @@ export interface ConsoleNode {
   readonly config: ServerConfig
   readonly consoleConfig: ConsoleConfig
   readonly host: NodeHost
+  /** The console access key, which signs login links; null if the console has none. */
   readonly key: string | null
   readonly startedBy: ConsoleSettings['startedBy']
   readonly logEvent: LogEvent
-  /** The default is 15 minutes. */
+  /** How long the console's worker may be idle before it is stopped. The default is 15 minutes. */
   readonly idleMs?: number | undefined
 }
 

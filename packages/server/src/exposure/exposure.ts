@@ -1,4 +1,7 @@
-/** What a configuration exposes. Binding, the startup log and `security check` all use this. */
+/**
+ * Determines which sockets a configuration opens and how each is protected. The node binds its
+ * sockets from the result and logs it at startup, and `trimaran security check` prints it.
+ */
 import { isWildcardHost, type LogEvent } from '@trimaran/common'
 import { isLoopbackHost } from '@trimaran/config/listeners'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -24,7 +27,7 @@ export interface Exposure {
   readonly findings: readonly Finding[]
 }
 
-/** Pure. The result contains no secrets. */
+/** Does no I/O. The result contains no secrets. */
 export function assessExposure(config: ServerConfig, links: LinkSecurity): Exposure {
   const findings: Finding[] = []
   const sockets = collectSockets(config).map(socket => {
@@ -68,7 +71,11 @@ function assess(
   }
 }
 
-/** Loopback traffic crosses no network, but local users and sidecar proxies can still connect. */
+/**
+ * Adjusts a finding for a socket that is bound to loopback only. Missing encryption is not
+ * reported, because the traffic crosses no network. Errors become warnings, because local users and
+ * sidecar proxies can still connect.
+ */
 function onLoopback(found: Finding): Finding[] {
   if (found.id === 'unencrypted') return []
   return [found.severity === 'error' ? { ...found, severity: 'warning' } : found]
@@ -84,8 +91,8 @@ export function logExposure({ isSecured, sockets, findings }: Exposure, logEvent
     const where = { listener: name, address: addresses.join(', '), ...(note && { note }) }
     for (const service of services) logEvent('info', 'listener exposure', { ...where, ...service })
   }
-  // A node without security settings is open intentionally, and the lines above already report
-  // that.
+  // A node without security settings is open intentionally, and its `listener exposure` log lines
+  // already report that.
   if (!isSecured) return
   for (const { severity, message, details } of findings)
     logEvent(severity === 'info' ? 'info' : 'warn', message, details)

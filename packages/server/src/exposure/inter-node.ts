@@ -53,6 +53,7 @@ function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Asse
   }
 }
 
+/** Reports authentication methods under which a client could be accepted as a node. */
 function clientsAsNodes(plan: LinkPlan, open: readonly LinkAuthMethod[]): Finding {
   const who = [...new Set(open.map(({ openTo }) => openTo))].join(', and ')
   const report = (severity: Finding['severity'], reason: string): Finding =>
@@ -69,7 +70,10 @@ function clientsAsNodes(plan: LinkPlan, open: readonly LinkAuthMethod[]): Findin
   return report('info', 'without an authorizer, these clients already have full access')
 }
 
-/** Reports where the links cannot separate the two listeners as Kafka does. */
+/**
+ * Warns if credentials for the inter-broker listener also give access to the controller. Kafka
+ * keeps the two listeners separate, whereas here one inter-node link carries the traffic of both.
+ */
 function sharedCredentials(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Finding[] {
   const [interBroker, controller] = methods.filter(({ secrets }) => secrets.length === 0)
   if (interBroker === undefined || controller === undefined) return []

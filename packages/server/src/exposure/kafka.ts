@@ -55,6 +55,7 @@ function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Fi
   return finding('warning', 'anonymous-with-acls', message, { hint })
 }
 
+/** Returns true if a trust store is configured for the listener. A blank value does not count. */
 function hasTrustStore({ properties }: ServerConfig, { name }: NodeSocket): boolean {
   const settings = createSettingsLookup(properties, name)
   const keys = ['ssl.truststore.location', 'ssl.truststore.certificates']

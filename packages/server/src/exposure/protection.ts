@@ -1,3 +1,4 @@
+/** How one service on a socket is secured. */
 export interface Protection {
   readonly encryption: 'tls' | 'optional' | 'none'
   /** `optional`: a peer without credentials is served too. `closed`: every peer is rejected. */
@@ -7,6 +8,7 @@ export interface Protection {
   readonly authorization: 'acls' | 'node-identity' | 'read-only' | 'none'
 }
 
+/** A security problem in a configuration, as `trimaran security check` reports it. */
 export interface Finding {
   /** Stable, so that scripts can filter by it. */
   readonly id: string

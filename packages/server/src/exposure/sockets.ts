@@ -42,7 +42,10 @@ export function collectSockets(config: ServerConfig): readonly NodeSocket[] {
   return sockets.map(each => (sharesPortWithIpv6(each) ? { ...each, isIpv4Only: true } : each))
 }
 
-/** Before ZooKeeper discovery has run, returns the listener that it will share with nodes. */
+/**
+ * Returns the client listener that will also accept inter-node connections once ZooKeeper discovery
+ * has run. Null if discovery has run already or is not used.
+ */
 const pendingSharedListener = ({ discovery, sharedListenerName }: ServerConfig): string | null =>
   sharedListenerName === null && discovery?.ensemble != null
     ? (discovery.sharedListener?.name ?? null)

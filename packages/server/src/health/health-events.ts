@@ -8,7 +8,10 @@ const relevantConfigs = /retention|min\.insync\.replicas|cleanup\.policy/
 
 export const isHealthEvent = ({ kind }: ClusterEvent): boolean => !irrelevantKinds.test(kind)
 
-/** No ACL applies to HTTP, so principals, client addresses and unrelated configs are removed. */
+/**
+ * Removes principals, client addresses and unrelated configs from an event. The events are served
+ * on `/status`, where no ACLs apply.
+ */
 function redactEvent(event: ClusterEvent): ClusterEvent {
   const facts: Record<string, unknown> = { ...event.facts, client: undefined }
   if (event.kind === 'node.started') facts['changedSettings'] = null

@@ -1,6 +1,7 @@
 /**
  * The health rules as Prometheus series. A scrape queries no peer: each node evaluates its copy of
- * the metadata, its own storage and its own journal. The cluster's state is the maximum of all.
+ * the metadata, its own storage and its own journal. To get the state of the cluster, take the
+ * maximum of each series over all nodes.
  */
 import { itemsText } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
@@ -23,7 +24,10 @@ import { isHealthEvent } from './health-events.ts'
 import { parseRecoveryTime } from './recovery-time.ts'
 import { collectReplicaProblems } from './replica-problems.ts'
 
-/** These two rules are about reaching a node, which Prometheus reports itself as `up`. */
+/**
+ * `cutOff` and `unanswered` report unreachable nodes. They are not exported, because the `up`
+ * metric of Prometheus already covers that.
+ */
 const exportedRules = ruleNames.filter(rule => rule !== 'cutOff' && rule !== 'unanswered')
 
 export function healthMetricsText(node: ClusterNode): string {

@@ -1,4 +1,7 @@
-/** The health collector for `NodeStatus`: local clusters, `explain()` and the simulator. */
+/**
+ * Builds the input of the health rules from the `NodeStatus` of each node. It is used for local
+ * clusters, by `explain()` and by the simulator.
+ */
 import { partitionKey, type NodeId } from '@trimaran/common'
 import {
   isLogDirFull,
@@ -77,7 +80,8 @@ function nodeSnapshot(
 
 function topicSnapshots(newest: NodeStatus, statuses: readonly NodeStatus[]): TopicSnapshot[] {
   // Each replica reports min.insync.replicas capped at its replication factor, and a node with
-  // stale metadata reports an outdated value.
+  // stale metadata reports an outdated value. So take the highest value per topic, from the node
+  // with the newest metadata.
   const minimums = new Map<string, number>()
   for (const { partitions } of statuses.toSorted((a, b) => a.metadataOffset - b.metadataOffset)) {
     const nodeMinimums = new Map<string, number>()

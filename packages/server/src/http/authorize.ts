@@ -70,7 +70,8 @@ export function authorizeRequest(
   if (['/healthz', '/livez', '/readyz', '/api/health'].includes(path)) return decision
   if (needsTls) {
     const text = 'this port requires TLS (http.ssl.enable); use https://'
-    // Only the page is redirected. A script that followed would keep sending secrets in plaintext.
+    // Only the console's start page is redirected to HTTPS. A script that followed redirects would
+    // keep sending secrets in plaintext.
     const url = path === '/' && isKnownHost ? URL.parse(`https://${headers.host ?? ''}`) : null
     if (url === null) return reject(400, text)
     return { ...decision, rejection: { status: 307, text, location: `${url.origin}/` } }

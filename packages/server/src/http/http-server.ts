@@ -26,12 +26,12 @@ import { listen } from './listen.ts'
 import { serveProfile } from './profile.ts'
 
 /**
- * An `import` of this module evaluates every export and so loads WebSocket support, which wastes 45
- * ms and 14 MB.
+ * `node:http` is not imported, because an `import` evaluates every export and so loads WebSocket
+ * support, which wastes 45 ms and 14 MB.
  */
 const { createServer } = process.getBuiltinModule('node:http')
 const requestTimeoutMs = 5_000
-/** Monitoring polls every few seconds, and a browser opens six connections. */
+/** The connection limit of the HTTP port. Monitoring needs few connections, and a browser six. */
 const connectionsMax = 256
 
 export interface HttpServer {
@@ -148,10 +148,11 @@ function route(
     const problem = node === null ? 'starting' : unhealthyReason(node, maySeeNames)
     const peers = maySeeNames ? (node?.unreachable ?? []).map(unreachableText) : []
     if (peers.length > 0) response.setHeader('trimaran-unreachable', asHeader(peers))
-    // Scripts compare the body with `ok`, and must not consider every node unhealthy because one is
-    // down.
+    // Unreachable peers appear in a healthy body only with ?verbose. Scripts compare the body with
+    // `ok`, and must not consider every node unhealthy because one is down.
     const isVerbose = problem !== null || /[?&]verbose\b/.test(request.url ?? '')
-    // The node still serves its other log directories, so it must keep receiving traffic.
+    // An offline log directory is reported but does not fail the check, because the node still
+    // serves its other directories and must keep receiving traffic.
     const logDirs = isVerbose && maySeeNames ? node?.statusSources().logDirs : null
     const lines = [problem ?? 'ok', ...(isVerbose ? peers : []), ...(logDirs?.warnings ?? [])]
     send(problem === null ? 200 : 503, textType, `${lines.join('\n')}\n`)
@@ -205,7 +206,7 @@ function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null
 const statusText = (node: ClusterNode, withEvents: boolean): string =>
   JSON.stringify({ ...node.status(), ...(withEvents && { events: healthEvents(node.journal) }) })
 
-/** If the health rules fail, the other series still matter. */
+/** Sends /metrics. If evaluating the health rules throws, all other series are still sent. */
 function sendMetrics(response: ServerResponse, node: ClusterNode): void {
   let text = metricsText(node)
   try {

@@ -1,6 +1,7 @@
 /**
- * The main thread's side of a worker's Kafka connections: direct to this node, and over the
- * inter-node links to the others.
+ * The console and the schema registry run in worker threads, and send Kafka requests over message
+ * channels instead of sockets. This is the main thread's side of those connections. It executes
+ * requests for this node directly, and relays the others over the inter-node links.
  */
 import type { HostPort, NodeId } from '@trimaran/common'
 import type { Endpoint } from '@trimaran/metadata'
@@ -22,7 +23,10 @@ interface DialContext {
   readonly host: NodeHost
   /** The listener to which requests are attributed; null if the node is not a broker. */
   readonly listenerName: string | null
-  /** Set for the schema registry's own connections; see `ClientRequest`. */
+  /**
+   * Set for the schema registry's own connections, which bypass the ACLs but may use only this
+   * topic.
+   */
   readonly registryTopic?: string
 }
 
@@ -46,7 +50,7 @@ const selectListener = (
       : undefined
 
 /**
- * Finds the target node in the metadata instead of dialing the address, because advertised
+ * Finds the target node in the metadata instead of connecting to the address, because advertised
  * addresses are often unreachable from inside a container.
  */
 function findTarget(

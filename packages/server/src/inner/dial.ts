@@ -1,4 +1,7 @@
-/** A worker thread's side of its Kafka connections. Each connection has its own channel. */
+/**
+ * The worker thread's side of the in-process Kafka connections of the console and the schema
+ * registry. Each connection is a message channel to the main thread (connections.ts).
+ */
 import { setPriority } from 'node:os'
 import { Duplex } from 'node:stream'
 import { MessageChannel, type MessagePort, parentPort } from 'node:worker_threads'
@@ -6,13 +9,18 @@ import { type HostPort, must } from '@trimaran/common'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { FrameReader } from '@trimaran/protocol'
 
-/** Without a principal, the connection can be used only to authenticate. */
+/**
+ * The client on whose behalf a connection sends requests. `ceiling` is an upper bound on its
+ * permissions, which applies in addition to the ACLs; null means no bound.
+ */
 export interface Caller extends Pick<Identity, 'address' | 'ceiling'> {
+  /** If null, the connection can be used only to authenticate. */
   readonly principal: string | null
+  /** True for the console's background polling, which may only describe resources. */
   readonly isObserver: boolean
 }
 
-/** Asks the main thread to call `serveConnection`. */
+/** Asks the main thread to open a connection to the node at `to`, and to serve it on `port`. */
 export interface DialMessage {
   readonly kind: 'dial'
   readonly to: HostPort

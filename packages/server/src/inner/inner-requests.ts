@@ -24,19 +24,26 @@ import { isWithinRegistryScope } from './registry-scope.ts'
 const relayedRecordBytesMax = 256 << 10
 const defaultRecordBytesMax = 1 << 20
 /**
- * A console serves up to 128 page requests concurrently, and several nodes' consoles may be in use.
+ * The limit on concurrent requests. One console serves up to 128 HTTP requests at a time, and the
+ * consoles of several nodes may be in use.
  */
 const requestsMax = 512
-/** Longer than any admin operation may take. It ends a long poll whose sender has disconnected. */
+/**
+ * The timeout of a request. It is longer than any admin operation may take, and ends a long poll
+ * whose sender has disconnected.
+ */
 const innerRequestTimeoutMs = 40_000
 /**
- * An unresponsive peer holds each request until the timeout. Relayed requests must not exhaust the
- * per-peer limits (4,096 requests, and bytes) that the node's own RPCs share.
+ * Limits on the pending requests that are relayed to one peer. An unresponsive peer holds each
+ * request until the timeout. Relayed requests must not exhaust the per-peer limits (4,096 requests,
+ * and bytes) that the node's own RPCs share.
  */
 const relayedMax = 256
 const relayedBytesMax = 16 << 20
 
+/** The only operations allowed for the console's background polling (the observer). */
 const observerPermissions: PermissionCeiling = new Set(['describe', 'describeConfigs'])
+/** The only operations allowed for the schema registry's own connections. */
 const registryPermissions: PermissionCeiling = new Set([
   'describe topic',
   'describeConfigs topic',
@@ -46,6 +53,7 @@ const registryPermissions: PermissionCeiling = new Set([
   'describe group',
 ])
 
+/** Returns the upper bound on the request's permissions, or undefined if only the ACLs apply. */
 function ceilingOf(request: ClientRequest): PermissionCeiling | undefined {
   if (request.isObserver) return observerPermissions
   if (request.registryTopic !== null) return registryPermissions
@@ -53,8 +61,8 @@ function ceilingOf(request: ClientRequest): PermissionCeiling | undefined {
 }
 
 /**
- * A delegation token's HMAC is a password that no node stores, so even a principal asserted by a
- * node must not obtain one.
+ * The delegation token APIs, which are rejected here. A token's HMAC is a password, and must not be
+ * issued to a principal that another node merely asserts.
  */
 const tokenKeys: ReadonlySet<number> = new Set(
   [
@@ -71,7 +79,10 @@ export class InnerRequests {
   readonly #image: () => Image
   readonly #open = new Set<ClosableContext>()
   readonly #relayed = new Map<NodeId, { count: number; sizeBytes: number }>()
-  /** Counts downwards, because the listener numbers its connections from 1 upwards. */
+  /**
+   * The last connection id. These ids are negative, so that they never collide with those of socket
+   * connections, which count up from 1.
+   */
   #lastId = 0
 
   constructor(config: ServerConfig, listener: KafkaListener, image: () => Image) {

@@ -3,10 +3,14 @@ import type { Clock, DiskFacts, DiskState, EventId, NodeId, EmitEvent } from '@t
 /** Emits events as a disk fills up and is freed. Each event names the previous one as its cause. */
 export class DiskEvents {
   readonly #options: { readonly nodeId: NodeId; readonly clock: Clock; readonly emit: EmitEvent }
-  /** The last event since the disk had ample free space. */
+  /** The latest `disk.low` or `disk.full` event; null while the disk has ample free space. */
   #cause: EventId | null = null
-  /** The next `disk.low` is emitted below this multiple of the reserve: 4, then 2, then never. */
+  /**
+   * The next `disk.low` is emitted when free space falls below this multiple of the reserve
+   * (`disk.reserve.bytes`): first 4, then 2, then 0 for never.
+   */
   #nextThreshold = lowThresholdInReserves
+  /** The earlier measurement from which the time until the disk is full is extrapolated. */
   #last: { readonly atMs: number; readonly usableBytes: number } | null = null
   #isLow = false
 
@@ -38,7 +42,8 @@ export class DiskEvents {
     if (totalBytes === null || usableBytes === null || !reserveBytes) return
     const { nodeId, clock, emit } = this.#options
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
-    // A small volume that is half full deserves no warning.
+    // On a small volume, four times the reserve is more than a quarter of its size, which is too
+    // early to warn. Start at twice the reserve there.
     const firstThreshold =
       lowThresholdInReserves * reserveBytes > totalBytes / 4 ? 2 : lowThresholdInReserves
     const reserves = usableBytes / reserveBytes
@@ -65,5 +70,5 @@ export class DiskEvents {
   }
 }
 
-/** 2 GiB on a large volume. */
+/** The first `disk.low` threshold, as a multiple of the reserve: 2 GiB on a large volume. */
 const lowThresholdInReserves = 4

@@ -26,8 +26,8 @@ import {
 const mebibyte = 1024 * 1024
 const filesPerStream = 4
 /**
- * 4 × (8 + 4 + 4) MiB is 64 MiB. On a volume below 8 GiB the files are smaller, and together take
- * 1/128 of it.
+ * The size at which each stream rolls to a new file. With four files per stream, the journal takes
+ * up to 64 MiB. On a volume below 8 GiB the files are smaller, and together take 1/128 of it.
  */
 const fileBytesMax: Readonly<Record<Stream, number>> = {
   metadata: 8 * mebibyte,
@@ -36,21 +36,27 @@ const fileBytesMax: Readonly<Record<Stream, number>> = {
 }
 const fullSizeVolumeBytes = 8192 * mebibyte
 /**
- * The last megabyte of a volume is kept for votes and checkpoints. It is twice the floor of
- * `DiskSpace`.
+ * The journal stops appending when less free space than this would remain, which leaves it for Raft
+ * votes and checkpoints. It is twice the level at which `DiskSpace` rejects all other writes.
  */
 const spareBytesMin = mebibyte
-/** The reserve file holds about 100 events. */
+/**
+ * The size of the reserve file, which is preallocated so that the latest events (about 100) can be
+ * stored even on a full disk.
+ */
 const reserveBytes = 32 * 1024
 /** Write queue limit per stream. Beyond it, the oldest lines are dropped. */
 const unwrittenBytesMax = 2 * mebibyte
 /**
- * Events come in bursts, which are batched into one write. A killed process loses at most this
- * much.
+ * Events come in bursts, which are batched into one write. A killed process loses at most the
+ * events of this interval.
  */
 const batchDelayMs = 20
 const retryMs = 1000
-/** An ongoing event is rewritten after a quarter of its age, so one hour costs about 35 lines. */
+/**
+ * An event that keeps being updated is appended again after a quarter of its age, so an hour of
+ * updates takes about 35 lines.
+ */
 const amendAfterShare = 1 / 4
 const amendedCountMax = 4096
 /** The longest time that shutdown waits for a hung disk. */
@@ -75,8 +81,9 @@ interface StreamFile {
 }
 
 /**
- * The `events` folder of a data directory. It bypasses the node's `Disk`: writes are asynchronous
- * and not fsynced, and no failure halts the node. The caller holds the lock on the data directory.
+ * Stores the event journal in the `events` subdirectory of a data directory. It bypasses the node's
+ * `Disk`: writes are asynchronous and not fsynced, and no failure halts the node. The caller holds
+ * the lock on the data directory.
  */
 export class JournalFiles implements JournalStore {
   readonly #options: JournalFilesOptions
@@ -101,8 +108,8 @@ export class JournalFiles implements JournalStore {
   }
 
   /**
-   * Never rejects. If the folder is unreadable, it is left untouched and events are kept in memory
-   * only.
+   * Never rejects. If the directory is unreadable, it is left untouched and events are kept in
+   * memory only.
    */
   static async open(options: JournalFilesOptions): Promise<JournalFiles> {
     const files = new JournalFiles(options)
@@ -373,7 +380,7 @@ export class JournalFiles implements JournalStore {
 }
 
 const { O_CREAT, O_RDWR } = fs.constants
-/** No line is shorter than 128 bytes. */
+/** The most lines that fit in the reserve file. No line is shorter than 128 bytes. */
 const reservedLinesMax = reserveBytes / 128
 
 /** Returns the lines that fit, taken from the end of the list and padded with spaces. */

@@ -17,9 +17,10 @@ export interface Owner {
 const ownerFileName = 'owner.json'
 
 /**
- * Returns the record of the previous start. If the data directory was emptied except for this
- * folder, its events describe other data or another cluster, and their offsets would hide new
- * events. They are moved to the subfolder `former`, replacing its content.
+ * Checks that the journal directory belongs to this data directory, and returns the record of the
+ * previous start. If the data directory was emptied except for the journal, the events describe
+ * other data or another cluster, and new events with lower metadata offsets would be skipped as
+ * duplicates. The old files are then moved to the subdirectory `former`, replacing its content.
  */
 export async function claimFolder(
   folder: string,

@@ -66,11 +66,14 @@ interface MergeWindow {
  */
 export const recentBytes = 512 * 1024
 const recentBytesWithoutStore = 8 * recentBytes
-/** A page is built in one event loop iteration, and may share a link with Raft votes. */
+/**
+ * The maximum size of a page of query results. A page is built in one event loop iteration, and may
+ * be sent on a link that also carries Raft votes.
+ */
 export const pageBytes = 256 * 1024
 /**
- * Deduplication keys are about 60 bytes. They contain client-chosen names, so the limit is in
- * bytes.
+ * The memory limit for the keys by which repeated events are merged. A key is typically 60 bytes,
+ * but contains client-chosen names, so the limit is in bytes instead of entries.
  */
 const mergeKeyBytesMax = 256 * 1024
 
@@ -156,8 +159,8 @@ export class Journal {
    */
   record(event: ClusterEvent): void {
     if (this.#recent.metadata.get(event.id)?.time === event.time) return
-    // An earlier offset with a later time belongs to a quorum that was recovered from a shorter
-    // log.
+    // Skip replayed events. An event with an earlier offset but a later time is new: it belongs to
+    // a quorum that was recovered from a shorter log.
     const { offset, time } = this.#replicated
     if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
     this.#trackReplicated(event)
@@ -191,7 +194,11 @@ export class Journal {
     return () => this.#listeners.delete(listener)
   }
 
-  /** Returns a page of a stream, newest first: in-memory events, then stored ones. */
+  /**
+   * Returns a page of a stream, newest first: in-memory events, then stored ones. The cursor is
+   * `r<sequence number>` while in memory, `stored` at the switch to the store, and then the cursor
+   * of the store.
+   */
   async read(query: EventQuery): Promise<EventPage> {
     const { stream, sinceMs, untilMs, cursor } = query
     if (cursor !== null && !cursor.startsWith('r')) {

@@ -18,7 +18,8 @@ const checkIntervalMs = 1000
 /** A check that runs this late means that the process was paused. GC pauses are much shorter. */
 const pauseThresholdMs = 1000
 /**
- * An election takes a few seconds at worst, and the nodes of a cluster do not all start at once.
+ * How many consecutive checks without a quorum leader are tolerated before `quorum.lost`. An
+ * election takes a few seconds at worst, and at startup the other nodes may not be up yet.
  */
 const leaderlessChecksMax = { running: 2, starting: 10 }
 const errorLengthMax = 1000
@@ -80,8 +81,9 @@ export class NodeEvents {
   }
 
   /**
-   * Reports a gap in the journal. The events covered by the node's own snapshot are already
-   * recorded, unless the journal is newer than the snapshot.
+   * Emits `journal.gap` for the metadata offsets that a snapshot skipped. A snapshot from the
+   * node's own disk (`isLocal`) leaves no gap, because its events were recorded earlier, unless the
+   * journal has no replicated events at all.
    */
   snapshotLoaded(loaded: { fromOffset: Offset; toOffset: Offset; isLocal: boolean }): void {
     const { lastOffset } = this.#journal

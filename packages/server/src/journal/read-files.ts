@@ -12,20 +12,26 @@ import {
   streams,
 } from '@trimaran/journal/file-format'
 
-/** This is not a valid partition or stray directory name, so every release ignores the folder. */
+/**
+ * The journal's directory within a data directory. No release mistakes this name for a partition
+ * directory.
+ */
 export const journalFolderName = 'events'
 /** A reserved file for events that can no longer be appended, as on a full disk. */
 export const reserveFileName = 'reserve.jsonl'
 
-/** A position between two lines. `end` is Infinity for the end of the file. */
+/**
+ * A position between two lines: the number of a file and a byte offset in it. `end` is Infinity for
+ * the end of the file.
+ */
 export interface FilePosition {
   readonly number: number
   readonly end: number
 }
 
-/** Parsing this much takes about a millisecond. */
+/** Files are read backwards in blocks of this size. Parsing one takes about a millisecond. */
 const blockBytes = 64 * 1024
-/** Large enough for an event about 100,000 topics with long names. */
+/** The maximum line length: enough for an event about 100,000 topics with long names. */
 const lineBytesMax = 32 * 1024 * 1024
 
 export const isMissing = (error: unknown): boolean =>
@@ -97,7 +103,7 @@ export async function* blocksBefore(
 
 /**
  * Returns the events in a node's data directory in time order, or none if it has no journal. It
- * only reads, so the node may be running. The path may also be the journal folder itself.
+ * only reads, so the node may be running. The path may also be the journal directory itself.
  */
 export async function readJournal(
   dataDirectory: string,

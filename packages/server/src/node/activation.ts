@@ -3,7 +3,7 @@ import type { Controller } from '@trimaran/controller'
 import type { Image } from '@trimaran/metadata'
 import type { RaftDriver } from '@trimaran/raft'
 
-/** Enough for several requests from every broker. */
+/** The limit on waiting requests: enough for several from every broker. */
 const waitingMax = 10_000
 
 /**

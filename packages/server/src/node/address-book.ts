@@ -5,9 +5,9 @@ import type { PeerAddress, PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import type { NodeConfig } from './node-options.ts'
 
 /**
- * Decides which address to dial for each peer. The configuration has priority, because an address
- * in the log may be outdated. Next comes the peer's broker registration, and last the address known
- * to the quorum.
+ * Decides at which address to connect to each peer. The configuration has priority, because an
+ * address in the log may be outdated. Next comes the peer's broker registration, and last the
+ * address known to the quorum.
  */
 export class AddressBook {
   readonly #config: NodeConfig

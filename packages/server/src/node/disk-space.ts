@@ -28,9 +28,12 @@ const ampleBytes = 8 * 1024 * mebibyte
 const relaxedCheckIntervalMs = 5000
 /** Retry interval for a write that failed on a full disk. */
 const retryEveryMs = 250
-/** A volume holds at least this many segments. */
+/** The segment size is capped so that a volume holds at least this many segments. */
 const segmentsPerVolume = 32
-/** A compaction step writes about 1 MiB, which a concurrent free space check counts twice. */
+/**
+ * The minimum free space above the reserve that compaction needs. A compaction step writes about 1
+ * MiB, which a concurrent free space check counts twice.
+ */
 const compactionMarginMinBytes = 2 * mebibyte
 
 export interface DiskSpaceOptions {
@@ -45,9 +48,9 @@ export interface DiskSpaceOptions {
 }
 
 /**
- * 1/8 of a volume below 1 GiB, 128 MiB up to 25 GiB, then 0.5% up to a maximum of 512 MiB. The
- * reserve that is needed depends on the load, not on the disk size, so a large disk still works
- * when it is 99% full.
+ * Returns the default reserve, the free space that producers may not use: 1/8 of a volume below 1
+ * GiB, 128 MiB up to 25 GiB, then 0.5% up to a maximum of 512 MiB. The reserve that is needed
+ * depends on the load, not on the disk size, so a large disk still works when it is 99% full.
  */
 export const defaultReserveBytes = (totalBytes: number): number =>
   Math.max(Math.min(totalBytes / 8, 128 * mebibyte), Math.min(totalBytes / 200, 512 * mebibyte))
@@ -60,7 +63,8 @@ export const defaultReserveBytes = (totalBytes: number): number =>
  * - 1 × reserve: state `full`. Produce requests are rejected until free space reaches 9/8 of the
  *   reserve.
  * - 1/2 × reserve: followers stop replicating, even records that their leader is waiting for.
- * - The floor: state `exhausted`. Offset commits and transaction markers are rejected too.
+ * - The floor (at most 512 KiB): state `exhausted`. Offset commits and transaction markers are
+ *   rejected too.
  */
 export class DiskSpace implements DiskCapacity {
   state: DiskState = 'hasRoom'
@@ -172,7 +176,8 @@ export class DiskSpace implements DiskCapacity {
   }
 
   /**
-   * 512 KiB holds thousands of votes and checkpoints, and is less than one ballast release frees.
+   * The free space below which the state is `exhausted`. 512 KiB holds thousands of Raft votes and
+   * checkpoints, and releasing one part of the ballast frees more than that.
    */
   get #floorBytes(): number {
     return Math.min(this.#reserveBytes / 32, mebibyte / 2)
@@ -213,7 +218,10 @@ export class DiskSpace implements DiskCapacity {
     this.#writtenBytes += sizeBytes
   }
 
-  /** Returns true if it freed any space. */
+  /**
+   * Releases part of the ballast, a file that reserves space for when another program fills the
+   * volume. Returns true if that freed any space.
+   */
   releaseBallast(): boolean {
     return this.#options.ballast?.release() ?? false
   }
@@ -265,8 +273,9 @@ export class DiskSpace implements DiskCapacity {
     // reserve.
     const stepBytes = Math.max(this.#usableBytes - this.#reserveBytes, this.#reserveBytes) / 8
     this.#nextCheckAtBytes = this.#queuedBytes + stepBytes
-    // Commits are rejected at the floor, so they never consume the ballast. Only the check at
-    // startup releases enough to get back above the floor.
+    // Release ballast only at half the floor. Offset commits are rejected at the floor, so they
+    // never consume the ballast. The first check after startup uses twice the floor instead, so
+    // that a restart gets the node out of the `exhausted` state.
     const isBelowFloor =
       (this.#size?.usableBytes ?? Infinity) < this.#floorBytes * (isFirst ? 2 : 1 / 2)
     if (isBelowFloor || this.#waitingCount > 0) this.releaseBallast()

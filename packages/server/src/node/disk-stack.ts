@@ -13,7 +13,10 @@ import type { PendingCalls } from '@trimaran/storage/pending-calls'
 import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
 import { RetryingDisk } from './retrying-disk.ts'
 
-/** A short `replica.lag.time.max.ms` must not turn ordinary writeback into a failed probe. */
+/**
+ * A disk counts as hung after `replica.lag.time.max.ms`, but no sooner than this, so that a low
+ * setting does not make ordinary writeback look like a hang.
+ */
 const hungTimeoutMinMs = 5_000
 const missingFileReportIntervalMs = 60_000
 
@@ -25,6 +28,7 @@ export interface DiskPorts {
   readonly metrics: MetricsScope
 }
 
+/** The layers that queue and monitor the I/O of one log directory. */
 export interface DiskStack {
   /** The disk that the node's components use. */
   readonly guarded: GuardedDisk

@@ -69,7 +69,10 @@ export class FailStop {
     }
   }
 
-  /** The entry point for timers, peer frames and quorum write completions. */
+  /**
+   * Runs the action unless the node has halted, and halts the node if it throws. All timers, peer
+   * frames and quorum write completions go through this method.
+   */
   guard(action: () => void): void {
     if (this.#isHalted) return
     try {

@@ -61,8 +61,10 @@ export async function offerInitialSecurity(
 }
 
 /**
+ * Returns the initial users to record while a quorum recovery has restricted access to super users.
  * The lost metadata may have deleted any configured user, so only super users are recreated.
- * Returns null if no super user is configured, so that the operator can still add one.
+ * Returns null if no super user is configured: initial users are recorded only once, and the
+ * operator must still be able to add one.
  */
 function offerInLockdown(
   { credentials }: InitialSecurity,

@@ -69,8 +69,8 @@ function withDefaults(disk: LooseDisk): Disk {
     volume: () => Promise.resolve(null),
   }
   if (Object.keys(defaults).every(key => Reflect.get(disk, key) !== undefined)) return disk as Disk
-  // The target is not the disk, because a proxy may not return a bound method in place of a frozen
-  // one.
+  // The proxy's target is `defaults` instead of the disk. If the disk is frozen, a proxy of it
+  // would not be allowed to return bound copies of its methods.
   return new Proxy(defaults, {
     has: (_, key) => key in disk || key in defaults,
     get(_, key) {

@@ -54,7 +54,11 @@ export class LogDirMonitor {
     this.#options = options
   }
 
-  /** Call it after `node.started`, which ends the conditions of the events before it. */
+  /**
+   * Starts emitting events about failed directories and replica moves. Call it after the
+   * `node.started` event, because health checks treat conditions reported before that event as
+   * over.
+   */
   start(): void {
     const { logDirs, nodeId, emit } = this.#options
     const nodes = [nodeId]
@@ -106,7 +110,10 @@ export class LogDirMonitor {
     return bytesRemaining(this.#options.logDirs.moves.progress())
   }
 
-  /** A hung primary directory affects the whole node, and does not count. */
+  /**
+   * The secondary directories that are offline or hung. The first directory is never listed,
+   * because a hang there affects the whole node.
+   */
   get offlinePaths(): string[] {
     const { dirs } = this.#options.logDirs
     return dirs.filter(dir => dir.index > 0 && !dir.isAvailable).map(({ path }) => path)
@@ -147,7 +154,10 @@ export class LogDirMonitor {
     })
   }
 
-  /** The health rules recognize these by their prefix, and do not repeat them. */
+  /**
+   * One warning per directory that is offline, hung or full. The health rules report these problems
+   * themselves, and filter these warnings out by their prefix `Log directory `.
+   */
   get warnings(): string[] {
     const { logDirs, nodeId } = this.#options
     return logDirs.dirs.flatMap(dir => {

@@ -17,8 +17,8 @@ import type { ReplicatedEvents } from './replicated-events.ts'
  */
 const snapshotEntryCount = 50_000
 /**
- * A snapshot is deferred to a change boundary for at most this many commits. Fencing a broker with
- * 100,000 partitions takes 200.
+ * A snapshot is deferred while a change that spans several entries is partly applied, but for at
+ * most this many commits. Fencing a broker with 100,000 partitions takes 200.
  */
 const snapshotDelayMax = 1000
 /** Snapshot records encoded per event loop iteration, at about 1 µs each. */
@@ -86,8 +86,9 @@ export class QuorumMetadataLog implements MetadataLog {
     since.entries += entries.length
     if (this.#cancelSlice !== null) return
     if (since.bytes < this.#snapshotBytes && since.entries < snapshotEntryCount) return
-    // A snapshot here would hide the events of a partly applied change, or of an election that no
-    // stamp records yet.
+    // A node that starts from a snapshot taken here would miss journal events: those of a partly
+    // applied change, or of an election that the controller has not yet described in an entry's
+    // audit header (`Stamp`).
     const wouldHideEvents = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
     if (wouldHideEvents && since.delays++ < snapshotDelayMax) return
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }

@@ -62,7 +62,10 @@ export class NodeDisks {
     return this.monitor?.warnings ?? [...hungDisk.warnings, ...space.warnings]
   }
 
-  /** A heartbeat has one report, so a full disk takes precedence. */
+  /**
+   * Returns the disk report for the broker heartbeat. A heartbeat carries only one, so a full
+   * directory takes precedence over a low or slow one.
+   */
   report(): DiskReport | null {
     if (this.monitor === null) return this.primary.diskReport()
     const { offlinePaths } = this.monitor

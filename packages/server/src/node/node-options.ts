@@ -97,7 +97,7 @@ export interface ClusterNodeOptions {
   readonly logEvent: LogEvent
   /** If absent, the node keeps its events in memory. */
   readonly journal?: Journal | undefined
-  /** Present if one of the node's listeners uses TLS. */
+  /** Validates dynamic key store and trust store configs. Present only if a listener uses TLS. */
   readonly checkStores?: CheckStores | undefined
   /** The port of the node's console, so that other nodes' consoles can link to it. */
   readonly consolePort?: () => number | null
@@ -123,9 +123,11 @@ export interface ClusterNodeOptions {
   readonly replicasPerTurn?: number
   /** The work per slice of a snapshot load and the pause between slices, for simulations. */
   readonly snapshotLoadSlices?: { readonly steps: number; readonly pauseMs: number } | undefined
-  /** Passed on as `LogDirectoryOptions.warmBytes`. */
+  /**
+   * How many bytes at the end of a log are assumed to be in the page cache. Simulations set it low.
+   */
   readonly warmLogBytes?: number
-  /** Passed on as `LogDirectoryOptions.indexBytesMax`. */
+  /** The memory budget for segment indexes. Simulations set it low. */
   readonly indexBytesMax?: number
   /** Overrides the budgets derived from the properties. Simulations set them low. */
   readonly budgets?: Partial<MemoryBudgets> | undefined

@@ -85,7 +85,7 @@ export interface NodeStatus {
     readonly endpoints: readonly string[]
   }[]
   readonly partitions: readonly PartitionStatus[]
-  /** The `…-stray` folders in this node's data directory. */
+  /** The quarantined logs (`…-stray` directories) in this node's data directory. */
   readonly strays: readonly StrayStatus[]
 }
 
@@ -127,7 +127,10 @@ export interface PartitionStatus {
     readonly sizeBytes: number
     /** Set if the log is corrupt or truncated: the minimum number of missing offsets. */
     readonly missingCount?: number
-    /** Why the controller elects no leader. Absent if there is a leader or no response yet. */
+    /**
+     * Why the controller elects no leader. Absent if there is a leader, or if the controller has
+     * not responded yet.
+     */
     readonly electionBlocker?: ElectionBlocker
   } | null
 }
@@ -214,7 +217,8 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
 }
 
 /**
- * A partition with a leader looks healthy even though its consumers stop at the corrupt records.
+ * Warns about corrupt partitions that this node leads as their only in-sync replica. Such a
+ * partition otherwise looks healthy, even though its consumers stop at the corrupt records.
  */
 function corruptionWarnings(
   { config: { nodeId }, broker }: StatusSources,

@@ -9,14 +9,16 @@ import type { ClusterNodeOptions } from './node-options.ts'
 import { QuorumLease } from './quorum-lease.ts'
 
 /**
- * Longer than an unresponsive link stays open, so that no response arrives after its request has
- * timed out.
+ * The timeout of a liveness probe. An unresponsive link is closed sooner than this, so a response
+ * never arrives after its probe has timed out.
  */
 const probeTimeoutMs = 30_000
 
+/** The failure detector replaces a Kafka timeout, unless that timeout is configured explicitly. */
 const detectorReplacesTimeout = (timeoutKey: string, settings: Settings): boolean =>
   settings.boolean('silence.detection.enable') && !settings.isGiven(timeoutKey)
 
+/** Whether the controller fences brokers that the failure detector suspects (fast fencing). */
 export const fencesUnresponsive = (settings: Settings): boolean =>
   detectorReplacesTimeout('broker.session.timeout.ms', settings)
 
@@ -64,7 +66,8 @@ export class PeerMonitor {
       ...ports,
       nodeId: options.config.nodeId,
       node,
-      // The controller's settings apply, and the next controller may be configured like this node.
+      // A lease is needed if the active controller uses fast fencing. It is also needed if this
+      // node's own settings enable it, because the next controller may be configured the same way.
       isFastFencingEnabled: () => this.#fencesBrokers || node.broker?.controllerFencesFast === true,
       requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
@@ -129,8 +132,8 @@ export class PeerMonitor {
   }
 
   /**
-   * Every release responds to this request, and an error response also shows that the peer is
-   * alive.
+   * Checks that a peer is alive. It sends `describeQuorum` because every release responds to that
+   * request, and even an error response shows that the peer is alive.
    */
   #probe(nodeId: NodeId): void {
     this.#rpc

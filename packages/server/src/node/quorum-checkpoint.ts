@@ -1,9 +1,17 @@
+/**
+ * The quorum checkpoint is a file in the data directory that records this node's position in the
+ * metadata log: its quorum history (the ID of the quorum's bootstrap and recoveries), epoch and
+ * committed offset. It reveals at startup if the metadata log was lost, rolled back or swapped.
+ */
 import { ClusterError } from '@trimaran/common'
 import type { Clock, DiskCalls, ServingDisk, Uuid } from '@trimaran/common'
 import { descendsFrom, type DurableState, type QuorumCheckpoint } from '@trimaran/raft'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 
-/** Each write costs two syncs, and a busy controller commits a thousand times a second. */
+/**
+ * The minimum interval between writes. Each costs two fsyncs, and a busy controller commits a
+ * thousand times a second.
+ */
 const writeIntervalMinMs = 1_000
 
 export interface CheckpointLocation {
@@ -52,8 +60,8 @@ export function verifiedCheckpoint(
 ): QuorumCheckpoint | null {
   const recorded = readQuorumCheckpoint(disk, location)
   if (recorded === null) {
-    // A format 1 directory has no checkpoint. Its partitions still show that the node has been in a
-    // quorum.
+    // A directory written with metadata format 1 has no checkpoint. If it has partitions but an
+    // empty metadata log, the node has been in a quorum and has lost that log.
     const isLost = entries.length === 0 && snapshot === null && hasPartitions(disk, location)
     return isLost ? { history: null, epoch: 0, committedOffset: 0 } : null
   }

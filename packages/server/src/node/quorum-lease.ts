@@ -8,14 +8,15 @@ type QuorumView = ControllerRequests['describeQuorum']['response']
 
 const retryIntervalMs = 250
 /**
- * The lease duration. The controller cannot suspect a node this soon after it has received a
- * request from that node.
+ * The lease duration. It is shorter than the minimum time in which the controller can suspect and
+ * fence a node after receiving a request from it.
  */
 const leaseMs = suspicionTimeoutMinMs - retryIntervalMs
 const renewAfterMs = leaseMs / 2
 /**
- * Ten seconds: Kafka's session timeout, and a second to reconnect. Counting retries instead of
- * time keeps a pause of this process from looking like a lost quorum.
+ * After this many retries without a controller, the quorum counts as lost. They take ten seconds:
+ * Kafka's broker session timeout, plus a second to reconnect. Counting retries instead of time
+ * keeps a pause of this process from looking like a lost quorum.
  */
 const retriesUntilQuorumLoss = 10_000 / retryIntervalMs
 /** An unresponsive voter gets at most a quarter of the requests that `PeerRpc` allows per peer. */
@@ -30,6 +31,7 @@ export interface QuorumLeaseOptions {
   readonly requestView: (voter: NodeId) => Promise<QuorumView>
 }
 
+/** One request to every voter for its view of the quorum, and the responses so far. */
 interface Round {
   readonly sentMs: number
   readonly voters: readonly NodeId[]
@@ -116,7 +118,10 @@ export class QuorumLease implements LeaderLease {
     return describeQuorum({ ...status, leaderId, replicas, voters: [] }, clock, () => null)
   }
 
-  /** `raft.status` is too expensive to build for each produce request. */
+  /**
+   * Reads the Raft state directly, because `raft.status` is too expensive to build for each produce
+   * request.
+   */
   get #voters(): readonly { readonly nodeId: NodeId }[] {
     return this.#options.node.raft.core.state.voters.current
   }

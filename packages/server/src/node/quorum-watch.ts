@@ -81,8 +81,8 @@ export class QuorumWatch {
   }
 
   /**
-   * Applies only to a node that has not seen a leader since startup, because an ordinary election
-   * is not a problem.
+   * Explains why the node has no quorum leader, or returns null. Only a node that has not seen a
+   * leader since startup reports this, because an ordinary election is not a problem.
    */
   #waitingText({
     history,
@@ -110,7 +110,10 @@ export class QuorumWatch {
     )
   }
 
-  /** The configuration lists only the initial voters. Adding to the list later has no effect. */
+  /**
+   * Warns about nodes in `controller.quorum.voters` that are not voters. That setting lists only
+   * the initial voters, so adding a node to it later has no effect.
+   */
   #logMissingVoters(): void {
     const { voters, lostVoters, leaderId } = this.#status()
     const known = [...voters, ...lostVoters].map(({ nodeId }) => nodeId)

@@ -5,7 +5,10 @@ import { type DiskPorts, type DiskStack, stackDisk } from './disk-stack.ts'
 import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
 
 const probeIntervalMs = 1_000
-/** Half of the shutdown deadline, which leaves time to close the other directories cleanly. */
+/**
+ * During shutdown, a disk whose I/O has been pending this long counts as failed. This is half of
+ * the shutdown deadline, which leaves time to close the other directories cleanly.
+ */
 const shutdownStallMaxMs = 15_000
 
 /** Names the directory in the events and metrics of its disk. */
@@ -77,14 +80,18 @@ export class SecondaryDisk {
     this.onFailure(error)
   }
 
-  /** Open files keep working after their volume is unmounted, and an idle disk reports nothing. */
+  /**
+   * Checks every second that `probePath` still exists. Otherwise an unmounted volume would go
+   * unnoticed: open files keep working, and an idle disk reports no errors.
+   */
   #scheduleProbe(): void {
     const { clock } = this.#ports
     const { probePath, disk } = this.#directory
     if (probePath === undefined) return
     clock.wakeAt(clock.monotonicMs() + probeIntervalMs, () => {
       if (this.#hasFailed) return
-      // The kernel may answer from its cache, so a probe must not count as progress of other I/O.
+      // The probe is tracked as a separate operation. The kernel may serve it from its cache, so
+      // its success does not show that other I/O makes progress.
       const { hungDisk } = this.stack
       const operation = hungDisk.begin('probe', probePath)
       disk

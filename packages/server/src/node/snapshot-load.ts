@@ -5,7 +5,10 @@ import type { RaftDriver, Snapshot } from '@trimaran/raft'
 import type { ClusterNodeOptions } from './node-options.ts'
 import { holdMaxMs, StartGate } from './start-gate.ts'
 
-/** A step decodes, compares or indexes one record, in at most about 5 µs. */
+/**
+ * The steps per slice, and the pause between slices. A step decodes, compares or indexes one
+ * record, in at most about 5 µs.
+ */
 const defaultSlices = { steps: 5_000, pauseMs: 0 }
 const progressIntervalMs = 2_000
 

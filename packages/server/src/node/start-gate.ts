@@ -2,8 +2,8 @@ import { CloseConnection } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
 
 /**
- * A broker usually starts serving within this time. If it does not, the client should try another
- * broker.
+ * How long a request is held before its connection is closed. A broker usually starts serving
+ * within this time. If it does not, the client should try another broker.
  */
 export const holdMaxMs = 2_000
 
@@ -61,7 +61,10 @@ export class StartGate {
     for (const { release } of this.#held) release()
   }
 
-  /** Handling a request after an earlier one has timed out would reorder a producer's records. */
+  /**
+   * Rejects all held requests of a connection when one times out. Handling its later requests would
+   * reorder a producer's records.
+   */
   #rejectAllOf(connection: object): void {
     for (const request of this.#held) if (request.connection === connection) request.reject()
   }

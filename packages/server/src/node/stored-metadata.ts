@@ -9,9 +9,11 @@ import type { DurableState } from '@trimaran/raft'
 import type { ClusterNode } from '../node.ts'
 
 /**
- * Returns the metadata against which the links verify SCRAM users. A restarted node applies its log
- * only when a leader confirms it, and an election needs links. Until then the stored log is used.
- * It is replayed only if a peer authenticates as a user whose password this node does not have.
+ * Returns a getter for the metadata against which inter-node links verify SCRAM users. A restarted
+ * node applies its log only when a leader confirms it, but electing a leader needs authenticated
+ * links. Until the node has caught up, the users are therefore read from its stored log. That log
+ * is replayed lazily, when a peer authenticates as a user whose password is not in this node's
+ * configuration.
  */
 export function metadataForLinks(
   durable: DurableState,
@@ -20,7 +22,8 @@ export function metadataForLinks(
   const endOffset = durable.logStartOffset + durable.entries.length
   let stored: Image | null = null
   return () => {
-    // New handshakes wait for a load. One that began earlier must not accept a revoked credential.
+    // New handshakes wait while a snapshot loads. One that began earlier gets no users, so that it
+    // cannot accept a credential that the snapshot revokes.
     if (node.raft.isLoadingSnapshot) return emptyImage
     return node.image.endOffset >= endOffset || node.raft.status.hasCaughtUp
       ? node.image

@@ -11,7 +11,7 @@ import {
 import { inertKind } from '@trimaran/config/inert-keys'
 
 function isIgnored(key: string, value: string): boolean {
-  // This key is ignored only in the static configuration.
+  // `cordoned.log.dirs` takes effect as a dynamic config.
   if (key === cordonKey) return false
   // Kafka stores unknown keys for its plugins, so the controller accepts a misspelled one.
   if (settingDef(key) === undefined) return true

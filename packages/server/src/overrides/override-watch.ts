@@ -58,7 +58,10 @@ export class OverrideWatch {
     })
   }
 
-  /** Most overrides are deliberate, so health reports only those of durability or access. */
+  /**
+   * Returns health warnings. Most overrides are deliberate, so only those that weaken durability,
+   * and ignored updates of access settings, are reported.
+   */
   warnings(): string[] {
     const { nodeId } = this.#options.config
     return [...this.#overrides.values()]

@@ -25,7 +25,7 @@ export interface ReadinessOptions {
   readonly node: ClusterNode
   readonly clock: Clock
   readonly logEvent: LogEvent
-  /** Returns true if there is a link to the node, and dials it otherwise. */
+  /** Returns true if there is a link to the node, and otherwise starts connecting. */
   readonly reach: (nodeId: NodeId) => boolean
   /**
    * Once in sync, the broker requests leadership of the partitions for which it is the preferred
@@ -39,16 +39,16 @@ const checkIntervalMinMs = 25
 const checkIntervalMaxMs = 1_000
 const reportEveryMs = 10_000
 /**
- * Once the last replica of a partition is back, its election takes milliseconds unless it needs an
- * operator.
+ * How long after unfencing a leaderless partition delays readiness. Once its last replica is back,
+ * an election takes milliseconds unless it needs an operator.
  */
 const electionsMaxMs = 5_000
-/** A live voter fetches twice a second. */
+/** A voter that has not fetched for this long counts as down. A live one fetches twice a second. */
 const voterFetchTimeoutMs = 3_000
 const requestTimeoutMs = 5_000
 /**
- * The batch size of the controller's own rebalance. Each leader change makes clients refresh their
- * metadata.
+ * The partitions per preferred leader election request, as in the controller's own rebalance. Each
+ * leader change makes clients refresh their metadata.
  */
 const electionsPerRequest = 1_000
 
@@ -76,7 +76,7 @@ export class Readiness {
     this.#scheduleCheck()
   }
 
-  /** Empty if the node is ready. */
+  /** The unmet readiness conditions; empty if the node is ready. */
   get waits(): readonly Wait[] {
     if (this.#isStopped) return [{ what: 'its shutdown to finish' }]
     if (!this.#options.node.raft.isWithdrawn) return this.#waits
@@ -175,7 +175,10 @@ export class Readiness {
       .filter(id => voterIds.includes(id))
   }
 
-  /** Scans all partitions only once the replicas known to be behind have caught up. */
+  /**
+   * Returns the condition for replicas that are not in sync yet, or null. It scans all partitions
+   * only once the replicas known to be behind have caught up.
+   */
   #replicasWait({ replicas }: Broker): Wait | null {
     const { node, nodeId, clock } = this.#options
     const { image } = node

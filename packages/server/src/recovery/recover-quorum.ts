@@ -61,7 +61,7 @@ export interface StoredPartitionOptions {
   readonly stored: readonly StoredPartition[]
   /**
    * The partition count of each internal topic. It cannot be inferred, because empty partitions
-   * have no folder, and key hashing depends on it.
+   * have no directory, and key hashing depends on it.
    */
   readonly internalCounts: ReadonlyMap<string, number>
   /** No producer has used this ID or a higher one. */
@@ -69,8 +69,9 @@ export interface StoredPartitionOptions {
 }
 
 /**
- * Adds partitions that have a folder on the broker but whose metadata was lost. Each gets this
- * broker as its only replica. Their topic configs are unknown, so they are set to delete nothing.
+ * Adds partitions that have a directory on the broker but whose metadata was lost. Each gets this
+ * broker as its only replica. Their topic configs are unknown, so they get unlimited retention, or
+ * compaction for the internal topics that need it.
  */
 export function withStoredPartitions(image: Image, options: StoredPartitionOptions): Image {
   const { brokerId, stored, internalCounts } = options
@@ -152,8 +153,9 @@ export function recoverQuorum(
 }
 
 /**
- * The survivor may have missed commits, whose objects would then look unreferenced, and the lost
- * quorum may still be running elsewhere. Under a new ID, all existing objects are read-only.
+ * Gives the cluster a new tier ID for tiered storage, which makes all existing objects read-only.
+ * Deleting them would be unsafe: the surviving log may lack the entries that reference some of
+ * them, and the lost quorum may still be running elsewhere.
  */
 function withNewTier(image: Image, history: HistoryName): Image {
   const { tier } = image
@@ -164,6 +166,10 @@ function withNewTier(image: Image, history: HistoryName): Image {
   return { ...image, tier: { ...newTier(newId), state: 'adopting', inherited } }
 }
 
+/**
+ * Returns the snapshot records, with epochs and the next producer ID raised above any value that
+ * the lost part of the metadata log may have assigned.
+ */
 function withMargins(image: Image): MetadataRecord[] {
   const nextProducerId = image.nextProducerId + producerIdMargin
   return [...snapshotRecords({ ...image, nextProducerId })].map(record =>

@@ -54,9 +54,9 @@ export interface RecoveryPlan {
    * end offset if the store has lost entries.
    */
   readonly knownOffset: Offset
-  /** Topics that are recreated or extended from the partition folders on this node. */
+  /** Topics that are recreated or extended from the partition directories on this node. */
   readonly rebuiltTopics: readonly string[]
-  /** The metadata is incomplete, so partitions are rebuilt from their folders. */
+  /** The metadata is incomplete, so partitions are rebuilt from their directories. */
   readonly isBehind: boolean
   readonly missingLogDirs: readonly MissingLogDir[]
   readonly otherVoters: readonly Voter[]
@@ -103,7 +103,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
         })
   const sizeBefore = (name: string) => read.image.topicsByName.get(name)?.partitions.length ?? 0
   const { voters, lost } = read.voters
-  // The recovery ends a restore, which may not have written all ACLs yet.
+  // The recovery aborts a running `trimaran restore`, which may not have written all ACLs yet.
   const mayLackAcls = isBehind || image.tier?.state === 'restoring'
   return {
     place,
@@ -145,8 +145,10 @@ function findLogDirs({ dataDirectory, logDirs: given, replacedLogDirIds }: Recov
 }
 
 /**
- * The order resolves duplicates. Of two topics with one name the first is used, so placed topics
- * come first. Of two folders of one partition the last is used, so leader epochs ascend.
+ * Returns the partition directories in all log directories, ordered so that `withStoredPartitions`
+ * resolves duplicates correctly. It uses the first of two topics with the same name, so topics
+ * listed in the placement file come first. It uses the last of two directories of the same
+ * partition, so they are sorted by leader epoch.
  */
 function allStoredPartitions(paths: readonly [string, ...string[]]) {
   const placed = new Set(readPlacementFile(paths[0])?.replicas.map(({ topicId }) => topicId))
@@ -185,7 +187,7 @@ export function compareSurvivors(
 }
 
 /**
- * Returns the folder to which the previous store was moved, or null if there was none.
+ * Returns the directory to which the previous metadata log was moved, or null if there was none.
  * @throws ClusterError WRONG_DIRECTORY if the node is running
  */
 export async function executeRecovery(plan: RecoveryPlan): Promise<string | null> {

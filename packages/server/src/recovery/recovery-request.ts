@@ -27,7 +27,7 @@ const requestFile = 'recovery-request'
 const outcomeFile = 'recovery-outcome'
 const pollIntervalMs = 1_000
 const acceptTimeoutMs = 4 * pollIntervalMs
-/** Generous, because the node closes all its logs first. */
+/** How long the command waits for an accepted recovery. The node must close all its logs first. */
 const completionTimeoutMs = 300_000
 const resultPollMs = 50
 

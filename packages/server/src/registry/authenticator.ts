@@ -13,14 +13,20 @@ import type { RegistryContext } from './node-registry.ts'
 import type { RegistryThread } from './registry-thread.ts'
 import { overloaded } from './responder.ts'
 
-/** SCRAM is too slow to run for every request. A revoked password works for this much longer. */
+/**
+ * How long a successful authentication is cached, because SCRAM is too slow to run for every
+ * request. A revoked password keeps working for up to this long.
+ */
 const loginCacheMs = 30_000
-/** About 3 MB. */
+/** The maximum number of cached authentications, which take about 3 MB. */
 const loginsMax = 10_000
-/** Bounds the CPU time that unauthenticated clients can use. */
+/** Limits concurrent verifications, and so the CPU time that unauthenticated clients can use. */
 const verificationsMax = 256
 const verificationsPerAddressMax = 32
-/** Requests that wait for another's verification. They must not use up the request limit. */
+/**
+ * Limits the requests that wait for a verification of the same credentials that is already in
+ * progress, so that they cannot use up the registry's limit on concurrent requests.
+ */
 const waitersMax = 1024
 
 const invalidCredentials = errorResponse(40_101, 'Authentication failed: invalid credentials.')

@@ -10,11 +10,17 @@ import type { RegistryContext } from './node-registry.ts'
 import { overloaded } from './responder.ts'
 import { RegistryService } from './service.ts'
 
-/** A schema must fit in a batch of 1 MB, and JSON escaping can double its size. */
+/**
+ * The maximum request body. A schema must fit in a 1 MB record batch, and JSON escaping can double
+ * its size.
+ */
 const bodyBytesMax = 2 << 20
-/** Sixteen bodies of the maximum size. */
+/** The memory limit for all request bodies in progress: sixteen of the maximum size. */
 const inFlightBytesMax = 32 << 20
-/** Two per connection. Only pipelining, or clients that disconnect early, can exceed it. */
+/**
+ * The limit on concurrent requests: twice the connection limit. Only pipelining, or clients that
+ * disconnect early, can exceed it.
+ */
 const requestsMax = 2048
 
 const tooLarge = errorResponse(
@@ -26,7 +32,10 @@ export class HttpHandler {
   readonly service: RegistryService
   readonly #context: RegistryContext
   #authenticator: Authenticator | null = null
-  /** Most requests have the same Host header, and parsing it costs as much as a cached lookup. */
+  /**
+   * The last Host header that passed validation. Most requests have the same one, and parsing it
+   * costs as much as serving a cached response.
+   */
   #lastAllowedHost: string | undefined
   #requestCount = 0
   #inFlightBytes = 0

@@ -18,7 +18,10 @@ import { inheritedTlsSettings, type RegistryPolicy, registryPolicy } from './pol
 import { internalError, Responder } from './responder.ts'
 import type { RegistryIdentity } from './service.ts'
 
-/** Serializers cache schemas, so most connections are idle and can be evicted. */
+/**
+ * The connection limit, above which the least recently used connection is closed. Serializers cache
+ * schemas, so most connections are idle.
+ */
 const connectionsMax = 1024
 const serverOptions = {
   headersTimeout: 10_000,

@@ -1,6 +1,6 @@
 /**
  * The registry authenticates its clients as one of the node's Kafka listeners does, so enabling it
- * admits nobody whom that listener rejects.
+ * gives no access to a client that this listener would reject.
  */
 import { internalTopics } from '@trimaran/broker'
 import { must, usesSasl, usesTls } from '@trimaran/common'

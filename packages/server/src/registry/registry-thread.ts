@@ -5,14 +5,21 @@ import type { DialMessage } from '../inner/dial.ts'
 import type { Call, FromWorker, Result, ToWorker } from './messages.ts'
 import { internalError } from './responder.ts'
 
-/** Counting pings instead of time keeps a pause of the process from looking like a hang. */
+/**
+ * A worker that misses this many pings is replaced. Counting pings instead of time keeps a pause of
+ * the process from looking like a hang.
+ */
 const missedPingsMax = 15
 const pingIntervalMs = 2000
-/** A new worker reloads all schemas, so a request that crashes it must not do so in a loop. */
+/**
+ * The delay before a failed worker is replaced. A new worker reloads all schemas, so a request that
+ * crashes it must not cause a tight restart loop.
+ */
 const restartBackoffMs = 1000
 
 interface ThreadOptions {
   readonly startWorker: () => Worker
+  /** Called when the worker opens an in-process Kafka connection. */
   readonly onDial: (dial: DialMessage) => void
   /** Called when cached responses may be stale. */
   readonly onInvalidate: () => void

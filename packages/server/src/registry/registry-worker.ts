@@ -18,9 +18,10 @@ const send = (message: FromWorker): void => parent.postMessage(message)
 const logEvent: LogEvent = (...event) => send({ kind: 'log', event })
 
 /**
- * The principal identifies the registry in logs and grants nothing. Its access comes from
- * `registryTopic`, which the main thread adds to each request. Release 0.3 ignores that field and
- * applies this ceiling, which is read-only because that release has no conditional appends.
+ * The identity of the registry's own Kafka connections. The principal appears in logs and grants
+ * nothing: access comes from `registryTopic`, which the main thread adds to each request. A 0.3
+ * broker ignores that field and applies `ceiling`, an upper bound on permissions. It allows only
+ * reads, because 0.3 lacks the conditional appends that the registry needs to write safely.
  */
 const self: Caller = {
   principal: 'User:trimaran-registry',

@@ -5,9 +5,12 @@ import { bean, type Counter, type MetricsRegistry } from '@trimaran/common/metri
 import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
 
 const contentType = 'application/vnd.schemaregistry.v1+json'
-/** Smaller responses fit in the socket's send buffer, and the connection limit bounds them. */
+/**
+ * Only responses above this size count toward `unsentBytesMax`. Smaller ones fit in the socket's
+ * send buffer, and the connection limit bounds their total.
+ */
 const largeResponseBytes = 32 << 10
-/** Four responses of the maximum size. */
+/** The memory limit for responses that clients have not read yet: four of the maximum size. */
 const unsentBytesMax = 64 << 20
 
 export const internalError = errorResponse(
@@ -38,7 +41,7 @@ export class Responder {
 
   constructor(metrics: MetricsRegistry) {
     this.#metrics = metrics
-    // A rate needs a sample from before the first error.
+    // Create these series at 0, so that a Prometheus rate includes the first increment.
     for (const status of [200, 500]) this.#counter(status)
   }
 

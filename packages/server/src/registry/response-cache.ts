@@ -1,6 +1,6 @@
 import type { RegistryResponse } from '@trimaran/registry/exchange'
 
-/** Thousands of typical schemas, in at most 16 MiB. */
+/** The cache size in characters: enough for thousands of typical schemas, in at most 16 MiB. */
 const charsMax = 8 << 20
 /** The approximate size of an empty entry, which bounds the number of entries. */
 const entryChars = 128

@@ -27,10 +27,18 @@ import type { RegistryContext } from './node-registry.ts'
 import { RegistryThread } from './registry-thread.ts'
 import { ResponseCache } from './response-cache.ts'
 
-/** 64 MB of schema text takes up to 128 MB. The rest is for indexes, parsing and responses. */
+/**
+ * The heap limits of the registry's worker thread. The registry stores up to 64 MB of schema text,
+ * which takes up to 128 MB as JavaScript strings. The rest of the heap is for indexes, parsing and
+ * responses.
+ */
 const resourceLimits = { maxOldGenerationSizeMb: 512, maxYoungGenerationSizeMb: 16 }
 const readyPollMs = 25
 
+/**
+ * The user of a request. `ceiling` is an upper bound on their permissions, which applies in
+ * addition to the ACLs; null means no bound.
+ */
 export type RegistryIdentity = Pick<Identity, 'principal' | 'address' | 'ceiling'>
 
 function createThread(context: RegistryContext, onInvalidate: () => void): RegistryThread {
@@ -42,6 +50,8 @@ function createThread(context: RegistryContext, onInvalidate: () => void): Regis
     'a broker has no endpoint',
   )
   const workerData: WorkerData = { topic: policy.topic, bootstrapServers: formatAddress(endpoint) }
+  // The worker opens two kinds of Kafka connection. One without a principal verifies a user's
+  // password with SASL. The other is the registry's own, and reads and writes the schemas topic.
   const forLogin = { config, host, listenerName: policy.authListenerName }
   const forStore = { config, host, listenerName: endpoint.listener, registryTopic: policy.topic }
   const url = new URL(siblingModuleUrl(import.meta, 'registry-worker'))
@@ -60,6 +70,7 @@ export class RegistryService {
   readonly #cache = new ResponseCache()
   readonly #logger: RateLimitedLogger
   readonly #authorizerSettings: AuthorizerSettings | null
+  /** The authorizer for the latest ACLs. It is rebuilt when they change. */
   #current: { readonly acls: Image['acls']; readonly authorizer: Authorizer } | null = null
 
   constructor(context: RegistryContext) {
@@ -69,12 +80,18 @@ export class RegistryService {
     this.thread = createThread(context, () => this.#cache.clear())
   }
 
-  /** Before the node is admitted, its users and ACLs may be stale. */
+  /**
+   * True once the broker has started serving clients, until the registry is closed. Before that,
+   * its copy of the users and ACLs may be stale, so no request may be authorized.
+   */
   get isReady(): boolean {
     return this.#context.host.node?.hasBeenAdmitted === true && !this.#context.closed.aborted
   }
 
-  /** Waits as long as a Kafka request would. Returns null if the node is ready. */
+  /**
+   * Waits up to `holdMaxMs` for the broker to start serving, as the Kafka listeners do. Returns
+   * null once it is serving, and otherwise the error response to send.
+   */
   async waitUntilReady(): Promise<RegistryResponse | null> {
     for (let waitedMs = 0; !this.isReady; waitedMs += readyPollMs) {
       if (this.#context.closed.aborted) return errorResponse(50_001, 'This node has stopped.')
@@ -98,7 +115,9 @@ export class RegistryService {
     )
   }
 
-  /** Returns null if the request is allowed. */
+  /**
+   * Checks the ACLs of the schemas topic. Returns null if allowed, and otherwise a 403 response.
+   */
   authorize(identity: RegistryIdentity, method: string, url: string): RegistryResponse | null {
     const { principal, address, ceiling } = identity
     const { topic } = this.#context.policy

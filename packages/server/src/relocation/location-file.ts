@@ -6,8 +6,9 @@ import type { LocationRecord } from '@trimaran/transport/relocation/copy-guard'
 import { relocationStates } from '@trimaran/transport/relocation/messages'
 
 /**
- * Stored in the metadata directory, so a node that is restored without that directory does not
- * count as a copy.
+ * The file that records the address at which the node last ran, so that a restored copy of its data
+ * can be detected. It is in the metadata directory, so a node that is restored without that
+ * directory does not count as a copy.
  */
 const fileName = 'node-location.json'
 

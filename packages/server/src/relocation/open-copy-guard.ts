@@ -1,4 +1,8 @@
-/** Determines at each start whether the node's data has moved, and records the start. */
+/**
+ * Determines at each start whether the node's data was written at another address, and so may be a
+ * restored copy, and records the start. The `CopyGuard` uses this to keep a copy from connecting to
+ * the original cluster.
+ */
 import { hostname } from 'node:os'
 import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import type { DurableState } from '@trimaran/raft'
@@ -13,7 +17,10 @@ import {
 import { readLocation, writeLocation } from './location-file.ts'
 import type { Lineage, RelocationState } from '@trimaran/transport/relocation/messages'
 
-/** At 24 bytes each, the IDs fit into the 4 KiB allowed for the hello of a rejected peer. */
+/**
+ * How many of the latest start IDs are kept. At 24 bytes each, they fit into the 4 KiB allowed for
+ * the handshake message of a rejected peer.
+ */
 const startIdsMax = 64
 
 interface Start {
@@ -84,7 +91,8 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
     const state = await stateFromMetadata(start, previous, isReadable)
     return { address, location, state, lineage, peers: [] }
   }
-  // Backups of different nodes may be from different times, and must not reject each other.
+  // If this node's host or listener has changed, forget each peer's last known start. The nodes may
+  // have been restored from backups of different ages, and must not reject each other as stale.
   const peers = previous.peers.map(peer =>
     previous.location === location ? peer : { ...peer, lastStart: null },
   )
@@ -92,6 +100,10 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
   return { address, location, state, lineage, peers }
 }
 
+/**
+ * Adds this start to the lineage, the list of a data directory's starts by which peers detect an
+ * outdated copy.
+ */
 const extendLineage = (previous: Lineage | null, origin: string, startId: string): Lineage => ({
   origin,
   startCount: (previous?.startCount ?? 0) + 1,
@@ -99,7 +111,9 @@ const extendLineage = (previous: Lineage | null, origin: string, startId: string
 })
 
 /**
- * Replays the metadata. This is needed only at a new address, or if the location file is missing.
+ * Replays the stored metadata to decide whether its peer addresses belong to this cluster
+ * (`settled`) or possibly to the original of a copy (`relocated`). This is needed only at a new
+ * address, or if the location file is missing.
  */
 async function stateFromMetadata(
   start: Start,

@@ -27,7 +27,7 @@ export interface Discovery {
   readonly config: ServerConfig
   /** Stored with the node's identity. */
   readonly role: DiscoveryRole | null
-  /** Starts polling ZooKeeper, so that this broker can admit new ones. */
+  /** Starts polling ZooKeeper, so that this broker can add new brokers to the cluster. */
   startPolling(): void
 }
 
@@ -66,8 +66,9 @@ export async function discoverCluster(
   const { nodeId, brokerCount } = found
   const role = stored.isNew && brokerCount === 1 && found.role === 'founder' ? 'alone' : found.role
   const self = { nodeId, ...nodeAdvertised }
-  // The default inter-node port may be another broker's client port. A directory without a stored
-  // role has always used it, and keeps it.
+  // If inter-node traffic shares a client listener, the inter-node port is not needed, and its
+  // default may be another broker's client port. A data directory from before ZooKeeper discovery
+  // (no stored role) has always used that port, and keeps it.
   const needsNodePort = sharedListener === null || role === null
   const properties = new Map(discovery.properties)
     .set('node.id', String(nodeId))
@@ -103,8 +104,8 @@ interface Membership extends Pick<MemberContext, 'self' | 'clusterId'> {
 }
 
 /**
- * Keeps this broker on the roster, admits newcomers, and finds the peers again after all their
- * addresses have changed.
+ * Polls the roster, the list of the cluster's brokers in ZooKeeper. It keeps this broker listed,
+ * accepts new brokers as members, and finds the peers again after all their addresses have changed.
  */
 async function maintainRoster(
   { ensemble, known, self, clusterId }: Membership,

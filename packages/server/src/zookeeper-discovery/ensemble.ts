@@ -49,8 +49,8 @@ export class Ensemble {
   }
 
   /**
-   * Reads the roster and writes back the result of `decide`, until `decide` has nothing more to
-   * write.
+   * Reads the roster (the list of the cluster's brokers) from the znode and writes back the result
+   * of `decide`, until `decide` has nothing more to write.
    */
   async updateRoster<T extends { readonly write?: Roster }>(
     decide: (roster: Roster) => T,
@@ -104,6 +104,7 @@ export class Ensemble {
         ZookeeperSession.open({ host: address, port }).catch((failure: ZookeeperFailure) => {
           const { kind, message } = failure
           reasons.push(`${host}:${port}: ${message}`)
+          // A failed connection suggests a ZooKeeper that is still starting, except on loopback:
           // Kafka's sample configurations name localhost whether or not a ZooKeeper runs there.
           isExpected ||= kind === 'closed' || (kind === 'unreachable' && !isLoopback(address))
           isRejected ||= kind === 'closed' || kind === 'foreign'

@@ -16,9 +16,15 @@ import {
 } from './roster.ts'
 
 const pollIntervalMs = 200
-/** Members poll ZooKeeper every second. This allows two polls, plus one second to connect. */
+/**
+ * How long a new broker waits for a running member of the cluster to accept it. Members poll
+ * ZooKeeper every second, so this allows two polls, plus one second to connect.
+ */
 const memberResponseMs = 3_000
-/** Members redial a missing broker every second. This timeout allows two attempts. */
+/**
+ * How long a new broker waits for members of an existing cluster to connect to it. They reconnect
+ * to a missing broker every second, so this allows two attempts.
+ */
 const peerDialTimeoutMs = 2_000
 const reportAfterMs = 5_000
 const reportEveryMs = 30_000
@@ -112,8 +118,8 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
 }
 
 /**
- * Listens for nodes that dial this broker as a member of their cluster. This lets a broker that has
- * lost its disk find its cluster even if ZooKeeper is gone or has also lost its data.
+ * Listens for nodes that connect to this broker as a member of their cluster. This lets a broker
+ * that has lost its disk find its cluster even if ZooKeeper is gone or has also lost its data.
  */
 async function listenForPeers(
   start: FirstStart,

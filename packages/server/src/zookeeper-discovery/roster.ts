@@ -2,11 +2,11 @@ import type { HostPort, NodeId } from '@trimaran/common'
 import { isGeneratedHost } from '@trimaran/config/zookeeper'
 
 /**
- * The rules of ZooKeeper discovery, without I/O. Brokers share a single roster, which they update
- * by compare-and-set on its version.
+ * The rules of ZooKeeper discovery, without I/O. The roster is the list of a cluster's brokers. It
+ * is stored in one znode, which brokers update by compare-and-set on its version.
  *
  * - A broker with an empty data directory adds itself as a newcomer and waits.
- * - A running member admits the newcomers, and recreates the roster if it was lost.
+ * - A running member turns newcomers into members, and recreates the roster if it was lost.
  * - A newcomer bootstraps a cluster only if the roster has no members, or if every member has been
  *   replaced by a newcomer, which means that no disk of the previous cluster is left.
  */
@@ -21,12 +21,12 @@ export interface Roster {
 
 export interface Member extends HostPort {
   readonly nodeId: NodeId
-  /** Lets a newcomer recognize that it has been admitted as this member. */
+  /** The ticket that this member had as a newcomer, by which it recognizes that it was accepted. */
   readonly ticket?: string
 }
 
 export interface Newcomer extends HostPort {
-  /** A random ID, new for each process. */
+  /** A random ID that identifies the broker process. It changes with each start. */
   readonly ticket: string
   /** Null if no ID is configured. */
   readonly nodeId: NodeId | null
@@ -77,7 +77,10 @@ export interface NewcomerContext {
   readonly unchangedMs: number
   /** Running members respond within this time. */
   readonly memberResponseMs: number
-  /** The longer timeout that applies when the evidence is weaker. */
+  /**
+   * Replaces `memberResponseMs` if it is less certain that no other cluster exists: a member was
+   * matched to a newcomer only by a guess, or `suspectsStandaloneBroker` is set.
+   */
   readonly extendedWaitMs: number
   /**
    * A broker may have started alone while ZooKeeper was down, and may reconnect later than this
@@ -86,6 +89,10 @@ export interface NewcomerContext {
   readonly suspectsStandaloneBroker: boolean
 }
 
+/**
+ * The result of a new broker's discovery: its cluster, its ID, and whether it bootstraps the
+ * cluster (`founder`) or joins it (`joiner`).
+ */
 export interface Admission {
   readonly role: 'founder' | 'joiner'
   readonly nodeId: NodeId
@@ -179,7 +186,10 @@ function freeId({ members, newcomers }: Roster): NodeId {
 export interface MemberContext {
   readonly self: Member
   readonly clusterId: string
-  /** The node has a metadata log. Until it does, it has nothing to offer a newcomer. */
+  /**
+   * The node has a metadata log. Until it does, it accepts no newcomers, because they could not
+   * replicate the metadata from it.
+   */
   readonly hasMetadataLog: boolean
   /** The brokers in this node's metadata, with their inter-node addresses. */
   readonly brokers: readonly (Member & { readonly isLive: boolean })[]

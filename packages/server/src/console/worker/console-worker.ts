@@ -20,7 +20,11 @@ const { settings, policy, memory, mechanisms, bootstrapServers, hasRegistry } =
 const parent = must(parentPort, 'the console must run in a worker thread')
 const send = (message: FromWorker): void => parent.postMessage(message)
 
-/** The identity of the console's sampler in quotas and logs. */
+/**
+ * The identity, in quotas and logs, with which the console polls the cluster in the background. An
+ * identity's `ceiling` is an upper bound on its permissions; null means no bound. For this identity
+ * the node applies its own describe-only bound.
+ */
 const observer: Identity = {
   principal: 'User:trimaran-console',
   address: '127.0.0.1',

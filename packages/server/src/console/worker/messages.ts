@@ -15,6 +15,7 @@ import type { RegistryIdentity } from '../../registry/service.ts'
 export interface WorkerData {
   readonly settings: ConsoleSettings
   readonly policy: AuthPolicy
+  /** The login sessions. The main thread keeps a copy, so that they survive a worker restart. */
   readonly memory: SessionStore
   readonly mechanisms: ConsoleConfig['mechanisms']
   /** The bootstrap address of the console's Kafka clients. */

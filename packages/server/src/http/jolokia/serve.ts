@@ -6,7 +6,7 @@ import { type BeanSource, BeanTable } from './bean-table.ts'
 import { javaBeans } from './java-beans.ts'
 import { parseJsonRequest, parsePathRequest } from './requests.ts'
 
-/** Enough for a thousand requests of 1 KiB. */
+/** The maximum size of a POST body: enough for a bulk of a thousand requests of 1 KiB. */
 const bodyBytesMax = 1024 * 1024
 const bulkCountMax = 1_000
 
