@@ -8,33 +8,33 @@ import type { Offset } from './ids.ts'
 export class OffsetWaiters<T> {
   readonly #settle: (value: T, outcome: 'passed' | 'failed') => void
   /** Sorted by offset, then by arrival. */
-  readonly #parked: { readonly offset: Offset; readonly value: T }[] = []
+  readonly #waiters: { readonly offset: Offset; readonly value: T }[] = []
 
   constructor(settle: (value: T, outcome: 'passed' | 'failed') => void) {
     this.#settle = settle
   }
 
   get count(): number {
-    return this.#parked.length
+    return this.#waiters.length
   }
 
   /** Delays `value` until the high watermark is at least `offset`. */
   park(offset: Offset, value: T): void {
-    let at = this.#parked.length
-    while (at > 0 && (this.#parked[at - 1] as { offset: Offset }).offset > offset) at--
-    this.#parked.splice(at, 0, { offset, value })
+    let at = this.#waiters.length
+    while (at > 0 && (this.#waiters[at - 1] as { offset: Offset }).offset > offset) at--
+    this.#waiters.splice(at, 0, { offset, value })
   }
 
   advance(highWatermark: Offset): void {
     let passed = 0
     while (
-      passed < this.#parked.length &&
-      (this.#parked[passed] as { offset: Offset }).offset <= highWatermark
+      passed < this.#waiters.length &&
+      (this.#waiters[passed] as { offset: Offset }).offset <= highWatermark
     ) {
       passed++
     }
     if (passed === 0) return
-    for (const waiter of this.#parked.splice(0, passed)) this.#settle(waiter.value, 'passed')
+    for (const waiter of this.#waiters.splice(0, passed)) this.#settle(waiter.value, 'passed')
   }
 
   /**
@@ -42,6 +42,6 @@ export class OffsetWaiters<T> {
    * it cannot know whether their records will be committed.
    */
   failAll(): void {
-    for (const waiter of this.#parked.splice(0)) this.#settle(waiter.value, 'failed')
+    for (const waiter of this.#waiters.splice(0)) this.#settle(waiter.value, 'failed')
   }
 }

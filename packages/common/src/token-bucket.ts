@@ -6,13 +6,13 @@ export class TokenBucket {
   #perSecond: number
   #burst: number
   #tokens: number
-  #atMs: number
+  #refilledAtMs: number
 
   constructor(perSecond: number, burst: number, nowMs: number) {
     this.#perSecond = perSecond
     this.#burst = burst
     this.#tokens = burst
-    this.#atMs = nowMs
+    this.#refilledAtMs = nowMs
   }
 
   get perSecond(): number {
@@ -50,9 +50,9 @@ export class TokenBucket {
   }
 
   #refill(nowMs: number): void {
-    const accrued = (Math.max(0, nowMs - this.#atMs) * this.#perSecond) / 1000
+    const accrued = (Math.max(0, nowMs - this.#refilledAtMs) * this.#perSecond) / 1000
     this.#tokens = Math.min(this.#burst, this.#tokens + accrued)
-    this.#atMs = Math.max(this.#atMs, nowMs)
+    this.#refilledAtMs = Math.max(this.#refilledAtMs, nowMs)
   }
 }
 

@@ -50,7 +50,7 @@ test('percentiles follow recent values, and stay while no new value is recorded'
   expect(recent.quantile(0.999)).toBeLessThanOrEqual(2)
   histogram.record(1e9)
   recent.sample(minutes(71))
-  expect(recent.quantile(1)).toBe(histogram.endOf(timeBounds.count - 1))
+  expect(recent.quantile(1)).toBe(histogram.upperBoundOf(timeBounds.count - 1))
 })
 
 test('a registry keeps rates and percentiles only for metrics that were used', () => {

@@ -141,10 +141,8 @@ export function loadConfig(sources: ConfigSources): ServerConfig {
 type BaseConfig = Omit<ServerConfig, 'registryListener'>
 
 function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig {
-  const { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices } = readSources(
-    sources,
-    merged,
-  )
+  const { given, fromEnvironment, areListenersDerived, isHttpGiven, givenId, notices } =
+    readSources(sources, merged)
   const nodeId = givenId ?? 1
   const { voters, joins } = resolveQuorum(given, nodeId, fromEnvironment.formatArguments)
   const roles = parseRoles(given, nodeId, { voters, joins }, notices)
@@ -180,7 +178,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     discovery,
     sharedListenerName: null,
     ...addresses,
-    listeners: isDerived && !isSecured ? withLegacyDefaultPort(listeners) : listeners,
+    listeners: areListenersDerived && !isSecured ? withLegacyDefaultPort(listeners) : listeners,
     links: buildLinkPlan(given, {
       ...addresses,
       discovery,
@@ -219,15 +217,15 @@ function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {
   const { fromEnvironment } = merged
   const given = new Map(merged.resolved)
   const emptyValueNotices = dropInvalidEmptyValues(given, defaults)
-  const isDerived = fromEnvironment.listeners !== null && !given.has('listeners')
-  if (isDerived) given.set('listeners', fromEnvironment.listeners)
+  const areListenersDerived = fromEnvironment.listeners !== null && !given.has('listeners')
+  if (areListenersDerived) given.set('listeners', fromEnvironment.listeners)
   const givenId = applyOrdinal(given, parseNodeId(given))
   const placeholders = dropPlaceholders(given)
   const isHttpGiven = given.has('http.listener')
   setDefaults(given, defaults)
   const notices = [...merged.notices, ...placeholders, ...emptyValueNotices, ...checkKeys(given)]
   notices.push(...readRackFile(given))
-  return { given, fromEnvironment, isDerived, isHttpGiven, givenId, notices }
+  return { given, fromEnvironment, areListenersDerived, isHttpGiven, givenId, notices }
 }
 
 function setDefaults(given: Map<string, string>, defaults: Readonly<Record<string, string>>): void {

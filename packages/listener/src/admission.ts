@@ -142,7 +142,7 @@ export class Admission {
   /** Time without progress that accumulated before the socket was last paused. */
   #stalledMs = 0
   /** Bytes received since the client last counted as making progress (see `progressBytes`). */
-  #sentBytes = 0
+  #bytesSinceProgress = 0
   #privilegeTimer: NodeJS.Timeout | null = null
   #isClosed = false
   /** True once `FirstFetches` no longer delays this connection's first fetch. */
@@ -194,8 +194,8 @@ export class Admission {
     this.#reservedBytes -= reservedBytes
     this.#acquire(byteCount - reservedBytes)
     this.#receivedBytes += byteCount
-    this.#sentBytes += byteCount
-    if (this.#sentBytes >= progressBytes) this.#onProgress()
+    this.#bytesSinceProgress += byteCount
+    if (this.#bytesSinceProgress >= progressBytes) this.#onProgress()
   }
 
   /**
@@ -223,7 +223,7 @@ export class Admission {
   }
 
   #onProgress(): void {
-    this.#sentBytes = 0
+    this.#bytesSinceProgress = 0
     this.#stalledMs = 0
     this.#receivingSinceMs = null
   }

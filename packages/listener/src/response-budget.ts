@@ -26,9 +26,9 @@ export class ResponseBudget {
   readonly #limitBytes: number
   readonly #recordBytesMax: number
   /** Fetches that wait for memory for their records. */
-  readonly #fetches = new Set<Reservation>()
+  readonly #waitingFetches = new Set<Reservation>()
   /** Connections whose next request, other than a fetch, waits for memory. */
-  readonly #others = new Map<object, () => void>()
+  readonly #waitingConnections = new Map<object, () => void>()
   #heldBytes = 0
   #isAdmitting = false
 
@@ -53,11 +53,11 @@ export class ResponseBudget {
   change(count: number): void {
     this.#heldBytes += count
     if (count >= 0) return
-    if (this.#others.size > 0) this.#admitOther()
-    if (this.#fetches.size === 0) return
-    for (const fetch of this.#fetches) {
+    if (this.#waitingConnections.size > 0) this.#admitOther()
+    if (this.#waitingFetches.size === 0) return
+    for (const fetch of this.#waitingFetches) {
       if (!this.hasCapacityForRecords) return
-      this.#fetches.delete(fetch)
+      this.#waitingFetches.delete(fetch)
       fetch.admit()
     }
   }
@@ -73,20 +73,20 @@ export class ResponseBudget {
   }
 
   enqueue(fetch: Reservation): void {
-    this.#fetches.add(fetch)
+    this.#waitingFetches.add(fetch)
   }
 
   dequeue(fetch: Reservation): void {
-    this.#fetches.delete(fetch)
+    this.#waitingFetches.delete(fetch)
   }
 
   /** Calls `resume` once, when the budget has capacity for a response without records. */
   wait(client: object, resume: () => void): void {
-    this.#others.set(client, resume)
+    this.#waitingConnections.set(client, resume)
   }
 
   remove(client: object): void {
-    this.#others.delete(client)
+    this.#waitingConnections.delete(client)
   }
 
   /**
@@ -98,9 +98,9 @@ export class ResponseBudget {
     this.#isAdmitting = true
     setImmediate(() => {
       this.#isAdmitting = false
-      const [first] = this.#others
+      const [first] = this.#waitingConnections
       if (first === undefined || !this.hasCapacity) return
-      this.#others.delete(first[0])
+      this.#waitingConnections.delete(first[0])
       first[1]()
       this.#admitOther()
     })

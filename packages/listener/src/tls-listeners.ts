@@ -62,7 +62,7 @@ export class TlsListeners {
   readonly #timers: NodeJS.Timeout[] = []
   #dynamic: Properties = new Map()
   /** Loads run sequentially, so that an older one never replaces a newer one. */
-  #last: Promise<unknown> = Promise.resolve()
+  #lastLoad: Promise<unknown> = Promise.resolve()
   #isRefreshDue = false
 
   /** Throws BAD_CONFIG. */
@@ -104,7 +104,7 @@ export class TlsListeners {
 
   /** Resolves when the pending store reloads have finished. */
   whenStoresLoaded(): Promise<unknown> {
-    return this.#last
+    return this.#lastLoad
   }
 
   /**
@@ -142,8 +142,8 @@ export class TlsListeners {
   }
 
   #enqueue<T>(work: () => Promise<T>): Promise<T> {
-    const result = this.#last.then(work)
-    this.#last = result
+    const result = this.#lastLoad.then(work)
+    this.#lastLoad = result
     return result
   }
 

@@ -25,7 +25,7 @@ export interface NodeStrays {
 }
 
 /** The summary lists at most this many quarantined logs. */
-const foldersMax = 5
+const listedMax = 5
 
 export const offsetsText = (stray: Pick<StrayStatus, 'firstOffset' | 'endOffset'>): string | null =>
   stray.firstOffset === null || stray.endOffset === null
@@ -42,7 +42,7 @@ export function lossLines(nodes: readonly NodeStrays[]): string[] {
     .sort((a, b) => Number(a.topic.startsWith('__')) - Number(b.topic.startsWith('__')))
   if (losses.length === 0) return []
   const partitions = new Set(losses.map(({ topic, partition }) => `${topic}-${partition}`))
-  const lines = losses.slice(0, foldersMax).map(loss => {
+  const lines = losses.slice(0, listedMax).map(loss => {
     const offsets = offsetsText(loss)
     const partitionText = `${loss.topic}-${loss.partition}${offsets === null ? '' : `, offsets ${offsets},`}`
     return `  ${partitionText} on node ${loss.id}: ${strayReasonTexts[loss.reason]}`
@@ -50,8 +50,8 @@ export function lossLines(nodes: readonly NodeStrays[]): string[] {
   return [
     `RECORDS QUARANTINED: ${count(partitions.size, 'partition')} lost committed records, which can be restored`,
     ...lines,
-    ...(losses.length > foldersMax
-      ? [`  and ${count(losses.length - foldersMax, 'more folder')}`]
+    ...(losses.length > listedMax
+      ? [`  and ${count(losses.length - listedMax, 'more folder')}`]
       : []),
   ]
 }

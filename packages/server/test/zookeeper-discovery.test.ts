@@ -9,7 +9,7 @@ import {
   newcomerStep,
 } from '../src/zookeeper-discovery/roster.ts'
 import type {
-  Admission,
+  JoinResult,
   NewcomerContext,
   Newcomer,
   MemberContext,
@@ -51,9 +51,9 @@ class Place {
     }
   }
 
-  admission(self: Newcomer, unchangedMs = 0): Admission | undefined {
+  joinResult(self: Newcomer, unchangedMs = 0): JoinResult | undefined {
     const step = this.arrive(self, unchangedMs)
-    return step.kind === 'start' ? step.admission : undefined
+    return step.kind === 'start' ? step.joinResult : undefined
   }
 
   startPolling(nodeId: number, more: Partial<MemberContext> = {}) {
@@ -93,7 +93,7 @@ describe('new brokers', () => {
     for (const each of [one, two, three])
       expect(place.arrive(each, memberResponseMs - 1).kind).toBe('wait')
     const clusterId = `of-${two.ticket}`
-    expect(place.admission(two, memberResponseMs)).toEqual({
+    expect(place.joinResult(two, memberResponseMs)).toEqual({
       role: 'founder',
       nodeId: 2,
       clusterId,
@@ -103,7 +103,7 @@ describe('new brokers', () => {
     for (const each of [one, three]) expect(place.arrive(each, Infinity).kind).toBe('wait')
     place.startPolling(2)
     for (const each of [one, three])
-      expect(place.admission(each)).toMatchObject({
+      expect(place.joinResult(each)).toMatchObject({
         role: 'joiner',
         nodeId: each.nodeId,
         clusterId,
@@ -115,9 +115,9 @@ describe('new brokers', () => {
     const two = newcomer(2)
     place.arrive(newcomer(1), memberResponseMs)
     expect(place.arrive(two, Infinity)).toMatchObject({ kind: 'wait', missing: [{ nodeId: 1 }] })
-    expect(place.admission(newcomer(1), memberResponseMs)?.role).toBe('founder')
+    expect(place.joinResult(newcomer(1), memberResponseMs)?.role).toBe('founder')
     place.startPolling(1)
-    expect(place.admission(two)?.role).toBe('joiner')
+    expect(place.joinResult(two)?.role).toBe('joiner')
   })
 
   test('do not bootstrap while any member may have its disk, and start over when none has', () => {
@@ -127,7 +127,7 @@ describe('new brokers', () => {
     expect(place.arrive(newcomer(2), Infinity)).toMatchObject({ missing: [{ nodeId: 3 }] })
     const three = newcomer(3)
     expect(place.arrive(three, memberResponseMs - 1).kind).toBe('wait')
-    expect(place.admission(three, memberResponseMs)).toMatchObject({
+    expect(place.joinResult(three, memberResponseMs)).toMatchObject({
       role: 'founder',
       clusterId: `of-${three.ticket}`,
     })
@@ -161,14 +161,14 @@ describe('new brokers', () => {
   test('without ids are numbered from 1001, and get the id of the member that had their address', () => {
     const place = new Place()
     const [a, b, c] = ['a', 'b', 'c'].map(host => newcomer(null, host))
-    expect(place.admission(a, memberResponseMs)?.nodeId).toBe(1001)
+    expect(place.joinResult(a, memberResponseMs)?.nodeId).toBe(1001)
     for (const each of [b, c]) place.arrive(each)
     place.startPolling(1001)
-    expect([b, c].map(each => place.admission(each)?.nodeId)).toEqual([1002, 1003])
+    expect([b, c].map(each => place.joinResult(each)?.nodeId)).toEqual([1002, 1003])
     const again = newcomer(null, 'b')
     expect(place.arrive(again, Infinity).kind).toBe('wait')
     place.startPolling(1001)
-    expect(place.admission(again)?.nodeId).toBe(1002)
+    expect(place.joinResult(again)?.nodeId).toBe(1002)
   })
 
   test('without an ID or a host name replace such a member only after a long timeout', () => {
@@ -176,7 +176,7 @@ describe('new brokers', () => {
     place.arrive(newcomer(null, '0123456789ab'), memberResponseMs)
     const next = newcomer(null, 'ba9876543210')
     expect(place.arrive(next, extendedWaitMs - 1).kind).toBe('wait')
-    expect(place.admission(next, extendedWaitMs)?.role).toBe('founder')
+    expect(place.joinResult(next, extendedWaitMs)?.role).toBe('founder')
   })
 })
 

@@ -43,7 +43,7 @@ export class Histogram {
   }
 
   /** Returns the inclusive upper bound of the bucket with this index. */
-  endOf(bucket: number): number {
+  upperBoundOf(bucket: number): number {
     return this.bounds.smallest * 2 ** bucket
   }
 
@@ -57,7 +57,7 @@ export class Histogram {
     for (const [bucket, count] of this.counts.entries()) {
       cumulativeCount += count
       if (cumulativeCount >= (this.count * percent) / 100)
-        return bucket === this.bounds.count ? Number.POSITIVE_INFINITY : this.endOf(bucket)
+        return bucket === this.bounds.count ? Number.POSITIVE_INFINITY : this.upperBoundOf(bucket)
     }
     return Number.POSITIVE_INFINITY
   }

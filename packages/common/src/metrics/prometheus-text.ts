@@ -109,7 +109,9 @@ function pushHistogram(
   let cumulativeCount = 0
   for (let bucket = 0; bucket < histogram.bounds.count; bucket++) {
     cumulativeCount += histogram.counts[bucket] as number
-    lines.push(`${name}_bucket{${labelPrefix}le="${histogram.endOf(bucket)}"} ${cumulativeCount}`)
+    lines.push(
+      `${name}_bucket{${labelPrefix}le="${histogram.upperBoundOf(bucket)}"} ${cumulativeCount}`,
+    )
   }
   lines.push(
     `${name}_bucket{${labelPrefix}le="+Inf"} ${histogram.count}`,

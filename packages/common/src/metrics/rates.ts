@@ -97,14 +97,15 @@ export class RecentValues {
     for (let bucket = 0; bucket < bounds.count; bucket++) {
       const weight = this.#weights[bucket] as number
       if (weight > 0 && cumulativeWeight + weight >= targetWeight) {
-        const start = bucket === 0 ? 0 : this.#histogram.endOf(bucket - 1)
+        const start = bucket === 0 ? 0 : this.#histogram.upperBoundOf(bucket - 1)
         return (
           start +
-          (this.#histogram.endOf(bucket) - start) * ((targetWeight - cumulativeWeight) / weight)
+          (this.#histogram.upperBoundOf(bucket) - start) *
+            ((targetWeight - cumulativeWeight) / weight)
         )
       }
       cumulativeWeight += weight
     }
-    return this.#histogram.endOf(bounds.count - 1)
+    return this.#histogram.upperBoundOf(bounds.count - 1)
   }
 }

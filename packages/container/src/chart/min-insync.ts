@@ -26,16 +26,16 @@ export async function reconcileMinInsync(client: ClusterClient, wanted: number):
   if (result !== undefined) requireSuccess(result)
   const stored = Number(result?.configs[0]?.value ?? 1)
   if (stored === wanted) return []
-  const obstacle =
+  const reasonToKeep =
     wanted < stored ? 'The chart never lowers it.' : await availabilityRisk(client, stored, wanted)
-  if (obstacle === null) {
+  if (reasonToKeep === null) {
     const statuses = await alterConfigs(client, allBrokers, [[key, String(wanted)]])
     return collectErrors(statuses, `Raised ${key} from ${stored} to ${wanted}.`).map(
       text => `${key}: ${text}`,
     )
   }
   printWarning(
-    `The values give ${key}=${wanted}, but the cluster keeps ${stored}. ${obstacle} ` +
+    `The values give ${key}=${wanted}, but the cluster keeps ${stored}. ${reasonToKeep} ` +
       `To apply it: trimaran configs alter broker default --set ${key}=${wanted}`,
   )
   return []

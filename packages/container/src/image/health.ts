@@ -49,10 +49,10 @@ export function readConsoleLocation(): {
   }
 }
 
-let isMarked = false
-export const markContainerConsole = (): void => void (isMarked = true)
+let isConsoleProcess = false
+export const markContainerConsole = (): void => void (isConsoleProcess = true)
 /** Returns true if the console is the main process of the image's container. */
-export const isContainerConsole = (): boolean => isMarked
+export const isContainerConsole = (): boolean => isConsoleProcess
 
 /**
  * Logs the readiness lines that Testcontainers and scripts wait for: those of a ZooKeeper-mode

@@ -37,14 +37,14 @@ export function assessExposure(config: ServerConfig, links: LinkSecurity): Expos
     const where = { listener: socket.name, address: addresses.join(', ') }
     const services = socket.services.map(service => {
       const { findings: socketFindings, ...protection } = assess(service, socket, config, links)
-      for (const each of isLoopback ? socketFindings.flatMap(onLoopback) : socketFindings)
+      for (const each of isLoopback ? socketFindings.flatMap(adjustForLoopback) : socketFindings)
         findings.push({ ...each, details: { ...where, ...each.details } })
       return { service, ...protection }
     })
     return { ...socket, addresses, isLoopback, services }
   })
-  const { isEnabled: isAsked, principals, isAnythingSecured } = config.links
-  if (!isAsked && principals !== null) {
+  const { isEnabled: areLinksSecured, principals, isAnythingSecured } = config.links
+  if (!areLinksSecured && principals !== null) {
     const message = 'node.link.principals has no effect, because inter-node links are not secured'
     findings.push(finding('warning', 'configuration', message, { hint: secureLinksHint }))
   }
@@ -76,7 +76,7 @@ function assess(
  * reported, because the traffic crosses no network. Errors become warnings, because local users and
  * sidecar proxies can still connect.
  */
-function onLoopback(found: Finding): Finding[] {
+function adjustForLoopback(found: Finding): Finding[] {
   if (found.id === 'unencrypted') return []
   return [found.severity === 'error' ? { ...found, severity: 'warning' } : found]
 }

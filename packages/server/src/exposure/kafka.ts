@@ -22,7 +22,7 @@ export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessmen
       findings.push(anonymousAccess(config, socket))
     }
     if (clientAuth !== 'none' && !hasTrustStore(config, socket))
-      findings.push(config.jvmTrustStore === undefined ? publicAuthorities : jvmAuthorities)
+      findings.push(config.jvmTrustStore === undefined ? trustsPublicCas : trustsJvmStore)
   } else if (mechanisms.length === 0) {
     authentication = 'closed'
   } else if (isUnsigned) {
@@ -62,13 +62,13 @@ function hasTrustStore({ properties }: ServerConfig, { name }: NodeSocket): bool
   return keys.some(key => filled(settings(key)) !== undefined)
 }
 
-const publicAuthorities = finding(
+const trustsPublicCas = finding(
   'error',
   'public-client-certificates',
   'listener accepts client certificates from any public CA',
   { hint: 'set ssl.truststore.location' },
 )
-const jvmAuthorities = finding(
+const trustsJvmStore = finding(
   'warning',
   'jvm-client-certificates',
   'listener verifies clients with the JVM trust store, which often includes public CAs',

@@ -11,7 +11,7 @@ export class DiskEvents {
    */
   #nextThreshold = lowThresholdInReserves
   /** The earlier measurement from which the time until the disk is full is extrapolated. */
-  #last: { readonly atMs: number; readonly usableBytes: number } | null = null
+  #lastMeasurement: { readonly atMs: number; readonly usableBytes: number } | null = null
   #isLow = false
 
   constructor(options: {
@@ -52,20 +52,22 @@ export class DiskEvents {
       if (this.#isLow) emit({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'low' } })
       this.#isLow = false
       this.#cause = null
-      this.#last = now
+      this.#lastMeasurement = now
       this.#nextThreshold = firstThreshold
     } else if (reserves < Math.min(this.#nextThreshold, firstThreshold)) {
       const facts = { ...sizes, fullInMs: this.#fullInMs(now.atMs, usableBytes, reserveBytes) }
       this.#cause = emit({ ...common, kind: 'disk.low', facts })
       this.#isLow = true
-      this.#last = now
+      this.#lastMeasurement = now
       this.#nextThreshold = reserves < 2 ? 0 : 2
     } else if (reserves >= 3) this.#nextThreshold = Math.max(this.#nextThreshold, 2)
   }
 
   #fullInMs(nowMs: number, usableBytes: number, reserveBytes: number): number | null {
-    if (this.#last === null || this.#last.usableBytes <= usableBytes) return null
-    const msPerByte = (nowMs - this.#last.atMs) / (this.#last.usableBytes - usableBytes)
+    if (this.#lastMeasurement === null || this.#lastMeasurement.usableBytes <= usableBytes)
+      return null
+    const msPerByte =
+      (nowMs - this.#lastMeasurement.atMs) / (this.#lastMeasurement.usableBytes - usableBytes)
     return Math.max(0, Math.round((usableBytes - reserveBytes) * msPerByte))
   }
 }

@@ -14,7 +14,7 @@ import {
   streams,
 } from '@trimaran/journal/file-format'
 import { type JournalStore, pageBytes, recentBytes, type StartRecord } from './journal.ts'
-import { claimFolder, type Owner, writeOwner } from './journal-owner.ts'
+import { claimJournalDirectory, type Owner, writeOwner } from './journal-owner.ts'
 import {
   blocksBefore,
   fileNumbers,
@@ -87,7 +87,7 @@ interface StreamFile {
  */
 export class JournalFiles implements JournalStore {
   readonly #options: JournalFilesOptions
-  readonly #folder: string
+  readonly #directory: string
   readonly #files = { metadata: newFile(), node: newFile(), clients: newFile() }
   readonly #storedEvents = new Map<Stream, ReturnType<JournalStore['takeStoredEvents']>>()
   readonly #amended = new Map<EventId, { event: ClusterEvent; readonly dueMs: number }>()
@@ -104,7 +104,7 @@ export class JournalFiles implements JournalStore {
 
   private constructor(options: JournalFilesOptions) {
     this.#options = options
-    this.#folder = join(options.dataDirectory, journalFolderName)
+    this.#directory = join(options.dataDirectory, journalFolderName)
   }
 
   /**
@@ -120,13 +120,13 @@ export class JournalFiles implements JournalStore {
   }
 
   async #load(): Promise<void> {
-    this.#start = await claimFolder(this.#folder, this.#options.owner)
-    const reserved = await readReserve(this.#folder)
+    this.#start = await claimJournalDirectory(this.#directory, this.#options.owner)
+    const reserved = await readReserve(this.#directory)
     for (const stream of streams) {
       const streamEvents = reserved.filter(event => streamOf(event) === stream)
       const blocks: (readonly ClusterEvent[])[] = [streamEvents]
       let sizeBytes = 0
-      for await (const block of blocksBefore(this.#folder, stream)) {
+      for await (const block of blocksBefore(this.#directory, stream)) {
         blocks.unshift(block.events)
         sizeBytes += block.sizeBytes
         if (sizeBytes >= recentBytes / 4) break
@@ -134,7 +134,7 @@ export class JournalFiles implements JournalStore {
       const events = latestEventVersions(blocks.flat())
       this.#storedEvents.set(stream, { events, hasOlder: sizeBytes >= recentBytes / 4 })
       const file = this.#files[stream]
-      file.number = (await fileNumbers(this.#folder, stream)).at(-1) ?? 1
+      file.number = (await fileNumbers(this.#directory, stream)).at(-1) ?? 1
       file.sizeBytes = (await fs.stat(this.#currentFilePath(stream)).catch(() => null))?.size ?? 0
       file.mayBeTorn = file.sizeBytes > 0
       for (const event of streamEvents) this.#queue(stream, serializeEvent(event))
@@ -187,7 +187,7 @@ export class JournalFiles implements JournalStore {
     if (!this.#isOpen) return { events, cursor: null }
     let [scannedBytes, foundBytes] = [0, 0]
     try {
-      for await (const block of blocksBefore(this.#folder, stream, { number, end })) {
+      for await (const block of blocksBefore(this.#directory, stream, { number, end })) {
         const newer = block.events.filter(event => lastTimeOf(event) >= sinceMs)
         if (newer.length === 0 && block.events.length > 0) break
         const found = newer.filter(({ time }) => time <= untilMs)
@@ -225,7 +225,7 @@ export class JournalFiles implements JournalStore {
     this.#queueAmended(Infinity)
     this.#stop()
     try {
-      const descriptor = openSync(join(this.#folder, reserveFileName), 'r+')
+      const descriptor = openSync(join(this.#directory, reserveFileName), 'r+')
       writeSync(descriptor, reserveFileContent(this.#unwritten()), 0, reserveBytes, 0)
       closeSync(descriptor)
     } catch {
@@ -290,10 +290,10 @@ export class JournalFiles implements JournalStore {
       const { totalBytes, usableBytes } = await this.#volume()
       const unwrittenBytes = streams.reduce((sum, s) => sum + this.#files[s].unwrittenBytes, 0)
       if (usableBytes - unwrittenBytes < spareBytesMin) throw new Error('the disk is full')
-      await fs.mkdir(this.#folder).catch(ignoreExists)
+      await fs.mkdir(this.#directory).catch(ignoreExists)
       if (!this.#isOwnerWritten) {
         const start = this.#start
-        await writeOwner(this.#folder, { ...owner, start })
+        await writeOwner(this.#directory, { ...owner, start })
         this.#isOwnerWritten = start === this.#start
       }
       for (const stream of streams)
@@ -344,15 +344,15 @@ export class JournalFiles implements JournalStore {
 
   async #roll(stream: Stream): Promise<void> {
     const file = this.#files[stream]
-    const numbers = await fileNumbers(this.#folder, stream)
+    const numbers = await fileNumbers(this.#directory, stream)
     for (const number of numbers.slice(0, 1 - filesPerStream))
-      await fs.rm(join(this.#folder, fileNameOf(stream, number)), { force: true })
+      await fs.rm(join(this.#directory, fileNameOf(stream, number)), { force: true })
     Object.assign(file, { number: file.number + 1, sizeBytes: 0, mayBeTorn: false })
   }
 
   /** Overwrites the file in place, which needs no free space on most file systems. */
   async #writeReserve(content: Buffer, flags: number): Promise<void> {
-    const file = await fs.open(join(this.#folder, reserveFileName), flags, 0o640)
+    const file = await fs.open(join(this.#directory, reserveFileName), flags, 0o640)
     try {
       await file.write(content, 0, reserveBytes, 0)
     } finally {
@@ -375,7 +375,7 @@ export class JournalFiles implements JournalStore {
   }
 
   #currentFilePath(stream: Stream): string {
-    return join(this.#folder, fileNameOf(stream, this.#files[stream].number))
+    return join(this.#directory, fileNameOf(stream, this.#files[stream].number))
   }
 }
 

@@ -22,11 +22,11 @@ const ownerFileName = 'owner.json'
  * other data or another cluster, and new events with lower metadata offsets would be skipped as
  * duplicates. The old files are then moved to the subdirectory `former`, replacing its content.
  */
-export async function claimFolder(
-  folder: string,
+export async function claimJournalDirectory(
+  journalDirectory: string,
   { clusterId, directoryId }: Omit<Owner, 'start'>,
 ): Promise<StartRecord | null> {
-  const stored = await readOwner(folder)
+  const stored = await readOwner(journalDirectory)
   if (stored === null) return null
   if (stored.clusterId === clusterId && stored.directoryId === directoryId) {
     const { version, settings } = stored.start ?? {}
@@ -35,22 +35,22 @@ export async function claimFolder(
   }
   const isJournalFile = (name: string): boolean =>
     name === reserveFileName || parseFileName(name) !== null
-  const names = (await fs.readdir(folder)).filter(isJournalFile)
-  const previous = join(folder, 'former')
+  const names = (await fs.readdir(journalDirectory)).filter(isJournalFile)
+  const previous = join(journalDirectory, 'former')
   await fs.mkdir(previous, { recursive: true })
   if (names.length > 0)
     for (const name of (await fs.readdir(previous)).filter(isJournalFile))
       await fs.rm(join(previous, name))
   for (const name of [...names, ownerFileName])
-    await fs.rename(join(folder, name), join(previous, name))
+    await fs.rename(join(journalDirectory, name), join(previous, name))
   return null
 }
 
 /** Returns null if the file is missing, or empty after a power loss. */
-async function readOwner(folder: string): Promise<Partial<Owner> | null> {
+async function readOwner(journalDirectory: string): Promise<Partial<Owner> | null> {
   try {
     return JSON.parse(
-      await fs.readFile(join(folder, ownerFileName), 'utf8'),
+      await fs.readFile(join(journalDirectory, ownerFileName), 'utf8'),
     ) as Partial<Owner> | null
   } catch (error) {
     if (error instanceof SyntaxError || isMissing(error)) return null
@@ -58,8 +58,8 @@ async function readOwner(folder: string): Promise<Partial<Owner> | null> {
   }
 }
 
-export async function writeOwner(folder: string, owner: Owner): Promise<void> {
-  const path = join(folder, ownerFileName)
+export async function writeOwner(journalDirectory: string, owner: Owner): Promise<void> {
+  const path = join(journalDirectory, ownerFileName)
   await fs.writeFile(`${path}.tmp`, `${JSON.stringify(owner)}\n`, { mode: 0o640 })
   await fs.rename(`${path}.tmp`, path)
 }

@@ -45,16 +45,16 @@ const orIfMissing =
   }
 
 /** Returns the numbers of a stream's files, ascending. */
-export async function fileNumbers(folder: string, stream: Stream): Promise<number[]> {
-  const names = await readdir(folder).catch(orIfMissing([]))
+export async function fileNumbers(journalDirectory: string, stream: Stream): Promise<number[]> {
+  const names = await readdir(journalDirectory).catch(orIfMissing([]))
   return names
     .map(parseFileName)
     .flatMap(file => (file?.stream === stream ? [file.number] : []))
     .sort((a, b) => a - b)
 }
 
-export const readReserve = async (folder: string): Promise<ClusterEvent[]> =>
-  parseLines(await readFile(join(folder, reserveFileName), 'utf8').catch(orIfMissing('')))
+export const readReserve = async (journalDirectory: string): Promise<ClusterEvent[]> =>
+  parseLines(await readFile(join(journalDirectory, reserveFileName), 'utf8').catch(orIfMissing('')))
 
 export interface Block {
   /** In file order. */
@@ -69,13 +69,15 @@ export interface Block {
  * are skipped.
  */
 export async function* blocksBefore(
-  folder: string,
+  journalDirectory: string,
   stream: Stream,
   before: FilePosition = { number: Infinity, end: Infinity },
 ): AsyncGenerator<Block> {
-  for (const number of (await fileNumbers(folder, stream)).toReversed()) {
+  for (const number of (await fileNumbers(journalDirectory, stream)).toReversed()) {
     if (number > before.number) continue
-    const file = await open(join(folder, fileNameOf(stream, number))).catch(orIfMissing(null))
+    const file = await open(join(journalDirectory, fileNameOf(stream, number))).catch(
+      orIfMissing(null),
+    )
     if (file === null) continue
     try {
       let end = Math.min((await file.stat()).size, number === before.number ? before.end : Infinity)
@@ -110,15 +112,19 @@ export async function readJournal(
   { sinceMs = -Infinity }: { readonly sinceMs?: number } = {},
 ): Promise<ClusterEvent[]> {
   const names = await readdir(dataDirectory).catch(orIfMissing([]))
-  const isFolder = names.some(name => name === reserveFileName || parseFileName(name) !== null)
-  const folder = isFolder ? dataDirectory : join(dataDirectory, journalFolderName)
+  const isJournalDirectory = names.some(
+    name => name === reserveFileName || parseFileName(name) !== null,
+  )
+  const journalDirectory = isJournalDirectory
+    ? dataDirectory
+    : join(dataDirectory, journalFolderName)
   const isWanted = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
   const blocks: ClusterEvent[][] = []
   for (const stream of streams) {
-    for await (const { events } of blocksBefore(folder, stream))
+    for await (const { events } of blocksBefore(journalDirectory, stream))
       blocks.push(events.filter(isWanted))
   }
-  const reserved = (await readReserve(folder)).filter(isWanted)
+  const reserved = (await readReserve(journalDirectory)).filter(isWanted)
   return latestEventVersions([...blocks.reverse().flat(), ...reserved]).sort(
     (a, b) => a.time - b.time,
   )

@@ -131,7 +131,7 @@ function overriddenByInternalTopic(
   const compare = (
     suffix: string,
     actual: number | string | undefined,
-    remedyFor: (configured: string) => string,
+    suggestFix: (configured: string) => string,
   ): Override[] => {
     const key = `${prefix}.${suffix}`
     const text = properties.get(key)
@@ -139,7 +139,7 @@ function overriddenByInternalTopic(
     if (Number(text) === Number(actual)) return []
     const configured = displayValue(key, text)
     const source = `the existing topic ${name}`
-    return [{ key, configured, effective: String(actual), source, remedy: remedyFor(configured) }]
+    return [{ key, configured, effective: String(actual), source, remedy: suggestFix(configured) }]
   }
   const compareConfig = (suffix: string, topicKey: string): Override[] =>
     compare(

@@ -78,8 +78,8 @@ export function withStoredPartitions(image: Image, options: StoredPartitionOptio
   const delta = new Delta(image)
   const deleted = new Set([...image.deletions.values()].map(({ topicId }) => topicId))
   for (const topicId of image.deletedTieredTopics.keys()) deleted.add(topicId)
-  for (const [topicId, folders] of Map.groupBy(stored, folder => folder.topicId)) {
-    const name = folders[0]?.topicName ?? ''
+  for (const [topicId, directories] of Map.groupBy(stored, each => each.topicId)) {
+    const name = directories[0]?.topicName ?? ''
     const known = delta.view.topicsByName.get(name)
     if (deleted.has(topicId) || (known !== undefined && known.id !== topicId)) continue
     if (known === undefined) {
@@ -90,8 +90,10 @@ export function withStoredPartitions(image: Image, options: StoredPartitionOptio
         delta.replay({ kind: 'config', resourceType: 'topic', resourceName: name, key, value })
       }
     }
-    const epochs = new Map(folders.map(({ partition, leaderEpoch }) => [partition, leaderEpoch]))
-    const count = folders.reduce(
+    const epochs = new Map(
+      directories.map(({ partition, leaderEpoch }) => [partition, leaderEpoch]),
+    )
+    const count = directories.reduce(
       (most, { partition }) => Math.max(most, partition + 1),
       known === undefined ? (internalCounts.get(name) ?? 0) : 0,
     )

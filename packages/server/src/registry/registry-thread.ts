@@ -20,7 +20,7 @@ const restartBackoffMs = 1000
 interface ThreadOptions {
   readonly startWorker: () => Worker
   /** Called when the worker opens an in-process Kafka connection. */
-  readonly onDial: (dial: DialMessage) => void
+  readonly onConnect: (request: DialMessage) => void
   /** Called when cached responses may be stale. */
   readonly onInvalidate: () => void
   readonly logEvent: LogEvent
@@ -83,7 +83,7 @@ export class RegistryThread {
     if (message.kind === 'result') {
       this.#pending.get(message.id)?.(message.result)
       this.#pending.delete(message.id)
-    } else if (message.kind === 'dial') this.#options.onDial(message)
+    } else if (message.kind === 'dial') this.#options.onConnect(message)
     else if (message.kind === 'log') this.#options.logEvent(...message.event)
     else if (message.kind === 'invalidate') this.#options.onInvalidate()
   }

@@ -52,13 +52,22 @@ function createThread(context: RegistryContext, onInvalidate: () => void): Regis
   const workerData: WorkerData = { topic: policy.topic, bootstrapServers: formatAddress(endpoint) }
   // The worker opens two kinds of Kafka connection. One without a principal verifies a user's
   // password with SASL. The other is the registry's own, and reads and writes the schemas topic.
-  const forLogin = { config, host, listenerName: policy.authListenerName }
-  const forStore = { config, host, listenerName: endpoint.listener, registryTopic: policy.topic }
+  const authenticationContext = { config, host, listenerName: policy.authListenerName }
+  const schemasTopicContext = {
+    config,
+    host,
+    listenerName: endpoint.listener,
+    registryTopic: policy.topic,
+  }
   const url = new URL(siblingModuleUrl(import.meta, 'registry-worker'))
   return new RegistryThread({
     startWorker: () =>
       new Worker(url, { name: 'registry', execArgv: [], workerData, resourceLimits }),
-    onDial: dial => serveConnection(dial.caller.principal === null ? forLogin : forStore, dial),
+    onConnect: request =>
+      serveConnection(
+        request.caller.principal === null ? authenticationContext : schemasTopicContext,
+        request,
+      ),
     onInvalidate,
     logEvent,
   })
@@ -71,7 +80,7 @@ export class RegistryService {
   readonly #logger: RateLimitedLogger
   readonly #authorizerSettings: AuthorizerSettings | null
   /** The authorizer for the latest ACLs. It is rebuilt when they change. */
-  #current: { readonly acls: Image['acls']; readonly authorizer: Authorizer } | null = null
+  #cachedAuthorizer: { readonly acls: Image['acls']; readonly authorizer: Authorizer } | null = null
 
   constructor(context: RegistryContext) {
     this.#context = context
@@ -161,8 +170,11 @@ export class RegistryService {
   #authorizer(): Authorizer | null {
     if (this.#authorizerSettings === null) return null
     const { acls } = must(this.#context.host.node, 'the node has not started').image
-    if (this.#current?.acls !== acls)
-      this.#current = { acls, authorizer: new Authorizer(acls.values(), this.#authorizerSettings) }
-    return this.#current.authorizer
+    if (this.#cachedAuthorizer?.acls !== acls)
+      this.#cachedAuthorizer = {
+        acls,
+        authorizer: new Authorizer(acls.values(), this.#authorizerSettings),
+      }
+    return this.#cachedAuthorizer.authorizer
   }
 }

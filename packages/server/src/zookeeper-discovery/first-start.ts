@@ -7,7 +7,7 @@ import type { LinkGuard } from '@trimaran/transport/link-security/link-guard'
 import { type Hello, helloIn } from '@trimaran/transport/rpc/envelope'
 import { type Unavailability, type Ensemble, isRunning } from './ensemble.ts'
 import {
-  type Admission,
+  type JoinResult,
   fingerprint,
   isClusterId,
   type Member,
@@ -65,7 +65,7 @@ export function startsAlone(
 }
 
 /** Finds the cluster of a broker with an empty data directory. It writes nothing to disk. */
-export async function findCluster(start: FirstStart): Promise<Admission> {
+export async function findCluster(start: FirstStart): Promise<JoinResult> {
   const { discovery, ensemble, self, clusterId, logEvent } = start
   const peerListener = await listenForPeers(start)
   const startMs = performance.now()
@@ -88,9 +88,9 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
         })
       })
       const step = 'step' in result ? result.step : null
-      if (step?.kind === 'start') return await completeAdmission(step.admission, start)
+      if (step?.kind === 'start') return await completeJoin(step.joinResult, start)
       if (step?.kind === 'rejected') throw idInUse(start)
-      if (peerListener.admission !== null) return peerListener.admission
+      if (peerListener.joinResult !== null) return peerListener.joinResult
       const waitedMs = performance.now() - startMs
       hasSeenZookeeper ||= 'step' in result || isRunning(result.unavailable.zookeeper)
       if ('unavailable' in result) {
@@ -123,10 +123,10 @@ export async function findCluster(start: FirstStart): Promise<Admission> {
  */
 async function listenForPeers(
   start: FirstStart,
-): Promise<{ admission: Admission | null; close(): void }> {
+): Promise<{ joinResult: JoinResult | null; close(): void }> {
   const { self, listen, logEvent } = start
   const transport = await GrpcTransport.load(start.guard)
-  const peerListener = { admission: null as Admission | null, close: () => transport.close() }
+  const peerListener = { joinResult: null as JoinResult | null, close: () => transport.close() }
   const onHello = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
     const isForThisBroker = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
     if (
@@ -135,9 +135,9 @@ async function listenForPeers(
       (start.isClusterIdGiven && clusterId !== start.clusterId)
     )
       return
-    if (peerListener.admission === null)
+    if (peerListener.joinResult === null)
       logEvent('info', 'cluster joined', { clusterId, brokerId: nodeId, dialledBy: caller })
-    peerListener.admission ??= { role: 'joiner', nodeId, clusterId, brokerCount: 2 }
+    peerListener.joinResult ??= { role: 'joiner', nodeId, clusterId, brokerCount: 2 }
   }
   await transport.listen(listen, {
     logEvent,
@@ -153,8 +153,8 @@ async function listenForPeers(
   return peerListener
 }
 
-async function completeAdmission(admission: Admission, start: FirstStart): Promise<Admission> {
-  const { role, clusterId, nodeId: brokerId } = admission
+async function completeJoin(joinResult: JoinResult, start: FirstStart): Promise<JoinResult> {
+  const { role, clusterId, nodeId: brokerId } = joinResult
   const { discovery, ensemble, logEvent } = start
   if (start.isClusterIdGiven && clusterId !== start.clusterId) {
     throw badConfig(
@@ -168,10 +168,10 @@ async function completeAdmission(admission: Admission, start: FirstStart): Promi
     const reason = `Apache Kafka brokers are registered at ${discovery.connect}. They form a separate cluster, and their znodes are not modified.`
     logEvent('warn', 'zookeeper is shared with Kafka', { count, reason })
   }
-  return admission
+  return joinResult
 }
 
-function startStandalone({ reason }: Unavailability, start: FirstStart): Admission {
+function startStandalone({ reason }: Unavailability, start: FirstStart): JoinResult {
   const { discovery, standaloneId: nodeId, clusterId, logEvent } = start
   logEvent('warn', 'zookeeper is unreachable, starting as a single-node cluster', {
     reason,

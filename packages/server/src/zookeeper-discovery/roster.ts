@@ -93,7 +93,7 @@ export interface NewcomerContext {
  * The result of a new broker's discovery: its cluster, its ID, and whether it bootstraps the
  * cluster (`founder`) or joins it (`joiner`).
  */
-export interface Admission {
+export interface JoinResult {
   readonly role: 'founder' | 'joiner'
   readonly nodeId: NodeId
   readonly clusterId: string
@@ -105,7 +105,7 @@ export type NewcomerStep =
   | { readonly kind: 'write'; readonly write: Roster }
   | { readonly kind: 'wait'; readonly write?: never; readonly missing: readonly Member[] }
   | { readonly kind: 'rejected'; readonly write?: never }
-  | { readonly kind: 'start'; readonly write?: never; readonly admission: Admission }
+  | { readonly kind: 'start'; readonly write?: never; readonly joinResult: JoinResult }
 
 /** Summarizes who is on the roster. Each change restarts the wait for members to respond. */
 export const fingerprint = ({ clusterId, members, newcomers }: Roster): string =>
@@ -124,7 +124,7 @@ export function newcomerStep(roster: Roster, context: NewcomerContext): Newcomer
     const role = roster.founder === self.ticket ? 'founder' : 'joiner'
     const brokerCount = roster.members.length + pendingNewcomers(roster).length
     const { clusterId } = roster
-    return { kind: 'start', admission: { role, nodeId: member.nodeId, clusterId, brokerCount } }
+    return { kind: 'start', joinResult: { role, nodeId: member.nodeId, clusterId, brokerCount } }
   }
   const registered = roster.newcomers.find(({ ticket }) => ticket === self.ticket)
   const others = roster.newcomers.filter(each => identityOf(each) !== identityOf(self))
