@@ -1,6 +1,8 @@
 /**
  * The fault names used in scenarios, hook scripts and histories. `remedy` is the action that
- * reverts a fault, and `mechanism` is how the fault is injected into a local process.
+ * reverts a fault. `mechanism` is how the fault is injected into a local process: by a `signal`, a
+ * network `proxy`, an HTTP `route` of the node, or changes to its `files`, its `logDirs` or its
+ * access to the object `store`.
  */
 const faultTable = {
   /** Kills the process with SIGKILL. */
@@ -25,7 +27,7 @@ const faultTable = {
   'fill-disk': { remedy: 'repair-disk', mechanism: 'route' },
   /** Simulates power loss: the node dies and loses data that was not fsynced. */
   'cut-power': { remedy: 'start', mechanism: 'route' },
-  /** Fails all I/O in a log directory after the first. The remedy restarts the node. */
+  /** Fails all I/O in a log directory other than the first. The remedy restarts the node. */
   'fail-log-dir': { remedy: 'repair-log-dir', mechanism: 'logDirs' },
   /** Like `fail-log-dir`, but the remedy restarts the node with an empty directory. */
   'lose-log-dir': { remedy: 'replace-log-dir', mechanism: 'logDirs' },
@@ -35,9 +37,11 @@ const faultTable = {
   'cut-power-during-move': { remedy: 'start', mechanism: 'logDirs' },
   /** Fails all of the node's requests to the object store. */
   'fail-store': { remedy: 'repair-store', mechanism: 'store' },
-  /** Makes those requests time out, and take effect afterwards. */
+  /** Makes the node's object store requests time out, and then take effect anyway. */
   'hang-store': { remedy: 'repair-store', mechanism: 'store' },
-  /** Delays those requests, throttles some, and loses or corrupts some responses. */
+  /**
+   * Delays the node's object store requests, throttles some, and loses or corrupts some responses.
+   */
   'flaky-store': { remedy: 'repair-store', mechanism: 'store' },
   /** Deletes partition directories. This fault and those below require a stopped node. */
   'remove-partitions': { remedy: 'start', mechanism: 'files' },
@@ -60,6 +64,7 @@ const faultTable = {
 } as const
 
 export type Fault = keyof typeof faultTable
+/** An action that reverts a fault, such as `start` after `kill`. */
 export type Remedy = (typeof faultTable)[Fault]['remedy']
 type FaultMechanism = (typeof faultTable)[Fault]['mechanism']
 /** A fault that deletes or corrupts files. */
@@ -70,20 +75,21 @@ export type Action = Fault | Remedy | 'back-up'
 
 export const faults = Object.keys(faultTable) as readonly Fault[]
 export const isFault = (name: string): name is Fault => Object.hasOwn(faultTable, name)
+/** Returns the action that reverts the fault. */
 export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
 export const mechanismOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
 export const isFileFault = (name: string): name is FileFault =>
   isFault(name) && mechanismOf(name) === 'files'
 export const isStoreFault = (name: string): boolean =>
   isFault(name) && mechanismOf(name) === 'store'
-/** These faults can destroy data, so only a temporary cluster supports them. */
+/** Returns true if the fault can destroy data, so that only a temporary cluster supports it. */
 export const isDestructive = (name: string): boolean =>
   isFault(name) && ['files', 'logDirs'].includes(mechanismOf(name))
 export const fileFaults: readonly FileFault[] = faults.filter(isFileFault)
 /** These faults require an earlier `back-up` of the node. */
 export const restoreFaults: readonly FileFault[] = ['restore-data', 'restore-quorum']
 
-/** A node with `test.faults=true` serves these routes. */
+/** The HTTP paths that trigger these actions on a node with `test.faults=true`. */
 export const routes = {
   'slow-disk': '/faults/slow-disk?ms=300',
   'repair-disk': '/faults/repaired-disk',

@@ -122,6 +122,10 @@ export class HistoryFile {
     return op
   }
 
+  /**
+   * Records the outcome of an operation. The types are Jepsen's: `info` means that the outcome is
+   * unknown.
+   */
   end(f: 'txn' | 'commit' | 'deliver', op: number, type: 'ok' | 'fail' | 'info'): void {
     this.#write({ f, type, op, time: this.now })
   }
@@ -134,6 +138,7 @@ export class HistoryFile {
     this.#write({ f: 'offset-fetch', invoked, time, ...rest })
   }
 
+  /** Records that a group has consumed a partition to its end. */
   drained(result: Drained): void {
     this.#write({ f: 'drained', ...result })
   }
@@ -152,7 +157,9 @@ export class HistoryFile {
     this.#write({ f: 'compacted', partition, ...(retentionMs === null ? {} : { retentionMs }) })
   }
 
-  /** Records that the stream read the whole partition, from start to end. */
+  /**
+   * Records that a consumer read the whole partition. `stream` identifies its sequence of polls.
+   */
   readToEnd(partition: string, stream: string): void {
     this.#write({ f: 'read-to-end', partition, stream })
   }

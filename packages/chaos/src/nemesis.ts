@@ -3,8 +3,9 @@ import { remedyOf, type Action, type Fault, type Remedy } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
 /**
- * A node can become ready only if the other nodes are reachable and not paused, so those faults are
- * reverted first.
+ * The order in which `revertAll` applies the remedies (the actions that revert faults). A node can
+ * become ready only if the other nodes are reachable and not paused, so those faults are reverted
+ * first.
  */
 const remedyOrder: readonly Remedy[] = [
   'reconnect',
@@ -16,7 +17,10 @@ const remedyOrder: readonly Remedy[] = [
   'replace-log-dir',
 ]
 
-/** Injects a scenario's faults, reports each one, and tracks which are still active. */
+/**
+ * Injects a scenario's faults, reports each one, and tracks which are still active. The name is
+ * Jepsen's term for a fault injector.
+ */
 export class Nemesis {
   readonly nodes: readonly number[]
   /** The faults that the target supports. */

@@ -45,7 +45,7 @@ const awaitedStates: Partial<Record<Action, string>> = {
  */
 export class Progress {
   readonly #screen: Screen
-  /** Waits nest and overlap. The latest one is shown. */
+  /** The waits in progress, which may overlap. The status line shows the most recent one. */
   readonly #waits = new Set<{ text: string }>()
   readonly #timer = setInterval(() => this.#show(), statusIntervalMs).unref()
   #source: ProgressSource | null = null
@@ -82,7 +82,7 @@ export class Progress {
     this.#screen.say(`${this.#time()}${text}`)
   }
 
-  /** Reports a fault or a remedy that is about to happen. */
+  /** Reports that a fault is about to be injected or reverted. */
   action(action: Action, node: number): void {
     const ledCount = this.#leaders.filter(leader => leader === node).length
     const role = `, the leader of ${ledCount} of ${count(this.#leaders.length, 'partition')}`
@@ -91,7 +91,7 @@ export class Progress {
     )
   }
 
-  /** Reports that a round is over. */
+  /** Reports that the cluster has recovered from a round of faults. */
   healed(): void {
     const acknowledged = this.#source?.counters().acknowledged ?? 0
     this.event(`all replicas are in sync again; ${count(acknowledged, 'record')} acknowledged`)

@@ -10,8 +10,8 @@ import type { Progress } from './progress.ts'
 import type { Target } from './targets/target.ts'
 
 /**
- * Restores a node when the process exits. `isTerminated` is true if a fault has terminated the
- * node's process, or is about to.
+ * Restores a node that still has an active fault when this process exits. `isTerminated` is true if
+ * a fault has terminated the node's process, or is about to.
  */
 export type Rescue = (node: number, isTerminated: boolean) => void
 

@@ -38,8 +38,8 @@ const connectTimeoutMs = 3000
  */
 const reauthTimeoutMs = 30_000
 /**
- * A proxy without a backend closes a connection faster than this; a starting broker holds it
- * longer.
+ * A connection that closes without a response after at least this long is attributed to a broker
+ * that is still starting. A proxy without a backend closes it sooner.
  */
 const startingBrokerHoldMinMs = 1000
 /**
@@ -192,7 +192,8 @@ export class Channel {
     this.#reauthAtMs = Infinity
     this.#authenticate(this.#startHandshake(reauthTimeoutMs)).then(
       () => {
-        // Let the queued requests through even if the session is shorter than authentication takes.
+        // Delay the next re-authentication briefly, so that queued requests are sent even if the
+        // session lifetime is shorter than authentication takes.
         this.#reauthAtMs = Math.max(this.#reauthAtMs, performance.now() + 10)
         if (this.#isOpen) this.#events.onWritable()
       },

@@ -93,9 +93,10 @@ export function parseBootstrap(text: string): HostPort[] {
 }
 
 /**
- * The purpose of a connection. Brokers respond in request order, and a produce request with
- * acks=all can block on an unresponsive replica. Metadata queries use a separate connection so that
- * they do not queue behind it.
+ * The purpose of a connection: `metadata` for requests to any broker, `data` for requests to a
+ * leader or coordinator, and `node` for `nodeAt`. Brokers respond in request order, and a produce
+ * request with acks=all can block on an unresponsive replica. Separate connections keep metadata
+ * queries from queuing behind it.
  */
 type ConnectionPurpose = 'metadata' | 'data' | 'node'
 
@@ -131,8 +132,8 @@ export class ClusterClient {
   }
 
   /**
-   * Starts the shutdown. Remaining requests are still retried across leader changes, but fail
-   * immediately if no broker is reachable.
+   * Marks the client as shutting down. Remaining requests are still retried across leader changes,
+   * but fail immediately if no broker is reachable.
    */
   leave(): void {
     this.#isShuttingDown = true
@@ -201,7 +202,10 @@ export class ClusterClient {
       : new BrokersDownError(message, { kind: 'unreachable' })
   }
 
-  /** Until one broker has accepted the credentials, assume that all brokers would reject them. */
+  /**
+   * Returns true if another broker should be tried after this error. Until one broker has accepted
+   * the credentials, assume that all brokers would reject them.
+   */
   #allowsFailover(error: unknown): error is Error {
     return (
       error instanceof ConnectionError ||
@@ -482,8 +486,8 @@ export class ClusterClient {
   }
 
   /**
-   * If no broker has ever responded, the address is probably wrong. Otherwise the cluster may be
-   * restarting, so keep retrying.
+   * Returns true if all brokers of a known cluster are unreachable. The cluster may be restarting,
+   * so this is retried. If no broker was ever discovered, the address is probably wrong instead.
    */
   #isOutage(error: unknown): boolean {
     return (

@@ -30,7 +30,10 @@ export interface ConnectOptions {
 }
 
 interface PendingRequest {
-  /** Runs before queued requests are sent, because the response may throttle the connection. */
+  /**
+   * Decodes the response and resolves the request. It runs before queued requests are sent, because
+   * the response may throttle the connection.
+   */
   readonly settle: (frame: Buffer) => void
   readonly fail: (error: Error) => void
   timer: NodeJS.Timeout

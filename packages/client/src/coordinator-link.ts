@@ -41,7 +41,8 @@ export class CoordinatorLink {
         if (response.errorCode !== errorCodes.NONE) throw this.#toError(response.errorCode)
         return response
       } catch (error) {
-        // A partitioned coordinator would keep returning itself from FindCoordinator.
+        // Prefer another broker for the next FindCoordinator, because a coordinator in a network
+        // partition would keep returning itself.
         client.doubt(nodeId)
         this.#nodeId = null
         throw error

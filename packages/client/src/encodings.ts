@@ -16,7 +16,10 @@ export const toBuffer = (bytes: Uint8Array): Buffer =>
 export const quoted = (text: string): string =>
   JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text)
 
-/** Validates first, because `Buffer.from` silently skips invalid characters. */
+/**
+ * Decodes hex or base64 input, and returns text unchanged. Throws on invalid input, which
+ * `Buffer.from` would silently skip.
+ */
 export function decoded(encodedInput: Buffer, encoding: Encoding): Buffer {
   if (encoding === 'text') return encodedInput
   const text = encodedInput.toString().replaceAll(/\s/g, '')

@@ -8,7 +8,10 @@ export class ConnectionError extends Error {
 /** The host is unknown or unreachable, or the port is not a Kafka listener. */
 export class BadAddressError extends ConnectionError {}
 
-/** A broker that is waiting for the controller quorum holds the first request, then disconnects. */
+/**
+ * The broker is not serving requests yet. While it waits for the controller quorum, it holds the
+ * first request of a connection and then disconnects.
+ */
 export class NotServingError extends ConnectionError {}
 
 /**
@@ -27,6 +30,8 @@ export class ClosedOnConnectError extends ConnectionError {
 /**
  * Classifies a failure, so that the caller can suggest a fix.
  *
+ * - `refused`: the default, for example if a broker returned an error.
+ * - `notABroker`: the address belongs to a controller.
  * - `securityProtocol`: the client and the listener use different security protocols.
  * - `authentication`: either side rejected the credentials or a certificate.
  * - `unsupported`: the cluster does not support a group protocol, or has it disabled.

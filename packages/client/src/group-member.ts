@@ -26,7 +26,7 @@ export interface MemberTerms {
 }
 
 /**
- * The standard name of `MemberTerms`.
+ * An alias of `MemberTerms`, and the preferred name.
  * @public
  */
 export type GroupMemberOptions = MemberTerms
@@ -49,8 +49,8 @@ const flattenPartitions = (
   topics.flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
 
 /**
- * The Java consumer's defaults. Revoking all partitions before each join is also safe in a
- * cooperative group.
+ * The Java consumer's default assignors. This member always rebalances eagerly: it revokes all
+ * partitions before each join, which is also safe in a cooperative group.
  */
 const defaultAssignors = ['range', 'cooperative-sticky'] as const
 const defaultSessionTimeoutMs = 10_000
@@ -68,7 +68,8 @@ export class GroupMember {
   #needsRejoin = true
   #heartbeat: NodeJS.Timeout | null = null
   /**
-   * Concurrent joins share one, because each would get its own member id and wait for the others.
+   * The join in progress, which concurrent calls share. Separate joins would each get their own
+   * member id and wait for each other.
    */
   #joining: Promise<AssignedPartition[]> | null = null
   #isJoinCancelled = false
@@ -115,7 +116,10 @@ export class GroupMember {
     return this.#joining
   }
 
-  /** The coordinator may have added the member after `leave` was called. */
+  /**
+   * Leaves the group again and rejects the cancelled join. The coordinator may have added the
+   * member after `leave` was called.
+   */
   async #undoJoin(): Promise<never> {
     await this.#leave()
     throw this.#cancelledError()

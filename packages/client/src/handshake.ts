@@ -60,7 +60,7 @@ export function nextResponseFrame(frames: FrameReader, name: string): Buffer | n
     throw new FramingError('a response without a correlation id', frame.length)
   } catch (error) {
     if (!(error instanceof FramingError)) throw error
-    // These are the first bytes of a TLS alert.
+    // A TLS alert starts with the bytes 0x15 0x03, which were read as the frame size.
     if (error.frameBytes >>> 16 === 0x1503) throw tlsRequiredError(name)
     throw new BadAddressError(
       `${name} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`,

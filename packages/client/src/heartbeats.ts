@@ -56,6 +56,10 @@ export class Heartbeats {
   readonly memberId: string = randomUuid({ bytes: randomBytes })
   readonly #client: ClusterClient
   readonly #options: HeartbeatOptions
+  /**
+   * `new`: no heartbeat was sent yet. `unjoined`: one was sent, but the join has not succeeded or
+   * the member was fenced. `left`: `leave` was called.
+   */
   #state: 'new' | 'unjoined' | 'member' | 'left' = 'new'
   #epoch = joinEpoch
   #assignment: readonly TopicPartitions[] = []
@@ -93,7 +97,10 @@ export class Heartbeats {
     return this.#enqueue(() => this.isMember)
   }
 
-  /** Ignores an unreachable coordinator, since the session timeout removes the member anyway. */
+  /**
+   * Leaves the group. An unreachable coordinator is ignored, since the session timeout removes the
+   * member anyway.
+   */
   async leave(): Promise<void> {
     const mayBeKnown = this.#state === 'member' || this.#state === 'unjoined'
     this.#state = 'left'

@@ -36,8 +36,8 @@ export async function explainClosedOnConnect(
   if (tls === undefined) return (await usesTls(options)) ? tlsRequiredError(name) : null
   if (!isAfterTlsHandshake && (await probeConnection(options)) === null)
     return tlsNotEnabledError(name)
-  // Node's TLS server sends no alert for an untrusted certificate. With TLS 1.2 it aborts the
-  // handshake.
+  // Node's TLS server rejects an untrusted client certificate by closing the connection without an
+  // alert, during the handshake with TLS 1.2. Connect again to see whether the close repeats.
   const retryError = await probeConnection(options, tls)
   if (isSecurityError(retryError)) return retryError
   if (!(retryError instanceof ClosedOnConnectError)) return null

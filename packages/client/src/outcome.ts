@@ -26,6 +26,7 @@ export function denialText(errorCode: number, resources: Resources = {}): string
   }
 }
 
+/** Returns true if the error code is an authorization failure. */
 export const isDenial = (errorCode: number): boolean =>
   errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED ||
   errorCode === errorCodes.GROUP_AUTHORIZATION_FAILED ||
@@ -46,7 +47,7 @@ export function outcomeText(
 }
 
 /**
- * Formats a Kafka error code and its optional message. The standard name of `outcomeText`.
+ * Formats a Kafka error code and its optional message. The preferred name of `outcomeText`.
  * @public
  */
 export const formatKafkaError: typeof outcomeText = outcomeText

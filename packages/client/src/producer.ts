@@ -47,7 +47,8 @@ interface Flush extends PromiseWithResolvers<void> {
 
 const defaultBatchBytes = 256 * 1024
 /**
- * `send` waits while more than this is buffered: four full batches per partition of a wide topic.
+ * `send` waits while more than this is buffered. It allows four full batches each for 32
+ * partitions.
  */
 const bufferedBytesMax = 32 * 1024 * 1024
 
@@ -107,7 +108,10 @@ export class Producer {
     this.#sender = new BatchSender(client, options)
   }
 
-  /** Calls of `send` and `flush` wait while this is in progress. Opening twice has no effect. */
+  /**
+   * Fetches the topic's metadata and, with acks=all, a producer id. Calls of `send` and `flush`
+   * wait while this is in progress. Opening twice has no effect.
+   */
   async open(): Promise<void> {
     if (this.#opened !== null) return this.#opened
     this.#isOpening = true

@@ -98,12 +98,17 @@ export interface ReaderOptions {
   readonly readCommitted: boolean
   readonly maxWaitMs?: number
   /**
-   * The offset reset policy (`auto.offset.reset`) for an out-of-range offset, for example after
-   * retention or topic recreation. `to` is the reset target, and `tell` is a callback for each
-   * reset.
+   * The offset reset policy, like Kafka's `auto.offset.reset`. It applies when a fetch returns
+   * OFFSET_OUT_OF_RANGE, for example after retention or topic recreation. Without it, `poll`
+   * throws, as with `auto.offset.reset=none`.
    */
   readonly whenGone?: {
+    /**
+     * Where to continue if the offset is beyond the end of the log. Unlike in Kafka, an offset
+     * below the log start offset always resets to the log start offset.
+     */
     readonly to: typeof earliest | typeof latest
+    /** Called before each reset, with the out-of-range position and the new offset. */
     readonly tell: (position: Readonly<Position>, nextOffset: number) => void
   }
 }
@@ -162,7 +167,8 @@ export class PartitionReader {
     const positions = [...groups.values()].flat()
     // A poll waits for all leaders, so an idle leader must not delay it while another has records.
     const idleWaitMs = positions.some(isBehind) ? 0 : waitMs
-    // A leader returns nothing while it downloads tiered records, which must not cause a busy loop.
+    // A leader returns no records while it downloads them from tiered storage. Wait briefly even if
+    // the reader is behind, to avoid a busy loop.
     const behindWaitMs = Math.min(waitMs, retryBackoffMs)
     const responses = await Promise.all(
       [...groups].map(([leaderId, group]) =>
@@ -223,7 +229,10 @@ export class PartitionReader {
     }
   }
 
-  /** Advances no position if it throws, because the caller would never get those records. */
+  /**
+   * Decodes the records and advances the positions. If it throws, no position advances, because the
+   * caller would never receive the records decoded so far.
+   */
   #handleResponses(positions: readonly Position[], responses: TopicResponses): ConsumedRecord[] {
     const consumed: ConsumedRecord[] = []
     const nextOffsets = new Map<Position, number>()
@@ -272,7 +281,7 @@ export class PartitionReader {
       return found.get(partition) ?? 0
     }
     const start = await listOffset(earliest)
-    // An offset below the log start always resets to the log start, regardless of `whenGone`.
+    // An offset below the log start always resets to the log start, regardless of the policy.
     const isDeleted = nextOffset < start
     const to = isDeleted ? start : await listOffset(this.#resetPolicy?.to ?? latest)
     this.#resetPolicy?.tell(position, to)

@@ -47,8 +47,8 @@ export type AcknowledgeType = 'accept' | 'release' | 'reject' | 'renew'
 
 const defaultWaitMs = 500
 /**
- * Heartbeats can queue behind a fetch, so it must finish well within the session and request
- * timeouts.
+ * The maximum values of the options. Heartbeats can queue behind a fetch, so `maxWaitMs` must be
+ * well below the session and request timeouts.
  */
 const limits = { maxRecords: 2 ** 31 - 1, maxWaitMs: 5000 }
 /** The backoff after a failed fetch, and between metadata refreshes for a leaderless partition. */
@@ -65,14 +65,16 @@ export class ShareConsumer {
   readonly #heartbeats: Heartbeats
   /** Share sessions by leader id. */
   readonly #sessions = new Map<number, ShareSession>()
-  /** Sessions with pending acknowledgements. A closed session reports its own as failed. */
-  readonly #uncommitted = new Set<ShareSession>()
   /**
-   * In-flight acknowledgements, and each partition's last failure that `commit` has not reported
-   * yet.
+   * Sessions with pending acknowledgements. A session that has closed stays here, so that `commit`
+   * reports its acknowledgements as failed.
    */
+  readonly #uncommitted = new Set<ShareSession>()
+  /** In-flight acknowledgement requests. */
   readonly #sending = new Set<Promise<void>>()
+  /** Each partition's last acknowledgement failure that `commit` has not reported yet. */
   readonly #failures = new Map<string, AcknowledgeFailure>()
+  /** The session and partition through which each record must be acknowledged. */
   readonly #origins = new WeakMap<AcquiredRecord, readonly [ShareSession, ResolvedPartition]>()
   /**
    * Leaders with a fetch in flight. Fetches outlive a poll, so that an idle leader does not delay
@@ -271,8 +273,9 @@ export class ShareConsumer {
   async #fetch(leaderId: number, partitions: readonly ResolvedPartition[]): Promise<void> {
     try {
       const session = await this.#getOrOpenSession(leaderId)
-      // Acknowledge gaps now. The last response may have had only gaps, which hold back the group's
-      // start offset.
+      // Acknowledge gaps (acquired offsets without a record) now. If the last response had only
+      // gaps, the caller has nothing to acknowledge, and they would hold back the group's start
+      // offset.
       await this.#sendAcknowledgements(session, false)
       if (this.isClosed) return
       const { maxWaitMs = defaultWaitMs, maxRecords } = this.#options

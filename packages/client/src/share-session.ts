@@ -84,8 +84,8 @@ export class ShareSession {
   }
 
   /**
-   * Acquires records, grouped by partition. `needsMetadataRefresh` is true if a partition's leader has changed
-   * or is unavailable.
+   * Acquires records, grouped by partition. `needsMetadataRefresh` is true if a partition returned
+   * a transient error, for example because its leader has changed.
    * @throws ConnectionError if the session is closed
    */
   async fetch(
@@ -161,13 +161,14 @@ export class ShareSession {
   }
 
   /**
-   * Sends pending acknowledgements. The final request of a session also releases the remaining
-   * locks.
+   * Sends pending acknowledgements. With `closesSession`, the leader also releases the member's
+   * remaining locks.
    */
   async commit(closesSession = false): Promise<AcknowledgeFailure[]> {
     const pending = [...this.#pendingAcks.values()]
     this.#pendingAcks = new Map()
-    // A final request would queue behind the fetch. Disconnecting releases the locks just as well.
+    // A request to close the session would queue behind the in-flight fetch. Disconnect instead,
+    // which also releases the locks.
     if (pending.length === 0 && closesSession && this.#isFetching) this.#connection.close()
     if (pending.length === 0 && !(closesSession && this.isOpen)) return []
     const topics = [...Map.groupBy(pending, ({ topicPartition }) => topicPartition.topicId)].map(
@@ -217,8 +218,9 @@ export class ShareSession {
   }
 
   /**
-   * After a failed request the session epoch is unknown, so close the connection, which releases
-   * the locks immediately.
+   * Sends a request with the next session epoch, once the previous request has completed. After a
+   * failure the epoch is unknown, so the connection is closed, which releases the locks
+   * immediately.
    */
   #enqueue<Result extends { readonly errorCode: number; readonly errorMessage: string | null }>(
     request: (epoch: number) => Promise<Result>,
@@ -237,8 +239,8 @@ export class ShareSession {
 }
 
 /**
- * Errors that Kafka does not mark as retriable, but that occur during leader changes and topic
- * recreation.
+ * Errors that Kafka does not mark as retriable, but that can occur during leader changes and topic
+ * recreation. They are retried like retriable errors.
  */
 const transientErrors: readonly number[] = [
   errorCodes.UNKNOWN_SERVER_ERROR,
@@ -249,8 +251,8 @@ const isTransient = (errorCode: number): boolean =>
   errorInfo(errorCode).retriable || transientErrors.includes(errorCode)
 
 /**
- * Leaders send complete batches. Returns the acquired records in them, and the acquired offsets
- * that have no record.
+ * Returns the records in the acquired ranges, and the gaps: acquired offsets that have no record.
+ * Leaders send complete batches, so `sent` may also contain records that were not acquired.
  */
 export function selectAcquired<Sent extends { readonly offset: number }>(
   sent: readonly Sent[],

@@ -81,8 +81,9 @@ export class Subscription {
   readonly #topicNames: string[] = []
   readonly #uncommitted = new Map<string, NextOffset>()
   /**
-   * Per partition, the offset of the last record returned and the fetch position after it, until
-   * the caller has processed that record.
+   * Per partition: `last` is the offset of the last record that `poll` returned, and `next` is the
+   * fetch position, which may be past trailing markers and aborted records. When the caller has
+   * processed `last`, `next` becomes the offset to commit and the entry is removed.
    */
   readonly #unfinished = new Map<string, { readonly last: number; readonly next: number }>()
   #topics: readonly TopicMetadata[] = []
@@ -186,7 +187,7 @@ export class Subscription {
     this.#uncommitted.set(name, { topic, partition, offset: isLast ? unfinished.next : offset + 1 })
   }
 
-  /** Returns the committed offsets. */
+  /** Commits the offsets of the processed records, and returns them. */
   async commit(): Promise<readonly NextOffset[]> {
     const offsets = [...this.#uncommitted.values()]
     this.#uncommitted.clear()

@@ -67,7 +67,8 @@ const trimSetting = (setting: Setting | undefined): Setting | undefined =>
   setting && { ...setting, value: setting.value.trim() }
 
 /**
- * Reads a PEM file or a directory of certificates. librdkafka's `probe` selects the default CAs.
+ * Reads a PEM file or a directory of certificates. Returns undefined if the location is unset or is
+ * `probe`, librdkafka's value for the default CAs.
  */
 export async function readPem(location: Setting | undefined): Promise<Setting | undefined> {
   const path = location?.value.trim() ?? ''

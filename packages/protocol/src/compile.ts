@@ -130,7 +130,8 @@ function decodeValue(context: Context, field: Field): string {
     const element = decodeValue(context, wire.array)
     context.lines.push(`v${id}.push(${element})`, '}')
   } else if (nullable) {
-    // A null struct is -1, but 0 in a tagged field.
+    // A nullable struct starts with a presence byte. A negative value means null, and in a tagged
+    // field so does 0.
     const minimum = field.facts.tag === undefined ? 0 : 1
     context.lines.push(`let v${id} = null`, `if (r.int8() >= ${minimum}) {`)
     const value = decodeStruct(context, wire.struct)
@@ -178,9 +179,7 @@ function decodeTagged(
   lines.push('default:', 'r.closeTag(r.openTag())', '}', '}')
 }
 
-/**
- * Emits the code that writes `value`, which is a name or a member of one, to the writer named `w`.
- */
+/** Emits the code that writes `value`, a variable or property access, to the writer named `w`. */
 function encodeValue(context: Context, field: Field, value: string, w: string): void {
   const { wire, facts } = field
   const { lines } = context
@@ -273,7 +272,7 @@ function isNonDefaultSource(field: Field, value: string): string {
   return `(${orNull}${members.join(' || ')})`
 }
 
-/** Returns the bodies of the two functions, for reviews and snapshots. */
+/** Returns the generated source of `decode` and `encode`, for inspection and snapshot tests. */
 export function codecSource(
   fields: Struct,
   version: number,

@@ -5,8 +5,8 @@ const sizeBytes = 4
 export const responseBytesMax = 256 * 1024 * 1024
 
 /**
- * A frame is preallocated only after this much of it has arrived, including its size field. This is
- * one TLS record.
+ * A frame is preallocated only after this much of it has arrived, including its size field. The
+ * value is the size of one TLS record.
  */
 const preallocateAfterBytes = 16 * 1024
 

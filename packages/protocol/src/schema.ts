@@ -26,6 +26,7 @@ export type Scalar =
   | 'bytes'
   | 'records'
 
+/** The wire type of a field. */
 export type Wire = Scalar | { readonly array: Field } | { readonly struct: Struct }
 
 export interface FieldOptions {

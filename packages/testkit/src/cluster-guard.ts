@@ -28,7 +28,7 @@ const syncMethods: ReadonlySet<string> = new Set([
 
 /**
  * One test's access to a cluster. A runner cannot abort a test function that has timed out, so the
- * test gets a proxy that rejects every call after the lease ends.
+ * test gets a proxy that rejects every call after the test has ended.
  */
 export class ClusterGuard {
   readonly cluster: LocalCluster

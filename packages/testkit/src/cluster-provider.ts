@@ -82,7 +82,8 @@ export class HostProvider implements ClusterProvider {
   #stopHost: (() => Promise<void>) | null = null
 
   announce(): void {
-    // The host has already started its clusters.
+    // Nothing to prepare: the host process starts its first cluster by itself, and others on
+    // demand.
   }
 
   async load(): Promise<void> {
@@ -116,13 +117,14 @@ export class HostProvider implements ClusterProvider {
 }
 
 /**
- * When the number of clusters is limited, a test may queue behind many others. Start and reset have
- * their own timeouts.
+ * The timeout for acquiring a cluster. It is long because a test may queue behind many others if
+ * the number of clusters is limited. Starting and resetting a cluster have their own timeouts.
  */
 export const acquireTimeoutMs = 3_600_000
 
 /**
- * Waits must time out before the test does, because the runner's timeout error has no diagnostics.
+ * Returns the timeout for a test's waits. They must time out before the test does, because the
+ * runner's timeout error has no diagnostics.
  */
 export const waitTimeoutFor = (testMs: number): number => {
   // Runners treat 0 and Infinity as no timeout.

@@ -1,9 +1,10 @@
 type Fields = Record<string, unknown>
 
 /**
- * Returns the test settings for a consumer of Confluent's client. `given` has the caller's options
- * for both the `Kafka` object and the consumer. Keys of librdkafka override those under `kafkaJS`,
- * so the settings use the latter wherever possible, and the caller wins in either spelling.
+ * Returns the test defaults for a consumer of Confluent's client. `given` has the caller's options
+ * for both the `Kafka` object and the consumer. The client accepts an option either by its
+ * librdkafka key or under `kafkaJS`, and the librdkafka key takes precedence. The defaults
+ * therefore go under `kafkaJS` where possible, so that the caller can override them in either form.
  */
 export function confluentConsumerDefaults(given: Fields): Fields {
   const kafkaJS = (given['kafkaJS'] ?? {}) as Fields
@@ -15,7 +16,7 @@ export function confluentConsumerDefaults(given: Fields): Fields {
   return {
     'fetch.error.backoff.ms': given['fetch.error.backoff.ms'] ?? 50,
     kafkaJS: {
-      // The default of 5 s is longer than the default timeout of `until.consumed`.
+      // The client's default of 5 s is longer than the default timeout of `until.consumed`.
       autoCommitInterval: 100,
       maxWaitTimeInMs: 50,
       ...(isClassic && { sessionTimeout, heartbeatInterval }),

@@ -11,8 +11,9 @@ export function encodeFrame(message: Uint8Array): readonly [head: Buffer, messag
 }
 
 /**
- * Splits a byte stream into length-prefixed messages. Unlike the Kafka frame reader, it takes a
- * size limit per message, because the host must reject large messages before authentication.
+ * Splits a byte stream into length-prefixed messages, for the connection between a test worker and
+ * the process that hosts the clusters. Unlike the Kafka frame reader, it takes a size limit per
+ * message, because the host must reject large messages before authentication.
  */
 export class FrameReader {
   #chunks: Buffer[] = []

@@ -12,7 +12,7 @@ const { performance } = globalThis
  */
 const syncRequestTimeoutMs = 30_000
 
-/** The function that a test has called. */
+/** The cluster method that a test has called. Stack traces of errors start at that call. */
 export type Caller = (...args: never[]) => unknown
 
 interface PendingRequest {

@@ -1,3 +1,7 @@
+/**
+ * The server side of the host process, which runs the clusters of a test run. Test workers connect
+ * to it to lease a cluster and call its methods.
+ */
 import { Buffer } from 'node:buffer'
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'

@@ -71,6 +71,10 @@ export interface JestGlobals {
   readonly afterEach: Hook
 }
 
+/**
+ * `Entry`, `Block` and `State` are the parts of jest-circus's test, describe block and state that
+ * are used here.
+ */
 interface Entry {
   readonly timeout?: number
   readonly errors: readonly unknown[]
@@ -165,7 +169,8 @@ class JestLeases {
 }
 
 /**
- * Jest does not expose its version to a test file, so this checks for the tested layout instead.
+ * Returns the private state of jest-circus, or null if it cannot be used. Jest does not expose its
+ * version to a test file, so this checks that the state has the expected fields.
  */
 function circusState(global: object): State | null {
   const key = Object.getOwnPropertySymbols(global).find(

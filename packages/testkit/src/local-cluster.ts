@@ -16,7 +16,10 @@ import { areOptions, ClusterWaits, duration } from './until.ts'
  */
 const defaultWaitMs = 4000
 
-/** Even a wait at the end of the test's time can still observe a condition that already holds. */
+/**
+ * The minimum timeout of a wait, so that one that starts just before the test's deadline can still
+ * see a condition that already holds.
+ */
 const waitMsMin = 100
 
 /** Allows short sessions and locks, because a group waits for those of a dead member to expire. */
@@ -175,7 +178,10 @@ export class LocalCluster extends Cluster implements TestCluster {
     )
   }
 
-  /** Clients from `connect` could otherwise keep joining groups and creating topics. */
+  /**
+   * Closes the clients from `connect`, which could otherwise keep joining groups and creating
+   * topics during a reset.
+   */
   protected override closeClients(): Promise<void> {
     return this.disconnect()
   }

@@ -8,8 +8,9 @@ export interface HostRequest {
   /** The ID of a cluster leased by the caller, or 0 when acquiring one. */
   readonly cluster: number
   /**
-   * A method of `TestCluster`, such as `kill` or `clock.advance`; or `take`, `begin`, `unfinished`
-   * or `release`.
+   * A method of `TestCluster`, such as `kill` or `clock.advance`, or an operation on the lease:
+   * `take` acquires a cluster, `begin` sets the deadline for waits, `unfinished` lists the pending
+   * calls, and `release` returns the cluster.
    */
   readonly method: string
   readonly args: readonly unknown[]

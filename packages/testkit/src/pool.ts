@@ -13,8 +13,8 @@ interface Slot {
   /** Resolves when the cluster has started, or has been reset after the previous test. */
   ready: Promise<LocalCluster>
   /**
-   * The cluster while it is leased, `reserved` while a test waits for it to be ready, and null while it is
-   * free.
+   * The cluster while it is leased, `reserved` while a test waits for it to be ready, and null
+   * while it is free.
    */
   leased: LocalCluster | 'reserved' | null
 }

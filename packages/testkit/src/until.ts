@@ -16,10 +16,14 @@ const { setTimeout, clearTimeout, performance } = globalThis
 
 const pollIntervalMs = 5
 
-/** The client's own timeout error is more specific, so give it time to fail first. */
+/**
+ * Added to the deadline in `answer`, so that the client's own, more specific timeout error comes
+ * first.
+ */
 const graceMs = 300
 /**
- * Even the shortest wait makes one round trip to the brokers, which can be slow on a busy machine.
+ * The minimum time allowed for a request. Even the shortest wait makes one round trip to the
+ * brokers, which can be slow on a busy machine.
  */
 const requestMsMin = 1500
 
@@ -166,9 +170,9 @@ export class ClusterWaits implements Until {
   }
 
   /**
-   * Applies an overall deadline to requests of the internal client, whose retries can exceed any
-   * single timeout. The deadline is extended while `progress` increases. Errors include the
-   * cluster's state. The name is part of the released API.
+   * Awaits a request of the internal client with an overall deadline, because its retries can
+   * exceed any single timeout. The deadline is extended while `progress` increases. Errors include
+   * the cluster's state. The method cannot be renamed, because it is part of the released API.
    */
   async answer<T>(
     request: Promise<T>,
@@ -195,7 +199,7 @@ export class ClusterWaits implements Until {
     }
   }
 
-  /** Cancels all pending waits. The name is part of the released API. */
+  /** Cancels all pending waits when the cluster stops. The name is part of the released API. */
   stopped(): void {
     this.#stopCount++
   }

@@ -12,7 +12,10 @@ export interface Anomaly {
   readonly offsets: readonly number[]
 }
 
-/** Names are those of Jepsen's Kafka workload where it has one. */
+/**
+ * Names are those of Jepsen's Kafka workload where it has one. The prefix `int-` (internal) means
+ * within one poll or batch. `G0` and `G1c` are Adya's dependency cycles.
+ */
 export type AnomalyName =
   | 'lost-write'
   | 'unseen'

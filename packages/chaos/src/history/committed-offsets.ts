@@ -32,7 +32,10 @@ export function* lostCommits(history: History): Generator<Anomaly> {
 const groupPartitionKey = ({ group, partition }: OffsetCommit | OffsetFetch): string =>
   `${group} ${partition}`
 
-/** A commit without an outcome may take effect at any time. */
+/**
+ * Returns true if `other` may have overwritten `commit` with the offset that `read` returned. A
+ * commit with an unknown outcome may take effect at any time after it was sent.
+ */
 const mayReplace = (other: OffsetCommit, commit: OffsetCommit, read: OffsetFetch): boolean =>
   other.offset === read.offset &&
   other.status !== 'failed' &&

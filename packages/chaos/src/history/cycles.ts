@@ -45,8 +45,9 @@ export function* readCycles(history: History): Generator<Anomaly> {
 }
 
 /**
- * If no transaction reads, every cycle contains a read that completed before its write started.
- * Finding those does not need the dependency graph, which would not fit in memory for a long run.
+ * Yields the reads that completed before their record was sent. If no poll belongs to a
+ * transaction, every cycle contains such a read, so the dependency graph is not needed. That graph
+ * would not fit in memory for a long run.
  */
 function* readsBeforeWrites(history: History): Generator<Anomaly> {
   const sentAt = new Map<number, number>()

@@ -12,7 +12,10 @@ export function* endOffsetRegressions(history: History): Generator<Anomaly> {
     yield* regressionsInPartition(partition, reported)
 }
 
-/** Tracks the highest end offset per leader epoch, which is cheap because there are few epochs. */
+/**
+ * Compares each response with those that completed before its request was sent. Only the highest
+ * end offset of each leader epoch is kept for that comparison.
+ */
 function* regressionsInPartition(
   partition: string,
   reported: readonly EndOffset[],

@@ -15,10 +15,11 @@ export interface Operation {
 }
 
 /**
- * Fits on one screen, with space for a lost record's send, nearby faults and the reads of adjacent
- * records.
+ * The maximum number of operations shown per anomaly. They fit on one screen, and are enough for a
+ * lost record's send and the reads of adjacent records.
  */
 const operationsMax = 14
+/** Reads within this distance of an anomaly's offsets are shown too. */
 const adjacentOffsets = 1
 
 /**

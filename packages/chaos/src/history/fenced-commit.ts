@@ -3,8 +3,9 @@ import type { History } from './history.ts'
 
 /**
  * Invariant G3: once a partition has a new owner, the previous owner cannot commit offsets for it.
- * In a consumer group (KIP-848) the two members have different epochs, so invariant G1 cannot
- * detect a partition that was assigned before its previous owner had revoked it.
+ * This also detects a partition that was assigned before its previous owner had revoked it. The
+ * check for two owners in one generation (invariant G1) misses that case in a consumer group
+ * (KIP-848), because the two members have different epochs.
  */
 export function* fencedCommits({ assignments, commits }: History): Generator<Anomaly> {
   const byMember = Map.groupBy(assignments, ({ group, process }) => `${group} ${process}`)

@@ -37,7 +37,10 @@ export interface Send {
 export interface Poll {
   readonly process: string
   readonly partition: PartitionName
-  /** Identifies a sequence of consecutive polls. A seek starts a new stream. */
+  /**
+   * Identifies a sequence of polls in which each continues where the previous one ended. A seek
+   * starts a new stream.
+   */
   readonly stream: string
   readonly invokedAt: number
   readonly endedAt: number
@@ -218,8 +221,8 @@ export class History {
   /** Partitions that were read to the end after all other operations had finished. */
   readonly finallyRead = new Set<PartitionName>()
   /**
-   * The stream that performed each partition's final read. A record that it did not receive counts
-   * as lost, even if another consumer read it earlier.
+   * The sequence of polls (`Poll.stream`) that performed each partition's final read. A record that
+   * it did not receive counts as lost, even if another consumer read it earlier.
    */
   readonly finalStreams = new Map<PartitionName, string>()
 }

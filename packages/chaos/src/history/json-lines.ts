@@ -19,6 +19,7 @@ export class HistoryFormatError extends Error {
 }
 
 type Line = Readonly<Record<string, unknown>>
+/** Jepsen's completion types. `info` means that the outcome is unknown. */
 type Outcome = 'ok' | 'fail' | 'info'
 /** An operation that begins in one line and ends in another. */
 type Operation = Send | OffsetCommit | Transaction | Deletion | Delivery

@@ -15,6 +15,10 @@ export interface KeyedWrite {
   readonly invokedAt: number
 }
 
+/**
+ * The writes to a compacted partition, by key. It determines the earliest time at which compaction
+ * or retention may remove each record, so that the checks do not report such a record as lost.
+ */
 export class KeyedLog {
   readonly #writesByKey = new Map<string, KeyedWrite[]>()
   /** The earliest time at which each value may have been removed. */
@@ -31,7 +35,10 @@ export class KeyedLog {
     else writes.push(write)
   }
 
-  /** Must be called after the last `add`. */
+  /**
+   * Computes when each record becomes removable: a tombstone at any time, and any other record once
+   * it expires or a later record of its key is sent. Call it after the last `add`.
+   */
   finish(): void {
     for (const writes of this.#writesByKey.values()) {
       // Infinity − Infinity is NaN, so `|| 0` keeps writes with unknown offsets in send order.

@@ -17,7 +17,7 @@ export interface KeyOutcome {
   readonly cleaned: number
 }
 
-/** Yields every key with an acknowledged write. */
+/** Yields the outcome of the final read for every key with an acknowledged write. */
 export function* keyOutcomes(
   history: History,
   logs: ReadonlyMap<PartitionName, SeenLog>,

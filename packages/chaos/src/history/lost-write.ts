@@ -14,7 +14,8 @@ export interface LostWriteOptions {
  * Invariant P1: the final read of a partition returns every record acknowledged with acks=all.
  * `lost-write`: the record is missing, but later records were read. `unseen`: no later records were
  * read, so the tail of the log is missing. Records that may have been deleted do not count as lost.
- * If any deletion took place, that includes records with unknown offsets.
+ * If any records of the partition were deleted, a missing record with an unknown offset is assumed
+ * to be one of them.
  */
 export function* lostWrites(
   history: History,

@@ -2,7 +2,9 @@ import type { Anomaly, AnomalyName } from './anomaly.ts'
 import { type SeenLog, seenLogs, transactionsById } from './seen-log.ts'
 import type { History } from './history.ts'
 
+/** The progress of one stream (a consumer's polls between two seeks) in one partition. */
 interface Position {
+  /** The offset of the last record read. */
   readonly last: number | undefined
   /**
    * The transaction of the last poll. `before` is the stream's position when that transaction

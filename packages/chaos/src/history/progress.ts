@@ -12,8 +12,8 @@ export interface FaultCost {
 }
 
 /**
- * Faults within this interval count as one, as when all nodes lose power. Nothing can recover in
- * between.
+ * Faults within this interval are treated as simultaneous, as when all nodes lose power. The
+ * cluster cannot recover between them.
  */
 const simultaneousMs = 100
 

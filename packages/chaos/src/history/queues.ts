@@ -52,9 +52,10 @@ export function* repeatedDeliveries(history: History): Generator<Anomaly> {
 }
 
 /**
- * A leader increments the delivery count for each lock, so equal counts mean the same lock. A new
- * leader may repeat a count, but the old leader then cannot persist an acknowledgement. An
- * acknowledgement after the lock expired proves nothing.
+ * Returns true if both deliveries held the record's lock at the same time. A leader increments the
+ * delivery count for each lock, so equal counts mean the same lock. A new leader may repeat a
+ * count, but the old leader then cannot persist its acknowledgement. If the first lock may have
+ * expired before it was acknowledged, an overlap cannot be proven.
  */
 const isHeldDuring = (first: DeliveredRecord, second: DeliveredRecord): boolean =>
   first.deliveryCount === second.deliveryCount &&

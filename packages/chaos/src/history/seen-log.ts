@@ -14,7 +14,8 @@ export class SeenLog {
   /** Values at more than one offset. */
   readonly repeated = new Map<number, Set<number>>()
   /**
-   * Values returned by the partition's final read, or by any stream if the final one is not known.
+   * The values returned by the partition's final read. If the history does not identify that read,
+   * the values returned by any poll.
    */
   readonly polled = new Set<number>()
   /** The offset after the last record that was read. */
@@ -38,6 +39,7 @@ export class SeenLog {
     return this.#offsetByValue.get(value)
   }
 
+  /** Returns true if any record was seen between the two offsets, both of which are excluded. */
   knowsBetween(from: number, to: number): boolean {
     return this.between(from, to).next().done !== true
   }
@@ -67,6 +69,7 @@ export class SeenLog {
   }
 }
 
+/** Stores the first value found for a key, and collects any different ones in `conflicts`. */
 function recordPair(
   first: Map<number, number>,
   conflicts: Map<number, Set<number>>,

@@ -23,8 +23,8 @@ export function* sendsOutOfOrder(history: History, logs = seenLogs(history)): Ge
     lastByProducer.set(producerKey, send)
     if (last === undefined || last.invokedAt > send.invokedAt) continue
     if (last.baseOffset < baseOffset) continue
-    // A leader whose log starts after both batches appends a retry of the first one again. See
-    // duplicate.ts.
+    // If both batches may have been deleted, the leader has lost the producer's state and appends a
+    // retry of the first batch again, after the second. As in Kafka, this is not an anomaly.
     if (last.endedAt > send.invokedAt && baseOffset < (log?.deletedBelow ?? 0)) continue
     yield {
       id: 'P15',

@@ -11,7 +11,10 @@ export interface Staleness {
   readonly partition: string
 }
 
-/** This process deliberately rereads old records, so it is excluded too. */
+/**
+ * The name of the workload's consumer of tiered storage. It deliberately rereads old records, so it
+ * is excluded from the lag.
+ */
 export const remoteConsumerProcess = 'remote-consumer'
 
 export function worstRealtimeLag(history: History): Staleness | null {

@@ -43,8 +43,8 @@ function* tornTransactionAnomalies(
   const seen: [PartitionName, number][] = []
   const missing: [PartitionName, number][] = []
   for (const { partition, values } of sends) {
-    // A record read from any partition proves the commit, but only some partitions must still
-    // contain their records.
+    // A record read from any partition proves that the transaction committed. A missing record is
+    // an anomaly only if its partition was read to the end, and is neither deleted nor compacted.
     const mustBePresent =
       finallyRead.has(partition) && !deleted.has(partition) && !compacted.has(partition)
     for (const value of values) {

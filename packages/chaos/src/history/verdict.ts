@@ -86,7 +86,7 @@ export const reorderings: readonly AnomalyName[] = [
   'int-nonmonotonic-send',
 ]
 
-/** More examples of the same anomaly add no information. */
+/** The maximum number of examples per kind of anomaly. More would add no information. */
 const evidencePerNameMax = 3
 
 /**
@@ -192,7 +192,10 @@ function countKeys({ compacted }: History, outcomes: Iterable<KeyOutcome>): Verd
   return { topics: new Set([...compacted.keys()].map(topicOf)).size, keys, cleaned }
 }
 
-/** An empty or incomplete history has no anomalies either, so it must not pass. */
+/**
+ * Returns the reasons why the history cannot prove anything. An empty or incomplete history has no
+ * anomalies, but must not pass.
+ */
 function inconclusiveReasons({ sends, finallyRead, deleted }: History): string[] {
   // With acks=0 there is no response, so such a send proves nothing.
   const acknowledged = sends.filter(

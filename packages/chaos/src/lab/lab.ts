@@ -24,12 +24,13 @@ import { Orders, partitions, topic } from './orders.ts'
 export const labNodes = 3
 
 /**
- * The short imbalance check interval lets the user watch leadership return to the preferred
- * leaders.
+ * The broker configs of the lab. The short imbalance check interval lets the user watch leadership
+ * return to the preferred leaders.
  */
 export const labSettings = {
   'test.faults': 'true',
-  // A fixed session timeout gives acks=1 Kafka's behavior, which the lessons teach.
+  // A fixed session timeout disables fast failure detection. An isolated leader then keeps
+  // acknowledging acks=1 writes, as in Kafka, which the lessons demonstrate.
   'broker.session.timeout.ms': '3000',
   'leader.imbalance.check.interval.seconds': '30',
   'offsets.topic.num.partitions': '3',
@@ -44,12 +45,14 @@ const topicSettings = {
 }
 
 const pollIntervalMs = 250
+/** How long a lesson step lets the workload run, so that its effect becomes visible. */
 const lingerMs = 2000
 /** A node reports quorum loss after it has had no leader for up to this long. */
 const quorumLossReportMs = 3000
 const stepTimeoutMs = 60_000
 
 export interface LabOptions {
+  /** The workload's initial rate and acks. */
   readonly pace: LoadSettings
   /** Called just before each fault is injected or reverted. */
   readonly onAction: (action: Action, node: number) => void

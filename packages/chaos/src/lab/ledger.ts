@@ -1,31 +1,32 @@
 import type { DeliveryCounts } from '@trimaran/console/lab'
 
 /**
- * A lab can run for hours, so only the newest records are rechecked. At 1,000 records per second
- * over six partitions, this covers two minutes.
+ * The number of recent records that are rechecked after a leader change. It is limited because a
+ * lab can run for hours. At 1,000 records per second over six partitions, it covers two minutes.
  */
 const defaultAuditWindow = 20_000
 
 /**
- * Compares the acknowledged records of one partition with its leader's log. Each record has a
- * unique number. The log is reread after a leader change, because an unclean election can remove
- * records that were already read.
+ * Counts the lost and duplicated records of one partition, by comparing the acknowledged records
+ * with the leader's log. Each record has a unique ID. The log is reread after a leader change,
+ * because an unclean election can remove records that were already read.
  */
 export class Ledger {
-  /**
-   * The offset after the last acknowledged record, and the offset up to which the tally is valid.
-   */
+  /** The offset after the last acknowledged record. */
   acknowledgedEnd = 0
+  /** The offset up to which `tally` is valid. */
   auditedEnd = 0
   readonly #auditWindow: number
-  /** The acknowledged offset of each record number. */
+  /** The acknowledged offset of each record ID. */
   readonly #acknowledgedOffsets = new Map<number, number>()
-  /** The number at each offset, from `#start` to `#position`. */
+  /** The record ID that was read at each offset, from `#start` to `#position`. */
   readonly #idsByOffset = new Map<number, number>()
   #start = 0
   #position = 0
   #acknowledged = 0
+  /** The counts for records that have left the audit window. */
   #finalCounts = { lost: 0, duplicated: 0 }
+  /** The counts within the audit window, which are recomputed at the end of each read. */
   #provisionalCounts = { lost: 0, duplicated: 0 }
 
   constructor(auditWindow = defaultAuditWindow) {
@@ -69,6 +70,7 @@ export class Ledger {
     this.#position = Math.max(this.#position, offset)
   }
 
+  /** Updates the counts. Call it when the read has reached the high watermark. */
   onReachedEnd(): void {
     if (this.#position - this.#start > 2 * this.#auditWindow) {
       const start = this.#position - this.#auditWindow

@@ -7,7 +7,10 @@ export class LoadCounters {
   read = 0
   committed = 0
   lastError = ''
-  /** The first checksum error. A corrupt batch is never decoded, so the history cannot show it. */
+  /**
+   * The first checksum error. It is kept here because a corrupt batch is never decoded, and so
+   * never appears in the history.
+   */
   corruption: string | null = null
   /** When each partition of every topic last acknowledged a record. */
   readonly #lastAckMs = new Map<string, number>()

@@ -70,8 +70,8 @@ export class GroupReader implements LoadMember {
   readonly #committed = new Map<Position, number>()
   #mustJoin = true
   /**
-   * Incremented on each assignment and each out-of-range reset, both of which start a new stream of
-   * polls.
+   * Numbers the sequences of consecutive polls (`Poll.stream` in the history). Each assignment and
+   * each offset reset starts a new one, so that the checker does not report the jump in offsets.
    */
   #stream = 0
 

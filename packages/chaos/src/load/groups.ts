@@ -172,8 +172,9 @@ async function hasReadAll(
     return nextOffset < end ? { topic: name, partition, nextOffset, highWatermark: end } : []
   })
   if (remaining.length === 0) return true
-  // The leader skips transaction markers and aborted records, but may not persist the new start
-  // offset until the next acknowledgement.
+  // The remaining offsets may hold only transaction markers and aborted records. The leader skips
+  // those, but may not persist the new start offset until the next acknowledgement. So read the
+  // remainder to check whether it has any deliverable records.
   const reader = new PartitionReader(client, { readCommitted: true })
   reader.assign(remaining)
   return (await reader.poll(0)).length === 0 && reader.isAtEnd

@@ -30,8 +30,8 @@ export interface LoadOptions {
 }
 
 /**
- * Three times the sum of the workload's transaction timeout (5 s) and Kafka's abort check interval
- * (10 s).
+ * How long to wait for open transactions to end before they count as hanging: three times the sum
+ * of the workload's transaction timeout (5 s) and Kafka's abort check interval (10 s).
  */
 const hangingTransactionTimeoutMs = 45_000
 

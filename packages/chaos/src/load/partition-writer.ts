@@ -41,6 +41,7 @@ export const timeouts = {
   deliveryTimeoutMs: 60_000,
 }
 export const errorBackoffMs = 100
+/** The longest sleep between sends, so that a writer with a low rate still stops promptly. */
 export const sleepMsMax = 50
 
 /**

@@ -37,6 +37,10 @@ export const historyPartitionName = ({
   partition,
 }: Pick<Position, 'topic' | 'partition'>): string => `${topic}/${partition}`
 
+/**
+ * Writes the result of a poll to the history, as one entry per partition. `streamOf` names the
+ * sequence of consecutive polls that the entry belongs to, within which offsets must increase.
+ */
 export function recordPolls(
   { file, process, counters }: Pick<ReadingOptions, 'file' | 'process' | 'counters'>,
   streamOf: (partition: string) => string,
@@ -189,8 +193,8 @@ async function readOnce(
     }),
   )
   const isBehind = (position: Position): boolean => position.nextOffset < (ends.get(position) ?? 0)
-  // Retention may overtake the reader. The partition is then read from its new log start offset as
-  // a new stream.
+  // Retention may overtake the reader, which then continues at the new log start offset. Those
+  // polls get a new stream name, so that the checker does not report the jump as skipped records.
   const restarts = new Map<string, number>()
   const currentStreamName = (partition: string): string =>
     restarts.has(partition) ? `${stream}.${restarts.get(partition)}` : stream

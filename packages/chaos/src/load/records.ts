@@ -1,3 +1,7 @@
+/**
+ * The records of the workload. Each carries a number that is unique within the run, and that
+ * identifies it in the history.
+ */
 import type { ConsumedRecord, OutgoingRecord } from '@trimaran/client'
 
 /** The contents of a record in a compacted topic, derived from its number. */

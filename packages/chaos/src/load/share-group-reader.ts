@@ -6,8 +6,8 @@ import { historyPartitionName } from './reading.ts'
 import { parseRecordNumber } from './records.ts'
 
 /**
- * Kafka's maximum. Faults cause deliveries that no worker receives, and those must not exhaust a
- * record's limit.
+ * The group's `share.delivery.count.limit`, set to Kafka's maximum. Faults cause deliveries that no
+ * member receives, and those must not exhaust a record's delivery attempts.
  */
 export const deliveryLimit = 10
 /** A record with a higher delivery count is not released again. */

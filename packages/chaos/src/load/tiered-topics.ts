@@ -7,10 +7,14 @@ import { untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
 import { type ReadingOptions, recordPolls } from './reading.ts'
 import type { LoadTopic } from './topics.ts'
 
+/** The ListOffsets timestamps for the local log start offset and the last tiered offset. */
 const earliestLocal = -4
 const latestTiered = -5
 const readIntervalMs = 100
-/** An offset is abandoned after this many fetches, so that one faulty leader stops no others. */
+/**
+ * A read gives up after this many empty fetches, so that one faulty leader does not block reads
+ * from the others.
+ */
 const fetchesMax = 4
 const uploadStallTimeoutMs = 60_000
 /** A busy disk can take minutes to store a backlog of small objects. */
@@ -56,13 +60,14 @@ export class RemoteConsumer {
   #readCount = 0
   #outOfRangeProblem: string | null = null
 
-  /** It adds at most `recordsPerSecond` to the history, like any other consumer. */
+  /** `recordsPerSecond` limits the number of records that this consumer adds to the history. */
   constructor(options: ReadingOptions, random: Prng, recordsPerSecond: number) {
     this.#options = options
     this.#random = random
     this.#recordsPerRead = Math.ceil((recordsPerSecond * readIntervalMs) / 1000)
   }
 
+  /** The reasons why the run must not pass, if any. */
   get problems(): string[] {
     if (this.#outOfRangeProblem !== null) return [this.#outOfRangeProblem]
     return this.#readCount === 0 ? ['no record was read from the object store'] : []
@@ -79,7 +84,10 @@ export class RemoteConsumer {
     }
   }
 
-  /** Returns a problem unless the uploads reach the last stable offsets. Call it after writing. */
+  /**
+   * Waits until every partition is uploaded up to its last stable offset. Returns an error message
+   * on timeout, or else an empty array. Call it after the producers have stopped.
+   */
   async awaitUploads(): Promise<string[]> {
     const describeLag = async (): Promise<string | null> => {
       const lag = await this.#uploadLag()

@@ -19,6 +19,7 @@ type Settings = Readonly<Record<string, string>>
 
 /** The maximum partition count of every topic except the first. */
 const partitionsMax = 2
+/** The number of additional uncompacted topics, which use `smallSegments`. */
 const rolledTopics = 3
 const retentionMs = 20_000
 /** How far the clocks of brokers and clients may differ. */
@@ -55,7 +56,10 @@ export const singleTopic: typeof topicsWithCompaction = (name, partitions, confi
   plainTopic(name, partitions, configs),
 ]
 
-/** A third of these topics are compacted: one with `compact` and one with `compact,delete`. */
+/**
+ * Returns the main topic and five smaller ones. Two of the six are compacted: one with
+ * `cleanup.policy=compact` and one with `compact,delete`.
+ */
 export function topicsWithCompaction(
   name: string,
   partitions: number,

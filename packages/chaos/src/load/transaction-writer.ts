@@ -17,6 +17,7 @@ export interface TransactionWriterOptions {
   readonly client: ClusterClient
   readonly process: string
   readonly topics: readonly LoadTopic[]
+  /** The highest transaction protocol version to use (KIP-890). */
   readonly versionMax: 1 | 2
   readonly compression?: Compression | undefined
   readonly recordsPerSecond: number

@@ -3,8 +3,8 @@ import { Transform, type TransformCallback } from 'node:stream'
 import type { HostPort } from '@trimaran/common'
 
 /**
- * A partitioned node may reconnect five times a second, and an abandoned connection can linger for
- * a minute.
+ * The connection limit of a proxy. A partitioned node may reconnect five times a second, and an
+ * abandoned connection can linger for a minute.
  */
 const connectionsMax = 512
 /**
@@ -14,8 +14,8 @@ const connectionsMax = 512
 const delayedBytesMax = 1024 * 1024
 
 /**
- * The state of one direction of a proxy, shared by all its connections. While closed, it blocks
- * data, FIN and RST.
+ * The state of one direction of a proxy, shared by all its connections. While it is blocked, data,
+ * FIN and RST are held back.
  */
 class DirectionState {
   delayMs = 0
@@ -48,7 +48,7 @@ interface DelayedChunk {
 }
 
 /**
- * One direction of one connection. It stops reading while that direction is closed, which applies
+ * One direction of one connection. It stops reading while that direction is blocked, which applies
  * backpressure.
  */
 class DelayStream extends Transform {
@@ -164,7 +164,8 @@ export class LinkProxy {
 
   #pipe(from: Socket, to: Socket, direction: DirectionState): void {
     from.pipe(new DelayStream(direction)).pipe(to)
-    // Propagate a reset or a refused connection to the other side once this direction is open.
+    // Propagate a reset or a refused connection to the other side, unless this direction is
+    // blocked. In that case, propagate it when the link heals.
     from.on('close', hadError => {
       direction.whenUnblocked(() => {
         if (hadError) to.resetAndDestroy()

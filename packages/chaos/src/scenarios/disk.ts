@@ -8,7 +8,10 @@ export const slowDisk: Scenario = {
   round: injectIntoLeader('slow-disk', ({ wait }) => wait(1000, 6000)),
 }
 
-/** This scenario restarts no nodes, so `repair-disk` fails if a node has exited. */
+/**
+ * Nodes must survive a full disk. This scenario never restarts them, so `repair-disk` fails the run
+ * if one has exited.
+ */
 export const diskFull: Scenario = {
   name: 'disk-full',
   words:
@@ -33,8 +36,8 @@ export const powerLoss: Scenario = {
 }
 
 /**
- * With the default log.flush.interval.messages, this always loses records, because no node has
- * fsynced them.
+ * Sets `log.flush.interval.messages=1`. With the default, this scenario would always lose
+ * acknowledged records, because no node has fsynced them.
  */
 export const blackout: Scenario = {
   name: 'blackout',

@@ -15,7 +15,8 @@ export const logDirs: Scenario = {
   nodesMin: 3,
   logDirs: 2,
   compacts: true,
-  // A move syncs every file, so with a segment per second the rounds would soon take minutes.
+  // A replica move fsyncs every file. At the workload's usual rate of one segment per second, the
+  // rounds would soon take minutes.
   topicConfigs: { 'segment.ms': '10000' },
   async round(context) {
     for (const fault of shuffled(context.random, logDirFaults)) {

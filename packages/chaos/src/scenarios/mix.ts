@@ -1,5 +1,9 @@
 import type { Scenario } from './scenario.ts'
 
+/**
+ * Returns a scenario whose rounds each run a random one of `scenarios`, among those whose faults
+ * the target supports.
+ */
 export const createMixScenario = (scenarios: readonly Scenario[]): Scenario => ({
   name: 'mix',
   words: 'each round runs a random scenario that needs no special settings and destroys no files',

@@ -9,7 +9,8 @@ export const objectStore: Scenario = {
   needs: [...storeFaults, 'kill', 'new-disk'],
   nodesMin: 3,
   compacts: true,
-  // Each segment takes four synced objects, so uploads could not keep up with one per second.
+  // Uploading a segment writes and fsyncs four objects, so uploads could not keep up with the
+  // workload's usual rate of one segment per second.
   topicConfigs: { 'segment.ms': '4000' },
   async round(context) {
     const { nemesis, random, wait } = context

@@ -6,7 +6,8 @@ const takeDown = ({ nemesis, random }: ScenarioContext, node: number): Promise<v
   nemesis.inject(random.pick(['stop', 'kill'] as const), node)
 
 /**
- * A restore needs an outdated backup. Half of the time, a backup from an earlier round is reused.
+ * Takes the outdated backup that a restore fault needs, and does nothing for other faults. Half of
+ * the time, a backup from an earlier round is reused.
  */
 async function prepareBackup(
   context: ScenarioContext,

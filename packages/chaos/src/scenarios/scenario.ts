@@ -31,7 +31,7 @@ export interface Scenario {
   readonly words: string
   /** The faults that the target must support. */
   readonly needs: readonly Fault[]
-  /** Optional faults, used only if `nemesis.can` contains them. */
+  /** Optional faults. A round may use them only if the target supports them (`nemesis.can`). */
   readonly wants?: readonly Fault[]
   /**
    * The minimum cluster size. With fewer nodes, the scenario would destroy the only replica or the

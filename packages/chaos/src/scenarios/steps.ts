@@ -14,17 +14,21 @@ export function shuffled<T>(random: Prng, items: readonly T[]): T[] {
   return order
 }
 
+/** Picks a random partition of the workload, and resolves with its leader's node ID. */
 export const randomLeader = ({ nemesis, random, partitions }: ScenarioContext): Promise<number> =>
   nemesis.leader(random.between(0, partitions - 1))
 
 /**
- * Waits either about as long as failure detection takes, or longer than the 9 s broker session
- * timeout.
+ * Waits either about as long as fast failure detection takes, or longer than the 9 s broker session
+ * timeout, with equal probability.
  */
 export const waitAroundSessionTimeout = ({ random, wait }: ScenarioContext): Promise<void> =>
   random.chance(1, 2) ? wait(200, 2500) : wait(10_000, 13_000)
 
-/** Returns a round that injects the fault into a random leader, waits, and reverts it. */
+/**
+ * Returns a scenario round that injects the fault into a random partition leader, waits, and then
+ * applies the fault's remedy: the action that reverts it, such as `start` after `kill`.
+ */
 export const injectIntoLeader =
   (
     fault: Fault,

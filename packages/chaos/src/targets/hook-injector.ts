@@ -14,8 +14,8 @@ export interface Hooks {
 }
 
 /**
- * Stopping a container may take ten seconds: its engine waits that long before it kills the
- * process.
+ * The timeout of a hook command. It must allow for stopping a container, which Docker gives ten
+ * seconds before it kills the process.
  */
 const commandTimeoutMs = 60_000
 /** How long to keep reading a command's output after it exits. */

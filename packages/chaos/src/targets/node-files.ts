@@ -58,8 +58,8 @@ export class NodeFiles {
 
   /**
    * Restores the zeroed pages that the nodes have not repaired, and returns whether there were any.
-   * A node detects corruption in an old segment only when it reads it, so without this the next
-   * fault would be a double fault.
+   * A node detects corruption in an old segment only when it reads it. If the corruption remained,
+   * a later fault could destroy the only intact replica.
    */
   async restoreZeroedRanges(): Promise<boolean> {
     let hasRestored = false

@@ -17,9 +17,12 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import { routes } from '../faults.ts'
 
 const stepTimeoutMs = 60_000
-/** Late in a long run, half of the moves can take minutes. */
+/**
+ * The longest wait for moves to progress before the crash. Late in a long run, half of the moves
+ * can take minutes.
+ */
 const crashDelayMaxMs = 20_000
-/** A small replica moves within a few fsyncs. */
+/** Short, because a small replica moves in the time of a few fsyncs. */
 const movePollIntervalMs = 5
 
 const describeLogDirs = async (broker: KafkaConnection) =>
@@ -44,7 +47,10 @@ export class NodeLogDirs {
     this.#random = random
   }
 
-  /** Fails a random directory after the first, and waits until the node reports it as offline. */
+  /**
+   * Fails a random log directory other than the first, and waits until the node reports it as
+   * offline. If `isLost`, a later `replaceLost` discards its data.
+   */
   async fail(node: number, { isLost }: { readonly isLost: boolean }): Promise<void> {
     const paths = this.#pathsOf(node)
     const path = this.#random.pick(paths.slice(1))
@@ -75,8 +81,9 @@ export class NodeLogDirs {
   }
 
   /**
-   * Moves every replica to the next directory, and calls `crash` after up to half of the moves. A
-   * throttle would make nearly every crash hit a copy, and none a commit.
+   * Starts moving every replica to the node's next log directory, and calls `crash` after up to
+   * half of the moves have completed. The moves are not throttled: otherwise nearly every crash
+   * would happen while data is copied, and none while a future replica replaces the current one.
    */
   crashDuringMoves(node: number, crash: () => Promise<void>): Promise<void> {
     const paths = this.#pathsOf(node)
@@ -115,7 +122,8 @@ export class NodeLogDirs {
         if (offline !== undefined) return `${offline.logDir} is offline`
         const moving = replicasIn(directories).filter(({ isFutureKey }) => isFutureKey)
         if (moving.length === 0) return undefined
-        // A changing text counts as progress.
+        // Include the byte count, because the caller's stall timeout restarts whenever this text
+        // changes.
         const copiedBytes = moving.reduce((sum, each) => sum + each.partitionSize, 0)
         return `node ${node} has copied ${copiedBytes} bytes of ${moving.length} moving replicas`
       }).catch((error: Error) => error.message)

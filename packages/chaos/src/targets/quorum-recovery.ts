@@ -5,9 +5,12 @@ import { apis } from '@trimaran/protocol'
 const requestTimeoutMs = 2000
 
 /**
- * Returns null if every node is a caught-up voter with its current quorum store. A node that lost
- * its store serves requests long before that, and /status identifies voters only by node ID, so
- * this uses DescribeQuorum.
+ * Checks whether the metadata quorum has recovered. Returns null if every node is a voter that has
+ * replicated up to the high watermark, or else what the caller is still waiting for.
+ *
+ * A node that lost its quorum directory restarts as an observer with a new directory ID, while its
+ * old ID is still listed as a voter. It serves clients long before it is a voter again. `/status`
+ * identifies voters only by node ID and cannot show this, so DescribeQuorum is used.
  */
 export async function pendingQuorumCondition(
   bootstrapServer: string,
@@ -21,6 +24,7 @@ export async function pendingQuorumCondition(
       client.request(apis.describeQuorum, request, requestTimeoutMs),
     )
     const quorum = response.topics[0]?.partitions[0]
+    // Trimaran never reports a high watermark of -1 with voters, so that value needs no check.
     const isCaughtUpVoter = (node: number): boolean =>
       quorum !== undefined &&
       quorum.currentVoters.some(

@@ -5,7 +5,7 @@ import type { Action, Fault } from '../faults.ts'
  */
 export interface Target {
   readonly nodes: readonly number[]
-  /** The supported faults. Each implies support for its remedy. */
+  /** The supported faults. The target must also support the actions that revert them. */
   readonly can: ReadonlySet<Fault>
   /** How long to wait for a leader or controller election. */
   readonly electionTimeoutMs: number
@@ -24,6 +24,7 @@ export interface Target {
 }
 
 export interface Leaders {
+  /** The leaders of the workload's first topic, indexed by partition. */
   readonly leaders: readonly number[]
   readonly controller: number
 }

@@ -100,7 +100,8 @@ async function loadJaasOptions(
 }
 
 /**
- * Returns undefined if there is no KafkaClient section, which is common in a broker's container.
+ * Reads the KafkaClient section of a JAAS file. Returns undefined if there is none, which is common
+ * in a broker's container.
  */
 async function readClientLoginModule(
   path: string,

@@ -10,7 +10,10 @@ import { SaslFailure, type Mechanism } from './mechanism.ts'
 const iterationsMin = 4096
 /** Kafka allows at most 16,384. This limit costs about one second of CPU time. */
 const iterationsMax = 1_000_000
-/** A user has one salt per cluster, or briefly two during a password change. */
+/**
+ * The cache limit for salted passwords. A user has one salt per cluster, or briefly two during a
+ * password change.
+ */
 const cachedSaltsMax = 4
 
 const saltedPasswords = new WeakMap<PasswordLogin, Map<string, Promise<Buffer>>>()

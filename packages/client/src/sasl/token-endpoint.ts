@@ -16,7 +16,10 @@ const timeoutMs = 10_000
 const responseBytesMax = 1024 * 1024
 /** The backoff before each retry. */
 const retryBackoffsMs = [100, 400]
-/** Lower than the fraction at which a channel re-authenticates, so that it gets a new token. */
+/**
+ * A token is refreshed after this fraction of its lifetime. It is lower than
+ * `reauthSessionFraction` in channel.ts, so that a re-authentication gets a new token.
+ */
 const refreshFraction = 0.7
 /** The assumed lifetime of a token without an expiry time. */
 const unknownLifetimeMs = 60_000
@@ -103,7 +106,7 @@ function parseTokenResponse(name: string, { status, text }: HttpResponse): Cache
   if (status >= 500 || status === 429) throw new Error(`HTTP ${status}`)
   const fields = parseJsonObject(text)
   if (status >= 300) {
-    // The description is left out: it may quote what was sent.
+    // Omit `error_description`, which may quote the client secret.
     const code = typeof fields['error'] === 'string' ? `, ${fields['error'].slice(0, 60)}` : ''
     throw authenticationError(
       `${name} rejected the token request (HTTP ${status}${printable(code)}). Check the URL and the client id, secret and scope.`,

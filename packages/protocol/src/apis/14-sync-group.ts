@@ -1,8 +1,8 @@
 import { api, array, bytes, int16, int32, nullable, since, string, struct } from '../schema.ts'
 
 /**
- * SyncGroup: the leader sends the assignment, and each member gets its part. The response waits for
- * the leader.
+ * SyncGroup distributes the assignment of a classic group. The group leader sends it, and each
+ * member receives its own part. Responses are delayed until the leader's request arrives.
  *
  * Version history:
  * - v1: throttle time

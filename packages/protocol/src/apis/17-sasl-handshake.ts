@@ -1,8 +1,8 @@
 import { api, array, int16, string } from '../schema.ts'
 
 /**
- * SaslHandshake names the SASL mechanism a connection will authenticate with. v1: SaslAuthenticate
- * requests follow, raw tokens otherwise. It is never flexible.
+ * SaslHandshake selects the SASL mechanism of a connection. After v1, the client sends its SASL
+ * tokens in SaslAuthenticate requests. After v0, it sends them without Kafka headers.
  */
 export const saslHandshake = api({
   key: 17,

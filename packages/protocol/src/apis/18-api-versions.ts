@@ -52,7 +52,7 @@ export const apiVersions = api({
         }),
       ),
     ),
-    /** Metadata offset of `finalizedFeatures`; clients ignore them at -1. */
+    /** The metadata offset of `finalizedFeatures`. If it is -1, clients ignore that list. */
     finalizedFeaturesEpoch: tagged(1, '3+', int64, -1),
     finalizedFeatures: tagged(
       2,
@@ -67,7 +67,10 @@ export const apiVersions = api({
     ),
     /** The flag is only for migrations from ZooKeeper, so it is always false. */
     zkMigrationReady: tagged(3, '3+', boolean),
-    /** Kafka has no such field, and its clients skip unknown tags. See `private.ts`. */
+    /**
+     * Trimaran's private APIs (see `private.ts`). Kafka has no such field, and its clients skip
+     * unknown tags.
+     */
     privateApiKeys: tagged(32_000, '3+', servedApis),
   },
 })

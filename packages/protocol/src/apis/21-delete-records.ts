@@ -40,7 +40,7 @@ export const deleteRecords = api({
             /**
              * Possible errors:
              * - OFFSET_OUT_OF_RANGE: above the high watermark
-             * - POLICY_VIOLATION: the topic is not of cleanup.policy=delete
+             * - POLICY_VIOLATION: the topic's cleanup.policy does not include delete
              * - NOT_LEADER_OR_FOLLOWER, UNKNOWN_TOPIC_OR_PARTITION, REQUEST_TIMED_OUT,
              *   TOPIC_AUTHORIZATION_FAILED
              */

@@ -64,7 +64,10 @@ const logDir = struct({
   incomingBytesRemaining: int64,
 })
 
-/** See `common/src/tier-status.ts` for these three. */
+/**
+ * `tierFailure`, `tier` and `tieredReplica` report the state of tiered storage. Their fields are
+ * documented in `common/src/tier-status.ts`.
+ */
 const tierFailure = struct({
   operation: string,
   reason: string,
@@ -108,7 +111,10 @@ const node = struct({
   quorum,
   /** The nodes that this one has not reached for some seconds. */
   unreachable: array(struct({ nodeId: int32, reason: string, forMs: int64 })),
-  /** With several log directories: the total sizes, the best state and the first one's wait. */
+  /**
+   * With several log directories, the sizes are totals, `state` is that of the healthiest
+   * directory, and `waitMs` is that of the first.
+   */
   disk: struct({
     /** hasCapacity, full or exhausted */
     state: string,
@@ -126,7 +132,9 @@ const node = struct({
   warnings: array(string),
   /** What the node is waiting for to become ready after startup, without topic names. */
   waitsFor: array(string),
-  /** False on older nodes, whose empty `replicaProblems` proves nothing. */
+  /**
+   * False on older nodes, which always leave `replicaProblems` empty, even if there are problems.
+   */
   reportsReplicaProblems: tagged(0, '0+', boolean),
   /** See `ReplicaProblem` in `diagnostics/src/health-snapshot.ts`. */
   replicaProblems: tagged(
@@ -255,7 +263,8 @@ export const describeNode = api({
     traffic: nullable(traffic),
     clients: array(client),
     /**
-     * The number of clients beyond the limit of the list, which keeps those with the most bytes.
+     * The number of clients omitted from `clients`. That list is limited to the clients with the
+     * most traffic.
      */
     omittedClientCount: int32,
     /**

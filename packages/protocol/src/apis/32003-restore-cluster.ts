@@ -18,13 +18,20 @@ export const restoreCluster = api({
   versions: '0',
   flexible: '0+',
   request: {
-    /** One of: plan, begin, progress. A plan can begin only on the broker that made it. */
+    /**
+     * `plan` reads the bucket and reports what would be restored. `begin` starts the restore, and
+     * must be sent to the broker that made the plan. `progress` reports its state.
+     */
     action: string,
-    /** For `plan`, the source, or null to search the bucket. For `begin`, the ID from the plan. */
+    /**
+     * A tier is the set of objects that one cluster wrote. For `plan`, the tier to restore from, or
+     * null to search the bucket. For `begin`, the ID that `plan` returned.
+     */
     tierId: nullable(string),
     excludedTopics: array(string),
-    /** 0 keeps all replication factors. */
+    /** Caps the replication factor of the restored topics. 0 means no cap. */
     maxReplicationFactor: int64,
+    /** Allows restoring a cluster that enforced ACLs into one that does not. */
     allowNoAuthorizer: boolean,
     /** For `begin`, the topics that the caller has found empty. They are deleted. */
     emptyTopicIds: array(uuid),

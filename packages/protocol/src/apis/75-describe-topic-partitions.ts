@@ -64,7 +64,10 @@ export const describeTopicPartitions = api({
              * unknown.
              */
             eligibleLeaderReplicas: nullable(array(int32)),
-            /** The last replicas that were eligible, when none is left; null if not known. */
+            /**
+             * The last known eligible leader replicas (ELR), used when none is left. Null if
+             * unknown.
+             */
             lastKnownElr: nullable(array(int32)),
             offlineReplicas: array(int32),
           }),

@@ -79,8 +79,8 @@ export const shareFetch = api({
             acknowledgeErrorMessage: nullable(string),
             currentLeader,
             /**
-             * Whole batches as they are stored. Only version 0, which Kafka has dropped, had null
-             * on the wire.
+             * Complete batches, as they are stored. The field was nullable only in version 0, which
+             * Kafka has removed.
              */
             records: nullable(records, '0'),
             /** The offsets in `records` that the member has acquired. It skips the others. */

@@ -31,8 +31,8 @@ export const addRaftVoter = api({
     timeoutMs: int32,
     voterId: int32,
     /**
-     * Id of the directory with the replica's metadata log. A replica with another disk is another
-     * voter.
+     * Id of the directory with the replica's metadata log. A voter is identified by both ids, so a
+     * node with a new disk counts as a different voter.
      */
     voterDirectoryId: uuid,
     listeners: array(
@@ -51,7 +51,8 @@ export const addRaftVoter = api({
     throttleTimeMs,
     /**
      * Possible errors:
-     * - REQUEST_TIMED_OUT: it does not fetch, lags behind, or another change is not committed
+     * - REQUEST_TIMED_OUT: the new voter is not fetching or lags behind, or another voter change
+     *   is not committed yet
      * - DUPLICATE_VOTER, INCONSISTENT_CLUSTER_ID, INVALID_REQUEST, NOT_CONTROLLER,
      *   CLUSTER_AUTHORIZATION_FAILED
      */

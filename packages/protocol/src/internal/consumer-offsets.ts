@@ -154,8 +154,8 @@ export const decodeOffsetCommitValue = (value: Uint8Array): OffsetCommitValue =>
   decodeVersioned(offsetCommitValue, value)
 
 /**
- * Byte fields are views of `value`. @throws ProtocolError if the input is truncated or of an
- * unknown version
+ * Byte fields are views of `value`.
+ * @throws ProtocolError if the input is truncated or of an unknown version
  */
 export const decodeGroupMetadataValue = (value: Uint8Array): GroupMetadataValue =>
   decodeVersioned(groupMetadataValue, value)

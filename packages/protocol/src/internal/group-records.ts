@@ -35,8 +35,9 @@ const ownedPartitions = array(
 )
 
 /**
- * Kafka's hashes have 64 bits. A hash beyond ±2^53 is clamped, so it differs from the one computed
- * here and causes one extra rebalance.
+ * The hash of the subscribed topics' metadata (KIP-1101). Kafka's hashes have 64 bits. One beyond
+ * ±2^53 is clamped when it is read, so it differs from the hash that Trimaran computes and causes
+ * one extra rebalance.
  */
 const metadataHash = saturatedInt64
 

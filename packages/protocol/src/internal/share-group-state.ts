@@ -66,8 +66,9 @@ const update = {
 }
 
 /**
- * Identifies the log to which the state refers. Kafka does not define this tag, so its readers skip
- * it.
+ * The committed end offset and the last leader epochs of the partition when the state was written.
+ * They let a leader detect that the log was truncated since. This is a Trimaran extension: Kafka
+ * does not define the tag, so its readers skip it.
  */
 const checkpoint = tagged(
   10_000,
@@ -84,7 +85,7 @@ export const shareSnapshotRecord = recordSchema({
 })
 export const shareUpdateRecord = recordSchema({ ...update, value: { ...update.value, checkpoint } })
 
-/** The records as Kafka defines them. */
+/** The records as Kafka defines them, without `checkpoint`. */
 export const shareStateRecordSchemas: readonly RecordSchema[] = [
   recordSchema(snapshot),
   recordSchema(update),

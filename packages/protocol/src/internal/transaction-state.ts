@@ -42,8 +42,8 @@ export const transactionLogValue = message({
     /** Only two-phase commit (KIP-939) sets this. */
     nextProducerEpoch: tagged(3, '1+', int16, -1),
     /**
-     * Identifies a retry after a coordinator failover (KAFKA-20357). The tag is the first that
-     * Kafka 4.3 does not use.
+     * The epoch before the last bump, which lets a new coordinator recognize a producer's retry
+     * after a failover (KAFKA-20357). Tag 4 is the first that Kafka 4.3 does not use.
      */
     lastProducerEpoch: tagged(4, '1+', int16, -1),
     transactionTimeoutMs: int32,
@@ -65,8 +65,8 @@ export const encodeTransactionLogValue = (
 ): Uint8Array => encodeVersioned(transactionLogValue, valueVersion, value)
 
 /**
- * Returns the transactional id, or null for a key of another kind. @throws ProtocolError if the
- * input is truncated
+ * Returns the transactional id, or null for a key of another kind.
+ * @throws ProtocolError if the input is truncated
  */
 export const decodeTransactionLogKey = (key: Uint8Array): string | null =>
   new Reader(key).int16() === keyVersion

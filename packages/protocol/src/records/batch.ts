@@ -1,7 +1,7 @@
 /**
- * Record batch, format 2 (KIP-98), the only one since KIP-724. The broker reads this header, checks
- * the checksum and stamps offset and leader epoch, both outside of it; the records stay the bytes
- * the producer sent.
+ * The record batch header in format 2 (KIP-98), the only format since KIP-724. The broker verifies
+ * the checksum, and sets the base offset and the leader epoch, which the checksum does not cover.
+ * The records are stored exactly as the producer sent them.
  *
  *   at  bytes
  *    0  8  base offset              23  4  last offset delta

@@ -19,13 +19,16 @@ export interface BatchRules extends ProduceRules {
   readonly level?: number | undefined
 }
 
-/** The job's output bytes are the `changed` batches, in order. */
+/**
+ * `same`: the batch is valid as sent. `changed`: it was corrected or recompressed, and the job's
+ * output bytes contain these batches in order.
+ */
 export type BatchCheckResult = 'same' | 'changed' | BatchRejection
 
 const MiB = 1024 * 1024
 /**
- * Limit on the total decompressed size of a request, which takes half a second to process. The Java
- * producer sends 1 MiB, compressed.
+ * Limit on the total decompressed size of a request. This much takes half a second to process. By
+ * default, a request of the Java producer has at most 1 MiB of compressed data.
  */
 const requestBytesMax = 256 * MiB
 /**

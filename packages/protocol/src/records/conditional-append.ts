@@ -1,6 +1,8 @@
 /**
- * A conditional batch is appended only at the offset that its producer ID encodes. A broker without
- * this rule still does not append a second batch for that offset, because it is a duplicate.
+ * Conditional append: a compare-and-set on the log end offset, which the schema registry uses. The
+ * writer encodes the expected offset in the batch's producer ID, and the leader rejects the batch
+ * if the log ends elsewhere. A broker without this check still does not append a second batch for
+ * the same offset, because it has the same producer ID and base sequence as the first.
  */
 import type { Offset } from '@trimaran/common'
 import type { BatchHeader } from './batch.ts'
@@ -12,12 +14,14 @@ const producerEpoch = 21_330
 
 type ProducerFields = Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>
 
+/** Returns the producer fields for a batch that must be appended at `offset`. */
 export const conditionalProducer = (offset: Offset): ProducerFields => ({
   producerId: firstProducerId + offset,
   producerEpoch,
   baseSequence: 0,
 })
 
+/** Returns false if the batch is conditional and expects another offset. */
 export const mayAppendAt = (header: ProducerFields, offset: Offset): boolean =>
   header.producerEpoch !== producerEpoch ||
   header.producerId < firstProducerId ||

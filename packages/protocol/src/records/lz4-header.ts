@@ -42,7 +42,7 @@ export function lz4HeaderError(frame: Uint8Array): string | null {
   return frame[checksumAt] === checksum ? null : 'the checksum of the frame header is wrong'
 }
 
-/** The limit on each block, both compressed and decompressed. */
+/** Returns the frame's maximum block size, which applies both before and after decompression. */
 export const blockBytesMaxOf = (frame: Uint8Array): number => 1 << (8 + 2 * ((frame[5]! >>> 4) & 7))
 
 /**

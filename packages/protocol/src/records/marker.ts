@@ -50,9 +50,9 @@ export interface MarkerResult {
 }
 
 /**
- * Permits one producer to open a transaction in one partition (KIP-890). The guard records the log
- * position when verification started, so that the log can reject the batch if the transaction's
- * marker was appended first.
+ * Permits one producer to open a transaction in one partition, like Kafka's verification guard
+ * (KIP-890). It records the log position when verification started, so that the log can reject the
+ * batch if the transaction's marker was appended first.
  */
 export interface TransactionGuard {
   readonly leaderEpoch: number

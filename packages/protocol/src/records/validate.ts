@@ -123,8 +123,8 @@ function checkFrame(records: Uint8Array | null): BatchRejection | undefined {
   if (magic > MAGIC) return corrupt(`There is no record format ${magic}.`)
   const sizeBytes = batchSizeBytes(records, 0)
   if (sizeBytes === records.length && sizeBytes >= BATCH_OVERHEAD) return undefined
-  // Producers retry on CORRUPT_MESSAGE but not on INVALID_RECORD, and a retry would be missing the
-  // same bytes.
+  // Return INVALID_RECORD for a truncated batch. Producers retry on CORRUPT_MESSAGE, and the retry
+  // would be missing the same bytes.
   if (sizeBytes > records.length) {
     return invalid(
       `The record batch declares ${sizeBytes} bytes, but only ${records.length} were received.`,

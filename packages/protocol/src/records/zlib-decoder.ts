@@ -9,7 +9,10 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { OutputTooLargeError } from '../errors.ts'
 import { checkContentSize, zstdFrames } from './zstd-frames.ts'
 
-/** A call that does not match the handle's signature would abort the process. */
+/**
+ * True if the internal handle may be used on this Node version. A call that does not match its
+ * signature would abort the process.
+ */
 export const hasDecoder = canUsePrivateApi('zlib-handle')
 
 interface Engine {
@@ -31,7 +34,7 @@ interface Engine {
   close(): void
 }
 
-/** Most clients limit a batch to 1 MB. */
+/** The size of the reusable output buffer. Most clients limit a batch to 1 MB. */
 const scratchBytes = 1024 * 1024
 const growthFactor = 4
 const zstdSingleSegmentBit = 0x20

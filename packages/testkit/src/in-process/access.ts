@@ -33,8 +33,9 @@ export class Access {
   }
 
   /**
-   * An on-disk cluster may have grants from previous runs. Grants for users not listed in `users`
-   * are kept.
+   * Creates the `managed` grants of `users`, and saves the result as the state that `restore`
+   * returns to. An on-disk cluster may have grants from previous runs. Those of other users are
+   * kept.
    */
   async begin(users: readonly string[], managed: Grants = this.#initialGrants): Promise<void> {
     const { acls, credentials, quotas } = collectGrants(this.#admin.members.image)
@@ -64,7 +65,7 @@ export class Access {
       creations.length > 0 && admin.request('createAcls', { acls: creations }).then(check),
       entries.length > 0 &&
         admin.request('alterClientQuotas', { validateOnly: false, entries }).then(check),
-      // One request may name a user only once.
+      // Send one request per mechanism, because a request may name a user only once.
       ...Object.values(scramMechanisms).map(code => {
         const request = {
           upsertions: upsertions.filter(({ mechanism }) => mechanism === code),

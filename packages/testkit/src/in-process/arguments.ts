@@ -81,7 +81,9 @@ export function check<T extends object>(
   const findProblems = (name: string, rule: Rule): readonly Problem[] => {
     const problems = rule(values[name], name)
     const isMisnamed = values[name] === undefined && unknown.some(key => aliases[key] === name)
-    // The unknown-option message already explains this. An empty problem still fails the call.
+    // If the option was passed under an alias, the unknown-option message already explains why it
+    // is missing. Replace its own problems with empty strings, which fail the call but are not
+    // printed.
     return isMisnamed ? problems.map(() => '') : problems
   }
   report(method, [

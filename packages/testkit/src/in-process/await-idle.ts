@@ -4,10 +4,13 @@ import type { Members } from './members.ts'
 
 /** The nodes are idle after this many event loop iterations with no frame or write in flight. */
 const idleIterationsMin = 3
-/** Bounds the wait, because some frames never arrive. */
+/** Bounds the wait, because a frame that was lost stays counted as in flight. */
 const idleTimeoutMs = 100
 
-/** Resolves when the nodes have finished processing a step of the clock. */
+/**
+ * Resolves when the nodes have finished processing the timers and messages triggered by one step of
+ * `clock.advance`.
+ */
 export async function awaitIdle(members: Members, links: LinkFaults): Promise<void> {
   const deadlineMs = systemClock.monotonicMs() + idleTimeoutMs
   for (let idle = 0; idle < idleIterationsMin && systemClock.monotonicMs() < deadlineMs;) {

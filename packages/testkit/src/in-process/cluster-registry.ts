@@ -4,7 +4,10 @@ import type { Members } from './members.ts'
 import type { RegistryProxy } from './registry-proxy.ts'
 import type { Waits } from './waits.ts'
 
-/** The schema registry of a test cluster. If it is off, only the URL getters throw. */
+/**
+ * The schema registry of a test cluster. If the registry is disabled, `url` and `urls` throw, and
+ * the other methods do nothing.
+ */
 export class ClusterRegistry {
   readonly #members: Members
   readonly #waits: Waits
@@ -38,7 +41,10 @@ export class ClusterRegistry {
     await this.#proxy?.whenDrained()
   }
 
-  /** Keeps the topic: clients cache schema IDs, and a new topic would assign them again. */
+  /**
+   * Deletes all schemas, but keeps their topic. Clients cache schema IDs, and a new topic would
+   * reuse those IDs for other schemas.
+   */
   async clear(): Promise<void> {
     const { all, image, schemasTopic } = this.#members
     // Without the topic there is nothing to delete, and a call would start a worker thread.

@@ -35,7 +35,7 @@ export interface ClusterReport {
    */
   readonly health: {
     readonly status: 'healthy' | 'unhealthy' | 'unknown'
-    /** The first health rule that applies, or `well` if the cluster is healthy. */
+    /** The ID of the first health rule that applies, or `well` if the cluster is healthy. */
     readonly rule: string
     /** A one-sentence summary, and its cause if that is known. */
     readonly sentence: string

@@ -8,12 +8,18 @@ interface TopicLists {
   readonly requestField: string
   /** The response field that lists topics. */
   readonly responseField: string
-  /** Field overrides for the request that carries the non-failing topics. */
+  /**
+   * Field overrides for the request that is forwarded to the broker with the non-failing topics.
+   */
   readonly forwardedFields?: object
-  /** True if the response needs data from the broker even when all topics fail. */
+  /**
+   * True if the request is forwarded even when all topics fail, because the response needs other
+   * data from the broker.
+   */
   readonly alwaysForwards?: boolean
 }
 
+/** An API that `failNext` can fail, and how to build its error response. */
 export interface FailNextApi {
   readonly api: Api
   readonly errorResponse: (request: never, errorCode: number, image: Image) => unknown

@@ -31,10 +31,15 @@ export interface FailNextOptions {
   readonly topic?: string
 }
 
+/** The validated options of one `failNext` call. */
 export interface FailNextRule {
+  /** The API whose requests fail. */
   readonly target: FailNextApi
   /** Null if the rule does not change the response body. */
   readonly errorCode: number | null
+  /**
+   * True with `after: 'stored'`: the broker executes the request before the failure is injected.
+   */
   readonly executesRequest: boolean
   readonly delayMs: number
   readonly times: number
@@ -53,6 +58,7 @@ const resolveErrorCode = (error: unknown): number | undefined => {
   return isError ? (code as number) : undefined
 }
 
+/** Validates the options and applies their defaults. Throws BAD_CONFIG if they are invalid. */
 export function parseFailNextRule(options: FailNextOptions): FailNextRule {
   check<FailNextOptions>(
     'failNext',

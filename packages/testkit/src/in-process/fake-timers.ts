@@ -10,6 +10,7 @@ const tickTimeoutMs = 200
  * freeze too, so any wait would hang. Auto-advancing fake timers are fine.
  */
 export async function requireRunningTimers(): Promise<void> {
+  // The fake timers of Sinon, Jest and vitest add a `clock` property to the functions they replace.
   if (!('clock' in setTimeout)) return
   let hasFired = false
   setTimeout(() => {

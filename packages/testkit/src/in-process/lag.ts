@@ -14,7 +14,10 @@ const latestTimestamp = -1
 const earliestTimestamp = -2
 /** The chunk size for scanning a log for transaction markers. */
 const chunkBytes = 1024 * 1024
-/** The two configs used here exist only at group level, so no broker properties are needed. */
+/**
+ * Empty broker properties for `resolveGroupSettings`. The two configs that this file reads exist
+ * only at group level.
+ */
 const noProperties: ReadonlyMap<string, string> = new Map()
 
 type TopicPartitionId = Omit<SharePartitionKey, 'groupId'>
@@ -115,7 +118,10 @@ function listOffset(
   return found.errorCode === errorCodes.NONE ? found.offset : null
 }
 
-/** Tests wait for this to reach 0, so it counts only what a consumer can receive. */
+/**
+ * Counts the records from `offset` to the end of the log. Tests wait for the lag to reach 0, so
+ * transaction markers are excluded, as are aborted records with `skipsAborted`.
+ */
 function countRecordsFrom(log: Log, offset: number, skipsAborted: boolean): number {
   const unread = consumerLag({ ...log, offset }).unread ?? 0
   return Math.max(0, unread - countSkippedFrom(log, log.end - unread, skipsAborted))

@@ -23,9 +23,12 @@ export class LogDirFaults {
   readonly failedPaths = new Set<string>()
   readonly replacedIds: Uuid[] = []
   readonly #idsByPath = new Map<string, Uuid>()
-  /** Each change waits to see its own effect, which a concurrent one could undo first. */
+  /**
+   * Serializes changes. Each waits until the metadata shows its effect, which a concurrent change
+   * could undo first.
+   */
   readonly #changes = new SerialQueue()
-  /** These are replaced at the next `open`, when no node uses the files. */
+  /** Directories to replace with empty ones at the next `open`, when no node uses the files. */
   readonly #pathsToReplace = new Set<string>()
   readonly #memory: MemoryStorage | null
   readonly #random: Random

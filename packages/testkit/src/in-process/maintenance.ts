@@ -20,7 +20,10 @@ export class Maintenance {
     this.#topics = topics
   }
 
-  /** Concurrent passes over one log would restart each other forever. */
+  /**
+   * Compacts a topic. Calls are serialized, because concurrent compactions of one log would restart
+   * each other forever.
+   */
   compact(name: string): Promise<void> {
     checkName('compact', 'topic', name)
     return this.#compactions.run(() => this.#compact(name))

@@ -50,13 +50,13 @@ export function memberConfig(
       'group.consumer.assignment.interval.ms': '100',
       'group.share.heartbeat.interval.ms': '200',
       'group.share.assignment.interval.ms': '100',
-      // Kafka's default of 50 is for clusters with thousands of groups. The first consumer waits
-      // until all are created.
+      // Kafka's default of 50 partitions is for clusters with thousands of groups. It would delay
+      // the first consumer, which waits until all partitions are created.
       'offsets.topic.num.partitions': '3',
       'transaction.state.log.num.partitions': '3',
       'share.coordinator.state.topic.num.partitions': '3',
-      // Nodes here become unresponsive only through injected faults, and tests rely on Kafka's
-      // timeouts applying.
+      // Disable fast failure detection. Nodes here become unresponsive only through injected
+      // faults, and tests expect Kafka's session timeouts to apply.
       'silence.detection.enable': 'false',
       ...(options.registry === true && {
         'schema.registry.listener': `${usesTls(protocol) ? 'https' : 'http'}://${loopbackHost}:0`,
@@ -79,7 +79,8 @@ export function memberConfig(
     },
   })
   for (const { level, phrase, fields } of loaded.notices) logEvent(level, phrase, fields)
-  // The voters are not in the settings, since their ports are known only when all nodes listen.
+  // The voters are not in the settings, since their ports are known only when all nodes listen. So
+  // set `peers`, which says whether the node has other nodes to connect to, explicitly.
   return { ...loaded, links: { ...loaded.links, peers: options.nodes > 1 ? 'some' : 'unknown' } }
 }
 

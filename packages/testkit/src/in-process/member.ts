@@ -43,7 +43,7 @@ export class Member {
   #gate = new PauseGate()
   #host: NodeHost | null = null
   #state: MemberState = 'stopped'
-  /** A host that is shutting down, and that `kill` can still interrupt. */
+  /** The node's `NodeHost` during a controlled shutdown, which `kill` can still interrupt. */
   #draining: { readonly host: NodeHost; readonly interrupt: () => void } | null = null
   /**
    * Resolves when every earlier open, shutdown and kill has finished with the ports and the disk.
@@ -130,7 +130,10 @@ export class Member {
     )
   }
 
-  /** Concurrent calls share one restart. A later `kill` or `shutdown` makes it reject. */
+  /**
+   * Restarts the node. Concurrent calls share one restart, which rejects if `kill` or `shutdown` is
+   * called meanwhile.
+   */
   restart(voters: () => readonly VoterAddress[]): Promise<void> {
     if (this.#restarting !== null) return this.#restarting
     const restarting = Promise.all([this.shutdown(), this.open()])
@@ -165,7 +168,8 @@ export class Member {
     const host = await NodeHost.open({
       config: this.#ports.node === 0 ? this.#config : withPorts(this.#config, this.#ports),
       clusterId,
-      // Links wait for the kernel, so their timeouts use the machine's time.
+      // Inter-node connections use real sockets, so their timeouts use the system clock rather than
+      // the cluster's adjustable one.
       clock: systemClock,
       random,
       logEvent: (level, message, fields) => logEvent(level, message, { nodeId, ...fields }),
@@ -254,7 +258,10 @@ export class Member {
     this.#context.links.onResumed(this.nodeId)
   }
 
-  /** Resumes the node and repairs its log directories. A node with a failed one is left down. */
+  /**
+   * Resumes the node and clears its log directory failures. If a directory had failed, the node is
+   * killed, and the caller must restart it.
+   */
   async clearFaults(): Promise<void> {
     this.resume()
     if (!this.logDirFaults?.failedPaths.size) return

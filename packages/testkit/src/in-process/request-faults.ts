@@ -121,7 +121,8 @@ export class RequestFaults {
     if (request === null || metadata === undefined) return null
     if (request.header.clientId === testkitClientId) return null
     for (const rule of rules) {
-      // The schema registry polls its topic, and would consume failures meant for the test.
+      // The schema registry polls its topic, and its requests must not use up the failures that are
+      // meant for the test's clients.
       if (request.header.clientId === registryClientId && rule.topic === undefined) continue
       const split = splitRequest(rule, request.body, metadata)
       if (split === null) continue

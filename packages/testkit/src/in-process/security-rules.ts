@@ -11,8 +11,9 @@ import { is, isObject, optional, type Rule, type Rules, unknownName, integer } f
 import type { SecurityOptions } from './options.ts'
 
 /**
- * Unknown fields are errors, because a test that misspells `acls` would pass with unintended
- * permissions. A malformed value is not printed, because it may contain a password.
+ * Returns a rule that validates an object's fields. Unknown fields are errors, because a test that
+ * misspells `acls` would pass with unintended permissions. A value that is not an object is not
+ * printed, because it may contain a password.
  */
 const fields =
   <T>(rules: Rules<T>, aliases: Readonly<Record<string, keyof T & string>> = {}): Rule =>

@@ -32,7 +32,10 @@ import type { SecurityOptions } from './options.ts'
 /** The name of one of the cluster's users, or an arbitrary username and password. */
 export type User = string | { readonly username: string; readonly password: string }
 
-/** Clients set a timer for the end of their session, and Node's timers overflow at 24.8 days. */
+/**
+ * The lifetime of OAUTHBEARER tokens. It is below 24.8 days, because clients set a timer for the
+ * end of their session and Node's timers overflow there.
+ */
 const tokenSeconds = 20 * 24 * 3600
 
 /** The certificates, users and passwords of one secured cluster, held in memory only. */
@@ -92,7 +95,10 @@ export class ClusterSecurity {
     }
   }
 
-  /** A token's expiry counts from `nowMs`, the cluster's time. */
+  /**
+   * Returns a user's credentials. An OAUTHBEARER token's expiry is relative to `nowMs`, the
+   * cluster's time.
+   */
   loginOf(user: User, nowMs: number): Login {
     if (typeof user !== 'string') return this.#withPassword(user)
     const password = this.#users.get(user)?.password

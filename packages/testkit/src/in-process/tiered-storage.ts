@@ -5,10 +5,10 @@ import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 import { badConfig } from './arguments.ts'
 import type { StartClusterOptions } from './options.ts'
 
-/** The page size of S3. */
+/** The number of keys per page of an object listing, as in S3. */
 const keysPerPage = 1000
 
-/** Returns null if the objects are in memory. */
+/** Returns the directory that serves as the object store, or null if the objects are in memory. */
 function bucketDirectory(options: StartClusterOptions): string | null {
   const { tieredStorage, inMemory = true, directory = '' } = options
   if (typeof tieredStorage === 'object') return tieredStorage.directory

@@ -6,6 +6,7 @@ import { type Admin, requireSuccess } from './admin.ts'
 import { asText, type NewTopicOptions } from './options.ts'
 import { checkLeaderOf, checkName, checkNewTopic } from './option-rules.ts'
 
+/** Creates, lists and deletes the topics of an in-process cluster. */
 export class Topics {
   readonly #admin: Admin
 

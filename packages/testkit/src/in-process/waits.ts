@@ -3,7 +3,7 @@ import { systemClock } from '@trimaran/runtime/clock'
 import { requireRunningTimers } from './fake-timers.ts'
 
 const defaultTimeoutMs = 30_000
-/** The cause of a failed attempt is usually over within a few round trips. */
+/** Short, because the cause of a failed attempt usually clears within a few round trips. */
 const retryBackoffMs = 5
 
 export const stoppedError = (): ClusterError =>
