@@ -199,10 +199,7 @@ export class ClusterNode {
     return this.#channel
   }
 
-  /**
-   * True once the broker has been registered and unfenced, and so has started serving clients. It
-   * stays true if the broker is fenced later.
-   */
+  /** True from when the broker is first unfenced and starts serving clients. */
   get hasBeenAdmitted(): boolean {
     return this.#startGate.isOpen
   }
