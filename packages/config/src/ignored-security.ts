@@ -190,7 +190,8 @@ function rejectCertificateChecks(
     if (algorithm !== undefined && !/^(?:Sun|Ibm)?(?:PKIX|X\.?509)$/i.test(algorithm.value)) {
       throw badConfig(
         `${algorithm.key}: custom trust managers are not supported, so listener ${listener} ` +
-          'would skip its checks; remove the key to rely on the trust store alone',
+          'would accept client certificates that the trust manager rejects; remove the key to ' +
+          'verify them with the trust store alone',
       )
     }
   }

@@ -45,7 +45,7 @@ const counters: readonly (readonly [SaslEvent, string, string])[] = [
   [
     'sessionEnded',
     'expired-connections-killed-count',
-    'Connections closed because their session expired',
+    'Connections closed because their SASL session expired without re-authentication',
   ],
 ]
 

@@ -114,7 +114,7 @@ async function loadFile(
     const { store, key } = passwords
     const decryptsKey = key === undefined && text.includes('ENCRYPTED')
     if (store !== undefined && !decryptsKey) {
-      reader.warn(store, `it has no effect, since ${origin.name} is a PEM file`)
+      reader.warn(store, `this password has no effect, since ${origin.name} is a PEM file`)
     }
     return parsePem(origin, text, passwords)
   }

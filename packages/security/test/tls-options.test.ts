@@ -208,7 +208,10 @@ test.each([
   [/no subject alternative name/, pairOf(issue({ hosts: [] }))],
   [/neither store has the issuer/, trusting(root.certificate)],
   [/any public CA/, { ...pairOf(own), 'ssl.client.auth': 'required' }],
-  [/^ssl.keystore.password: it has no effect/, { ...pairOf(own), 'ssl.keystore.password': 'x' }],
+  [
+    /^ssl.keystore.password: this password has no effect/,
+    { ...pairOf(own), 'ssl.keystore.password': 'x' },
+  ],
   [/obsolete values: TLSv1$/, { ...pairOf(own), 'ssl.enabled.protocols': 'TLSv1,TLSv1.2' }],
 ])('a problem that Kafka starts with is only a warning: %s', async (warning, settings) => {
   expect((await load(settings)).warnings).toEqual([expect.stringMatching(warning)])

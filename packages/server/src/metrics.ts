@@ -217,20 +217,28 @@ export function processMetricsText(): string {
     ['nodejs_heap_size_used_bytes', heapUsed, 'JavaScript heap in use'],
     ['nodejs_external_memory_bytes', external, 'Memory of buffers and native code'],
     ['nodejs_array_buffers_bytes', arrayBuffers, 'External memory used by buffers'],
-    ['process_uptime_seconds', process.uptime(), 'Time since the process started'],
-    ['process_start_time_seconds', startSeconds, 'Start time of the process, in Unix time'],
+    ['process_uptime_seconds', process.uptime(), 'Time since the process started, in seconds'],
+    [
+      'process_start_time_seconds',
+      startSeconds,
+      'Start time of the process, in seconds since the Unix epoch',
+    ],
     ['process_open_fds', openFileCount() ?? Number.NaN, 'Open files and sockets'],
     ['process_max_fds', openFileLimit() ?? Number.NaN, 'Limit on open files and sockets'],
-    ['nodejs_eventloop_lag_p99_seconds', p99Seconds, '99th percentile of event loop lag'],
+    [
+      'nodejs_eventloop_lag_p99_seconds',
+      p99Seconds,
+      '99th percentile of event loop lag, in seconds',
+    ],
     [
       'nodejs_eventloop_lag_max_seconds',
       loopDelay.maxSeconds,
-      'Maximum event loop lag since startup',
+      'Maximum event loop lag since startup, in seconds',
     ],
     [
       'nodejs_eventloop_lag_recent_max_seconds',
       recentSeconds,
-      'Maximum event loop lag in the last minute',
+      'Maximum event loop lag in the last minute, in seconds',
     ],
   ]
   const lines = gauges
@@ -244,7 +252,7 @@ export function processMetricsText(): string {
   lines.push(
     histogramText(
       'nodejs_eventloop_delay_seconds',
-      'Delay of a 100 ms timer, since startup',
+      'Event loop delay since startup, measured as the lateness of a 100 ms timer, in seconds',
       loopDelay.seconds,
     ),
   )

@@ -106,7 +106,8 @@ function loadPlacements(
     throw new ClusterError(
       'WRONG_DIRECTORY',
       `${path} is missing, and cannot be rebuilt without the log directory ${missingId}; mount ` +
-        `that directory or, if it is gone, replace ${primaryPath} too`,
+        `that directory or, if it is gone, also replace ${primaryPath} with an empty ` +
+        'directory, which discards the data stored there',
     )
   const directories = [{ id, path: primaryPath, hasFailed: false }]
   if (knownIds.length === 0)

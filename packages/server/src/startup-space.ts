@@ -58,7 +58,7 @@ export class StartupSpace {
         if (await this.#removeDeleted()) continue
         if (performance.now() >= reportAtMs) {
           reportAtMs = performance.now() + reportEveryMs
-          const hint = 'free at least 1 MB or grow the volume; do not delete partition folders'
+          const hint = 'free at least 1 MB or grow the volume; do not delete partition directories'
           this.#logEvent('error', 'disk is full, startup is waiting for free space', { err, hint })
         }
         await sleep(retryEveryMs)

@@ -13,7 +13,7 @@ export const strayReasonTexts: Readonly<Record<StrayReason, string>> = {
   outdated: 'the replica was rebuilt after compaction',
   moved: 'the partition was reassigned to other nodes',
   damaged: 'the log was corrupt',
-  unidentified: 'the folder had no partition.metadata',
+  unidentified: 'the directory had no partition.metadata',
   leftover: 'left over from an earlier copy of the data directory',
   replaced: 'replaced by another log with the same name',
   unknown: 'no reason was recorded',
@@ -51,7 +51,7 @@ export function lossLines(nodes: readonly NodeStrays[]): string[] {
     `RECORDS QUARANTINED: ${count(partitions.size, 'partition')} lost committed records, which can be restored`,
     ...lines,
     ...(losses.length > listedMax
-      ? [`  and ${count(losses.length - listedMax, 'more folder')}`]
+      ? [`  and ${count(losses.length - listedMax, 'more quarantined log')}`]
       : []),
   ]
 }

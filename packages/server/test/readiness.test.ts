@@ -123,7 +123,7 @@ test('/readyz shows progress to anyone, and names only to authorized clients', a
     return `${response.status} ${await response.text()}`
   }
   const text =
-    '503 waits for room on its full disk, and 1 of 4 replicas to get in sync, 70 records behind'
+    '503 waits for free space on its full disk, and 1 of 4 replicas to get in sync, 70 records behind'
   expect(await ask()).toBe(`${text}: orders-0\n`)
   expect(await ask({ 'x-forwarded-for': '192.0.2.1' })).toBe(`${text}\n`)
   node.waits = []

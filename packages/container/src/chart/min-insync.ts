@@ -35,7 +35,7 @@ export async function reconcileMinInsync(client: ClusterClient, wanted: number):
     )
   }
   printWarning(
-    `The values give ${key}=${wanted}, but the cluster keeps ${stored}. ${reasonToKeep} ` +
+    `The Helm values set ${key}=${wanted}, but the cluster keeps ${stored}. ${reasonToKeep} ` +
       `To apply it: trimaran configs alter broker default --set ${key}=${wanted}`,
   )
   return []

@@ -95,7 +95,7 @@ function sharedCredentials(plan: LinkPlan, methods: readonly LinkAuthMethod[]): 
     (trusted?.some(pem => !controllerTrusted.includes(pem)) ?? true)
   if (needsCertificate && trustsMore)
     warn(
-      "a certificate that only the inter-broker listener trusts also grants the controller's scope",
+      'a certificate that only the inter-broker listener trusts is also accepted for controller traffic',
       'restrict the inter-broker listener to the controller CA, or use node.link.secret',
     )
   return findings

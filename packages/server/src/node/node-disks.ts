@@ -36,10 +36,14 @@ export class NodeDisks {
       const read = (): number => Number(offline().includes(logDirectory))
       gauge('LogDirectoryOffline', '1 while the directory is offline', read, { logDirectory })
     }
-    gauge('PendingMoveCount', 'Incomplete moves between directories', () => this.monitor?.moveCount)
+    gauge(
+      'PendingMoveCount',
+      'Incomplete replica moves between log directories',
+      () => this.monitor?.moveCount,
+    )
     gauge(
       'MoveBytesRemaining',
-      'Bytes that moves have yet to copy',
+      'Bytes that replica moves between log directories have yet to copy',
       () => this.monitor?.moveBytesRemaining,
     )
   }

@@ -104,7 +104,7 @@ export class Readiness {
       this.#waits = await this.#findUnmetConditions()
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      this.#waits = [{ what: 'an answer of the controller' }]
+      this.#waits = [{ what: 'a response from the controller' }]
     }
     if (this.#isStopped) return
     const nowMs = clock.monotonicMs()

@@ -34,7 +34,7 @@ export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boo
     return { what: 'a leader of the quorum' }
   if (!hasCaughtUp)
     return {
-      what: `the metadata, of which it has ${count(status.logEndOffset, 'entry', 'entries')}`,
+      what: `its metadata log to catch up (${count(status.logEndOffset, 'entry', 'entries')} so far)`,
     }
   // The quorum cannot tolerate another failure until a voter with a new disk has regained its vote.
   const hadVote = [...voters, ...lostVoters].some(voter => voter.nodeId === nodeId)
@@ -95,7 +95,7 @@ export function replicasWait(
   const records = lag > 0 ? `, ${count(lag, 'record')} behind` : ''
   const replicas = `${formatNumber(outOfSync.length)} of ${count(total, 'replica')} to get in sync${records}`
   return {
-    what: isDiskFull ? `room on its full disk, and ${replicas}` : replicas,
+    what: isDiskFull ? `free space on its full disk, and ${replicas}` : replicas,
     names: outOfSync.slice(0, namesMax + 1).map(toPartitionName),
   }
 }

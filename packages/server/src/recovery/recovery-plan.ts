@@ -166,7 +166,7 @@ export function requireAllLogDirs({ isBehind, missingLogDirs: [missing] }: Recov
   if (!isBehind || missing === undefined) return
   throw new ClusterError(
     'DISK_FAILED',
-    `Nothing was changed, because topics must be rebuilt from the folders in all log directories. ${missingLogDirText(missing)}`,
+    `Nothing was changed, because topics must be rebuilt from the partition directories in all log directories. ${missingLogDirText(missing)}`,
   )
 }
 
