@@ -136,7 +136,8 @@ export class TopicAccess {
     })
     const unread = positions.filter(hasUnread).map(({ partition }) => partition)
     if (unread.length === 0) return found
-    const text = `topic ${topic}: partition ${unread.join(', ')} could not be read to its end`
+    const partitions = `${unread.length === 1 ? 'partition' : 'partitions'} ${unread.join(', ')}`
+    const text = `topic ${topic}: timed out before reading all records of ${partitions}`
     throw new ClusterError('RPC_TIMEOUT', text)
   }
 

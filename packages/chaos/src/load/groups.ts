@@ -103,7 +103,7 @@ export class GroupLoad {
       let done: boolean
       while (!(done = await isDone(type)) && performance.now() < deadlineMs)
         await sleep(errorBackoffMs)
-      if (!done) laggingGroups.push(`group ${group} did not get to the end`)
+      if (!done) laggingGroups.push(`group ${group} did not consume all records before the timeout`)
       for (let partition = 0; done && partition < topic.partitions; partition++) {
         const limit = type === 'share' ? { deliveryLimit } : {}
         file.drained({ group, partition: `${topic.name}/${partition}`, ...limit })

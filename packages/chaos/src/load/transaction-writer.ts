@@ -73,7 +73,7 @@ export class TransactionWriter {
   #idNumber = 1
   #nextDueMs = 0
   #hasCommitted = false
-  #lastError = 'it had no error'
+  #lastError = 'no error was reported'
 
   constructor(options: TransactionWriterOptions) {
     this.#options = options

@@ -65,7 +65,9 @@ export class NodeFiles {
     let hasRestored = false
     for (const range of this.#zeroedRanges.splice(0)) {
       if (!(await restoreRange(range))) continue
-      await this.#logFault(range.node, 'filled again', [`${range.path} at byte ${range.position}`])
+      await this.#logFault(range.node, 'restore-zeroed-page', [
+        `${range.path} at byte ${range.position}`,
+      ])
       hasRestored = true
     }
     return hasRestored

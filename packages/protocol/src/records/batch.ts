@@ -106,7 +106,8 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
     throw new ProtocolError(`a record batch cannot be ${batchLength} bytes long`)
   }
   const magic = bytes[at + MAGIC_AT]!
-  if (magic !== MAGIC) throw new ProtocolError(`record batch of format ${magic}`)
+  if (magic !== MAGIC)
+    throw new ProtocolError(`the record batch has the unsupported format (magic byte) ${magic}`)
   const attributes = int16At(bytes, at + attributesAt)
   const baseOffset = int64At(bytes, at)
   const lastOffsetDelta = int32At(bytes, at + 23)

@@ -26,7 +26,8 @@ export const uint32Le = (bytes: Uint8Array, at: number): number =>
  * Returns a description of the problem with the header, or null if every client can read the frame.
  */
 export function lz4HeaderError(frame: Uint8Array): string | null {
-  if (frame.length < 7 || uint32Le(frame, 0) !== frameMagic) return 'no frame'
+  if (frame.length < 7 || uint32Le(frame, 0) !== frameMagic)
+    return 'the data does not start with an LZ4 frame header'
   const flags = frame[4]!
   const blockSize = frame[5]!
   if (flags >>> 6 !== frameVersion) return `version ${flags >>> 6} of the frame is not supported`

@@ -70,7 +70,7 @@ export function decompressLz4Frame(
   isTransient = false,
 ): Uint8Array {
   if (frame.length < 7 || uint32Le(frame, 0) !== frameMagic)
-    throw new ProtocolError('lz4: no frame')
+    throw new ProtocolError('lz4: the data does not start with an LZ4 frame header')
   const flags = frame[4]!
   if (flags >>> 6 !== 1) throw new ProtocolError('lz4: unknown version of the frame')
   if (flags & flagDictionary) throw new ProtocolError('lz4: dictionaries are not supported')
