@@ -182,9 +182,9 @@ function* reportedOfflinePartitions(
   { image }: Cluster,
   { partitions }: ControllerRequests['reportReplicas']['request'],
 ): IterableIterator<NamedPartition> {
-  for (const { topicId, partition: number } of partitions) {
+  for (const { topicId, partition: partitionIndex } of partitions) {
     const topic = image.topicsById.get(topicId)
-    const partition = topic?.partitions[number]
+    const partition = topic?.partitions[partitionIndex]
     if (topic === undefined || partition?.leader !== noLeader) continue
     yield { topicId, topicName: topic.name, partition }
   }

@@ -289,9 +289,9 @@ export function* resolvePartitions(
   cluster: Pick<Cluster, 'image'>,
   refs: Iterable<PartitionRef>,
 ): IterableIterator<NamedPartition> {
-  for (const { topicId, partition: number } of refs) {
+  for (const { topicId, partition: partitionIndex } of refs) {
     const topic = cluster.image.topicsById.get(topicId)
-    const partition = topic?.partitions[number]
+    const partition = topic?.partitions[partitionIndex]
     if (topic && partition) yield { topicId, topicName: topic.name, partition }
   }
 }

@@ -38,15 +38,15 @@ export class ReplicaReports {
     image: Image,
     { brokerId, brokerEpoch, partitions }: ControllerRequests['reportReplicas']['request'],
   ): void {
-    for (const { topicId, partition, ...copy } of partitions) {
+    for (const { topicId, partition, ...replicaLog } of partitions) {
       const leader = partitionOf(image, topicId, partition)?.leader
       const key = partitionKey(topicId, partition)
-      if (leader === brokerId && copy.isDamaged)
+      if (leader === brokerId && replicaLog.isDamaged)
         this.#corruptLeaders.set(key, { topicId, partition })
       else if (leader !== noLeader) continue
       let byBroker = this.#reports.get(key)
       if (byBroker === undefined) this.#reports.set(key, (byBroker = new Map()))
-      byBroker.set(brokerId, { ...copy, brokerEpoch })
+      byBroker.set(brokerId, { ...replicaLog, brokerEpoch })
     }
   }
 

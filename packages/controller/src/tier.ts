@@ -131,7 +131,7 @@ function checkValues(log: RemoteLog): CallOutcome {
  * Returns the record that replaces a remote log. It keeps the higher start offset, which may have
  * advanced since the manifest was written.
  */
-const replacement = (before: RemoteLog, log: RemoteLog): MetadataRecord => ({
+const remoteLogRecord = (before: RemoteLog, log: RemoteLog): MetadataRecord => ({
   kind: 'remoteLog',
   log: { ...log, startOffset: Math.max(before.startOffset, log.startOffset) },
 })
@@ -151,7 +151,7 @@ function commitRemoteLog(image: Image, request: Request<'commitRemoteLog'>): Res
     const message = `The tiered end offset cannot decrease from ${before.endOffset} to ${log.endOffset}.`
     return failure('INVALID_REQUEST', message)
   }
-  return [replacement(before, log)]
+  return [remoteLogRecord(before, log)]
 }
 
 function advanceRemoteStart(image: Image, request: Request<'advanceRemoteStart'>): Result {
@@ -195,7 +195,7 @@ function adoptRemoteLogs(image: Image, { tierId, logs }: Request<'adoptRemoteLog
     const before = remoteLogOf(image, topicId, partition)
     const leader = partitionOf(image, topicId, partition)?.leader
     if (leader === undefined || log.sequence <= before.sequence) continue
-    const records = [replacement(before, log)]
+    const records = [remoteLogRecord(before, log)]
     // A partition whose tiered config was lost may already be serving. Repeating the leader bumps
     // the epoch, which makes it reconcile its log with the tier.
     if (image.tier.state === 'adopting' && leader !== noLeader)

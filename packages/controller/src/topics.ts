@@ -266,9 +266,9 @@ export function createPartitions(
       if (isFailure(quotaOutcome)) continue
       const leaderEpoch = firstLeaderEpoch(cluster.image, topic)
       for (const [at, replicas] of assignments.entries()) {
-        const number = topic.partitions.length + at
+        const partitionIndex = topic.partitions.length + at
         records.push({
-          ...newPartitionRecord(cluster.image, topic.id, number, replicas),
+          ...newPartitionRecord(cluster.image, topic.id, partitionIndex, replicas),
           leaderEpoch,
         })
       }

@@ -3,7 +3,7 @@ import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran
 import { type GroupConfig, storedStringLengthMax } from './config.ts'
 import { describeGroup, groupError, toListedGroup, listFilter } from './group/describe.ts'
 import type { GroupSummary, GroupTypeName } from './group/summary.ts'
-import { type MemberAssignment, assignmentsOf } from './holdings.ts'
+import { type MemberAssignment, assignmentsOf } from './member-assignments.ts'
 import type { ClassicGroup } from './group/group.ts'
 import { GroupShard } from './group/group-shard.ts'
 import { join, joinRequestError, removePendingMember } from './group/join.ts'
@@ -88,7 +88,7 @@ export class GroupCoordinator {
     this.#options = options
     this.#shards = new Shards({
       partitionCount: options.config.offsetsPartitionCount,
-      newShard: place => new GroupShard({ ...options, ...place }),
+      newShard: shardContext => new GroupShard({ ...options, ...shardContext }),
     })
   }
 

@@ -5,7 +5,7 @@ export * from './shard/coordinator-log.ts'
 export * from './requests.ts'
 export { legalPreviousStates } from './group/states.ts'
 
-export type { MemberAssignment } from './holdings.ts'
+export type { MemberAssignment } from './member-assignments.ts'
 export { invalidatesView, type TopicsView, buildTopicsView } from './modern/topics.ts'
 export type { TransactionConfig } from './transaction/config.ts'
 export * from './transaction/ports.ts'

@@ -22,7 +22,7 @@ export class ShareCoordinator {
   constructor(options: ShareCoordinatorOptions) {
     this.#shards = new Shards({
       partitionCount: () => options.metadata.statePartitionCount(),
-      newShard: place => new ShareStateShard(options, place),
+      newShard: shardContext => new ShareStateShard(options, shardContext),
     })
   }
 

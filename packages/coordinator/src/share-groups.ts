@@ -75,19 +75,19 @@ export class ShareGroups {
   }
 
   describeOffsets(request: DescribeShareOffsetsRequest): Promise<DescribeShareOffsetsResponse> {
-    return this.#withHost(request, describeError, describeOffsets)
+    return this.#withGroupContext(request, describeError, describeOffsets)
   }
 
   alterOffsets(request: AlterShareOffsetsRequest): Promise<AlterShareOffsetsResponse> {
-    return this.#withHost(request, changeError, alterOffsets)
+    return this.#withGroupContext(request, changeError, alterOffsets)
   }
 
   deleteOffsets(request: DeleteShareOffsetsRequest): Promise<DeleteShareOffsetsResponse> {
-    return this.#withHost(request, changeError, deleteOffsets)
+    return this.#withGroupContext(request, changeError, deleteOffsets)
   }
 
   /** Calls `serve` with the context of the group's shard, if this broker coordinates the group. */
-  async #withHost<Request extends { readonly groupId: string }, Response>(
+  async #withGroupContext<Request extends { readonly groupId: string }, Response>(
     request: Request,
     errorResponse: (errorCode: number) => NoInfer<Response>,
     serve: (context: ModernGroupContext, request: Request) => Promise<Response>,

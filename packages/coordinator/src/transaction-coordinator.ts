@@ -35,13 +35,13 @@ import { isIdleState } from './transaction/transaction.ts'
 export class TransactionCoordinator {
   readonly #options: TransactionCoordinatorOptions
   readonly #shards: Shards<TransactionShard>
-  #listings = 0
+  #listingCount = 0
 
   constructor(options: TransactionCoordinatorOptions) {
     this.#options = options
     this.#shards = new Shards({
       partitionCount: options.config.statePartitionCount,
-      newShard: place => new TransactionShard(options, place),
+      newShard: shardContext => new TransactionShard(options, shardContext),
     })
   }
 
@@ -156,12 +156,12 @@ export class TransactionCoordinator {
     const missing = shards.find(shard => shard.availability !== errorCodes.NONE)
     if (missing?.availability === errorCodes.NOT_COORDINATOR)
       return listTransactionsError(errorCodes.COORDINATOR_NOT_AVAILABLE)
-    if (missing !== undefined || this.#listings >= listingsMax)
+    if (missing !== undefined || this.#listingCount >= listingsMax)
       return listTransactionsError(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
-    this.#listings++
+    this.#listingCount++
     const ids = shards.map(shard => shard.stored.byId)
     const response = await listTransactions(ids, request, this.#options)
-    this.#listings--
+    this.#listingCount--
     return response
   }
 

@@ -221,14 +221,14 @@ export class Causes {
   ): HistoryEvent | undefined {
     const wasActive = (each: Condition): boolean => (each.endMs ?? Infinity) + slackMs >= time
     const sortedConditions = this.#conditionsByKind.get(kind) ?? []
-    const at = (untilMs: number): Condition | undefined =>
+    const newestUntil = (untilMs: number): Condition | undefined =>
       findNewest(
         sortedConditions,
         each => each.event.time,
         untilMs,
         each => wasActive(each) && test(each),
       )
-    return (at(time) ?? at(time + slackMs))?.event
+    return (newestUntil(time) ?? newestUntil(time + slackMs))?.event
   }
 
   #nodeConditionEvent(

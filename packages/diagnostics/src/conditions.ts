@@ -90,8 +90,8 @@ export class Conditions {
     const wanted = new Set(conditions)
     const found = new Map<string, number[]>()
     for (const topics of this.#open.values()) {
-      for (const [name, places] of topics) {
-        for (const [partition, condition] of places) {
+      for (const [name, byPartition] of topics) {
+        for (const [partition, condition] of byPartition) {
           if (name === '' || !wanted.has(condition)) continue
           const numbers = found.get(name) ?? []
           found.set(name, numbers)
@@ -300,9 +300,9 @@ export class Conditions {
 }
 
 /** No topic has this many partitions, so a longer range comes from a corrupt file. */
-const runLengthMax = 1_000_000
+const rangeLengthMax = 1_000_000
 
 const partitionNumbersOf = ({ partitions }: TopicPartitions): number[] | undefined =>
   partitions?.flatMap(([first, last]) =>
-    Array.from({ length: Math.min(last - first + 1, runLengthMax) }, (_, at) => first + at),
+    Array.from({ length: Math.min(last - first + 1, rangeLengthMax) }, (_, at) => first + at),
   )

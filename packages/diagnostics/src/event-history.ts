@@ -24,7 +24,7 @@ export class EventHistory {
   readonly events: readonly HistoryEvent[]
   readonly conditions: Conditions
   readonly #byId: ReadonlyMap<EventId, HistoryEvent>
-  readonly #standsFor: ReadonlyMap<EventId, EventId>
+  readonly #replacedBy: ReadonlyMap<EventId, EventId>
 
   constructor(
     reported: Iterable<ClusterEvent>,
@@ -58,12 +58,12 @@ export class EventHistory {
     })
     this.events = causesFirst(linked)
     this.#byId = new Map(this.events.map(event => [event.id, event]))
-    this.#standsFor = replacedBy
+    this.#replacedBy = replacedBy
   }
 
   /** Finds an event, or the one that it was merged into. */
   find(id: EventId | null): HistoryEvent | undefined {
-    return id === null ? undefined : this.#byId.get(this.#standsFor.get(id) ?? id)
+    return id === null ? undefined : this.#byId.get(this.#replacedBy.get(id) ?? id)
   }
 
   /** Returns the causal chain of an event, root cause first. */

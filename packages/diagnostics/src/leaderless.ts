@@ -79,7 +79,7 @@ export function explainLeaderless(
   partition: LeaderlessPartition,
   bootstrapServers: string | null,
 ): LeaderlessReport {
-  const { topic, partition: number, offlineReplicas = [] } = partition
+  const { topic, partition: partitionIndex, offlineReplicas = [] } = partition
   const offlineText =
     offlineReplicas.length === 0
       ? ''
@@ -88,11 +88,13 @@ export function explainLeaderless(
   const means = loss === null ? null : describeElectionEffect(partition, loss)
   return {
     topic,
-    partition: number,
+    partition: partitionIndex,
     state,
-    why: `${topic}-${number} has no leader${why}${offlineText}`,
+    why: `${topic}-${partitionIndex} has no leader${why}${offlineText}`,
     choice:
-      means === null ? null : { means, command: electCommand(topic, number, bootstrapServers) },
+      means === null
+        ? null
+        : { means, command: electCommand(topic, partitionIndex, bootstrapServers) },
   }
 }
 

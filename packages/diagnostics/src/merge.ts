@@ -31,14 +31,16 @@ export function mergeJournals(events: Iterable<ClusterEvent>): ClusterEvent[] {
   }
   const byTime = Array.from(newest.values(), event => ({
     event,
-    place: sequencePositionOf(event.id),
+    position: sequencePositionOf(event.id),
   })).sort((a, b) => a.event.time - b.event.time || (a.event.id < b.event.id ? -1 : 1))
   // Timestamps decide how the sequences interleave, but within one sequence the event IDs decide
   // the order. So each slot in `byTime` is filled with the next event of that slot's sequence.
-  const sequences = Map.groupBy(byTime, ({ place }) => place[0])
+  const sequences = Map.groupBy(byTime, ({ position }) => position[0])
   for (const members of sequences.values())
-    members.sort((a, b) => b.place[1] - a.place[1] || b.place[2] - a.place[2])
-  return causesFirst(byTime.flatMap(({ place }) => sequences.get(place[0])?.pop()?.event ?? []))
+    members.sort((a, b) => b.position[1] - a.position[1] || b.position[2] - a.position[2])
+  return causesFirst(
+    byTime.flatMap(({ position }) => sequences.get(position[0])?.pop()?.event ?? []),
+  )
 }
 
 /** Moves each cause before its effects. Breaks cycles, which only a corrupt file can contain. */

@@ -25,18 +25,18 @@ interface Topic {
   readonly count: number
   readonly subscribers: readonly MemberLoad[]
   /** The number of partitions per subscriber. Subscribers with none may be absent. */
-  readonly shares: Map<MemberLoad, number>
+  readonly quotas: Map<MemberLoad, number>
 }
 
 /** A member in a heap that is ordered by load. `place` is its index, which `Heap` maintains. */
-interface Entry {
-  readonly holder: MemberLoad
+interface HeapEntry {
+  readonly memberLoad: MemberLoad
   load: number
   place: number
 }
 
-const isLessLoaded = (a: Entry, b: Entry): boolean =>
-  (a.load - b.load || a.holder.rank - b.holder.rank) < 0
+const isLessLoaded = (a: HeapEntry, b: HeapEntry): boolean =>
+  (a.load - b.load || a.memberLoad.rank - b.memberLoad.rank) < 0
 
 export function* balanceDifferentTopics(
   assignees: readonly MemberTarget[],
@@ -44,7 +44,7 @@ export function* balanceDifferentTopics(
   partitionCounts: ReadonlyMap<TopicId, number>,
   steps: StepCounter,
 ): Work<void> {
-  const holders = new Map(
+  const memberLoads = new Map(
     assignees.map((assignee, rank) => [assignee, { assignee, rank, load: 0 }]),
   )
   const topics: Topic[] = []
@@ -53,14 +53,14 @@ export function* balanceDifferentTopics(
       topicId,
       count: partitionCounts.get(topicId) ?? 0,
       subscribers: subscribers.map(assignee =>
-        must(holders.get(assignee), 'a subscriber is not a group member'),
+        must(memberLoads.get(assignee), 'a subscriber is not a group member'),
       ),
-      shares: new Map(),
+      quotas: new Map(),
     }
     const isTaken = new Uint8Array(topic.count)
-    for (const holder of topic.subscribers) {
-      const kept = claimPrevious(holder.assignee, topicId, isTaken, topic.count).length
-      if (kept > 0) addPartitions(topic, holder, kept)
+    for (const memberLoad of topic.subscribers) {
+      const kept = claimPrevious(memberLoad.assignee, topicId, isTaken, topic.count).length
+      if (kept > 0) addPartitions(topic, memberLoad, kept)
       if (steps.shouldYield(stepsPerList + kept)) yield
     }
     topics.push(topic)
@@ -98,35 +98,35 @@ function claimPrevious(
 }
 
 /** Adds `count` of the topic's partitions to the member, and returns its new number of them. */
-function addPartitions({ shares }: Topic, holder: MemberLoad, count: number): number {
-  const share = (shares.get(holder) ?? 0) + count
-  shares.set(holder, share)
-  holder.load += count
-  return share
+function addPartitions({ quotas }: Topic, memberLoad: MemberLoad, count: number): number {
+  const quota = (quotas.get(memberLoad) ?? 0) + count
+  quotas.set(memberLoad, quota)
+  memberLoad.load += count
+  return quota
 }
 
 function* createHeap(
-  holders: Iterable<MemberLoad>,
-  isBefore: (a: Entry, b: Entry) => boolean,
+  memberLoads: Iterable<MemberLoad>,
+  isBefore: (a: HeapEntry, b: HeapEntry) => boolean,
   steps: StepCounter,
-): Work<Heap<Entry>> {
+): Work<Heap<HeapEntry>> {
   const heap = new Heap(isBefore)
-  for (const holder of holders) {
-    heap.put({ holder, load: holder.load, place: -1 })
+  for (const memberLoad of memberLoads) {
+    heap.put({ memberLoad, load: memberLoad.load, place: -1 })
     if (steps.shouldYield(2)) yield
   }
   return heap
 }
 
 function* assignRemaining(topic: Topic, steps: StepCounter): Work<void> {
-  let rest = topic.count
-  for (const share of topic.shares.values()) rest -= share
-  if (rest === 0) return
+  let unassignedCount = topic.count
+  for (const quota of topic.quotas.values()) unassignedCount -= quota
+  if (unassignedCount === 0) return
   const lightest = yield* createHeap(topic.subscribers, isLessLoaded, steps)
-  for (; rest > 0; rest--) {
+  for (; unassignedCount > 0; unassignedCount--) {
     const recipient = must(lightest.first, 'cannot assign a topic that has no subscribers')
     recipient.load++
-    addPartitions(topic, recipient.holder, 1)
+    addPartitions(topic, recipient.memberLoad, 1)
     lightest.put(recipient)
     if (steps.shouldYield(stepsPerMove)) yield
   }
@@ -139,14 +139,14 @@ function* assignRemaining(topic: Topic, steps: StepCounter): Work<void> {
 function* rebalanceTopic(topic: Topic, steps: StepCounter): Work<number> {
   let [least, most] = [Infinity, 0]
   for (const { load } of topic.subscribers) least = Math.min(least, load)
-  for (const [{ load }, share] of topic.shares) if (share > 0) most = Math.max(most, load)
+  for (const [{ load }, quota] of topic.quotas) if (quota > 0) most = Math.max(most, load)
   if (steps.shouldYield(topic.subscribers.length)) yield
   if (most - least < 2) return 0
   // The maximum load only falls and the minimum only rises, so no member is both a donor and a
   // recipient. After a move, a donor's entry in `lightest` and a recipient's entry in `heaviest`
   // therefore need no update.
   const donors = topic.subscribers.filter(
-    holder => holder.load >= least + 2 && (topic.shares.get(holder) ?? 0) > 0,
+    memberLoad => memberLoad.load >= least + 2 && (topic.quotas.get(memberLoad) ?? 0) > 0,
   )
   const heaviest = yield* createHeap(donors, (a, b) => isLessLoaded(b, a), steps)
   const lightest = yield* createHeap(topic.subscribers, isLessLoaded, steps)
@@ -156,33 +156,33 @@ function* rebalanceTopic(topic: Topic, steps: StepCounter): Work<number> {
     if (donor === undefined || recipient === undefined || donor.load - recipient.load < 2)
       return moves
     donor.load--
-    if (addPartitions(topic, donor.holder, -1) > 0) heaviest.put(donor)
+    if (addPartitions(topic, donor.memberLoad, -1) > 0) heaviest.put(donor)
     else heaviest.remove(donor)
     recipient.load++
-    addPartitions(topic, recipient.holder, 1)
+    addPartitions(topic, recipient.memberLoad, 1)
     lightest.put(recipient)
     if (steps.shouldYield(2 * stepsPerMove)) yield
   }
 }
 
 /** Turns each member's quota into specific partitions, preferring those that it had before. */
-function* choosePartitions({ topicId, count, shares }: Topic, steps: StepCounter): Work<void> {
+function* choosePartitions({ topicId, count, quotas }: Topic, steps: StepCounter): Work<void> {
   const isTaken = new Uint8Array(count)
-  for (const [{ assignee }, share] of shares) {
-    for (const partition of claimPrevious(assignee, topicId, isTaken, share))
+  for (const [{ assignee }, quota] of quotas) {
+    for (const partition of claimPrevious(assignee, topicId, isTaken, quota))
       assign(assignee, topicId, partition)
-    if (steps.shouldYield(stepsPerList + share)) yield
+    if (steps.shouldYield(stepsPerList + quota)) yield
   }
   let free = -1
-  for (const [{ assignee }, share] of shares) {
+  for (const [{ assignee }, quota] of quotas) {
     for (
       let assignedCount = assignee.target.get(topicId)?.length ?? 0;
-      assignedCount < share;
+      assignedCount < quota;
       assignedCount++
     ) {
       free = isTaken.indexOf(0, free + 1)
       assign(assignee, topicId, free)
     }
-    if (steps.shouldYield(stepsPerList + share)) yield
+    if (steps.shouldYield(stepsPerList + quota)) yield
   }
 }

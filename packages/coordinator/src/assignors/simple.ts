@@ -9,7 +9,7 @@ import {
   type Targets,
   finalizeTargets,
 } from './assignor.ts'
-import { assignEvenly } from './even-shares.ts'
+import { assignEvenly } from './assign-evenly.ts'
 
 /**
  * The share group assignor. Members share partitions so that none is idle: each of P partitions
@@ -20,7 +20,10 @@ import { assignEvenly } from './even-shares.ts'
 export function* simple(members: readonly AssignorMember[], assignable: Assignment): Work<Targets> {
   const steps = new StepCounter()
   const assignees = createEmptyTargets(members)
-  function* share(subscribers: readonly MemberTarget[], topicIds: readonly TopicId[]): Work<void> {
+  function* assignTopics(
+    subscribers: readonly MemberTarget[],
+    topicIds: readonly TopicId[],
+  ): Work<void> {
     const topics = new Map(topicIds.map(topicId => [topicId, assignable.get(topicId) ?? []]))
     let count = 0
     for (const partitions of topics.values()) count += partitions.length
@@ -28,7 +31,7 @@ export function* simple(members: readonly AssignorMember[], assignable: Assignme
       yield* assignEvenly(subscribers, topics, Math.ceil(subscribers.length / count), steps)
   }
   const { byTopic, commonSubscribers } = yield* groupSubscribers(assignees, assignable, steps)
-  if (commonSubscribers !== null) yield* share(commonSubscribers, [...byTopic.keys()])
-  else for (const [topicId, subscribers] of byTopic) yield* share(subscribers, [topicId])
+  if (commonSubscribers !== null) yield* assignTopics(commonSubscribers, [...byTopic.keys()])
+  else for (const [topicId, subscribers] of byTopic) yield* assignTopics(subscribers, [topicId])
   return yield* finalizeTargets(assignees, steps)
 }

@@ -1,7 +1,7 @@
 import { StepCounter } from '@trimaran/common/work'
 import { type Assignor, createEmptyTargets, groupSubscribers, finalizeTargets } from './assignor.ts'
 import { balanceDifferentTopics } from './different-topics.ts'
-import { assignEvenly } from './even-shares.ts'
+import { assignEvenly } from './assign-evenly.ts'
 
 /**
  * Balances partition counts to within one, as far as subscriptions allow. With homogeneous

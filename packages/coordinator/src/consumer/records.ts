@@ -269,11 +269,11 @@ function encodeCurrentAssignment({
 
 function decodeCurrentAssignment(bytes: Uint8Array): CurrentAssignment {
   const stored = currentAssignmentSchema.decodeValue(bytes)
-  const held = (
-    toWire: RecordValueOf<typeof currentAssignmentSchema>['assignedPartitions'],
+  const fromWire = (
+    topics: RecordValueOf<typeof currentAssignmentSchema>['assignedPartitions'],
   ): OwnedPartitions => {
     const builder = new OwnedPartitionsBuilder()
-    for (const { topicId, partitions, assignmentEpochs } of toWire) {
+    for (const { topicId, partitions, assignmentEpochs } of topics) {
       // Records from before KIP-1251 have no assignment epochs, so only the current member epoch
       // may commit.
       for (const [at, partition] of partitions.entries())
@@ -285,7 +285,7 @@ function decodeCurrentAssignment(bytes: Uint8Array): CurrentAssignment {
     epoch: stored.memberEpoch,
     previousEpoch: stored.previousMemberEpoch,
     state: states[stored.state] ?? 'unknown',
-    assigned: held(stored.assignedPartitions),
-    revoking: held(stored.partitionsPendingRevocation),
+    assigned: fromWire(stored.assignedPartitions),
+    revoking: fromWire(stored.partitionsPendingRevocation),
   }
 }

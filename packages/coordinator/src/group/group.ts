@@ -155,7 +155,7 @@ export class ClassicGroup implements GroupSummary {
     }
     this.leaderId ??= member.memberId
     this.#members.set(member.memberId, member)
-    this.#count(member.protocols, 1)
+    this.#countProtocols(member.protocols, 1)
     if (member.parkedJoin !== null) this.#parkedJoins++
   }
 
@@ -164,7 +164,7 @@ export class ClassicGroup implements GroupSummary {
     this.#members.delete(memberId)
     this.pendingSync.delete(memberId)
     if (member.groupInstanceId !== null) this.#memberIdByInstance.delete(member.groupInstanceId)
-    this.#count(member.protocols, -1)
+    this.#countProtocols(member.protocols, -1)
     if (member.parkedJoin !== null) this.#parkedJoins--
     if (this.leaderId === memberId) this.leaderId = this.#members.keys().next().value ?? null
     return member
@@ -183,9 +183,9 @@ export class ClassicGroup implements GroupSummary {
   }
 
   setProtocols(member: Member, protocols: readonly GroupProtocol[]): void {
-    this.#count(member.protocols, -1)
+    this.#countProtocols(member.protocols, -1)
     member.protocols = protocols
-    this.#count(protocols, 1)
+    this.#countProtocols(protocols, 1)
   }
 
   parkJoin(member: Member, join: NonNullable<Member['parkedJoin']>): void {
@@ -279,7 +279,7 @@ export class ClassicGroup implements GroupSummary {
       : errorCodes.ILLEGAL_GENERATION
   }
 
-  #count(protocols: readonly GroupProtocol[], by: number): void {
+  #countProtocols(protocols: readonly GroupProtocol[], by: number): void {
     for (const name of new Set(protocols.map(protocol => protocol.name))) {
       const count = (this.#protocolSupportCounts.get(name) ?? 0) + by
       if (count === 0) this.#protocolSupportCounts.delete(name)

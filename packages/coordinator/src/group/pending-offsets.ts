@@ -50,7 +50,7 @@ export class PendingOffsets {
   }
 
   add(key: OffsetKey, value: CommittedOffset, { producerId, producerEpoch }: RecordProducer): void {
-    const replaced = this.#at(key)?.find(each => each.producerId === producerId)
+    const replaced = this.#pendingFor(key)?.find(each => each.producerId === producerId)
     if (replaced !== undefined) this.#remove(replaced)
     const { groupId, topic, partition } = key
     const pending = { groupId, topic, partition, producerId, value, isSuperseded: false }
@@ -68,12 +68,12 @@ export class PendingOffsets {
 
   /** Marks the key's pending offsets as superseded by a non-transactional commit. */
   supersede(key: OffsetKey): void {
-    for (const pending of this.#at(key) ?? []) pending.isSuperseded = true
+    for (const pending of this.#pendingFor(key) ?? []) pending.isSuperseded = true
   }
 
   /** Applies a tombstone, which also removes the key's pending offsets. */
   delete(key: OffsetKey): void {
-    for (const pending of this.#at(key)?.slice() ?? []) this.#remove(pending)
+    for (const pending of this.#pendingFor(key)?.slice() ?? []) this.#remove(pending)
   }
 
   /** Removes and returns the offsets of the producer's transaction. */
@@ -88,13 +88,13 @@ export class PendingOffsets {
   }
 
   #supersedeEarlier(committed: PendingOffset): void {
-    for (const pending of this.#at(committed) ?? []) {
+    for (const pending of this.#pendingFor(committed) ?? []) {
       if (pending === committed) return
       pending.isSuperseded = true
     }
   }
 
-  #at({ groupId, topic, partition }: OffsetKey): readonly PendingOffset[] | undefined {
+  #pendingFor({ groupId, topic, partition }: OffsetKey): readonly PendingOffset[] | undefined {
     return this.#byGroup.get(groupId)?.get(topic)?.get(partition)
   }
 

@@ -165,8 +165,8 @@ export abstract class Shard<Rec, Subject> {
   // Mailboxes
 
   /** Queues the operation. It runs synchronously if the mailbox is idle. */
-  enqueue(key: string, operation: Operation<Subject>, place: 'first' | 'last' = 'last'): void {
-    if (this.#phase === 'active') this.#getOrCreateMailbox(key).enqueue(operation, place)
+  enqueue(key: string, operation: Operation<Subject>, position: 'first' | 'last' = 'last'): void {
+    if (this.#phase === 'active') this.#getOrCreateMailbox(key).enqueue(operation, position)
     else operation.reject?.(this.availability)
   }
 

@@ -17,7 +17,7 @@ interface Loadable {
 
 interface ShardsOptions<S> {
   readonly partitionCount: () => number
-  readonly newShard: (place: ShardContext) => S
+  readonly newShard: (shardContext: ShardContext) => S
 }
 
 /** The shards of one coordinator: one for each partition of its topic that this broker leads. */

@@ -43,12 +43,12 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   #writesSincePruning = 0
   #wasFull = false
 
-  constructor(options: ShareCoordinatorOptions, place: ShardContext) {
+  constructor(options: ShareCoordinatorOptions, shardContext: ShardContext) {
     const stored = new StoredShareStates()
     const { loadBufferBytes, writeTimeoutMs } = options.config
     super({
       ...options,
-      ...place,
+      ...shardContext,
       name: 'share coordinator',
       codec: shareStateCodec,
       stored,

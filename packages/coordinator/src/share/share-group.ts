@@ -136,8 +136,8 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   replay(record: ShareRecord): void {
     switch (record.kind) {
       case 'shareMember':
-        this.#count(this.members.get(record.memberId), -1)
-        this.#count(record.value, 1)
+        this.#countSubscriptions(this.members.get(record.memberId), -1)
+        this.#countSubscriptions(record.value, 1)
         put(this.members, record.memberId, record.value)
         if (this.isEmpty) this.transient.confirmedMs = -Infinity
         this.transient.verifiedTopicsVersion = -1
@@ -186,7 +186,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
     return records
   }
 
-  #count(member: ShareMember | null | undefined, change: number): void {
+  #countSubscriptions(member: ShareMember | null | undefined, change: number): void {
     for (const name of member?.subscribedTopicNames ?? []) {
       const count = (this.#subscriberCounts.get(name) ?? 0) + change
       put(this.#subscriberCounts, name, count === 0 ? null : count)

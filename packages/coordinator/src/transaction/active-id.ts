@@ -70,7 +70,7 @@ export class TransactionStateMachine {
     this.#logEvent('debug', 'transaction resumed', { state: found.state })
     // The last coordinator's wall clock may have been ahead, which must not prolong the transaction
     // (KAFKA-8803).
-    this.#enter(found, Math.max(0, this.#shard.wallMs() - found.startedMs))
+    this.#enterState(found, Math.max(0, this.#shard.wallMs() - found.startedMs))
     this.#scheduleNext()
   }
 
@@ -231,10 +231,10 @@ export class TransactionStateMachine {
     if (after.producerId !== before.producerId) {
       this.#logEvent('debug', 'producer id rotated', { previousProducerId: before.producerId })
     }
-    if (before.state !== 'Ongoing' || after.state !== 'Ongoing') this.#enter(after, 0)
+    if (before.state !== 'Ongoing' || after.state !== 'Ongoing') this.#enterState(after, 0)
   }
 
-  #enter(transaction: Transaction, elapsedMs: number): void {
+  #enterState(transaction: Transaction, elapsedMs: number): void {
     const { timers, options, leaderEpoch } = this.#shard
     timers.cancel(this.#timeoutTimer)
     this.#isTimedOut = false

@@ -22,12 +22,12 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
   #pendingCount = 0
   #wasFull = false
 
-  constructor(options: TransactionCoordinatorOptions, place: ShardContext) {
+  constructor(options: TransactionCoordinatorOptions, shardContext: ShardContext) {
     const stored = new StoredTransactions()
     const { loadBufferBytes } = options.config
     super({
       ...options,
-      ...place,
+      ...shardContext,
       name: 'transaction coordinator',
       codec: transactionCodec,
       stored,

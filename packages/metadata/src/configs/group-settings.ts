@@ -101,17 +101,17 @@ function membershipSettings(
   layers: Layers,
   type: GroupType,
 ): MembershipSettings {
-  const number = (name: string): number =>
+  const numericValue = (name: string): number =>
     Number(effectiveValue(overrides, layers, `${type}.${name}`))
-  const sessionTimeoutMs = number('session.timeout.ms')
-  const intervalMs = number('heartbeat.interval.ms')
+  const sessionTimeoutMs = numericValue('session.timeout.ms')
+  const intervalMs = numericValue('heartbeat.interval.ms')
   return {
     sessionTimeoutMs,
     heartbeatIntervalMs:
       intervalMs < sessionTimeoutMs
         ? intervalMs
         : Math.floor(sessionTimeoutMs / heartbeatsPerSession),
-    assignmentIntervalMs: number('assignment.interval.ms'),
+    assignmentIntervalMs: numericValue('assignment.interval.ms'),
     maxSize: Number(brokerValue(layers, `group.${type}.max.size`)),
   }
 }

@@ -65,17 +65,17 @@ function previousPartitions(
   { member }: MemberTarget,
   byTopic: ReadonlyMap<TopicId, Partition[]>,
 ): Partition[] {
-  const held: Partition[] = []
+  const previous: Partition[] = []
   // Iterate over the smaller map. If the subscriptions in a share group differ, this function is
   // called once per topic and member, and must not scan the member's whole target each time.
   for (const topicId of (byTopic.size < member.target.size ? byTopic : member.target).keys()) {
     const byIndex = byTopic.get(topicId)
     for (const index of member.target.get(topicId) ?? []) {
       const partition = byIndex?.[index]
-      if (partition !== undefined && partition !== held.at(-1)) held.push(partition)
+      if (partition !== undefined && partition !== previous.at(-1)) previous.push(partition)
     }
   }
-  return held.sort((a, b) => a.rank - b.rank)
+  return previous.sort((a, b) => a.rank - b.rank)
 }
 
 /**
@@ -106,12 +106,13 @@ function* retainPrevious(
   steps: StepCounter,
 ): Work<void> {
   for (const allocation of allocations.toSorted(byRetentionPriority)) {
-    const held = allocation.partitions.filter(({ openSlots: capacity }) => capacity > 0)
-    const count = held.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, held.length)
+    const previous = allocation.partitions.filter(({ openSlots }) => openSlots > 0)
+    const count =
+      previous.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, previous.length)
     // Keep an evenly spaced subset, so that a member does not lose an entire topic.
-    allocation.partitions = held.filter((_, at) => (at * count) % held.length < count)
+    allocation.partitions = previous.filter((_, at) => (at * count) % previous.length < count)
     for (const partition of allocation.partitions) partition.openSlots--
-    if (steps.shouldYield(stepsPerList + held.length)) yield
+    if (steps.shouldYield(stepsPerList + previous.length)) yield
   }
 }
 
