@@ -141,7 +141,7 @@ export class Remedies {
     }
     const setting =
       id === null
-        ? 'the id from its log in replaced.log.dir.ids'
+        ? "replaced.log.dir.ids set to the directory id from the node's log"
         : `replaced.log.dir.ids=${printableWord(id)}`
     return [
       {

@@ -91,7 +91,7 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
       note: 'The leader was replaced before it had replicated them. acks=all prevents this.',
       remedies: [
         {
-          text: 'The previous leader keeps them in a stray folder for up to a week. Preview a restore.',
+          text: 'The previous leader keeps them in a stray directory for up to a week. Preview a restore.',
           command: remedies.restoreStrays('--all', '--dry-run'),
         },
       ],

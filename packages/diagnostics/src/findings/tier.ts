@@ -166,7 +166,7 @@ export const tierConflict: HealthRule = (cluster, remedies) => {
     note: 'Deletions from the bucket have stopped, and only one of the clusters uploads.',
     remedies: [
       {
-        text: 'Find the cluster that was cloned or restored from the other, and stop the one that should not run. To keep both, give the copy its own tier with "trimaran tier fork".',
+        text: 'Find the cluster that was cloned or restored from the other, and stop the one that should not run. To keep both, run "trimaran tier fork" on the copy. It then uploads to a new tier, and leaves the existing data to the original.',
         command: null,
       },
       showStatus(remedies),
@@ -239,7 +239,7 @@ export const tierLag: HealthRule = (cluster, remedies) => {
     severity: 'warn',
     label: 'Upload lag',
     sentence: `Tiered storage is ${duration(recoveryPointAgeMs(worst))} behind on node ${worst.node}: ${cause}.`,
-    why: `The recovery point target is ${duration(worst.recoveryPointTargetMs)}.`,
+    why: `The target (remote.log.recovery.point.ms) is ${duration(worst.recoveryPointTargetMs)}.`,
     symptoms: [],
     note: uploadLagText(cluster),
     remedies: [...found, showStatus(remedies)],
