@@ -41,7 +41,8 @@ export function* registryBeans(registry: MetricsRegistry): Generator<Bean> {
       }
     }
   }
-  // Metrics of Kafka's own library share one bean per type, with an attribute for each metric.
+  // Kafka has two metrics libraries. With Yammer, each metric is a bean. With Kafka Metrics
+  // (hyphenated type names), each type is one bean, with an attribute for each metric.
   for (const families of kafkaMetricsByType.values()) {
     const [first] = families
     if (first === undefined) continue
@@ -80,7 +81,7 @@ function toBeanAttributes(
     return { Count: count, Mean: count === 0 ? 0 : sum / count, ...Object.fromEntries(percentiles) }
   }
   const value = readMetricValue(metric)
-  // In Kafka this metric is a meter of idle time.
+  // Kafka exposes this metric as a meter, so tools read its `OneMinuteRate`.
   if (name === 'RequestHandlerAvgIdlePercent') return { OneMinuteRate: value }
   if (!name.endsWith('PerSec')) return { Value: value }
   return {

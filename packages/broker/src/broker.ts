@@ -80,6 +80,7 @@ export interface BrokerOptions {
   readonly diskReport?: LifecycleOptions['diskReport']
   readonly hungDisk?: LifecycleOptions['hungDisk']
   readonly areReadsStalled?: (logDirectory: string) => boolean
+  /** True while the node cannot serve clients, so that its partitions should fail over. */
   readonly wantsFencing?: LifecycleOptions['wantsFencing']
   /** Maximum replicas to update per event loop iteration when applying metadata. */
   readonly replicasPerTurn?: number
@@ -223,6 +224,10 @@ export class Broker implements MetadataPublisher {
     return registered?.epoch === this.brokerEpoch && !registered.fenced
   }
 
+  /**
+   * True if the controller uses fast failure detection, and so may fence a broker before its
+   * session times out.
+   */
   get controllerFencesFast(): boolean {
     return this.#lifecycle.controllerFencesFast
   }
@@ -246,6 +251,7 @@ export class Broker implements MetadataPublisher {
     this.#logDirReporter?.start()
   }
 
+  /** Called when another node has become the active controller. */
   controllerMoved(): void {
     this.#lifecycle.controllerMoved()
   }
@@ -288,7 +294,7 @@ export class Broker implements MetadataPublisher {
     return this.#lifecycle.controlledShutdown()
   }
 
-  /** Stops serving and completes all parked requests. The node closes the logs afterwards. */
+  /** Stops serving and completes all delayed requests. The node closes the logs afterwards. */
   stop(): Promise<void> {
     this.#stopped ??= this.#stop()
     return this.#stopped

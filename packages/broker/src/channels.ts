@@ -73,8 +73,8 @@ export interface ReplicaFetchPartition {
   readonly partition: number
   readonly currentLeaderEpoch: LeaderEpoch
   /**
-   * The follower's view of the partition epoch. A fetch sent before it left the ISR must not add it
-   * back.
+   * The partition epoch that the follower knows. It lets the leader recognize a fetch sent before
+   * the follower left the ISR, which must not add the follower back.
    */
   readonly partitionEpoch: PartitionEpoch
   /** The follower's log end offset: everything below is replicated to it. */
@@ -83,7 +83,9 @@ export interface ReplicaFetchPartition {
   readonly logStartOffset: Offset
   /** How many offsets below `logStartOffset` the follower serves from tiered storage. */
   readonly remoteOffsetCount: number
-  /** True if the log start is due to missing segment files rather than retention. */
+  /**
+   * True if the follower's oldest segment files were deleted manually, rather than by retention.
+   */
   readonly lacksPrefix: boolean
   /** The position of the replica's directory in the follower's `log.dirs`. */
   readonly logDirIndex: number
@@ -109,11 +111,12 @@ export interface ReplicaFetchResult {
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
   /**
-   * The start of the leader's missing prefix: the offsets from here to its log start offset, whose
-   * segment files were deleted manually. Set with a divergence or OFFSET_OUT_OF_RANGE.
+   * If the leader's oldest segment files were deleted manually, this is the offset at which its log
+   * started before. The offsets from here to its actual log start offset are its "missing prefix".
    *
-   * Other results report this offset as `logStartOffset`, so that followers of any release keep
-   * those records, and set this field only if the follower has some of them.
+   * With a divergence or OFFSET_OUT_OF_RANGE, this field is set whenever there is a missing prefix.
+   * Any other result reports the same offset as `logStartOffset`, so that followers of any release
+   * keep their copies of those records, and sets this field only if the follower has some of them.
    */
   readonly missingFromOffset: Offset | null
   /**
@@ -152,8 +155,8 @@ export interface AwaitMetadataRequest {
   readonly metadataOffset: Offset
 }
 /**
- * Exceeds the default `broker.session.timeout.ms`, so that a lagging broker is fenced before the
- * call is repeated.
+ * The timeout of `awaitMetadata`. It exceeds the default `broker.session.timeout.ms`, so that an
+ * unresponsive broker is fenced before the call is repeated.
  */
 export const awaitMetadataMaxMs = 10_000
 

@@ -36,6 +36,7 @@ export interface BrokerConfig extends BrokerIdentity {
    */
   readonly properties: ReadonlyMap<string, string>
   readonly rack: string | null
+  /** The value of `cordoned.log.dirs` in the properties file, without dynamic overrides. */
   readonly staticCordon: string
   readonly logDirFailureTimeoutMs: number
   readonly autoCreateTopicsEnable: boolean
@@ -57,12 +58,20 @@ export interface BrokerConfig extends BrokerIdentity {
   /** A group without progress, or an open transaction, is reported as stalled after this time. */
   readonly stalledAfterMs: number
   readonly heartbeatIntervalMs: number
+  /**
+   * The longer heartbeat interval of a healthy broker with nothing to report, if the controller
+   * allows it. Absent if `broker.heartbeat.interval.ms` is set explicitly.
+   */
   readonly idleHeartbeatIntervalMs?: number
   readonly sessionTimeoutMs: number
   readonly consumerOffsetsTopic: TopicToCreate
   readonly transactionStateTopic: TopicToCreate
   readonly shareGroupStateTopic: TopicToCreate
-  /** Minimum replication factors of the internal topics that adapt to a small cluster. */
+  /**
+   * By internal topic, the lowest replication factor with which it may be created if the cluster
+   * has fewer brokers than the default factor. Topics with an explicitly configured factor are
+   * absent.
+   */
   readonly minReplicationFactors: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
   readonly groups: Omit<
@@ -135,8 +144,8 @@ function minReplicationFactors(
   ] as const
   const unconfigured = keys.filter(([, key]) => minReplicas > 0 && !explicitProperties.has(key))
   const minFactors = new Map<string, number>(unconfigured.map(([name]) => [name, minReplicas]))
-  // Share groups need no config of their own: a cluster large enough for the offsets topic can also
-  // store share state.
+  // Unless it is configured, the share state topic may have as few replicas as the offsets topic,
+  // so that share groups work on any cluster on which consumer groups do.
   if (!explicitProperties.has('share.coordinator.state.topic.replication.factor')) {
     const offsetsTopicFactor =
       minFactors.get(consumerOffsetsTopic) ?? settings.number('offsets.topic.replication.factor')
@@ -214,9 +223,14 @@ function heartbeatIntervals(
 const idleFetchWaitMaxMs = 10_000
 
 /**
- * A leader completes a parked fetch as soon as it has data, so a long wait only delays the
- * detection of a lost response, which must happen before the replica drops out of the ISR. With a
- * minimum fetch size, a long wait would also delay small writes.
+ * Returns the `maxWaitMs` of an idle follower's fetches. By default it exceeds
+ * `replica.fetch.wait.max.ms`, so that idle brokers exchange fewer requests.
+ *
+ * A long wait does not delay replication, because the leader completes a delayed fetch as soon as
+ * it has data. It does delay the detection of a lost response, which must happen before the replica
+ * drops out of the ISR, so it is limited to a third of `replica.lag.time.max.ms`. The wait is not
+ * extended if it is configured explicitly, or if `replica.fetch.min.bytes` is above 1, in which
+ * case small writes would wait for it.
  */
 function idleFetchWaitMs(settings: Settings): number {
   const key = 'replica.fetch.wait.max.ms'

@@ -34,11 +34,14 @@ export interface ConnectionContext {
   isTokenSession?: boolean
   /** Set on every connection of a SASL listener. */
   sasl?: SaslSession | undefined
-  /** An upper bound on permissions, applied in addition to the ACLs. It never changes. */
+  /**
+   * The operations that this connection may perform at most, whatever the ACLs allow. It never
+   * changes. If absent, only the ACLs apply.
+   */
   readonly ceiling?: PermissionCeiling | undefined
   /**
-   * True for the console's background sampler and for the schema registry. They act for no user,
-   * so only the ceiling applies, not the ACLs.
+   * True for internal clients that act for no user: the web console's background polling, and the
+   * schema registry. They are limited only by `ceiling`, and not by ACLs.
    */
   readonly isObserver?: boolean
   /** True for the schema registry: throttling it would stall all of its clients. */
@@ -52,7 +55,10 @@ export interface ConnectionContext {
    * further requests.
    */
   mutedForMs?: (() => number) | undefined
-  /** If true, the parts of a Fetch response may be `FileRegion`s instead of bytes. */
+  /**
+   * If true, a Fetch response may contain ranges of segment files (`FileRegion`) instead of bytes,
+   * for zero-copy transfer.
+   */
   readonly acceptsFileRegions?: boolean
   /** The connection's memory budget for fetched records. */
   readonly recordRoom?: RecordMemory | undefined

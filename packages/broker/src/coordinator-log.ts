@@ -161,7 +161,8 @@ export class ReplicatedLog implements OffsetsLog {
       },
       internalRequester,
     )
-    // The loader takes an empty read for the end of the log.
+    // A stalled read is empty. Report it as a failure, because a loading coordinator would mistake
+    // it for the end of the log.
     return result?.errorCode === errorCodes.NONE && !result.isStalled ? result.records : null
   }
 

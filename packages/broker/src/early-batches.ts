@@ -5,8 +5,8 @@ import { topicNameProblem } from './topics.ts'
 import { FirstSequences } from './transactions/first-sequences.ts'
 
 /**
- * Clients retry within a second or two. This bounds how long an abandoned batch can block its
- * producer.
+ * How long a rejected batch is remembered. Clients retry within a second or two, and the limit
+ * keeps a batch that is never retried from blocking its producer's later batches.
  */
 const retryMaxMs = 5000
 
@@ -17,10 +17,12 @@ const outOfOrderRejection = {
 }
 
 /**
- * Preserves a producer's batch order on a new partition. One batch may arrive just before this
- * broker becomes the leader, and the next just after. A partition accepts any sequence from an
- * unknown producer, so the retry of the first batch would be out of order forever (KAFKA-15591).
- * Requiring sequence 0 instead would break the producers of a recreated topic.
+ * Preserves a producer's batch order on a new partition. Its first batch may arrive just before
+ * this broker becomes the leader, and be rejected. The second may arrive just after, and would be
+ * accepted, because a partition accepts any sequence number from an unknown producer. Every retry
+ * of the first batch would then fail as out of order (KAFKA-15591). This class remembers the
+ * rejected batch, and rejects later ones until it has been retried. Requiring sequence 0 instead
+ * would break the producers of a recreated topic.
  *
  * `topic` is the name or the id, whichever the request uses.
  */

@@ -2,12 +2,13 @@ import type { Clock } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 
 /**
- * A broker lags the controller by at most a few heartbeats. After this time the client gets its
- * response anyway.
+ * The default time to wait for a metadata change. A broker normally lags the controller by at most
+ * a few heartbeats. After this time the client gets its response anyway.
  */
 export const metadataWaitMs = 1000
 /**
- * Every waiter is checked on each new image. Beyond this limit, requests respond without waiting.
+ * Maximum waiters, because each is checked on every new metadata image. Beyond this limit, requests
+ * respond without waiting.
  */
 const waitersMax = 100
 

@@ -20,6 +20,8 @@ export interface Inspection {
   facts(): NodeFacts
   connections(): Iterable<OpenConnection>
   replica(topicId: TopicId, partition: number): HostedPartition | undefined
+  /** Returns why the controller has not elected a leader for the partition, if that is known. */
   electionBlocker(topicId: TopicId, partition: number): ElectionBlocker | undefined
+  /** Returns the source of tiered storage status, or undefined without tiered storage. */
   tier(): TierReporter | undefined
 }

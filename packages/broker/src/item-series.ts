@@ -2,8 +2,8 @@ import { must } from '@trimaran/common'
 import { withBraces, pushHeader } from '@trimaran/common/metrics'
 
 /**
- * A gauge with one series per partition, or per partition of a group. It is computed on each
- * scrape, because there may be tens of thousands of series.
+ * A Prometheus gauge with one series per item, such as a partition or a consumer group. It is
+ * computed on each scrape, because there may be tens of thousands of series.
  */
 export interface ItemFamily<T> {
   readonly name: string

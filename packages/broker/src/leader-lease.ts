@@ -1,15 +1,18 @@
 /**
- * Evidence from the metadata quorum that this broker's leaderships are current. Fast failure
- * detection replaces a broker after a pause or network partition that Kafka would wait out, so the
- * broker cannot rely on its own metadata alone (docs/internals/failure-detection.md). Times are
- * monotonic.
+ * A recent confirmation from the metadata quorum that this broker's leaderships are current.
+ *
+ * With fast failure detection, the controller replaces a leader after a pause or network partition
+ * much shorter than Kafka's session timeout. A broker may then be replaced before its own metadata
+ * shows it, so it checks this lease where acting as a stale leader would do harm
+ * (docs/internals/failure-detection.md). Times are on the monotonic clock.
  */
 export interface LeaderLease {
   /** False if fast failure detection cannot fence this broker. The lease is then always valid. */
   readonly isRequired: boolean
   /**
-   * True if the quorum has confirmed this broker recently, and not before `sinceMs`, or if the
-   * quorum is presumed lost. Requests a renewal when one is due.
+   * True if the last confirmation is recent and, if `sinceMs` is given, not older than that. Also
+   * true if the quorum is presumed to be down, since no other leader can then be elected. Requests
+   * a renewal when one is due.
    */
   isValid(sinceMs?: number): boolean
   /** Resolves with false if there is no such confirmation within `timeoutMs`. */

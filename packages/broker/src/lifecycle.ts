@@ -72,12 +72,15 @@ export interface LifecycleOptions {
 
 /**
  * Backoff after a rejected or lost request, plus up to 100% jitter. It doubles up to `retryMaxMs`,
- * which bounds how long a quick restart waits after its previous session expires. With 1000
- * brokers, that is 1300 requests per second.
+ * which bounds how long a quick restart waits after its previous session expires. At the maximum
+ * backoff, 1,000 brokers send the controller 1,300 requests per second.
  */
 const retryMs = 50
 const retryMaxMs = 500
-/** One lost response must not expire the session, so there is time for two retries. */
+/**
+ * A heartbeat times out after this fraction (one third) of the session timeout, so that a lost
+ * response leaves time for two retries.
+ */
 const heartbeatsPerSession = 3
 /**
  * Poll quickly during controlled shutdown, because no local event signals that the other brokers
@@ -108,8 +111,14 @@ export class BrokerLifecycle {
   /** Something changed while a request was in flight, so the next one is sent immediately. */
   #isNextDue = false
   #failures = 0
+  /**
+   * While the disk is hung, the metadata offset that the controller requires this broker to reach.
+   */
   #requiredMetadataOffset = 0
   #hasReportedStall = false
+  /**
+   * The version of the log directory state that the controller has, which need not be sent again.
+   */
   #confirmedLogDirVersion = 0
   /** The next heartbeat may wait until this time, unless there is something to report. */
   #idleUntilMs = 0
@@ -352,6 +361,7 @@ export class BrokerLifecycle {
     }
     this.#fenced = response.isFenced
     this.#confirmedLogDirVersion = response.logDirStateVersion
+    // `mayBeRare` allows less frequent heartbeats, which implies fast failure detection.
     this.controllerFencesFast = response.mayBeRare
     this.#hasReportedStall = diskStall !== null
     this.#requiredMetadataOffset = response.requiredMetadataOffset ?? 0

@@ -2,12 +2,16 @@ import { type BrokerId, type Clock, ClusterError, type TopicId } from '@trimaran
 import type { LogDirs } from '@trimaran/log'
 import { type Image, type LogDirState, partitionOf, type TopicPartitions } from '@trimaran/metadata'
 
-/** A failure is reported immediately. Hangs, and replicas that leave the broker, are polled. */
+/**
+ * How often the log directories are polled. A directory failure triggers an immediate check, but
+ * there is no notification when a disk hangs, or when an offline replica is reassigned elsewhere.
+ */
 const checkIntervalMs = 1_000
 
 interface Options {
   readonly brokerId: BrokerId
   readonly logDirs: LogDirs
+  /** The value of `cordoned.log.dirs` in the properties file. */
   readonly staticCordon: string
   /** `log.dir.failure.timeout.ms` */
   readonly timeoutMs: number
@@ -28,6 +32,7 @@ const byTopic = (replicas: readonly { topicId: TopicId; partition: number }[]): 
 export class LogDirReporter {
   state: LogDirState
   readonly #options: Options
+  /** Since when this broker has led a partition in a failed directory, or null if it leads none. */
   #leadsFailedSinceMs: number | null = null
   #cancelTimer: (() => void) | null = null
 
@@ -60,7 +65,10 @@ export class LogDirReporter {
     })
   }
 
-  /** A hung primary directory affects the whole node, and is reported as a disk stall. */
+  /**
+   * The first directory is never reported as offline here. If it hangs, the whole node is affected,
+   * which heartbeats report separately as a disk stall.
+   */
   #computeState(version: number): LogDirState {
     const { logDirs, staticCordon } = this.#options
     const offline = new Set(logDirs.dirs.filter(dir => dir.index > 0 && !dir.isAvailable))
@@ -81,8 +89,10 @@ export class LogDirReporter {
   }
 
   /**
-   * If the controller does not act on the report, only stopping the node moves the leaderships
-   * (KAFKA-15649). A node that leads no failed replica keeps serving its other directories.
+   * Stops the node if it still leads a partition in a failed directory after
+   * `log.dir.failure.timeout.ms`. The controller has then not acted on the report, and only
+   * stopping the node makes those partitions fail over (KAFKA-15649). A node that leads no such
+   * partition keeps serving its other directories.
    */
   #stopUnlessFailedOver(): void {
     const { logDirs, brokerId, clock, timeoutMs, onFatal } = this.#options

@@ -1,6 +1,6 @@
 /**
  * Validates a Produce request before the append. Batches that need decompression or recompression
- * are sent to `Threads` as one job.
+ * are validated together in one job, which may run on a worker thread.
  */
 import type { JobPayload, TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'

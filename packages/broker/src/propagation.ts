@@ -12,8 +12,8 @@ import { forward } from './forward.ts'
 import { type ImageWaiters, metadataWaitMs } from './image-waiters.ts'
 
 /**
- * Nodes with an older format do not support `awaitMetadata`. They would log a warning and never
- * respond.
+ * The first metadata format version whose nodes support the `awaitMetadata` RPC. Older nodes would
+ * log a warning and never respond.
  */
 const firstFormatWithCall = 2
 
@@ -28,8 +28,11 @@ interface PropagationOptions {
 
 /**
  * Waits until every live broker has applied what the controller has committed, because a client
- * that changed the cluster may query any broker next. Waiters share sequential rounds of at most
- * one second each, so a wait takes at most two seconds.
+ * that changed the cluster may query any broker next.
+ *
+ * A round reads the quorum's high watermark, and waits up to one second for the brokers to reach
+ * it. Rounds run one at a time, and concurrent callers share the next one, so a wait takes at most
+ * two seconds.
  */
 export class Propagation {
   readonly #options: PropagationOptions

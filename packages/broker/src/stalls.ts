@@ -42,9 +42,11 @@ interface OpenTransaction extends ObservedOffset {
   eventId: EventId | null
 }
 
-/** Check four times per stall timeout. */
+/** How often stalls are checked for within `journal.stalled.after.ms`. */
 const checksPerTimeout = 4
-/** A step is one partition, or one topic of one group. */
+/**
+ * Maximum checks per event loop iteration. Each covers one partition, or one topic of one group.
+ */
 const stepsPerIteration = 500
 
 /**
@@ -56,7 +58,7 @@ export class StallDetector {
   readonly #options: StallsOptions
   readonly #work: StepRunner
   #lagging = new Map<string, TopicLag>()
-  /** The entries of the previous check that the running one has not carried over yet. */
+  /** The entries from the previous check that the check in progress has not revisited yet. */
   #unchecked = new Map<string, TopicLag>()
   readonly #open = new Map<HostedPartition, OpenTransaction>()
   #cancel: () => void = () => {}
@@ -123,7 +125,10 @@ export class StallDetector {
     before.clear()
   }
 
-  /** Removes the topic's entry from `before`, unless its stall has ended. */
+  /**
+   * Checks one topic of a group. `before` has the entries of the previous check. A stall that
+   * continues is removed from it, so the stalls left in it at the end are those that have ended.
+   */
   #checkGroup(group: GroupOffsets, name: string, before: Map<string, TopicLag>): void {
     const { clock, config, image, replicas, emit } = this.#options
     const key = `${name} ${group.groupId}`

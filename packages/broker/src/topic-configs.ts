@@ -71,10 +71,17 @@ function replicaConfig(topic: TopicConfig, expirationMs: number): TopicReplicaCo
   }
 }
 
-/** The value of `local.retention.*` that stands for the total retention. */
+/**
+ * As in Kafka, −2 in `local.retention.ms` or `local.retention.bytes` means the same value as
+ * `retention.ms` or `retention.bytes`.
+ */
 const sameAsTotal = -2
 
-/** The log itself deletes nothing, because it does not know which records are uploaded. */
+/**
+ * Returns the overrides for a topic with tiered storage. The log's own retention and compaction are
+ * disabled, because they could delete segments that are not uploaded yet. The retention limits move
+ * to `tiering`, and `replication/tier/` enforces them.
+ */
 function tieredConfig(topic: TopicConfig, log: LogConfig): Partial<TopicReplicaConfig> {
   const unlimited = { retentionMs: -1, retentionBytes: -1 }
   const { retentionMs, retentionBytes } = log.cleanupDelete ? log : unlimited

@@ -1,13 +1,13 @@
 /**
  * Each node reads its own authorizer settings, so one node with different settings is a security
- * hole for the whole cluster.
+ * hole for the whole cluster. Nodes therefore compare a digest of them when they connect.
  */
 import { createHash } from 'node:crypto'
 import { parseAuthorizerSettings } from '@trimaran/broker'
 
 /**
- * Nodes compare this digest in their Hello messages. It is empty without an authorizer, and in the
- * Hello of an earlier release.
+ * Nodes compare this digest in their Hello messages, the first message on each connection. It is
+ * empty without an authorizer, and in the Hello of an earlier release.
  */
 export function authorizerDigest(properties: ReadonlyMap<string, string>): string {
   const settings = parseAuthorizerSettings(properties)

@@ -4,7 +4,9 @@ import { authority } from './grpc-transport.ts'
 import type { LinkHealth } from './link-health.ts'
 import { isSameAddress } from './relocation/copy-guard.ts'
 
+/** The interval between dials while no node is connected. */
 const unlinkedIntervalMs = 500
+/** The interval between dials while some node is connected, but another is unreachable. */
 const linkedIntervalMs = 2_000
 
 interface SeekerPorts {
@@ -48,6 +50,7 @@ export class BootstrapSeeker {
     }))
   }
 
+  /** Dials the bootstrap servers if that is needed, and repeats until it no longer is. */
   seek(): void {
     if (this.#targets.length === 0) return
     const { clock, health, linkedAddresses } = this.#ports

@@ -23,8 +23,9 @@ export interface DialerPorts {
 
 export interface DialEvents {
   /**
-   * Sends the Hello on a new stream, and calls `onHello` when the peer's Hello arrives. `adopt`
-   * takes ownership of the stream and returns null, or returns the reason for rejecting the peer.
+   * Sends this node's Hello (the message that identifies it) on a new stream, and calls `onHello`
+   * when the peer's arrives. `adopt` takes ownership of the stream and returns null, or returns the
+   * reason for rejecting the peer.
    */
   opened(stream: LinkStream, onHello: (adopt: () => string | null) => void): void
   /** `rejection` is set if a node responded, and either side explicitly rejected the other. */

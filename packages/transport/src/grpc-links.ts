@@ -37,7 +37,7 @@ import type {
 
 /**
  * A peer is reported as down (`PeerReceiver.gone`) if its link broke and a redial gets no response
- * within this time (docs/internals/decisions.md, 15).
+ * within this time (decision 15 in docs/internals/decisions.md).
  */
 const peerDownTimeoutMs = 200
 const redialBackoffMinMs = 20
@@ -54,8 +54,8 @@ const rejectedBackoffMs = 500
 const activeWindowMs = 10_000
 const memberBackoffMs = 1_000
 /**
- * How often pending DNS lookups are reported to the receiver. A sole voter waits 500 ms before it
- * bootstraps a quorum.
+ * How often pending DNS lookups are reported to the receiver. It must be well below the 500 ms that
+ * a sole voter waits for peers before it bootstraps a new quorum.
  */
 const lookupReportIntervalMs = 100
 /** A stream that sends no Hello for this long is closed. */
@@ -64,7 +64,7 @@ const helloTimeoutMs = 2_000
 /**
  * Inter-node links over gRPC: one long-lived link per pair of nodes, carrying raw envelope frames.
  * Either side may dial, and both write to the link that was established first. The first frame in
- * each direction must be a Hello; nothing else is processed before it.
+ * each direction must be a Hello, which identifies the node; nothing else is processed before it.
  */
 export class GrpcLinks implements PeerLinks {
   readonly #options: GrpcLinksOptions
@@ -313,7 +313,7 @@ export class GrpcLinks implements PeerLinks {
         claim: { clusterId, nodeId, toNodeId },
         host,
         mayBeController: this.#receiver?.isBroker?.(toNodeId) === false,
-        // The 200 ms limit applies to the first response, not the whole handshake. If the dial
+        // `peerDownTimeoutMs` applies to the first response, not the whole handshake. If the dial
         // fails later, the peer is reported as down at that point.
         onResponse: () => this.#peers.get(toNodeId)?.cancelDownTimer(),
       })
@@ -471,8 +471,8 @@ export class GrpcLinks implements PeerLinks {
   }
 
   /**
-   * Returns true if the peer has the controller scope. Addresses are cluster metadata, so other
-   * peers must not redirect this node's dials.
+   * True if the peer has the controller listener's permissions. Addresses are cluster metadata, so
+   * other peers must not redirect this node's dials.
    */
   #isTrustedForAddresses(stream: LinkStream): boolean {
     return this.#transport.grantOf(stream).scopes.includes('controller')
@@ -531,7 +531,8 @@ export class GrpcLinks implements PeerLinks {
     peer.cancelRedial = null
     stream.onMessage(message => this.#onMessage(peer, link, message))
     stream.onClose(reason => this.#onLinkClosed(peer, link, reason))
-    // Each side sends on its first link, so one with fewer scopes would hide this one.
+    // Close older links with fewer permissions (scopes). Each side sends on its first link, so they
+    // would keep this one from being used.
     const narrower = peer.links.filter(each => each.grant.scopes.length < grant.scopes.length)
     for (const each of narrower) each.stream.destroy()
     const isInUse = isFirst || narrower.length > 0

@@ -25,10 +25,14 @@ import { helloIn } from './rpc/envelope.ts'
 import type { Claim } from './rpc/objections.ts'
 
 /**
- * Parts and chunks are at most 1 MiB (rpc/frame-assembler.ts), so a much larger message is invalid.
+ * The maximum gRPC message size. Large frames are split into pieces of at most 1 MiB
+ * (rpc/frame-assembler.ts), so a much larger message is invalid.
  */
 const messageBytesMax = 2 * 1024 * 1024
-/** From a plaintext peer that will be rejected, only the Hello is read. */
+/**
+ * The message size limit for a plaintext peer that will be rejected. Only its Hello, the first
+ * message, is read.
+ */
 const helloBytesMax = 4_096
 /**
  * A half-open connection (such as a pulled cable) is detected within the sum of these two, which is
@@ -82,7 +86,10 @@ export class GrpcTransport {
   #port = 0
   #closed = false
 
-  /** Without a guard, links are plaintext. The transport owns the guard and closes it. */
+  /**
+   * `guard` authenticates connections. Without one, links are plaintext. The transport owns the
+   * guard and closes it.
+   */
   static load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
     return Promise.resolve(new GrpcTransport(guard))
   }
@@ -151,7 +158,8 @@ export class GrpcTransport {
       void guard.accept(socket, rejectionReason).then(secured => {
         if (this.#closed) secured?.socket.destroy()
         if (secured === null || secured.socket.destroyed) return
-        // grpc-js does not reveal the socket of a call, so each grant needs its own server.
+        // grpc-js does not reveal the socket of a call, so each authenticated connection gets its
+        // own server, which carries the permissions (the grant) of that connection.
         const { serve, server } = this.#server(accept, secured.grant)
         secured.socket.once('close', () => this.#servers.delete(server))
         serve(secured.socket)
@@ -174,7 +182,7 @@ export class GrpcTransport {
     const serve = (direction: 'incoming' | 'outgoing') => (call: ServerCall) => {
       const [linkId] = call.metadata.get(linkIdKey)
       // Send the headers immediately. Once they arrive, a client writes directly to its HTTP/2
-      // stream, and a 0.1.0 client stops retaining sent messages.
+      // stream, and a client of release 0.1.0 stops retaining sent messages.
       call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call, receivedBytesMax)
       const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
@@ -183,7 +191,7 @@ export class GrpcTransport {
       // The grant is part of the key, so that a less privileged stream cannot be paired with a more
       // privileged one.
       const pairKey = `${grantKey(grant)} ${String(linkId)}`
-      // The first build of 0.1.0 sends no id, and uses one stream for both directions.
+      // An early build of release 0.1.0 sends no link id, and uses one stream for both directions.
       const link = typeof linkId === 'string' ? this.#pairs.add(pairKey, stream, direction) : stream
       if (link === null) return
       this.#grants.set(link, grant)
@@ -280,7 +288,8 @@ export class GrpcTransport {
       securing?.abort()
       this.#clients.delete(client)
       const { OK, UNIMPLEMENTED } = grpc.status
-      // The first build of 0.1.0 does not implement the second stream, and responds on the first.
+      // An early build of release 0.1.0 does not implement the second stream, and responds on the
+      // first.
       if (path !== linkBackPath || code !== UNIMPLEMENTED)
         stream.finish(code === OK ? null : (securing?.rejection ?? details))
     })

@@ -1,7 +1,10 @@
 import type { GrpcLinksOptions } from './link-types.ts'
 import { encodeEnvelope, type Hello } from './rpc/envelope.ts'
 
-/** Encodes this node's Hello. `boundPort` is advertised if the configured port is 0. */
+/**
+ * Encodes this node's Hello, the first message on each link, which identifies the node and its
+ * capabilities. `boundPort` is advertised if the configured port is 0.
+ */
 export function encodeHello(
   options: GrpcLinksOptions,
   boundPort: number,

@@ -7,7 +7,8 @@ const outageWarningMs = 5_000
 /** Frames dropped for the same reason are logged once per interval, with a count. */
 const dropsIntervalMs = 10_000
 /**
- * A rejected restored copy of a node redials every second, so after this long without a dial it has
+ * How long the warning about a rejected restored copy (a node started from a backup of another
+ * node's data) lasts. Such a node redials every second, so after this long without a dial it has
  * been stopped or reconfigured.
  */
 const copyWarningMs = 5_000
@@ -105,7 +106,10 @@ export class LinkHealth {
     this.#outages.delete(nodeId)
   }
 
-  /** The count is logged when the link comes up. The senders retry at that point. */
+  /**
+   * Counts a frame that was dropped because there is no link. The count is logged when the link
+   * comes up, at which point the senders retry.
+   */
   droppedWithoutLink(nodeId: NodeId): void {
     this.#unsentCounts.set(nodeId, (this.#unsentCounts.get(nodeId) ?? 0) + 1)
   }

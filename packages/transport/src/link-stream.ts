@@ -68,7 +68,10 @@ export function joinStreams(outgoing: LinkStream, incoming: LinkStream): LinkStr
   }
 }
 
-/** The dialing node opens both streams together, and times out after a second. */
+/**
+ * How long an accepted stream waits for the other stream of its link. The dialing node opens both
+ * together, and gives up after a second.
+ */
 const pairWaitMaxMs = 2_000
 
 /** Pairs the accepted streams that carry the same link id. */

@@ -33,19 +33,26 @@ export interface GrpcLinksOptions {
   readonly lookUp?: LookUp
   /** Authenticates peers. If omitted, the links are in plaintext. */
   readonly guard?: LinkGuard | null
-  /** The port opens only after this resolves, so that every Hello is checked. */
+  /**
+   * Rejects nodes that run on a restored copy of another node's data. The port opens only after
+   * this resolves, so that every peer is checked.
+   */
   readonly copyGuard?: Promise<CopyGuard | null>
-  /** A peer with a different digest is still accepted, with a warning. */
+  /**
+   * A digest of the authorizer settings. A peer with a different one is accepted, with a warning.
+   */
   readonly authorizerDigest?: string
   readonly controllerSettings?: ControllerSettings
   readonly logEvent: LogEvent
 }
 
 export interface Link {
+  /** The peer's permissions on this link. */
   readonly grant: LinkGrant
   readonly stream: LinkStream
   readonly framing: Framing
   readonly incarnationId: Uuid
+  /** True if the peer supports relayed Kafka requests from the console and the schema registry. */
   readonly relaysClients: boolean
   readonly controllerSettings: ControllerSettings
 }
@@ -62,6 +69,7 @@ export interface Peer {
   /** Failed dials since the last link. */
   failedDialCount: number
   backoffMs: number
+  /** Until this time the peer counts as recently used, and is redialed quickly. */
   activeUntilMs: number
   /**
    * The scheduled redial is a low-frequency one to an idle member. Sending a frame dials

@@ -25,7 +25,10 @@ const cachedTopicsMax = 512
 /** A connection's cached permissions, valid until the ACLs change. */
 interface PermissionCache {
   readonly connection: ConnectionContext
-  /** Null if the connection is restricted only by its permission ceiling, and not by ACLs. */
+  /**
+   * Null if no ACLs apply. The connection is then limited only by `connection.ceiling`, a fixed set
+   * of the operations that it may perform at most (see `PermissionCeiling`).
+   */
   readonly authorizer: Authorizer | null
   /** Topics already authorized, so that Produce and Fetch need only one lookup per topic. */
   readonly topics: { readonly [operation in Operation]?: Set<string> }
@@ -63,8 +66,8 @@ export class AccessControl {
   }
 
   /**
-   * Closes the connection if it cannot be authorized yet, because clients do not retry an
-   * authorization error.
+   * Returns the connection's principal. If it cannot be authorized yet, this closes the connection
+   * instead of denying the request, because clients do not retry an authorization error.
    */
   requirePrincipal({ principal }: ConnectionContext): Principal {
     if (principal === null) throw new CloseConnection('the client has not authenticated')
@@ -145,7 +148,10 @@ class RestrictedCaller implements Caller {
     )
   }
 
-  /** Returns null if the ceiling permits the operation and no authorizer is configured. */
+  /**
+   * Checks the connection's permission limit, and then the ACLs. Returns null if the operation is
+   * within the limit and no ACLs apply, which allows it without an audit log line.
+   */
   #decide(accessRequest: AccessRequest, operation: Operation, type: ResourceType): Decision | null {
     if (!this.#isWithinCeiling(operation, type)) return { isAllowed: false, rule: 'ceiling' }
     return this.#permissions.authorizer?.decide(accessRequest) ?? null

@@ -10,6 +10,10 @@ import {
   type Acl,
 } from '@trimaran/protocol'
 
+/**
+ * The authorizer's decision, or a denial with the rule 'ceiling': the operation exceeds the fixed
+ * permission limit of the connection, which applies regardless of ACLs (see `PermissionCeiling`).
+ */
 export type Decision = AccessDecision | { readonly isAllowed: false; readonly rule: 'ceiling' }
 
 export interface AuditedRequest {
@@ -20,9 +24,12 @@ export interface AuditedRequest {
 const windowMs = 1000
 /** Maximum denials logged per window. At about 400 bytes each, this caps the log at 40 kB/s. */
 const linesMax = 100
-/** One principal cannot crowd out the denials of the others. */
+/** Maximum denials logged per principal and window, so that one cannot crowd out the others. */
 const linesPerPrincipalMax = 20
-/** Client-supplied names can have 32,767 characters. Valid topic names have at most 249. */
+/**
+ * Logged names are truncated to this length. Client-supplied names can have 32,767 characters,
+ * whereas valid topic names have at most 249.
+ */
 const textLengthMax = 256
 
 /** Logs denied operations at info level and allowed operations at debug level. */

@@ -26,7 +26,10 @@ export interface Caller {
   isAllowedOnAny(operation: Operation, type: ResourceType): boolean
 }
 
-/** Used for every request when there is neither an authorizer nor a permission ceiling. */
+/**
+ * The caller that may do everything. Used if there is no authorizer, and the connection has no
+ * `PermissionCeiling`.
+ */
 export const unrestricted: Caller = {
   check: () => errorCodes.NONE,
   isAllowed: () => true,

@@ -5,7 +5,8 @@ import type { Operation } from './caller.ts'
 
 /**
  * Authorizes a request before its handler runs. A rule is synchronous and has no side effects. It
- * is skipped when there is neither an authorizer nor a permission ceiling.
+ * is skipped if nothing restricts the caller: there is no authorizer, and the connection has no
+ * fixed permission limit.
  */
 export type Access<Request, Response> = (
   request: Request,
@@ -113,7 +114,8 @@ export function authorizeEach<Request, Response, RequestField extends keyof Requ
 }
 
 /**
- * A separate function, so that the closure of a pending response does not retain the request bytes.
+ * Returns a function that appends the results of the denied items to a response. It is defined
+ * outside `authorizeEach`, so that a pending response does not retain the request bytes.
  */
 const appendDenied =
   <Response>(responseField: keyof Response, denied: readonly unknown[]) =>

@@ -42,7 +42,10 @@ export function visibleEvents(
   })
 }
 
-/** Whether a caller who may describe the topics sees a stalled group or a hanging transaction. */
+/**
+ * True if the caller may see a stalled consumer group, which requires DESCRIBE on the group, or a
+ * hanging transaction, which requires READ on its topics.
+ */
 export const isStallVisible = ({ group, topics = [] }: About, caller: Caller): boolean =>
   group === undefined
     ? topics.every(({ name }) => caller.isAllowed('read', 'topic', name))
@@ -102,7 +105,7 @@ function withVisibleFacts(event: ClusterEvent, caller: Caller): ClusterEvent | n
     case 'replica.moved':
     case 'replica.moveFailed':
       return caller.isAllowed('describe', 'cluster') ? event : null
-    // DescribeProducers needs READ.
+    // These reveal the same as DescribeProducers, which requires READ on the topic.
     case 'transaction.hanging':
     case 'transaction.released':
       return isStallVisible({ topics }, caller) ? event : null

@@ -2,8 +2,8 @@
  * Produce v3–13: appends one record batch per partition and responds once `acks` is satisfied.
  *
  * - acks=0: no response. An error closes the connection, which is the only way to signal it.
- * - acks=1: the leader has the batch. With fast failure detection, so do the followers that are
- *   keeping up (`leader-acks.ts`).
+ * - acks=1: the leader has the batch. If fast failure detection (sub-second failover) is enabled,
+ *   the followers that are keeping up must have it too (`leader-acks.ts`).
  * - acks=−1: every in-sync replica has the batch, and the ISR has at least min.insync.replicas
  *   members.
  * - Each partition is validated before anything is appended (`validateProduceBatch`): one batch,
@@ -105,8 +105,8 @@ function access(request: Request, context: AdminContext): AccessResult<Request, 
 function checkTopic({ name, topicId }: TopicRequest, context: AdminContext): number {
   if (context.header.apiVersion < 13) return context.caller.check('write', 'topic', name)
   const errorCode = checkTopicId('write', topicId, context)
-  // The handler uses the same metadata: it rejects batches for an unknown topic and records their
-  // sequence numbers (see `EarlyBatches`).
+  // Let an unknown topic id through. The handler sees the same metadata, so it rejects these
+  // batches itself, and it must record their sequence numbers (see `EarlyBatches`).
   return errorCode === errorCodes.UNKNOWN_TOPIC_ID ? errorCodes.NONE : errorCode
 }
 

@@ -157,8 +157,10 @@ function isBeyondLog({ fetchOffset }: FetchPartition, result: FetchResult | unde
 }
 
 /**
- * A consumer that is ahead of this log may have read from a newer leader. It would reset its
- * position, so only a confirmed leader reports that the offset does not exist.
+ * Replaces OFFSET_OUT_OF_RANGE and divergence results with NOT_LEADER_OR_FOLLOWER, unless the
+ * metadata quorum confirms that this broker's leader epoch is current. A consumer that is ahead of
+ * this log may have read from a newer leader, and a stale leader must not make it reset its
+ * position.
  */
 async function withoutStaleResets(
   { reads }: FetchPlan,
@@ -341,7 +343,8 @@ function readResponse(
     logStartOffset: result.logStartOffset,
     abortedTransactions: isUnknownOrDenied(result.errorCode) ? [] : result.abortedTransactions,
     preferredReadReplica: -1,
-    // The encoder, quotas and metrics use only the length, so a region reaches the listener as is.
+    // A region is a range of a segment file, for zero-copy transfer. It can stand in for the bytes,
+    // because the encoder, quotas and metrics use only its length.
     records: (result.region ?? result.records) as Uint8Array,
   }
   if (result.diverging !== null) return { ...partition, divergingEpoch: result.diverging }

@@ -37,7 +37,10 @@ const sinceVersion: ReadonlyMap<number, number> = new Map([
   [-5, 9],
   [-6, 11],
 ])
-/** A search in tiered storage takes up to four round trips, so a request runs several at a time. */
+/**
+ * Maximum concurrent partition lookups per request with tiered storage, where each takes up to four
+ * round trips to the object store.
+ */
 const tieredLookupsMax = 8
 
 export const listOffsets = handler({

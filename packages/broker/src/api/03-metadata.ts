@@ -39,8 +39,9 @@ type CreationErrors = ReadonlyMap<string, number>
 
 const noErrors: CreationErrors = new Map()
 /**
- * Applications with newer clients use Metadata to test whether a topic exists, and expect an error
- * if it did not.
+ * Requests up to this version wait for an automatically created topic. Later versions do not,
+ * because applications with newer clients use Metadata to test whether a topic exists, and expect
+ * an error if it did not exist before the request.
  */
 const lastVersionThatWaits = 8
 
@@ -211,7 +212,7 @@ function downgradeForVersion(response: PartitionView, apiVersion: number): Parti
     : response
 }
 
-/** v0 clients assume that every broker in the response is alive. */
+/** Omits offline replicas, because v0 clients assume that every listed broker is alive. */
 function withoutOffline(response: PartitionView): PartitionView {
   const offline = new Set(response.offlineReplicas)
   if (offline.size === 0) return response

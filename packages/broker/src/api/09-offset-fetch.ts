@@ -37,7 +37,10 @@ export const offsetFetch = handler({
   errorResponse,
 })
 
-/** Stale offsets from a replaced coordinator would make the group process records again. */
+/**
+ * Fetches the offsets only after confirming that this broker is still the coordinator, and
+ * otherwise returns NOT_COORDINATOR. Stale offsets would make the group process records again.
+ */
 async function fetchConfirmed(request: Request, context: HandlerContext): Promise<Response> {
   const isConfirmed = await confirmMetadata(context)
   const topic = context.image().topicsByName.get(consumerOffsetsTopic)

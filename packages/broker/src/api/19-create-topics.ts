@@ -88,7 +88,10 @@ async function create(
   if (failure === null) await context.propagation.wait()
 }
 
-/** A count of −1 means the cluster default, which is small. */
+/**
+ * The size of a topic, for splitting a large request. `numPartitions` −1 selects the cluster
+ * default, which is assumed to be small.
+ */
 const partitionCountOf = (topic: TopicRequest): number =>
   Math.max(topic.numPartitions, topic.assignments.length)
 

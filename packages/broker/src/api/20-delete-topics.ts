@@ -28,7 +28,7 @@ export const deleteTopics = handler({
   api: apis.deleteTopics,
   versions: { min: 1, max: 6 },
   access: (request, context) => {
-    // As in Kafka, this allows the deletion of every topic.
+    // As in Kafka, DELETE on the cluster allows the deletion of every topic.
     if (context.caller.isAllowed('delete', 'cluster')) return errorCodes.NONE
     return context.header.apiVersion >= 6
       ? authorizeEach(request, 'topics', 'responses', topic => authorizeDeletion(topic, context))
@@ -63,8 +63,8 @@ export const deleteTopics = handler({
 const byName = (name: string): RequestedTopic => ({ name, topicId: zeroUuid })
 
 /**
- * An unknown id is rejected here, because the controller may know it and would delete the topic
- * without authorization.
+ * Returns NONE if the caller may delete the topic, or else an error. An unknown id is rejected
+ * here, because the controller may know it and would delete the topic without authorization.
  */
 function authorizeDeletion(
   requested: RequestedTopic,

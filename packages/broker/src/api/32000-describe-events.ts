@@ -1,6 +1,6 @@
 /**
- * DescribeEvents v0, a private API: returns a page of this node's journal. It works without a
- * quorum or a controller.
+ * DescribeEvents v0, a private API: returns a page of this node's event journal (its record of
+ * elections, failures and other cluster events). It works without a quorum or a controller.
  *
  * It is never denied, but omits what the caller may not see (`access/visible-events.ts`).
  */
@@ -28,6 +28,7 @@ export interface EventPage {
 /** Reads the node's journal. It never rejects. */
 export type ReadEvents = (query: EventQuery) => Promise<EventPage>
 
+/** The formats of the opaque paging cursors that `ReadEvents` returns. */
 const cursorPattern = /^(r\d{1,15}|stored|\d{1,15}:\d{1,15})$/
 
 export const describeEvents = handler({

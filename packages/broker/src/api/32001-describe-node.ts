@@ -19,20 +19,18 @@ type Request = RequestOf<typeof privateApis.describeNode>
 type Response = ResponseOf<typeof privateApis.describeNode>
 type Topic = Response['topics'][number]
 
-/**
- * Partitions per page when replicas are listed (200 kB). A page of totals covers five times as
- * many.
- */
+/** Partitions per page if the request includes per-replica details (about 200 kB). */
 const replicasPerPage = 2000
+/** Partitions per page if the request asks only for per-topic totals. */
 const totalsPerPage = 10_000
-/**
- * A topic's totals and traffic count as this many partitions, which limits a page to 2,000 topics.
- */
+/** The fixed cost of a topic in a page, in partitions. It limits a page to 2,000 topics. */
 const topicWeight = 4
+/** The number of most recent leader epochs reported per replica. */
 const epochsMax = 16
 /** With client ids truncated to 256 characters, the client list is at most 1 MB. */
 const clientsMax = 2000
 const clientIdLengthMax = 256
+/** Maximum pending topic deletions in a response. */
 const deletionsMax = 2000
 
 export const describeNode = handler({

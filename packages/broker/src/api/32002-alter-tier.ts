@@ -1,4 +1,8 @@
-/** AlterTier v0, a private API: forks the cluster's tier, or takes over the tiers that it uses. */
+/**
+ * AlterTier v0, a private API: resolves a conflict between two clusters that use the same tier (a
+ * cluster's key prefix in the tiered storage bucket). `trimaran tier fork` makes this cluster write
+ * under a new prefix. `trimaran tier take-over` makes it the owner of the existing data.
+ */
 import { privateApis } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { handleAlterTier } from '../replication/tier/alter-tier.ts'

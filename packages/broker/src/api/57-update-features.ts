@@ -2,7 +2,7 @@
  * UpdateFeatures v0–2: enables or disables `group.version` and `share.version` (KIP-584). Forwarded
  * to the controller. The response waits until every live broker has applied the new levels.
  *
- * - Updates are atomic. Other features accept only their current level.
+ * - Updates are atomic. Any other feature can only be set to the level that it already has.
  * - No downgrade loses metadata, so safe and unsafe downgrades are equivalent.
  */
 import { groupsFormatVersion, type CallOutcome, untilAllAreUpgraded } from '@trimaran/metadata'

@@ -7,8 +7,8 @@
  * - A topic requires DESCRIBE. Otherwise it is omitted from the full list, and denied by name
  *   whether or not it exists.
  *
- * The last ISR member stays in the ISR unless an eligible replica replaces it, in which case it
- * moves to the last known ELR.
+ * The ISR is never reported as empty. Its last member stays in it until a replica from the ELR
+ * (eligible leader replicas) replaces it, and is then listed in `lastKnownElr`.
  */
 import { zeroUuid } from '@trimaran/common'
 import type { Image, PartitionImage, TopicImage } from '@trimaran/metadata'

@@ -158,8 +158,8 @@ function planFetch(
     else served.push(each)
     hasLeaderChanged ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }
-  // Other errors persist until a heartbeat or an administrator resolves them, so they do not end
-  // the wait early.
+  // A leader change is reported immediately. Other errors persist until a heartbeat or an
+  // administrator resolves them, so they do not end the wait early.
   return { served, rejected, deadlineMs: hasLeaderChanged ? -Infinity : deadlineMs }
 }
 

@@ -49,8 +49,9 @@ export const addRaftVoter = handler({
 })
 
 /**
- * After a node starts or is removed from the voters, the controller needs a moment to see that it
- * is caught up. Clients do not retry, so this retries for up to half of the request timeout.
+ * Forwards the request, and retries while the controller returns REQUEST_TIMED_OUT. If the new
+ * voter has just started, or was just removed from the voters, the controller needs a moment to see
+ * that it is caught up. Clients do not retry, so this does, for up to half of the request timeout.
  */
 async function addOnceReady(
   request: ControllerRequests['addRaftVoter']['request'],

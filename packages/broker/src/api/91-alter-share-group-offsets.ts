@@ -44,7 +44,11 @@ export const alterShareGroupOffsets = handler({
   errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, responses: [] }),
 })
 
-/** Ties the new offsets to the current logs, which may be truncated before a member fetches. */
+/**
+ * Adds each partition's log checkpoint (its high watermark and recent leader epochs) to the
+ * request. A leader uses it to detect a log truncation between this reset and the group's next
+ * fetch.
+ */
 async function withCheckpoints(
   { groupId, topics }: AlterShareOffsetsRequest,
   context: HandlerContext,

@@ -11,7 +11,8 @@ type Changed<K extends SecurityCall> =
   | { readonly failure: CallOutcome }
 
 /**
- * Forwards a security change to the controller, and resolves once every live broker has applied it.
+ * Forwards a change of ACLs, SCRAM credentials, delegation tokens or quotas to the controller, and
+ * resolves once every live broker has applied it.
  */
 export async function changeSecurity<K extends SecurityCall>(
   context: AdminContext,

@@ -1,9 +1,10 @@
 import type { AdminContext } from './handler.ts'
 
 /**
- * Resolves with whether all nodes support this metadata format. Check it before using RPCs
- * introduced with the format, because an older controller never responds to them. Waits briefly,
- * since a newly started cluster may still be raising its format.
+ * Resolves with true if the cluster's metadata format version is at least `version`, which means
+ * that all nodes support it. Check it before using RPCs introduced with the format, because an
+ * older controller never responds to them. Waits briefly, since a newly started cluster may still
+ * be upgrading its format version.
  */
 export async function awaitFormatVersion(context: AdminContext, version: number): Promise<boolean> {
   await context.imageWaiters.until(({ formatVersion }) => formatVersion >= version)

@@ -7,6 +7,10 @@ import type { AdminContext, RequestOrigin } from './handler.ts'
 /** Limits the client-supplied id, which is written to the metadata log with every change. */
 const clientIdLengthMax = 100
 
+/**
+ * Identifies the client that requested a change, for the event journal. `isImplicit` is true for
+ * automatic topic creation, where the client only referenced an unknown topic.
+ */
 export const buildChangeOrigin = (
   { connection, header }: RequestOrigin,
   isImplicit = false,
@@ -33,8 +37,10 @@ export function forwardChange<K extends keyof ControllerRequests>(
 }
 
 /**
- * Returns a function that forwards the parts of one request, which share its timeout. A part that
- * is sent with no time left can still succeed, so the deadline is also checked between parts.
+ * A large request is split into parts, each of which is a separate controller request. Returns a
+ * function that forwards one part. All parts share the request's timeout. A part that is sent with
+ * no time left could still succeed, so later parts fail without being sent once the deadline has
+ * passed.
  */
 export function partForwarder<K extends keyof ControllerRequests>(
   context: AdminContext,

@@ -44,18 +44,19 @@ export interface AdminServices {
   readonly config: Pick<BrokerConfig, 'properties' | 'requestTimeoutMs'>
   readonly clock: Clock
   readonly hashing: Hashing
-  /** Present if any of the node's listeners uses TLS. */
+  /** Validates new keystores and truststores. Present if any of the node's listeners uses TLS. */
   readonly checkStores?: CheckStores | undefined
   readonly logEvent: LogEvent
   /** The newest metadata that this node has applied. */
   image(): Image
   readonly controller: ControllerChannel
   readonly imageWaiters: ImageWaiters
+  /** Waits until every live broker has applied a metadata change. */
   readonly propagation: Propagation
   readonly metrics: BrokerMetrics
   readonly readEvents: ReadEvents
   readonly inspection: Inspection
-  /** Absent on a controller's listeners. */
+  /** Lists stalled groups and hanging transactions. Absent on a controller's listeners. */
   readonly stalls?: Pick<StallDetector, 'active'>
 }
 
@@ -71,8 +72,10 @@ export interface BrokerServices extends AdminServices {
   readonly groups: GroupCoordinator
   readonly shareGroups: ShareGroups
   readonly shareState: ShareState
+  /** The share sessions and share partitions of the partitions that this broker leads. */
   readonly shares: ShareLeader
   readonly transactions: Transactions
+  /** Verifies transactional writes with the transaction coordinator (KIP-890). */
   readonly verification: Verification
   readonly consumerSessions: ConsumerSessions
   readonly earlyBatches: EarlyBatches

@@ -97,7 +97,10 @@ export function acknowledge(
   )
 }
 
-/** Kafka fills this field with zeros unless the error redirects the client. */
+/**
+ * Returns a response's `currentLeader`. As in Kafka, it is all zeros unless the error redirects the
+ * client.
+ */
 export function currentLeaderOf(
   { topicId, partition }: PartitionName,
   errorCode: number,

@@ -4,9 +4,9 @@
 import type { PartitionName } from '../replication/types.ts'
 import type { HandlerContext } from './handler.ts'
 
-/** Longer than the failover of an unresponsive controller. */
+/** How long `confirmMetadata` waits. It exceeds the failover time of an unresponsive controller. */
 const confirmationTimeoutMs = 2_500
-/** Long enough to catch up with the metadata after a process pause. */
+/** How long `tryRenewLease` waits: enough to catch up with the metadata after a process pause. */
 const renewalTimeoutMs = 500
 
 /**
@@ -18,15 +18,17 @@ export const confirmMetadata = ({ lease, clock }: HandlerContext): Promise<boole
   lease.whenValid(confirmationTimeoutMs, clock.monotonicMs())
 
 /**
- * Waits briefly for a valid leader lease, for reads where a stale result is better than an error.
+ * Waits briefly for a valid leader lease: a recent confirmation from the metadata quorum that this
+ * broker's leaderships are current. The caller continues even without one, so use this for reads
+ * where a stale result is better than an error.
  */
 export async function tryRenewLease({ lease }: HandlerContext): Promise<void> {
   await lease.whenValid(renewalTimeoutMs)
 }
 
 /**
- * True if the replica still leads in an old epoch. A large metadata change is applied over several
- * event loop iterations.
+ * True if the replica still acts as leader although the metadata already has a newer leader epoch.
+ * That happens because a large metadata change is applied over several event loop iterations.
  */
 export function isResigning(
   { topicId, partition }: PartitionName,

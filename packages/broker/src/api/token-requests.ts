@@ -36,8 +36,8 @@ export const requesterOf = ({ connection }: AdminContext): Principal =>
 
 /**
  * Only authenticated clients may send token requests. Token sessions are excluded because a token
- * could renew itself, and connections with a permission ceiling because they could obtain
- * unrestricted credentials.
+ * could renew itself, and connections with a fixed permission limit (`ceiling`) because a token
+ * would not have that limit.
  */
 export const allowsTokenRequests = ({ connection }: AdminContext): boolean =>
   connection.securityProtocol !== 'PLAINTEXT' &&

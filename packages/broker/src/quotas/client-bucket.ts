@@ -5,7 +5,10 @@ const averageMs = 10_000
 
 /** The token bucket of the clients that share a quota, with moving averages for metrics. */
 export class ClientBucket extends TokenBucket {
-  /** The quota's `bucketKey`, or null for the shared overflow bucket. */
+  /**
+   * Identifies the clients that share this bucket. Null for the overflow bucket, which further
+   * clients share once there are too many buckets.
+   */
   readonly key: string | null
   lastUsedMs = -Infinity
   #amount = 0

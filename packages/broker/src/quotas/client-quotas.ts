@@ -29,7 +29,7 @@ interface Client extends Readonly<Record<QuotaKind, QuotaInForce | null>> {
 
 type Services = Pick<AdminServices, 'clock' | 'image' | 'config' | 'metrics'>
 
-/** These APIs run before the client is identified. */
+/** APIs that are exempt from quotas, because they run before the client is identified. */
 const exemptKeys: ReadonlySet<number> = new Set(
   [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(({ key }) => key),
 )
@@ -75,7 +75,10 @@ export class ClientQuotas {
       : new RequestQuota(this, connection, client, header)
   }
 
-  /** The bucket is looked up for each use, because one that is full may be dropped at any time. */
+  /**
+   * Returns the quota's token bucket. Callers must not keep it, because a bucket that has refilled
+   * completely may be evicted at any time.
+   */
   bucket(kind: QuotaKind, quota: QuotaInForce, nowMs: number): ClientBucket {
     const perSecond = kind === 'request' ? quota.value * percentMs : quota.value
     const burst = perSecond * this.spanSeconds
@@ -111,9 +114,9 @@ export class ClientQuotas {
 
 /**
  * Charges one request to its client's quotas (KIP-219). The response is never delayed. The
- * connection is muted from the moment a bucket goes into debt, and the response reports the
- * remaining time. A client that backs off by itself therefore loses no extra time, and overlapping
- * throttles do not add up.
+ * connection is muted from the moment a token bucket's balance becomes negative (the bucket is "in
+ * debt"), and the response reports the remaining time. A client that backs off by itself therefore
+ * loses no extra time, and overlapping throttles do not add up.
  */
 export class RequestQuota {
   readonly #quotas: ClientQuotas
@@ -152,8 +155,8 @@ export class RequestQuota {
   }
 
   /**
-   * Identifies the client to the controller, which enforces the mutation quota. Older request
-   * versions cannot carry a quota error.
+   * Identifies the client to the controller, which enforces the mutation quota. Request versions
+   * below `strictFromVersion` cannot carry a quota error, so they are only throttled.
    */
   mutatingClient(strictFromVersion: number): MutatingClient | null {
     const { user, clientId, hasMutationQuota } = this.#client
@@ -205,8 +208,8 @@ export class RequestQuota {
     const nowMs = this.#nowMs
     const bucket = this.#quotas.bucket(kind, quota, nowMs)
     const isTime = kind === 'request'
-    // Capped throttle times may never repay a request time debt, so the debt is limited, as Kafka's
-    // windows would do.
+    // The request quota's throttle time is capped, so throttling may never repay its debt. Limit
+    // the debt to one measurement span, just as Kafka forgets usage outside its sample windows.
     bucket.take(amount, nowMs, isTime ? bucket.perSecond * span : Infinity)
     const waitMs = Math.min(bucket.waitMs(nowMs), isTime ? requestWaitMaxMs : int32Max)
     bucket.recordUsage(amount, waitMs, nowMs)

@@ -31,8 +31,9 @@ export interface ReplicationContext {
   readonly timers: TimerQueue
   readonly table: PartitionTable
   readonly disks: FullDisks
+  /** The offset ranges that logs lack because their oldest segment files were deleted manually. */
   readonly missingPrefixes: BrokerLogs['missingPrefixes']
-  /** Null if the broker has only one log directory. */
+  /** The log directories. This and `stalledDirs` are null if the broker has only one. */
   readonly jbod: LogDirs | null
   readonly stalledDirs: StalledDirs | null
   /** Null while neither this broker nor the cluster uses tiered storage. */

@@ -47,7 +47,11 @@ export function createContext(
   }
 }
 
-/** A broker without an object store must also respect the remote logs of a tiered cluster. */
+/**
+ * Starts tiered storage if this broker has an object store, or if the cluster uses tiered storage.
+ * In the latter case even a broker without a store needs it, to take the uploaded records of its
+ * partitions into account.
+ */
 export function startTierIfUsed(
   context: ReplicationContext,
   { tier }: ReplicaManagerOptions,

@@ -1,10 +1,12 @@
 import type { BrokerId } from '@trimaran/common'
 
 /**
- * Tracks the leaders to which this broker will send a fetch as soon as a few small writes complete.
+ * Tracks the leaders to which this broker will send a replica fetch as soon as a few small disk
+ * writes complete.
  *
- * Two brokers usually follow each other. A response to such a broker waits for the fetch, so that
- * both go out in one socket write and wake the peer only once.
+ * Two brokers usually follow each other, in different partitions. If this broker is about to send a
+ * peer a fetch request, it holds back its fetch response to that peer until then, so that both go
+ * out in one socket write and wake the peer only once.
  */
 export class DueFetches {
   readonly #leaders = new Set<BrokerId>()
@@ -18,6 +20,7 @@ export class DueFetches {
     return this.#leaders.has(leader)
   }
 
+  /** Records that a fetch to this leader is about to be sent. */
   announce(leader: BrokerId): void {
     this.#leaders.add(leader)
   }

@@ -69,8 +69,9 @@ export function findDivergingEpoch(
 }
 
 /**
- * An epoch can end inside a missing prefix. A consumer that resumed there would be out of range and
- * might reset to the latest offset, so it gets the log start offset instead, as in Kafka.
+ * Raises an epoch's end offset to the log start offset, as Kafka does. It can be lower if the
+ * oldest segments were deleted manually. A consumer that resumed there would be out of range, and
+ * might reset to the latest offset.
  */
 export const clampToLogStart = (end: EpochEnd, { logStartOffset }: EpochView): EpochEnd =>
   end.endOffset < 0 ? end : { ...end, endOffset: Math.max(end.endOffset, logStartOffset) }

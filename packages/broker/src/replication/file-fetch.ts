@@ -56,7 +56,8 @@ export class FileFetch {
   /** Returns false if the log was truncated, compacted or replaced since the read started. */
   isValidFor(log: PartitionLog): boolean {
     const outcome = this.#outcome
-    // Retention does not change the version, but deletes the file of a region.
+    // A zero-copy result (`region`) refers to a segment file, which retention can delete without
+    // changing the log's version.
     if (!(outcome instanceof ClusterError) && outcome?.region?.isValid === false) return false
     return log === this.#log && log.version === this.#version
   }
@@ -71,7 +72,8 @@ export class FileFetch {
     if (outcome instanceof ClusterError) throw outcome
     const fetched = must(outcome, 'cannot take records before they are loaded')
     if (fetched.region !== undefined) {
-      // The first region of a response was selected with a limit no larger than this one.
+      // The first partition of a response was read with a limit no larger than this one, so its
+      // file region needs no trimming.
       const region = available.minOneBatch
         ? fetched.region
         : fetched.region.prefix(available.maxBytes)

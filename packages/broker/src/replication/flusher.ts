@@ -24,7 +24,8 @@ export class Flusher {
     const { unwritten, logDirectory } = log
     partition.isFlushing = true
     const isWriteEnough = unwritten !== null && !partition.fsyncsBeforeAck
-    // A flush alone does not wait for the first file of a log that was just reset.
+    // Wait for `unwritten` too, because `flush` does not cover the creation of the first segment
+    // file after a log reset.
     void (isWriteEnough ? unwritten : Promise.all([unwritten, log.flush()])).then(
       () => {
         partition.isFlushing = false
@@ -42,7 +43,10 @@ export class Flusher {
     )
   }
 
-  /** The log has moved, and a pending write to its former directory no longer matters. */
+  /**
+   * Called when the log has moved to another log directory. A pending write to the former directory
+   * no longer matters, so this starts over.
+   */
   restart(partition: Partition): void {
     partition.isFlushing = false
     if (partition.needsFlushBeforeAck) this.request(partition)

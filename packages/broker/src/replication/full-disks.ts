@@ -16,7 +16,10 @@ interface DiskFullError {
 
 type FollowerDisks = Pick<ReplicaFetchRequest, 'diskState' | 'fullLogDirs'>
 
-/** `logs` is null while the directory is offline. */
+/**
+ * This broker's log directories. `room` is a directory's free space state. `logs` is null while the
+ * directory is offline.
+ */
 type LocalDirectories = readonly { readonly logs: { readonly room: DiskCapacity } | null }[]
 
 const noLogDirs: FollowerDisks['fullLogDirs'] = []
@@ -53,7 +56,10 @@ export class FullDisks {
     return this.#local.some(({ logs }) => logs?.room.isLow)
   }
 
-  /** The state of the emptiest directory, which is all a leader of an earlier release reads. */
+  /**
+   * The state of the directory with the most free space. Leaders of earlier releases read only
+   * this, and not `fullLogDirs`.
+   */
   get localState(): DiskState {
     let state: DiskState = 'exhausted'
     for (const { logs } of this.#local) {
@@ -89,7 +95,10 @@ export class FullDisks {
     return logDir?.state ?? disks.diskState
   }
 
-  /** `usesReserve` is true for coordinator writes, which may use the reserved space. */
+  /**
+   * True if the replica's disk has no space for new records. `usesReserve` is true for coordinator
+   * writes, which may use the reserved space of a 'full' disk until it is 'exhausted'.
+   */
   isFull(
     brokerId: BrokerId,
     partition: Partition,
@@ -112,7 +121,8 @@ export class FullDisks {
     if (full === undefined) return null
     return {
       brokerId: full,
-      // A coordinator treats KAFKA_STORAGE_ERROR as a loss of leadership.
+      // Coordinators get another error, because they treat KAFKA_STORAGE_ERROR as a loss of
+      // leadership.
       errorCode: usesReserve
         ? errorCodes.NOT_ENOUGH_REPLICAS
         : this.#storageErrors.codeForFullDisk(),

@@ -10,7 +10,10 @@ interface Replicas {
   readonly stopServing: (partition: Partition) => void
 }
 
-/** Connects the replicas of a broker with several log directories to failures and moves. */
+/**
+ * For a broker with several log directories: stops serving the replicas of a directory that fails,
+ * and starts the service that moves replicas between directories.
+ */
 export function connectLogDirs(
   { clock, timers, table, config }: ReplicationContext,
   logDirs: LogDirs,

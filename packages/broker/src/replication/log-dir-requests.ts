@@ -7,7 +7,9 @@ import { directoriesOf } from './log-dirs.ts'
 import type { Partition } from './partition.ts'
 import type { IncompleteReplica, LogDirDescription } from './types.ts'
 
-/** A hung volume must not delay the description of the others. */
+/**
+ * The timeout for reading a volume's size, so that a hung one does not delay the whole response.
+ */
 const volumeTimeoutMs = 2_000
 
 type Replica = LogDirDescription['replicas'][number]
@@ -49,7 +51,9 @@ export class LogDirRequests {
     }))
   }
 
-  /** A hung primary directory fences the whole broker instead. */
+  /**
+   * Always false for the first directory, because if that one hangs, the whole broker is fenced.
+   */
   #isHung(index: number): boolean {
     return index > 0 && this.#context.jbod?.dirs[index]?.isHung() === true
   }
@@ -61,7 +65,9 @@ export class LogDirRequests {
     return this.#context.storageErrors.codeForFailedDirectory(error)
   }
 
-  /** Missing records are reported as offset lag. */
+  /**
+   * Lists this broker's replicas. For one that has lost records, the offset lag is their number.
+   */
   #currentReplicas(): Iterable<Replica> {
     const byKey = new Map<string, Replica>()
     const add = (replica: Partition | IncompleteReplica, offsetLag: number): void => {

@@ -2,12 +2,13 @@ import { type Offset, OffsetWaiters, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { DeleteRecordsResult, FetchRequest, FetchResult, Requester } from './types.ts'
 
-/** One partition of a parked produce, with its index in the request. */
+/** One partition of a delayed produce, with its index in the request. */
 export interface ProducePart {
   readonly produce: { settle(index: number, errorCode: number): void }
   readonly index: number
 }
 
+/** A delayed consumer fetch: one that waits for data, memory or a disk read. */
 export interface ParkedFetch {
   readonly request: FetchRequest
   readonly requester: Requester
@@ -31,7 +32,8 @@ export interface ParkedDeletion {
 }
 
 /**
- * The client requests parked on one partition. Each list is created lazily.
+ * The delayed client requests of one partition, like Kafka's purgatory. To park a request is to add
+ * it here until an event or its deadline completes it. Each list is created lazily.
  *
  * The lists are bounded, because the listener limits in-flight requests per connection and each
  * request parks once. A timed-out produce stays listed until the high watermark advances, but

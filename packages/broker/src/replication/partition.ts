@@ -25,7 +25,7 @@ const noPositions: readonly FollowerPosition[] = []
 
 /**
  * A replica on this broker: its log, its role in the current leader epoch, its high watermark, and
- * its parked requests. At most one of `leading` and `following` is set. Both are null while the
+ * its delayed requests. At most one of `leading` and `following` is set. Both are null while the
  * partition has no leader or after the log has failed.
  */
 export class Partition implements HostedPartition {
@@ -34,13 +34,15 @@ export class Partition implements HostedPartition {
   readonly #checkpointDue: Set<Partition>
   image: PartitionImage
   config: TopicReplicaConfig
-  /** The committed state in tiered storage. Null if the partition was never tiered. */
+  /** The metadata of the partition's records in tiered storage. Null if it was never tiered. */
   remote: RemoteLog | null = null
   leading: LeaderState | null = null
   following: FollowerState | null = null
   /**
-   * A leader without its oldest segments may have to transfer leadership (deleted-prefixes.ts). On
-   * `standby` it serves only followers. While `draining` it rejects writes with acks=0 and acks=1.
+   * A leader whose oldest segments were deleted manually may have to transfer leadership to a
+   * replica that still has them (repair/deleted-prefixes.ts). Until that is settled, it is either
+   * on `standby` and serves only followers, or `draining` and rejects writes with acks=0 and
+   * acks=1.
    */
   servingMode: 'full' | 'standby' | 'draining' = 'full'
   failure: ClusterError | null = null
@@ -49,7 +51,7 @@ export class Partition implements HostedPartition {
    * each change.
    */
   positions: readonly FollowerPosition[] = noPositions
-  /** Null until a request is parked here, which never happens on most partitions. */
+  /** The delayed requests. Null until there is one, which never happens on most partitions. */
   waiters: PartitionWaiters | null = null
   isFlushing = false
   /** The end of the last batch that this process acknowledged with acks=1 as the leader. */
@@ -59,8 +61,9 @@ export class Partition implements HostedPartition {
    */
   hasUntruncatedLoss = false
   /**
-   * The oldest segments were deleted while this process ran. The log is not replicated again for
-   * that, because the leader may lack the same files without having noticed.
+   * True if the oldest segments were deleted manually while this process was running. The log is
+   * then not replicated again, because the leader may have lost the same files without noticing
+   * yet.
    */
   hasLostPrefixOnline = false
   /**

@@ -27,7 +27,7 @@ export function removalAction(
   return isRedundant || replica.sizeBytes === 0 ? 'delete' : 'moved'
 }
 
-/** A corrupt log is not open, and is quarantined instead of deleted. */
+/** Deletes or quarantines a log. A corrupt log, which is not open, is always quarantined. */
 export function removeLog(
   logs: BrokerLogs,
   topicId: TopicId,
@@ -39,8 +39,14 @@ export function removeLog(
   else logs.quarantine(topicId, partition)
 }
 
+/**
+ * True if this replica may have the only copy of the partition's oldest records, because the
+ * `remaining` replicas lack them after their segment files were deleted manually.
+ */
 export function hasLastCopyOfPrefix(replica: Partition, remaining: readonly BrokerId[]): boolean {
-  // The replica with the oldest records usually leads, but not if its disk is full or hung.
+  // Only a leader knows the followers' log start offsets. The replica with the oldest records
+  // usually leads, but not if its disk is full or hung, so a follower relies on its last
+  // comparison.
   const { leading, mayHaveLastCopyOfPrefix } = replica
   if (!leading) return mayHaveLastCopyOfPrefix
   const others = leading.progress.filter(each => remaining.includes(each.brokerId))

@@ -60,10 +60,7 @@ import {
   type ReplicaDelta,
 } from './replica-changes.ts'
 
-/**
- * At about 20 µs per replica, one event loop iteration takes a few milliseconds, however large the
- * delta is.
- */
+/** Replicas updated per event loop iteration, which takes a few milliseconds at 20 µs each. */
 const replicasPerTurn = 250
 /**
  * The metadata may show this broker's registration before the registration response delivers its
@@ -158,7 +155,10 @@ export class ReplicaManager {
     })
   }
 
-  /** The replica keeps its place in the ELR, because its records may return with the directory. */
+  /**
+   * Stops serving the replica and returns true if its log directory is offline. It stays in the
+   * ELR, because its records may return with the directory.
+   */
   #stopIfDirectoryOffline(topicId: TopicId, number: number): boolean {
     if (this.#context.jbod?.isOffline(topicId, number) !== true) return false
     this.#table.corrupt.add(partitionKey(topicId, number))
@@ -181,7 +181,10 @@ export class ReplicaManager {
     this.#leaderless.onMetadata(topicId, partition.image)
   }
 
-  /** A diverged replica can never join the ISR, so it can be rebuilt without waiting for that. */
+  /**
+   * Rebuilds a follower that is too corrupt to truncate. Other corrupt followers are rebuilt only
+   * after joining the ISR and leaving it again, but a diverged one can never join.
+   */
   #rebuildDiverged(partition: Partition, error: ClusterError): boolean {
     const { topicId, partition: number } = partition
     this.#onCorruption(topicId, number, error)
@@ -366,7 +369,7 @@ export class ReplicaManager {
     }
     this.#followerSide.unfollow(partition)
     if (image.leader !== noLeader) this.#followerSide.follow(partition)
-    // Wake consumers and followers that are parked with another leader epoch.
+    // Wake the delayed fetches of consumers and followers that have another leader epoch.
     this.reads.purgatory.wake(partition)
     this.#leaderSide.sessions.wake(partition.positions)
   }
@@ -475,7 +478,7 @@ export class ReplicaManager {
     this.#context.jbod?.forget(topicId, number)
   }
 
-  /** Parked produces fail even if this broker leads again, because their outcome is unknown. */
+  /** Delayed produces fail even if this broker leads again, because their outcome is unknown. */
   #dropRole(partition: Partition, errorCode: number = errorCodes.NOT_LEADER_OR_FOLLOWER): void {
     this.#followerSide.unfollow(partition)
     this.#resign(partition, errorCode)
@@ -568,7 +571,7 @@ export class ReplicaManager {
   }
 
   /**
-   * Completes all parked requests, stops fetching and checkpoints the high watermarks. The logs
+   * Completes all delayed requests, stops fetching and checkpoints the high watermarks. The logs
    * stay open.
    */
   shutdown(): Promise<void> {

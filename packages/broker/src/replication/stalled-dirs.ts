@@ -2,8 +2,8 @@ import { type Clock, within } from '@trimaran/common'
 import type { LogDirs, PartitionLog } from '@trimaran/log'
 
 /**
- * Even a busy hard disk completes a read in a fraction of this time. A consumer's read that takes
- * longer is repeated after it completes, and then hits the page cache.
+ * A read that takes longer than this counts as stalled. Even a busy hard disk needs only a fraction
+ * of it. A consumer's stalled read is repeated after it completes, and then hits the page cache.
  */
 const readStallMs = 2_000
 const hungCheckMs = 1_000
@@ -24,7 +24,10 @@ export class StalledDirs {
     this.#logDirs = logDirs
   }
 
-  /** While this is true, callers start no reads, which bounds the memory of the pending ones. */
+  /**
+   * True if a read in the log's directory is stalled. Callers then start no more reads there, which
+   * bounds the memory of the pending ones.
+   */
   hasStalledRead({ logDirectory }: PartitionLog): boolean {
     return this.#stalls.has(logDirectory)
   }

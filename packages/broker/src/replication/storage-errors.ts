@@ -4,7 +4,10 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from './context.ts'
 import { aboutReplica } from './replica-events.ts'
 
-/** Clients retry at full speed, and one fault can affect every partition of a topic. */
+/**
+ * The minimum interval between events for the same topic and cause. Clients retry at full speed,
+ * and one fault can affect every partition of a topic.
+ */
 const reportIntervalMs = 60_000
 
 type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'emit' | 'metrics' | 'table'>
@@ -56,7 +59,9 @@ export class StorageErrors {
     return errorCodes.KAFKA_STORAGE_ERROR
   }
 
-  /** A full disk has its own event, `writes.refused`. */
+  /**
+   * Counts the error without emitting an event, because a full disk has its own: `writes.refused`.
+   */
   codeForFullDisk(): number {
     this.#context.metrics.storageErrors.add(1)
     return errorCodes.KAFKA_STORAGE_ERROR

@@ -10,7 +10,8 @@ export interface StrayStatus extends Stray {
 }
 
 export function strayStatuses(logs: BrokerLogs, image: Image): StrayStatus[] {
-  // An unidentified log cannot be replicated again if the partition has no other replica.
+  // A log that was quarantined because it had no readable `partition.metadata` ('unidentified') is
+  // lost data if the partition has no other replica to copy it from.
   const isOnlyCopy = ({ reason, restoredAtMs, topic, partition }: Stray): boolean =>
     reason === 'unidentified' &&
     restoredAtMs === null &&

@@ -264,7 +264,7 @@ export interface FetchRequest {
    * first batch.
    */
   readonly batchBytesMax?: number
-  /** A result may have a `region` instead of `records`. */
+  /** If true, a result may have a `region` instead of `records`. */
   readonly allowsRegions?: boolean
   /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
@@ -292,16 +292,23 @@ export interface FetchResult {
    * before fetchOffset.
    */
   readonly records: Uint8Array
-  /** If set, the batches are in this region, and `records` is empty. */
+  /**
+   * If set, the batches are in this range of a segment file, for zero-copy transfer, and `records`
+   * is empty.
+   */
   readonly region?: Fetched['region']
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   readonly currentLeader?: CurrentLeader
-  /** The result is empty because the disk is slow, although the log may have more records. */
+  /**
+   * The result is empty because a disk or tiered storage is slow, although the log may have more
+   * records.
+   */
   readonly isStalled?: true
 }
 
 /**
- * The source of a request, such as a `ConnectionContext`. It may close while the request is parked.
+ * The source of a request, such as a `ConnectionContext`. It may close while the request is
+ * delayed.
  */
 export interface Requester {
   readonly closed: boolean
@@ -417,6 +424,10 @@ export interface ReplicationStatus {
   readonly isrShrinks: number
   readonly isrExpands: number
   readonly failedIsrUpdates: number
+  /**
+   * The number of delayed produces, like Kafka's `PurgatorySize`. `parkedFetches` is the same for
+   * fetches.
+   */
   readonly parkedProduces: number
   readonly parkedFetches: number
   readonly fetchSessions: number

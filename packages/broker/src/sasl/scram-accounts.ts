@@ -15,8 +15,8 @@ export interface ScramAccount {
   readonly salt: Uint8Array
   readonly iterations: number
   /**
-   * Called on the client's final message, since the credential may have been deleted in the
-   * meantime.
+   * Looks up the account's keys. It is called only on the client's final message, because the
+   * credential may have been deleted since the first.
    */
   open(): ResolvedAccount | Promise<ResolvedAccount>
 }
@@ -75,7 +75,7 @@ function decoySalt(
   return { salt: utf8(number.toString(36)), iterations }
 }
 
-/** Kafka's tools write 130 random bits in base 36. */
+/** Matches the salts that Kafka's tools generate: 130 random bits in base 36. */
 const javaSalt = /^[0-9a-z]{20,26}$/
 
 const sampleCredentials = new WeakMap<object, Map<ScramMechanism, ScramCredential>>()

@@ -38,8 +38,8 @@ type AuthenticateResponse = ResponseOf<typeof apis.saslAuthenticate>
 
 const reauthenticationIntervalMinMs = 1_000
 /**
- * A client retries if its first version is too new. The limit bounds the data sent to an
- * unauthenticated client.
+ * Maximum ApiVersions requests before authentication. A client needs more than one if its first
+ * request version is too new. The limit bounds the data sent to an unauthenticated client.
  */
 const apiVersionsMax = 4
 const noBytes = new Uint8Array()
@@ -90,7 +90,8 @@ export class SaslSession {
   }
 
   /**
-   * SCRAM credentials are stored in the metadata, so a stale image could reject a correct password.
+   * True during a SCRAM exchange, which reads credentials from the metadata image. A stale image
+   * could reject a correct password.
    */
   get readsImage(): boolean {
     return this.isExchanging && this.#mechanism.startsWith('SCRAM')

@@ -129,8 +129,8 @@ export class ShareState {
   }
 
   /**
-   * Returns the broker that keeps a share partition's state: −1 during an election, and null before
-   * the first share group.
+   * Returns the broker that keeps a share partition's state: −1 during an election, and null while
+   * `__share_group_state` does not exist.
    */
   coordinatorOf(key: SharePartitionKey): BrokerId | null {
     const partitions = this.#options.image().topicsByName.get(shareGroupStateTopic)?.partitions

@@ -1,14 +1,16 @@
 /**
- * Detects that a log has lost records to which a share partition's state refers. Offsets alone
- * cannot show this once the log has grown again, so leader epochs are compared, as in KIP-279.
+ * Detects that a log has lost records to which a share partition's state refers. The state is
+ * stored with a log checkpoint: the high watermark and the last few leader epochs at that time.
+ * Offsets alone cannot show this once the log has grown again, so leader epochs are compared, as in
+ * KIP-279.
  */
 import type { Offset } from '@trimaran/common'
 import type { LogCheckpoint, LogTruncation } from '@trimaran/coordinator'
 import type { HostedPartition } from '../replication/types.ts'
 
 /**
- * Each epoch takes 13 bytes in a state record. If a log loses all of them, it is redelivered in
- * full.
+ * Leader epochs per checkpoint. Each takes 13 bytes in a state record. If a truncation removes all
+ * of these epochs, the whole log is delivered again.
  */
 const epochsMax = 5
 

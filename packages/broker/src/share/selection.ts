@@ -24,8 +24,8 @@ export interface AcquireLimits {
   /** A range ends at the first batch boundary at which it has this many offsets. */
   readonly batchSize: number
   /**
-   * The response already has records from another partition, so it must not get suspected poison
-   * records.
+   * The response already has records from another partition, so it must not get records that are
+   * redelivered in isolation (see `suspectDeliverySizeMax`).
    */
   readonly hasRecords: boolean
 }
@@ -63,7 +63,10 @@ function suspectDeliverySizeMax(
   return deliveryCount === countLimit - 1 ? 1 : Math.max(1, Math.floor(deliverySize / 2))
 }
 
-/** One pass over the runs of a window and the batches of a read. It modifies neither. */
+/**
+ * Makes one pass over the in-flight records of a share partition (`runs`, ranges of offsets with
+ * the same state) and the batches of a read. It modifies neither.
+ */
 export class Selection {
   readonly selectedRanges: SelectedRange[] = []
   readonly ranges: AcquiredRange[] = []
@@ -76,7 +79,7 @@ export class Selection {
   readonly #limits: AcquireLimits
   readonly #countLimit: number
   #recordsMax: number
-  /** How many more offsets the window can grow by. */
+  /** How many more records may be in flight before the share partition reaches its lock limit. */
   #capacity: number
   #at = 0
 

@@ -136,8 +136,8 @@ export class ShareFetch implements Waiter {
   }
 
   /**
-   * Chooses no more partitions than `maxRecords` needs, and none if nothing has changed since the
-   * last attempt.
+   * Chooses the partitions to read: no more than `maxRecords` needs, and none if nothing has
+   * changed since the last attempt.
    */
   #plan(): Read[] {
     const reads: Read[] = []
@@ -251,7 +251,10 @@ export class ShareFetch implements Waiter {
     return keptBytes
   }
 
-  /** Waiting cannot enlarge a response whose reads already left records behind. */
+  /**
+   * True if the fetch should respond with these results: it has `minBytes` or cannot wait, or a
+   * read hit its size limit, in which case waiting would not enlarge the response.
+   */
   #isEnough(
     reads: readonly Read[],
     results: readonly FetchResult[],

@@ -38,10 +38,16 @@ export interface Waiter {
  */
 interface Leadership {
   readonly replica: HostedPartition
-  /** The epoch in which the term started, which identifies this leader to the share coordinator. */
+  /**
+   * The leader epoch in which this leadership started, which identifies this leader to the share
+   * coordinator.
+   */
   readonly leaderEpoch: LeaderEpoch
   lastEpoch: LeaderEpoch
-  /** Covers every record that was delivered. It is updated only while this broker leads. */
+  /**
+   * The log's high watermark and recent leader epochs, stored with the state to detect a later
+   * truncation. It covers every delivered record, and is updated only while this broker leads.
+   */
   checkpoint: LogCheckpoint
   readonly unwatch: () => void
   active: { readonly window: ShareWindow; readonly writer: StateWriter } | null
@@ -61,8 +67,9 @@ export interface AvailableRange {
 }
 
 /**
- * One share group's view of a partition that this broker leads. It connects the pure `ShareWindow`
- * to the persisted state, the log's bounds, the lock timer and the waiting fetches.
+ * One share group's view of a partition that this broker leads. It connects `ShareWindow`, the
+ * state machine of the in-flight records, to the persisted state, the log's bounds, the lock timer
+ * and the waiting fetches.
  */
 export class SharePartition {
   readonly key: SharePartitionKey
@@ -125,8 +132,9 @@ export class SharePartition {
   }
 
   /**
-   * An administrator may have reset or deleted the state while another member's session kept it in
-   * memory. Only a write detects that, so the member must not fetch until this resolves.
+   * Adds a member, and forces a state write. An administrator may have reset or deleted the stored
+   * state while another member's session kept it in memory. Only a write detects that, so the
+   * member must not fetch until this resolves.
    */
   async join(memberId: string): Promise<void> {
     this.#members.add(memberId)
@@ -464,8 +472,8 @@ export const noState: ShareResult = {
 }
 
 /**
- * Fetches keep waiting through other errors, because the Java client treats
- * COORDINATOR_NOT_AVAILABLE as fatal.
+ * The load errors that fail the waiting fetches. On any other error they keep waiting, because the
+ * Java client treats COORDINATOR_NOT_AVAILABLE as fatal.
  */
 const loadErrorResults: ReadonlyMap<number, ShareResult> = new Map([
   [errorCodes.FENCED_LEADER_EPOCH, notLeader],

@@ -18,9 +18,10 @@ export interface WriterOptions {
 }
 
 /**
- * Sends a window's changes to the share coordinator. One write is in flight at a time, and the next
- * one batches everything that changed in the meantime. After a write without a response, the entire
- * window is sent until a write succeeds.
+ * Sends the changes of a share partition's in-flight record states (its `ShareWindow`) to the share
+ * coordinator. One write is in flight at a time, and the next one batches everything that changed
+ * in the meantime. After a write without a response, the entire window is sent until a write
+ * succeeds.
  */
 export class StateWriter {
   readonly #options: WriterOptions
@@ -87,7 +88,7 @@ export class StateWriter {
   #afterWrite(errorCode: number): void {
     const { timers, onResponse } = this.#options
     if (errorCode === errorCodes.COORDINATOR_NOT_AVAILABLE) {
-      // Requests do not wait through a second timeout.
+      // Also fail the requests that wait for the next write, which would probably time out too.
       this.#next?.resolve(errorCode)
       this.#next = null
       this.#isDue = true

@@ -1,5 +1,6 @@
 /**
- * The state machine of one share partition. It has no clock and does no I/O.
+ * The state machine of one share partition's in-flight records: the window from its start offset to
+ * the last delivered offset. It has no clock and does no I/O.
  *
  * An `available` record becomes `acquired` when it is delivered. It then becomes `acknowledged` if
  * accepted, or `archived` if rejected. A release or lock timeout makes it `available` again, or
@@ -60,12 +61,12 @@ export class ShareWindow {
   readonly #settings: () => WindowSettings
   readonly #onPoison: OnPoison
   /**
-   * The runs are contiguous. The first is unfinished, and the last covers all offsets never
-   * delivered.
+   * Contiguous ranges of offsets with the same state, from the start offset on. The first is
+   * neither acknowledged nor archived. The last covers all offsets that were never delivered.
    */
   #runs: Run[] = []
   #sentStartOffset: Offset
-  /** Derived from the runs. */
+  /** The number of in-flight records. It and the next four fields are derived from the runs. */
   #size = 0
   #lockCount = 0
   #nextExpiryMs = Infinity

@@ -1,8 +1,9 @@
 import type { ConnectionContext } from '../connection.ts'
 
 /**
- * A produce whose batches have been appended or rejected. Wrapping the promise keeps later produces
- * from waiting for its replication.
+ * A produce whose batches have been appended or rejected. The response promise is wrapped in an
+ * object so that awaiting the append does not also await the response. Later produces would
+ * otherwise wait for this one's replication.
  */
 export interface Appended<T> {
   readonly response: Promise<T>

@@ -6,10 +6,14 @@ import type { PartitionName } from '../replication/types.ts'
 export const firstSequenceCountMax = 20_000
 
 /**
- * Tracks the lowest sequence that a producer has sent to a partition that has none of its batches.
- * Under transaction version 1, such a producer may start at any sequence. If its first batch were
- * rejected and the next in-flight batch accepted, the retry of the first would be out of order
- * forever (KAFKA-14920).
+ * Remembers the lowest sequence number that a producer has sent to a partition in which it has no
+ * batches yet.
+ *
+ * A partition accepts any sequence number from such a producer (except under transaction version 2,
+ * which requires 0). Suppose that the first batch is rejected with a retriable error, and the
+ * second, already in flight, is accepted. Every retry of the first would then fail as out of order
+ * (KAFKA-14920). Callers prevent that by rejecting batches above the lowest sequence number until
+ * the first batch is appended.
  */
 export class FirstSequences {
   readonly #clock: Clock

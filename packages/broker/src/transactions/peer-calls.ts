@@ -1,8 +1,9 @@
 import { type BrokerId, ClusterError } from '@trimaran/common'
 
 /**
- * A node allows 4,096 in-flight requests per peer. Each of the two transaction RPCs may use a
- * quarter, so that neither starves the other, or heartbeats and fetches.
+ * Maximum in-flight calls of one kind per broker. A node allows 4,096 in-flight requests per peer.
+ * Each of the two transaction RPCs may use a quarter, so that neither starves the other, or
+ * heartbeats and fetches.
  */
 export const openCallsMax = 1024
 

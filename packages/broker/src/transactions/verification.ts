@@ -4,7 +4,9 @@
  * get a marker and would block the last stable offset forever.
  *
  * Under transaction version 1, the client adds the partition and the leader verifies that. Under
- * version 2, the leader adds it. The result is a guard that is passed to the log with the batch.
+ * version 2, the leader adds it. The result is a verification guard: the log's leader epoch and end
+ * offset before the check. It is passed to the log with the batch, and the log rejects the batch if
+ * the transaction's marker has arrived since.
  */
 import { type Clock, type LogEvent, noEpoch, type TopicId } from '@trimaran/common'
 import type { AddPartitionsResponse } from '@trimaran/coordinator'
@@ -50,7 +52,8 @@ export interface PartitionToVerify extends PartitionName {
 }
 
 /**
- * Uses the error codes of a rejected append. NOT_ENOUGH_REPLICAS stands for any retriable failure.
+ * A rejection has an error code that is valid in a Produce response. NOT_ENOUGH_REPLICAS stands for
+ * any retriable failure.
  */
 export type VerificationResult =
   | { readonly kind: 'guarded'; readonly guard: TransactionGuard }
@@ -127,6 +130,7 @@ export class Verification {
   }
 
   /**
+   * Returns the highest sequence number that the producer's first batch in the partition may have.
    * Under transaction version 1, sequences continue across transactions, so a partition without
    * batches from a producer accepts any sequence: its producer state may have expired, or the topic
    * may have been recreated.

@@ -33,7 +33,10 @@ export class GatheredMessage {
   }
 }
 
-/** Only an owned buffer is known to stay unchanged until the write completes. */
+/**
+ * True if the piece is written without being copied. Only a buffer marked with `markOwned` is known
+ * to stay unchanged until the write completes.
+ */
 const isReferenced = (piece: Uint8Array): boolean =>
   piece.length >= referencedBytesMin && isOwned(piece)
 

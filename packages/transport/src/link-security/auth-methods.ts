@@ -15,13 +15,20 @@ export type LinkConfig = Pick<
   'links' | 'properties' | 'roles' | 'listeners' | 'discovery' | 'jvmTrustStore'
 >
 
+/**
+ * One way for two nodes to authenticate each other. The initiator is the node that connects. A
+ * scope is the permission to send the traffic of Kafka's inter-broker or controller listener.
+ */
 export interface LinkAuthMethod extends Passwords {
   /** As in `inter-broker TLS+password`. Nodes negotiate by this string, so it must not change. */
   readonly name: string
   /** The maximum scopes that this method can grant to a peer. */
   readonly scopes: readonly LinkScope[]
   readonly tls: LinkTls | null
-  /** Whether the initiator verifies the certificate before it proves a guessable password. */
+  /**
+   * Whether the initiator verifies the peer's certificate before it sends a password proof, which
+   * an untrusted peer could use for a dictionary attack.
+   */
   readonly requiresTrustedPeer: boolean
   /** Whether the initiator needs a trusted certificate, of any name, besides its password. */
   readonly requiresClientCertificate: boolean
@@ -74,7 +81,10 @@ async function loadMethodPair(
   }
 }
 
-/** The controller method grants both scopes only if the inter-broker listener demands no more. */
+/**
+ * Returns the scopes that the controller listener's credentials grant. They include the
+ * inter-broker scope only if that listener requires no stronger security.
+ */
 function scopesOfControllerMethod(
   { links: { interBroker, controller }, roles }: LinkConfig,
   hasSecret: boolean,
@@ -111,8 +121,9 @@ async function loadMethod(
   if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], plan)
   const usesCertificateIdentity =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
-  // A certificate can replace a password only if its name is checked, and public CAs issue
-  // certificates to anyone.
+  // `mayBeOpen` allows any trusted certificate to identify a node, whatever its name. That is not
+  // allowed if the certificate replaces a SASL password, or if the trust store may include public
+  // CAs, which issue certificates to anyone.
   const mayBeOpen =
     tlsListener === undefined
       ? tls?.hasExplicitTrustStore === true
@@ -152,7 +163,8 @@ async function loadMethod(
         : verifiesControllers && plan.controllerHosts.includes(host),
     certificates,
     secrets,
-    // A peer needs every credential of the method, so one restricted credential is enough.
+    // A peer needs every credential of the method, so if only nodes' certificates are accepted, no
+    // client can authenticate as a node.
     openTo: certificates?.isOpen === false ? null : openTo,
   }
 }

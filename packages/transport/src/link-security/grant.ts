@@ -14,6 +14,7 @@ export interface LinkGrant {
   canGainByReauthenticating(scope: LinkScope): boolean
 }
 
+/** The permissions of an unauthenticated peer. */
 export const plaintextGrant = (scopes: readonly LinkScope[] = allScopes): LinkGrant => ({
   isAuthenticated: false,
   scopes,

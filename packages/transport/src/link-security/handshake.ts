@@ -164,7 +164,8 @@ export async function acceptHandshake(
 }
 
 /**
- * The message is the same whether the user is unknown, is not a node, or has the wrong password.
+ * Describes a failed password proof. The text is the same whether the user is unknown, is not a
+ * node, or has the wrong password, so that it does not reveal which users exist.
  */
 function wrongKeyText({ secrets }: LinkAuthMethod, { proofs: [proof] }: Proofs): string {
   if (secrets.length > 0) return 'it has a different node.link.secret'

@@ -1,5 +1,7 @@
 /**
- * Checks every frame of a link, in both directions, against the scopes that the peer has proved.
+ * Checks every frame of a link, in both directions, against the peer's scopes. A scope is the
+ * permission to use Kafka's inter-broker or controller listener, which the peer gains by
+ * authenticating with that listener's credentials.
  */
 import { type Clock, ClusterError, concatBytes, type LogEvent, type NodeId } from '@trimaran/common'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
@@ -10,7 +12,10 @@ import type { Envelope, PeerRequestKind } from '../rpc/envelope.ts'
 import type { Direction } from '../rpc/peer-links.ts'
 import { allScopes, type LinkScope } from './grant.ts'
 
-/** Denied requests are retried more often than this, so a warning lasts as long as its cause. */
+/**
+ * How long a denial shows as a health warning. Denied requests are retried more often than this, so
+ * the warning lasts as long as its cause.
+ */
 const warningMs = 30_000
 
 type RequiredScope = LinkScope | 'any'
@@ -31,7 +36,9 @@ function requiredScopeOfCall({ kind, call, body }: Call, direction: Direction): 
     // Controllers also send this call to brokers, and it carries only an offset.
     case 'awaitMetadata':
       return 'any'
-    // A console may query a controller, but a controller may not act for a user.
+    // The web console relays Kafka requests on behalf of its users. A peer with only the controller
+    // scope may be sent such requests for its controller listener (an empty `listenerName`), but
+    // may not send any, because it could claim to act for any user.
     case 'clientRequest':
       if (kind === 'response') return direction === 'incoming' ? 'any' : 'inter-broker'
       return direction === 'outgoing' && (body as ClientRequest).listenerName === ''

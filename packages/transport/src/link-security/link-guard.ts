@@ -20,14 +20,17 @@ import {
   WrongPeerError,
 } from './handshake.ts'
 
-/** A handshake normally takes milliseconds. This matches the timeout of a slow dial. */
+/**
+ * The time that a connection has to authenticate, which normally takes milliseconds. It equals
+ * `slowDialTimeoutMs` in dialer.ts.
+ */
 const handshakeTimeoutMs = 10_000
 /**
- * Each unauthenticated connection can hold a 4 KiB message or a TLS handshake. Over the limit, the
- * oldest is closed.
+ * Maximum unauthenticated connections. Each can hold a 4 KiB message or a TLS handshake. Over the
+ * limit, the oldest is closed.
  */
 const unauthenticatedMax = 256
-/** About the duration of one slice of a snapshot load. */
+/** How often a waiting handshake checks whether the metadata snapshot has finished loading. */
 const metadataPollMs = 20
 /**
  * Rejections are rate limited in the log: rejected nodes redial twice a second, and other peers at
@@ -273,12 +276,12 @@ export class LinkGuard {
     side: 'initiator' | 'acceptor',
   ): Connected {
     // As in Kafka, a controller knows a broker's password, but the broker need not know the
-    // controller's. In that case, the controller scope can be proved only on a connection that the
-    // broker opens.
+    // controller's. In that case, the controller scope (the permissions of the controller listener)
+    // can be proved only on a connection that the broker opens.
     const mustInitiate = side === 'acceptor' && !this.#config.roles.controller
     const grant: LinkGrant = {
       isAuthenticated: true,
-      // With `accept`, a peer has every scope even without credentials.
+      // With `node.link.security=accept`, a peer has every scope even without credentials.
       scopes: this.acceptsPlaintext ? allScopes : scopes,
       canGainByReauthenticating: scope =>
         (scope === 'controller' && mustInitiate) || scram.some(each => each.isOutdated()),

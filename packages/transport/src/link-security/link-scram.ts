@@ -51,7 +51,10 @@ export class LinkScram {
   readonly user: string
   readonly scopes: readonly LinkScope[]
   readonly #options: LinkScramOptions
-  /** A rejected node reconnects twice a second, and gets the same salt each time. */
+  /**
+   * Caches the salted password, which is slow to derive. A rejected node reconnects twice a second,
+   * and gets the same salt each time.
+   */
   #salted: { readonly key: string; readonly password: Promise<Uint8Array> } | null = null
 
   constructor(options: LinkScramOptions) {
@@ -61,7 +64,10 @@ export class LinkScram {
     this.scopes = options.scopes
   }
 
-  /** An unknown user gets the same decoy as at a SASL listener. */
+  /**
+   * Returns the user's salt and iteration count. As on a SASL listener, an unknown user gets
+   * plausible fake values, so that the challenge does not reveal which users exist.
+   */
   challenge(user: string, clusterId: string, { image }: ScramContext): ScramChallenge {
     const services = { clusterId, hashing, image }
     const { salt, iterations } = scramUserAccount(user, this.#options.mechanism, services)
@@ -91,7 +97,11 @@ export class LinkScram {
     }
   }
 
-  /** A node with an empty disk can verify only the signature, which lets it fetch the metadata. */
+  /**
+   * Verifies the accepting node. A node with an empty disk has no SCRAM credentials to check the
+   * acceptor's proof against. It can verify only the server signature, which grants the controller
+   * scope, so that it can fetch the metadata.
+   */
   async verifyAcceptor(
     presented: ScramProof,
     challenge: SaltAndIterations,

@@ -18,7 +18,12 @@ export interface NodeRule<Identity> {
 
 export const emptyPrincipal = userPrincipal('')
 
-/** docs/security/inter-node-authentication.md has this rule as a table. */
+/**
+ * Returns the rule for which principals are nodes: this node's own, and those in
+ * `node.link.principals` or, if that is not set, in `super.users`. If `mayBeOpen` is true and Kafka
+ * would let any principal act as a broker, every principal is a node.
+ * docs/security/inter-node-authentication.md has this rule as a table.
+ */
 export function principalRule(
   { principals, authorizer }: LinkPlan,
   localPrincipals: readonly Principal[],

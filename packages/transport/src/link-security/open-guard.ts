@@ -3,7 +3,13 @@ import { hasSecret } from '@trimaran/config/secrets'
 import type { LinkAuthMethod, LinkConfig } from './auth-methods.ts'
 import type { LinkGuard } from './link-guard.ts'
 
-/** The outcome of loading the inter-node credentials, which depends on the contents of files. */
+/**
+ * The outcome of loading the inter-node credentials:
+ *
+ * - `open`: links are in plaintext, without authentication.
+ * - `closed`: the node has no usable credentials, and rejects all links for this `reason`.
+ * - `secured`: peers must authenticate with one of the `methods`.
+ */
 export type LinkSecurity =
   | { readonly kind: 'open' }
   | { readonly kind: 'closed'; readonly reason: string }

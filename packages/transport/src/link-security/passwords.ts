@@ -17,15 +17,15 @@ export interface SharedKey {
   /** Empty for `node.link.secret`. */
   readonly user: string
   readonly bytes: Buffer
-  /** What a proof of this key grants. */
+  /** The listeners (inter-broker, controller) whose traffic a peer with this key may send. */
   readonly scopes: readonly LinkScope[]
 }
 
 /** The lists are empty if certificates are the only credential. */
 export interface Passwords {
-  /** The keys that this node proves. */
+  /** The keys with which this node authenticates to its peers. */
   readonly localKeys: readonly SharedKey[]
-  /** The keys that it accepts. */
+  /** The keys with which peers may authenticate to this node. */
   readonly keys: readonly SharedKey[]
   readonly scram: readonly LinkScram[]
   /**
@@ -35,7 +35,10 @@ export interface Passwords {
   readonly openTo: string | null
 }
 
-/** SCRAM's default, so that an offline dictionary attack is no cheaper than against Kafka. */
+/**
+ * PBKDF2 iterations. This is SCRAM's default, so that an offline dictionary attack is no cheaper
+ * than against Kafka.
+ */
 const iterations = 4_096
 
 const deriveKey = async (

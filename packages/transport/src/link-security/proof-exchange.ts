@@ -14,7 +14,10 @@ export interface Exchange extends ScramContext {
   readonly method: LinkAuthMethod
 }
 
-/** What the peer has proved. If it has no scope, authentication has failed. */
+/**
+ * What the peer has proved. `scopes` are the listeners (inter-broker, controller) whose traffic it
+ * may send. If there are none, authentication has failed.
+ */
 export interface Proved {
   readonly scopes: readonly LinkScope[]
   readonly scram: readonly ScramResult[]
@@ -73,7 +76,7 @@ function keysForVersion0({ localKeys, scopes }: LinkAuthMethod): readonly Shared
   return key === undefined ? localKeys : [{ ...key, scopes }]
 }
 
-/** The initiator's side. */
+/** The side of the node that connected: sends its proofs, and verifies those in the response. */
 export async function sendProofs(
   exchange: Exchange,
   acceptorVersion: number,

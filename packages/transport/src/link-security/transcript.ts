@@ -2,7 +2,10 @@ import type { TLSSocket } from 'node:tls'
 
 export const noBytes = Buffer.alloc(0)
 
-/** The bytes that each side signs. They differ, so a proof cannot be reflected. */
+/**
+ * The handshake bytes that each side signs to prove its password. They differ between the sides, so
+ * an attacker cannot send a node's own proof back to it.
+ */
 export interface Transcript {
   readonly initiator: Buffer
   readonly acceptor: Buffer

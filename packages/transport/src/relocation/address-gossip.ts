@@ -6,10 +6,14 @@ import type { CopyGuard } from './copy-guard.ts'
 type RepeatHello = (to: NodeId, linkedPeers: readonly PeerAddress[]) => void
 
 /**
- * A node that has moved cannot rely on the addresses in its metadata, and its bootstrap servers may
- * lead to only one peer. Each newly connected peer is therefore sent the addresses of the other
- * connected peers. Relocated nodes also announce later links and changes of their own state.
- * Nothing is sent to earlier releases.
+ * Spreads current peer addresses by repeating the Hello, the message with which a node identifies
+ * itself on a link.
+ *
+ * A relocated node (one whose data was written at another address) cannot rely on the addresses in
+ * its metadata, and its bootstrap servers may lead to only one peer. Each newly connected peer is
+ * therefore sent the addresses of the other connected peers. A relocated node also announces each
+ * later link, and every node announces a change of its relocation state. Nothing is sent to peers
+ * of earlier releases.
  */
 export class AddressGossip {
   readonly #guard: CopyGuard

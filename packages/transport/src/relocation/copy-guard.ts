@@ -5,8 +5,8 @@ import type { PeerAddress } from '../rpc/peer-links.ts'
 import type { Lineage, RelocationInfo, RelocationState } from './messages.ts'
 
 /**
- * The maximum number of nodes that may follow the quorum. The least recently confirmed peer is
- * evicted.
+ * Maximum remembered peers, which equals the number of nodes that may follow the quorum. Beyond it,
+ * the least recently confirmed peer is evicted.
  */
 const knownPeersMax = 4_096
 
@@ -44,10 +44,12 @@ export const unconfirmedAddressText =
  * Keeps a restored copy of a cluster from connecting to the original. Their cluster id, history and
  * directory ids are identical, so two other rules separate them:
  *
- * 1. A relocated node dials only addresses that its configuration or a connected peer has
- *    confirmed. The copy never contacts the original, so this works with any release there.
- * 2. A node rejects a peer that appears at a new location with data that lacks the peer's last
- *    known start. This catches a copy whose configuration still points to the original.
+ * 1. A relocated node (one whose data was written at another address) dials only addresses that its
+ *    configuration or a connected peer has confirmed. The copy never contacts the original, so this
+ *    works with any release there.
+ * 2. A node rejects a peer that appears at a new location with a startup history (`Lineage`) that
+ *    lacks the peer's last known start. This catches a copy whose configuration still points to the
+ *    original.
  */
 export class CopyGuard {
   readonly #record: LocationRecord
@@ -111,7 +113,8 @@ export class CopyGuard {
 
   /** Processes a Hello from a connected peer, either the first or a repeated one. */
   onHello({ nodeId, host, port, relocation }: Hello): void {
-    // A settled peer, or one of a release without this guard, dials stored addresses anyway.
+    // A 'settled' peer (one that has not been relocated) dials stored addresses anyway, as does one
+    // of a release without this guard. Once this node is connected to such a peer, it may too.
     const peerState = relocation?.state ?? 'settled'
     const before = this.#state
     if (peerState === 'settled' || before === 'empty') this.#state = peerState
@@ -153,7 +156,10 @@ function latestStart(info: RelocationInfo | null): PeerStart | null {
   return { location: info.location, origin, startCount, startId: startIds[0] ?? '' }
 }
 
-/** A start that is too old to be listed proves nothing, and neither does a new directory. */
+/**
+ * True if the startup history contradicts the peer's last known start. A start that is too old to
+ * be listed proves nothing, and neither does a history from a new metadata directory.
+ */
 function hasDiverged({ origin, startCount, startIds }: Lineage, last: PeerStart): boolean {
   if (origin !== last.origin) return false
   const age = startCount - last.startCount

@@ -25,13 +25,13 @@ import { markerResultsFromWire, markerResultsToWire } from './transaction-codec.
  */
 const fetchMarginMs = 2_000
 /**
- * A coordinator may wait a second for metadata, and then has to commit a record. Both calls are
- * retried after a timeout.
+ * The timeout of `addOrVerify` and `writeMarkers`, which are retried after it. It allows for a
+ * coordinator that waits a second for metadata, and then has to commit a record.
  */
 const transactionCallTimeoutMs = 3_000
 /**
- * This leaves time for another attempt, perhaps at another coordinator, within
- * share.coordinator.write.timeout.ms.
+ * The timeout of share group calls. It leaves time for another attempt, perhaps at another
+ * coordinator, within share.coordinator.write.timeout.ms.
  */
 const shareCallTimeoutMs = 2_000
 

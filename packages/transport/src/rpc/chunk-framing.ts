@@ -5,9 +5,10 @@ import type { Framing, FramingPorts } from './lane-framing.ts'
 import type { Direction, Lane, Transfer } from './peer-links.ts'
 
 /**
- * The framing for peers of releases without lanes: frames are sent sequentially, large ones in 1
- * MiB chunks, with no receipts. Any awaited response may be queued behind the incoming chunks, so
- * they count as progress on every lane.
+ * The framing for peers of earlier releases, which cannot multiplex a link into lanes (see
+ * lane-framing.ts). Frames are sent one after another, large ones in chunks of 1 MiB, and nothing
+ * is acknowledged. Any awaited response may be queued behind the incoming chunks, so they count as
+ * progress for every lane.
  */
 export class ChunkFraming implements Framing {
   readonly queuedBytes = 0

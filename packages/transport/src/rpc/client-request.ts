@@ -14,6 +14,10 @@ const request = {
   listenerName: text(2),
   principal: text(3),
   remoteAddress: text(4),
+  /**
+   * The operations that the request may perform at most, whatever the ACLs allow. Null if there is
+   * no such limit.
+   */
   ceiling: nullable(texts(5)),
   /**
    * The console is acting for itself rather than a user. It may describe everything, but do nothing
@@ -35,8 +39,8 @@ const response = {
 }
 
 /**
- * Queued frames share one limit with replication, so a response above this size is rejected while
- * another is being sent.
+ * A response above this size is rejected while another is being sent, because queued responses
+ * count against the same per-link limit as replication traffic.
  */
 const largeResponseBytes = 4 << 20
 const responseBytesMax = 64 << 20

@@ -106,6 +106,7 @@ export class PeerControllerChannel implements ControllerChannel {
     }
   }
 
+  /** Stops like a killed process: pending calls never settle. */
   halt(): void {
     this.#stopped = true
     for (const call of this.#calls) this.#finish(call)

@@ -70,13 +70,19 @@ const hello = {
   port: int(5),
   /** The node that the sender dialed; -1 if it knows only an address. */
   toNodeId: int<NodeId>(6),
-  /** The sender supports parts and receipts. If both nodes do, they use them instead of chunks. */
+  /**
+   * The sender can multiplex the link into lanes, using `part` and `receipt` messages (see
+   * lane-framing.ts). Unless both nodes can, large envelopes are sent as `chunk` messages.
+   */
   hasLanes: bool(7),
   /** A digest of the sender's authorizer settings; empty without an authorizer. */
   authorizerDigest: text(8),
   /** The sender supports `clientRequest`. */
   relaysClients: bool(9),
-  /** Null from earlier releases, and from nodes that store nothing on disk. */
+  /**
+   * Lets the receiver detect a node that runs on a restored copy of another node's data. Null from
+   * earlier releases, and from nodes that store nothing on disk.
+   */
   relocation: nullable(nested(10, relocationInfo)),
   /** The settings that the sender applies while it is the active controller. */
   controllerSettings: list(20, { key: text(1), value: text(2) }),
@@ -124,8 +130,8 @@ export type Envelope =
       readonly call: PeerRequestKind
       readonly body: unknown
       /**
-       * The ID of the sender's quorum history. Absent if the sender has none yet, or uses format
-       * version 1.
+       * The ID of the sender's quorum history, which changes when a quorum is bootstrapped or
+       * recovered. Absent if the sender has none yet, or uses format version 1.
        */
       readonly history?: HistoryName | undefined
     }

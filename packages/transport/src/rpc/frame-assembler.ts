@@ -7,8 +7,9 @@ import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
  */
 export const pieceBytesMax = 1024 * 1024
 /**
- * The maximum frame size for a node without lanes, and for every lane except `records`: a client
- * request at the default socket.request.max.bytes (100 MiB), plus headers.
+ * The maximum frame size: a client request at the default socket.request.max.bytes (100 MiB), plus
+ * headers. Only replica fetch responses may be larger, if both nodes support that (see
+ * lane-framing.ts).
  */
 export const frameBytesMax = 112 * 1024 * 1024
 

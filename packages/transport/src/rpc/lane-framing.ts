@@ -12,8 +12,9 @@ import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts
 import { defaultLinkLimits, type LinkLimits, SendWindow } from './send-window.ts'
 
 /**
- * A fetch response may hold one batch of any size up to the int32 limit. The current settings do
- * not bound batches that were appended earlier, or on another node.
+ * The maximum frame size on the `records` lane. A fetch response may hold one batch of any size up
+ * to the int32 limit. The current settings do not bound batches that were appended earlier, or on
+ * another node.
  */
 const recordsFrameBytesMax = 2 ** 31 + frameBytesMax
 /**
@@ -117,10 +118,11 @@ class LaneState {
 }
 
 /**
- * Multiplexes the lanes on one link. Large frames are split into parts, the lanes are served
- * round-robin, and the send window keeps all but a few parts queued here. A vote therefore never
- * waits behind a record batch, and both ends can see that a transfer is progressing. A frame that
- * fits in the window is written unsplit.
+ * Multiplexes several lanes (independently ordered classes of traffic, such as quorum messages and
+ * records) on one link. Large frames are split into parts, each of which the peer acknowledges with
+ * a receipt. The lanes are served round-robin, and the send window keeps all but a few parts queued
+ * here. A vote therefore never waits behind a record batch, and both ends can see that a transfer
+ * is progressing. A frame that fits in the window is written unsplit.
  */
 export class LaneFraming implements Framing {
   readonly #ports: FramingPorts

@@ -7,10 +7,10 @@ export interface PeerAddress extends HostPort {
 }
 
 /**
- * Frames within a lane are ordered. Lanes share a link round-robin, so a large frame delays only
- * its own lane. The lanes carry quorum messages, controller calls, broker calls, replica fetch
- * responses, and console requests. A node that predates the last lane never sends or receives a
- * `clientRequest`.
+ * A lane is a class of traffic on a link. Frames within a lane are ordered. Lanes share a link
+ * round-robin, so a large frame delays only its own lane. The lanes carry quorum messages,
+ * controller calls, broker calls, replica fetch responses, and console requests. Releases without
+ * the `clients` lane never use it, because they neither send nor receive console requests.
  */
 export const lanes = ['quorum', 'controller', 'broker', 'records', 'clients'] as const
 export type Lane = (typeof lanes)[number]
@@ -49,7 +49,7 @@ export interface PeerReceiver {
   frame(from: NodeId, frame: Uint8Array): void
   /**
    * The node is down: its last link broke, and a redial was refused or got no response within 200
-   * ms (docs/internals/decisions.md, 15).
+   * ms (decision 15 in docs/internals/decisions.md).
    */
   gone(nodeId: NodeId, isRefused?: boolean): void
   /**

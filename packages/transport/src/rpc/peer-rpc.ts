@@ -6,8 +6,8 @@ import type { Envelope, Failure, PeerRequestKind, PeerRequests } from './envelop
 import type { Lane, PeerLinks, Transfer } from './peer-links.ts'
 
 /**
- * After a large frame has arrived, the time allowed for the lane's next frame, or the response, to
- * start.
+ * After a large frame has arrived, the time allowed for the response, or the next frame in the same
+ * lane (traffic class), to start arriving.
  */
 const afterTransferMs = 2_000
 /**
@@ -188,6 +188,7 @@ export class PeerRpc {
     }
   }
 
+  /** Called when the node is reported as down. Fails all requests to it. */
   gone(nodeId: NodeId): void {
     for (const [id] of this.#pendingTo(nodeId)) this.#fail(id, nodeId)
   }

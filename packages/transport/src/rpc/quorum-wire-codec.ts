@@ -28,6 +28,7 @@ const entry: FieldsOf<Entry> = {
 
 const address = { host: text(1), port: int(2) }
 
+/** The protobuf fields of each Raft message. `MessageBody` in the raft package documents them. */
 const bodies: {
   readonly [K in Kind]: { number: number; fields: FieldsOf<Omit<MemberOf<K>, 'kind'>> }
 } = {

@@ -1,4 +1,7 @@
-/** The simulator lowers these limits so that its runs reach them. */
+/**
+ * The flow control limits of a link. Large frames are sent in parts, and the peer acknowledges each
+ * with a receipt. The simulator lowers these limits so that its runs reach them.
+ */
 export const defaultLinkLimits = {
   /** Frames up to this size bypass the window: votes, heartbeats and most fetches. */
   smallBytesMax: 8 * 1024,

@@ -46,7 +46,10 @@ import { listOffset, listOffsetError, searchTimestamp } from './list-offsets.ts'
 const nothingLoaded: LoadedReads = new Map()
 const noop = (): void => {}
 
-/** With 'wait', records that are not in memory are read synchronously, blocking the event loop. */
+/**
+ * One attempt to complete a fetch. `files` holds the disk reads that were done for it. With 'wait',
+ * records that are not in memory are read synchronously instead, blocking the event loop.
+ */
 interface Attempt extends FittedRequest {
   readonly files: LoadedReads | 'wait'
 }
@@ -77,7 +80,10 @@ export class ConsumerReads {
     return this.#files.load(fetch, diskReads, reserveMemory, respond)
   }
 
-  /** A fetch with neither memory nor results keeps its place in the queue for memory. */
+  /**
+   * Attempts the fetch, and releases the reserved memory that its results do not need. If it got
+   * neither memory nor results, it keeps its place in the queue for memory.
+   */
   #attemptAndRelease(requester: Requester, attempt: Attempt, isDue: boolean): AttemptResult {
     const results = this.#attempt(attempt, isDue)
     if (results !== null || attempt.hasCapacity) releaseUnusedMemory(requester, results)
@@ -112,9 +118,9 @@ export class ConsumerReads {
   }
 
   /**
-   * Calls `changed` whenever the replica's parked fetches are woken by a change of its high
-   * watermark, log start offset or role, or by a download. The call happens in the middle of that
-   * change. Returns a function that unsubscribes.
+   * Calls `changed` whenever the replica's delayed fetches are woken by a change of its high
+   * watermark, log start offset or role, or by a download from tiered storage. The call happens in
+   * the middle of that change. Returns a function that unsubscribes.
    */
   watch(topicId: TopicId, partition: number, changed: () => void): () => void {
     const waiters = this.#context.table.get(topicId, partition)?.ensureWaiters()
@@ -246,7 +252,8 @@ export class ConsumerReads {
       if ((result.errorCode !== errorCodes.NONE && !result.isStalled) || result.diverging)
         isUrgent = true
     }
-    // Remote records do not wait for `minBytes`, because they could be evicted meanwhile.
+    // Records from tiered storage do not wait for `minBytes`, because they could be evicted from
+    // the cache meanwhile.
     if (this.#context.tier?.fetches.afterAttempt(request, results) === true) isUrgent = true
     // An empty request has nothing to wait for.
     if (isUrgent || usefulBytes >= request.minBytes || request.partitions.length === 0)
@@ -257,8 +264,10 @@ export class ConsumerReads {
   }
 
   /**
-   * Complete batches rarely fill a limit exactly, so a partition with more data counts as its full
-   * limit, as in Kafka. If all partitions have more data, waiting cannot enlarge the response.
+   * True if the fetch should respond although it has less than `minBytes`, because more records are
+   * available. Complete batches rarely fill a limit exactly, so a partition with more data counts
+   * as its full limit, as in Kafka. If all partitions have more data, waiting cannot enlarge the
+   * response.
    */
   #hasBacklog({ request, files }: Attempt, results: readonly FetchResult[]): boolean {
     let availableBytes = 0
@@ -352,7 +361,11 @@ export class ConsumerReads {
     return errorCode === errorCodes.NONE ? { partition, errorCode } : { partition: null, errorCode }
   }
 
-  /** A consumer that sends no leader epoch would wait here for records that never arrive. */
+  /**
+   * True if a hung disk may have left this replica out of date, so that consumers must go
+   * elsewhere. One that sends no leader epoch would otherwise wait here for records that never
+   * arrive.
+   */
   #isOutdatedByHungDisk(partition: Partition): boolean {
     const { hungDisk, stalledDirs } = this.#context
     if (hungDisk === undefined) return false
@@ -398,7 +411,8 @@ function fetchFrom(
   limits: FetchLimits,
   files: Attempt['files'],
 ): Fetched {
-  // A lower fetch offset gets here only if tiered storage has no records after it.
+  // The fetch offset is below the local log start offset only if tiered storage has no records in
+  // between.
   const fetchOffset = Math.max(part.fetchOffset, log.logStartOffset)
   const hasCapacity = limits.minOneBatch || limits.maxBytes > 0
   if (fetchOffset >= limits.endOffset || !hasCapacity) return nothingFetched(limits)

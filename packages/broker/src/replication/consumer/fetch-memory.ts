@@ -1,7 +1,7 @@
 /**
- * A fetch reserves memory before it reads records. It holds none while waiting for records or for a
- * disk slot, so long polls cost nothing, and fetches that wake together are served only as memory
- * allows.
+ * A fetch reserves memory before it reads records. It holds none while waiting for records or for
+ * its turn to read from disk, so long polls cost nothing, and fetches that wake together are served
+ * only as memory allows.
  */
 import { fetchedBytes } from '@trimaran/log'
 import type { FetchRequest, FetchResult, Requester } from '../types.ts'
@@ -50,7 +50,8 @@ export function releaseUnusedMemory(
 ): void {
   if (recordRoom === undefined) return
   let sizeBytes = 0
-  // Regions count too, because they are read into memory if the consumer is slow.
+  // File regions (zero-copy results) count too, because they are read into memory if the consumer
+  // is slow.
   if (results !== null) for (const result of results) sizeBytes += fetchedBytes(result)
   recordRoom.keep(sizeBytes)
 }

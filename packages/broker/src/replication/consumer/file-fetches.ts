@@ -19,7 +19,10 @@ const readsPerResponseMax = 256
  */
 const sendThresholdBytes = 256 * 1024
 
-/** A response of that size is also sent once it is this full: another batch rarely fits. */
+/**
+ * A response of at least `sendThresholdBytes` is also sent once it has this fraction of `maxBytes`,
+ * because another batch would rarely fit.
+ */
 const nearlyFullShare = 15 / 16
 
 /** A fetched partition whose records must be read from disk. */
@@ -136,7 +139,7 @@ async function loadParts(
     })
     await Promise.all(waits)
     if (fetches.some(fetch => !fetch.isLoaded)) {
-      // Respond with the records of the other directories.
+      // A log directory has stalled. Respond with the records from the other directories.
       for (const [part, fetch] of loaded) if (!fetch.isLoaded) loaded.delete(part)
       return 'done'
     }

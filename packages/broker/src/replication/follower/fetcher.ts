@@ -87,7 +87,9 @@ const hungDiskRetryMs = 1_000
  * continue after this time.
  */
 const writeWaitMaxMs = 20
-/** Writes up to this size take less time than waking the writer thread. */
+/**
+ * Disk writes up to this size count as quick: they take less time than waking the writer thread.
+ */
 const quickWriteBytesMax = 32 * 1024
 /**
  * Fetching from a leader pauses while more than this many of its bytes are waiting to be written.
@@ -100,8 +102,8 @@ const none: ReadonlySet<FollowedPartition> = new Set()
 /**
  * Fetches all partitions that this broker follows from one leader, in one incremental session. The
  * next fetch is sent as soon as a response is applied. A newly added partition does not wait for
- * the long poll: a second fetch supersedes the parked one, which the leader then completes. At most
- * two fetches are in flight.
+ * the long poll: a second fetch supersedes the waiting one, which the leader then completes. At
+ * most two fetches are in flight.
  */
 export class ReplicaFetcher {
   readonly #context: ReplicationContext
@@ -186,7 +188,10 @@ export class ReplicaFetcher {
     followed.slowDirectory = null
   }
 
-  /** A slow directory must not pause the fetches of the others. */
+  /**
+   * Counts the partition's unwritten bytes against its log directory instead of the whole fetcher,
+   * so that a slow directory does not pause fetching for the others.
+   */
   #markSlow(followed: FollowedPartition): void {
     if (this.#context.jbod === null || followed.slowDirectory !== null) return
     followed.slowDirectory = followed.partition.log.logDirectory
@@ -254,8 +259,8 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Sends the next fetch if none is in flight, or if there are updates that should supersede a
-   * parked one.
+   * Sends the next fetch if none is in flight, or if there are updates that should supersede the
+   * one that is waiting at the leader.
    */
   send(): void {
     if (
@@ -382,8 +387,8 @@ export class ReplicaFetcher {
     const hadCaughtUp = followed.hasCaughtUp
     followed.hasCaughtUp = follower.matchesLeaderLog === true && follower.lag === 0
     if (followed.hasCaughtUp || partition.image.isr.includes(brokerId)) return maxBytes
-    // The high watermark waits for this replica until the leader sees that it has fallen behind
-    // again.
+    // The replica was caught up, so the leader's high watermark waits for it. Send one minimal
+    // fetch without throttling, so that the leader sees that it has fallen behind again.
     if (hadCaughtUp) return 1
     const wake = (): boolean => {
       if (this.#isStopped || this.#find(partition) !== followed) return false

@@ -148,8 +148,10 @@ export class FollowerSide {
   }
 
   /**
-   * Rebuilds a log that is missing live state, if the leader has earlier records as well as
-   * everything committed here.
+   * Handles the response to a probe (see `FollowerState.isProbing`). This log belongs to a
+   * compacted or internal topic and its oldest segments were deleted manually, so it lacks records
+   * that are still current. It is emptied and replicated again if the leader's log starts earlier
+   * and has everything that is committed here.
    */
   #restorePrefix(
     partition: Partition,
@@ -216,8 +218,9 @@ export class FollowerSide {
       leaderLogStartOffset,
     })
     if (outcome !== 'done') return outcome
-    // An emptied log inherits the leader's missing prefix. Otherwise, on becoming leader, it would
-    // make other replicas delete those records.
+    // If the leader's oldest segments were deleted manually, record the same offsets as missing
+    // from the emptied log. Otherwise, on becoming leader, this replica would make the others
+    // delete their copies of those records.
     if (truncation.kind !== 'truncate' && truncation.offset === truncation.leaderLogStartOffset)
       this.#context.missingPrefixes.setDeletedBelow(partition.log, leaderLogStartOffset)
     partition.clampHighWatermark()
@@ -284,8 +287,9 @@ export class FollowerSide {
   }
 
   /**
-   * Records from the current leader are safe, because it retains a marker longer than the records
-   * of its transaction.
+   * True if the leader may have compacted away the marker of a transaction that is still open in
+   * this log. Transactions replicated from the current leader need no check, because it retains a
+   * marker longer than the records of its transaction.
    */
   #mayMissMarker({ log }: Partition, follower: FollowerState, records: Uint8Array): boolean {
     follower.markersUnverifiedBelow ??= log.logEndOffset
@@ -323,8 +327,9 @@ export class FollowerSide {
   }
 
   /**
-   * A response without a divergence shows that the logs matched up to that position, which stays
-   * true within an epoch.
+   * Takes the high watermark from a response to an outdated fetch position. That is safe: a
+   * response without a divergence shows that the logs matched up to that position, which stays true
+   * within a leader epoch.
    */
   #applyStale(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
     if (result.errorCode !== errorCodes.NONE || result.diverging) return

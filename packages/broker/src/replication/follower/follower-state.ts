@@ -23,7 +23,10 @@ export type FollowerAction =
    * leader's log start offset.
    */
   | { readonly kind: 'restart'; readonly atOffset: Offset }
-  /** The follower's next records are only in tiered storage, so it restarts at the tiered end. */
+  /**
+   * The follower's next records are only in tiered storage, so it restarts its log after the last
+   * uploaded offset.
+   */
   | { readonly kind: 'bootstrap'; readonly leaderLocalStartOffset: Offset }
   /** `records` may be empty. `highWatermark` is the leader's. */
   | {
@@ -59,12 +62,16 @@ export class FollowerState {
   /** True if the last records from the leader were dropped, because the disk is full. */
   isDiskFull = false
   /**
-   * True while the follower only queries the leader's log start offset. It fetches beyond any log
-   * end, which acknowledges nothing, so the leader cannot add it to the ISR before it empties its
-   * log.
+   * True while the follower only asks for the leader's log start offset, to decide whether to
+   * replicate manually deleted segments again. Such a probe fetches at an offset beyond any log
+   * end. That acknowledges no records, so the leader cannot add the follower to an ISR just before
+   * the follower empties its log.
    */
   isProbing = false
-  /** The leader's `missingFromOffset` in its last response. */
+  /**
+   * If the leader's oldest segments were deleted manually, the offset at which its log started
+   * before that, as of its last response.
+   */
   leaderMissingFrom: Offset | null = null
   /** The error from the reads that prepare a truncation. It is handled with the next response. */
   truncationFailure: Error | null = null

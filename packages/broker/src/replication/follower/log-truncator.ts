@@ -14,10 +14,13 @@ export interface TruncationRequest {
   readonly kind: 'truncate' | 'restart' | 'rebuild'
   readonly offset: Offset
   readonly leaderLogStartOffset: Offset
-  /** The producer state at `offset`, for a restart at the tiered end. */
+  /**
+   * The producer state at `offset`, if the log restarts after the last offset in tiered storage.
+   */
   readonly producers?: ProducerStates
 }
 
+/** The reason in the `log.truncated` event, for each kind of truncation. */
 const reasons = { truncate: 'diverged', restart: 'behind', rebuild: 'compacted' } as const
 
 /** A follower without free space retries every second, but logs only once a minute. */
@@ -193,8 +196,11 @@ function truncationOptions(
   // down misses it.
   const isUncleanElection =
     image.recovering || follower.isLeaderUnclean || config.allowsUncleanElection === true
-  // A quarantined log with reason `outdated` is deleted automatically, so it must not hold records
-  // that the leader has lost. A probing follower has checked that the leader's log starts earlier.
+  // The quarantine reasons are described at `StrayReason`: 'cut' means that the leader lacks
+  // committed records, and 'outdated' that the replica is only being rebuilt. An outdated copy is
+  // deleted automatically, so it must not hold records that the leader has lost. That is certain if
+  // the leader lacks no old segments, or if the follower has checked that the leader's log starts
+  // earlier (`isProbing`).
   const isOutdated =
     truncation.kind === 'rebuild' && (follower.isProbing || follower.leaderMissingFrom === null)
   return {

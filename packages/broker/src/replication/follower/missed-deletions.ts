@@ -1,7 +1,8 @@
 /**
  * Compaction removes a tombstone or marker only once all replicas have it, but a replica can still
- * lose it later, in a power loss or a restore from backup. That replica would keep a deleted key or
- * an open transaction forever.
+ * lose it later, in a power loss or a restore from backup. If the leader has removed it by then,
+ * that replica would keep a deleted key or an open transaction forever. These functions detect that
+ * risk, so that the follower can rebuild its log.
  */
 import type { Offset, ProducerId } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'

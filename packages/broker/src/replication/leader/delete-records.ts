@@ -53,7 +53,8 @@ export class RecordDeletions {
       waiters.addDeletion(deletion)
       this.#leaderSide.deleting.add(partition)
       settleDeletions(partition, table.image)
-      // An offset below the local start is committed too, because it may discard a missing prefix.
+      // With tiered storage, the controller stores the new start offset. That is needed even if it
+      // is below the local log start offset, where it may cover manually deleted segments.
       if (offset > (partition.remote?.startOffset ?? 0))
         void tier?.deleteRecords(partition, offset, () => waiters.deletions?.has(deletion) === true)
     })
@@ -96,8 +97,8 @@ export class RecordDeletions {
 }
 
 /**
- * Completes the parked deletions that every online replica has applied, according to its last
- * fetch.
+ * Completes the waiting DeleteRecords requests that every online replica has applied, according to
+ * its last fetch.
  */
 export function settleDeletions(partition: Partition, image: Image): void {
   const deletions = partition.waiters?.deletions

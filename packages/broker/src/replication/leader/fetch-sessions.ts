@@ -66,7 +66,7 @@ export class FetchSessions {
     if (!session) return null
     session.brokerEpoch = request.brokerEpoch
     session.epoch = request.sessionEpoch
-    // A follower with urgent updates supersedes its parked fetch, which gets an empty response.
+    // A follower with urgent updates supersedes its delayed fetch, which gets an empty response.
     this.#finish(session, [])
     for (const name of request.forgotten) this.#forget(session, name)
     return session
@@ -92,8 +92,8 @@ export class FetchSessions {
   }
 
   /**
-   * Parks the fetch until `read` finds enough data among the queued positions, or until its
-   * deadline.
+   * Delays ("parks") the fetch until `read` finds enough data among the queued positions, or until
+   * its deadline.
    */
   park(
     session: FetchSession,
@@ -111,7 +111,7 @@ export class FetchSessions {
   }
 
   /**
-   * Records were appended, or the role or log start changed. Parked fetches complete at the end of
+   * Records were appended, or the role or log start changed. Delayed fetches complete at the end of
    * this event loop iteration.
    */
   wake(positions: readonly FollowerPosition[]): void {
@@ -122,7 +122,7 @@ export class FetchSessions {
   }
 
   /**
-   * Only the high watermark has advanced. Parked fetches complete within `highWatermarkLingerMs`.
+   * Only the high watermark has advanced. Delayed fetches complete within `highWatermarkLingerMs`.
    */
   wakeSoon(positions: readonly FollowerPosition[]): void {
     for (const position of positions) {
@@ -287,8 +287,9 @@ export class FetchSessions {
   }
 
   /**
-   * A follower with a backlog does not wait for `minBytes`, because batches are not split, and
-   * those that fit its size limits may never add up to it.
+   * True if the log has more records after this result. A follower with such a backlog does not
+   * wait for `minBytes`, because batches are not split, and those that fit its size limits may
+   * never add up to it.
    */
   readonly #hasMore = ({ position, result }: PositionResult): boolean => {
     const partition = this.#context.table.get(position.topicId, position.partition)
@@ -296,7 +297,7 @@ export class FetchSessions {
   }
 
   /**
-   * Reads the queued positions and completes the parked fetch if there is enough to send. At the
+   * Reads the queued positions and completes the delayed fetch if there is enough to send. At the
    * end of an event loop iteration, that requires `minBytes` of records, an error or a divergence.
    * After lingering, a high watermark update is enough. At the deadline, even an empty response is
    * sent.

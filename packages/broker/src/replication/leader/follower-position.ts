@@ -38,6 +38,7 @@ export interface FetchSession {
   parked: ParkedReplicaFetch | null
 }
 
+/** A delayed replica fetch: one that waits at the leader for new data or for its deadline. */
 export interface ParkedReplicaFetch {
   readonly request: ReplicaFetchRequest
   readonly read: ReadPosition
@@ -83,7 +84,9 @@ export class FollowerPosition {
   fetchOffset: Offset
   lastFetchedEpoch: LeaderEpoch
   logStartOffset: Offset
+  /** How many offsets below `logStartOffset` the follower serves from tiered storage. */
   remoteOffsetCount: number
+  /** True if the follower's oldest segment files were deleted manually. */
   lacksPrefix: boolean
   logDirIndex: number
   maxBytes: number

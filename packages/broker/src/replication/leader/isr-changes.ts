@@ -13,9 +13,15 @@ interface PendingChange {
   lostAtMs: number
 }
 
-/** A lost response blocks ISR changes for this long. A commit normally takes milliseconds. */
+/**
+ * The timeout of an AlterPartition request, which normally takes milliseconds. A lost response
+ * blocks further ISR changes for this long.
+ */
 const alterPartitionTimeoutMs = 5_000
-/** After six timeouts, a lost request can no longer be in transit or queued. */
+/**
+ * How long an attempt that got no response might still reach the controller. After six timeouts, it
+ * is assumed to be neither in transit nor queued.
+ */
 const lostAttemptMaxMs = 30_000
 const retryBackoff = { firstMs: 50, limitMs: 1_000 }
 /**

@@ -18,12 +18,17 @@ interface Lag {
 }
 
 /**
- * Decides when acks=1 is acknowledged while fast failure detection can replace this leader.
+ * Decides when a produce with acks=1 is acknowledged. With fast failure detection, the controller
+ * can replace this leader after a short pause or network partition, and records that only this
+ * leader has would then be lost.
  *
- * A record waits for the in-sync followers, since any of them may be elected. A lease alone would
- * lose what was acknowledged just before a pause, or between a network partition and its expiry.
- * A lagging follower is skipped once the quorum has confirmed this broker after the lag began,
- * which shows that the fault is not this broker's.
+ * A record therefore waits for the in-sync followers, since any of them may be elected. Checking
+ * the leader lease (a recent confirmation from the metadata quorum) would not be enough: records
+ * acknowledged just before a pause, or after a network partition but before the lease expires,
+ * would still be lost.
+ *
+ * A lagging follower is not waited for once the lease was renewed after its lag began, which shows
+ * that the follower is at fault, and not this broker.
  */
 export class LeaderAcks {
   readonly #context: ReplicationContext
@@ -60,6 +65,7 @@ export class LeaderAcks {
     return hasFollowers || this.#isConfirmed(partition) ? endOffset : partition.highWatermark
   }
 
+  /** Delays the acknowledgement until the records below `endOffset` are safe. */
   park(partition: Partition, endOffset: Offset, part: ProducePart): void {
     const waiters = partition.ensureWaiters()
     if (!this.appliesTo(partition)) return waiters.parkUntilDurable(endOffset, part)
@@ -75,7 +81,9 @@ export class LeaderAcks {
   }
 
   /**
-   * A large metadata change is applied over several event loop iterations, so check the image too.
+   * True if the lease confirms this leadership. The leader epoch is also compared with the latest
+   * metadata, because a large metadata change reaches the replicas over several event loop
+   * iterations.
    */
   #isConfirmed({ topicId, partition, leaderEpoch }: Partition, sinceMs?: number): boolean {
     const { lease, table } = this.#context

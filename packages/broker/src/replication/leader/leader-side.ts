@@ -59,6 +59,7 @@ class PartitionLeaderContext implements LeaderContext {
  * and raises the high watermark.
  */
 export class LeaderSide {
+  /** Handles leaders whose oldest segments were deleted manually. */
   readonly prefixes: DeletedPrefixes
   readonly sessions: FetchSessions
   readonly isrChanges: IsrChanges
@@ -159,7 +160,10 @@ export class LeaderSide {
     this.sessions.wake(partition.positions)
   }
 
-  /** Fails all parked requests. Whether their records survive depends on the next leader. */
+  /**
+   * Ends the leadership, and fails all delayed requests. Whether their records survive depends on
+   * the next leader.
+   */
   resign(partition: Partition, errorCode: number): void {
     if (!partition.leading) return
     partition.mayHaveLastCopyOfPrefix = hasLastCopyOfPrefix(partition, partition.replicas)
@@ -199,7 +203,7 @@ export class LeaderSide {
   }
 
   /**
-   * The role or the log start has changed, so the parked fetches of followers and consumers are
+   * The role or the log start has changed, so the delayed fetches of followers and consumers are
    * read again.
    */
   wakeReaders(partition: Partition): void {

@@ -20,7 +20,9 @@ export interface ReplicaProgress {
    */
   logEndOffset: Offset
   logStartOffset: Offset
+  /** How many offsets below `logStartOffset` the replica serves from tiered storage. */
   remoteOffsetCount: number
+  /** True if the replica's oldest segment files were deleted manually. */
   lacksPrefix: boolean
   /**
    * The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each
@@ -534,8 +536,8 @@ export class LeaderState {
   }
 
   /**
-   * The high watermark waits for a caught-up replica, which under load might otherwise never reach
-   * it.
+   * True for a caught-up replica outside the ISR. The high watermark waits for it, because under
+   * load the replica might otherwise never reach the high watermark and so never join.
    */
   #isAboutToJoin(replica: ReplicaProgress, nowMs: number): boolean {
     return (

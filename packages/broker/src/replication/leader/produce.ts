@@ -8,19 +8,21 @@ import type { LeaderSide } from './leader-side.ts'
 import { RejectedWrites } from './rejected-writes.ts'
 
 /**
- * Kafka never times out acks=1, so a short `timeoutMs` must not fail a produce that would succeed.
- * This minimum exceeds the time after which a leader presumes the metadata quorum lost (see
- * `LeaderLease`).
+ * The minimum timeout of an acks=1 produce that waits for followers (see `LeaderAcks`). Kafka never
+ * times out acks=1, so a short `timeoutMs` must not fail a produce that would succeed. This value
+ * exceeds the time after which a leader presumes the metadata quorum to be down, and continues
+ * without its confirmation.
  */
 const leaderAckTimeoutMinMs = 15_000
 
 /**
  * Appends the batches of producers and coordinators to the logs that this broker leads.
  *
- * A produce that cannot be acknowledged immediately is parked in the `PartitionWaiters` of each of
- * its partitions. `LeaderSide` acknowledges it there when the high watermark (acks=all) or the
- * leader's disk (acks=0 and 1) has reached its last record, and fails it when the leadership ends.
- * Under fast failure detection, `LeaderAcks` decides about acks=1.
+ * A produce that cannot be acknowledged immediately becomes a delayed produce, as in Kafka's
+ * purgatory: it is "parked" in the `PartitionWaiters` of each of its partitions. `LeaderSide`
+ * acknowledges it there when the high watermark (acks=all) or the leader's disk (acks=0 and 1) has
+ * reached its last record, and fails it when the leadership ends. Under fast failure detection,
+ * `LeaderAcks` decides about acks=1.
  */
 export class Produces {
   readonly #context: ReplicationContext

@@ -8,7 +8,10 @@ type EndReason = LocalFacts['writes.resumed']['reason']
 /** The partitions of one topic that are rejecting writes for the same reason. */
 interface RejectionPeriod {
   readonly topicName: string
-  /** Null if too few replicas are in sync. */
+  /**
+   * The broker whose full disk causes the rejections, or null if the cause is too few in-sync
+   * replicas.
+   */
   readonly fullNode: BrokerId | null
   readonly sinceMs: number
   readonly partitions: Set<Partition>
@@ -52,8 +55,8 @@ export class RejectedWrites {
     period.unreportedCount++
     period.inSync = partition.leading?.isrState.isr.size ?? 0
     period.required = partition.effectiveMinIsr
-    // A leader sees its ISR shrink before the metadata delivers the event that should be cited as
-    // the cause.
+    // A leader learns of an ISR shrink from the controller's response, before the metadata has it.
+    // Wait for the metadata, so that the event can name the ISR change as its cause.
     const isCauseKnown = fullNode !== null || partition.image.isr.length < partition.effectiveMinIsr
     if (period.eventId === null && isCauseKnown) this.#emitRejections(period)
     this.#scheduleCheck()

@@ -149,8 +149,9 @@ export class ReplicaFetches {
       if (records.length === 0) return 'responseFull'
       if (isThrottled) throttle.recordUsage(position, records.length)
     }
-    // Followers delete everything below this offset, and may have the last copy of a missing
-    // prefix.
+    // Followers delete everything below the log start offset that they are sent. If this log's
+    // oldest segments were deleted manually, they may have the last copy, so send the offset at
+    // which the log started before.
     const missingPrefix = this.#context.missingPrefixes.of(log)
     const logStartOffset = missingPrefix?.fromOffset ?? partition.logStartOffset
     const hasChanged =
@@ -229,8 +230,9 @@ function isBehind(partition: Partition, position: FollowerPosition): boolean {
 }
 
 /**
- * While a leadership transfer is pending, an out-of-sync follower gets a retriable error instead of
- * having to reset its log, because the next leader may have the records that it needs.
+ * Returns the error for a fetch offset that is out of range. While a leadership transfer is
+ * pending, an out-of-sync follower gets a retriable error instead of having to reset its log,
+ * because the next leader may have the records that it needs.
  */
 function outOfRangeError(
   { servingMode, isr, remote, log }: Partition,
@@ -286,7 +288,11 @@ function isUnverifiable(partition: Partition, position: FollowerPosition): boole
   )
 }
 
-/** The epoch before the log start offset is known only after a missing prefix or from the tier. */
+/**
+ * Returns the leader epoch of the record just before the log start offset. It is known only if that
+ * record is in tiered storage or its segment was deleted manually. Otherwise returns the epoch of
+ * the first record.
+ */
 function expectedLastFetchedEpoch(partition: Partition): LeaderEpoch {
   const { log } = partition
   const previous = partition.leaderEpochAt(log.logStartOffset - 1)

@@ -5,6 +5,7 @@ import type { Partition } from '../partition.ts'
 
 /** A pass that ran out of disk space is retried when there is 25% more, or after this time. */
 const outOfSpaceBackoffMs = 10 * 60_000
+/** A throttled cleaner rereads its rate limit this often, so that a change takes effect. */
 const rateCheckMs = 1_000
 
 /**
@@ -86,7 +87,10 @@ export class Cleaner {
     return partition.log.startCompaction(partition.highWatermark, nowWallMs, areAllInSync)
   }
 
-  /** The space that a pass needs is unknown in advance: it may keep every record or almost none. */
+  /**
+   * True if there may be enough disk space for a pass. The space needed is unknown in advance, so a
+   * pass is tried whenever there is any, unless the last one ran out of space recently.
+   */
   #mayHaveSpace(partition: Partition): boolean {
     const { clock } = this.#context
     const spareBytes = partition.log.room.spareBytes('compaction')
@@ -117,7 +121,8 @@ export class Cleaner {
     const { movedBytes } = pass
     const step = this.#runOrFailAsync(partition, () => pass.stepAsync())
     void this.#untilHung(partition, step).then(hasMore => {
-      // If the directory is hung, the step ends later, and the pass still holds its key table.
+      // If the directory is hung, the step is still running. Abandon the pass when it ends, to free
+      // its key map.
       if (hasMore === null)
         void step.then(isOpen => isOpen && this.#runOrFail(partition, () => pass.abandon()))
       this.#afterThrottle(

@@ -25,8 +25,8 @@ const underReplicatedCheckMs = 1_000
  */
 const flushCheckMs = 1_000
 /**
- * Bounds how long a full replica blocks its partitions, and sets how often retention runs on a
- * nearly full disk.
+ * How often full disks are checked for. This bounds how long a replica on a full disk blocks writes
+ * before it leaves the ISR, and sets how often retention runs on a nearly full disk.
  */
 const fullDiskCheckMs = 1_000
 /**
@@ -76,8 +76,9 @@ export class Housekeeping {
   }
 
   /**
-   * Frees space early that would be reclaimed anyway, and removes full replicas from ISRs so that
-   * writes can continue.
+   * Removes replicas on full disks from ISRs, so that writes can continue. If a local disk is low
+   * on space, also runs pending deletions and retention now instead of at their next scheduled
+   * time.
    */
   #checkDisks(): void {
     const { context, leaderSide, logs } = this.#options
@@ -113,8 +114,8 @@ export class Housekeeping {
     const entries: HighWatermarkEntry[] = []
     const { checkpointDue } = context.table
     for (const due of checkpointDue) {
-      // Creating a log's directory removes its checkpoint entry, which would force a rewrite of the
-      // whole file.
+      // Skip a log whose directory does not exist yet. Creating the directory would remove its
+      // checkpoint entry, which forces a rewrite of the whole file.
       if (!due.log.isOnDisk) continue
       entries.push({
         topicId: due.topicId,

@@ -116,7 +116,8 @@ export class CorruptReplicas {
   #deferralReason(partition: Partition, replicaCount: number): keyof typeof deferralAdvice | null {
     if (replicaCount <= partition.config.minInsyncReplicas) return 'minIsr'
     const { room, logDirectory } = partition.log
-    // Like compaction, this copy must not be what makes the node reject producers.
+    // Use the same space limit as compaction, so that the copy cannot fill the disk and make the
+    // node reject producers.
     const spareBytes = room.spareBytes('compaction') - this.#bytesLeftToCopy(logDirectory)
     return room.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
   }
@@ -169,7 +170,10 @@ export class CorruptReplicas {
     })
   }
 
-  /** An ELR member may have come back and be able to lead. */
+  /**
+   * Retries the failover of corrupt leaders, since an ELR member may have restarted and be able to
+   * lead.
+   */
   onBrokersChange(): void {
     for (const { topicId, partition: number } of this.#corrupt.values()) {
       const partition = this.#context.table.get(topicId, number)

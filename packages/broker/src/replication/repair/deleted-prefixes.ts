@@ -1,3 +1,8 @@
+/**
+ * Handles logs whose oldest segment files were deleted manually, for example to free disk space.
+ * The offsets that such a log lacks are its "missing prefix". Unlike with retention, other replicas
+ * keep their copies of those records.
+ */
 import type { BrokerId, Offset } from '@trimaran/common'
 import type { MissingPrefix } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
@@ -10,8 +15,9 @@ import { type NextRequest, RequestLoop } from '../request-loop.ts'
 
 const timeoutMs = 5_000
 /**
- * Controllers of earlier releases ignore the successor, so two replicas could pass leadership back
- * and forth without serving. After such a response, this broker keeps leading for this long.
+ * A leadership transfer names the next leader (the successor). Controllers of earlier releases
+ * ignore that, so two replicas could pass leadership back and forth without serving. If the
+ * controller elects a different replica, this broker attempts no transfer for this long.
  */
 const transferBackoffMs = 60_000
 /** A successor that the controller has rejected for its hung disk is skipped for this long. */
@@ -22,7 +28,10 @@ const partitionsPerRequestMax = 500
 export const holdsLiveState = ({ log, topicName }: Partition): boolean =>
   log.config.cleanupCompact || internalTopics.has(topicName)
 
-/** Raises the offset below which retention or DeleteRecords has deleted all records. */
+/**
+ * Records that retention or DeleteRecords has deleted everything below `offset`, so those offsets
+ * no longer count as missing. Returns true if the missing prefix has shrunk.
+ */
 export function shrinkMissingPrefix(
   { missingPrefixes }: ReplicationContext,
   { log }: Partition,
@@ -46,7 +55,10 @@ export function reportMissingPrefix(context: ReplicationContext, partition: Part
   })
 }
 
-/** Names no topic, because the reader may not be authorized to describe it. */
+/**
+ * Returns the health warning about missing prefixes. It names no topic, because its reader may not
+ * be authorized to describe the topic.
+ */
 export function missingPrefixWarnings(
   brokerId: BrokerId,
   prefixes: ReplicationContext['missingPrefixes'],
@@ -88,7 +100,10 @@ export class DeletedPrefixes {
     if (this.#context.missingPrefixes.of(partition.log) !== null) partition.servingMode = 'standby'
   }
 
-  /** Coordinators must not load their state from a log while a more complete one may take over. */
+  /**
+   * Calls `onServing` once this leader serves clients. A coordinator must not load its state from
+   * the log while a replica with a more complete one may still take over.
+   */
   whenServing(partition: Partition, onServing: () => void): void {
     if (partition.servingMode === 'standby') this.#onServing.set(partition, onServing)
     else onServing()
@@ -122,7 +137,10 @@ export class DeletedPrefixes {
     this.#loop.stop()
   }
 
-  /** A follower that has not fetched yet has start offset −1, so it sorts first. */
+  /**
+   * Returns the usable in-sync follower whose log starts earliest, if it starts before this one. A
+   * follower that has not fetched yet has start offset −1, so it sorts first and is waited for.
+   */
   #chooseSuccessor(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs < this.#backoffUntilMs) return undefined

@@ -1,17 +1,20 @@
 import { backoffMs } from '@trimaran/common'
 
+/** The bounds of the exponential backoff between any two failovers of the replica. */
 const shortMinMs = 2_000
 const shortMaxMs = 60_000
 /** If the same read keeps failing after this many failovers, probably no replica can serve it. */
 const futileFailoverCount = 6
+/** The bounds of the backoff for one file, after `futileFailoverCount` failovers for it. */
 const longMinMs = 3_600_000
 const longMaxMs = 24 * longMinMs
 /**
- * If an error does not recur for longer than the other replicas' backoffs, another replica served
- * the read.
+ * A file's failovers are forgotten if its error does not recur for this long. That exceeds the
+ * other replicas' backoffs, so one of them must have been able to serve the read.
  */
 const forgetAfterMs = 3 * shortMaxMs
 
+/** The failovers that read errors in one file have caused. */
 interface Cause {
   failoverCount: number
   lastSeenMs: number

@@ -18,8 +18,8 @@ const repeatMs = 1_000
 /** Maximum partitions per request. The rest follow after the response. */
 const partitionsPerRequestMax = 1_000
 /**
- * A replica can diverge only in its most recent epochs, in which it was the leader and appended
- * records that no follower replicated.
+ * The number of leader epochs in a report. A replica can diverge only in its most recent epochs, in
+ * which it was the leader and appended records that no follower replicated.
  */
 const epochStartsMax = 16
 
@@ -82,9 +82,10 @@ export class LeaderlessReplicas {
   }
 
   /**
-   * Starts tracking first writes, which lets the data directory tell a log that was never written
-   * from one that lost its records. An empty log on a new disk, or from an older release, may have
-   * lost records, so tracking is deferred while an election depends on such a log.
+   * Makes the data directory record which logs have ever been written to. From then on, an empty
+   * log without such a record is known to have lost nothing. An empty log on a new disk, or from an
+   * older release, may have lost records, so this is deferred while an election depends on such a
+   * log.
    */
   #startTrackingIfSafe(): void {
     if (!this.#isTrackingDue) return

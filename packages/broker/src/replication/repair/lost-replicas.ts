@@ -45,7 +45,9 @@ export class LostReplicas {
   }
 
   /**
-   * Returns null if no request is needed. Without a leader, this replica may be the best available.
+   * Returns the partition's metadata if this replica still has to ask to leave the ISR or ELR, or
+   * else null. It does not ask while there is no leader, because it may be the best replica
+   * available.
    */
   #imageToLeave({
     topicId,

@@ -47,7 +47,10 @@ export class MissingRecords {
     })
   }
 
-  /** Once another broker leads, this is just an ordinary lagging replica. */
+  /**
+   * Discards the recorded loss once another broker leads, since this is then an ordinary lagging
+   * replica.
+   */
   onFollow(partition: Partition): void {
     if (partition.leader !== noLeader) this.#context.jbod?.onLeaderKnown(partition)
     const loss = this.#logs.lossOf(partition.log)
@@ -57,7 +60,8 @@ export class MissingRecords {
   /**
    * Prepares the replica to lead, and returns true if its log has changed. After a power loss
    * shared with the other replicas, it continues at its log end, as in Kafka. Otherwise it skips
-   * the lost offsets.
+   * the lost offsets instead of reusing them, because consumers that had read that far would miss
+   * the new records.
    */
   beforeLead(partition: Partition, image: PartitionImage): boolean {
     this.#context.jbod?.onLeaderKnown(partition)

@@ -43,7 +43,10 @@ export class UnreadableReplicas {
     return this.#failures.get(partition)?.isConfirmed === true && !partition.log.isClosed
   }
 
-  /** Deleted oldest segments are not copied again, which would refill the space just freed. */
+  /**
+   * True if the log must be replicated again. It need not be if only its oldest segments were
+   * deleted, because copying them back would refill the disk space that the operator just freed.
+   */
   needsRepair(partition: Partition): boolean {
     return this.has(partition) && this.#failures.get(partition)?.deletedBelow === null
   }
@@ -52,7 +55,10 @@ export class UnreadableReplicas {
     return [...this.#failures.keys()].filter(partition => this.has(partition))
   }
 
-  /** Names no topic, because the reader may not be authorized to describe it. */
+  /**
+   * The health warning about unreadable replicas. It names no topic, because its reader may not be
+   * authorized to describe the topic.
+   */
   get warnings(): string[] {
     const { length } = this.all()
     if (length === 0) return []
@@ -87,8 +93,10 @@ export class UnreadableReplicas {
   }
 
   /**
-   * Turns deleted oldest segments into a missing prefix (deleted-prefixes.ts), and returns true if
-   * it has. A leader fails over first, or consumers would skip records that another replica has.
+   * If the reads fail because the oldest segment files were deleted manually, advances the log
+   * start offset past them, records those offsets as missing (deleted-prefixes.ts) and returns
+   * true. A leader fails over first if it can, or consumers would skip records that another replica
+   * has.
    */
   dropDeletedPrefix(partition: Partition): boolean {
     const offset = this.#failures.get(partition)?.deletedBelow ?? null
@@ -101,7 +109,7 @@ export class UnreadableReplicas {
       this.#context.takeOffline(partition, error)
       return false
     }
-    // Records that the tier has are not missing.
+    // Records that are in tiered storage are not missing.
     if (partition.remote !== null)
       shrinkMissingPrefix(this.#context, partition, deletableOffset(partition.remote))
     partition.hasLostPrefixOnline = true

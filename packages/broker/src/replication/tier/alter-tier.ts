@@ -14,6 +14,12 @@ const invalid = (errorMessage: string): Result => ({
   errorMessage,
 })
 
+/**
+ * Serves AlterTier, which resolves a conflict between two clusters that use the same tier (a
+ * cluster's key prefix in the bucket). `fork` makes this cluster write under a new prefix, and
+ * `takeOver` makes it the owner of the existing data. Without `expectedTierId`, the request is a
+ * dry run.
+ */
 export async function handleAlterTier(
   { operation, expectedTierId }: RequestOf<typeof privateApis.alterTier>,
   handlerContext: HandlerContext,

@@ -19,7 +19,9 @@ function* backupSources(table: PartitionTable): Generator<BackupSource> {
   for (const partition of table) {
     const { leading, log } = partition
     if (leading === null || !needsBackup(log.topicName, log.config.cleanupCompact)) continue
-    // A leader that is not fully serving lacks records that another replica has.
+    // A leader that is about to hand over (`servingMode`) lacks old records that another replica
+    // has, and a new leader does not know what is committed until its high watermark reaches its
+    // own epoch.
     const isComplete = (): boolean =>
       partition.servingMode === 'full' && partition.highWatermark >= leading.epochStartOffset
     yield {

@@ -59,7 +59,7 @@ function readTierConfig(image: Image, { properties }: TierOptions, brokerId: num
   }
 }
 
-/** Uses the replica manager's timer queue, which is cleared at shutdown. */
+/** Returns a clock whose timers are cancelled when the replica manager shuts down. */
 const stoppableClock = ({ clock, timers }: ReplicationContext): Clock => ({
   monotonicMs: () => clock.monotonicMs(),
   wallMs: () => clock.wallMs(),
@@ -89,7 +89,10 @@ function copyThrottle(clock: Clock, config: () => TierConfig): TierContext['thro
   return sizeBytes => (queue = queue.then(() => acquire(sizeBytes)))
 }
 
-/** A broker without a store in a tiered cluster behaves as during an outage, and loses nothing. */
+/**
+ * The store of a broker that has none configured although the cluster uses tiered storage. Every
+ * call fails, so the broker behaves as during an object store outage, and loses no data.
+ */
 function unconfiguredStore(brokerId: number): ObjectStore {
   const message =
     `The cluster uses tiered storage, but node ${brokerId} has no object store. Set ` +

@@ -5,7 +5,8 @@ import { findDivergence } from './remote-epochs.ts'
 
 /**
  * Deletes the local segments that exceed local retention, but only those that the metadata shows as
- * uploaded or deleted (S5). A disk that is low on space keeps none of those.
+ * uploaded or as below the log start offset. If the disk is low on space, all such segments are
+ * deleted, regardless of local retention.
  */
 export async function applyLocalRetention(partition: Partition): Promise<void> {
   const { log, remote, config } = partition
@@ -19,7 +20,8 @@ export async function applyLocalRetention(partition: Partition): Promise<void> {
     retentionBytes: log.room.isLow ? 0 : config.tiering.localRetentionBytes,
     ignoresFutureTimestamps: true,
   })
-  // Disabling tiering discards the remote copy.
+  // Recheck before each deletion: the log may have been truncated meanwhile, or tiering may have
+  // been disabled, which discards the remote copy.
   const isStillSafe = (): boolean =>
     log.version === version &&
     partition.remote !== null &&

@@ -5,13 +5,16 @@ import { epochStartsOf } from '@trimaran/log/tiering'
 import { hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
 import type { EpochEnd } from '../epoch-ends.ts'
 
-/** Returns −1 if the epoch is unknown. */
+/** Returns the leader epoch of the uploaded record at `offset`, or −1 if it is unknown. */
 export const remoteEpochAt = ({ epochs, endOffset }: RemoteLog, offset: Offset): LeaderEpoch =>
   offset < endOffset
     ? (epochs.findLast(({ startOffset }) => startOffset <= offset)?.epoch ?? noEpoch)
     : noEpoch
 
-/** Corrects the local log's answer for an epoch that ends at or below the local start. */
+/**
+ * Corrects `local`, the local log's result for the end of `epoch`, with the leader epochs of the
+ * uploaded records. That is needed if the epoch ends at or below the local log start offset.
+ */
 export function withRemoteEpochs(
   remote: RemoteLog,
   log: PartitionLog,
@@ -26,8 +29,9 @@ export function withRemoteEpochs(
 }
 
 /**
- * Returns the first offset at which the local log has other records than the committed history in
- * the tier, or null if there is none. A log that is only shorter has not diverged.
+ * Returns the first offset at which the local log differs from the records in tiered storage,
+ * judging by their leader epochs, or null if there is none. A log that is only shorter has not
+ * diverged.
  */
 export function findDivergence(remote: RemoteLog, log: PartitionLog): Offset | null {
   const { logStartOffset, logEndOffset } = log

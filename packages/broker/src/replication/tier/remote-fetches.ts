@@ -15,7 +15,13 @@ import type { FetchPartition, FetchRequest, FetchResult } from '../types.ts'
 
 type RemoteResult = Fetched & Partial<Pick<FetchResult, 'errorCode' | 'isStalled'>>
 
-/** Serves the partitions of a consumer's fetch whose offsets are below the local start offset. */
+/**
+ * Serves consumer fetches from tiered storage, for offsets below the local log start offset.
+ *
+ * A delayed fetch is attempted repeatedly until it completes. Each attempt returns only what is
+ * already in the download cache (`read`), and then starts the missing downloads (`afterAttempt`). A
+ * completed download wakes the fetch for its next attempt.
+ */
 export class RemoteFetches {
   readonly #context: TierContext
   readonly #table: PartitionTable
@@ -35,22 +41,29 @@ export class RemoteFetches {
   }
 
   /**
-   * After a reset, the cached segments refer to deleted objects. A broker that applies several
-   * commits at once may not see the reset itself.
+   * Called before new remote log metadata is applied. If the remote log was cleared (it has no
+   * manifest), cached segments refer to deleted objects, so this invalidates them. It does the same
+   * if metadata updates were skipped, because one of those may have cleared the remote log.
    */
   beforeRemoteLogChange(partition: Partition, next: RemoteLog): void {
     const hasSkippedCommits = next.sequence > (partition.remote?.sequence ?? 0) + 1
     if (next.manifestKey === null || hasSkippedCommits) this.#readStates.delete(partition)
   }
 
-  /** Applies `remote.fetch.max.wait.ms`, unless that could delay a local partition. */
+  /**
+   * If all partitions of the fetch are read from tiered storage, raises its wait to
+   * `remote.fetch.max.wait.ms`. Any other fetch is unchanged, so that local reads are not delayed.
+   */
   extendWait(request: FetchRequest): FetchRequest {
     if (request.partitions.some(part => this.#positionOfPart(part) === null)) return request
     const maxWaitMs = Math.max(request.maxWaitMs, this.#context.config().fetchWaitMaxMs)
     return { ...request, maxWaitMs, minBytes: 1 }
   }
 
-  /** Returns the local start offset instead of a fetch offset that no remote record follows. */
+  /**
+   * If tiered storage is known to have no records between `fetchOffset` and the local log start
+   * offset, returns the local log start offset. Otherwise returns `fetchOffset`.
+   */
   skipGap(partition: Partition, fetchOffset: Offset): Offset {
     const position = this.#positionOf(partition, fetchOffset)
     if (position === null) return fetchOffset
@@ -58,7 +71,7 @@ export class RemoteFetches {
     return this.#reader.gapEndOffset(position) >= localStartOffset ? localStartOffset : fetchOffset
   }
 
-  /** Returns null if the next records are local. */
+  /** Reads from the download cache. Returns null if the next records are in the local log. */
   read(partition: Partition, fetchOffset: Offset, limits: FetchLimits): RemoteResult | null {
     const position = this.#positionOf(partition, fetchOffset)
     if (position === null) return null
@@ -70,21 +83,26 @@ export class RemoteFetches {
       return records === fetched.records ? fetched : { ...fetched, records: markOwned(records) }
     }
     if (read.kind === 'pending') return { ...nothingFetched(limits), isStalled: true }
-    // Offsets between the tiered end and the local start are skipped only once a committed segment
-    // shows that they have no records.
+    // If the uploaded records end below the local log start offset, the offsets in between are
+    // unavailable. They are skipped only once an uploaded segment shows that they have no records.
     if (read.kind === 'failed' || read.offset < position.localStartOffset)
       return unavailable(partition)
-    // Trailing batches without records let the consumer reach the end of the log.
+    // No local records are visible either. Return an empty batch, which advances the consumer to
+    // the end of the log.
     if (position.localStartOffset >= limits.endOffset)
       return { ...nothingFetched(limits), records: batchesWithin(read.emptyBatch, limits) }
     if (wasGapKnown) return null
-    // This attempt planned its disk reads before the gap was known, so another one is needed.
+    // The next records are local, but that was unknown when this attempt chose its disk reads. Wake
+    // the fetch for another attempt.
     const { clock } = this.#context
     clock.wakeAt(clock.monotonicMs(), () => this.#wakeReaders(partition))
     return { ...nothingFetched(limits), isStalled: true }
   }
 
-  /** Starts the downloads that an attempt needs. Returns true if it has remote records. */
+  /**
+   * Called after each attempt to complete a fetch. Starts the downloads for its remote partitions,
+   * and returns true if the results include records from tiered storage.
+   */
   afterAttempt({ partitions }: FetchRequest, results: readonly FetchResult[]): boolean {
     const positions = []
     for (const [at, part] of partitions.entries()) {
@@ -121,6 +139,9 @@ export class RemoteFetches {
     return hosted === undefined ? null : this.#positionOf(hosted, fetchOffset)
   }
 
+  /**
+   * Returns null unless the fetch offset is in the part of the log that is only in tiered storage.
+   */
   #positionOf(partition: Partition, fetchOffset: Offset): RemotePosition | null {
     const { remote: log, topicName, leaderEpoch } = partition
     const localStartOffset = partition.log.logStartOffset
@@ -135,7 +156,10 @@ export class RemoteFetches {
   }
 }
 
-/** Clients retry both codes. CORRUPT_MESSAGE would instead make the Java consumer throw. */
+/**
+ * The result if tiered storage cannot serve an offset. Clients retry both of these error codes,
+ * whereas CORRUPT_MESSAGE would make the Java consumer throw.
+ */
 const unavailable = ({ leading }: Partition): RemoteResult => ({
   errorCode: leading ? errorCodes.KAFKA_STORAGE_ERROR : errorCodes.OFFSET_NOT_AVAILABLE,
   records: emptyBytes,

@@ -25,7 +25,10 @@ export class RemoteLookups {
     for (const resolve of this.#pending) resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
   }
 
-  /** A request without a timeout uses `remote.list.offsets.request.timeout.ms`. */
+  /**
+   * Returns the deadline of a lookup. Without a timeout, `remote.list.offsets.request.timeout.ms`
+   * applies.
+   */
   deadlineMs(timeoutMs = 0): number {
     const { clock, config } = this.#context
     return clock.monotonicMs() + (timeoutMs > 0 ? timeoutMs : config().listOffsetsTimeoutMs)

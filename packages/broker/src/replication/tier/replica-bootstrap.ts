@@ -12,7 +12,9 @@ import { LogTruncator, type TruncationRequest } from '../follower/log-truncator.
 import type { Partition } from '../partition.ts'
 import { findDivergence } from './remote-epochs.ts'
 
-/** A new broker needs a snapshot for each of its replicas. */
+/**
+ * Maximum concurrent producer snapshot downloads. A new broker needs one for each of its replicas.
+ */
 const downloadsMax = 8
 
 interface Download {
@@ -21,7 +23,11 @@ interface Download {
   snapshot: Uint8Array | null
 }
 
-/** Restarts local logs at the tiered end offset, with the producer state that was uploaded. */
+/**
+ * Handles a replica that is behind tiered storage, or diverges from it. Its log is emptied and
+ * restarts at the tiered end (the offset after the last uploaded record), with the producer state
+ * that was uploaded for that offset.
+ */
 export class ReplicaBootstrap {
   readonly #replication: ReplicationContext
   readonly #context: TierContext
@@ -61,7 +67,7 @@ export class ReplicaBootstrap {
       return null
     }
     const offset = download.remote.endOffset
-    // Local records that differ from the tier's are quarantined, and the others dropped.
+    // Local records that differ from the uploaded ones are quarantined. The others are dropped.
     const keptFrom = Math.max(remote.startOffset, findDivergence(remote, log) ?? offset)
     const producers = restoreProducers(download.snapshot, offset)
     return { kind: 'restart', offset, leaderLogStartOffset: keptFrom, producers }
@@ -95,8 +101,8 @@ export class ReplicaBootstrap {
   }
 
   /**
-   * Makes the log of an elected replica continue the tier, which is committed history. Returns
-   * false if the replica must wait.
+   * Uploaded records are committed, so an elected replica whose log ends before them or diverges
+   * from them restarts its log at the tiered end. Returns false if it must wait before it can lead.
    */
   prepareLeader(partition: Partition): boolean {
     const { remote, log } = partition
@@ -110,14 +116,18 @@ export class ReplicaBootstrap {
       if (restart === null || !this.#restart(partition, restart)) return false
       const isOwnUpload = isInTier(remote.manifestKey ?? '', this.#context.image().tier?.id ?? '')
       const isRestored = logEndOffset === 0 && !isOwnUpload
-      // The controller reports an unclean election.
+      // An empty log is expected after `trimaran restore`, and after an unclean election the
+      // controller reports the loss.
       if (!isRestored && !partition.image.recovering) this.#reportLoss(partition, logEndOffset)
     }
     partition.raiseHighWatermark(Math.max(offset, partition.highWatermark))
     return true
   }
 
-  /** A log that lost tiered records has also lost any that were committed after them (H2). */
+  /**
+   * Reports data loss: a log that lacks uploaded records also lacks any that were committed after
+   * them.
+   */
   #reportLoss(partition: Partition, logEndOffset: Offset): void {
     this.#context.emit({
       kind: 'replica.salvaged',
@@ -137,7 +147,7 @@ export class ReplicaBootstrap {
   }
 
   #restart(partition: Partition, restart: TruncationRequest): boolean {
-    // The leader follows the tier here, so the truncation is reported like a follower's.
+    // The truncator expects a follower. Here the new leader follows tiered storage in the same way.
     const follower = new FollowerState(partition.leader, partition.leaderEpoch)
     try {
       if (this.#truncator.truncate(partition, follower, restart) !== 'done') return false
@@ -151,8 +161,9 @@ export class ReplicaBootstrap {
   }
 
   /**
-   * Transactions that start in the tier were complete when it was uploaded. If a new leader lacks
-   * their markers, it writes them again with the same outcomes. Returns true if it wrote any.
+   * A segment is uploaded only after the transactions in it have ended, and the upload records
+   * their outcomes. If a new leader's log lacks their markers, this writes them again with the same
+   * outcomes. Returns true if it wrote any.
    */
   completeTieredTransactions(partition: Partition): boolean {
     const { remote, log, leaderEpoch } = partition

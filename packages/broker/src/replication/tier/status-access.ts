@@ -6,7 +6,10 @@ interface Permissions {
   readonly canDescribeConfigs: boolean
 }
 
-/** Redacts a status for a caller who has DESCRIBE on the cluster. */
+/**
+ * Redacts the tiered storage status for a caller who has DESCRIBE on the cluster, but perhaps not
+ * on every topic, or not DESCRIBE_CONFIGS.
+ */
 export const visibleTierStatus = (
   status: TierStatus,
   { isVisible, hasHiddenTopics, canDescribeConfigs }: Permissions,

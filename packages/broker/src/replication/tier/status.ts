@@ -15,7 +15,10 @@ interface StatusSources {
   statusOf(name: PartitionName): Omit<LeaderStatus, 'partition'> | null
 }
 
-/** With one failure per operation and reason, this keeps a status below 100 kB. */
+/**
+ * Error messages are truncated to this length. A status has one failure per operation and reason,
+ * so it stays below 100 kB.
+ */
 const messageLengthMax = 1000
 
 /** Reports on tiered storage from memory, so it also responds during an outage of the store. */

@@ -13,7 +13,10 @@ import type { UploadBacklog } from './upload-backlog.ts'
 
 const retryFirstMs = 100
 const retryMaxMs = 5_000
-/** Limits the rate of small uploads while a replica stays full. */
+/**
+ * While a replica's disk is full, the active segment is uploaded once its oldest pending record has
+ * this age. The delay limits the rate of small uploads.
+ */
 const fullDiskDelayMs = 5_000
 
 /** What the tiered leaders of one broker share. */
@@ -24,8 +27,9 @@ export interface LeaderServices {
 }
 
 /**
- * Decides what the leader of one tiered partition uploads, for one leader epoch. It
- * keeps no manifest in memory, so its size does not depend on the number of remote segments.
+ * Decides what the leader of one tiered partition uploads, for one leader epoch. It does not keep
+ * the manifest (the object that lists the uploaded segments) in memory, so its memory use does not
+ * depend on the number of remote segments.
  */
 export class TieredLeader {
   readonly leadership: Leadership
@@ -35,11 +39,17 @@ export class TieredLeader {
   readonly #context: TierContext
   readonly #partition: Partition
   #update: ManifestUpdate | null = null
-  /** True while the committed `#update` has not reached this broker's metadata. */
+  /**
+   * True once the controller has accepted `#update`. The next one waits until this broker's
+   * metadata has it.
+   */
   #isCommitted = false
   #failures = 0
   #retryAtMs = 0
-  /** A point in the active segment that waits for the last stable offset to reach it. */
+  /**
+   * The end offset and producer state of a planned upload of the active segment. The upload waits
+   * until the last stable offset reaches that offset.
+   */
   #checkpoint: Omit<UploadRange, 'baseOffset'> | null = null
 
   constructor(
@@ -136,8 +146,9 @@ export class TieredLeader {
   }
 
   /**
-   * Consumers cannot get past lost offsets until the tier records them as a gap. That waits for the
-   * transactions that start in it, because an upload also records their outcomes.
+   * Returns an empty upload for offsets that were lost before they were uploaded. Consumers cannot
+   * get past them until the manifest records them as a gap. Returns null until the transactions
+   * that start in the gap have ended, because an upload also records their outcomes.
    */
   #gapFrom(baseOffset: Offset): UploadRange | null {
     const { log, highWatermark } = this.#partition
@@ -156,8 +167,10 @@ export class TieredLeader {
   }
 
   /**
-   * Before a topic is tiered, each replica applies retention by itself. The first upload must reach
-   * the start of every follower's log, or a failover would leave a gap after it.
+   * Returns the highest log start offset among the followers if nothing is uploaded yet, or
+   * Infinity while that of an in-sync follower is unknown. Before a topic is tiered, each replica
+   * applies retention independently. The first upload must reach the start of every follower's log,
+   * or a failover would leave a gap between the remote and the local records.
    */
   #highestFollowerStart(): Offset {
     const { leading, remoteOrEmpty } = this.#partition

@@ -29,12 +29,18 @@ import { ReplicaBootstrap } from './replica-bootstrap.ts'
 import { TierReporter } from './status.ts'
 import { Uploads } from './uploads.ts'
 
-/** Sealed segments are found this soon, so that a small disk does not fill between two tasks. */
+/**
+ * The longest interval between checks for newly rolled segments. It is shorter than
+ * `remote.log.manager.task.interval.ms`, so that a small disk does not fill in between.
+ */
 const checkIntervalMaxMs = 500
 /** At a few microseconds per replica, a check blocks the event loop for about a millisecond. */
 const replicasPerIteration = 250
 const deleteRetryMs = 200
-/** A controller outage fails the retention of every partition. */
+/**
+ * The minimum interval between retention warnings. A controller outage fails every partition's
+ * retention.
+ */
 const warningIntervalMs = 60_000
 
 export interface TierHooks {
@@ -75,6 +81,7 @@ export class Tiering {
   /** Elected replicas that cannot lead yet. */
   readonly #waiting = new Set<Partition>()
   readonly #retaining = new Set<Partition>()
+  /** Partitions whose corrupt records were discarded, which leaves gaps in the local log. */
   readonly #salvaged = new Set<string>()
   #warnedMs = -Infinity
   #isStopped = false
@@ -155,11 +162,14 @@ export class Tiering {
     }
   }
 
-  /** Followers advance their start offset when the leader sends it, once their logs match. */
+  /**
+   * Applies the remote log's start offset to a leader's local log. Followers advance theirs when
+   * the leader sends it, once their logs match.
+   */
   #applyRemoteLog(partition: Partition): void {
     const { remote, log } = partition
     if (remote === null || partition.failure) return
-    // Segments that were deleted manually are not missing if the tier has them.
+    // Segments that were deleted manually are not missing if they are in tiered storage.
     shrinkMissingPrefix(this.#replication, partition, deletableOffset(remote))
     if (partition.leading)
       log.incrementLogStartOffset(Math.min(remote.startOffset, partition.highWatermark))
@@ -170,8 +180,9 @@ export class Tiering {
     const { remote, config, log } = partition
     const { tier } = this.context.image()
     if (tier?.state === 'restoring') return true
-    // Recovered metadata may not show that a topic is tiered. Consumers would then skip ahead to
-    // the local start.
+    // After `quorum recover`, the cluster is 'adopting': its metadata is catching up with the
+    // bucket, and may not show yet that a topic is tiered. If this replica led now, consumers would
+    // skip ahead to the local log start offset.
     const isAdopting = tier?.state === 'adopting' && tier.inherited.length > 0
     if (isAdopting && log.logStartOffset > 0 && !holdsLiveState(partition)) return true
     return config.tiering !== undefined || (remote !== null && hasRemoteRecords(remote))
@@ -183,18 +194,21 @@ export class Tiering {
     const { log, remote } = partition
     partition.image = image
     this.#waiting.add(partition)
-    // The remote log comes from the latest metadata, and may be the work of a later leader.
+    // The remote log comes from the latest metadata, so a later leader may have uploaded it. Only
+    // the latest leader epoch may act on it.
     const isLatest =
       partitionOf(latest, log.topicId, log.partition)?.leaderEpoch === image.leaderEpoch
     if (!isLatest || latest.tier?.state !== 'active') return false
     if (!this.bootstrap.prepareLeader(partition)) return false
     this.#stopWaiting(partition)
     if (remote === null) return true
-    // A salvaged log has gaps, so the tier must serve the records that it has.
+    // A log whose corrupt records were discarded has gaps, so serve all uploaded offsets from
+    // tiered storage instead.
     const mayHaveGaps =
       this.#salvaged.delete(partitionKey(log.topicId, log.partition)) || image.recovering
     log.incrementLogStartOffset(mayHaveGaps ? deletableOffset(remote) : remote.startOffset)
-    // Another replica may have the records between the tier and this log, and should upload them.
+    // If this log starts after the last uploaded record, mark the offsets in between as missing.
+    // Leadership then moves to a replica that has them and can upload them.
     const { missingPrefixes } = this.#replication
     if (hasRemoteRecords(remote) && image.replicas.length > 1 && missingPrefixes.of(log) === null)
       missingPrefixes.setDeletedBelow(log, remote.endOffset)
@@ -205,7 +219,9 @@ export class Tiering {
     this.#salvaged.add(partitionKey(topicId, partition))
   }
 
-  /** Commits a DeleteRecords offset, and retries while `isWanted` is true. */
+  /**
+   * Stores a DeleteRecords offset in the cluster metadata, and retries while `isWanted` is true.
+   */
   async deleteRecords(
     partition: Partition,
     offset: Offset,
@@ -266,11 +282,13 @@ export class Tiering {
     const isUsable = (): boolean => !this.#isStopped && !log.isClosed && !partition.failure
     if (this.#retaining.has(partition) || !isUsable()) return
     if (this.#replication.stalledDirs?.isHung(log) === true) return
-    // Until adoption ends, the metadata may list objects that no longer exist.
+    // While the metadata is catching up with the bucket, after `quorum recover` or during a
+    // restore, it may list objects that no longer exist.
     if (this.context.image().tier?.state !== 'active') return
     this.#retaining.add(partition)
     try {
-      // Local retention must not wait for the controller, which total retention needs.
+      // Local retention must not wait for the controller, which `retention.ms` and
+      // `retention.bytes` need to advance the log start offset.
       await applyLocalRetention(partition).finally(() => this.#retaining.delete(partition))
       if (isUsable()) await this.#uploads.leaderOf(partition)?.retention.expireLocalSegments()
     } catch (err) {

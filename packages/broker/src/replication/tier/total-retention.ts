@@ -14,17 +14,26 @@ import {
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 
-/** Applies `retention.ms` and `retention.bytes` on a leader, by committing a new start offset. */
+/**
+ * Applies `retention.ms` and `retention.bytes` to the whole log of a tiered partition, local and
+ * remote. The leader does so by asking the controller to advance the log start offset.
+ */
 export class TotalRetention {
   readonly #context: TierContext
   readonly #partition: Partition
   readonly #leadership: Leadership
   readonly #commits: Slots
-  /** Two checks can expire the same records before the metadata shows the first result. */
+  /**
+   * The highest offset reported in a `segments.deleted` event. It prevents duplicate events if two
+   * checks expire the same records before the metadata shows the first result.
+   */
   #reportedOffset: Offset = 0
   #retentionAtMs = 0
   #isExpiringLocally = false
-  /** What the last retention check found. While both still hold, a check reads no object. */
+  /**
+   * The log start offset and the oldest retained segment at the last check. Until the offset
+   * changes or that segment expires, a check need not read from the object store.
+   */
   #checked: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
 
   constructor(context: TierContext, partition: Partition, leadership: Leadership, commits: Slots) {
@@ -46,6 +55,10 @@ export class TotalRetention {
     }
   }
 
+  /**
+   * True if the manifest (the object that lists the uploaded segments) is under a key prefix that
+   * this cluster no longer writes to, as after a restore or a fork.
+   */
   get #isInherited(): boolean {
     const { manifestKey } = this.#partition.remoteOrEmpty
     const { tier } = this.#context.image()
@@ -63,7 +76,7 @@ export class TotalRetention {
 
   /**
    * Returns true if the manifest must be rewritten: the start offset has advanced, or the manifest
-   * is in an inherited tier, whose owner may delete it.
+   * is under an inherited key prefix, whose owner may delete it.
    */
   async expireRemoteSegments(): Promise<boolean> {
     const { store, clock, config, monitor } = this.#context
@@ -129,7 +142,8 @@ export class TotalRetention {
     if (records <= 0) return
     this.#reportedOffset = offset
     const about = aboutReplica(brokerId, this.#partition)
-    // The objects are deleted later, by the sweeper.
+    // No segments or bytes are reported, because a background task (`Sweeper`) deletes the objects
+    // later.
     emit({ kind: 'segments.deleted', about, facts: { reason, segments: 0, bytes: null, records } })
   }
 }

@@ -37,7 +37,11 @@ export class UploadBacklog {
     return this.#context.clock.monotonicMs() - oldest.sinceMs
   }
 
-  /** The other half of the recovery point is for open transactions, the upload and retries. */
+  /**
+   * The age at which records must be uploaded: half of the recovery point objective
+   * (`remote.log.recovery.point.ms`). The other half allows for open transactions, the upload
+   * itself and retries.
+   */
   get #dueAgeMs(): number {
     return this.#context.config().recoveryPointMs / 2
   }
@@ -51,7 +55,10 @@ export class UploadBacklog {
     return leading !== null || image.isr.includes(this.#context.brokerId)
   }
 
-  /** Records that the replica copied while it was out of sync may be old, so they are due. */
+  /**
+   * Notes the arrival time of new records. Those that the replica fetched while it was out of sync
+   * may be much older, so they are due for upload immediately.
+   */
   trackAppends(): void {
     const areNew = this.#wasInSync && this.#isInSync
     this.#wasInSync = this.#isInSync

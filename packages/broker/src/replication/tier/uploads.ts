@@ -6,8 +6,9 @@ import { type LeaderServices, TieredLeader } from './tiered-leader.ts'
 import { UploadBacklog } from './upload-backlog.ts'
 
 /**
- * A lower retention can expire records in thousands of partitions at once. Their commits must not
- * fill the controller's queue, which elections and ISR changes also use.
+ * Maximum concurrent controller requests that advance a log start offset. Lowering retention can
+ * expire records in thousands of partitions at once, and those requests must not fill the
+ * controller's queue, which elections and ISR changes also use.
  */
 const retentionCommitsMax = 32
 
@@ -71,7 +72,8 @@ export class Uploads {
     if (partition.config.tiering !== undefined) this.#backlogOf(partition).trackAppends()
     const leader = this.leaderOf(partition)
     if (leader === null) return
-    // Its reads would hang, and occupy the upload slots of the healthy log directories.
+    // Skip a log in a hung directory. Its reads would occupy upload slots that healthy directories
+    // need.
     if (this.#services.replication.stalledDirs?.isHung(partition.log) === true) return
     if (!this.#running.has(leader)) this.#enqueue(leader)
   }
