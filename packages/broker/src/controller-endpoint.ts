@@ -38,7 +38,7 @@ export interface ControllerEndpointOptions {
  * APIs that read the node's own metadata image. The others are forwarded to the active controller
  * or concern the quorum.
  */
-const keysThatReadTheImage: ReadonlySet<number> = new Set(
+const apiKeysThatReadMetadata: ReadonlySet<number> = new Set(
   [
     apis.describeConfigs,
     apis.alterConfigs,
@@ -75,7 +75,7 @@ export class ControllerEndpoint {
   /** Has the same contract as `Broker.handle`. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
-    const readsImage = keysThatReadTheImage.has(apiKey) || connection.sasl?.readsImage === true
+    const readsImage = apiKeysThatReadMetadata.has(apiKey) || connection.sasl?.readsImage === true
     if (readsImage && !this.#hasLoadedMetadata()) {
       return Promise.reject(new CloseConnection('the node has not loaded the metadata yet'))
     }

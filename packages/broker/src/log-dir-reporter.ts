@@ -33,7 +33,7 @@ export class LogDirReporter {
   state: LogDirState
   readonly #options: Options
   /** Since when this broker has led a partition in a failed directory, or null if it leads none. */
-  #leadsFailedSinceMs: number | null = null
+  #leadingFailedDirSinceMs: number | null = null
   #cancelTimer: (() => void) | null = null
 
   constructor(options: Options) {
@@ -61,7 +61,7 @@ export class LogDirReporter {
     this.#cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
       this.#scheduleCheck(checkIntervalMs)
       this.#update()
-      this.#stopUnlessFailedOver()
+      this.#stopNodeIfFailoverTimedOut()
     })
   }
 
@@ -94,18 +94,20 @@ export class LogDirReporter {
    * stopping the node makes those partitions fail over (KAFKA-15649). A node that leads no such
    * partition keeps serving its other directories.
    */
-  #stopUnlessFailedOver(): void {
+  #stopNodeIfFailoverTimedOut(): void {
     const { logDirs, brokerId, clock, timeoutMs, onFatal } = this.#options
     const image = this.state.offlineReplicas.length === 0 ? null : this.#options.image()
-    const led =
+    const ledReplica =
       image &&
       logDirs.placements().find(({ dir, topicId, partition }) => {
         return dir?.logs === null && partitionOf(image, topicId, partition)?.leader === brokerId
       })
-    this.#leadsFailedSinceMs = led ? (this.#leadsFailedSinceMs ?? clock.monotonicMs()) : null
-    if (clock.monotonicMs() - (this.#leadsFailedSinceMs ?? Infinity) < timeoutMs) return
+    this.#leadingFailedDirSinceMs = ledReplica
+      ? (this.#leadingFailedDirSinceMs ?? clock.monotonicMs())
+      : null
+    if (clock.monotonicMs() - (this.#leadingFailedDirSinceMs ?? Infinity) < timeoutMs) return
     const message =
-      `the log directory ${led?.dir?.path} is offline, and no controller has moved its ` +
+      `the log directory ${ledReplica?.dir?.path} is offline, and no controller has moved its ` +
       'leaderships within log.dir.failure.timeout.ms; check that the quorum has a leader and ' +
       'that all controllers run this release'
     onFatal(new ClusterError('DISK_FAILED', message))

@@ -15,7 +15,7 @@ import { type ImageWaiters, metadataWaitMs } from './image-waiters.ts'
  * The first metadata format version whose nodes support the `awaitMetadata` RPC. Older nodes would
  * log a warning and never respond.
  */
-const firstFormatWithCall = 2
+const firstFormatWithAwaitMetadata = 2
 
 interface PropagationOptions {
   readonly nodeId: BrokerId
@@ -60,7 +60,7 @@ export class Propagation {
     await imageWaiters.until(({ endOffset }) => endOffset >= highWatermark)
     const { brokers } = image()
     const others = [...voters, ...observers]
-      .filter(({ formatVersion }) => formatVersion >= firstFormatWithCall)
+      .filter(({ formatVersion }) => formatVersion >= firstFormatWithAwaitMetadata)
       .map(replica => replica.nodeId)
       .filter(id => id !== nodeId && brokers.get(id)?.fenced === false)
     await Promise.all(others.map(id => this.#awaitBroker(id, highWatermark)))

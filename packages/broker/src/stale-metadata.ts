@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 
-const servedKeys: ReadonlySet<number> = new Set([
+const servedApiKeys: ReadonlySet<number> = new Set([
   ...[apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(api => api.key),
   ...[apis.fetch, apis.listOffsets, apis.offsetForLeaderEpoch].map(api => api.key),
 ])
@@ -13,5 +13,5 @@ const firstPrivateKey = 32_000
  */
 export function isServedWithStaleMetadata(frame: Uint8Array): boolean {
   const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
-  return servedKeys.has(apiKey) || apiKey >= firstPrivateKey
+  return servedApiKeys.has(apiKey) || apiKey >= firstPrivateKey
 }

@@ -137,16 +137,16 @@ export class StallDetector {
     const nowMs = clock.monotonicMs()
     const partitions = new Map<number, ObservedOffset>()
     const stalled = { partitions: [] as number[], lag: 0, sinceMs: nowMs }
-    for (const [number, { offset }] of group.offsets.get(name) ?? []) {
-      const lag = (replicas.partition(topicId, number)?.lastStableOffset ?? 0) - offset
+    for (const [index, { offset }] of group.offsets.get(name) ?? []) {
+      const lag = (replicas.partition(topicId, index)?.lastStableOffset ?? 0) - offset
       // Ignore a lag of 1: a transaction marker occupies an offset, which most clients do not
       // commit.
       if (offset < 0 || lag <= 1) continue
-      const last = known?.partitions.get(number)
+      const last = known?.partitions.get(index)
       const seen = last?.offset === offset ? last : { offset, sinceMs: nowMs }
-      partitions.set(number, seen)
+      partitions.set(index, seen)
       if (nowMs - seen.sinceMs < config.stalledAfterMs) continue
-      stalled.partitions.push(number)
+      stalled.partitions.push(index)
       stalled.lag += lag
       stalled.sinceMs = Math.min(stalled.sinceMs, seen.sinceMs)
     }

@@ -152,9 +152,9 @@ export class GrpcLinks implements PeerLinks {
    */
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver
-    const wantedUntilMs = this.#options.clock.monotonicMs() + activeWindowMs
+    const activeDeadlineMs = this.#options.clock.monotonicMs() + activeWindowMs
     for (const peer of this.#peers.values()) {
-      peer.activeUntilMs = wantedUntilMs
+      peer.activeUntilMs = activeDeadlineMs
       if (peer.links.length > 0) receiver.reachable(peer.nodeId)
       else this.#dial(peer)
     }

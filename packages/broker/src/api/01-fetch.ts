@@ -128,7 +128,7 @@ export const fetch = handler({
       connection,
     )
     if (context.lease.isRequired && plan.reads.some((read, at) => isBeyondLog(read, results[at])))
-      results = await withoutStaleResets(plan, results, context)
+      results = await suppressStaleOutOfRange(plan, results, context)
     const { responses, ...rest } = buildResponse(plan, results, context)
     // A session's first response is complete, but still passes through the session, which caches
     // what was sent.
@@ -162,7 +162,7 @@ function isBeyondLog({ fetchOffset }: FetchPartition, result: FetchResult | unde
  * this log may have read from a newer leader, and a stale leader must not make it reset its
  * position.
  */
-async function withoutStaleResets(
+async function suppressStaleOutOfRange(
   { reads }: FetchPlan,
   results: readonly FetchResult[],
   context: HandlerContext,

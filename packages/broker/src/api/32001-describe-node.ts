@@ -22,7 +22,7 @@ type Topic = Response['topics'][number]
 /** Partitions per page if the request includes per-replica details (about 200 kB). */
 const replicasPerPage = 2000
 /** Partitions per page if the request asks only for per-topic totals. */
-const totalsPerPage = 10_000
+const partitionsPerTotalsPage = 10_000
 /** The fixed cost of a topic in a page, in partitions. It limits a page to 2,000 topics. */
 const topicWeight = 4
 /** The number of most recent leader epochs reported per replica. */
@@ -101,7 +101,7 @@ function describeTopicPage(
   )
   const { first, count } = request.range ?? { first: 0, count: Infinity }
   const topics: Topic[] = []
-  let remaining = request.includeReplicas ? replicasPerPage : totalsPerPage
+  let remaining = request.includeReplicas ? replicasPerPage : partitionsPerTotalsPage
   for (const name of names.sort()) {
     if (!context.caller.isAllowed('describe', 'topic', name)) continue
     const topic = topicsByName.get(name) as TopicImage

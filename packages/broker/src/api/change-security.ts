@@ -19,8 +19,8 @@ export async function changeSecurity<K extends SecurityCall>(
   kind: K,
   request: ControllerRequests[K]['request'],
 ): Promise<Changed<K>> {
-  const isReadable = context.image().formatVersion >= securityFormatVersion
-  if (!isReadable && !(await awaitFormatVersion(context, securityFormatVersion))) {
+  const isFormatSupported = context.image().formatVersion >= securityFormatVersion
+  if (!isFormatSupported && !(await awaitFormatVersion(context, securityFormatVersion))) {
     return {
       failure: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: securityNotInFormat },
     }

@@ -30,14 +30,14 @@ interface Client extends Readonly<Record<QuotaKind, QuotaInForce | null>> {
 type Services = Pick<AdminServices, 'clock' | 'image' | 'config' | 'metrics'>
 
 /** APIs that are exempt from quotas, because they run before the client is identified. */
-const exemptKeys: ReadonlySet<number> = new Set(
+const exemptApiKeys: ReadonlySet<number> = new Set(
   [apis.apiVersions, apis.saslHandshake, apis.saslAuthenticate].map(({ key }) => key),
 )
 /**
  * The estimated time to read a request from its socket and write the response, which the handler
  * timing does not include.
  */
-const unmeasuredMs = 0.02
+const networkOverheadMs = 0.02
 /** One percent of a second, in milliseconds. */
 const percentMs = 10
 const int32Max = 2 ** 31 - 1
@@ -66,7 +66,7 @@ export class ClientQuotas {
   /** Returns null if no quota applies to the request. */
   of(connection: ConnectionContext, header: RequestHeader): RequestQuota | null {
     const image = this.services.image()
-    if (image.clientQuotas.size === 0 || exemptKeys.has(header.apiKey)) return null
+    if (image.clientQuotas.size === 0 || exemptApiKeys.has(header.apiKey)) return null
     if (connection.isQuotaExempt === true) return null
     const client = this.#resolveClient(connection, header.clientId ?? '', image)
     const isUnlimited = (client.produce ?? client.fetch ?? client.request) === null
@@ -167,7 +167,7 @@ export class RequestQuota {
   /** Called when the handler, started at `startMs`, has returned or reached its first `await`. */
   chargeRequest(requestBytes: number, startMs: number): void {
     if (this.#header.apiKey === apis.produce.key) this.#charge('produce', requestBytes)
-    this.#charge('request', this.#nowMs - startMs + unmeasuredMs)
+    this.#charge('request', this.#nowMs - startMs + networkOverheadMs)
   }
 
   /** Charges the time that a worker thread spent on the request. */

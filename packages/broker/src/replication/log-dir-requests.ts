@@ -86,8 +86,8 @@ export class LogDirRequests {
     return moves.flatMap(({ log, target, copiedBytes: sizeBytes }) => {
       if (target.index !== index) return []
       const { topicId, topicName, partition, logStartOffset, logEndOffset } = log
-      const remainingShare = 1 - sizeBytes / Math.max(1, log.sizeBytes)
-      const offsetLag = Math.ceil((logEndOffset - logStartOffset) * remainingShare)
+      const remainingFraction = 1 - sizeBytes / Math.max(1, log.sizeBytes)
+      const offsetLag = Math.ceil((logEndOffset - logStartOffset) * remainingFraction)
       return { topicId, topicName, partition, sizeBytes, offsetLag, isFuture: true }
     })
   }
@@ -98,18 +98,19 @@ export class LogDirRequests {
     const index = directoriesOf(this.#logs).findIndex(each => each.path === path)
     if (index < 0) return errorCodes.LOG_DIR_NOT_FOUND
     const topic = table.image.topicsByName.get(topicName)
-    const isThere = topic !== undefined && table.get(topic.id, partition)?.log.logDirectory === path
+    const isInTargetDir =
+      topic !== undefined && table.get(topic.id, partition)?.log.logDirectory === path
     // Unlike in Kafka, a move out of a hung or cordoned directory can be cancelled.
-    const mayCancel = isThere && !jbod?.dirs[index]?.failure
+    const mayCancel = isInTargetDir && !jbod?.dirs[index]?.failure
     const errorCode = mayCancel ? errorCodes.NONE : this.#errorCodeOf(index)
     if (errorCode !== errorCodes.NONE) return errorCode
     if (topic?.partitions[partition] === undefined) return errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    if (!isThere && isLogDirCordoned(table.image, brokerId, path))
+    if (!isInTargetDir && isLogDirCordoned(table.image, brokerId, path))
       return errorCodes.INVALID_REPLICA_ASSIGNMENT
-    if (index > 0 && !isThere && !supportsMultipleLogDirs(table.image))
+    if (index > 0 && !isInTargetDir && !supportsMultipleLogDirs(table.image))
       return errorCodes.UNSUPPORTED_VERSION
     const target = jbod?.dirs[index]
-    if (!jbod || !target) return isThere ? errorCodes.NONE : errorCodes.REPLICA_NOT_AVAILABLE
+    if (!jbod || !target) return isInTargetDir ? errorCodes.NONE : errorCodes.REPLICA_NOT_AVAILABLE
     const outcome = jbod.requestMove({ topicId: topic.id, partition }, target)
     if (outcome === 'accepted') return errorCodes.NONE
     if (outcome === 'notHosted') return errorCodes.REPLICA_NOT_AVAILABLE

@@ -144,7 +144,7 @@ export class ReplicaManager {
     this.#leaderless = new LeaderlessReplicas(context, logs, (topicId, partition) =>
       this.#corruption.has(topicId, partition),
     )
-    logs.onCorruption((topicId, number, error) => this.#onReadFailure(topicId, number, error))
+    logs.onCorruption((topicId, index, error) => this.#onReadFailure(topicId, index, error))
     this.logDirs = () => new LogDirRequests(context, logs, () => this.incompleteReplicas())
     if (context.jbod === null) return
     connectLogDirs(context, context.jbod, {
@@ -159,24 +159,24 @@ export class ReplicaManager {
    * Stops serving the replica and returns true if its log directory is offline. It stays in the
    * ELR, because its records may return with the directory.
    */
-  #stopIfDirectoryOffline(topicId: TopicId, number: number): boolean {
-    if (this.#context.jbod?.isOffline(topicId, number) !== true) return false
-    this.#table.corrupt.add(partitionKey(topicId, number))
-    this.#corruption.forget(topicId, number)
-    this.#unhost(topicId, number)
+  #stopIfDirectoryOffline(topicId: TopicId, index: number): boolean {
+    if (this.#context.jbod?.isOffline(topicId, index) !== true) return false
+    this.#table.corrupt.add(partitionKey(topicId, index))
+    this.#corruption.forget(topicId, index)
+    this.#unhost(topicId, index)
     return true
   }
 
-  #onReadFailure(topicId: TopicId, number: number, error: ClusterError): void {
-    const partition = this.#table.get(topicId, number)
-    if (!(error instanceof ReadError)) this.#onCorruption(topicId, number, error)
+  #onReadFailure(topicId: TopicId, index: number, error: ClusterError): void {
+    const partition = this.#table.get(topicId, index)
+    if (!(error instanceof ReadError)) this.#onCorruption(topicId, index, error)
     else if (partition && !this.#isStopped)
       this.#corruption.unreadable.onReadError(partition, error)
   }
 
-  #onCorruption(topicId: TopicId, number: number, error: ClusterError): void {
-    const partition = this.#table.get(topicId, number)
-    if (!partition || this.#corruption.has(topicId, number)) return
+  #onCorruption(topicId: TopicId, index: number, error: ClusterError): void {
+    const partition = this.#table.get(topicId, index)
+    if (!partition || this.#corruption.has(topicId, index)) return
     this.#corruption.onCorruption(partition, error)
     this.#leaderless.onMetadata(topicId, partition.image)
   }
@@ -186,13 +186,13 @@ export class ReplicaManager {
    * after joining the ISR and leaving it again, but a diverged one can never join.
    */
   #rebuildDiverged(partition: Partition, error: ClusterError): boolean {
-    const { topicId, partition: number } = partition
-    this.#onCorruption(topicId, number, error)
-    if (!this.#corruption.has(topicId, number)) return false
+    const { topicId, partition: index } = partition
+    this.#onCorruption(topicId, index, error)
+    if (!this.#corruption.has(topicId, index)) return false
     this.#followerSide.unfollow(partition)
     // Defer, because the fetcher is in the middle of applying a response.
     const { clock } = this.#context
-    clock.wakeAt(clock.monotonicMs(), () => this.#reapplyPartition(topicId, number))
+    clock.wakeAt(clock.monotonicMs(), () => this.#reapplyPartition(topicId, index))
     return true
   }
 
@@ -382,17 +382,17 @@ export class ReplicaManager {
     if (this.#mustStayOffline(topicId, topicName, image)) return null
     const { logs } = this.#options
     const config = this.#context.config.topic(this.#table.image, topicName)
-    const number = image.partition
+    const index = image.partition
     const log: PartitionLog =
-      logs.log(topicId, number) ??
-      logs.create({ topicId, topicName, partition: number, config: config.log })
+      logs.log(topicId, index) ??
+      logs.create({ topicId, topicName, partition: index, config: config.log })
     log.config = config.log
     const partition = new Partition({
       checkpointDue: this.#table.checkpointDue,
       log,
       image,
       config,
-      highWatermark: logs.highWatermark(topicName, number, topicId) ?? 0,
+      highWatermark: logs.highWatermark(topicName, index, topicId) ?? 0,
     })
     this.#table.add(partition)
     this.tier?.onHosted(partition)
@@ -439,8 +439,8 @@ export class ReplicaManager {
     })
   }
 
-  #reapplyPartition(topicId: TopicId, number: number): void {
-    const changes = findOneReplica(this.#table.image, this.#context.brokerId, topicId, number)
+  #reapplyPartition(topicId: TopicId, index: number): void {
+    const changes = findOneReplica(this.#table.image, this.#context.brokerId, topicId, index)
     // Queued behind the deltas that led to the current metadata.
     if (changes !== null) this.#work.run(this.#apply(changes, new Set(), false))
   }
@@ -458,8 +458,8 @@ export class ReplicaManager {
     this.#context.emit({ kind: 'replica.reset', about, facts: {}, details: { err } })
   }
 
-  #unhost(topicId: TopicId, number: number): void {
-    const partition = this.#table.get(topicId, number)
+  #unhost(topicId: TopicId, index: number): void {
+    const partition = this.#table.get(topicId, index)
     if (!partition) return
     this.#dropRole(partition)
     this.#table.remove(partition)
@@ -467,15 +467,15 @@ export class ReplicaManager {
     this.reads.purgatory.wake(partition)
   }
 
-  #delete(topicId: TopicId, number: number): void {
+  #delete(topicId: TopicId, index: number): void {
     const known = { image: this.#table.image, brokerId: this.#context.brokerId }
-    const action = removalAction(known, topicId, this.#table.get(topicId, number))
-    this.#table.corrupt.delete(partitionKey(topicId, number))
-    this.#leaderless.forget(topicId, number)
-    this.#corruption.forget(topicId, number)
-    this.#unhost(topicId, number)
-    removeLog(this.#options.logs, topicId, number, action)
-    this.#context.jbod?.forget(topicId, number)
+    const action = removalAction(known, topicId, this.#table.get(topicId, index))
+    this.#table.corrupt.delete(partitionKey(topicId, index))
+    this.#leaderless.forget(topicId, index)
+    this.#corruption.forget(topicId, index)
+    this.#unhost(topicId, index)
+    removeLog(this.#options.logs, topicId, index, action)
+    this.#context.jbod?.forget(topicId, index)
   }
 
   /** Delayed produces fail even if this broker leads again, because their outcome is unknown. */
@@ -548,8 +548,8 @@ export class ReplicaManager {
   }
 
   /** Compacts the local replica at least up to `upTo`, ignoring the compaction thresholds. */
-  async compact(topicId: TopicId, number: number, upTo: Offset): Promise<void> {
-    const partition = this.#table.get(topicId, number)
+  async compact(topicId: TopicId, index: number, upTo: Offset): Promise<void> {
+    const partition = this.#table.get(topicId, index)
     if (partition) await compactNow(this.#context, partition, upTo)
   }
 

@@ -59,7 +59,7 @@ export class SaslSession {
   /** The mechanism of the first handshake. */
   #mechanism = ''
   /** After SaslHandshake v0, SASL messages arrive as raw frames without a request header. */
-  #isRaw = false
+  #usesRawFrames = false
   #hasReportedFailure = false
   #apiVersionsCount = 0
   #expiresAtMs = Number.POSITIVE_INFINITY
@@ -86,7 +86,7 @@ export class SaslSession {
   }
 
   get awaitsRawMessage(): boolean {
-    return this.#isRaw && this.#state === 'exchange'
+    return this.#usesRawFrames && this.#state === 'exchange'
   }
 
   /**
@@ -148,7 +148,7 @@ export class SaslSession {
     this.#mechanism ||= name
     this.#next =
       name === this.#mechanism ? mechanism.first : () => rejectedStep('the mechanism has changed')
-    this.#isRaw = version === 0
+    this.#usesRawFrames = version === 0
     this.#state = 'exchange'
     return { errorCode: errorCodes.NONE, mechanisms }
   }

@@ -81,7 +81,7 @@ export class Selection {
   #recordsMax: number
   /** How many more records may be in flight before the share partition reaches its lock limit. */
   #capacity: number
-  #at = 0
+  #runIndex = 0
 
   constructor(runs: readonly Run[], limits: AcquireLimits, countLimit: number, capacity: number) {
     this.#runs = runs
@@ -166,7 +166,7 @@ export class Selection {
   }
 
   #runAt(offset: Offset): Run {
-    this.#at = findRunIndex(this.#runs, offset, this.#at)
-    return this.#runs[this.#at] as Run
+    this.#runIndex = findRunIndex(this.#runs, offset, this.#runIndex)
+    return this.#runs[this.#runIndex] as Run
   }
 }

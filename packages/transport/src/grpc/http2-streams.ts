@@ -28,16 +28,17 @@ const toStreamKey = (path: unknown, linkId: unknown): string => `${String(path)}
 const accepted = new Map<string, Http2Stream | null>()
 const dialled = new Map<string, (stream: Http2Stream) => void>()
 const enlargedSessions = new WeakSet<Http2Session>()
-let userCount = 0
+let subscriberCount = 0
 
 /**
  * Diagnostics channels are process-wide, so all nodes in a process share one subscription. Returns
  * a function that unsubscribes.
  */
 export function watchStreams(): () => void {
-  if (userCount++ === 0) for (const [name, listener] of channels) subscribe(name, listener)
+  if (subscriberCount++ === 0) for (const [name, listener] of channels) subscribe(name, listener)
   return () => {
-    if (--userCount === 0) for (const [name, listener] of channels) unsubscribe(name, listener)
+    if (--subscriberCount === 0)
+      for (const [name, listener] of channels) unsubscribe(name, listener)
   }
 }
 

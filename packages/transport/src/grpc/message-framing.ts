@@ -81,7 +81,7 @@ export function frameMessages(messages: readonly GatheredMessage[]): Uint8Array[
 export class MessageReader {
   readonly #bytesMax: number
   /** The number of prefix bytes received for the current message, and the length decoded so far. */
-  #prefixAt = 0
+  #prefixBytesRead = 0
   #lengthBytes = 0
   #pieces: Uint8Array[] = []
   #piecesBytes = 0
@@ -94,9 +94,9 @@ export class MessageReader {
   add(chunk: Uint8Array): Buffer[] {
     const messages: Buffer[] = []
     for (let at = 0; at < chunk.length;) {
-      while (this.#prefixAt < prefixBytes && at < chunk.length)
+      while (this.#prefixBytesRead < prefixBytes && at < chunk.length)
         this.#addToPrefix(chunk[at++] as number)
-      if (this.#prefixAt < prefixBytes) break
+      if (this.#prefixBytesRead < prefixBytes) break
       const end = Math.min(chunk.length, at + this.#lengthBytes - this.#piecesBytes)
       this.#pieces.push(chunk.subarray(at, end))
       this.#piecesBytes += end - at
@@ -104,16 +104,16 @@ export class MessageReader {
       if (this.#piecesBytes < this.#lengthBytes) break
       messages.push(markOwned(Buffer.concat(this.#pieces, this.#lengthBytes)))
       this.#pieces = []
-      this.#prefixAt = this.#lengthBytes = this.#piecesBytes = 0
+      this.#prefixBytesRead = this.#lengthBytes = this.#piecesBytes = 0
     }
     return messages
   }
 
   #addToPrefix(byte: number): void {
-    if (this.#prefixAt === 0 && byte !== 0)
+    if (this.#prefixBytesRead === 0 && byte !== 0)
       throw invalid('a message is compressed or is not a gRPC message')
     this.#lengthBytes = this.#lengthBytes * 256 + byte
-    if (++this.#prefixAt === prefixBytes && this.#lengthBytes > this.#bytesMax)
+    if (++this.#prefixBytesRead === prefixBytes && this.#lengthBytes > this.#bytesMax)
       throw invalid(
         `a message has ${this.#lengthBytes} bytes, which exceeds the limit of ${this.#bytesMax}`,
       )

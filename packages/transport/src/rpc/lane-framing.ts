@@ -65,8 +65,8 @@ class OutgoingFrame {
   readonly pieces: readonly Uint8Array[]
   readonly sizeBytes: number
   unsentBytes: number
-  #index = 0
-  #at = 0
+  #pieceIndex = 0
+  #offsetInPiece = 0
 
   constructor(pieces: readonly Uint8Array[], sizeBytes: number) {
     this.pieces = pieces
@@ -78,17 +78,17 @@ class OutgoingFrame {
   take(bytesMax: number): Uint8Array[] {
     const taken: Uint8Array[] = []
     for (let remainingBytes = Math.min(bytesMax, this.unsentBytes); remainingBytes > 0;) {
-      const piece = this.pieces[this.#index] as Uint8Array
-      const view = piece.subarray(this.#at, this.#at + remainingBytes)
+      const piece = this.pieces[this.#pieceIndex] as Uint8Array
+      const view = piece.subarray(this.#offsetInPiece, this.#offsetInPiece + remainingBytes)
       // Each message frees its views when it is sent, and the buffer must stay valid until the last
       // message is.
       taken.push(lend(view))
       remainingBytes -= view.length
       this.unsentBytes -= view.length
-      this.#at += view.length
-      if (this.#at < piece.length) continue
-      this.#index++
-      this.#at = 0
+      this.#offsetInPiece += view.length
+      if (this.#offsetInPiece < piece.length) continue
+      this.#pieceIndex++
+      this.#offsetInPiece = 0
     }
     if (this.unsentBytes === 0) for (const piece of this.pieces) free(piece)
     return taken

@@ -2,7 +2,7 @@
 const firstBufferBytes = 256
 /** From this size, passing the bytes as a separate piece is cheaper than copying them. */
 const separatePieceBytesMin = 1024
-const moreBit = 0x80
+const continuationBit = 0x80
 /** The low part of a 64-bit zigzag varint: four bytes of seven bits, one of which is the sign. */
 const lowRange = 2 ** 27
 
@@ -14,7 +14,7 @@ const lowRange = 2 ** 27
  */
 export class ProtoWriter {
   #buffer: Buffer = Buffer.allocUnsafe(firstBufferBytes)
-  #at = 0
+  #position = 0
   /** The callers' large `bytes` values, and the position of each in `#buffer`. */
   readonly #inserted: Uint8Array[] = []
   readonly #insertedAt: number[] = []
@@ -42,7 +42,8 @@ export class ProtoWriter {
       this.#varint(low)
       return this
     }
-    for (let shift = 0; shift < 28; shift += 7) this.#buffer[this.#at++] = (low >>> shift) | moreBit
+    for (let shift = 0; shift < 28; shift += 7)
+      this.#buffer[this.#position++] = (low >>> shift) | continuationBit
     this.#varint(high)
     return this
   }
@@ -55,8 +56,8 @@ export class ProtoWriter {
     const sizeBytes = Buffer.byteLength(value, 'utf8')
     this.uint32(sizeBytes)
     this.#ensureCapacity(sizeBytes)
-    this.#buffer.write(value, this.#at, sizeBytes === value.length ? 'latin1' : 'utf8')
-    this.#at += sizeBytes
+    this.#buffer.write(value, this.#position, sizeBytes === value.length ? 'latin1' : 'utf8')
+    this.#position += sizeBytes
     return this
   }
 
@@ -69,19 +70,19 @@ export class ProtoWriter {
   raw(value: Uint8Array): this {
     if (value.length >= separatePieceBytesMin) {
       this.#inserted.push(value)
-      this.#insertedAt.push(this.#at)
+      this.#insertedAt.push(this.#position)
       this.#insertedBytes += value.length
       return this
     }
     this.#ensureCapacity(value.length)
-    this.#buffer.set(value, this.#at)
-    this.#at += value.length
+    this.#buffer.set(value, this.#position)
+    this.#position += value.length
     return this
   }
 
   /** Opens a nested message. `ldelim` inserts its length here. */
   fork(): this {
-    this.#starts.push(this.#at)
+    this.#starts.push(this.#position)
     this.#insertedBytesBefore.push(this.#insertedBytes)
     return this
   }
@@ -90,14 +91,14 @@ export class ProtoWriter {
   ldelim(): this {
     const start = this.#starts.pop() as number
     const insertedBytes = this.#insertedBytes - (this.#insertedBytesBefore.pop() as number)
-    const length = this.#at - start + insertedBytes
+    const length = this.#position - start + insertedBytes
     const prefixBytes = varintBytes(length)
     this.#ensureCapacity(prefixBytes)
-    const end = this.#at
+    const end = this.#position
     this.#buffer.copyWithin(start + prefixBytes, start, end)
-    this.#at = start
+    this.#position = start
     this.#varint(length)
-    this.#at = end + prefixBytes
+    this.#position = end + prefixBytes
     if (insertedBytes === 0) return this
     for (let last = this.#insertedAt.length - 1; last >= 0; last--) {
       // A piece exactly at the start precedes the message, because inside a message every piece
@@ -110,7 +111,7 @@ export class ProtoWriter {
 
   /** Returns everything that was written, in order. The writer must not be used afterwards. */
   pieces(): readonly Uint8Array[] {
-    if (this.#inserted.length === 0) return [this.#buffer.subarray(0, this.#at)]
+    if (this.#inserted.length === 0) return [this.#buffer.subarray(0, this.#position)]
     const pieces: Uint8Array[] = []
     let from = 0
     this.#inserted.forEach((piece, index) => {
@@ -119,30 +120,30 @@ export class ProtoWriter {
       pieces.push(piece)
       from = to
     })
-    if (this.#at > from) pieces.push(this.#buffer.subarray(from, this.#at))
+    if (this.#position > from) pieces.push(this.#buffer.subarray(from, this.#position))
     return pieces
   }
 
   #varint(value: number): void {
     let rest = value
-    while (rest >= moreBit) {
-      this.#buffer[this.#at++] = (rest & 0x7f) | moreBit
+    while (rest >= continuationBit) {
+      this.#buffer[this.#position++] = (rest & 0x7f) | continuationBit
       rest >>>= 7
     }
-    this.#buffer[this.#at++] = rest
+    this.#buffer[this.#position++] = rest
   }
 
   #ensureCapacity(count: number): void {
-    const needed = this.#at + count
+    const needed = this.#position + count
     if (needed <= this.#buffer.length) return
     const larger = Buffer.allocUnsafe(Math.max(needed, this.#buffer.length * 2))
-    this.#buffer.copy(larger, 0, 0, this.#at)
+    this.#buffer.copy(larger, 0, 0, this.#position)
     this.#buffer = larger
   }
 }
 
 function varintBytes(value: number): number {
   let count = 1
-  for (let rest = value; rest >= moreBit; rest >>>= 7) count++
+  for (let rest = value; rest >= continuationBit; rest >>>= 7) count++
   return count
 }

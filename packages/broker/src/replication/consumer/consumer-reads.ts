@@ -101,8 +101,8 @@ export class ConsumerReads {
     const request = hasCapacity
       ? original
       : { ...original, maxWaitMs: Math.max(original.maxWaitMs, memoryWaitMinMs) }
-    const attemptsAfterParking = (needsFiles || !hasCapacity) && !requester.closed
-    if (attemptsAfterParking) releaseUnusedMemory(requester, null)
+    const attemptsInPurgatory = (needsFiles || !hasCapacity) && !requester.closed
+    if (attemptsInPurgatory) releaseUnusedMemory(requester, null)
     else {
       const isDue = request.maxWaitMs <= 0 || requester.closed
       const attempt = { request: fitted.request, hasCapacity, files: nothingLoaded }
@@ -114,7 +114,7 @@ export class ConsumerReads {
       const hosted = this.#context.table.get(topicId, partition)
       if (hosted) parkedAt.push(hosted.ensureWaiters())
     }
-    return this.purgatory.park({ request, requester, parkedAt }, attemptsAfterParking)
+    return this.purgatory.park({ request, requester, parkedAt }, attemptsInPurgatory)
   }
 
   /**
@@ -207,10 +207,10 @@ export class ConsumerReads {
     return { errorCode: errorCodes.NONE, leaderEpoch: end.epoch, endOffset: end.endOffset }
   }
 
-  producers(topicId: TopicId, number: number): ProducersResult {
+  producers(topicId: TopicId, index: number): ProducersResult {
     const { partition, errorCode } = this.#find({
       topicId,
-      partition: number,
+      partition: index,
       currentLeaderEpoch: noEpoch,
     })
     if (!partition) return { errorCode, producers: [] }

@@ -23,7 +23,7 @@ const sendThresholdBytes = 256 * 1024
  * A response of at least `sendThresholdBytes` is also sent once it has this fraction of `maxBytes`,
  * because another batch would rarely fit.
  */
-const nearlyFullShare = 15 / 16
+const nearlyFullFraction = 15 / 16
 
 /** A fetched partition whose records must be read from disk. */
 export interface DiskRead {
@@ -49,10 +49,10 @@ export class FileFetches {
   readonly #coldReadThrottle: ColdReadThrottle
 
   /** `findDiskReads` lists the partitions to read from disk, in request order. */
-  constructor(context: ReplicationContext, inFiles: (request: FetchRequest) => DiskRead[]) {
+  constructor(context: ReplicationContext, findDiskReads: (request: FetchRequest) => DiskRead[]) {
     const { clock, timers, metrics } = context
     this.#context = context
-    this.#findDiskReads = inFiles
+    this.#findDiskReads = findDiskReads
     this.#coldReadThrottle = new ColdReadThrottle(clock, timers, () => metrics.batchBytes.sum)
   }
 
@@ -62,12 +62,12 @@ export class FileFetches {
    */
   load<T>(
     pending: PendingFetch,
-    inFiles: readonly DiskRead[],
+    diskReads: readonly DiskRead[],
     reserveMemory: () => FittedRequest,
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
     let coldBytes = 0
-    for (const { part, log, offset } of inFiles)
+    for (const { part, log, offset } of diskReads)
       if (log.isCold(offset)) coldBytes += Math.max(part.maxBytes, 1)
     if (coldBytes === 0) return this.#load(pending.requester, reserveMemory(), respond)
     return this.#coldSlots.run(async () => {
@@ -97,7 +97,7 @@ export class FileFetches {
         return fetch !== undefined && fetch.isValidFor(log) && fetch.sizeBytes > 0
       })
       if (hasRecords || unloaded.length === 0) break
-      if ((await loadParts(unloaded, pending, loaded, stalledDirs)) === 'enough') break
+      if ((await loadPartitions(unloaded, pending, loaded, stalledDirs)) === 'enough') break
     }
     return respond(fitted, loaded)
   }
@@ -107,7 +107,7 @@ export class FileFetches {
  * Returns 'enough' if the read limit was reached and a read failed, in which case the response is
  * sent even without records.
  */
-async function loadParts(
+async function loadPartitions(
   waiting: DiskRead[],
   { request, requester }: PendingFetch,
   loaded: Map<FetchPartition, FileFetch>,
@@ -148,7 +148,7 @@ async function loadParts(
     hasFailure ||= fetches.some(fetch => fetch.hasFailed)
     if (hasFailure && loaded.size >= readsPerResponseMax) return 'enough'
     if (sizeBytes > 0 && loaded.size >= readsPerResponseMax) break
-    const isFull = sizeBytes === before || sizeBytes >= request.maxBytes * nearlyFullShare
+    const isFull = sizeBytes === before || sizeBytes >= request.maxBytes * nearlyFullFraction
     if (isFull && sizeBytes >= sendThresholdBytes) break
   }
   return 'done'

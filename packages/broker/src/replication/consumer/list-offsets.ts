@@ -31,37 +31,38 @@ export function listOffset(
   const end =
     request.isolation === 'readCommitted' ? partition.lastStableOffset : partition.highWatermark
   const isEndKnown = partition.highWatermark >= leading.epochStartOffset
-  const at = (offset: number, leaderEpoch: number, timestampMs = -1): ListOffsetResult => ({
+  const resultAt = (offset: number, leaderEpoch: number, timestampMs = -1): ListOffsetResult => ({
     errorCode: errorCodes.NONE,
     offset,
     timestampMs,
     leaderEpoch,
   })
   const withEpoch = (offset: number): ListOffsetResult =>
-    at(offset, partition.leaderEpochAt(offset))
+    resultAt(offset, partition.leaderEpochAt(offset))
   const { logStartOffset } = partition
   const tieredEndOffset = partition.remote?.endOffset ?? 0
   switch (request.timestamp) {
     case listOffsetTimestamps.latest:
       return isEndKnown
-        ? at(end, leading.leaderEpoch)
+        ? resultAt(end, leading.leaderEpoch)
         : listOffsetError(errorCodes.OFFSET_NOT_AVAILABLE)
     case listOffsetTimestamps.earliest:
       return withEpoch(logStartOffset)
     case listOffsetTimestamps.earliestLocal:
       return withEpoch(Math.max(logStartOffset, log.logStartOffset))
     case listOffsetTimestamps.latestTiered:
-      return tieredEndOffset === 0 ? at(-1, -1) : withEpoch(tieredEndOffset - 1)
+      return tieredEndOffset === 0 ? resultAt(-1, -1) : withEpoch(tieredEndOffset - 1)
     case earliestPendingUpload:
       return tieredEndOffset === 0
-        ? at(-1, -1)
+        ? resultAt(-1, -1)
         : withEpoch(Math.max(logStartOffset, tieredEndOffset))
     default: {
       const target = searchTimestamp(request)
       if (target === null) return listOffsetError(errorCodes.UNSUPPORTED_VERSION)
       const found = search(target)
-      if (found && found.offset < end) return at(found.offset, found.leaderEpoch, found.timestampMs)
-      return isEndKnown ? at(-1, -1) : listOffsetError(errorCodes.OFFSET_NOT_AVAILABLE)
+      if (found && found.offset < end)
+        return resultAt(found.offset, found.leaderEpoch, found.timestampMs)
+      return isEndKnown ? resultAt(-1, -1) : listOffsetError(errorCodes.OFFSET_NOT_AVAILABLE)
     }
   }
 }

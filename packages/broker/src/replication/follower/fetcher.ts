@@ -97,7 +97,7 @@ const quickWriteBytesMax = 32 * 1024
 export const unwrittenBytesMax = 16 * 1024 * 1024
 /** The session epoch is an int32 on the wire. */
 const sessionEpochMax = 2 ** 31 - 1
-const none: ReadonlySet<FollowedPartition> = new Set()
+const noPartitions: ReadonlySet<FollowedPartition> = new Set()
 
 /**
  * Fetches all partitions that this broker follows from one leader, in one incremental session. The
@@ -166,8 +166,8 @@ export class ReplicaFetcher {
   remove(partition: Partition): void {
     const followed = this.#detach(partition)
     if (!followed?.requested) return
-    const { topicId, partition: number } = partition
-    this.#forgotten.set(partitionKey(topicId, number), { topicId, partition: number })
+    const { topicId, partition: index } = partition
+    this.#forgotten.set(partitionKey(topicId, index), { topicId, partition: index })
   }
 
   /** Includes the partition in the next fetch after a write, an fsync or a metadata change. */
@@ -278,7 +278,7 @@ export class ReplicaFetcher {
     const { peers, leader } = this.#options
     const expectsRecords =
       this.#inFlight === 1 && (this.#expectsResend || peers.isResponseArriving?.(leader))
-    const deferred = expectsRecords ? this.#partitionsAwaitingRecords() : none
+    const deferred = expectsRecords ? this.#partitionsAwaitingRecords() : noPartitions
     if (deferred.size > 0 && deferred.size === this.#changed.size) return
     if (this.#sessionEpoch > sessionEpochMax) this.#resetSession()
     this.#isIdle &&= !hasUpdates

@@ -91,8 +91,8 @@ export class Produces {
    * Waits, without a timeout, until the high watermark has reached `endOffset`. Resolves with NONE,
    * or with the error that a produce parked there would get.
    */
-  whenCommitted({ topicId, partition: number }: PartitionName, endOffset: Offset): Promise<number> {
-    const partition = this.#context.table.get(topicId, number)
+  whenCommitted({ topicId, partition: index }: PartitionName, endOffset: Offset): Promise<number> {
+    const partition = this.#context.table.get(topicId, index)
     if (!partition?.leading) return Promise.resolve(errorCodes.NOT_LEADER_OR_FOLLOWER)
     if (partition.highWatermark >= endOffset) return Promise.resolve(errorCodes.NONE)
     return new Promise(resolve => {
@@ -219,11 +219,11 @@ class ParkedProduce {
   constructor(
     timers: TimerQueue,
     results: AppendResult[],
-    response: (results: readonly AppendResult[]) => void,
+    respond: (results: readonly AppendResult[]) => void,
   ) {
     this.#timers = timers
     this.#results = results
-    this.#respond = response
+    this.#respond = respond
   }
 
   waitFor(index: number, partition: Partition | null = null): ProducePart {

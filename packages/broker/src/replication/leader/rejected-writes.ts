@@ -68,10 +68,10 @@ export class RejectedWrites {
     const { clock, timers } = this.#context
     timers.at(clock.monotonicMs() + checkIntervalMs, () => {
       this.#isCheckScheduled = false
-      for (const [key, episode] of this.#periods) {
-        if (episode.unreportedCount > 0) this.#emitRejections(episode)
-        this.#emitResumed(episode)
-        if (episode.partitions.size === 0) this.#periods.delete(key)
+      for (const [key, period] of this.#periods) {
+        if (period.unreportedCount > 0) this.#emitRejections(period)
+        this.#emitResumed(period)
+        if (period.partitions.size === 0) this.#periods.delete(key)
       }
       this.#scheduleCheck()
     })

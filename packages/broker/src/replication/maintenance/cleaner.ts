@@ -21,7 +21,7 @@ export class Cleaner {
   #isStopped = false
   /** Logs whose last pass ran out of disk space, and the free space when that pass started. */
   readonly #outOfSpace = new WeakMap<Partition, { spareBytes: number; atMs: number }>()
-  #spareAtStartBytes = 0
+  #spareBytesAtPassStart = 0
 
   constructor(context: ReplicationContext) {
     this.#context = context
@@ -94,7 +94,7 @@ export class Cleaner {
   #mayHaveSpace(partition: Partition): boolean {
     const { clock } = this.#context
     const spareBytes = partition.log.room.spareBytes('compaction')
-    this.#spareAtStartBytes = spareBytes
+    this.#spareBytesAtPassStart = spareBytes
     const lastFailure = this.#outOfSpace.get(partition)
     if (lastFailure === undefined || spareBytes <= 0) return spareBytes > 0
     const isDue = clock.monotonicMs() - lastFailure.atMs > outOfSpaceBackoffMs
@@ -103,7 +103,7 @@ export class Cleaner {
 
   #abandonForSpace(pass: CompactionPass, partition: Partition): void {
     const { clock, logEvent } = this.#context
-    const spareBytes = this.#spareAtStartBytes
+    const spareBytes = this.#spareBytesAtPassStart
     this.#outOfSpace.set(partition, { spareBytes, atMs: clock.monotonicMs() })
     this.#runOrFail(partition, () => pass.abandon())
     const fields = { topic: partition.topicName, partition: partition.partition }

@@ -84,11 +84,11 @@ export class CorruptReplicas {
   }
 
   onCorruption(partition: Partition, error: ClusterError): void {
-    const { topicId, partition: number } = partition
-    const key = partitionKey(topicId, number)
+    const { topicId, partition: index } = partition
+    const key = partitionKey(topicId, index)
     if (partition.failure || this.#corrupt.has(key)) return
     if (this.#wasRebuiltRecently(key)) return
-    this.#corrupt.set(key, { topicId, partition: number })
+    this.#corrupt.set(key, { topicId, partition: index })
     this.#context.emit({
       kind: 'replica.damaged',
       about: aboutReplica(this.#context.brokerId, partition),
@@ -103,13 +103,13 @@ export class CorruptReplicas {
     return this.#context.clock.monotonicMs() < quarantinedMs + rebuildIntervalMinMs
   }
 
-  #isRepairDue(topicId: TopicId, { partition: number, replicas, isr }: PartitionImage): boolean {
-    if (this.has(topicId, number)) return true
+  #isRepairDue(topicId: TopicId, { partition: index, replicas, isr }: PartitionImage): boolean {
+    if (this.has(topicId, index)) return true
     const { table, brokerId } = this.#context
-    const partition = table.get(topicId, number)
+    const partition = table.get(topicId, index)
     if (partition === undefined || !this.unreadable.needsRepair(partition)) return false
     if (this.#deferralReason(partition, replicas.length) !== null) return false
-    if (this.#wasRebuiltRecently(partitionKey(topicId, number))) return false
+    if (this.#wasRebuiltRecently(partitionKey(topicId, index))) return false
     return replicas.every(id => id === brokerId || isr.includes(id))
   }
 
@@ -175,8 +175,8 @@ export class CorruptReplicas {
    * lead.
    */
   onBrokersChange(): void {
-    for (const { topicId, partition: number } of this.#corrupt.values()) {
-      const partition = this.#context.table.get(topicId, number)
+    for (const { topicId, partition: index } of this.#corrupt.values()) {
+      const partition = this.#context.table.get(topicId, index)
       if (partition?.leading) this.leaveIsrIfNeeded(partition)
     }
   }

@@ -1,21 +1,21 @@
 import { backoffMs } from '@trimaran/common'
 
 /** The bounds of the exponential backoff between any two failovers of the replica. */
-const shortMinMs = 2_000
-const shortMaxMs = 60_000
+const replicaBackoffMinMs = 2_000
+const replicaBackoffMaxMs = 60_000
 /** If the same read keeps failing after this many failovers, probably no replica can serve it. */
 const futileFailoverCount = 6
 /** The bounds of the backoff for one file, after `futileFailoverCount` failovers for it. */
-const longMinMs = 3_600_000
-const longMaxMs = 24 * longMinMs
+const fileBackoffMinMs = 3_600_000
+const fileBackoffMaxMs = 24 * fileBackoffMinMs
 /**
  * A file's failovers are forgotten if its error does not recur for this long. That exceeds the
  * other replicas' backoffs, so one of them must have been able to serve the read.
  */
-const forgetAfterMs = 3 * shortMaxMs
+const forgetAfterMs = 3 * replicaBackoffMaxMs
 
 /** The failovers that read errors in one file have caused. */
-interface Cause {
+interface FileFailovers {
   failoverCount: number
   lastSeenMs: number
   nextFailoverMs: number
@@ -25,25 +25,27 @@ interface Cause {
  * Limits the failovers of one unreadable replica, so that leadership settles if they do not help.
  */
 export class FailoverBackoff {
-  readonly #causes = new Map<string, Cause>()
+  readonly #byFile = new Map<string, FileFailovers>()
   #failoverCount = 0
   #nextFailoverMs = -Infinity
 
   /** Returns true, and counts a failover, if one is due. `key` identifies the unreadable file. */
   tryFailover(key: string, nowMs: number): boolean {
-    for (const [each, { lastSeenMs }] of this.#causes)
-      if (nowMs - lastSeenMs > forgetAfterMs) this.#causes.delete(each)
+    for (const [each, { lastSeenMs }] of this.#byFile)
+      if (nowMs - lastSeenMs > forgetAfterMs) this.#byFile.delete(each)
     const cause = {
       failoverCount: 0,
       nextFailoverMs: nowMs,
-      ...this.#causes.get(key),
+      ...this.#byFile.get(key),
       lastSeenMs: nowMs,
     }
-    this.#causes.set(key, cause)
+    this.#byFile.set(key, cause)
     if (nowMs < Math.max(this.#nextFailoverMs, cause.nextFailoverMs)) return false
-    this.#nextFailoverMs = nowMs + backoffMs(shortMinMs, this.#failoverCount++, shortMaxMs)
+    this.#nextFailoverMs =
+      nowMs + backoffMs(replicaBackoffMinMs, this.#failoverCount++, replicaBackoffMaxMs)
     const excess = ++cause.failoverCount - futileFailoverCount
-    if (excess >= 0) cause.nextFailoverMs = nowMs + backoffMs(longMinMs, excess, longMaxMs)
+    if (excess >= 0)
+      cause.nextFailoverMs = nowMs + backoffMs(fileBackoffMinMs, excess, fileBackoffMaxMs)
     return true
   }
 }

@@ -40,7 +40,7 @@ export class LeaderlessReplicas {
   #isInFlight = false
   #cancelRepeat: (() => void) | null = null
   #isStopped = false
-  #isTrackingDue = false
+  #mustTrackFirstWrites = false
 
   /** `isCorrupt` returns whether a read has found corruption since the log was opened. */
   constructor(
@@ -77,8 +77,8 @@ export class LeaderlessReplicas {
 
   /** Must be called once `onMetadata` has seen every partition as of this broker's registration. */
   onStarted(): void {
-    this.#isTrackingDue = true
-    this.#startTrackingIfSafe()
+    this.#mustTrackFirstWrites = true
+    this.#trackFirstWritesIfSafe()
   }
 
   /**
@@ -87,14 +87,14 @@ export class LeaderlessReplicas {
    * older release, may have lost records, so this is deferred while an election depends on such a
    * log.
    */
-  #startTrackingIfSafe(): void {
-    if (!this.#isTrackingDue) return
+  #trackFirstWritesIfSafe(): void {
+    if (!this.#mustTrackFirstWrites) return
     const { table, brokerId } = this.#context
     for (const { topicId, partition } of this.#leaderless.values()) {
       const replica = table.get(topicId, partition)
       if (replica?.logEndOffset === 0 && replica.image.lastKnownElr?.includes(brokerId)) return
     }
-    this.#isTrackingDue = false
+    this.#mustTrackFirstWrites = false
     try {
       this.#logs.trackFirstWrites()
     } catch (error) {
@@ -113,7 +113,7 @@ export class LeaderlessReplicas {
     if (this.#isInFlight || this.#isStopped) return
     this.#cancelRepeat?.()
     this.#cancelRepeat = null
-    this.#startTrackingIfSafe()
+    this.#trackFirstWritesIfSafe()
     const reports = [...this.#leaderless.values()].flatMap(each => this.#buildReport(each) ?? [])
     if (reports.length === 0) return
     this.#isInFlight = true
@@ -151,14 +151,14 @@ export class LeaderlessReplicas {
   }
 
   /** Returns null if the partition is gone, or its log directory is offline. */
-  #buildReport({ topicId, partition: number }: PartitionName): Report | null {
+  #buildReport({ topicId, partition: index }: PartitionName): Report | null {
     const { table } = this.#context
-    const image = table.image.topicsById.get(topicId)?.partitions[number]
-    if (image === undefined || this.#context.jbod?.isOffline(topicId, number)) return null
-    const name = { topicId, partition: number, leaderEpoch: image.leaderEpoch }
-    const partition = table.get(topicId, number)
+    const image = table.image.topicsById.get(topicId)?.partitions[index]
+    if (image === undefined || this.#context.jbod?.isOffline(topicId, index)) return null
+    const name = { topicId, partition: index, leaderEpoch: image.leaderEpoch }
+    const partition = table.get(topicId, index)
     if (partition === undefined) {
-      const { survivingData, previousEndOffset = 0 } = this.#logs.corruptLog(topicId, number) ?? {}
+      const { survivingData, previousEndOffset = 0 } = this.#logs.corruptLog(topicId, index) ?? {}
       const {
         latestEpoch = -1,
         logStartOffset = 0,
@@ -171,7 +171,7 @@ export class LeaderlessReplicas {
     }
     const { log, highWatermark, failure } = partition
     const { latestEpoch, logStartOffset, logEndOffset } = log
-    const isCorrupt = this.#isCorrupt(topicId, number)
+    const isCorrupt = this.#isCorrupt(topicId, index)
     const loss = this.#logs.lossOf(log)
     // A read found corruption, and there may be more anywhere in the log.
     const gaps = { firstOffset: logStartOffset, offsetCount: 1, needsUncleanElection: true }

@@ -49,7 +49,7 @@ export class LostReplicas {
    * else null. It does not ask while there is no leader, because it may be the best replica
    * available.
    */
-  #imageToLeave({
+  #imageIfStillMember({
     topicId,
     partition,
     isServing,
@@ -80,9 +80,10 @@ export class LostReplicas {
   }
 
   #send(): Promise<NextRequest> | null {
-    for (const [key, lost] of this.#lost) if (!this.#imageToLeave(lost)) this.#lost.delete(key)
+    for (const [key, lost] of this.#lost)
+      if (!this.#imageIfStillMember(lost)) this.#lost.delete(key)
     const partitions = [...this.#lost.values()].slice(0, partitionsPerRequestMax).flatMap(lost => {
-      const image = this.#imageToLeave(lost)
+      const image = this.#imageIfStillMember(lost)
       return image ? [this.#isrChangeWithoutSelf(lost.topicId, image)] : []
     })
     if (partitions.length === 0) {

@@ -51,8 +51,8 @@ export const createRestores = (
   table: PartitionTable,
   refetch: (partition: Partition) => void,
 ): Restores =>
-  new Restores(context, staticConfigOf(options), (topicId, number) => {
-    const partition = table.get(topicId, number)
+  new Restores(context, staticConfigOf(options), (topicId, index) => {
+    const partition = table.get(topicId, index)
     if (partition === undefined) return null
     const { log } = partition
     return {

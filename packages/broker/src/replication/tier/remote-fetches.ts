@@ -55,7 +55,8 @@ export class RemoteFetches {
    * `remote.fetch.max.wait.ms`. Any other fetch is unchanged, so that local reads are not delayed.
    */
   extendWait(request: FetchRequest): FetchRequest {
-    if (request.partitions.some(part => this.#positionOfPart(part) === null)) return request
+    if (request.partitions.some(requested => this.#requestedRemotePosition(requested) === null))
+      return request
     const maxWaitMs = Math.max(request.maxWaitMs, this.#context.config().fetchWaitMaxMs)
     return { ...request, maxWaitMs, minBytes: 1 }
   }
@@ -65,7 +66,7 @@ export class RemoteFetches {
    * offset, returns the local log start offset. Otherwise returns `fetchOffset`.
    */
   skipGap(partition: Partition, fetchOffset: Offset): Offset {
-    const position = this.#positionOf(partition, fetchOffset)
+    const position = this.#remotePosition(partition, fetchOffset)
     if (position === null) return fetchOffset
     const { localStartOffset } = position
     return this.#reader.gapEndOffset(position) >= localStartOffset ? localStartOffset : fetchOffset
@@ -73,7 +74,7 @@ export class RemoteFetches {
 
   /** Reads from the download cache. Returns null if the next records are in the local log. */
   read(partition: Partition, fetchOffset: Offset, limits: FetchLimits): RemoteResult | null {
-    const position = this.#positionOf(partition, fetchOffset)
+    const position = this.#remotePosition(partition, fetchOffset)
     if (position === null) return null
     const wasGapKnown = this.#reader.gapEndOffset(position) >= position.localStartOffset
     const read = this.#reader.read(position, limits)
@@ -105,10 +106,10 @@ export class RemoteFetches {
    */
   afterAttempt({ partitions }: FetchRequest, results: readonly FetchResult[]): boolean {
     const positions = []
-    for (const [at, part] of partitions.entries()) {
+    for (const [at, requested] of partitions.entries()) {
       const { errorCode, diverging, records } = results[at] as FetchResult
       if (errorCode !== errorCodes.NONE || diverging !== null) continue
-      const position = this.#positionOfPart(part)
+      const position = this.#requestedRemotePosition(requested)
       if (position === null || this.#reader.gapEndOffset(position) >= position.localStartOffset)
         continue
       positions.push({ ...position, hasRecords: records.length > 0 })
@@ -134,15 +135,19 @@ export class RemoteFetches {
     return result?.errorCode === errorCodes.NONE && !result.isStalled ? result.records : null
   }
 
-  #positionOfPart({ topicId, partition, fetchOffset }: FetchPartition): RemotePosition | null {
+  #requestedRemotePosition({
+    topicId,
+    partition,
+    fetchOffset,
+  }: FetchPartition): RemotePosition | null {
     const hosted = this.#table.get(topicId, partition)
-    return hosted === undefined ? null : this.#positionOf(hosted, fetchOffset)
+    return hosted === undefined ? null : this.#remotePosition(hosted, fetchOffset)
   }
 
   /**
    * Returns null unless the fetch offset is in the part of the log that is only in tiered storage.
    */
-  #positionOf(partition: Partition, fetchOffset: Offset): RemotePosition | null {
+  #remotePosition(partition: Partition, fetchOffset: Offset): RemotePosition | null {
     const { remote: log, topicName, leaderEpoch } = partition
     const localStartOffset = partition.log.logStartOffset
     if (log === null || fetchOffset >= localStartOffset || fetchOffset < partition.logStartOffset)

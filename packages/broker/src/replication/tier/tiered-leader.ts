@@ -50,7 +50,7 @@ export class TieredLeader {
    * The end offset and producer state of a planned upload of the active segment. The upload waits
    * until the last stable offset reaches that offset.
    */
-  #checkpoint: Omit<UploadRange, 'baseOffset'> | null = null
+  #activeSegmentUpload: Omit<UploadRange, 'baseOffset'> | null = null
 
   constructor(
     { replication, context, retentionCommits }: LeaderServices,
@@ -130,17 +130,20 @@ export class TieredLeader {
   #nextRange(): UploadRange | null {
     const { log, lastStableOffset, config } = this.#partition
     const baseOffset = this.backlog.startOffset
-    if (baseOffset < log.logStartOffset) return this.#gapFrom(baseOffset)
+    if (baseOffset < log.logStartOffset) return this.#uploadForLostOffsets(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
     const endOffsetMin = Math.max(baseOffset + 1, this.#highestFollowerStart())
     const sealedEnd = sealedEndAbove(log, endOffsetMin - 1)
     if (sealedEnd !== null && sealedEnd <= lastStableOffset)
       return { baseOffset, endOffset: sealedEnd, producers: null }
-    if (this.#checkpoint !== null && this.#checkpoint.endOffset <= baseOffset)
-      this.#checkpoint = null
+    if (this.#activeSegmentUpload !== null && this.#activeSegmentUpload.endOffset <= baseOffset)
+      this.#activeSegmentUpload = null
     if (this.#isActiveSegmentDue)
-      this.#checkpoint ??= { endOffset: log.logEndOffset, producers: currentProducerSnapshot(log) }
-    const checkpoint = this.#checkpoint
+      this.#activeSegmentUpload ??= {
+        endOffset: log.logEndOffset,
+        producers: currentProducerSnapshot(log),
+      }
+    const checkpoint = this.#activeSegmentUpload
     if (checkpoint === null || checkpoint.endOffset > lastStableOffset) return null
     return endOffsetMin === Infinity ? null : { baseOffset, ...checkpoint }
   }
@@ -150,7 +153,7 @@ export class TieredLeader {
    * get past them until the manifest records them as a gap. Returns null until the transactions
    * that start in the gap have ended, because an upload also records their outcomes.
    */
-  #gapFrom(baseOffset: Offset): UploadRange | null {
+  #uploadForLostOffsets(baseOffset: Offset): UploadRange | null {
     const { log, highWatermark } = this.#partition
     const endOffset = log.logStartOffset
     if (!isStableBelow(log, endOffset, highWatermark)) return null

@@ -80,7 +80,7 @@ export class Tiering {
   readonly #uploads: Uploads
   /** Elected replicas that cannot lead yet. */
   readonly #waiting = new Set<Partition>()
-  readonly #retaining = new Set<Partition>()
+  readonly #retentionInProgress = new Set<Partition>()
   /** Partitions whose corrupt records were discarded, which leaves gaps in the local log. */
   readonly #salvaged = new Set<string>()
   #warnedMs = -Infinity
@@ -158,7 +158,7 @@ export class Tiering {
       this.#hooks.wakeReaders(partition)
       settleDeletions(partition, table.image)
       this.#uploads.check(partition)
-      void this.#retain(partition)
+      void this.#applyRetention(partition)
     }
   }
 
@@ -270,26 +270,28 @@ export class Tiering {
         if (partition.config.tiering === undefined) continue
         if (++count % replicasPerIteration === 0) await pause(clock, 0)
         this.#uploads.check(partition)
-        if (isRetentionDue || partition.log.room.isLow) void this.#retain(partition)
+        if (isRetentionDue || partition.log.room.isLow) void this.#applyRetention(partition)
       }
       const nextMs = nextRunMs(clock.monotonicMs(), Math.min(taskIntervalMs, checkIntervalMaxMs))
       await pause(clock, nextMs - clock.monotonicMs())
     }
   }
 
-  async #retain(partition: Partition): Promise<void> {
+  async #applyRetention(partition: Partition): Promise<void> {
     const { log } = partition
     const isUsable = (): boolean => !this.#isStopped && !log.isClosed && !partition.failure
-    if (this.#retaining.has(partition) || !isUsable()) return
+    if (this.#retentionInProgress.has(partition) || !isUsable()) return
     if (this.#replication.stalledDirs?.isHung(log) === true) return
     // While the metadata is catching up with the bucket, after `quorum recover` or during a
     // restore, it may list objects that no longer exist.
     if (this.context.image().tier?.state !== 'active') return
-    this.#retaining.add(partition)
+    this.#retentionInProgress.add(partition)
     try {
       // Local retention must not wait for the controller, which `retention.ms` and
       // `retention.bytes` need to advance the log start offset.
-      await applyLocalRetention(partition).finally(() => this.#retaining.delete(partition))
+      await applyLocalRetention(partition).finally(() =>
+        this.#retentionInProgress.delete(partition),
+      )
       if (isUsable()) await this.#uploads.leaderOf(partition)?.retention.expireLocalSegments()
     } catch (err) {
       if (!isOperational(err)) throw err

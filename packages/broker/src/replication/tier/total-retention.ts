@@ -28,13 +28,13 @@ export class TotalRetention {
    * checks expire the same records before the metadata shows the first result.
    */
   #reportedOffset: Offset = 0
-  #retentionAtMs = 0
+  #nextRemoteCheckMs = 0
   #isExpiringLocally = false
   /**
    * The log start offset and the oldest retained segment at the last check. Until the offset
    * changes or that segment expires, a check need not read from the object store.
    */
-  #checked: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
+  #lastCheck: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
 
   constructor(context: TierContext, partition: Partition, leadership: Leadership, commits: Slots) {
     this.#context = context
@@ -67,10 +67,10 @@ export class TotalRetention {
 
   get isRemoteCheckDue(): boolean {
     const { manifestKey, startOffset, segmentCount } = this.#partition.remoteOrEmpty
-    if (manifestKey === null || this.#context.clock.monotonicMs() < this.#retentionAtMs)
+    if (manifestKey === null || this.#context.clock.monotonicMs() < this.#nextRemoteCheckMs)
       return false
-    if (this.#checked?.startOffset !== startOffset || this.#isInherited) return true
-    const { oldest } = this.#checked
+    if (this.#lastCheck?.startOffset !== startOffset || this.#isInherited) return true
+    const { oldest } = this.#lastCheck
     return oldest === null ? segmentCount > 0 : isExpired(oldest, this.#expiry())
   }
 
@@ -82,8 +82,8 @@ export class TotalRetention {
     const { store, clock, config, monitor } = this.#context
     const remote = this.#partition.remoteOrEmpty
     const { startOffset, manifestKey } = remote
-    this.#retentionAtMs = clock.monotonicMs() + config().taskIntervalMs
-    this.#checked = null
+    this.#nextRemoteCheckMs = clock.monotonicMs() + config().taskIntervalMs
+    this.#lastCheck = null
     // The manifest is not read if all its segments are deleted, because it may be missing.
     if (!hasRemoteRecords(remote) && (remote.segmentCount > 0 || this.#isInherited)) return true
     try {
@@ -97,7 +97,7 @@ export class TotalRetention {
       const retainedFrom = oldest?.baseOffset ?? remote.endOffset
       const isOutdated = manifest.log.startOffset < startOffset || this.#isInherited
       if (retainedFrom > startOffset) await this.#advanceTo(retainedFrom)
-      else if (!isOutdated) this.#checked = { startOffset, oldest }
+      else if (!isOutdated) this.#lastCheck = { startOffset, oldest }
       monitor.clear('retention', this.#partition)
       return isOutdated
     } catch (error) {
