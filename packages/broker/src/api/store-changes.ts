@@ -36,7 +36,7 @@ export function validateTlsStores(
     const problem =
       resourceName === String(nodeId)
         ? `Broker ${nodeId} has no TLS listener.`
-        : `Unexpected broker id, expected ${nodeId}, but received ${resourceName}: only that broker can open its stores.`
+        : `Unexpected broker id, expected ${nodeId}, but received ${resourceName}: send the request to that broker, which must validate the new keystore or truststore.`
     return Promise.resolve(setsStoreKey ? problem : null)
   }
   const dynamic = new Map(context.image().configs.get(configKey('broker', resourceName)))

@@ -41,14 +41,18 @@ export function scramExchange(
     const account = /,tokenauth=true(?:,|$)/i.test(extensions)
       ? tokens?.account(user, mechanism, services)
       : userAccount(user, mechanism, services)
-    if (account === undefined) return rejectedStep('a token needs delegation.token.secret.key')
+    if (account === undefined)
+      return rejectedStep(
+        'the client sent a delegation token, but delegation.token.secret.key is not set',
+      )
     const combinedNonce = nonce + hex(hashing.randomBytes(nonceBytes))
     const serverFirst = `r=${combinedNonce},s=${base64(account.salt)},i=${account.iterations}`
 
     const next: Exchange = async final => {
       const last = clientFinal.exec(decodeBounded(final))?.groups
       if (last === undefined) return rejectedStep('malformed SCRAM client-final message')
-      if (last['binding'] !== base64(utf8(header))) return rejectedStep('the header has changed')
+      if (last['binding'] !== base64(utf8(header)))
+        return rejectedStep('the client-final message does not repeat the GS2 header of the first')
       // librdkafka before 2.6.1 prepends its own nonce to the combined one.
       if (last['nonce'] !== combinedNonce && last['nonce'] !== nonce + combinedNonce)
         return rejectedStep('the nonce does not match this exchange')

@@ -147,7 +147,9 @@ export class SaslSession {
     }
     this.#mechanism ||= name
     this.#next =
-      name === this.#mechanism ? mechanism.first : () => rejectedStep('the mechanism has changed')
+      name === this.#mechanism
+        ? mechanism.first
+        : () => rejectedStep('the client tried to re-authenticate with a different mechanism')
     this.#usesRawFrames = version === 0
     this.#state = 'exchange'
     return { errorCode: errorCodes.NONE, mechanisms }

@@ -215,7 +215,7 @@ export class LinkGuard {
     )
     if (this.acceptsPlaintext)
       lines.push(
-        'node.link.security=accept lets anyone act as a node. Set it to require when no link is in plaintext.',
+        'node.link.security=accept lets anyone act as a node. Set node.link.security=require once no link is in plaintext.',
       )
     const verified = this.#methods.filter(({ requiresTrustedPeer }) => requiresTrustedPeer)
     for (const problem of new Set(verified.flatMap(({ tls }) => tls?.validityProblem() ?? [])))

@@ -65,7 +65,7 @@ export class UnreadableReplicas {
     return [
       `Node ${this.#context.brokerId} cannot read records of ${length} of its replicas; its log ` +
         'names the files. Check its disk. If no other replica has the records, restore the files ' +
-        'or delete the records up to the next segment.',
+        'or discard the records up to the next segment with kafka-delete-records.',
     ]
   }
 

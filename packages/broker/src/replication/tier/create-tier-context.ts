@@ -96,8 +96,8 @@ function copyThrottle(clock: Clock, config: () => TierConfig): TierContext['thro
 function unconfiguredStore(brokerId: number): ObjectStore {
   const message =
     `The cluster uses tiered storage, but node ${brokerId} has no object store. Set ` +
-    'remote.log.storage.system.enable=true and the rsm.config.* keys. If you have, search its ' +
-    'log for "tiered storage is disabled", which gives the reason.'
+    'remote.log.storage.system.enable=true and the rsm.config.* keys on that node. If they are ' +
+    'already set, search its log for "tiered storage is disabled" to find the cause.'
   const reject = (): Promise<never> =>
     Promise.reject(new ObjectStoreError('misconfigured', message))
   const close = (): Promise<void> => Promise.resolve()

@@ -21,8 +21,8 @@ export async function handleRestore(request: Request, context: HandlerContext): 
   if (restores === undefined) {
     return failed(
       errorCodes.INVALID_CONFIG,
-      `Tiered storage is off on broker ${context.nodeId}. Start the cluster with the ` +
-        'remote.log.storage.system.enable and rsm.config.* settings of the lost one.',
+      `Tiered storage is disabled on broker ${context.nodeId}. Start every broker with the same ` +
+        'remote.log.storage.system.enable and rsm.config.* settings as the cluster to be restored.',
     )
   }
   try {

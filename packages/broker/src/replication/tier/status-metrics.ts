@@ -52,7 +52,7 @@ const brokerFamilies: readonly ItemFamily<BrokerStatus>[] = [
   },
   {
     name: 'trimaran_tier_recovery_point_target_seconds',
-    help: 'The configured recovery point',
+    help: 'The configured recovery point objective (remote.log.recovery.point.ms)',
     value: each => each.recoveryPointTargetMs / 1000,
   },
   {

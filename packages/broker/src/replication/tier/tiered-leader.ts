@@ -111,11 +111,11 @@ export class TieredLeader {
   #checkContinuity({ baseOffset }: UploadRange): void {
     const { log, topicName: topic, partition } = this.#partition
     if (findDivergence(this.#partition.remoteOrEmpty, log) !== null) {
-      const message = `${log.directory} differs from the uploaded records. Restart this node or elect another leader.`
+      const message = `${log.directory} differs from the uploaded records, so uploads of this partition are paused. Restart this node or elect another leader; this replica's differing records are then quarantined.`
       throw new ClusterError('CORRUPT', message)
     }
     if (this.#replication.missingPrefixes.of(log) !== null) {
-      const message = `${log.directory} lacks its oldest segments, which another replica may have. Start all replicas, or discard the records with kafka-delete-records.`
+      const message = `${log.directory} lacks its oldest segments, which another replica may have, so uploads of this partition are paused. Start all replicas so that one with those records can lead, or discard the records permanently with kafka-delete-records.`
       throw new ClusterError('CORRUPT', message)
     }
     if (baseOffset >= log.logStartOffset) return
