@@ -29,7 +29,7 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
         continue
       }
     }
-    const isTorn = typeof header === 'string' && header.startsWith('half')
+    const isTorn = typeof header === 'string' && header.startsWith('incomplete batch')
     if (isTorn && file.hasGrown()) return
     const next = positionOfBatchAfter(file, { from: position, to: end, minOffset: 0 }) ?? end
     const problem = typeof header === 'string' ? header : mismatch(header)
