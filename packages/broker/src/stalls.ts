@@ -33,6 +33,7 @@ interface ObservedOffset {
 /** The partitions of one topic in which one group has lag. */
 interface TopicLag {
   readonly about: About
+  readonly type: GroupOffsets['type']
   readonly partitions: ReadonlyMap<number, ObservedOffset>
   readonly eventId: EventId | null
 }
@@ -112,12 +113,12 @@ export class StallDetector {
         yield this.#checkGroup(group, topic, before)
       yield
     }
-    for (const { about, eventId } of before.values()) {
+    for (const { about, type, eventId } of before.values()) {
       if (eventId === null) continue
       const groupId = about.group ?? ''
       const inactiveReason = coordinated.has(groupId) ? 'empty' : 'moved'
       const facts = {
-        type: 'classic',
+        type,
         reason: withMembers.has(groupId) ? 'committed' : inactiveReason,
       } as const
       emit({ kind: 'group.resumed', about, cause: eventId, facts })
@@ -160,7 +161,7 @@ export class StallDetector {
       const idleMs = Math.round(nowMs - stalled.sinceMs)
       const facts = { type: group.type, members: group.memberCount, lag: stalled.lag, idleMs }
       const eventId = isStalled ? emit({ kind: 'group.stalled', about, facts }) : null
-      this.#lagging.set(key, { about, partitions, eventId })
+      this.#lagging.set(key, { about, type: group.type, partitions, eventId })
     }
   }
 
