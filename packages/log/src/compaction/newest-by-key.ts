@@ -73,8 +73,8 @@ export class NewestByKey {
   }
 
   /**
-   * Returns true if a Bloom filter fits and, extrapolating from the `readFraction` of records read so
-   * far, the keys will overflow the table without one.
+   * Returns true if a Bloom filter fits and, extrapolating from the `readFraction` of records read
+   * so far, the keys will overflow the table without one.
    */
   needsFilter(readFraction: number): boolean {
     if (this.#slotCountMax * filterFraction < 1) return false
