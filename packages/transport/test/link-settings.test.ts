@@ -195,7 +195,7 @@ test.for([
     { ...ssl, ...supers },
     stores('alice'),
     two,
-    /User:CN=alice, which is not a node principal; add it to super.users/,
+    /User:CN=alice, which is not a node principal; add it to node.link.principals/,
   ],
   [
     "a client's certificate, where ACLs allow much",

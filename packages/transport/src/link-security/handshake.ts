@@ -201,5 +201,5 @@ function certificateProblem(
   if (certificates?.isNode(identity) ?? true) return null
   if (identity.principal === null)
     return `its certificate has an empty subject, and its alternative names (${printable(identity.alternativeNames.join(', '), 200)}) do not identify a node; give it a subject, or add DNS:NAME to node.link.principals`
-  return `its certificate belongs to ${printable(identity.principal, 200)}, which is not a node principal; add it to super.users or, if that is set, to node.link.principals`
+  return `its certificate belongs to ${printable(identity.principal, 200)}, which is not a node principal; add it to node.link.principals on every node, or to super.users if node.link.principals is not set`
 }
