@@ -57,7 +57,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Committed records exist only in a stray folder.
+          summary: Committed records exist only in a stray directory.
       - alert: TrimaranDiskFull
         expr: max by (job, namespace) (trimaran_health_condition{rule="diskFull"}) == 1
         for: 1m
