@@ -107,7 +107,7 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
   }
   const magic = bytes[at + MAGIC_AT]!
   if (magic !== MAGIC)
-    throw new ProtocolError(`the record batch has the unsupported format (magic byte) ${magic}`)
+    throw new ProtocolError(`the record batch has unsupported format ${magic} (its magic byte)`)
   const attributes = int16At(bytes, at + attributesAt)
   const baseOffset = int64At(bytes, at)
   const lastOffsetDelta = int32At(bytes, at + 23)
