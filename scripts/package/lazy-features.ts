@@ -48,6 +48,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'tier-controller': ['controller/src/tier{,-configs,-elections}.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],
   explain: ['testkit/src/in-process/explain.ts', 'diagnostics/src/sentences.ts'],
+  'injected-response': ['testkit/src/in-process/injected-response.ts'],
   'test-bucket': ['testkit/src/in-process/tiered-storage.ts'],
   'test-security': ['testkit/src/in-process/security.ts'],
 }
