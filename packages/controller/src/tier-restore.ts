@@ -1,6 +1,7 @@
 /**
  * The controller's part of `trimaran restore`, which rebuilds a cluster's metadata from tiered
- * storage. The requests are idempotent, because every broker sends the same ones.
+ * storage. The requests are idempotent, because every broker sends the same ones. A tier is the
+ * key prefix under which one cluster writes to the bucket.
  *
  * `restoreMetadata` is also used in an "adoption", when a cluster catches up with its own bucket
  * after `quorum recover`. It then only adds partitions that the recovered metadata lacks.

@@ -55,8 +55,8 @@ const progressBytes = 64 * 1024
  */
 const privilegedIdleMs = 50
 /**
- * Only Produce may have several requests in flight on a connection: its responses are always small,
- * and it is the only request that clients pipeline for speed.
+ * Produce is the only API of which a connection may have several requests in flight: its responses
+ * are always small, and it is the only request that clients pipeline for speed.
  */
 const produceKey = apis.produce.key
 /**

@@ -264,7 +264,7 @@ function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
       ? 'Tier:   this metadata has no tier. The brokers will search the bucket for the objects of its topics.'
       : `Tier:   the cluster gets a new tier ID and inherits the objects of ${tier.id}.`,
     '        Tiered partitions are unavailable until their newest manifests have been read from the bucket.',
-    '        No inherited object is deleted until you make this cluster their only owner: trimaran tier take-over',
+    '        No inherited object is deleted until this cluster is their only owner. Once no other cluster needs them, run: trimaran tier take-over',
     tier?.state === 'restoring' &&
       '        A restore was in progress and cannot be resumed. Unless it had finished, restore into a new cluster.',
   ]

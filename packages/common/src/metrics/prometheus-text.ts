@@ -4,7 +4,7 @@ import type { Histogram } from './histogram.ts'
 import { aliasNames, prometheusName } from './published-names.ts'
 
 /**
- * Each metric is also exported under the alias names that common Kafka dashboards use. If it has
+ * Some metrics are also exported under the alias names that common Kafka dashboards use. If one has
  * more series than this, repeating them all would slow down scrapes, so the aliases get only the
  * series without labels (the total over all topics).
  */

@@ -2,7 +2,7 @@ import { SchemaError } from '../format.ts'
 
 /**
  * Runs `work`, and rethrows any error as a `SchemaError` prefixed with `context`.
- * @bufbuild/protobuf reports invalid input with plain errors, whose messages are truncated here
+ * `@bufbuild/protobuf` reports invalid input with plain errors, whose messages are truncated here
  * because they can quote the entire input.
  */
 export function orSchemaError<T>(work: () => T, context?: string): T {

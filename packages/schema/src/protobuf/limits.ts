@@ -26,7 +26,7 @@ export const elementsPerType = 5
 
 /**
  * Returns the cost, in elements, of scanning a list of `length` items `scans` times.
- * @bufbuild/protobuf scans all values of a message for each extension, and all values of an enum
+ * `@bufbuild/protobuf` scans all values of a message for each extension, and all values of an enum
  * for each name.
  */
 export const scanCost = (scans: number, length: number): number => (scans * length) / 1000

@@ -8,7 +8,7 @@ import type { Waits } from './waits.ts'
 const requestTimeoutMs = 30_000
 
 /**
- * Sends admin requests directly to the controller of an in-process cluster, and waits for the
+ * Sends admin requests to the controller of an in-process cluster, and waits for the
  * resulting metadata to reach the nodes.
  */
 export class Admin {

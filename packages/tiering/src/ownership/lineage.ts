@@ -53,8 +53,9 @@ async function findForgottenLineage(context: TierContext): Promise<string[]> {
     throw new TierError(
       'notOwner',
       `The tiers ${latest.map(({ id }) => id).join(' and ')} in ${context.store.location} could ` +
-        "each be this cluster's. Move the tiers that belong to its clones to another key " +
-        'prefix, or restore the right tier into a new cluster with `trimaran restore`.',
+        "each be this cluster's, probably because it was cloned. A tier is the key prefix that " +
+        "holds one cluster's uploads. Move the clones' tiers elsewhere in the bucket, or run " +
+        '`trimaran restore --tier ID` on a new cluster.',
     )
   }
   return latest.flatMap(each => [...ancestorsOf(each), each.id])

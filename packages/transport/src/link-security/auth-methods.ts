@@ -121,9 +121,9 @@ async function loadMethod(
   if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], plan)
   const usesCertificateIdentity =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
-  // `mayBeOpen` allows any trusted certificate to identify a node, whatever its name. That is not
-  // allowed if the certificate replaces a SASL password, or if the trust store may include public
-  // CAs, which issue certificates to anyone.
+  // `mayBeOpen` allows any trusted certificate to identify a node, whatever its name. With a TLS
+  // listener, that is allowed unless the certificate replaces a SASL password. Without one, it
+  // requires an explicit trust store, because public CAs issue certificates to anyone.
   const mayBeOpen =
     tlsListener === undefined
       ? tls?.hasExplicitTrustStore === true

@@ -113,8 +113,8 @@ export class CopyGuard {
 
   /** Processes a Hello from a connected peer, either the first or a repeated one. */
   onHello({ nodeId, host, port, relocation }: Hello): void {
-    // A 'settled' peer (one that has not been relocated) dials stored addresses anyway, as does one
-    // of a release without this guard. Once this node is connected to such a peer, it may too.
+    // A 'settled' peer (one that trusts the addresses in its metadata) dials them anyway, as does
+    // one of a release without this guard. Once this node is connected to such a peer, it may too.
     const peerState = relocation?.state ?? 'settled'
     const before = this.#state
     if (peerState === 'settled' || before === 'empty') this.#state = peerState

@@ -30,7 +30,7 @@ import { TierReporter } from './status.ts'
 import { Uploads } from './uploads.ts'
 
 /**
- * The longest interval between checks for newly rolled segments. It is shorter than
+ * The longest interval between checks for newly rolled segments. It is shorter than the default
  * `remote.log.manager.task.interval.ms`, so that a small disk does not fill in between.
  */
 const checkIntervalMaxMs = 500
