@@ -1,4 +1,4 @@
-import { remedyOf } from '@trimaran/chaos/faults'
+import { revertActionOf } from '@trimaran/chaos/faults'
 import type { Scenario } from 'trimaran/chaos'
 
 const needs = ['kill', 'stop', 'pause', 'unplug', 'slow-disk', 'fill-disk', 'cut-power'] as const
@@ -13,7 +13,7 @@ export const containerFaults: Scenario = {
       const leader = await torture.leader(0)
       await torture.strike(fault, leader)
       await wait(700, 700)
-      await torture.help(remedyOf(fault), leader)
+      await torture.help(revertActionOf(fault), leader)
       await torture.healed()
     }
   },

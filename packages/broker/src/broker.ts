@@ -403,7 +403,7 @@ function lifecycleOptions(
       nodePort,
       rack,
       logDirs: [directoryId],
-      losses: logs.namedLosses,
+      losses: logs.lostPartitions,
       replicasOnReplacedDisks: reporter?.replicasOnReplacedDisks ?? [],
     },
     logDirState: () => reporter?.state ?? singleDirectory,

@@ -361,12 +361,12 @@ export class BrokerLifecycle {
     }
     this.#fenced = response.isFenced
     this.#confirmedLogDirVersion = response.logDirStateVersion
-    // `mayBeRare` allows less frequent heartbeats, which implies fast failure detection.
-    this.controllerFencesFast = response.mayBeRare
+    // `allowsIdleInterval` allows less frequent heartbeats, which implies fast failure detection.
+    this.controllerFencesFast = response.allowsIdleInterval
     this.#hasReportedStall = diskStall !== null
     this.#requiredMetadataOffset = response.requiredMetadataOffset ?? 0
     const { clock, idleHeartbeatIntervalMs = 0 } = this.#options
-    this.#idleUntilMs = response.mayBeRare
+    this.#idleUntilMs = response.allowsIdleInterval
       ? nextRunMs(clock.monotonicMs(), idleHeartbeatIntervalMs)
       : 0
     this.#advanceState(response)

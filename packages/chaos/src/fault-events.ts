@@ -1,5 +1,5 @@
 import type { ClusterEvent, EventId } from '@trimaran/common'
-import { isFault, remedyOf, type Action, type Fault } from './faults.ts'
+import { isFault, revertActionOf, type Action, type Fault } from './faults.ts'
 
 /** Bounds memory in a long-running lab. The oldest events are dropped first. */
 const eventsMax = 10_000
@@ -25,7 +25,7 @@ export class FaultEvents {
   readonly add = (action: Action, node: number): void => {
     const id = `${this.#tool}.${++this.#count}`
     const ended = [...this.#activeFaults].filter(
-      ([, each]) => each.node === node && remedyOf(each.fault) === action,
+      ([, each]) => each.node === node && revertActionOf(each.fault) === action,
     )
     for (const [faultId] of ended) this.#activeFaults.delete(faultId)
     if (isFault(action)) this.#activeFaults.set(id, { fault: action, node })

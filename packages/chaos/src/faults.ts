@@ -76,7 +76,7 @@ export type Action = Fault | Remedy | 'back-up'
 export const faults = Object.keys(faultTable) as readonly Fault[]
 export const isFault = (name: string): name is Fault => Object.hasOwn(faultTable, name)
 /** Returns the action that reverts the fault. */
-export const remedyOf = (fault: Fault): Remedy => faultTable[fault].remedy
+export const revertActionOf = (fault: Fault): Remedy => faultTable[fault].remedy
 export const mechanismOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
 export const isFileFault = (name: string): name is FileFault =>
   isFault(name) && mechanismOf(name) === 'files'

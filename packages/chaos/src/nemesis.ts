@@ -1,5 +1,5 @@
 import { statusPollIntervalMs, until } from '@trimaran/local-cluster/processes/wait-until'
-import { remedyOf, type Action, type Fault, type Remedy } from './faults.ts'
+import { revertActionOf, type Action, type Fault, type Remedy } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
 /**
@@ -118,7 +118,7 @@ export class Nemesis {
     this.#report(fault, node)
     const faults = this.#faults.get(node) ?? new Set()
     // Terminating the process also clears its pause.
-    if (remedyOf(fault) === 'start') faults.delete('pause')
+    if (revertActionOf(fault) === 'start') faults.delete('pause')
     this.#faults.set(node, faults.add(fault))
     await this.#target.act(fault, node)
   }
@@ -128,7 +128,7 @@ export class Nemesis {
     this.#report(remedy, node)
     await this.#target.act(remedy, node)
     const faults = this.#faults.get(node)
-    for (const fault of faults ?? []) if (remedyOf(fault) === remedy) faults?.delete(fault)
+    for (const fault of faults ?? []) if (revertActionOf(fault) === remedy) faults?.delete(fault)
     if (faults?.size === 0) this.#faults.delete(node)
   }
 
@@ -139,7 +139,7 @@ export class Nemesis {
   async revertAll(): Promise<void> {
     for (const remedy of remedyOrder) {
       const affectedNodes = [...this.#faults].filter(([, faults]) =>
-        [...faults].some(fault => remedyOf(fault) === remedy),
+        [...faults].some(fault => revertActionOf(fault) === remedy),
       )
       await Promise.all(affectedNodes.map(([node]) => this.revert(remedy, node)))
     }

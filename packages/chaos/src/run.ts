@@ -5,7 +5,7 @@ import type { HistoryFile } from './history-file.ts'
 import { Load, type LoadOptions } from './load/load.ts'
 import type { Scenario, ScenarioContext } from './scenarios/scenario.ts'
 import { Nemesis } from './nemesis.ts'
-import { isFault, remedyOf, type Action } from './faults.ts'
+import { isFault, revertActionOf, type Action } from './faults.ts'
 import type { Progress } from './progress.ts'
 import type { Target } from './targets/target.ts'
 
@@ -71,7 +71,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
   })
   const restoreAll = (): void => {
     for (const [node, faults] of nemesis.activeFaults)
-      options.rescue?.(node, [...faults].map(remedyOf).includes('start'))
+      options.rescue?.(node, [...faults].map(revertActionOf).includes('start'))
   }
   process.once('exit', restoreAll)
   const stopPolling = pollLeaders(nemesis)

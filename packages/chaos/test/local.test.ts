@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LocalTarget } from '../src/targets/local-target.ts'
-import { faults, isDestructive, remedyOf, routes } from '../src/faults.ts'
+import { faults, isDestructive, revertActionOf, routes } from '../src/faults.ts'
 import { writeNodeConfig } from '@trimaran/local-cluster/processes/node-config'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
@@ -48,6 +48,7 @@ test("a target without access to the cluster's files rejects file faults", async
 
 test('the manual lists every fault with its remedy, and every route', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/testing/chaos.md'), 'utf8')
-  for (const fault of faults) expect(page).toContain(`| \`${fault}\` | \`${remedyOf(fault)}\` |`)
+  for (const fault of faults)
+    expect(page).toContain(`| \`${fault}\` | \`${revertActionOf(fault)}\` |`)
   for (const route of Object.values(routes)) expect(page).toContain(`POST ${route}`)
 })

@@ -2,7 +2,7 @@ import {
   faults,
   isFault,
   isFileFault,
-  remedyOf,
+  revertActionOf,
   restoreFaults,
   type Action,
   type Fault,
@@ -36,12 +36,12 @@ export class SimulatedTarget implements Target {
         throw new Error(`node ${node} has no backup`)
     } else if (isFault(action)) {
       if (!this.can.has(action)) throw new Error(`there is no ${action} here`)
-      if (fault !== undefined && remedyOf(fault) === 'start') {
+      if (fault !== undefined && revertActionOf(fault) === 'start') {
         throw new Error(`node ${node} is dead already`)
       }
       this.#away.set(node, action)
     } else {
-      if (fault !== undefined && remedyOf(fault) !== action) {
+      if (fault !== undefined && revertActionOf(fault) !== action) {
         throw new Error(`${fault} of node ${node} is not ended by ${action}`)
       }
       this.#away.delete(node)

@@ -225,7 +225,12 @@ export function heartbeat(
   const epoch = checkBrokerEpoch(cluster.image, request.brokerId, request.brokerEpoch)
   const broker = cluster.image.brokers.get(request.brokerId)
   if (isFailure(epoch) || broker === undefined) {
-    const unknown = { isCaughtUp: false, isFenced: true, shouldShutDown: false, mayBeRare: false }
+    const unknown = {
+      isCaughtUp: false,
+      isFenced: true,
+      shouldShutDown: false,
+      allowsIdleInterval: false,
+    }
     return {
       records: [],
       response: { ...epoch, ...unknown, requiredMetadataOffset: null, logDirStateVersion: 0 },
@@ -249,7 +254,7 @@ export function heartbeat(
       isFenced,
       shouldShutDown,
       // The wire name of the flag that lets the broker send heartbeats less often.
-      mayBeRare: allowsLongHeartbeatInterval,
+      allowsIdleInterval: allowsLongHeartbeatInterval,
       requiredMetadataOffset: requiredOffset(step),
       logDirStateVersion: broker.logDirState?.version ?? 0,
     },

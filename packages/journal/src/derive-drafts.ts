@@ -11,7 +11,12 @@ import type {
   Offset,
   ReplicatedFacts,
 } from '@trimaran/common'
-import { type ChangeOrigin, type Motive, replicatedEventId, type Stamp } from '@trimaran/metadata'
+import {
+  type ChangeOrigin,
+  type RecordCause,
+  replicatedEventId,
+  type Stamp,
+} from '@trimaran/metadata'
 import { toPartitionRanges } from './partition-ranges.ts'
 
 type Kind = keyof ReplicatedFacts
@@ -30,7 +35,7 @@ export const truncateText = <T extends string | null>(text: T): T | string =>
  * What caused a draft: another draft of the same change, or the cause that the controller recorded
  * in the metadata entry.
  */
-export type DraftCause = EventDraft | Motive
+export type DraftCause = EventDraft | RecordCause
 
 export class EventDraft<K extends Kind = Kind> {
   readonly kind: K

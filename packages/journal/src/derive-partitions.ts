@@ -3,7 +3,7 @@ import { type NodeId, noLeader, type PartitionReason, type ReplicatedFacts } fro
 import {
   type Image,
   isBrokerActive,
-  type Motive,
+  type RecordCause,
   type PartitionChangeRecord,
   type PartitionImage,
 } from '@trimaran/metadata'
@@ -29,7 +29,7 @@ export function derivePartitionChange(
   drafts: EventDrafts,
   record: PartitionChangeRecord,
   image: Image,
-  recordedCause: Motive,
+  recordedCause: RecordCause,
   time: number,
 ): void {
   const topic = image.topicsById.get(record.topicId)

@@ -7,7 +7,7 @@ import {
   deletionKey,
   type Image,
   type MetadataRecord,
-  type Motive,
+  type RecordCause,
   partitionPath,
   type PartitionRecord,
   partitionStateOf,
@@ -45,7 +45,7 @@ export class TopicChanges {
     this.#drafts = drafts
   }
 
-  add(record: MetadataRecord, before: Image, recordedCause: Motive): void {
+  add(record: MetadataRecord, before: Image, recordedCause: RecordCause): void {
     if (record.kind === 'topic') this.#created.add(record.name)
     else if (record.kind === 'partition') this.#addPartition(record, before)
     else if (record.kind === 'removeTopic') this.#remove(record.topicId, before)
@@ -135,7 +135,7 @@ export class TopicChanges {
     this.#deleted.set(topicId, draft)
   }
 
-  #addDeletion(record: ReplicaDeletionRecord, before: Image, recordedCause: Motive): void {
+  #addDeletion(record: ReplicaDeletionRecord, before: Image, recordedCause: RecordCause): void {
     const { topicId, topicName, brokerId, state } = record
     const known = before.deletions.get(deletionKey(topicId, brokerId))
     const from = known === undefined ? 'offline' : replicaStateOfDeletion(known)

@@ -79,7 +79,7 @@ export function findPartitionFolders(
     }
   }
   for (const { path, name } of others) {
-    if (name === 'lost+found' || names.isRetiredForDeletion(name)) continue
+    if (name === 'lost+found' || names.isMarkedForDeletion(name)) continue
     findings.push(skippedFolderFinding(path, name, folders))
   }
   return folders

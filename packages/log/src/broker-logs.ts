@@ -11,7 +11,7 @@ type Lifecycle = 'wasCleanShutdown' | 'beginIncarnation' | 'distrustPageCache' |
 type Access = 'log' | 'logs' | 'create' | 'delete' | 'checkpointRecoveryPoints' | 'reclaimSpace'
 type Corruption = 'corruptLog' | 'corruptLogs' | 'onCorruption' | 'salvage'
 type Strays = 'quarantine' | 'strayFolders'
-type Losses = 'losses' | 'lossOf' | 'acceptLoss' | 'resumeAfterLoss' | 'namedLosses'
+type Losses = 'losses' | 'lossOf' | 'acceptLoss' | 'resumeAfterLoss' | 'lostPartitions'
 type Completeness = 'previousBrokerEpoch' | 'isKnownEmpty' | 'trackFirstWrites'
 
 /** All logs of a broker: one `LogDirectory`, or `LogDirs` if it has several directories. */

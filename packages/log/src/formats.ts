@@ -2,7 +2,7 @@
 export { plausibleHeader, positionOfBatchAfter } from './segment/batch-scan.ts'
 export { parseEpochs, parseOffsets } from './directory/checkpoints.ts'
 export {
-  isRetiredForDeletion,
+  isMarkedForDeletion,
   parsePartitionDirectoryName,
   parsePartitionMetadata,
   parseSegmentFileName,

@@ -188,8 +188,8 @@ test('file names match Kafka’s, and other names are not parsed as such', () =>
       suffix: 'delete',
     }),
   ).toHaveLength(255)
-  expect(names.isRetiredForDeletion('a-b-1.AAAA-delete')).toBe(true)
-  expect(names.isRetiredForDeletion('a-delete')).toBe(false)
+  expect(names.isMarkedForDeletion('a-b-1.AAAA-delete')).toBe(true)
+  expect(names.isMarkedForDeletion('a-delete')).toBe(false)
   expect(names.parsePartitionMetadata('version: 0\ntopic_id: AAAAAAAAAAAAAAAAAAAAAQ\n')).toBe(
     'AAAAAAAAAAAAAAAAAAAAAQ',
   )

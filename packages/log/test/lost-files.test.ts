@@ -66,7 +66,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     bench.disk.writeBack()
     bench.open()
     expect(findings(bench)).toEqual(expected)
-    expect(bench.directory.namedLosses).toEqual(named)
+    expect(bench.directory.lostPartitions).toEqual(named)
     bench.kill('process')
     expect(findings(bench)).toEqual(expected)
     await bench.restart('lose-all')
@@ -130,7 +130,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     await stop(bench)
     bench.disk.removeFile('data/.trimaran_logs')
     bench.open()
-    expect(bench.directory).toMatchObject({ previousBrokerEpoch: -1, namedLosses: null })
+    expect(bench.directory).toMatchObject({ previousBrokerEpoch: -1, lostPartitions: null })
   })
 })
 
@@ -296,7 +296,7 @@ describe('in a directory of an earlier release', () => {
     const bench = await earlier()
     await bench.disk.removeDirectory(bench.logDirectory)
     bench.open()
-    expect(bench.directory.namedLosses?.partitions).toEqual([
+    expect(bench.directory.lostPartitions?.partitions).toEqual([
       { topic: topicName, topicId: null, partition: 0 },
     ])
     expect(bench.directory.lossOf(bench.log)).toMatchObject({ previousEndOffset: 20 })

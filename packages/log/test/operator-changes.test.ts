@@ -72,7 +72,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     await stop(bench)
     remove(bench, /00\.log$/)
     bench.open()
-    expect(bench.directory.namedLosses?.partitions).toHaveLength(1)
+    expect(bench.directory.lostPartitions?.partitions).toHaveLength(1)
     bench.directory.beginIncarnation(brokerEpoch)
     await stop(bench)
     bench.open()

@@ -230,7 +230,7 @@ export const controllerCalls = {
        * True if the broker may send heartbeats less often, because the controller uses fast failure
        * detection and Kafka's default session timeout.
        */
-      mayBeRare: bool(6),
+      allowsIdleInterval: bool(6),
       /**
        * Set if the broker's disk is hung. Until the broker has applied the metadata up to this
        * offset, it may have missed a failover of its partitions.

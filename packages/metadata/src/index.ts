@@ -35,7 +35,7 @@ export {
   encodeSnapshotInSlices,
   snapshotRecords,
 } from './snapshot.ts'
-export { type Motive, replicatedEventId, type Stamp, type StampedEvent } from './stamp.ts'
+export { type RecordCause, replicatedEventId, type Stamp, type StampedEvent } from './stamp.ts'
 export type { Transition } from './state-change-log.ts'
 
 export * from './configs/advertised-listeners.ts'

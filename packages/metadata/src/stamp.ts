@@ -27,7 +27,7 @@ export interface Stamp {
    */
   readonly events?: readonly StampedEvent[]
   /** The distinct causes of the entry's records. */
-  readonly motives?: readonly Motive[]
+  readonly motives?: readonly RecordCause[]
   /** For each record, the index of its cause in `motives`. If absent, all records use the first. */
   readonly motiveOf?: readonly number[]
   /** In a multi-entry change, the offset of the first entry. Absent in that entry itself. */
@@ -43,7 +43,7 @@ export type StampedEvent = {
 }[keyof ReplicatedFacts]
 
 /** The cause of a record: why the controller wrote it. */
-export interface Motive {
+export interface RecordCause {
   readonly reason?: PartitionReason
   readonly cause?: EventId | null
   readonly certainty?: 'known' | 'probable'

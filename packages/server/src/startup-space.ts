@@ -81,9 +81,9 @@ export class StartupSpace {
    * if there were any.
    */
   async #removeDeleted(): Promise<boolean> {
-    const { isRetiredForDeletion } = await import('@trimaran/log/formats')
+    const { isMarkedForDeletion } = await import('@trimaran/log/formats')
     const { dataDirectory } = this.#directories
-    const deleted = (await readdir(dataDirectory).catch(() => [])).filter(isRetiredForDeletion)
+    const deleted = (await readdir(dataDirectory).catch(() => [])).filter(isMarkedForDeletion)
     for (const name of deleted)
       await rm(join(dataDirectory, name), { recursive: true, force: true })
     return deleted.length > 0

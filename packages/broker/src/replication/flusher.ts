@@ -3,18 +3,19 @@ import type { Partition } from './partition.ts'
 
 /**
  * Waits until records are written or, with flush.messages=1, synced. There is one write or fsync
- * per partition at a time, and records that are appended meanwhile share the next. `onDurable` is
- * called after each. `onFailure` gets the error, after which the log must not be trusted.
+ * per partition at a time, and records that are appended meanwhile share the next.
+ * `onWrittenOrSynced` is called after each. `onFailure` gets the error, after which the log must
+ * not be trusted.
  */
 export class Flusher {
-  readonly #onDurable: (partition: Partition, wasUnwritten: boolean) => void
+  readonly #onWrittenOrSynced: (partition: Partition, hadPendingWrite: boolean) => void
   readonly #onFailure: (partition: Partition, error: ClusterError) => void
 
   constructor(options: {
-    readonly onDurable: (partition: Partition, wasUnwritten: boolean) => void
+    readonly onWrittenOrSynced: (partition: Partition, hadPendingWrite: boolean) => void
     readonly onFailure: (partition: Partition, error: ClusterError) => void
   }) {
-    this.#onDurable = options.onDurable
+    this.#onWrittenOrSynced = options.onWrittenOrSynced
     this.#onFailure = options.onFailure
   }
 
@@ -33,7 +34,7 @@ export class Flusher {
         if (log.isClosed) return
         const isBehind = partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset
         if (isBehind || log.unwritten !== null) this.request(partition)
-        this.#onDurable(partition, unwritten !== null)
+        this.#onWrittenOrSynced(partition, unwritten !== null)
       },
       (error: unknown) => {
         if (log.logDirectory !== logDirectory) return

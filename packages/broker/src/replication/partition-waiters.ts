@@ -13,7 +13,7 @@ export interface ParkedFetch {
   readonly request: FetchRequest
   readonly requester: Requester
   /** The waiters of each requested partition. */
-  readonly parkedAt: readonly PartitionWaiters[]
+  readonly partitionWaiters: readonly PartitionWaiters[]
   readonly respond: (results: readonly FetchResult[]) => void
   timer: Timer | null
   unsubscribe: () => void

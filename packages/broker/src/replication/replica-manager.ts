@@ -113,9 +113,9 @@ export class ReplicaManager {
     })
     this.#context = context
     const flusher = new Flusher({
-      onDurable: (partition, wasUnwritten) => {
-        if (partition.leading) this.#leaderSide.onDurable(partition)
-        else this.#followerSide.onDurable(partition, wasUnwritten)
+      onWrittenOrSynced: (partition, hadPendingWrite) => {
+        if (partition.leading) this.#leaderSide.onWrittenOrSynced(partition)
+        else this.#followerSide.onWrittenOrSynced(partition, hadPendingWrite)
       },
       onFailure: context.takeOffline,
     })

@@ -62,7 +62,7 @@ async function syncNames(syncs: (() => void)[]): Promise<void> {
 test('records that are appended during a flush share the next one', async () => {
   const { log, partition, syncs, append } = open()
   let flushes = 0
-  const flusher = new Flusher({ onDurable: () => flushes++, onFailure: () => {} })
+  const flusher = new Flusher({ onWrittenOrSynced: () => flushes++, onFailure: () => {} })
   append()
   flusher.request(partition)
   append()
@@ -85,7 +85,7 @@ test('a log that is deleted while it is flushed is not flushed again, ever (B71)
   // flush never ends.
   log.flush = () => (++flushes < 10 ? flush() : new Promise(() => {}))
   let durables = 0
-  const flusher = new Flusher({ onDurable: () => durables++, onFailure: () => {} })
+  const flusher = new Flusher({ onWrittenOrSynced: () => durables++, onFailure: () => {} })
   append()
   flusher.request(partition)
   directory.delete(topicId, 0)

@@ -129,7 +129,7 @@ test('a leader counts its own log only as far as it is durable', () => {
   const leader = leaderOf({ image: { replicas: [1], isr: [1] }, minInsyncReplicas: 1 })
   leader.onAppend(20, 10, 1)
   expect(leader.highWatermark).toBe(10)
-  leader.onDurable(20, 2)
+  leader.onWrittenOrSynced(20, 2)
   expect(leader.highWatermark).toBe(20)
 })
 

@@ -1,5 +1,5 @@
 import type { Prng } from '@trimaran/common'
-import { remedyOf, type Fault } from '../faults.ts'
+import { revertActionOf, type Fault } from '../faults.ts'
 import type { Scenario, ScenarioContext } from './scenario.ts'
 
 /** Returns a shuffled copy (Fisher–Yates). */
@@ -38,5 +38,5 @@ export const injectIntoLeader =
     const leader = await randomLeader(context)
     await context.nemesis.inject(fault, leader)
     await waitBeforeRevert(context)
-    await context.nemesis.revert(remedyOf(fault), leader)
+    await context.nemesis.revert(revertActionOf(fault), leader)
   }

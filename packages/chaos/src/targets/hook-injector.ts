@@ -4,7 +4,7 @@ import { resolve } from 'node:path'
 import { shellWord } from '@trimaran/common'
 import { signal } from '@trimaran/local-cluster/processes/processes'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { faults, isDestructive, isFault, remedyOf, type Action } from '../faults.ts'
+import { faults, isDestructive, isFault, revertActionOf, type Action } from '../faults.ts'
 import type { Injector } from './remote-target.ts'
 
 export interface Hooks {
@@ -30,7 +30,7 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
   const configuredFaults = Object.keys(commands).filter(isFault)
   return {
     bootstrapServers,
-    can: new Set(configuredFaults.filter(fault => commands[remedyOf(fault)] !== undefined)),
+    can: new Set(configuredFaults.filter(fault => commands[revertActionOf(fault)] !== undefined)),
     async act(action, node) {
       const command = commands[action]
       if (command === undefined) throw new CliError(`There is no command for ${action}.`)
@@ -53,7 +53,7 @@ export async function loadHookCommands(file: string): Promise<Hooks['commands']>
       `"${file} can" printed "${words.join(' ')}". It must print one or more of: ${faults.filter(fault => !isDestructive(fault)).join(' ')}.`,
     )
   }
-  const actions = words.filter(isFault).flatMap(fault => [fault, remedyOf(fault)])
+  const actions = words.filter(isFault).flatMap(fault => [fault, revertActionOf(fault)])
   return Object.fromEntries(actions.map(action => [action, `${command} ${action} {}`]))
 }
 

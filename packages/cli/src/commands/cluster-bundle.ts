@@ -9,7 +9,7 @@ import { shownSettings } from '@trimaran/local-cluster/processes/settings'
 import { type LocalNode, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
 import { placementFileName } from '@trimaran/log'
-import { journalFolderName } from '@trimaran/server/journal/read-files'
+import { journalDirectoryName } from '@trimaran/server/journal/read-files'
 import { requireLocalNodes } from '../find-cluster.ts'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
@@ -74,7 +74,7 @@ async function collect(cluster: string, directory: string, node: LocalNode): Pro
   writeJson(join(nodeOutput, 'settings.json'), await shownSettings(Object.fromEntries(settings)))
   const data =
     settings.get('log.dirs')?.split(',')[0] ?? join(nodeDirectory(cluster, node.id), 'data')
-  copyJournal(join(data, journalFolderName), join(nodeOutput, journalFolderName))
+  copyJournal(join(data, journalDirectoryName), join(nodeOutput, journalDirectoryName))
   const placementFile = join(data, placementFileName)
   if (existsSync(placementFile)) cpSync(placementFile, join(nodeOutput, placementFileName))
   for (const [path, name] of [

@@ -24,7 +24,7 @@ import {
   type HealthVerdict,
 } from '@trimaran/diagnostics/verdict'
 import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
-import { journalFolderName, readJournal } from '@trimaran/server/journal/read-files'
+import { journalDirectoryName, readJournal } from '@trimaran/server/journal/read-files'
 import { clusterVariable } from '../program/which-cluster.ts'
 
 export interface ClusterReport {
@@ -164,10 +164,10 @@ export class Sources {
     const directory = this.directory ?? ''
     const nodePath = nodeDirectory(directory, id)
     // A `cluster bundle` archive contains the journal but no server.properties.
-    if (existsSync(join(nodePath, journalFolderName))) return nodePath
+    if (existsSync(join(nodePath, journalDirectoryName))) return nodePath
     // In a copied directory, log.dirs still points to the original location.
     const defaultPath = join(nodePath, 'data')
-    if (existsSync(join(defaultPath, journalFolderName))) return defaultPath
+    if (existsSync(join(defaultPath, journalDirectoryName))) return defaultPath
     return (await settingsInFile(directory, id)).get('log.dirs')?.split(',')[0] ?? defaultPath
   }
 
@@ -215,7 +215,7 @@ export class Sources {
 function journalsIn(directory: string): string[] {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return []
   const withJournal = (path: string): string[] =>
-    [path, join(path, 'data')].filter(each => existsSync(join(each, journalFolderName)))
+    [path, join(path, 'data')].filter(each => existsSync(join(each, journalDirectoryName)))
   const directJournal = withJournal(directory)
   const found =
     directJournal.length > 0

@@ -1,6 +1,6 @@
 /**
- * Broker lifecycle events. Each emitter returns a `Motive`: the reason and the causing event for
- * the metadata records that follow.
+ * Broker lifecycle events. Each emitter returns a `RecordCause`: the reason and the causing event
+ * for the metadata records that follow.
  */
 import type { BrokerId, EventId, FenceReason } from '@trimaran/common'
 import {
@@ -8,7 +8,7 @@ import {
   type ControllerRequests,
   type DiskReport,
   isBrokerActive,
-  type Motive,
+  type RecordCause,
 } from '@trimaran/metadata'
 import { hasSameLogDirs } from '../brokers.ts'
 import type { RecentEvents } from './recent-events.ts'
@@ -29,7 +29,7 @@ export function emitFenced(
     readonly lastContactMs?: number | undefined
     readonly patienceMs?: number | undefined
   },
-): Motive {
+): RecordCause {
   const { reason, cause, lastContactMs, patienceMs } = details
   const silentMs = lastContactMs === undefined ? null : Math.round(collector.nowMs - lastContactMs)
   const replicaStates = isBrokerActive(broker)
@@ -44,7 +44,7 @@ export function emitRegistered(
   collector: EventCollector,
   previousBroker: BrokerImage | undefined,
   { brokerId, logDirs, previousBrokerEpoch }: ControllerRequests['registerBroker']['request'],
-): Motive {
+): RecordCause {
   const shutdownKind = previousBroker?.epoch === previousBrokerEpoch ? 'clean' : 'unclean'
   const previous =
     previousBroker === undefined
@@ -61,7 +61,7 @@ export function emitRegistered(
   }
 }
 
-export function emitUnfenced(collector: EventCollector, brokerId: BrokerId): Motive {
+export function emitUnfenced(collector: EventCollector, brokerId: BrokerId): RecordCause {
   const { recent, time } = collector
   const fenced = recent.lastInEffect('broker.fenced', brokerId, ['broker.unfenced'])
   const awayMs = fenced === undefined ? null : Math.max(0, time - fenced.time)
@@ -82,7 +82,7 @@ export function emitHungDisk(
   collector: EventCollector,
   brokerId: BrokerId,
   waitMs: number,
-): Motive {
+): RecordCause {
   const facts = {
     state: 'slow',
     isHung: true,
@@ -94,7 +94,7 @@ export function emitHungDisk(
   return { reason: 'lagging', cause }
 }
 
-export function emitStopping(collector: EventCollector, brokerId: BrokerId): Motive {
+export function emitStopping(collector: EventCollector, brokerId: BrokerId): RecordCause {
   const facts = { replicaStates: ['online', 'offline'] } as const
   const cause = collector.emit({ kind: 'broker.stopping', about: aboutNode(brokerId), facts })
   return { reason: 'controlledShutdown', cause }

@@ -1,6 +1,6 @@
 /** Events that explain the ISR changes requested by leaders. */
 import { type BrokerId, type EventId, partitionKey } from '@trimaran/common'
-import type { ControllerRequests, Image, MetadataRecord, Motive } from '@trimaran/metadata'
+import type { ControllerRequests, Image, MetadataRecord, RecordCause } from '@trimaran/metadata'
 import { slowDiskEventIntervalMs } from './broker-events.ts'
 import { aboutNode, type EventCollector } from './event-collector.ts'
 
@@ -29,12 +29,12 @@ export function emitIsrChanges(
   image: Image,
   request: Request,
   records: readonly MetadataRecord[],
-): Motive[] {
+): RecordCause[] {
   const items = new Map(
     request.partitions.toReversed().map(item => [partitionKey(item.topicId, item.partition), item]),
   )
   const failures = new Map<string, ReplicaFailure>()
-  const subjects = records.map((record): ReplicaFailure | Motive => {
+  const causesOrFailures = records.map((record): ReplicaFailure | RecordCause => {
     if (record.kind !== 'partitionChange') return {}
     const topic = image.topicsById.get(record.topicId)
     const before = topic?.partitions[record.partition]
@@ -59,11 +59,11 @@ export function emitIsrChanges(
     failures.set(key, failure)
     return failure
   })
-  const causes = new Map<ReplicaFailure | Motive, Motive>()
+  const causes = new Map<ReplicaFailure | RecordCause, RecordCause>()
   for (const failure of failures.values()) {
     causes.set(failure, { reason: failure.reason, cause: emitReplicaFailure(collector, failure) })
   }
-  return subjects.map(subject => causes.get(subject) ?? subject)
+  return causesOrFailures.map(each => causes.get(each) ?? each)
 }
 
 const isRecent = (

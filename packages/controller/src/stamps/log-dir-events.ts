@@ -1,6 +1,6 @@
 import type { BrokerId } from '@trimaran/common'
 import { includesPartition } from '@trimaran/metadata'
-import type { Image, LogDirState, MetadataRecord, Motive } from '@trimaran/metadata'
+import type { Image, LogDirState, MetadataRecord, RecordCause } from '@trimaran/metadata'
 import { aboutNode, type EventCollector } from './event-collector.ts'
 
 /**
@@ -33,7 +33,7 @@ export function causeOfLogDirChange(
   brokerId: BrokerId,
   { offlineReplicas }: LogDirState,
   record: MetadataRecord,
-): Motive {
+): RecordCause {
   if (record.kind !== 'partitionChange') return {}
   return includesPartition(offlineReplicas, record.topicId, record.partition)
     ? { reason: 'logDirOffline', cause: recent.last('disk.offline', brokerId)?.id ?? null }

@@ -6,7 +6,7 @@ import type {
   DiskReport,
   Image,
   MetadataRecord,
-  Motive,
+  RecordCause,
   Stamp,
 } from '@trimaran/metadata'
 import type { Command, ChangeStep, UnfinishedChange } from '../cluster.ts'
@@ -65,7 +65,7 @@ export class PeerObservations {
 /** A change that is written in several steps. */
 interface OpenChange {
   readonly first: Offset
-  readonly recordCause: Motive
+  readonly recordCause: RecordCause
 }
 
 const toChangeKey = (change: UnfinishedChange): string =>
@@ -201,7 +201,7 @@ export class Stamper {
     image: Image,
     trigger: WriteTrigger,
     records: readonly MetadataRecord[],
-  ): Motive | Motive[] {
+  ): RecordCause | RecordCause[] {
     const { by, facts } = collector.requesterFields
     switch (trigger.kind) {
       case 'peerGone':
@@ -269,7 +269,7 @@ export class Stamper {
     collector: EventCollector,
     broker: BrokerImage | undefined,
     fenceTrigger: FenceTrigger,
-  ): Motive {
+  ): RecordCause {
     if (broker === undefined) return {}
     const { id } = broker
     const suspicion =
@@ -302,7 +302,7 @@ export class Stamper {
     collector: EventCollector,
     image: Image,
     { brokerId, wantFence, wantShutDown, diskStall }: ControllerRequests['heartbeat']['request'],
-  ): Motive {
+  ): RecordCause {
     const broker = image.brokers.get(brokerId)
     if (broker === undefined) return {}
     if (broker.fenced) return emitUnfenced(collector, brokerId)
@@ -318,7 +318,7 @@ export class Stamper {
   }
 
   /** A broker's report either completes a topic deletion or unblocks an election. */
-  #causeOfReport(image: Image, reporter: BrokerId, record: MetadataRecord): Motive {
+  #causeOfReport(image: Image, reporter: BrokerId, record: MetadataRecord): RecordCause {
     const recent = this.#recent
     if (record.kind === 'replicaDeletion') {
       return { cause: recent.last('topic.deleted', record.topicName)?.id ?? null }
@@ -346,9 +346,9 @@ function continuedChangeKey(image: Image, trigger: WriteTrigger): string {
   return `${broker.inControlledShutdown || wantFence ? 'fence' : 'shutdown'}/${brokerId}`
 }
 
-function causeFields(ofRecords: readonly Motive[]): Pick<Stamp, 'motives' | 'motiveOf'> {
+function causeFields(ofRecords: readonly RecordCause[]): Pick<Stamp, 'motives' | 'motiveOf'> {
   const indexes = new Map<string, number>()
-  const motives: Motive[] = []
+  const motives: RecordCause[] = []
   const motiveOf = ofRecords.map(recordCause => {
     const key = `${recordCause.reason}/${recordCause.cause}`
     if (!indexes.has(key)) indexes.set(key, motives.push(recordCause) - 1)

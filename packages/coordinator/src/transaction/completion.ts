@@ -74,7 +74,7 @@ export class Completion {
     for (const { partition, sentEpoch, result } of this.#rejections.splice(0, count)) {
       const { errorCode, producer } = result
       const knownEpoch = producer?.coordinatorEpoch ?? -1
-      const isSentAgain =
+      const willResend =
         errorCode === errorCodes.TRANSACTION_COORDINATOR_FENCED && knownEpoch > sentEpoch
       this.#options.logEvent('error', 'partition rejected the marker of its coordinator', {
         ...partition,
@@ -82,9 +82,9 @@ export class Completion {
         partitionProducerEpoch: producer?.producerEpoch,
         partitionCoordinatorEpoch: knownEpoch,
         hasOpenTransaction: producer?.hasOpenTransaction,
-        isSentAgain,
+        willResend,
       })
-      if (isSentAgain) this.#send([partition], knownEpoch)
+      if (willResend) this.#send([partition], knownEpoch)
       // The partition has a newer producer epoch, so this transaction has already ended there.
       else this.#pendingPartitions.delete(partition)
     }

@@ -136,7 +136,7 @@ export function parseFutureDirectoryName(name: string): LogIdentity | null {
   return { topicName: match[1] as string, partition: Number(match[2]), topicId: match[3] as string }
 }
 
-export function isRetiredForDeletion(name: string): boolean {
+export function isMarkedForDeletion(name: string): boolean {
   return /^\S+-\d+\.\S+-delete$/.test(name)
 }
 

@@ -56,7 +56,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
 const copiesFileLine = ({ topicId, name }: Folder): string => `${topicId} ${name}`
 
 function readFolder({ disk, directory, logEvent }: LogContext, name: string): Folder | null {
-  if (names.isRetiredForDeletion(name) || parseStrayName(name) !== null) return null
+  if (names.isMarkedForDeletion(name) || parseStrayName(name) !== null) return null
   if (names.parseFutureDirectoryName(name) !== null) return null
   const parsed = names.parsePartitionDirectoryName(name)
   const path = `${directory}/${name}/${names.metadataFileName}`

@@ -88,7 +88,7 @@ export class LogDirectory {
    * The partitions that may have lost records, if they are the only reason why
    * `previousBrokerEpoch` is −1. Otherwise null.
    */
-  readonly namedLosses: NamedLosses | null
+  readonly lostPartitions: NamedLosses | null
   /** Like `previousBrokerEpoch`, but it disregards the logs in `incompleteAtStartup`. */
   readonly completeBrokerEpoch: BrokerEpoch
   /** The logs that were corrupt at startup, or may be missing records. */
@@ -149,7 +149,7 @@ export class LogDirectory {
     this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
     this.completeBrokerEpoch = brokerEpoch
     this.incompleteAtStartup = incomplete
-    this.namedLosses = listLostPartitions(brokerEpoch, incomplete)
+    this.lostPartitions = listLostPartitions(brokerEpoch, incomplete)
     // Remove the incarnation marker. Otherwise the next startup would trust an older release's
     // marker and ignore the inventory.
     if (incomplete.length > 0 && !previous.isInventoryComplete) this.distrustPageCache()
@@ -503,7 +503,7 @@ export class LogDirectory {
 
   #openEntry(name: string, previous: PreviousRun, options: LogDirectoryOptions): void {
     const path = this.#path(name)
-    if (names.isRetiredForDeletion(name)) return this.#context.removeDirectory(path)
+    if (names.isMarkedForDeletion(name)) return this.#context.removeDirectory(path)
     const found = identifyLogDirectory(this.#context, name, previous)
     if (found === null) return this.#context.strays.open(name)
     const { topicId, topicName, partition } = found

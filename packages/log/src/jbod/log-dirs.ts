@@ -45,7 +45,7 @@ export class LogDirs implements BrokerLogs {
   readonly moves: LogMoves
   readonly wasCleanShutdown: boolean
   readonly previousBrokerEpoch: BrokerEpoch
-  readonly namedLosses: NamedLosses | null
+  readonly lostPartitions: NamedLosses | null
   readonly #options: LogDirsOptions
   readonly #primary: LogDirectory
   readonly #placements: Placements
@@ -77,7 +77,7 @@ export class LogDirs implements BrokerLogs {
     const brokerEpoch = isFileLost ? noEpoch : this.#primary.completeBrokerEpoch
     const incomplete = this.#findIncomplete()
     this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
-    this.namedLosses = listLostPartitions(brokerEpoch, incomplete)
+    this.lostPartitions = listLostPartitions(brokerEpoch, incomplete)
     this.moves = new LogMoves(primary.logs, this.dirs, this.#placements)
     for (const dir of this.dirs) this.#observe(dir)
   }

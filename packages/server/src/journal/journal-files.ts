@@ -18,7 +18,7 @@ import { claimJournalDirectory, type Owner, writeOwner } from './journal-owner.t
 import {
   blocksBefore,
   fileNumbers,
-  journalFolderName,
+  journalDirectoryName,
   readReserve,
   reserveFileName,
 } from './read-files.ts'
@@ -104,7 +104,7 @@ export class JournalFiles implements JournalStore {
 
   private constructor(options: JournalFilesOptions) {
     this.#options = options
-    this.#directory = join(options.dataDirectory, journalFolderName)
+    this.#directory = join(options.dataDirectory, journalDirectoryName)
   }
 
   /**

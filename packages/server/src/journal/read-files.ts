@@ -16,7 +16,7 @@ import {
  * The journal's directory within a data directory. No release mistakes this name for a partition
  * directory.
  */
-export const journalFolderName = 'events'
+export const journalDirectoryName = 'events'
 /** A reserved file for events that can no longer be appended, as on a full disk. */
 export const reserveFileName = 'reserve.jsonl'
 
@@ -117,7 +117,7 @@ export async function readJournal(
   )
   const journalDirectory = isJournalDirectory
     ? dataDirectory
-    : join(dataDirectory, journalFolderName)
+    : join(dataDirectory, journalDirectoryName)
   const isWanted = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
   const blocks: ClusterEvent[][] = []
   for (const stream of streams) {

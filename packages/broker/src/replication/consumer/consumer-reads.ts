@@ -109,12 +109,12 @@ export class ConsumerReads {
       const results = this.#attemptAndRelease(requester, attempt, isDue)
       if (results) return Promise.resolve(results)
     }
-    const parkedAt: PartitionWaiters[] = []
+    const partitionWaiters: PartitionWaiters[] = []
     for (const { topicId, partition } of request.partitions) {
       const hosted = this.#context.table.get(topicId, partition)
-      if (hosted) parkedAt.push(hosted.ensureWaiters())
+      if (hosted) partitionWaiters.push(hosted.ensureWaiters())
     }
-    return this.purgatory.park({ request, requester, parkedAt }, attemptsInPurgatory)
+    return this.purgatory.park({ request, requester, partitionWaiters }, attemptsInPurgatory)
   }
 
   /**

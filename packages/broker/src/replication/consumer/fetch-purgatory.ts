@@ -39,15 +39,15 @@ export class FetchPurgatory {
    * no partition change is missed during its reads.
    */
   park(
-    pending: Pick<ParkedFetch, 'request' | 'requester' | 'parkedAt'>,
+    pending: Pick<ParkedFetch, 'request' | 'requester' | 'partitionWaiters'>,
     triesNow: boolean,
   ): Promise<readonly FetchResult[]> {
-    const { request, requester, parkedAt } = pending
+    const { request, requester, partitionWaiters } = pending
     return new Promise(respond => {
       const fetch: ParkedFetch = {
         request,
         requester,
-        parkedAt,
+        partitionWaiters,
         respond,
         timer: null,
         unsubscribe: () => {},
@@ -55,7 +55,7 @@ export class FetchPurgatory {
         reading: 'no',
       }
       this.#parked.add(fetch)
-      for (const waiters of parkedAt) waiters.addFetch(fetch)
+      for (const waiters of partitionWaiters) waiters.addFetch(fetch)
       const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs
       fetch.timer = this.#timers.at(deadlineMs, () => this.#expire(fetch))
       fetch.unsubscribe = requester.onClose(() => this.#expire(fetch))
@@ -118,7 +118,7 @@ export class FetchPurgatory {
   #finish(fetch: ParkedFetch, results: readonly FetchResult[]): void {
     this.#parked.delete(fetch)
     this.#woken.delete(fetch)
-    for (const waiters of fetch.parkedAt) waiters.removeFetch(fetch)
+    for (const waiters of fetch.partitionWaiters) waiters.removeFetch(fetch)
     if (fetch.timer) this.#timers.cancel(fetch.timer)
     fetch.unsubscribe()
     fetch.respond(results)

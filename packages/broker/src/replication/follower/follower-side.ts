@@ -77,8 +77,8 @@ export class FollowerSide {
   }
 
   /** Records of a followed log have been written or synced. */
-  onDurable(partition: Partition, wasUnwritten: boolean): void {
-    if (wasUnwritten || partition.fsyncsBeforeAck) this.refetch(partition)
+  onWrittenOrSynced(partition: Partition, hadPendingWrite: boolean): void {
+    if (hadPendingWrite || partition.fsyncsBeforeAck) this.refetch(partition)
   }
 
   /** Includes the partition in the next fetch even though its log has not grown. */

@@ -120,9 +120,12 @@ export class LeaderSide {
   }
 
   /** The leader's own disk has written or synced more records. */
-  onDurable(partition: Partition): void {
+  onWrittenOrSynced(partition: Partition): void {
     partition.waiters?.acknowledgeDurable(partition.durableEndOffset)
-    partition.leading?.onDurable(partition.durableEndOffset, this.#context.clock.monotonicMs())
+    partition.leading?.onWrittenOrSynced(
+      partition.durableEndOffset,
+      this.#context.clock.monotonicMs(),
+    )
     this.applyDecisions(partition)
   }
 

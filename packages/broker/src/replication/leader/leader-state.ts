@@ -244,14 +244,14 @@ export class LeaderState {
       if (replica.logEndOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs
     }
     this.#logEndOffset = logEndOffset
-    this.onDurable(durable, nowMs)
+    this.onWrittenOrSynced(durable, nowMs)
   }
 
   /**
    * A write or fsync has completed, so more of the leader's own log counts toward the high
    * watermark.
    */
-  onDurable(endOffset: Offset, nowMs: number): void {
+  onWrittenOrSynced(endOffset: Offset, nowMs: number): void {
     assert(endOffset <= this.#logEndOffset, 'the durable end offset exceeds the log end offset')
     if (endOffset > this.#durableEndOffset) this.#durableEndOffset = endOffset
     this.#advanceHighWatermark(nowMs)
