@@ -45,6 +45,8 @@ export interface Call<A extends Api = Api> {
   denials(scene: AuthorizationContext): Denials
   /** True if a cluster permission allows the response to name any resource. */
   seesAll?(scene: AuthorizationContext): boolean
+  /** The response has the ID of each requested topic that the client may read, as in Kafka 4.3. */
+  readonly returnsReadableTopicIds?: boolean
   /** An additional check: returns a value from the response and its expected value. */
   also?(scene: AuthorizationContext, response: IncomingResponseOf<A>): readonly [unknown, unknown]
 }

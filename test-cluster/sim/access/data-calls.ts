@@ -436,6 +436,7 @@ const shareGroups: readonly Call[] = [
       })),
     }),
     denials: scene => needsGroup('read')(scene) || eachPartition(scene, 'read'),
+    returnsReadableTopicIds: true,
   }),
   call(apis.deleteShareGroupOffsets, {
     request: asked => ({
@@ -445,6 +446,7 @@ const shareGroups: readonly Call[] = [
     denials: scene =>
       needsGroup('delete')(scene) ||
       eachNamed(toTopicNames(scene), name => need(scene, 'read', 'topic', name)),
+    returnsReadableTopicIds: true,
   }),
 ]
 

@@ -91,6 +91,12 @@ function hiddenNames({ oracle, image }: AuthorizationContext, known: KnownNames)
   ]
 }
 
+/** READ implies DESCRIBE, unless an ACL denies DESCRIBE explicitly. */
+const readableTopicIds = ({ oracle, image, topics }: AuthorizationContext): string[] =>
+  topics
+    .filter(({ name }) => oracle.may('read', 'topic', name))
+    .flatMap(({ name }) => image.topicsByName.get(name)?.id ?? [])
+
 /** Checks a decoded request and response. Returns whether anything was denied. */
 export function judge(
   call: Call,
@@ -111,8 +117,9 @@ export function judge(
     const inSession =
       scene.session && scene.topics.map(({ name, id }) => (scene.version >= 13 ? id : name))
     const [asked, reported] = [textsIn([request, inSession]), textsIn(response)]
+    const allowedIds = call.returnsReadableTopicIds && !isRefused ? readableTopicIds(scene) : []
     const revealed = hiddenNames(scene, known).filter(
-      name => reported.has(name) && !asked.has(name),
+      name => reported.has(name) && !asked.has(name) && !allowedIds.includes(name),
     )
     if (revealed.length > 0) fail('A2', `reveals ${revealed.join()}`)
   }
