@@ -55,6 +55,8 @@ export interface Scenario extends ClusterOptions {
 const followers: readonly Role[] = ['follower', 'controller']
 /** Long enough for every failure detector to fire before availability is measured. */
 const detection = wait(20)
+/** Zero-copy fetch does not verify bytes that were written or verified in the last 60 s. */
+const ageSegments = wait(61)
 
 /** With two replicas, the ISR can shrink to one node while the quorum keeps its majority. */
 const twoReplicas = {
@@ -177,7 +179,7 @@ export const scenarios: readonly Scenario[] = [
     name: 'read-error',
     description: 'The leader gets EIO when it reads one segment',
     hasDiskFaults: true,
-    steps: [failSegmentReads('leader')],
+    steps: [ageSegments, failSegmentReads('leader')],
   },
   {
     name: 'hung-disk',
@@ -195,7 +197,7 @@ export const scenarios: readonly Scenario[] = [
   {
     name: 'corrupt-segment',
     description: 'An old segment of the leader is corrupted',
-    steps: [corruptSegment('leader')],
+    steps: [ageSegments, corruptSegment('leader')],
   },
   {
     name: 'disk-replacement',
