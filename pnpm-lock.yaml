@@ -486,6 +486,9 @@ importers:
       '@trimaran/server':
         specifier: workspace:*
         version: link:../server
+      '@trimaran/storage':
+        specifier: workspace:*
+        version: link:../storage
       '@trimaran/terminal':
         specifier: workspace:*
         version: link:../terminal

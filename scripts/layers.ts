@@ -138,6 +138,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
     'protocol',
     'security',
     'server',
+    'storage',
     'terminal',
   ],
   trimaran: ['chaos', 'client', 'common', 'perf', 'server', 'testkit'],

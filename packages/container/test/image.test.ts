@@ -7,6 +7,7 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -184,6 +185,14 @@ describe.runIf(isRoot)('when started as root, the container', () => {
     file('stored/meta.properties', 'version=1')
     takeOwnership([join(scratch, 'stored')])
     expect(statSync(stored).uid).toBe(containerUser.uid)
+  })
+
+  test('does not chown files behind a symbolic link', () => {
+    const outside = file('outside/secret', '')
+    file('linking/meta.properties', 'version=1')
+    symlinkSync(join(scratch, 'outside'), join(scratch, 'linking/link'))
+    takeOwnership([join(scratch, 'linking')])
+    expect(statSync(outside).uid).toBe(0)
   })
 })
 

@@ -3,15 +3,14 @@ import {
   chownSync,
   constants,
   existsSync,
-  lchownSync,
   mkdirSync,
-  readdirSync,
   realpathSync,
   statSync,
 } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
 import type { ConfigNotice } from '@trimaran/config/notices'
+import { chownContents } from '@trimaran/storage/chown-contents'
 
 export interface Owner {
   readonly uid: number
@@ -54,10 +53,7 @@ function chownIfRootOwned(directory: string, owner: Owner): void {
     return
   }
   const hasNodeData = existsSync(join(directory, 'meta.properties'))
-  if (hasNodeData) {
-    for (const name of readdirSync(directory, { recursive: true, encoding: 'utf8' }))
-      lchownSync(join(directory, name), owner.uid, owner.gid)
-  }
+  if (hasNodeData) chownContents(directory, owner.uid, owner.gid)
   chownSync(directory, owner.uid, owner.gid)
 }
 

@@ -9,6 +9,7 @@ import {
 } from '@trimaran/log/formats'
 import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { LeaderEpoch, TopicId } from '@trimaran/common'
+import { chownContents } from '../chown-contents.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
 import { emptyStoredState } from './quorum-log-codec.ts'
@@ -121,7 +122,6 @@ async function requireUnused(directory: string): Promise<void> {
 export function copyOwnership(referencePath: string, directory: string): void {
   if (process.getuid?.() !== 0) return
   const { uid, gid } = fs.statSync(referencePath)
-  for (const name of ['', ...fs.readdirSync(directory, { recursive: true, encoding: 'utf8' })]) {
-    fs.chownSync(join(directory, name), uid, gid)
-  }
+  chownContents(directory, uid, gid)
+  fs.chownSync(directory, uid, gid)
 }
