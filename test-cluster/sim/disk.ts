@@ -40,7 +40,7 @@ export class NodeDisks extends Device {
       random: random.fork(3),
       delayMs: { min: Math.floor(syncMinUs / 1000), max: Math.ceil(syncMaxUs / 1000) },
     })
-    this.quorum.onWrittenOrSynced = write => watch.durable(write)
+    this.quorum.onDurable = write => watch.durable(write)
     while (this.all.length < count) this.addSecondary()
   }
 

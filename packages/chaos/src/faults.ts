@@ -65,18 +65,18 @@ const faultTable = {
 
 export type Fault = keyof typeof faultTable
 /** An action that reverts a fault, such as `start` after `kill`. */
-export type Remedy = (typeof faultTable)[Fault]['remedy']
+export type RevertAction = (typeof faultTable)[Fault]['remedy']
 type FaultMechanism = (typeof faultTable)[Fault]['mechanism']
 /** A fault that deletes or corrupts files. */
 export type FileFault = {
   [F in Fault]: (typeof faultTable)[F]['mechanism'] extends 'files' ? F : never
 }[Fault]
-export type Action = Fault | Remedy | 'back-up'
+export type Action = Fault | RevertAction | 'back-up'
 
 export const faults = Object.keys(faultTable) as readonly Fault[]
 export const isFault = (name: string): name is Fault => Object.hasOwn(faultTable, name)
 /** Returns the action that reverts the fault. */
-export const revertActionOf = (fault: Fault): Remedy => faultTable[fault].remedy
+export const revertActionOf = (fault: Fault): RevertAction => faultTable[fault].remedy
 export const mechanismOf = (fault: Fault): FaultMechanism => faultTable[fault].mechanism
 export const isFileFault = (name: string): name is FileFault =>
   isFault(name) && mechanismOf(name) === 'files'

@@ -1,5 +1,5 @@
 import { statusPollIntervalMs, until } from '@trimaran/local-cluster/processes/wait-until'
-import { revertActionOf, type Action, type Fault, type Remedy } from './faults.ts'
+import { revertActionOf, type Action, type Fault, type RevertAction } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
 /**
@@ -7,7 +7,7 @@ import type { Leaders, Target } from './targets/target.ts'
  * become ready only if the other nodes are reachable and not paused, so those faults are reverted
  * first.
  */
-const remedyOrder: readonly Remedy[] = [
+const remedyOrder: readonly RevertAction[] = [
   'reconnect',
   'resume',
   'start',
@@ -124,7 +124,7 @@ export class Nemesis {
   }
 
   /** Applies a remedy to a node, which reverts the corresponding faults. */
-  async revert(remedy: Remedy, node: number): Promise<void> {
+  async revert(remedy: RevertAction, node: number): Promise<void> {
     this.#report(remedy, node)
     await this.#target.act(remedy, node)
     const faults = this.#faults.get(node)
@@ -156,7 +156,7 @@ export class Nemesis {
   }
 
   /** An alias of `revert`. */
-  help(remedy: Remedy, node: number): Promise<void> {
+  help(remedy: RevertAction, node: number): Promise<void> {
     return this.revert(remedy, node)
   }
 

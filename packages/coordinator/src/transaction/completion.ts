@@ -82,7 +82,7 @@ export class Completion {
         partitionProducerEpoch: producer?.producerEpoch,
         partitionCoordinatorEpoch: knownEpoch,
         hasOpenTransaction: producer?.hasOpenTransaction,
-        willResend,
+        isSentAgain: willResend,
       })
       if (willResend) this.#send([partition], knownEpoch)
       // The partition has a newer producer epoch, so this transaction has already ended there.

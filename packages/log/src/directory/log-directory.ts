@@ -55,7 +55,7 @@ import {
   detectLoss,
   firstRecordEndOffset,
   type Loss,
-  type NamedLosses,
+  type LostPartitions,
   inventoryEntries,
   listLostPartitions,
   type ResumeOptions,
@@ -88,7 +88,7 @@ export class LogDirectory {
    * The partitions that may have lost records, if they are the only reason why
    * `previousBrokerEpoch` is −1. Otherwise null.
    */
-  readonly lostPartitions: NamedLosses | null
+  readonly lostPartitions: LostPartitions | null
   /** Like `previousBrokerEpoch`, but it disregards the logs in `incompleteAtStartup`. */
   readonly completeBrokerEpoch: BrokerEpoch
   /** The logs that were corrupt at startup, or may be missing records. */

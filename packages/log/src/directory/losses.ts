@@ -81,7 +81,7 @@ export function describeForSalvage(log: PartitionLog, segments: Segments, loss?:
 }
 
 /** The broker epoch of a process whose writes are all present, except in these partitions. */
-export interface NamedLosses {
+export interface LostPartitions {
   readonly brokerEpoch: BrokerEpoch
   readonly partitions: readonly (Pick<ListedName, 'topicId' | 'partition'> & {
     readonly topic: string
@@ -97,7 +97,7 @@ const namedLossesMax = 10_000
 export function listLostPartitions(
   brokerEpoch: BrokerEpoch,
   logs: readonly (ListedName | LogIdentity)[],
-): NamedLosses | null {
+): LostPartitions | null {
   if (brokerEpoch < 0 || logs.length === 0 || logs.length > namedLossesMax) return null
   const partitions = logs.map(({ topicName: topic, topicId, partition }) => ({
     topic,

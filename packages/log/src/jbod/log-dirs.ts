@@ -5,7 +5,7 @@ import type { LogDirectoryOptions, LogIdentity, NewLog } from '../directory/cont
 import { placementFileName } from '../directory/file-names.ts'
 import type { CorruptionListener, LogDirectory } from '../directory/log-directory.ts'
 import { listLostPartitions } from '../directory/losses.ts'
-import type { CorruptLog, Loss, NamedLosses, ResumeOptions } from '../directory/losses.ts'
+import type { CorruptLog, Loss, LostPartitions, ResumeOptions } from '../directory/losses.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { Stray } from '../quarantine/stray-folders.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
@@ -45,7 +45,7 @@ export class LogDirs implements BrokerLogs {
   readonly moves: LogMoves
   readonly wasCleanShutdown: boolean
   readonly previousBrokerEpoch: BrokerEpoch
-  readonly lostPartitions: NamedLosses | null
+  readonly lostPartitions: LostPartitions | null
   readonly #options: LogDirsOptions
   readonly #primary: LogDirectory
   readonly #placements: Placements

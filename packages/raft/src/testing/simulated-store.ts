@@ -43,7 +43,7 @@ export class DurableLog {
  */
 export class SimulatedStore implements QuorumStore {
   durable = new DurableLog()
-  onWrittenOrSynced: (write: QuorumWrite) => void = () => {}
+  onDurable: (write: QuorumWrite) => void = () => {}
   readonly #clock: Clock
   readonly #random: Random
   readonly #delayMs: { readonly min: number; readonly max: number }
@@ -94,6 +94,6 @@ export class SimulatedStore implements QuorumStore {
 
   #makeDurable(write: QuorumWrite): void {
     this.durable.apply(write)
-    this.onWrittenOrSynced(write)
+    this.onDurable(write)
   }
 }

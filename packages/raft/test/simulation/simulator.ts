@@ -83,7 +83,7 @@ class Simulation {
         random: disks.fork(nodeId),
         delayMs: { min: 0, max: diskMsMax },
       })
-      store.onWrittenOrSynced = write => this.#checker.durable(nodeId, write)
+      store.onDurable = write => this.#checker.durable(nodeId, write)
       this.#stores.set(nodeId, store)
     }
   }
