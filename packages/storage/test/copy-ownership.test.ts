@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { copyOwnership } from '../src/quorum-store/survivor-files.ts'
+import { copyOwnership, requireOwnedLinkTarget } from '../src/quorum-store/survivor-files.ts'
 
 const nodeUid = 1234
 
@@ -21,4 +21,17 @@ test.runIf(process.getuid?.() === 0)('ownership does not spread through symbolic
   const owners = paths => paths.map(path => fs.statSync(at(path)).uid)
   expect(owners(['data/quorum', 'data/quorum/level/CURRENT'])).toEqual([nodeUid, nodeUid])
   expect(owners(['outside', 'outside/a', 'b'])).toEqual([0, 0, 0])
+})
+
+test.runIf(process.getuid?.() === 0)("a linked directory must belong to the node's user", () => {
+  const root = fs.mkdtempSync(join(tmpdir(), 'trimaran-ownership-'))
+  onTestFinished(() => fs.rmSync(root, { recursive: true }))
+  const [data, target, link] = ['data', 'target', 'data/quorum'].map(path => join(root, path))
+  for (const path of [data, target]) fs.mkdirSync(path)
+  fs.chownSync(data, nodeUid, nodeUid)
+  expect(() => requireOwnedLinkTarget(data, link)).not.toThrow()
+  fs.symlinkSync(target, link)
+  expect(() => requireOwnedLinkTarget(data, `${link}/`)).toThrow('does not own')
+  fs.chownSync(target, nodeUid, nodeUid)
+  expect(() => requireOwnedLinkTarget(data, link)).not.toThrow()
 })

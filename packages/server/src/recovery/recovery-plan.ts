@@ -20,6 +20,7 @@ import {
   copyOwnership,
   readStore,
   replaceStore,
+  requireOwnedLinkTarget,
   storedPartitions,
 } from '@trimaran/storage/quorum-store/survivor-files'
 import {
@@ -189,6 +190,7 @@ export function compareSurvivors(
 /**
  * Returns the directory to which the previous metadata log was moved, or null if there was none.
  * @throws ClusterError WRONG_DIRECTORY if the node is running
+ * @throws ClusterError BAD_CONFIG if root would follow a link to another user's directory
  */
 export async function executeRecovery(plan: RecoveryPlan): Promise<string | null> {
   requireAllLogDirs(plan)
@@ -200,9 +202,11 @@ export async function executeRecovery(plan: RecoveryPlan): Promise<string | null
     (broker === undefined ? place.nodeAdvertised : { host: broker.nodeHost, port: broker.nodePort })
   const name = newHistoryName({ clock: systemClock, random: systemRandom() })
   const write = recoverQuorum(survivor, { voter: { nodeId, directoryId, host, port }, name })
+  const identityPath = join(place.dataDirectory, 'meta.properties')
+  requireOwnedLinkTarget(identityPath, place.metadataDirectory)
   const previous = await replaceStore(place.metadataDirectory, write, name)
   await beginLineage(place.metadataDirectory, name)
-  copyOwnership(join(place.dataDirectory, 'meta.properties'), place.metadataDirectory)
+  copyOwnership(identityPath, place.metadataDirectory)
   return previous
 }
 

@@ -32,7 +32,9 @@ const completionTimeoutMs = 300_000
 const resultPollMs = 50
 
 async function writeAtomically(path: string, value: Request | RecoveryResult): Promise<void> {
-  await writeFile(`${path}.tmp`, JSON.stringify(value))
+  // The command may run as root, so it must not write through a link left by the node's user.
+  await rm(`${path}.tmp`, { force: true })
+  await writeFile(`${path}.tmp`, JSON.stringify(value), { flag: 'wx' })
   await rename(`${path}.tmp`, path)
 }
 
