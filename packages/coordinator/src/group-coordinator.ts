@@ -20,8 +20,7 @@ import {
   fetchOffsets,
   groupTombstones,
 } from './group/offsets.ts'
-import { joinError, syncError } from './group/rebalance.ts'
-import type { GroupMetadata } from './group/records.ts'
+import { generationRecord, joinError, syncError } from './group/rebalance.ts'
 import type { StoredGroup } from './group/stored-groups.ts'
 import type {
   ClassicMembers,
@@ -500,17 +499,10 @@ function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: stri
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL
   if (memberId !== '' && (modern !== null || group.isVacant)) return errorCodes.UNKNOWN_MEMBER_ID
   if (modern === null) return errorCodes.NONE
-  // Offset retention counts from this timestamp. Without it, old offsets would expire at once if
-  // the join did not complete.
-  const value: GroupMetadata = {
-    protocolType: '',
-    generation: 0,
-    protocolName: null,
-    leader: null,
-    currentStateTimestampMs: shard.wallMs(),
-    members: [],
-  }
-  const errorCode = shard.decisions.apply(groupId, [{ kind: 'group', groupId, value }])
+  // Offset retention counts from this record's timestamp. Without it, old offsets would expire at
+  // once if the join did not complete.
+  const record = generationRecord(shard, group, { generation: 0, protocolName: null, members: [] })
+  const errorCode = shard.decisions.apply(groupId, [record])
   if (errorCode === errorCodes.NONE)
     shard.logEvent('info', 'group converted', { groupId, direction: 'empty', type: 'classic' })
   return errorCode
