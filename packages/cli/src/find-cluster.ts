@@ -25,6 +25,7 @@ import {
   contextVariable,
 } from './program/which-cluster.ts'
 
+/** A development cluster on this machine: processes or Docker Compose containers. */
 export type FoundCluster = LocalNodes | ComposeCluster
 
 export interface Search {
@@ -45,8 +46,9 @@ export const isRunning = (cluster: FoundCluster): boolean =>
     : cluster.nodes.some(({ state }) => state !== 'down')
 
 /**
- * An explicit directory always wins. Otherwise a running cluster is preferred to a stopped one, and
- * processes to containers, so Docker is not queried while the nodes of `cluster up` are running.
+ * Looks for a development cluster. An explicit directory always wins. Otherwise a running cluster
+ * is preferred to a stopped one, and processes to containers, so Docker is not queried while the
+ * nodes of `cluster up` are running.
  */
 export async function searchCluster(directory: string | undefined): Promise<Search> {
   if (directory !== undefined)
@@ -105,7 +107,9 @@ export interface RemoteCluster {
 }
 
 /**
- * Falls back to the bootstrap and context variables only if there is no local cluster, as in a pod.
+ * Returns the local cluster, or the remote one that the options specify. Falls back to the
+ * bootstrap server and context environment variables only if there is no local cluster, as in a
+ * pod.
  */
 export async function requireAnyCluster(
   options: AnyClusterOptions,
@@ -139,7 +143,10 @@ export async function requireAnyCluster(
 export const howToStart = (): string =>
   `Start one with: trimaran cluster up${composeDirectory() === null ? '' : ', or docker-compose up'}`
 
-/** For commands that do not support containers. `alternative` returns what to suggest instead. */
+/**
+ * Returns the `cluster up` cluster, for commands that do not support containers. For a Compose
+ * cluster, throws an error with the advice that `alternative` returns.
+ */
 export async function requireLocalNodes(
   directory: string | undefined,
   alternative: (compose: string) => string,

@@ -1,3 +1,4 @@
+/** Connects the Kafka-compatible scripts to a cluster. */
 import { readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { decodeTextFile } from '@trimaran/common/text-file'

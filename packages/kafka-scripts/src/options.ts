@@ -1,3 +1,4 @@
+/** Declares and parses the command-line options of the Kafka-compatible scripts. */
 import { UsageError } from '@trimaran/common/tool'
 
 /** Whether an option takes a value and may be repeated. */

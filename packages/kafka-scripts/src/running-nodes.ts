@@ -1,3 +1,7 @@
+/**
+ * A registry of the nodes running on this machine, with one file per process in the temporary
+ * directory. The Kafka-compatible scripts use it to find nodes without ZooKeeper or `ps`.
+ */
 import { createHash } from 'node:crypto'
 import {
   chmodSync,
@@ -30,8 +34,8 @@ export interface RunningNode {
   /** The node's zookeeper.connect, if it has a ZooKeeper-mode configuration. */
   readonly zookeeper: string | null
   /**
-   * True if the node discovered its peers through that ZooKeeper. The field name is stored in the
-   * node's file, and earlier releases omit it.
+   * True if the node discovered (met) its peers through that ZooKeeper. The field name is stored in
+   * the node's file, so it cannot change. Earlier releases omit it.
    */
   readonly hasMet?: boolean
 }

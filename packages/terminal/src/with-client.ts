@@ -1,6 +1,6 @@
 import { withClient as withQuietClient } from '@trimaran/client'
 
-/** The `onSilence` callback, which the client calls for its first slow request. */
+/** Called once, for the client's first slow request. */
 const warnOfSlowRequest = (request: string): void => {
   process.stderr.write(
     `No response to ${request} yet. The cluster may have lost its quorum; ` +

@@ -1,6 +1,7 @@
 /**
- * Writes the HTML report of a chaos run: the verdict, the injected faults and the nodes' journal
- * events.
+ * Writes the HTML report of a chaos run: the verdict (the result of checking the clients'
+ * operations for violated guarantees), the injected faults, and the events from the nodes' event
+ * journals.
  */
 import { writeFile } from 'node:fs/promises'
 import { describeEvents } from '@trimaran/admin/events'
@@ -34,7 +35,6 @@ export async function writeReport(path: string, run: CompletedRun): Promise<void
   const report = renderReport({
     title: `Chaos run ${scenario.name}, seed ${seed}`,
     ...formatHeadline(verdict, run.countLeaderAcks),
-    // `words` is the scenario's description.
     paragraphs: [`${capital(scenario.words)}.`, ...notes],
     figures: summaryMetrics(verdict),
     tables: reportTables(verdict),
@@ -94,8 +94,8 @@ function summaryMetrics({
 }
 
 const reportTables = ({ evidence, progress }: Verdict): ReportTable[] => [
-  ...evidence.map(({ id, what, operations }) => ({
-    title: `${id}: ${what}`,
+  ...evidence.map(({ id, what: description, operations }) => ({
+    title: `${id}: ${description}`,
     head: ['Elapsed', 'Client', 'Operation'],
     rows: operations.map(each => [formatElapsed(each.at).trim(), each.process, each.what]),
   })),

@@ -1,3 +1,7 @@
+/**
+ * Formats the verdict of a chaos run for the terminal. The verdict is the result of checking the
+ * run's history (its log of client operations) for violated guarantees.
+ */
 import { count } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { median, type FaultCost } from '@trimaran/chaos/history/progress'
@@ -18,7 +22,7 @@ const colours = { good: green, bad: red, warn: yellow }
 const secondsText = (ms: number): string => `${(ms / 1000).toFixed(ms < 10_000 ? 2 : 1)} s`
 const anomalyCount = (amount: number): string => (amount === 0 ? '0' : red(String(amount)))
 
-/** Formats the verdict for a terminal: the headline first, then the figures and evidence. */
+/** Returns the headline first, then the figures and the examples of violations. */
 export function verdictLines(
   verdict: Verdict,
   file: string,
@@ -61,22 +65,19 @@ const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): str
         ` (${count(leaderOnly, 'record')} acknowledged with acks=1 not checked; use --count-acks-1 to include them)`,
       )
 
-/**
- * Returns the first line of the verdict. `kept` is true if all guarantees held, `evidence` has
- * examples of violations, and `doubts` are the reasons why the result is inconclusive.
- */
+/** Returns the first line of the verdict. Scripts match its wording. */
 export function formatHeadline(
-  { kept, evidence, doubts, records }: Verdict,
+  { kept: hasPassed, evidence: violations, doubts: inconclusiveReasons, records }: Verdict,
   countLeaderAcks: boolean,
 ): { headline: string; severity: keyof typeof colours } {
   const isComplete = countLeaderAcks || records.leaderOnly === 0
-  if (kept)
+  if (hasPassed)
     return {
       headline: `Every promise was kept.${isComplete ? ' Nothing was lost.' : ''}`,
       severity: 'good',
     }
-  if (evidence.length > 0) return { headline: 'A promise was broken.', severity: 'bad' }
-  return { headline: `Nothing can be said: ${doubts.join('; ')}.`, severity: 'warn' }
+  if (violations.length > 0) return { headline: 'A promise was broken.', severity: 'bad' }
+  return { headline: `Nothing can be said: ${inconclusiveReasons.join('; ')}.`, severity: 'warn' }
 }
 
 const summarizedAnomalies: ReadonlySet<string> = new Set([...losses, 'duplicate', ...reorderings])
@@ -120,13 +121,13 @@ const groupLines = ({ groups }: Verdict): string[] =>
   })
 
 function otherAnomalyLines(verdict: Verdict): string[] {
-  const { anomalies, evidence, doubts } = verdict
+  const { anomalies, evidence: violations, doubts: inconclusiveReasons } = verdict
   const isShown = (name: string): boolean =>
     summarizedAnomalies.has(name) || (hasTransactions(verdict) && transactionLabels.has(name))
   const others = Object.entries(anomalies).filter(([name]) => !isShown(name))
   return [
     ...others.map(([name, amount]) => `  ${name.padEnd(12)}  ${red(String(amount))}`),
-    ...(evidence.length > 0 ? doubts.map(reason => `  ${yellow(reason)}`) : []),
+    ...(violations.length > 0 ? inconclusiveReasons.map(reason => `  ${yellow(reason)}`) : []),
   ]
 }
 
@@ -163,11 +164,11 @@ function progressLines({ progress }: Verdict): string[] {
 function faultLines(faultResults: readonly FaultCost[]): string[] {
   const kinds = Map.groupBy(faultResults, ({ fault }) => fault.what)
   if (kinds.size < 2) return []
-  const width = Math.max(11, ...[...kinds.keys()].map(what => what.length))
-  return [...kinds].map(([what, each]) => {
+  const width = Math.max(11, ...[...kinds.keys()].map(kind => kind.length))
+  return [...kinds].map(([kind, each]) => {
     const gapsMs = each.map(({ silenceMs }) => silenceMs)
     const longestMs = Math.max(...gapsMs)
-    return `    ${what.padEnd(width)} ${secondsText(median(gapsMs))} median, ${secondsText(longestMs)} at most, ${count(each.length, 'fault')}`
+    return `    ${kind.padEnd(width)} ${secondsText(median(gapsMs))} median, ${secondsText(longestMs)} at most, ${count(each.length, 'fault')}`
   })
 }
 
@@ -180,10 +181,10 @@ function stalestReadLines({ stalest }: Verdict): string[] {
   ]
 }
 
-function evidenceLines({ id, what, operations }: Evidence): string[] {
+function evidenceLines({ id, what: description, operations }: Evidence): string[] {
   return [
     '',
-    `${red(id)} ${printable(what)}`,
+    `${red(id)} ${printable(description)}`,
     ...operations.map(operation =>
       printable(`${formatElapsed(operation.at)}  ${operation.process}  ${operation.what}`),
     ),

@@ -1,3 +1,8 @@
+/**
+ * `trimaran chaos run`: injects the faults of a scenario into a cluster under load, records every
+ * client operation in a history file, and checks that history for lost, duplicated or reordered
+ * records. The result of the check is the verdict.
+ */
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'

@@ -1,3 +1,4 @@
+/** The terminal output of `trimaran chaos run`. */
 import { columnsMax, type Screen } from '@trimaran/chaos/progress'
 import { dim, sanitize, wrap } from '@trimaran/terminal/output'
 

@@ -21,7 +21,10 @@ const responseTimeoutMs = 3_000
  */
 const logBytesMax = 8 * 1024 * 1024
 
-/** Collects diagnostics for a bug report. The bundle contains no topic records and no secrets. */
+/**
+ * Collects diagnostics for a bug report: each node's log, settings, status, metrics, event journal
+ * and replica placement file. The bundle contains no topic records and no secrets.
+ */
 export async function bundle(
   file = 'trimaran-bundle.tar.gz',
   options: ClusterCommandOptions,

@@ -1,3 +1,7 @@
+/**
+ * `trimaran cluster kill`, `pause`, `resume`, `stop` and `restart`, for the nodes of a local or
+ * Docker Compose cluster.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { count, CliError, UsageError } from '@trimaran/common/tool'
 import {

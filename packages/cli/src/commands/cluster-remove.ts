@@ -1,3 +1,8 @@
+/**
+ * `trimaran cluster remove`: decommissions nodes. Quarantined records are those that a node moved
+ * to a `*-stray` directory instead of deleting them. They are not reassigned, so the command points
+ * them out.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
@@ -128,10 +133,6 @@ function connectionFlagsFor(
   return options.bootstrapServer === undefined ? config : ` -b ${shellWord(servers)}${config}`
 }
 
-/**
- * Lists the nodes' quarantined records: data that a node moved to `*-stray` directories instead of
- * deleting it.
- */
 function showQuarantined({ ids, print }: Removal, { directory }: LocalNodes): void {
   const directories = ids.flatMap(id => listUnrestoredStrays(nodeDirectory(directory, id)))
   if (directories.length === 0) return

@@ -1,3 +1,4 @@
+/** `trimaran cluster status`: prints a cluster's health, nodes and partitions. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { printableJson } from '@trimaran/common/printable'
@@ -141,9 +142,8 @@ const stateText = (state: NodeView['state']): Cell =>
 /** A node's final error message is truncated to this length. The full text is in its log. */
 const lastErrorLengthMax = 60
 
-/** `lastWords` is the fatal error that terminated the node. */
-function lastErrorText({ lastWords }: NodeView): string {
-  const [line = ''] = (lastWords ?? '').split('\n')
+function lastErrorText({ lastWords: fatalError }: NodeView): string {
+  const [line = ''] = (fatalError ?? '').split('\n')
   return line.length > lastErrorLengthMax ? `${line.slice(0, lastErrorLengthMax - 1)}…` : line
 }
 

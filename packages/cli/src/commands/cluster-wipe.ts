@@ -1,3 +1,7 @@
+/**
+ * `trimaran cluster down --wipe`. Quarantined records are those that a node moved to a `*-stray`
+ * directory instead of deleting them.
+ */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type LocalCluster, nodeDirectory } from '@trimaran/local-cluster/processes/state'
@@ -40,6 +44,7 @@ export async function wipe(directory: string, state: LocalCluster) {
 async function summarizeData(nodeDirectories: readonly string[]) {
   let image = emptyImage
   for (const path of nodeDirectories) {
+    // Replay the node's metadata log, and keep the most recent image of all nodes.
     const stored = readSurvivor((await readStore(join(path, 'data', 'quorum'))).durable)
     if (stored.endOffset > image.endOffset) ({ image } = stored)
   }

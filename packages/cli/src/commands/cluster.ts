@@ -1,3 +1,7 @@
+/**
+ * `trimaran cluster up`, `add` and `down`, which manage a development cluster whose nodes are
+ * processes on this machine.
+ */
 import { count, CliError, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { withEdits } from '@trimaran/local-cluster/processes/node-config'

@@ -1,3 +1,6 @@
+/**
+ * `trimaran console`: prints a login link for a node's web console, or runs a standalone console.
+ */
 import { existsSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import type { Command } from 'commander'

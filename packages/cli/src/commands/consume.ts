@@ -161,9 +161,7 @@ async function assignedSource(
   const { tail: count } = options
   const tailBatches =
     count === undefined ? [] : [await newestRecords(client, positions, { count, readCommitted })]
-  // `whenGone` is the offset reset policy (`auto.offset.reset`): `to` is the reset target, and
-  // `tell` is called for each reset. It is not set for an explicit --offset, which fails if it is
-  // out of range.
+  // The offset reset policy is not set for an explicit --offset, which fails if it is out of range.
   const whenGone = {
     to: start.kind === 'latest' ? latest : earliest,
     tell: printOffsetReset,

@@ -1,3 +1,4 @@
+/** `trimaran contexts`. As in kubectl, a context is a saved, named cluster connection. */
 import { existsSync, mkdirSync, realpathSync, renameSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { parseBootstrap } from '@trimaran/client'
@@ -60,9 +61,8 @@ export async function alter(name: string, options: ContextOptions): Promise<void
 }
 
 /**
- * Builds a context (a saved cluster connection) from the options. The client properties are copied
- * into it, so the `--command-config` file can be deleted afterwards. Keystores are only referenced
- * by path.
+ * Builds a context from the options. The client properties are copied into it, so the
+ * `--command-config` file can be deleted afterwards. Keystores are only referenced by path.
  */
 async function buildContext(options: ContextOptions, before?: Context): Promise<Context> {
   const explicit = commandLineProperties(options)

@@ -61,12 +61,14 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
     .flat()
     .filter(({ partition }) => options.partition === undefined || partition === options.partition)
   if (reports.length === 0) return true
-  // `why` explains the state of the partition, and `choice.means` says what an unclean election
-  // would keep and lose. `choice` is null if no replica can be elected.
+  // `choice` is the proposed unclean election, or null if no replica can be elected. Its `means`
+  // text says what the election would keep and lose.
   const lines = reports
     .slice(0, explainedPartitionsMax)
-    .flatMap(({ why, choice }) =>
-      choice === null ? [why] : [why, `  ${choice.means.replace(/^To /, 'This will ')}.`],
+    .flatMap(({ why: explanation, choice }) =>
+      choice === null
+        ? [explanation]
+        : [explanation, `  ${choice.means.replace(/^To /, 'This will ')}.`],
     )
   if (reports.length > explainedPartitionsMax)
     lines.push(`The same applies to ${reports.length - explainedPartitionsMax} more.`)

@@ -90,8 +90,8 @@ interface Rebalance {
 }
 
 /**
- * Returns null if the coordinator's journal has no rebalance event, or if the broker is not
- * Trimaran.
+ * Returns the group's last rebalance from the coordinator's event journal, or null if it has none
+ * or the broker is not Trimaran.
  */
 async function fetchLastRebalance(
   client: ClusterClient,

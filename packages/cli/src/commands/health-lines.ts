@@ -1,6 +1,7 @@
 /**
- * Formats the health summary at the top of `cluster status`. The health rules are evaluated
- * elsewhere.
+ * Formats the health summary at the top of `cluster status`. `@trimaran/diagnostics` evaluates the
+ * health rules, and each rule that fires is one of the `conditions`. `writesRefused`, `fragile` and
+ * the other rule names are part of the `--json` output.
  */
 import type { ViewWithHealth } from '@trimaran/local-cluster/processes/cluster-view'
 import { quorumFault } from '@trimaran/local-cluster/processes/quorum-view'
@@ -15,7 +16,7 @@ import { dim, green, red, yellow } from '@trimaran/terminal/output'
 const namesMax = 5
 
 export function healthLines(view: ViewWithHealth, restoreCommands: readonly string[]): string[] {
-  const { status, rule, why, conditions, unchecked } = view.health
+  const { status, rule, why: rootCause, conditions, unchecked } = view.health
   const total = count(view.topics.flatMap(topic => topic.partitions).length, 'partition')
   const uncheckedLines = unchecked.map(check => dim(`Not checked: ${check}.`))
   // `well` means that no health rule found a problem.
@@ -31,7 +32,7 @@ export function healthLines(view: ViewWithHealth, restoreCommands: readonly stri
       const color = each.severity === 'bad' ? red : yellow
       const [heading = each.sentence, ...details] =
         headings[each.rule]?.(each.topics ?? [], each.sentence) ?? []
-      const cause = each.rule === rule && why !== null ? [`  ${why}`] : []
+      const cause = each.rule === rule && rootCause !== null ? [`  ${rootCause}`] : []
       return { isPast: each.rule === 'recordsLost', lines: [color(heading), ...details, ...cause] }
     })
   // List the current state before past events.

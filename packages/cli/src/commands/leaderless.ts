@@ -1,3 +1,7 @@
+/**
+ * Queries the brokers to explain why partitions are offline, for `topics describe`, `elect` and
+ * `cluster status`.
+ */
 import { apis, errorCodes } from '@trimaran/protocol'
 import {
   explainCorruptLeader,

@@ -87,7 +87,6 @@ export const logDirMovesTable = (moves: readonly ReplicaLocation[]): string =>
 
 /** Returns the moves in progress on all live brokers. */
 export async function fetchLogDirMoves(client: ClusterClient): Promise<ReplicaLocation[]> {
-  // `answers` has the responses by node, and `silent` lists the nodes that did not respond.
   const { answers, silent } = await queryLogDirs(client, null, null)
   for (const id of silent)
     printWarning(`Node ${id} did not respond, so its moves between log directories are unknown.`)

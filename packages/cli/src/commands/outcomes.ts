@@ -1,3 +1,4 @@
+/** Prints the per-item results of admin requests, such as creating several topics. */
 import { exitCodes } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { errorCodes } from '@trimaran/protocol'

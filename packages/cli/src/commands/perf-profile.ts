@@ -1,3 +1,4 @@
+/** `trimaran perf --profile`: collects CPU profiles from the nodes of a local cluster. */
 import { createWriteStream, mkdirSync, rmSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
 import { join, resolve } from 'node:path'

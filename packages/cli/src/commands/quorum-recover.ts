@@ -1,3 +1,7 @@
+/**
+ * `trimaran quorum recover`: recovers from quorum loss by bootstrapping a new quorum from the
+ * metadata of one surviving node (the survivor).
+ */
 import { join, resolve } from 'node:path'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
 import { isSecurityError } from '@trimaran/client/errors'
@@ -48,7 +52,6 @@ interface RecoverOptions extends ClusterCommandOptions, PropertyOptions {
  */
 const probeTimeoutMs = 2000
 
-/** Recovers from quorum loss by bootstrapping a new quorum from one node's metadata. */
 export async function recover(
   directory: string | undefined,
   options: RecoverOptions,
@@ -216,9 +219,10 @@ function partitionsElsewhere({ survivor, identity: { nodeId } }: RecoveryPlan): 
 }
 
 /**
- * `survivor` is the metadata that the surviving node has. `history` identifies the quorum that
- * wrote it, `knownOffset` is the offset that the node is known to have had before, and `problem`
- * describes any corruption of its metadata log.
+ * Returns the plan for `--json`. `history` identifies the quorum that wrote the metadata,
+ * `knownOffset` is the highest offset that the node is known to have had, and `problem` describes
+ * any corruption of its metadata log. `partitionsElsewhere` are the partitions that only other
+ * nodes can lead.
  */
 function toPlanJson(plan: RecoveryPlan) {
   const { identity, survivor, problem, knownOffset, rebuiltTopics, otherVoters } = plan
@@ -252,8 +256,9 @@ const lockdownLines = [
 ]
 
 /**
- * Describes the effect on tiered storage. A tier is the set of objects that one cluster owns in the
- * bucket. The recovered cluster gets a new tier, and can only read its earlier one.
+ * Describes the effect on tiered storage. A tier is one cluster's prefix in the tiered storage
+ * bucket, named after its tier ID. The recovered cluster gets a new tier, and can only read its
+ * earlier one.
  */
 function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
   const { tier } = survivor.image

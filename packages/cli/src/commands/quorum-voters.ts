@@ -1,3 +1,4 @@
+/** Adds and removes voters of the metadata quorum, one at a time (KIP-853). */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseBootstrap, type ClusterClient } from '@trimaran/client'
 import { count, CliError } from '@trimaran/common/tool'
@@ -11,8 +12,6 @@ import {
   type Quorum,
   type QuorumMember,
 } from '@trimaran/admin/quorum'
-
-/** These commands add and remove voters of the metadata quorum, one at a time (KIP-853). */
 
 interface VoterOptions extends ClientCommandOptions {
   readonly id: number

@@ -1,3 +1,7 @@
+/**
+ * `trimaran reassign`, the equivalent of kafka-reassign-partitions.sh. A `Move` is the target
+ * assignment of one partition.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { printable } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'

@@ -1,3 +1,7 @@
+/**
+ * `trimaran rebalance`: evens out replicas across brokers, then across each broker's log
+ * directories. A cordoned broker or directory receives no new replicas.
+ */
 import type { ClusterClient } from '@trimaran/client'
 import {
   toPlanInput,

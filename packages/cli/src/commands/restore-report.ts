@@ -1,3 +1,7 @@
+/**
+ * Prints what `trimaran restore` would restore from a tiered storage bucket. A tier is one
+ * cluster's prefix in the tiered storage bucket, named after its tier ID.
+ */
 import { formatBytes } from '@trimaran/common/format'
 import type { RestoredTopic, RestoreReport } from '@trimaran/common/restore-report'
 import { count } from '@trimaran/common/tool'

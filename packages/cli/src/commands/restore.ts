@@ -1,3 +1,8 @@
+/**
+ * `trimaran restore`: restores a lost cluster from its tiered storage bucket into a new cluster. A
+ * tier is one cluster's prefix in the tiered storage bucket, named after its tier ID. The new
+ * cluster only reads the old cluster's tier until `tier take-over` makes it the owner.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { queryAllNodes } from '@trimaran/admin/every-node'
 import {
@@ -66,8 +71,8 @@ const readProgress = (broker: KafkaConnection): Promise<RestoreProgress> =>
   send(broker, 'progress') as Promise<RestoreProgress>
 
 /**
- * Restores a cluster from its tiered storage bucket. The brokers perform the restore, so if one is
- * already in progress, this command only waits for it.
+ * The brokers perform the restore, so if one is already in progress, this command only waits for
+ * it.
  */
 export async function restore(options: RestoreOptions): Promise<void> {
   await withClient(options, async client => {

@@ -1,3 +1,7 @@
+/**
+ * `trimaran security check`: lists the sockets that a node's configuration would open, and the
+ * security problems (findings) of each, without starting the node.
+ */
 import { printable } from '@trimaran/common/printable'
 import { CliError, exitCodes, parseOverrides } from '@trimaran/common/tool'
 import type { ServerConfig } from '@trimaran/config/server-config'

@@ -1,7 +1,8 @@
 /**
- * `trimaran tier fork` and `tier take-over`. A tier is the set of objects that one cluster owns in
- * the tiered storage bucket, under a prefix named after the tier ID. A restored, recovered or
- * cloned cluster also reads the objects of an earlier tier.
+ * `trimaran tier fork` and `tier take-over`. A tier is one cluster's prefix in the tiered storage
+ * bucket, named after its tier ID. A restored, recovered or cloned cluster also reads the objects
+ * of an earlier tier. A fork gives a cloned cluster a tier of its own. A takeover makes the cluster
+ * the only owner of the earlier tiers, so that it can delete their objects.
  */
 import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'

@@ -1,3 +1,8 @@
+/**
+ * `trimaran tier status`: shows the state of tiered storage. A tier is one cluster's prefix in the
+ * tiered storage bucket, named after its tier ID. A restored, recovered or cloned cluster inherits
+ * earlier tiers, which are read-only until it takes them over.
+ */
 import { describeNodes, type NodeDescriptions } from '@trimaran/admin/nodes'
 import { buildTierReport, type TierReport } from '@trimaran/admin/tier-report'
 import { must } from '@trimaran/common'
@@ -35,7 +40,7 @@ export async function status(
   })
 }
 
-/** `unable` lists the brokers that respond but do not support the DescribeNode API. */
+/** Explains why no broker reported on tiered storage. */
 function explainMissingReport({ nodes, unable }: NodeDescriptions): string {
   if (nodes.size === 0)
     return unable.length > 0
@@ -47,9 +52,8 @@ function explainMissingReport({ nodes, unable }: NodeDescriptions): string {
 }
 
 /**
- * A tier is the set of objects that one cluster owns in the bucket. The recovery point here is that
- * of disaster recovery (RPO): the age of the oldest change that a restore from the bucket would
- * lose.
+ * The recovery point here is that of disaster recovery (RPO): the age of the oldest change that a
+ * restore from the bucket would lose.
  */
 function printReport(report: TierReport, listsPartitions: boolean): void {
   const { tierId, state, location, recoveryPointAgeMs: ageMs, recoveryPointTargetMs } = report

@@ -1,3 +1,4 @@
+/** `trimaran users`: manages SCRAM credentials. */
 import { randomBytes } from 'node:crypto'
 import { buffer } from 'node:stream/consumers'
 import {

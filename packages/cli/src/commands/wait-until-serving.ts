@@ -1,3 +1,4 @@
+/** Waits for the leaders of an unclean election (`trimaran elect`) to serve requests. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type ClusterClient,
@@ -22,10 +23,7 @@ const pollIntervalMs = 100
  */
 const earliest = -2
 
-/**
- * Waits until the elected leaders serve requests. An election is reported as failed if its
- * partition stays unavailable.
- */
+/** An election is reported as failed if its partition stays unavailable. */
 export async function waitUntilServing<T extends PartitionOutcome>(
   client: ClusterClient,
   outcomes: readonly T[],

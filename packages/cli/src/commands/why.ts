@@ -49,11 +49,8 @@ interface WhyOptions extends ClientCommandOptions {
   readonly commandConfig?: string
 }
 
-/**
- * How many recent events to read from each journal stream of a node: `present` for the current
- * state, and `past` for queries about history.
- */
-const eventsMax = { present: 2000, past: 100_000 }
+/** How many recent events to read from each stream of a node's event journal. */
+const eventsMax = { currentState: 2000, history: 100_000 }
 /** How many recent incidents to show without `--since`. */
 const incidentsMax = { cluster: 5, subject: 10 }
 const watchEveryMs = 1000
@@ -79,11 +76,12 @@ export async function why(args: string[], options: WhyOptions, command: Command)
   }
   const isOnCommandLine = (option: string): boolean =>
     command.getOptionValueSource(option) === 'cli'
+  // Suggested commands repeat only the connection flags that the user typed.
   const context = isOnCommandLine('context') ? options.context : undefined
   const hasExplicitBootstrap =
     isOnCommandLine('bootstrapServer') && (options.dir ?? context) === undefined
   const sources = new Sources({ ...options, context, hasExplicitBootstrap })
-  const limit = eventsMax[(since ?? event ?? args[0]) === undefined ? 'present' : 'past']
+  const limit = eventsMax[(since ?? event ?? args[0]) === undefined ? 'currentState' : 'history']
   await withClient({ ...options, retryTimeoutMs }, async (client: ClusterClient) => {
     const read = (): Promise<ClusterReport> => sources.read(client, limit)
     const report = await read()
@@ -92,7 +90,7 @@ export async function why(args: string[], options: WhyOptions, command: Command)
     else if (isWatched) printJsonLine(jsonDocument(report, incidentsFor(report, query).shown))
     else printJson(jsonDocument(report, incidentsFor(report, query).shown))
     if (isWatched) return watch(report, read, query, options.json === true)
-    // `well` means that no health rule found a problem. Without a `view`, no node responded and
+    // `well` means that no health rule found a problem. Without a snapshot, no node responded and
     // only journal files were read, so the cluster is unhealthy regardless of its last recorded
     // state.
     if (options.check === true && (report.verdict.rule !== 'well' || report.view === null))
@@ -102,10 +100,7 @@ export async function why(args: string[], options: WhyOptions, command: Command)
 
 const printJsonLine = (value: unknown): void => printLine(printableJson(JSON.stringify(value)))
 
-/**
- * In the JSON, `tellers` are the nodes whose journals were read, `silent` the unresponsive ones,
- * and `isCut` is true if older events were omitted.
- */
+/** Returns the `--json` output. Its field names are part of the public interface. */
 const jsonDocument = (
   { verdict, view, reportingNodes, unresponsive, isTruncated }: ClusterReport,
   incidents: readonly Incident[],

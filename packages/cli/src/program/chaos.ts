@@ -1,3 +1,7 @@
+/**
+ * Declares `trimaran chaos`. A run injects the faults of a scenario and records the clients'
+ * operations in a history file. Checking that history yields the verdict.
+ */
 import { createRequire } from 'node:module'
 import { jsonOption, propertyOptions } from './options.ts'
 import {

@@ -1,3 +1,4 @@
+/** Reads Kafka client properties from `--command-config` and `-X`. */
 import {
   isConnectionProperty,
   isRegistryProperty,

@@ -1,3 +1,4 @@
+/** The option sets that several commands share, and the types of their parsed values. */
 import type { ClientSecurity } from '@trimaran/client'
 import { resolveBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { defaultDirectory } from '@trimaran/local-cluster/processes/state'
@@ -27,7 +28,9 @@ export const propertyOptions = {
   ),
 }
 
-/** `hasFiles` is true for commands that also use `--dir` to access a local cluster's files. */
+/**
+ * `usesClusterFiles` is true for commands that also use `--dir` to access a local cluster's files.
+ */
 const brokerOptions = (hasFiles: boolean) => ({
   '-b, --bootstrap-server <host:port,…>': {
     ...withVariable(

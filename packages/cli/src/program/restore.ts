@@ -1,3 +1,7 @@
+/**
+ * Declares `trimaran restore`. A tier is one cluster's prefix in the tiered storage bucket, named
+ * after its tier ID.
+ */
 import { defineCommand, repeatable, wholeNumber } from './define-command.ts'
 import { clientOptions } from './options.ts'
 

@@ -1,3 +1,7 @@
+/**
+ * Declares `trimaran strays`. Quarantined records are those that a node moved to a `*-stray`
+ * directory instead of deleting them.
+ */
 import { bootstrapOptionWithoutDir, clusterOptions } from './options.ts'
 import { commandGroup, defineCommand } from './define-command.ts'
 

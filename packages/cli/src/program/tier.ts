@@ -1,3 +1,8 @@
+/**
+ * Declares `trimaran tier`. A tier is one cluster's prefix in the tiered storage bucket, named
+ * after its tier ID. A restored, recovered or cloned cluster inherits the tier of its source, and
+ * can only read it.
+ */
 import { commandGroup, defineCommand } from './define-command.ts'
 import { clientOptions } from './options.ts'
 

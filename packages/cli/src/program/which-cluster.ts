@@ -1,6 +1,6 @@
 /**
  * Selects the cluster for a client command. In order of precedence: options, environment variables,
- * the current context, the local cluster.
+ * the current context (a saved connection, as in kubectl), the local cluster.
  */
 import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
 import {
@@ -40,8 +40,8 @@ interface DiscoveredCluster extends Discovery<string> {
 /**
  * Resolves the bootstrap servers and security settings. The result has no `value` if the command
  * should keep the value that `--bootstrap-server` already has from the command line, its
- * environment variable or its default. With `hasFiles`, the command also uses `--dir` to access
- * files, so `--dir` may be combined with `--bootstrap-server` or `--context`.
+ * environment variable or its default. With `usesClusterFiles`, the command also uses `--dir` to
+ * access files, so `--dir` may be combined with `--bootstrap-server` or `--context`.
  */
 export async function chooseBrokers(
   explicit: ExplicitOptions,
@@ -127,7 +127,8 @@ async function findBrokers(
   if (bootstrapServer !== undefined) return { source: 'cli' }
   if (context !== undefined) return { ...fromContext(readContexts(), context), source: 'cli' }
   if (dir === undefined) return defaultBrokers()
-  // For backward compatibility, the variable takes precedence over `--dir` for these commands.
+  // For backward compatibility, TRIMARAN_BOOTSTRAP_SERVER takes precedence over `--dir` for
+  // commands that use the cluster's files.
   if (hasFiles && process.env[bootstrapVariable] !== undefined)
     return {
       source: 'default',

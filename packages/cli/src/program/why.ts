@@ -1,3 +1,7 @@
+/**
+ * Declares `trimaran why`, which diagnoses a cluster from the event journal that each node keeps on
+ * disk.
+ */
 import { findRunningBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { clientOptions } from './options.ts'
 import { defineCommand, type ExplicitOptions } from './define-command.ts'

@@ -1,3 +1,7 @@
+/**
+ * Lets connection options precede the command name, by reordering the arguments before Commander
+ * parses them.
+ */
 import type { Command } from 'commander'
 
 /** Options that may precede the command, as in `trimaran -b host:9092 topics list`. */

@@ -43,9 +43,8 @@ async function readLastRecords(
   firstOffset: number,
   { count, readCommitted }: TailOptions,
 ): Promise<readonly ConsumedRecord[]> {
-  // `whenGone` is the offset reset policy (`auto.offset.reset`), and `tell` its callback. If
-  // retention deletes records during the read, silently continue from the earliest offset and
-  // return fewer records.
+  // If retention deletes records during the read, silently reset to the earliest offset and return
+  // fewer records.
   const whenGone = { to: earliest, tell: () => {} } as const
   const reader = new PartitionReader(client, { readCommitted, whenGone })
   let found: readonly ConsumedRecord[] = []

@@ -1,3 +1,4 @@
+/** Parses and formats references to registered schemas: by subject and version, ID or GUID. */
 import { printable } from '@trimaran/common/printable'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import type { RegistryClient, SchemaName, Version } from '@trimaran/registry/rest-client'

@@ -1,3 +1,4 @@
+/** Hashes records, so that `strays restore` can compare millions of them in memory. */
 import { hash } from 'node:crypto'
 import type { DecodedRecord } from '@trimaran/protocol'
 

@@ -1,5 +1,7 @@
 /**
  * Formats the plan of `strays restore`: which quarantined records are restored, skipped or lost.
+ * Quarantined records are those that a node moved to a `*-stray` directory instead of deleting
+ * them.
  */
 import { count } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
@@ -11,10 +13,7 @@ const listStrayPaths = ({ comparisons }: Plan): string[] =>
 const countCorruptRanges = ({ comparisons }: Plan): number =>
   comparisons.reduce((sum, { log }) => sum + log.summary.corruptRangeCount, 0)
 
-/**
- * In the JSON output, `folders` lists the stray directories, `lacking` counts missing records, and
- * `damagedPlaces` counts corrupt ranges.
- */
+/** Returns the plan for `--json`. Its field names are part of the public interface. */
 export function planJson(plan: Plan) {
   const { missing, ...otherCounts } = totalCounts([plan])
   return {

@@ -81,8 +81,9 @@ export class QuarantinedLog {
 }
 
 /**
- * `cut`: the leader was missing committed records. `tail`: the records were truncated in a failover
- * and are not known to be committed.
+ * These reasons are stored in `stray.json`. `cut`: the replica truncated committed records that the
+ * leader was missing. `tail`: it truncated records in a failover that are not known to be
+ * committed.
  */
 const wasTruncated = ({ reason }: StrayNote): boolean =>
   reason === 'cut' || reason === 'uncleanElection' || reason === 'tail'

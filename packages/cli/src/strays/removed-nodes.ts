@@ -1,4 +1,8 @@
-/** Keeps the directory of a removed local node if it may hold the only copy of any record. */
+/**
+ * Keeps the directory of a node that `cluster remove` removed from a local cluster, if it may hold
+ * the only copy of any record. Such records are quarantined: kept in `*-stray` directories, from
+ * which `strays restore` can produce them again.
+ */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import type { Layout } from '@trimaran/admin/balance/layout'

@@ -1,3 +1,8 @@
+/**
+ * Warns about the log tails that `strays restore` skips by default. When a replica truncates its
+ * log after a failover, it keeps the removed records in a `*-stray` directory with the reason
+ * `tail`.
+ */
 import { count } from '@trimaran/common/tool'
 import { QuarantinedLog } from './quarantined-log.ts'
 import type { StrayDirectory } from './stray-directories.ts'

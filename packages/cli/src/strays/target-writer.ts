@@ -1,3 +1,7 @@
+/**
+ * Produces the missing records of `strays restore` to the target topic. They come from `*-stray`
+ * directories, where nodes keep log segments instead of deleting them.
+ */
 import { type ClusterClient, Producer } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import type { Compression } from '@trimaran/protocol'

@@ -1,4 +1,7 @@
-/** Describes, creates and reads the topic that `strays restore` writes to. */
+/**
+ * Describes, creates and reads the target topic of `strays restore`, the command that produces
+ * records from `*-stray` directories back into a topic.
+ */
 import {
   type ClusterClient,
   earliest,
@@ -103,8 +106,7 @@ export class TargetReader {
   constructor(client: ClusterClient, target: Target) {
     this.target = target
     this.#client = client
-    // `whenGone` is the offset reset policy (`auto.offset.reset`), and `tell` its callback. If
-    // retention deletes records during the read, silently continue from the earliest offset.
+    // If retention deletes records during the read, silently reset to the earliest offset.
     const whenGone = { to: earliest, tell: () => {} } as const
     this.#reader = new PartitionReader(client, { readCommitted: true, whenGone })
   }

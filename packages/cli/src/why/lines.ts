@@ -1,4 +1,7 @@
-/** Formats the output of `trimaran why` for 80 columns. */
+/**
+ * Formats the output of `trimaran why` for 80 columns: the cluster's current health (the verdict),
+ * events from the nodes' event journals, and suggested fixes (remedies).
+ */
 import { offsetOf } from '@trimaran/journal/file-format'
 import type { Step } from '@trimaran/diagnostics/incidents'
 import { describeEvent, type Severity } from '@trimaran/diagnostics/sentences'
@@ -43,14 +46,14 @@ export const paragraph = (text: string, tone: Severity | 'faint' = 'plain'): str
   text === '' ? [] : text.split('\n').flatMap(wrapLine).map(colours[tone])
 
 /**
- * Formats the cluster's health. `sentence` states the problem, `why` its cause, `safe` that no data
- * was lost, and `risk` the impact on clients and of one more failure.
+ * Formats the cluster's health: the problem, its cause, whether data was lost, and the impact on
+ * clients and of one more failure.
  */
 export function verdictLines({
   sentence,
   severity,
-  why,
-  safe,
+  why: cause,
+  safe: dataSafety,
   risk,
   sinceMs,
   atMs,
@@ -61,7 +64,9 @@ export function verdictLines({
     sinceMs === null ? '' : ` Duration: ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
   return [
     ...paragraph(sentence, severity).map(bold),
-    ...paragraph(([why, safe, risk].filter(each => each !== null).join(' ') + since).trimStart()),
+    ...paragraph(
+      ([cause, dataSafety, risk].filter(each => each !== null).join(' ') + since).trimStart(),
+    ),
     ...others.flatMap(other => paragraph(`Also: ${other.sentence}`, other.severity)),
     ...unchecked.flatMap(check => paragraph(`Not checked: ${check}.`, 'faint')),
   ]
@@ -84,7 +89,15 @@ export function eventLines(
   history: EventHistory,
   step: Pick<Step, 'isOngoing'>,
 ): string[] {
-  const { sentence, detail, severity, rule, loss, cost, next } = describeEvent(event)
+  const {
+    sentence,
+    detail,
+    severity,
+    rule,
+    loss: dataLoss,
+    cost: impact,
+    next: nextStep,
+  } = describeEvent(event)
   const cause = history.find(event.cause)
   // An event has an offset if it is replicated in the metadata log. Otherwise it is local to the
   // node that reported it.
@@ -98,15 +111,15 @@ export function eventLines(
     [event.certainty === 'probable' && cause !== undefined ? 'Probably' : 'Because']:
       cause === undefined ? unknown : `${describeEvent(cause).sentence} (${displayName(cause.id)})`,
     Rule: rule,
-    Lost: loss,
-    Cost: cost,
+    Lost: dataLoss,
+    Cost: impact,
     Partitions: partitionList(event.about.topics) || null,
     Initiator: event.by && displayName(event.by),
     [offset === null ? 'Reported by' : 'Decided by']:
       event.kind === 'node.away'
         ? null
         : `Node ${event.node}${offset === null ? '' : `, at metadata offset ${formatNumber(offset)}`}`,
-    Next: next,
+    Next: nextStep,
     Event: `${displayName(event.id)}, ${displayName(event.kind)}`,
   }
   return [

@@ -1,6 +1,7 @@
 /**
- * Collects the events for `trimaran why` from running nodes, and from the journal files of stopped
- * nodes.
+ * Collects the events for `trimaran why`. Each node records cluster events, with their causes, in
+ * an event journal on disk. Running nodes are queried for it, and the files of stopped nodes are
+ * read directly.
  */
 import { existsSync, readdirSync, statSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -28,6 +29,7 @@ import { journalDirectoryName, readJournal } from '@trimaran/server/journal/read
 import { clusterVariable } from '../program/which-cluster.ts'
 
 export interface ClusterReport {
+  /** The cluster's current health, with its cause and suggested fixes. */
   readonly verdict: HealthVerdict
   readonly history: EventHistory
   /** Null if only files were read. */
@@ -91,8 +93,8 @@ export class Sources {
   }
 
   /**
-   * Returns how the cluster was started and selected, so that suggested commands can be run as
-   * printed. `clientWords` are the connection flags for those commands.
+   * Returns how the cluster was started and which connection flags select it, so that suggested
+   * commands can be run as printed.
    */
   #remedyContext(isLocalCluster: boolean): RemedyContext {
     const { hasExplicitBootstrap, bootstrapServer, context, commandConfig, dir } = this.#options

@@ -108,7 +108,7 @@ export const findValidCredentials = (
     return wanted
   })
 
-/** Runs `trimaran cluster remove`, and throws `failure` unless it succeeds. */
+/** Runs `trimaran cluster remove`, and throws `failureMessage` unless it succeeds. */
 export async function clusterRemove(
   run: RunCommand,
   { bootstrapServer }: Plan,

@@ -1,3 +1,4 @@
+/** The input and the persistent state of the Helm chart's hooks. */
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Login } from '@trimaran/local-cluster/secure/credentials'
 import type { Acl } from '@trimaran/protocol'

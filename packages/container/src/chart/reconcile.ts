@@ -68,7 +68,7 @@ function buildAcls(user: string, rule: DesiredAcl): Acl[] {
 const toConfigEntries = ({ config = {} }: DesiredTopic): [key: string, value: string][] =>
   Object.entries(config).flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]]))
 
-/** Throws for an ACL that could never apply. */
+/** Returns the resources that the Helm values define. Throws for an ACL that could never apply. */
 export function managedResources({ users, topics }: DesiredState): Managed {
   const named = Object.entries(users)
   return {
@@ -139,7 +139,7 @@ export async function reconcileAccess(
   }
 }
 
-/** Prints `done` on success, or returns the error. Throws if the error is retriable. */
+/** Prints `successMessage` on success, or returns the error. Throws if the error is retriable. */
 export function collectErrors(statuses: readonly ItemStatus[], done: string): string[] {
   const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) {

@@ -33,8 +33,8 @@ export class ReleaseSecrets {
   }
 
   /**
-   * Creates or updates a secret with the keys that `wanted` derives from its current contents, and
-   * returns all its keys.
+   * Creates or updates a secret with the keys that `desiredData` derives from its current contents,
+   * and returns all its keys.
    */
   async #ensureSecret(
     suffix: string,

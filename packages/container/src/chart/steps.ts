@@ -1,6 +1,7 @@
 /**
- * Implements the image's `chart STEP …` command, which only the Helm chart's hooks, init containers
- * and tests call.
+ * Implements the image's `chart STEP …` command, which only the Helm chart calls. `prepare` and
+ * `provision` are the hooks before and after an installation or upgrade, `rack` runs in an init
+ * container, and `test` is `helm test`.
  */
 import { writeFileSync } from 'node:fs'
 import { CliError, UsageError } from '@trimaran/common/tool'

@@ -1,3 +1,7 @@
+/**
+ * Finds the TLS keystores mounted into the container, and keeps them readable after root privileges
+ * are dropped.
+ */
 import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { ConfigNotice } from '@trimaran/config/notices'

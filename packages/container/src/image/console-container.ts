@@ -1,3 +1,7 @@
+/**
+ * Runs the image as a standalone web console, so that it can replace a CMAK (Kafka Manager)
+ * container.
+ */
 import type { Variables } from './environment.ts'
 import { markContainerConsole } from './health.ts'
 import { containerUser } from './owner.ts'

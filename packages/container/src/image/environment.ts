@@ -1,3 +1,7 @@
+/**
+ * Interprets the environment variables of the Apache, Confluent, Bitnami and Wurstmeister Kafka
+ * images, so that existing compose files work unchanged.
+ */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'

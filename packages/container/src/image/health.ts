@@ -1,3 +1,7 @@
+/**
+ * Publishes the node's addresses and readiness for the container's health check, its scripts and
+ * Testcontainers.
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { isWildcardHost, type HostPort } from '@trimaran/common'
 import type { StartedNode } from '@trimaran/server/run-node'
@@ -56,8 +60,8 @@ export const isContainerConsole = (): boolean => isConsoleProcess
 
 /**
  * Logs the readiness lines that Testcontainers and scripts wait for: those of a ZooKeeper-mode
- * broker, a KRaft broker and the Kafka process. Testcontainers for Rust waits for two additional
- * lines.
+ * broker, a KRaft broker and the Kafka process. The second message carries two more of Kafka's log
+ * lines, which Testcontainers for Rust waits for.
  */
 export async function announceServing({
   config,

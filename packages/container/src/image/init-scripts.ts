@@ -1,3 +1,4 @@
+/** Runs the user's startup scripts, as the Wurstmeister and Bitnami Kafka images do. */
 import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'

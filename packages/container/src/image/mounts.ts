@@ -1,3 +1,4 @@
+/** Finds config files and data volumes that are mounted at the paths of other Kafka images. */
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'

@@ -1,3 +1,4 @@
+/** Runs a container command that is not Trimaran, such as `bash`. */
 import { accessSync, constants, statSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
 import type { Variables } from './environment.ts'

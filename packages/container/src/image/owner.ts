@@ -1,3 +1,4 @@
+/** Takes ownership of the container's data directories, and drops root privileges. */
 import {
   accessSync,
   chownSync,

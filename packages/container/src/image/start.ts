@@ -1,3 +1,4 @@
+/** Starts the node in the container image. */
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -147,7 +148,7 @@ export async function configure(
     config = await withDefaultRegistry(config, defaultRegistryPort, load)
   }
   const { httpListener } = config
-  // `isSpare` marks a default port, which the node replaces with a free one if it is in use.
+  // If the default port is in use, the node replaces it with a free one.
   const isSpare =
     httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === httpDefault
   return {

@@ -1,3 +1,4 @@
+/** Formats tables exactly as Kafka's tools do. */
 import { printable } from '@trimaran/common/printable'
 
 const cellText = (cell: string | number): string => printable(String(cell))
@@ -28,7 +29,7 @@ export function paddedTable(minWidths: readonly number[], rows: readonly Row[]):
   return rows.map(row => columns(widths, row))
 }
 
-/** Omits the columns at the indexes `extra`, such as those for --verbose only. */
+/** Omits the columns at these indexes, such as those for --verbose only. */
 export const without = (rows: readonly Row[], ...extra: readonly number[]): Row[] =>
   rows.map(row => row.filter((_, index) => !extra.includes(index)))
 

@@ -1,3 +1,4 @@
+/** Parses the entity options of kafka-configs.sh. */
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
 

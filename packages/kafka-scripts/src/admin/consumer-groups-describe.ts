@@ -1,3 +1,4 @@
+/** kafka-consumer-groups.sh --describe. */
 import type { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
 import { printable } from '@trimaran/common/printable'

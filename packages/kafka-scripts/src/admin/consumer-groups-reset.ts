@@ -1,3 +1,4 @@
+/** kafka-consumer-groups.sh --reset-offsets. */
 import { fetchCommitted, type ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'

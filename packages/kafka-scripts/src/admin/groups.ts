@@ -1,3 +1,4 @@
+/** Helpers shared by the scripts for consumer, share and streams groups. */
 import { errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata, AssignedPartition } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
@@ -63,8 +64,8 @@ export async function partitionsNamed(
 }
 
 /**
- * Parses a comma-separated filter case-insensitively against `known`. Returns null if it is not
- * set.
+ * Parses a comma-separated filter case-insensitively against `validValues`. Returns null if it is
+ * not set.
  */
 export function parseListFilter(
   options: ScriptOptions,

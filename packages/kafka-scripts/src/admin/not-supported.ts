@@ -1,3 +1,6 @@
+/**
+ * kafka-client-metrics.sh and kafka-streams-groups.sh, whose features Trimaran does not support.
+ */
 import { apis } from '@trimaran/protocol'
 import { softwareOf } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'

@@ -1,3 +1,4 @@
+/** kafka-metadata-quorum.sh add-controller and remove-controller. */
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'

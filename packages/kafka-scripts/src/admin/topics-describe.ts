@@ -1,3 +1,4 @@
+/** kafka-topics.sh --describe. */
 import { zeroUuid } from '@trimaran/common'
 import { errorCodes, apis } from '@trimaran/protocol'
 import { partitionName, type ClusterClient, type TopicMetadata } from '@trimaran/client'
@@ -17,7 +18,7 @@ export const filters = [
   'at-min-isr-partitions',
 ] as const
 
-/** Returns true if only partitions in some state are wanted. */
+/** Returns true if an option such as --under-replicated-partitions filters the partitions. */
 const hasFilter = (options: ScriptOptions): boolean => filters.some(name => options.has(name))
 
 type Partition = TopicMetadata['partitions'][number]

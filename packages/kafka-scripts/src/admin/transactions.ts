@@ -164,8 +164,8 @@ async function findHanging(client: ClusterClient, options: ScriptOptions): Promi
 }
 
 /**
- * Like Kafka's tool, this does not verify that the transaction is hanging.
- * `trimaran transactions abort` does.
+ * Like Kafka's tool, this does not verify that the transaction is hanging. `trimaran transactions
+ * abort` does.
  */
 async function abort(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const topicPartition = partitionIn(options)

@@ -173,8 +173,8 @@ function detailsPrinter(options: ScriptOptions): (progress: Progress) => void {
 const fixed = (value: number): string => value.toFixed(4)
 
 /**
- * `elapsedMs` runs from the first fetch. Kafka's tool also counts the time for joining the group,
- * so it is added.
+ * The report's `elapsedMs` starts at the first fetch. Kafka's tool also counts the time for joining
+ * the group, so that time is added.
  */
 function printReport(options: ScriptOptions, report: ConsumeReport): void {
   const joinMs = Math.round(report.groupFormedMs ?? 0)

@@ -169,8 +169,7 @@ class SinglePartitionSource implements RecordSource {
     const to = wanted.start === earliest ? earliest : latest
     this.#reader = new PartitionReader(client, {
       readCommitted: wanted.readCommitted,
-      // `whenGone` is the offset reset policy (`auto.offset.reset`) for an out-of-range offset:
-      // `to` is the reset target, and `tell` is called for each reset.
+      // Reset an out-of-range offset, as `auto.offset.reset` does.
       whenGone: { to, tell: logOffsetReset },
     })
   }

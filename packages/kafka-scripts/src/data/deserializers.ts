@@ -1,3 +1,4 @@
+/** Equivalents of Kafka's built-in deserializers, for the console consumers. */
 import { javaDecimal } from '@trimaran/dump/java-decimal'
 
 /** Turns the bytes of a key, a value or a header into what is printed. */

@@ -1,3 +1,4 @@
+/** Resolves the `--formatter` class name of the console consumers. */
 import { UsageError } from '@trimaran/common/tool'
 import { logLine } from './log.ts'
 import { messageFormatter, timestampText, type Formatter } from './message-formatter.ts'

@@ -1,3 +1,4 @@
+/** The console consumer's formatters for `__consumer_offsets` and `__transaction_state`. */
 import { internalRecord, type RecordKind } from './internal-records.ts'
 import type { Formatter } from './message-formatter.ts'
 

@@ -1,3 +1,4 @@
+/** Decodes the records of `__consumer_offsets` and `__transaction_state`. */
 import { inVersions, Reader } from '@trimaran/protocol'
 import { messageText } from '@trimaran/dump/message-text'
 import { groupMessages } from '@trimaran/dump/messages/group-messages'

@@ -1,3 +1,4 @@
+/** Helpers shared by kafka-producer-perf-test.sh and kafka-consumer-perf-test.sh. */
 import type { Progress } from '@trimaran/perf'
 import type { ScriptOptions } from '../options.ts'
 import type { StopSignal } from '@trimaran/terminal/stop-signal'

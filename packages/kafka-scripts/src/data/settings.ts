@@ -1,3 +1,4 @@
+/** Reads the client, formatter and reader properties of the producer and consumer scripts. */
 import { UsageError } from '@trimaran/common/tool'
 import { isConnectionProperty, keysText } from '@trimaran/terminal/client-properties'
 import { clientSettings } from '../cluster.ts'

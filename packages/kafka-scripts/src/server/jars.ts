@@ -1,3 +1,4 @@
+/** Locates the Apache Kafka jars that Kafka Connect, MirrorMaker 2 and Trogdor need. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { shellWord } from '@trimaran/common'

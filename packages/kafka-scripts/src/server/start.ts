@@ -164,7 +164,9 @@ async function runInForeground({
   })
 }
 
-/** Announces a node to the other scripts on this machine, and returns what they will find. */
+/**
+ * Registers a node so that the other scripts on this machine can find it, and returns its entry.
+ */
 export function announce(
   { config, clusterId, endpoints }: StartedNode,
   zookeeper: string | null,
@@ -182,7 +184,7 @@ export function announce(
     isSecured: (config.securityProtocols.get(first?.name ?? '') ?? 'PLAINTEXT') !== 'PLAINTEXT',
     nodeAddress: `${config.nodeAdvertised.host}:${config.nodeAdvertised.port}`,
     zookeeper,
-    // Stored key: true if the node discovered its peers through ZooKeeper.
+    // `hasMet` is the stored name for "discovered its peers through ZooKeeper".
     hasMet: config.discovery?.ensemble != null,
   }
   announceNode(node)

@@ -78,8 +78,8 @@ function loadServerProperties(options: ScriptOptions): ReadonlyMap<string, strin
 
 /**
  * Returns the log directories, both as absolute paths (`logDirs`) and as written in the config file
- * (`directories`), for the output. `first` is the primary directory, which also holds the node's
- * identity.
+ * (`directories`), for the output. The primary directory is the first one, which also holds the
+ * node's identity.
  */
 function readLogDirs(settings: ReadonlyMap<string, string>) {
   const entries = configuredLogDirs(settings)
@@ -92,7 +92,7 @@ function readLogDirs(settings: ReadonlyMap<string, string>) {
       .get('replaced.log.dir.ids')
       ?.split(',')
       .map(id => id.trim()) ?? []
-  return { first, directories, logDirs, replacedLogDirIds }
+  return { primaryDirectory: first, directories, logDirs, replacedLogDirIds }
 }
 
 const isFormatted = (directory: string): boolean => existsSync(join(directory, 'meta.properties'))
@@ -112,7 +112,7 @@ function format(options: ScriptOptions): void {
     .all('add-scram')
     .map(text => parseCredential('--add-scram', resolver.credential('--add-scram', text)))
   const config = readLogDirs(settings)
-  const { first: directory, directories } = config
+  const { primaryDirectory: directory, directories } = config
   const formatted = directories.filter(isFormatted)
   if (formatted.length > 0 && !options.has('ignore-formatted'))
     throw new CliError(
@@ -148,7 +148,11 @@ function format(options: ScriptOptions): void {
 
 function formatSecondaries(config: ReturnType<typeof readLogDirs>, nodeId: number): void {
   const [missing] = findSecondaryLogDirs(config).missing
-  const primary = claimDirectory(config.first, { clusterId: null, nodeId }, systemRandom())
+  const primary = claimDirectory(
+    config.primaryDirectory,
+    { clusterId: null, nodeId },
+    systemRandom(),
+  )
   for (const directory of config.directories.filter(each => !isFormatted(each))) {
     // While a previously formatted directory is missing, format no new one: the empty path may be
     // the mount point of the missing disk. This is not an error, because scripts format before each

@@ -1,6 +1,5 @@
-import type { Script } from '../script.ts'
-
 /** Stubs for Kafka scripts that do not apply to Trimaran. They only print an explanation. */
+import type { Script } from '../script.ts'
 
 /** Exits with 0, so that a tutorial or startup script that calls it continues. */
 const noOpScript = (purpose: string, text: string): Script => ({

@@ -1,14 +1,13 @@
+/**
+ * Starts nodes from the ZooKeeper-mode configs of older Kafka releases, which identify a cluster
+ * only by zookeeper.connect. If that ZooKeeper is running, the brokers discover each other through
+ * it. Otherwise (`zookeeper-server-start` starts none), the brokers on this machine with the same
+ * zookeeper.connect form one cluster: the first bootstraps the quorum, and later ones join it.
+ */
 import { hostname, networkInterfaces } from 'node:os'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 import { tryBootstrapLock, runningNodes, type RunningNode } from '../running-nodes.ts'
-
-/**
- * ZooKeeper-mode configs identify a cluster only by zookeeper.connect. If that ZooKeeper is
- * running, the brokers discover each other through it. Otherwise (`zookeeper-server-start` starts
- * none), the brokers on this machine with the same zookeeper.connect form one cluster: the first
- * bootstraps the quorum, and later ones join it.
- */
 
 /**
  * The distance of a node's default inter-node port from its client port. It avoids the client ports
