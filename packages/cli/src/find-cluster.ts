@@ -117,8 +117,9 @@ export async function requireAnyCluster(
   const { bootstrapServer, context, dir, commandConfig, commandProperty } = options
   const { env } = process
   const { commandLineProperties } = await import('./program/command-line-properties.ts')
-  const isListed = dir === undefined && commandLineProperties(options).has('bootstrap.servers')
-  if ((bootstrapServer ?? context) === undefined && !isListed) {
+  const hasBootstrapProperty =
+    dir === undefined && commandLineProperties(options).has('bootstrap.servers')
+  if ((bootstrapServer ?? context) === undefined && !hasBootstrapProperty) {
     const { cluster, warning } = await searchCluster(dir)
     if (warning !== null) process.stderr.write(`${warning}\n`)
     if (cluster !== null) return cluster
@@ -159,15 +160,15 @@ export async function requireLocalNodes(
 /** Returns the docker-compose invocation for this cluster, without the subcommand. */
 export function composeCommand({ project, nodes }: ComposeCluster): string {
   const directory = nodes[0]?.directory ?? ''
-  const isNearest = basename(directory) === basename(composeDirectory() ?? '')
-  const file = isNearest ? '' : ` -f ${relative('.', `${directory}/docker-compose.yml`)}`
+  const isDefaultComposeFile = basename(directory) === basename(composeDirectory() ?? '')
+  const file = isDefaultComposeFile ? '' : ` -f ${relative('.', `${directory}/docker-compose.yml`)}`
   // By default, Compose names a project after its directory.
-  const isNamed =
+  const hasCustomProjectName =
     project !==
     basename(directory)
       .toLowerCase()
       .replaceAll(/[^\w-]/g, '')
-  return `docker-compose${file}${isNamed ? ` -p ${project}` : ''}`
+  return `docker-compose${file}${hasCustomProjectName ? ` -p ${project}` : ''}`
 }
 
 /** Returns the `--dir` option for a suggested command, with a leading space. */

@@ -68,15 +68,15 @@ const commands: readonly CommandDefinition[] = [
  * Builds the command parser. If `wanted` names a command, only that command is registered, because
  * registering all of them takes longer than some commands take to run.
  */
-export function buildProgram(wanted = ''): Command {
+export function buildProgram(commandName = ''): Command {
   const program = new Command('trimaran')
     .version(productVersion)
     .showHelpAfterError('(add --help for usage)')
     .exitOverride()
   program.helpInformation = () => topLevelHelp(program)
-  if (wanted === '--version') return program
-  const named = commands.find(({ names }) => names.includes(wanted))
-  for (const each of named === undefined ? commands : [named]) each.addTo(program)
+  if (commandName === '--version') return program
+  const definition = commands.find(({ names }) => names.includes(commandName))
+  for (const each of definition === undefined ? commands : [definition]) each.addTo(program)
   return program
 }
 

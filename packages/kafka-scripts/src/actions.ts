@@ -27,7 +27,7 @@ export function selectAction<T extends ActionTable>(
   const names = Object.keys(actions)
   const [action, other] = names.filter(name => options.has(name))
   if (action !== undefined && other === undefined) return action
-  throw new UsageError(`Command must include exactly one action: ${dashed(names)}`)
+  throw new UsageError(`Command must include exactly one action: ${formatFlags(names)}`)
 }
 
 /** Returns the subcommand named by the single positional argument. */
@@ -56,15 +56,15 @@ export function atMostOneOf<const T extends string>(
 }
 
 /** Rejects invalid options, prints a notice for ignored ones, and returns the effective options. */
-export function checkedOptions(script: Script, given: ScriptOptions): ScriptOptions {
+export function checkedOptions(script: Script, parsedOptions: ScriptOptions): ScriptOptions {
   const { actions, commands } = script
-  let options = given
+  let options = parsedOptions
   if (actions !== undefined) {
-    const name = selectAction(given, actions)
-    options = optionsOfAction(given, actions, name, `--${name}`)
+    const name = selectAction(parsedOptions, actions)
+    options = optionsOfAction(parsedOptions, actions, name, `--${name}`)
   } else if (commands !== undefined) {
-    const name = selectSubcommand(given, commands)
-    options = optionsOfAction(given, commands, name, name)
+    const name = selectSubcommand(parsedOptions, commands)
+    options = optionsOfAction(parsedOptions, commands, name, name)
   }
   for (const name of options.names) {
     const { arity, help, hasNoEffect } = script.options[name] ?? {}
@@ -82,9 +82,15 @@ export function checkedOptions(script: Script, given: ScriptOptions): ScriptOpti
   return options
 }
 
-const usedBy = ({ required = [], optional = [] }: Action): string[] => [...required, ...optional]
-const namedBy = (action: Action): string[] => [...usedBy(action), ...(action.ignored ?? [])]
-const dashed = (names: readonly string[]): string => names.map(name => `--${name}`).join(', ')
+const effectiveOptionsOf = ({ required = [], optional = [] }: Action): string[] => [
+  ...required,
+  ...optional,
+]
+const acceptedOptionsOf = (action: Action): string[] => [
+  ...effectiveOptionsOf(action),
+  ...(action.ignored ?? []),
+]
+const formatFlags = (names: readonly string[]): string => names.map(name => `--${name}`).join(', ')
 
 function optionsOfAction(
   options: ScriptOptions,
@@ -93,12 +99,12 @@ function optionsOfAction(
   title: string,
 ): ScriptOptions {
   const action = table[name] ?? {}
-  const named = Object.values(table).flatMap(namedBy)
+  const actionSpecificOptions = Object.values(table).flatMap(acceptedOptionsOf)
   const rejected = options.names.find(
-    each => named.includes(each) && !namedBy(action).includes(each),
+    each => actionSpecificOptions.includes(each) && !acceptedOptionsOf(action).includes(each),
   )
   if (rejected !== undefined) {
-    const accepted = dashed(usedBy(action)) || 'no additional options'
+    const accepted = formatFlags(effectiveOptionsOf(action)) || 'no additional options'
     throw new UsageError(
       `Option "[${rejected}]" can't be used with option "[${name}]". ${title} takes ${accepted}.`,
     )

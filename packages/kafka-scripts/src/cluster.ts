@@ -67,16 +67,16 @@ export async function clusterFor(
   context: ScriptContext,
   settings = clientSettings(options.value('command-config')),
 ): Promise<ScriptCluster> {
-  const named = namedBrokers(options) ?? settings.get('bootstrap.servers')
-  if (named !== undefined) return clusterAt(named, settings)
+  const explicitServers = bootstrapServersFromOptions(options) ?? settings.get('bootstrap.servers')
+  if (explicitServers !== undefined) return clusterAt(explicitServers, settings)
   const directory = context.environment['TRIMARAN_CLUSTER_DIR']
-  const found =
+  const discoveredServers =
     context.environment['TRIMARAN_BOOTSTRAP_SERVER'] ??
     runningNodes()
       .map(({ bootstrapServer }) => bootstrapServer)
       .join(',')
-  const local = found === '' ? findRunningBootstrapServers(directory) : null
-  const bootstrapServers = local ?? (found || kafkaDefault)
+  const local = discoveredServers === '' ? findRunningBootstrapServers(directory) : null
+  const bootstrapServers = local ?? (discoveredServers || kafkaDefault)
   if (options.has('zookeeper')) {
     process.stderr.write(
       `notice: there is no ZooKeeper; connecting to ${bootstrapServers}. Use --bootstrap-server for other brokers.\n`,
@@ -86,7 +86,7 @@ export async function clusterFor(
   // would only time out, so explain the alternative.
   const createsUser =
     options.has('zookeeper') && context.args.some(arg => /SCRAM-SHA-\d+=/.test(arg))
-  if (createsUser && found === '' && local === null)
+  if (createsUser && discoveredServers === '' && local === null)
     process.stderr.write(`notice: ${zookeeperAdvice}\n`)
   const usesExplicitSecurity = local === null || settings.has('security.protocol')
   const inherited = readFoundProperties(usesExplicitSecurity ? null : clientPropertiesIn(directory))
@@ -101,7 +101,7 @@ export const clusterAt = async (
   security: await loadClientSecurity(settings),
 })
 
-function namedBrokers(options: ScriptOptions): string | undefined {
+function bootstrapServersFromOptions(options: ScriptOptions): string | undefined {
   if (options.isDeclared('bootstrap-controller'))
     atMostOneOf(options, ['bootstrap-server', 'bootstrap-controller'])
   const brokerList = options.value('broker-list')

@@ -64,8 +64,8 @@ export class ScriptOptions {
   }
 
   without(names: readonly string[]): ScriptOptions {
-    const kept = [...this.#values].filter(([name]) => !names.includes(name))
-    return new ScriptOptions(this.#table, new Map(kept), this.rest)
+    const remaining = [...this.#values].filter(([name]) => !names.includes(name))
+    return new ScriptOptions(this.#table, new Map(remaining), this.rest)
   }
 
   isDeclared(name: string): boolean {
@@ -142,23 +142,23 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
   const rest: string[] = []
   let index = 0
   while (index < args.length) {
-    const typed = args[index++] ?? ''
-    const match = /^--?([A-Za-z][^=]*)(?:=(.*))?$/s.exec(typed)
+    const arg = args[index++] ?? ''
+    const match = /^--?([A-Za-z][^=]*)(?:=(.*))?$/s.exec(arg)
     if (match === null) {
-      if (typed !== '--') rest.push(typed)
+      if (arg !== '--') rest.push(arg)
       continue
     }
-    const [, word = '', attached] = match
+    const [, word = '', inlineValue] = match
     const name = resolveOptionName(table, word)
     const { arity, isHosts } = table[name] ?? flag('')
     if (arity === 'flag') {
-      if (isSwitchedOn(name, attached)) values.set(name, [])
+      if (isFlagEnabled(name, inlineValue)) values.set(name, [])
       continue
     }
-    const known = values.get(name) ?? []
-    values.set(name, known)
-    if (attached !== undefined) {
-      known.push(attached)
+    const optionValues = values.get(name) ?? []
+    values.set(name, optionValues)
+    if (inlineValue !== undefined) {
+      optionValues.push(inlineValue)
       continue
     }
     const next = args[index]
@@ -170,7 +170,7 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
     // `--broker-list a:9092, b:9092` comes in as two words.
     while (isHosts === true && value.trimEnd().endsWith(',') && index < args.length)
       value += args[index++]
-    known.push(value)
+    optionValues.push(value)
   }
   return new ScriptOptions(table, values, rest)
 }
@@ -179,7 +179,7 @@ export function parseOptions(table: OptionTable, args: readonly string[]): Scrip
  * Kafka's tools ignore a flag's value, so `--execute=false` executes. These scripts honor the
  * value.
  */
-function isSwitchedOn(name: string, value = 'true'): boolean {
+function isFlagEnabled(name: string, value = 'true'): boolean {
   const word = value.toLowerCase()
   if (word === 'false') printNotice(`--${name}=${value} is the same as omitting --${name}.`)
   else if (word !== 'true') printNotice(`--${name} takes no value; "${value}" has no effect.`)

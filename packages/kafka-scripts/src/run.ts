@@ -6,18 +6,18 @@ import { scripts } from './table.ts'
 import { formatErrorMessage, printStack } from '@trimaran/terminal/output'
 
 /** Kafka's tools exit with 1 on every kind of failure. */
-const failed = 1
+const failureExitCode = 1
 /** The release whose options and output the scripts follow. */
 const kafkaRelease = '4.3.1'
 
 /** Runs one of Kafka's scripts and returns its exit code. */
-export async function runScript(called: string, args: readonly string[]): Promise<number> {
-  const name = called.replace(/\.sh$/, '')
+export async function runScript(scriptName: string, args: readonly string[]): Promise<number> {
+  const name = scriptName.replace(/\.sh$/, '')
   const load = Object.hasOwn(scripts, name) ? scripts[name] : undefined
   if (load === undefined) {
-    process.stderr.write(`${called} is not one of Kafka's scripts. Available scripts:\n`)
+    process.stderr.write(`${scriptName} is not one of Kafka's scripts. Available scripts:\n`)
     process.stderr.write(`${Object.keys(scripts).toSorted().join('\n')}\n`)
-    return failed
+    return failureExitCode
   }
   if (isUnderNohup()) process.on('SIGHUP', () => {})
   const script = await load()
@@ -43,6 +43,6 @@ export async function runScript(called: string, args: readonly string[]): Promis
     process.stderr.write(`${formatErrorMessage(error)}\n`)
     if (error instanceof UsageError) process.stderr.write(`${name}.sh --help lists the options.\n`)
     printStack(error)
-    return failed
+    return failureExitCode
   }
 }

@@ -10,7 +10,7 @@ const byteOrderMark = Buffer.from('\uFEFF')
  */
 export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {
   /** The chunks of an incomplete line. */
-  let rest: Buffer[] = []
+  let partialLine: Buffer[] = []
   let endedWithCr = false
   for await (const chunk of decodeUnicode(input)) {
     let index = endedWithCr && chunk[0] === LF ? 1 : 0
@@ -19,20 +19,20 @@ export async function* readLines(input: AsyncIterable<Uint8Array>): AsyncGenerat
     let nextLf = chunk.indexOf(LF, index)
     while (nextCr >= 0 || nextLf >= 0) {
       const end = nextCr < 0 || (nextLf >= 0 && nextLf < nextCr) ? nextLf : nextCr
-      yield joinChunks(rest, chunk.subarray(index, end))
-      rest = []
+      yield joinChunks(partialLine, chunk.subarray(index, end))
+      partialLine = []
       index = end + 1
       if (end === nextCr && nextLf === index) index++
       if (nextCr >= 0 && nextCr < index) nextCr = chunk.indexOf(CR, index)
       if (nextLf >= 0 && nextLf < index) nextLf = chunk.indexOf(LF, index)
     }
-    if (index < chunk.length) rest.push(chunk.subarray(index))
+    if (index < chunk.length) partialLine.push(chunk.subarray(index))
   }
-  if (rest.length > 0) yield joinChunks(rest, Buffer.alloc(0))
+  if (partialLine.length > 0) yield joinChunks(partialLine, Buffer.alloc(0))
 }
 
-const joinChunks = (rest: readonly Buffer[], end: Buffer): Buffer =>
-  rest.length === 0 ? end : Buffer.concat([...rest, end])
+const joinChunks = (partialLine: readonly Buffer[], end: Buffer): Buffer =>
+  partialLine.length === 0 ? end : Buffer.concat([...partialLine, end])
 
 /** Removes a byte-order mark, and converts UTF-16 to UTF-8. */
 async function* decodeUnicode(input: AsyncIterable<Uint8Array>): AsyncGenerator<Buffer> {

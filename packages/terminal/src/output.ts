@@ -34,8 +34,8 @@ export const printNotice = (text: string): void => {
  * Writes to stdout. Resolves to true once the text is written, or to false if stdout was closed.
  */
 export const writeOut = (text: string | Uint8Array): Promise<boolean> =>
-  new Promise(settle => {
-    process.stdout.write(text, error => settle(error === null || error === undefined))
+  new Promise(resolve => {
+    process.stdout.write(text, error => resolve(error === null || error === undefined))
   })
 
 export const printJson = (value: unknown): void => {

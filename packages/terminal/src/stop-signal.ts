@@ -41,9 +41,9 @@ export function stopSignal(): StopSignal {
       return state.isStopped
     },
     race: work =>
-      new Promise((settle, fail) => {
-        resolveStopped = () => settle('stopped')
-        work.then(settle, fail)
+      new Promise((resolve, reject) => {
+        resolveStopped = () => resolve('stopped')
+        work.then(resolve, reject)
         if (state.isStopped) resolveStopped()
       }),
   }

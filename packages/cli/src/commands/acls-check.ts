@@ -42,15 +42,15 @@ export async function check(
   if (host === '' && acls.some(acl => acl.host !== '*'))
     printWarning('Some ACLs apply to a specific client address. Pass --host to evaluate them.')
   const authorizer = new Authorizer(acls, settings)
-  const responses = requests.map(request => ({
+  const decisions = requests.map(request => ({
     operation: operationWord(request.operation),
     resource: resourceText(request),
     decision: authorizer.decide({ ...request, principal, host }),
   }))
-  if (responses.some(({ decision }) => !decision.isAllowed)) process.exitCode = exitCodes.failed
+  if (decisions.some(({ decision }) => !decision.isAllowed)) process.exitCode = exitCodes.failed
   if (options.json === true) {
     return printJson(
-      responses.map(({ decision, ...fields }) => ({
+      decisions.map(({ decision, ...fields }) => ({
         principal,
         ...fields,
         ...decision,
@@ -58,7 +58,7 @@ export async function check(
       })),
     )
   }
-  for (const { operation, resource, decision } of responses) {
+  for (const { operation, resource, decision } of decisions) {
     const verdict = decision.isAllowed ? green('allowed') : red('denied ')
     const text = `${principal} ${operation} on ${resource}: ${decisionText(decision)}`
     printLine(`${verdict}  ${printable(text)}`)

@@ -162,7 +162,11 @@ function rejectDestructiveScenario(
   }
 }
 
-function announce({ print }: RunContext, description: string, bootstrapServers: string): void {
+function printClusterHeader(
+  { print }: RunContext,
+  description: string,
+  bootstrapServers: string,
+): void {
   print(`${bold('Cluster')}   ${description}`)
   print(`          ${dim(bootstrapServers)}`)
 }
@@ -189,7 +193,7 @@ async function hookCluster(
       : { kill: killCommand, start: healCommand }),
   }
   const injector = hookInjector({ bootstrapServers, commands })
-  announce(
+  printClusterHeader(
     context,
     `external, with faults injected by ${hooks ?? 'your commands'}`,
     bootstrapServers,
@@ -206,7 +210,7 @@ async function composeCluster(
   context: RunContext,
 ): Promise<ChaosCluster> {
   const description = `${count(cluster.nodes.length, 'container')} of the compose project "${cluster.project}"`
-  announce(context, description, cluster.bootstrapServers)
+  printClusterHeader(context, description, cluster.bootstrapServers)
   return {
     kind: 'compose',
     ...(await remoteCluster(composeInjector(cluster), security, context)),
@@ -243,7 +247,7 @@ function localCluster(
   const { directory, state, bootstrapServers } = nodes
   const cluster = new ProcessCluster(directory, state)
   const target = new LocalTarget(cluster, context.topics, null)
-  announce(
+  printClusterHeader(
     context,
     `${count(state.nodes.length, 'process', 'processes')} of "cluster up" in ${directory}`,
     bootstrapServers,
@@ -326,7 +330,11 @@ async function temporaryCluster(
   const stop = (keepsFiles: boolean): Promise<void> =>
     progress.waitFor('the nodes to stop', () => cluster.close({ keepsFiles }))
   try {
-    announce(context, `temporary, ${count(nodes, 'node')} in ${directory}`, bootstrapServers)
+    printClusterHeader(
+      context,
+      `temporary, ${count(nodes, 'node')} in ${directory}`,
+      bootstrapServers,
+    )
     if (hint !== null) print(`          ${dim(hint)}`)
     const tiering = Object.entries(isTiered ? createBucket(join(directory, 'bucket')) : {})
     await progress.waitFor('the nodes to start', () => cluster.start([...tiering, ...settings]))

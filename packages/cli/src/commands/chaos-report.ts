@@ -113,11 +113,11 @@ function transactionLines(verdict: Verdict): string[] {
 const groupLines = ({ groups }: Verdict): string[] =>
   groups.map(({ group, generations, delivered, confirmed }) => {
     const label = /^chaos-.*-(classic|consumer|share)$/.exec(group)?.[1] ?? printable(group)
-    const work =
+    const summaryText =
       generations === 0
         ? count(confirmed, 'acknowledgement')
         : `${count(confirmed, 'commit')} in ${count(generations, 'generation')}`
-    return `  ${label.padEnd(13)} ${count(delivered, 'record')} read, ${work}`
+    return `  ${label.padEnd(13)} ${count(delivered, 'record')} read, ${summaryText}`
   })
 
 function otherAnomalyLines(verdict: Verdict): string[] {
@@ -135,11 +135,13 @@ function otherAnomalyLines(verdict: Verdict): string[] {
 function compactionLines({ compaction }: Verdict): string[] {
   const { topics, keys, cleaned } = compaction
   if (topics === 0) return []
-  const work =
+  const summaryText =
     cleaned === 0
       ? yellow('no segment was cleaned, so compaction was not tested')
       : `${count(cleaned, 'old record')} removed`
-  return [`  compacted     ${count(topics, 'topic')}, ${count(keys, 'key')} checked; ${work}`]
+  return [
+    `  compacted     ${count(topics, 'topic')}, ${count(keys, 'key')} checked; ${summaryText}`,
+  ]
 }
 
 /**

@@ -340,8 +340,8 @@ async function saveReport(
 }
 
 async function loadScenario(name: string): Promise<Scenario> {
-  const known = scenarios.find(scenario => scenario.name === name)
-  if (known !== undefined) return known
+  const builtIn = scenarios.find(scenario => scenario.name === name)
+  if (builtIn !== undefined) return builtIn
   if (existsSync(name)) {
     const exported = Object.values(
       (await import(pathToFileURL(resolve(name)).href)) as object,
@@ -389,14 +389,14 @@ async function createLoadTopics(
 ): Promise<void> {
   const nodes = target.nodes.length
   const commonConfigs = { 'min.insync.replicas': nodes >= 3 ? '2' : '1' }
-  const wanted = topics.map(({ name, partitions, configs }) => ({
+  const newTopics = topics.map(({ name, partitions, configs }) => ({
     name,
     partitions,
     replicationFactor: Math.min(3, nodes),
     configs: Object.entries({ ...commonConfigs, ...configs }),
   }))
   const created = await withClient({ bootstrapServer, security }, client =>
-    createTopics(client, wanted),
+    createTopics(client, newTopics),
   )
   for (const { name, errorCode, errorMessage } of created) {
     if (errorCode === errorCodes.NONE) continue

@@ -49,7 +49,7 @@ export async function bundle(
       processors: cpus().length,
       memoryBytes: totalmem(),
     })
-    for (const node of nodes) await collect(dir, directory, node)
+    for (const node of nodes) await collectNodeFiles(dir, directory, node)
     const tar = spawnSync('tar', ['-czf', resolve(file), '-C', directory, '.'], {
       encoding: 'utf8',
     })
@@ -69,7 +69,11 @@ export async function bundle(
 const redactNodes = (nodes: readonly LocalNode[]): Promise<unknown[]> =>
   Promise.all(nodes.map(async node => ({ ...node, settings: await shownSettings(node.settings) })))
 
-async function collect(cluster: string, directory: string, node: LocalNode): Promise<void> {
+async function collectNodeFiles(
+  cluster: string,
+  directory: string,
+  node: LocalNode,
+): Promise<void> {
   const nodeOutput = join(directory, `node-${node.id}`)
   mkdirSync(nodeOutput)
   writeFileSync(join(nodeOutput, 'node.log'), readLogTail(cluster, node.id, logBytesMax))

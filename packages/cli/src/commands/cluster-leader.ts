@@ -28,9 +28,9 @@ const pollIntervalMs = 100
 const progressDelayMs = 2_000
 
 export async function killLeader(text: string, options: ClusterCommandOptions): Promise<void> {
-  const wanted = parsePartitionSelector(text)
+  const selector = parsePartitionSelector(text)
   const cluster = await requireCluster(options.dir)
-  const before = choosePartition(await fetchView(cluster), wanted)
+  const before = choosePartition(await fetchView(cluster), selector)
   const { topic, partition, leader: id } = before
   const name = `${topic}-${partition}`
   const records = recordCount(before)
@@ -82,12 +82,12 @@ function choosePartition(
   const all = view.topics.find(({ name }) => name === topic)?.partitions
   if (all === undefined)
     throw new CliError(`There is no topic "${topic}". See: trimaran topics list`)
-  const named = all.filter(each => partition === null || each.partition === partition)
-  if (named.length === 0) {
+  const candidates = all.filter(each => partition === null || each.partition === partition)
+  if (candidates.length === 0) {
     const available = all.length === 1 ? 'only partition 0' : `partitions 0 to ${all.length - 1}`
     throw new CliError(`There is no partition ${partition}; ${topic} has ${available}.`)
   }
-  const [largest] = named
+  const [largest] = candidates
     .filter(each => hasLiveLeader(each, view.nodes))
     .toSorted((a, b) => recordCount(b) - recordCount(a) || a.partition - b.partition)
   if (largest !== undefined) return largest
@@ -109,8 +109,9 @@ async function waitForFailover(
   let isAnnounced = false
   for (;;) {
     const { topics, quorum, nodes } = await fetchView(cluster, name => name === topic)
-    const now = topics[0]?.partitions.find(each => each.partition === partition)
-    if (now !== undefined && now.leader !== leader && now.logEndOffset !== null) return now
+    const current = topics[0]?.partitions.find(each => each.partition === partition)
+    if (current !== undefined && current.leader !== leader && current.logEndOffset !== null)
+      return current
     const alive = nodes.filter(
       ({ id, state }) => quorum.voters.includes(id) && state !== 'down' && state !== 'paused',
     )

@@ -29,10 +29,11 @@ const pollIntervalMs = { files: 200, containers: 1000 }
 const levels = { warn: 40, error: 50 }
 
 /** Prints the nodes' logs, merged in timestamp order. */
-export async function logs(named: readonly number[], options: LogsOptions): Promise<void> {
+export async function logs(requestedIds: readonly number[], options: LogsOptions): Promise<void> {
   const cluster = await requireCluster(options.dir)
   const isLocal = cluster instanceof LocalNodes
-  const ids = named.length > 0 ? [...new Set(named)] : cluster.nodes.map(({ id }) => id)
+  const ids =
+    requestedIds.length > 0 ? [...new Set(requestedIds)] : cluster.nodes.map(({ id }) => id)
   const readers = ids.map(id => ({
     id,
     read: isLocal

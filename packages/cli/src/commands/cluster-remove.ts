@@ -77,8 +77,11 @@ const nodesAre = (ids: readonly number[]): string =>
  * them. In a local cluster it also stops them and deletes their data. Every step is idempotent, so
  * an interrupted command can be rerun.
  */
-export async function removeNodes(named: readonly number[], options: RemoveOptions): Promise<void> {
-  if (named.length === 0 && options.above === undefined)
+export async function removeNodes(
+  requestedIds: readonly number[],
+  options: RemoveOptions,
+): Promise<void> {
+  if (requestedIds.length === 0 && options.above === undefined)
     throw new UsageError('Specify the nodes to remove by id or with --above ID.')
   const isDryRun = options.dryRun === true || options.check === true
   if (options.cancel && isDryRun)
@@ -86,8 +89,8 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
   const cluster = await requireAnyCluster(options)
   const local = cluster instanceof LocalNodes ? cluster : null
   if (local !== null) {
-    for (const id of named) requireNode(local.state, id)
-    requireRemainingNode(local, named)
+    for (const id of requestedIds) requireNode(local.state, id)
+    requireRemainingNode(local, requestedIds)
     if (options.wait !== undefined)
       printWarning(
         '--wait has no effect on a local cluster, because this command stops the nodes itself.',
@@ -99,8 +102,10 @@ export async function removeNodes(named: readonly number[], options: RemoveOptio
       : { bootstrapServer: cluster.bootstrapServers, security: await securityFor(cluster, options) }
   await withClient(brokers, async client => {
     const layout = await readLayout(client)
-    const higher = layout.brokers.map(({ id }) => id).filter(id => id > (options.above ?? Infinity))
-    const ids = [...new Set([...named, ...higher])].toSorted((a, b) => a - b)
+    const idsAbove = layout.brokers
+      .map(({ id }) => id)
+      .filter(id => id > (options.above ?? Infinity))
+    const ids = [...new Set([...requestedIds, ...idsAbove])].toSorted((a, b) => a - b)
     const connectionFlags = connectionFlagsFor(options, local, brokers.bootstrapServer)
     const removal = {
       client,
@@ -231,12 +236,12 @@ async function remove(removal: Removal, layout: Layout, local: LocalNodes | null
   }
   if (options.drainOnly || ids.length === 0) return { movedPartitions, gone: [] }
   if (local === null) return { movedPartitions, gone: await unregisterStopped(removal) }
-  const kept = await deleteLocal(removal, layout, local)
+  const keptDirectories = await deleteLocal(removal, layout, local)
   return {
     ...(ids.length === 1 && { removed: ids[0] }),
     movedPartitions,
     gone: ids,
-    ...(kept.length > 0 && { keptDirectories: kept }),
+    ...(keptDirectories.length > 0 && { keptDirectories }),
   }
 }
 
@@ -309,20 +314,23 @@ async function deleteLocal(
   const others = state.nodes.filter(({ id }) => !ids.includes(id))
   await stopNodes(directory, ids)
   print(`${nodesAre(ids)} stopped.`)
-  const staying = { bootstrapServer: formatBootstrapServers(others), security: client.security }
-  await withClient(staying, rest => unregister(rest, ids))
+  const remainingCluster = {
+    bootstrapServer: formatBootstrapServers(others),
+    security: client.security,
+  }
+  await withClient(remainingCluster, rest => unregister(rest, ids))
   writeState(directory, { ...state, nodes: others })
   const wasUp = new Set(brokers.filter(isFullyOnline).map(({ id }) => id))
-  const kept = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
-  const left = others.map(({ id }) => id).join(', ')
-  const data = kept.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
-  print(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${left}.`)
-  for (const path of kept) {
+  const keptDirectories = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
+  const remainingIds = others.map(({ id }) => id).join(', ')
+  const data = keptDirectories.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
+  print(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${remainingIds}.`)
+  for (const path of keptDirectories) {
     print(straysTable(listUnrestoredStrays(path)))
     printWarning(
       `${path} is kept because it may hold the only copy of quarantined records. ` +
         `Delete it when you no longer need them. To restore them: trimaran strays restore --all${dirOption(directory)}`,
     )
   }
-  return kept
+  return keptDirectories
 }

@@ -57,12 +57,12 @@ export async function status(options: StatusOptions): Promise<void> {
   if (!isRemote(cluster)) {
     if (options.commandConfig !== undefined || options.commandProperty.length > 0)
       printWarning('Client properties have no effect on the status of a local cluster.')
-    return show(() => fetchViewWithHealth(cluster, includesTopic), cluster, options)
+    return printStatus(() => fetchViewWithHealth(cluster, includesTopic), cluster, options)
   }
   const { withClient } = await import('@trimaran/client')
   const { describeRemoteCluster } = await import('./remote-view.ts')
   await withClient(cluster, client =>
-    show(
+    printStatus(
       () => describeRemoteCluster(client, cluster.bootstrapServer, includesTopic),
       cluster,
       options,
@@ -74,7 +74,7 @@ type AnyCluster = FoundCluster | RemoteCluster
 
 const isRemote = (cluster: AnyCluster): cluster is RemoteCluster => 'bootstrapServer' in cluster
 
-async function show(
+async function printStatus(
   fetchStatus: () => Promise<ViewWithHealth>,
   cluster: AnyCluster,
   options: StatusOptions,
@@ -94,9 +94,9 @@ async function show(
       printLine(printableJson(JSON.stringify(view)))
       continue
     }
-    const last = dim(`${new Date().toLocaleTimeString()} · Ctrl-C to exit`)
+    const footer = dim(`${new Date().toLocaleTimeString()} · Ctrl-C to exit`)
     process.stdout.write(
-      `\u001b[H\u001b[2J${sanitize(fitToWindow(draw(view, cluster)).join('\n'))}\n${last}\n`,
+      `\u001b[H\u001b[2J${sanitize(fitToWindow(draw(view, cluster)).join('\n'))}\n${footer}\n`,
     )
   }
 }
@@ -180,8 +180,8 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
     view.controller >= 0 ? view.controller : hasLostQuorum ? red('none') : 'unknown'
   const body =
     partitions.length > partitionRowsMax
-      ? drawTopics({ ...view, topics })
-      : drawPartitions(partitions)
+      ? formatTopicTable({ ...view, topics })
+      : formatPartitionTable(partitions)
   const leaderless = leaderlessLines(
     partitions.flatMap(partition => partition.leaderless ?? []),
     isRemote(cluster) ? cluster.bootstrapServer : cluster.bootstrapServers,
@@ -205,18 +205,18 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
   ].flatMap(part => part.split('\n'))
 }
 
-function drawPartitions(partitions: readonly PartitionView[]): string {
+function formatPartitionTable(partitions: readonly PartitionView[]): string {
   return table(
     ['TOPIC', 'PARTITION', 'LEADER', 'EPOCH', 'ISR', 'OUT OF ISR', 'HW', 'LEO'],
     partitions.map(partition => {
-      const out = partition.replicas.filter(id => !partition.isr.includes(id))
+      const outOfSync = partition.replicas.filter(id => !partition.isr.includes(id))
       return [
         partition.topic,
         partition.partition,
         partition.leader < 0 ? painted(red, 'none') : partition.leader,
         partition.leaderEpoch,
         partition.isr.join(','),
-        out.length === 0 ? '-' : painted(yellow, out.join(',')),
+        outOfSync.length === 0 ? '-' : painted(yellow, outOfSync.join(',')),
         partition.highWatermark ?? '-',
         partition.logEndOffset ?? '-',
       ]
@@ -227,7 +227,7 @@ function drawPartitions(partitions: readonly PartitionView[]): string {
 /**
  * Draws a row per topic, and below the table the partitions that are offline or under-replicated.
  */
-function drawTopics(view: ClusterView): string {
+function formatTopicTable(view: ClusterView): string {
   const isUnhealthy = (partition: PartitionView): boolean =>
     !hasLiveLeader(partition, view.nodes) || isUnderReplicated(partition)
   const topics = table(
@@ -248,5 +248,5 @@ function drawTopics(view: ClusterView): string {
     unhealthy.length > partitionRowsMax
       ? dim(`\n… and ${unhealthy.length - partitionRowsMax} more`)
       : ''
-  return `${topics}\n\n${drawPartitions(unhealthy.slice(0, partitionRowsMax))}${more}`
+  return `${topics}\n\n${formatPartitionTable(unhealthy.slice(0, partitionRowsMax))}${more}`
 }

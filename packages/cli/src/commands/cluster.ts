@@ -306,14 +306,14 @@ const pollIntervalMs = 1_000
  * without touching them.
  */
 function stopOnSignal(directory: string): Promise<void> {
-  return new Promise((settle, reject) => {
+  return new Promise((resolve, reject) => {
     let stopping = false
     const exitWithoutStopping = (): void => {
       clearInterval(keepAliveTimer)
       printLine(
         '\nThe cluster was stopped or restarted from another terminal. Exiting without stopping any nodes.',
       )
-      settle()
+      resolve()
     }
     // The nodes are detached, so only this timer keeps the process alive.
     const keepAliveTimer = setInterval(() => {
@@ -336,7 +336,7 @@ function stopOnSignal(directory: string): Promise<void> {
         printLine(
           killed.length === 0 ? 'Stopped cleanly.' : `Stopped; had to kill ${killed.join(', ')}.`,
         )
-        settle()
+        resolve()
       }, reject)
     }
     process.on('SIGINT', stop)
@@ -351,8 +351,9 @@ export async function down(
   const composeHint = (compose: string): string =>
     `Stop them with: ${compose} down${options.wipe === true ? ' -v' : ''}`
   // A stopped `cluster up` cluster can be wiped even while containers are running.
-  const named = options.dir ?? (readState(defaultDirectory) === null ? undefined : defaultDirectory)
-  const { directory: dir, state } = await requireLocalNodes(named, composeHint)
+  const clusterDirectory =
+    options.dir ?? (readState(defaultDirectory) === null ? undefined : defaultDirectory)
+  const { directory: dir, state } = await requireLocalNodes(clusterDirectory, composeHint)
   const running = state.nodes.filter(node => readPid(dir, node.id) !== null).map(node => node.id)
   // Release the terminal that started the nodes first, so that it does not report stopping them.
   releaseForeground(dir)

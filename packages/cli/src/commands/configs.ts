@@ -146,11 +146,11 @@ function printChanges(
   const revertFlags: string[] = []
   for (const key of keys) {
     const old = before.find(config => config.name === key)
-    const now = after.find(config => config.name === key)
-    if (old?.value === now?.value && old?.configSource === now?.configSource) continue
+    const updated = after.find(config => config.name === key)
+    if (old?.value === updated?.value && old?.configSource === updated?.configSource) continue
     const formatConfigValue = (config: Config | undefined): string =>
       config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
-    printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(now)}`))
+    printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(updated)}`))
     if (old?.configSource !== overrideSource) revertFlags.push(`--delete ${printableWord(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
     else if (!old.isSensitive)

@@ -28,7 +28,7 @@ export interface ConsoleLink {
 const formatConsoleUrl = ({ host, port }: HostPort, scheme = 'http'): string =>
   `${scheme}://${isWildcardHost(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
 
-async function linkTo(url: string, dataDirectory: string): Promise<ConsoleLink> {
+async function createConsoleLink(url: string, dataDirectory: string): Promise<ConsoleLink> {
   const key = await readKey(dataDirectory).catch(({ code }: NodeJS.ErrnoException) => {
     throw new CliError(
       `${keyFileOf(dataDirectory)} cannot be read (${code}). Run this command as the user that runs the node.`,
@@ -50,7 +50,7 @@ export async function localLink(
   )
   if (node === undefined) return null
   const nodeUrl = formatConsoleUrl({ host: '127.0.0.1', port: node.httpPort })
-  return linkTo(url ?? nodeUrl, join(nodeDirectory(directory, node.id), 'data'))
+  return createConsoleLink(url ?? nodeUrl, join(nodeDirectory(directory, node.id), 'data'))
 }
 
 export async function linkByConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
@@ -68,12 +68,12 @@ export async function linkByConfig(file: string, url: string | undefined): Promi
         'Set http.listener=HOST:PORT and console.enable=true, then restart the node.',
     )
   const scheme = hasHttpTls(config.properties) ? 'https' : 'http'
-  const found = await linkTo(
+  const consoleLink = await createConsoleLink(
     url ?? formatConsoleUrl(config.httpListener, scheme),
     config.dataDirectory,
   )
   // A link carries its login code in the URL fragment. Without one, the key file was missing.
-  if (!consoleConfig.hasKey || found.link.includes('#')) return found
+  if (!consoleConfig.hasKey || consoleLink.link.includes('#')) return consoleLink
   throw new CliError(
     `${keyFileOf(config.dataDirectory)} does not exist. Start the node first, and run this command in its working directory.`,
   )
@@ -99,7 +99,7 @@ export async function findLink(
 ): Promise<ConsoleLink | null> {
   const containerConsole = directory === undefined ? readConsoleLocation() : null
   if (containerConsole !== null)
-    return linkTo(
+    return createConsoleLink(
       url ?? formatConsoleUrl({ host: '', port: containerConsole.port }),
       containerConsole.dataDirectory,
     )

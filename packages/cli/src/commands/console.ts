@@ -57,12 +57,14 @@ export async function openConsole(options: Options, command: Command): Promise<v
       )
     return printLink(await linkByConfig(options.config, url), options)
   }
-  const isForLink =
+  const printsLinkOnly =
     serverOptions.length === 0 && (options.dir !== undefined || !targetsRemoteCluster())
-  const found = isForLink ? await findLink(options.dir ?? process.env[clusterVariable], url) : null
-  return found === null
+  const consoleLink = printsLinkOnly
+    ? await findLink(options.dir ?? process.env[clusterVariable], url)
+    : null
+  return consoleLink === null
     ? serve(options, url, isOnCommandLine('bootstrapServer') || isOnCommandLine('context'))
-    : printLink(found, options)
+    : printLink(consoleLink, options)
 }
 
 /**
@@ -90,10 +92,10 @@ const linkAdvice = ({ link }: ConsoleLink): string =>
     ? 'The link can be used once and expires in 12 hours.'
     : 'Log in with a username and password.'
 
-function printLink(found: ConsoleLink, { json }: Options): void {
-  if (json === true) return printJson(found)
-  printLine(found.link)
-  process.stderr.write(`${dim(linkAdvice(found))}\n`)
+function printLink(consoleLink: ConsoleLink, { json }: Options): void {
+  if (json === true) return printJson(consoleLink)
+  printLine(consoleLink.link)
+  process.stderr.write(`${dim(linkAdvice(consoleLink))}\n`)
 }
 
 /** Reads the authentication variables used by CMAK images. */
@@ -117,12 +119,12 @@ function readCmakAccount({ login }: Options): Account | undefined {
 }
 
 function resolveBrokers({ bootstrapServer, security }: Options, areExplicit: boolean) {
-  const named = process.env['KAFKA_BROKERS']?.trim() ?? ''
+  const brokersFromEnv = process.env['KAFKA_BROKERS']?.trim() ?? ''
   // Never send the credentials of a context or local cluster to brokers specified elsewhere.
   const brokers =
-    areExplicit || named === ''
+    areExplicit || brokersFromEnv === ''
       ? { bootstrapServers: bootstrapServer, security }
-      : { bootstrapServers: named }
+      : { bootstrapServers: brokersFromEnv }
   if (isContainerConsole() && /^(?:localhost|127\.)/.test(brokers.bootstrapServers)) {
     printWarning(
       `${brokers.bootstrapServers} refers to this container unless it uses host networking. Set the brokers in KAFKA_BROKERS; ZK_HOSTS is ignored.`,
@@ -187,10 +189,10 @@ async function serve(
 function printConsoleLink(
   served: ServedConsole,
   options: Options,
-  given: string | undefined,
+  externalUrl: string | undefined,
   account: Account | undefined,
 ): () => void {
-  const url = given ?? served.url
+  const url = externalUrl ?? served.url
   // If a password is set, omit the login code, so that access to the container's log does not
   // bypass it.
   const buildConsoleLink = (): ConsoleLink => ({

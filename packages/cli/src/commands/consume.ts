@@ -47,11 +47,11 @@ const commitIntervalMs = 1000
 const smallFetchRecordsMax = 500
 
 export async function consume(
-  named: readonly string[],
+  topicArguments: readonly string[],
   options: ConsumeOptions,
   command: Command,
 ): Promise<void> {
-  const topics = [...new Set(named)]
+  const topics = [...new Set(topicArguments)]
   const start = parseStartPosition(options, Date.now())
   checkOptions(topics, options, command)
   const format = formatter({

@@ -66,8 +66,9 @@ export async function alter(name: string, options: ContextOptions): Promise<void
  */
 async function buildContext(options: ContextOptions, before?: Context): Promise<Context> {
   const explicit = commandLineProperties(options)
-  const kept = options.commandConfig === undefined ? (before?.clientProperties ?? {}) : {}
-  const properties = new Map([...Object.entries(kept), ...explicit])
+  const existingProperties =
+    options.commandConfig === undefined ? (before?.clientProperties ?? {}) : {}
+  const properties = new Map([...Object.entries(existingProperties), ...explicit])
   const bootstrapServer =
     options.bootstrapServer ?? explicit.get('bootstrap.servers') ?? before?.bootstrapServer
   if (bootstrapServer === undefined)
@@ -148,14 +149,14 @@ export function remove(name: string): void {
  * contain credentials.
  */
 function write(file: ContextFile): void {
-  const named = contextFilePath()
+  const configuredPath = contextFilePath()
   try {
-    const path = existsSync(named) ? realpathSync(named) : named
+    const path = existsSync(configuredPath) ? realpathSync(configuredPath) : configuredPath
     const temporaryPath = `${path}.${process.pid}.tmp`
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 })
     writeFileSync(temporaryPath, `${JSON.stringify(file, null, 2)}\n`, { mode: 0o600, flush: true })
     renameSync(temporaryPath, path)
   } catch (error) {
-    throw new CliError(`${named} cannot be written: ${(error as Error).message}`)
+    throw new CliError(`${configuredPath} cannot be written: ${(error as Error).message}`)
   }
 }

@@ -62,11 +62,13 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
   })
 }
 
-function warnAboutClamping(wanted: number, offsets: readonly NewOffset[]): void {
-  for (const { topic, partition, offset } of offsets.filter(each => each.offset !== wanted)) {
-    const where = offset < wanted ? 'ends' : 'starts'
+function warnAboutClamping(requestedOffset: number, offsets: readonly NewOffset[]): void {
+  for (const { topic, partition, offset } of offsets.filter(
+    each => each.offset !== requestedOffset,
+  )) {
+    const where = offset < requestedOffset ? 'ends' : 'starts'
     process.stderr.write(
-      `${topic}-${partition} ${where} at ${offset}, so that offset is used instead of ${wanted}.\n`,
+      `${topic}-${partition} ${where} at ${offset}, so that offset is used instead of ${requestedOffset}.\n`,
     )
   }
 }

@@ -61,7 +61,7 @@ function buildHeadings(
 > {
   const stateOf = (id: number): string => nodes.find(node => node.id === id)?.state ?? 'gone'
   const affectedText = (topics: readonly TopicPartitions[]): string =>
-    `${partitionCount(topics)} of ${total} (${firstNames(topics).join(', ')})`
+    `${partitionCount(topics)} of ${total} (${firstPartitionNames(topics).join(', ')})`
   const losses = lossLines(nodes)
   return {
     noQuorum: () => [quorumFault(quorum, stateOf)],
@@ -77,7 +77,7 @@ function buildHeadings(
   }
 }
 
-function firstNames(topics: readonly TopicPartitions[]): string[] {
+function firstPartitionNames(topics: readonly TopicPartitions[]): string[] {
   const names: string[] = []
   for (const { name, partitions = [] } of userTopicsFirst(topics)) {
     for (const [first, last] of partitions) {

@@ -71,7 +71,7 @@ export async function findLeaderless(
   ])
   return leaderless.map(each => {
     const key = partitionName(each.topic, each.partition)
-    const known = storedReplicas.flatMap(onBroker => onBroker?.get(key) ?? [])
+    const replicaDetails = storedReplicas.flatMap(onBroker => onBroker?.get(key) ?? [])
     const details = described?.get(key)
     const eligible = details && {
       elr: details.eligibleLeaderReplicas ?? [],
@@ -82,7 +82,7 @@ export async function findLeaderless(
       id => !each.up.includes(id) && metadata?.brokers.some(({ nodeId }) => nodeId === id),
     )
     return explainLeaderless(
-      { ...each, ...eligible, offlineReplicas, copies: known },
+      { ...each, ...eligible, offlineReplicas, copies: replicaDetails },
       bootstrapServers,
     )
   })

@@ -86,17 +86,20 @@ async function profileNode(
   directory: string,
   signal: AbortSignal,
 ): Promise<string> {
-  await new Promise<void>((settle, fail) => {
-    const timer = setTimeout(settle, delayMs)
+  await new Promise<void>((resolvePromise, reject) => {
+    const timer = setTimeout(resolvePromise, delayMs)
     signal.addEventListener('abort', () => {
       clearTimeout(timer)
-      fail(new Error('the load has ended'))
+      reject(new Error('the load has ended'))
     })
   })
   const file = join(directory, `node-${node.id}.cpuprofile`)
-  const response = await new Promise<IncomingMessage>((settle, fail) => {
+  const response = await new Promise<IncomingMessage>((resolvePromise, reject) => {
     const path = `/profile?seconds=${seconds}`
-    get({ host: '127.0.0.1', port: node.httpPort, path, signal }, settle).on('error', fail)
+    get({ host: '127.0.0.1', port: node.httpPort, path, signal }, resolvePromise).on(
+      'error',
+      reject,
+    )
   }).catch((error: Error) => {
     throw new CliError(`Node ${node.id} could not be profiled: ${error.message}`)
   })

@@ -44,21 +44,21 @@ async function untilInterrupted<T>(run: (signal: AbortSignal) => Promise<T>): Pr
   }
 }
 
-const rates = (result: {
+const formatRates = (result: {
   readonly recordsPerSecond: number
   readonly megabytesPerSecond: number
 }): string =>
   `${result.recordsPerSecond.toFixed(1)} records/sec (${result.megabytesPerSecond.toFixed(2)} MB/sec)`
 
 /** Uses the format of kafka-producer-perf-test, so that existing parsers work. */
-const liveLine =
+const progressPrinter =
   (verb: string) =>
   ({ records, averageMs, maxMs, ...progress }: Progress): void =>
     printLine(
-      `${records} records ${verb}, ${rates(progress)}, ${averageMs.toFixed(1)} ms avg latency, ${maxMs.toFixed(1)} ms max latency.`,
+      `${records} records ${verb}, ${formatRates(progress)}, ${averageMs.toFixed(1)} ms avg latency, ${maxMs.toFixed(1)} ms max latency.`,
     )
 
-const percentiles = (latency: LatencySummary): string =>
+const formatLatencies = (latency: LatencySummary): string =>
   [
     `${latency.averageMs.toFixed(2)} ms avg latency`,
     `${latency.maxMs.toFixed(2)} ms max latency`,
@@ -69,13 +69,13 @@ const percentiles = (latency: LatencySummary): string =>
   ].join(', ')
 
 function printErrorsAndThrottling({ errors, aborted, throttledMs }: LoadReport): void {
-  const named = Object.entries(errors).map(([name, times]) => `${name} × ${times}`)
-  if (named.length > 0) printLine(`Retried errors: ${named.join(', ')}.`)
+  const errorCounts = Object.entries(errors).map(([name, times]) => `${name} × ${times}`)
+  if (errorCounts.length > 0) printLine(`Retried errors: ${errorCounts.join(', ')}.`)
   if (throttledMs > 0) printLine(`Throttled by quotas for ${throttledMs} ms in total.`)
   if (aborted) printLine('Interrupted: these results are partial.')
 }
 
-const milliseconds = (seconds: number | undefined): { durationMs?: number } =>
+const durationOption = (seconds: number | undefined): { durationMs?: number } =>
   seconds === undefined ? {} : { durationMs: seconds * 1000 }
 
 export async function perfProduce(topic: string, options: PerfProduceOptions): Promise<void> {
@@ -92,13 +92,13 @@ export async function perfProduce(topic: string, options: PerfProduceOptions): P
     workers: options.workers,
     producers: options.producers,
     ...(numRecords === undefined ? {} : { numRecords }),
-    ...milliseconds(duration),
+    ...durationOption(duration),
     warmUpMs: (options.warmUp ?? 0) * 1000,
     ...(payloadFile === undefined
       ? { recordSizeBytes: options.recordSize ?? defaultRecordSizeBytes }
       : { payloadFile }),
     ...producerProperties(options.producerProperty),
-    ...(options.json === true ? {} : { onProgress: liveLine('sent') }),
+    ...(options.json === true ? {} : { onProgress: progressPrinter('sent') }),
   }
   const report = await untilInterrupted(signal =>
     withProfiles({ ...options, bootstrapServer: load.bootstrapServers }, () =>
@@ -109,7 +109,9 @@ export async function perfProduce(topic: string, options: PerfProduceOptions): P
     printJson({ topic, ...report })
     return
   }
-  printLine(`${report.records} records sent, ${rates(report)}, ${percentiles(report.latency)}.`)
+  printLine(
+    `${report.records} records sent, ${formatRates(report)}, ${formatLatencies(report.latency)}.`,
+  )
   printErrorsAndThrottling(report)
 }
 
@@ -144,12 +146,12 @@ export async function perfConsume(
         members: options.members,
         ...(group === undefined ? {} : { group }),
         ...(messages === undefined ? {} : { numRecords: messages }),
-        ...milliseconds(duration),
+        ...durationOption(duration),
         ...(options.json === true
           ? {}
           : {
               onProgress: progress =>
-                printLine(`${progress.records} records read, ${rates(progress)}.`),
+                printLine(`${progress.records} records read, ${formatRates(progress)}.`),
             }),
       }),
     ),
@@ -161,7 +163,7 @@ export async function perfConsume(
   const { firstRecordMs, groupFormedMs } = report
   const first = firstRecordMs === null ? '' : `, first record after ${firstRecordMs.toFixed(1)} ms`
   const formed = groupFormedMs === null ? '' : `, group formed in ${groupFormedMs.toFixed(0)} ms`
-  printLine(`${report.records} records read, ${rates(report)}${first}${formed}.`)
+  printLine(`${report.records} records read, ${formatRates(report)}${first}${formed}.`)
   printErrorsAndThrottling(report)
 }
 
@@ -182,10 +184,10 @@ export async function perfEndToEnd(topic: string, options: PerfEndToEndOptions):
     throughput,
     recordSizeBytes: options.recordSize,
     ...(numRecords === undefined ? {} : { numRecords }),
-    ...milliseconds(hasNoLimit ? endToEndSeconds : duration),
+    ...durationOption(hasNoLimit ? endToEndSeconds : duration),
     warmUpMs: (options.warmUp ?? 0) * 1000,
     ...producerProperties(options.producerProperty),
-    ...(options.json === true ? {} : { onProgress: liveLine('read') }),
+    ...(options.json === true ? {} : { onProgress: progressPrinter('read') }),
   }
   const report = await untilInterrupted(signal =>
     withProfiles({ ...options, bootstrapServer: load.bootstrapServers }, () =>
@@ -196,8 +198,8 @@ export async function perfEndToEnd(topic: string, options: PerfEndToEndOptions):
     printJson({ topic, ...report })
     return
   }
-  printLine(`${report.records} records sent and read, ${rates(report)}.`)
-  printLine(`Acknowledged: ${percentiles(report.acknowledged)}.`)
-  printLine(`End to end: ${percentiles(report.endToEnd)}.`)
+  printLine(`${report.records} records sent and read, ${formatRates(report)}.`)
+  printLine(`Acknowledged: ${formatLatencies(report.acknowledged)}.`)
+  printLine(`End to end: ${formatLatencies(report.endToEnd)}.`)
   printErrorsAndThrottling(report)
 }

@@ -35,7 +35,7 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
     ? await (await import('../schemas/record-encoder.ts')).recordEncoder(topic, options)
     : undefined
   await withClient(options, async client => {
-    const metadata = await topicToWrite(client, topic, options)
+    const metadata = await fetchOrCreateTopic(client, topic, options)
     chosenPartitions(metadata, options.partition)
     const totals = { acknowledged: 0, failed: 0, firstError: '' }
     const onDelivery = (delivery: Delivery): void => {
@@ -87,16 +87,16 @@ const hasSchemaOptions = (options: ProduceOptions): boolean =>
  * Warns if the broker auto-creates the topic, because a misspelled name would otherwise go
  * unnoticed.
  */
-async function topicToWrite(
+async function fetchOrCreateTopic(
   client: ClusterClient,
   name: string,
   { create }: ProduceOptions,
 ): Promise<TopicMetadata> {
   if (create === false) return client.topic(name)
-  const [known] = (await client.metadata([name])).topics
-  if (known?.errorCode === errorCodes.NONE) return known
+  const [existing] = (await client.metadata([name])).topics
+  if (existing?.errorCode === errorCodes.NONE) return existing
   const topic = await client.topic(name, true)
-  if (known?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
+  if (existing?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
     printWarning(
       `Topic "${name}" did not exist and was auto-created with ${count(topic.partitions.length, 'partition')}. Use --no-create to prevent this.`,
     )

@@ -278,7 +278,7 @@ function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
 function planText(plan: RecoveryPlan): string {
   const { nodeId, lastEpoch, endOffset, knownOffset, problem, topics, rebuiltTopics, ...rest } =
     toPlanJson(plan)
-  const { partitionsElsewhere: elsewhere, otherVoters } = rest
+  const { partitionsElsewhere: partitionsLedElsewhere, otherVoters } = rest
   const lines = [
     lastEpoch === 0
       ? bold(`Node ${nodeId} has no metadata log.`)
@@ -294,8 +294,8 @@ function planText(plan: RecoveryPlan): string {
       '        If this node has missed ISR changes, an outdated replica may lead, and the others quarantine their newer records. Those can expire after a week. To check for them: trimaran strays restore --all --dry-run',
     ...(rest.isLockedDown ? lockdownLines : []),
     ...tierLines(plan),
-    elsewhere.length > 0 &&
-      `Waits:  ${count(elsewhere.length, 'partition')} (${nameList(elsewhere)}) will be offline until other nodes return. To elect out-of-sync replicas instead, which can lose records: trimaran elect --type unclean`,
+    partitionsLedElsewhere.length > 0 &&
+      `Waits:  ${count(partitionsLedElsewhere.length, 'partition')} (${nameList(partitionsLedElsewhere)}) will be offline until other nodes return. To elect out-of-sync replicas instead, which can lose records: trimaran elect --type unclean`,
     ...plan.missingLogDirs.map(
       each => `Disk:   some replicas are offline. ${missingLogDirText(each)}`,
     ),

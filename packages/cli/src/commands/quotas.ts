@@ -27,7 +27,7 @@ function toQuotaEntity({ user, clientId, ip }: EntityOptions): QuotaEntity {
   )
 }
 
-function namedEntity(options: EntityOptions): QuotaEntity {
+function requireQuotaEntity(options: EntityOptions): QuotaEntity {
   const entity = toQuotaEntity(options)
   if (Object.keys(entity).length > 0) return entity
   throw new UsageError('Specify the quota entity with --user, --client-id or --ip.')
@@ -63,7 +63,7 @@ function parseAmount(key: string, text: string): number {
 }
 
 export async function set(settings: readonly string[], options: EntityOptions): Promise<void> {
-  const entity = namedEntity(options)
+  const entity = requireQuotaEntity(options)
   const changes = settings
     .map(text => parseSetting('A quota', text))
     .map(([key, text]) => [key, parseAmount(key, text)] as const)
@@ -73,20 +73,24 @@ export async function set(settings: readonly string[], options: EntityOptions): 
   })
 }
 
-export async function remove(named: readonly string[], options: EntityOptions): Promise<void> {
-  const entity = namedEntity(options)
+export async function remove(
+  requestedKeys: readonly string[],
+  options: EntityOptions,
+): Promise<void> {
+  const entity = requireQuotaEntity(options)
   const keys = await withClient(options, async client => {
     const present = (await fetchQuotas(client, entity)).flatMap(({ values }) => Object.keys(values))
-    const missing = present.length === 0 ? 'such quota' : named.find(key => !present.includes(key))
+    const missing =
+      present.length === 0 ? 'such quota' : requestedKeys.find(key => !present.includes(key))
     if (missing !== undefined)
       throw new CliError(`There is no ${missing}. To see all quotas: trimaran quotas list`)
-    const unwanted = named.length === 0 ? present : named
+    const keysToDelete = requestedKeys.length === 0 ? present : requestedKeys
     await alterQuotas(
       client,
       entity,
-      unwanted.map(key => [key, null]),
+      keysToDelete.map(key => [key, null]),
     )
-    return unwanted
+    return keysToDelete
   })
   if (options.json === true) printJson({ entity, deleted: keys })
   else printLine(`Deleted ${keys.join(', ')}.`)

@@ -162,7 +162,7 @@ async function loadMoves(
   ]
 }
 
-async function topicsNamed(
+async function fetchTopics(
   client: ClusterClient,
   names: Iterable<string>,
 ): Promise<readonly TopicMetadata[]> {
@@ -174,12 +174,12 @@ async function execute(
   moves: readonly Move[],
   options: ReassignOptions,
 ): Promise<void> {
-  const topics = await topicsNamed(
+  const topics = await fetchTopics(
     client,
     moves.map(({ topic }) => topic),
   )
-  const wanted = new Set(moves.map(toPartitionName))
-  const before = currentAssignments(topics).filter(each => wanted.has(toPartitionName(each)))
+  const plannedNames = new Set(moves.map(toPartitionName))
+  const before = currentAssignments(topics).filter(each => plannedNames.has(toPartitionName(each)))
   const logDirNodes = distinctNodes(logDirTargets(moves))
   if (options.logDirThrottle !== undefined && logDirNodes.length === 0)
     printNotice('--log-dir-throttle has no effect, because the plan names no log directory.')
@@ -294,13 +294,13 @@ async function pollUntilComplete(
 ): Promise<readonly ReassignmentProgress[]> {
   let rechecks = 0
   let lastPrinted = ''
-  const isLive = process.stderr.isTTY === true && options.json !== true
+  const isInteractive = process.stderr.isTTY === true && options.json !== true
   for (;;) {
     const progress = await reassignmentProgress(client, moves)
     const moving = progress.filter(({ state }) => state === 'moving')
     const waiting = waitingText(moving)
-    if (isLive) {
-      const text = moving.length > 0 ? liveText(moving, moves) : ''
+    if (isInteractive) {
+      const text = moving.length > 0 ? progressText(moving, moves) : ''
       process.stderr.write(`\r\u001b[K${text}`)
     } else if (waiting !== lastPrinted && waiting !== '') {
       process.stderr.write(`${waiting}\n`)
@@ -325,7 +325,7 @@ function waitingText(moving: readonly ReassignmentProgress[]): string {
   return `${count(blocked, 'partition')} ${verb} for ${formatNodes(down, null)}, which ${down.length === 1 ? 'is' : 'are'} down.`
 }
 
-function liveText(moving: readonly ReassignmentProgress[], moves: readonly Move[]): string {
+function progressText(moving: readonly ReassignmentProgress[], moves: readonly Move[]): string {
   const moved = `${moves.length - moving.length} of ${count(moves.length, 'partition')} moved`
   const [first] = moving
   const blocker =
@@ -341,7 +341,7 @@ const targetText = ({ replicas, logDirs }: Move): string =>
 function printResult(
   progress: readonly ReassignmentProgress[],
   options: ReassignOptions,
-  alsoMoving: readonly ReassignmentProgress[],
+  stillMoving: readonly ReassignmentProgress[],
 ): void {
   if (options.json === true) {
     printJson(progress.map(({ state, ...rest }) => ({ ...rest, state })))
@@ -351,7 +351,7 @@ function printResult(
       else if (each.error !== null)
         printNotice(`${red('error:')} ${printable(`${toPartitionName(each)}: ${each.error}`)}`)
     }
-    for (const each of alsoMoving) {
+    for (const each of stillMoving) {
       if (each.state === 'moving')
         printLine(
           `${toPartitionName(each)} is moving to ${targetText(each)}. Use --verify to check progress, or --cancel.`,
@@ -465,7 +465,7 @@ async function generate(
     options.brokers === undefined
       ? metadata.brokers.map(({ nodeId }) => nodeId)
       : parseBrokers('--brokers', options.brokers)
-  const named = topics.length === 0 ? metadata.topics : await topicsNamed(client, topics)
+  const named = topics.length === 0 ? metadata.topics : await fetchTopics(client, topics)
   const current = currentAssignments(named)
   const proposed = proposeAssignments(current, brokers, metadata, options.replicationFactor)
   if (options.json === true) {

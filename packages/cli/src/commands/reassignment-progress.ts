@@ -27,7 +27,7 @@ export interface BrokerLoad {
 /**
  * After this long without progress, the progress line says that the replicas are not catching up.
  */
-const stalledMs = 60_000
+const stallTimeoutMs = 60_000
 const signalExitCodes = { SIGINT: 130, SIGTERM: 143 } as const
 
 /** Summarizes a plan. The JSON form is also valid input for `reassign --file`. */
@@ -119,19 +119,19 @@ function exitOnSignal(signal: keyof typeof signalExitCodes): void {
 export function progressFormatter(
   startMs: number,
 ): (progress: MoveProgress, nowMs: number) => string {
-  let initialBytesLeft: number | undefined
-  let lastProgress = { left: Infinity, doneCount: 0, atMs: startMs }
+  let initialRemainingBytes: number | undefined
+  let lastProgress = { remainingBytes: Infinity, doneCount: 0, atMs: startMs }
   return ({ doneCount, totalCount, copiedBytes, totalBytes, down }, nowMs) => {
-    const left = totalBytes - copiedBytes
-    initialBytesLeft ??= left
-    if (left < lastProgress.left || doneCount > lastProgress.doneCount)
-      lastProgress = { left, doneCount, atMs: nowMs }
+    const remainingBytes = totalBytes - copiedBytes
+    initialRemainingBytes ??= remainingBytes
+    if (remainingBytes < lastProgress.remainingBytes || doneCount > lastProgress.doneCount)
+      lastProgress = { remainingBytes, doneCount, atMs: nowMs }
     const done = `${doneCount.toLocaleString('en-US')} of ${count(totalCount, 'partition')}`
     if (down.length > 0) return `${done} · waiting for node ${down.join(', ')} to come back`
-    if (nowMs - lastProgress.atMs > stalledMs)
+    if (nowMs - lastProgress.atMs > stallTimeoutMs)
       return `${done} · not catching up; try a higher --throttle, or see trimaran why`
     const bytes = `${done} · ${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
-    if (left === 0 || left >= initialBytesLeft) return bytes
-    return `${bytes} · about ${roughDuration((left * (nowMs - startMs)) / (initialBytesLeft - left))} left`
+    if (remainingBytes === 0 || remainingBytes >= initialRemainingBytes) return bytes
+    return `${bytes} · about ${roughDuration((remainingBytes * (nowMs - startMs)) / (initialRemainingBytes - remainingBytes))} left`
   }
 }

@@ -103,10 +103,10 @@ export async function balanceLogDirs(
   moves: readonly PlannedMove[],
   options: Options,
 ): Promise<LogDirPlan> {
-  const hasSeveral = ({ logDirs }: BrokerLayout): boolean => logDirs.length > 1
-  const isStale = !options.dryRun && moves.length > 0 && layout.brokers.some(hasSeveral)
+  const hasSeveralLogDirs = ({ logDirs }: BrokerLayout): boolean => logDirs.length > 1
+  const isStale = !options.dryRun && moves.length > 0 && layout.brokers.some(hasSeveralLogDirs)
   const brokers = (isStale ? await readLayout(client) : layout).brokers
-    .filter(hasSeveral)
+    .filter(hasSeveralLogDirs)
     .map(broker => ({ ...broker, logDirs: logDirsAfter(broker, moves) }))
   const plan = toPlan(brokers, brokers.flatMap(planLogDirBalance))
   printPlan(plan, options)

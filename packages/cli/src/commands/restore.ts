@@ -84,8 +84,8 @@ export async function restore(options: RestoreOptions): Promise<void> {
         'This cluster has already been restored, recovered or forked, and no restore is in ' +
           'progress. Nothing was changed. See: trimaran tier status',
       )
-    const mustBegin = state === 'new'
-    if (mustBegin) await requireEmptyTopics(client)
+    const isNewRestore = state === 'new'
+    if (isNewRestore) await requireEmptyTopics(client)
     const { tierId, report } = (await send(broker, 'plan', {
       tierId: options.tier ?? null,
       excludedTopics: [...options.excludeTopic],
@@ -96,7 +96,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
     else if (isDryRun) printJson({ isDone: false, ...report })
     if (report.blockers.length > 0) throw new CliError(report.blockers.join('\n'))
     if (isDryRun) return
-    if (mustBegin) {
+    if (isNewRestore) {
       // Check again, because clients may have written records during the minutes that planning can
       // take.
       const empty = await requireEmptyTopics(client)

@@ -147,10 +147,12 @@ export async function remove(
   options: SchemasOptions & { readonly permanent?: boolean; readonly yes?: boolean },
 ): Promise<void> {
   const { permanent = false } = options
-  const wanted = versionText === undefined ? undefined : parseVersion('The version', versionText)
+  const requestedVersion =
+    versionText === undefined ? undefined : parseVersion('The version', versionText)
   await withRegistry(options, async registry => {
     // Repeating a request for `latest`, for example after a failover, would delete another version.
-    const version = wanted === 'latest' ? await latestVersion(registry, subject) : wanted
+    const version =
+      requestedVersion === 'latest' ? await latestVersion(registry, subject) : requestedVersion
     const label = schemaNameText({ by: 'subject', name: subject, ...(version && { version }) })
     if (permanent) {
       const question = `This permanently deletes ${label}, which can make records undecodable.`

@@ -37,8 +37,8 @@ export async function check(options: CheckOptions): Promise<void> {
       // Scripts must be able to tell an invalid configuration from an exposed one.
       throw new CliError(formatErrorMessage(error), exitCodes.usage)
     })
-  const withSeverity = (wanted: Finding['severity']): Finding[] =>
-    findings.filter(({ severity }) => severity === wanted)
+  const withSeverity = (level: Finding['severity']): Finding[] =>
+    findings.filter(({ severity }) => severity === level)
   const [errors, warnings] = [withSeverity('error').length, withSeverity('warning').length]
   const passed = errors === 0 && (options.strict !== true || warnings === 0)
   if (!passed) process.exitCode = exitCodes.failed

@@ -56,25 +56,25 @@ export async function restore(
   command: Command,
 ): Promise<void> {
   const found = await findStrays(paths, options)
-  const isBrokerNamed = command.getOptionValueSource('bootstrapServer') !== 'default'
-  const localCluster = isBrokerNamed ? null : found.cluster
+  const hasExplicitBootstrap = command.getOptionValueSource('bootstrapServer') !== 'default'
+  const localCluster = hasExplicitBootstrap ? null : found.cluster
   const bootstrapServer = localCluster?.bootstrapServers ?? options.bootstrapServer
   const print = (line: string): void => void (options.json !== true && printLine(line))
-  const chosen = groupQuarantinedLogs(found.directories).filter(({ directories }) =>
+  const selectedLogs = groupQuarantinedLogs(found.directories).filter(({ directories }) =>
     directories.some(each => isSelected(each, options)),
   )
   const isInternal = ({ metadata }: QuarantinedLog): boolean =>
     coordinatorTopics.has(options.to ?? metadata.topic)
-  const ofUnknownOrigin = chosen
+  const unknownOriginDirectories = selectedLogs
     .flatMap(({ directories }) => directories)
     .filter(({ metadata }) => options.to === undefined && hasUnknownOrigin(metadata))
-  for (const directory of ofUnknownOrigin) printWarning(originWarning(directory))
+  for (const directory of unknownOriginDirectories) printWarning(originWarning(directory))
   const isSkipped = ({ directories }: QuarantinedLog): boolean =>
-    directories.some(each => !each.isNamed && ofUnknownOrigin.includes(each))
-  const logs = chosen.filter(log => !isInternal(log) && !isSkipped(log))
+    directories.some(each => !each.isExplicitPath && unknownOriginDirectories.includes(each))
+  const logs = selectedLogs.filter(log => !isInternal(log) && !isSkipped(log))
   if (options.to !== undefined && new Set(logs.map(({ metadata }) => metadata.topic)).size > 1)
     throw new UsageError('--to can only restore one topic at a time. Select it with --topic.')
-  if (chosen.length === 0)
+  if (selectedLogs.length === 0)
     print(found.directories.length === 0 ? noStraysMessage : nothingSelectedMessage)
   const done: StrayDirectory[] = []
   if (logs.length === 0 && options.json === true) printJson([])
@@ -82,8 +82,8 @@ export async function restore(
     const security =
       localCluster === null ? options.security : await securityFor(localCluster, options)
     await withClient({ bootstrapServer, security }, async client => {
-      if (!isBrokerNamed) await requireSameCluster(client, logs, bootstrapServer)
-      const plans = await plansFor(client, logs, options)
+      if (!hasExplicitBootstrap) await requireSameCluster(client, logs, bootstrapServer)
+      const plans = await planRestores(client, logs, options)
       if (options.json === true) printJson(plans.map(planJson))
       else for (const line of planLines(plans)) printLine(line)
       if (options.dryRun === true) return
@@ -99,16 +99,22 @@ export async function restore(
     print(
       `Marked ${count(done.length, 'directory', 'directories')} as restored. The nodes delete restored directories within a week.`,
     )
-  for (const topic of new Set(chosen.filter(isInternal).map(({ metadata }) => metadata.topic)))
+  for (const topic of new Set(
+    selectedLogs.filter(isInternal).map(({ metadata }) => metadata.topic),
+  ))
     process.stderr.write(`${internalAdvice(topic)}\n`)
-  const selected = new Set(chosen.flatMap(({ directories }) => directories))
+  const selected = new Set(selectedLogs.flatMap(({ directories }) => directories))
   const warning = skippedTailsWarning(found.directories.filter(each => !selected.has(each)))
   if (warning !== null) printWarning(warning)
-  const leftCount = selected.size - done.length
-  if (leftCount === 0 || options.dryRun === true) return
-  const left = count(leftCount, 'directory still contains', 'directories still contain')
+  const unrestoredCount = selected.size - done.length
+  if (unrestoredCount === 0 || options.dryRun === true) return
+  const unrestoredText = count(
+    unrestoredCount,
+    'directory still contains',
+    'directories still contain',
+  )
   process.stderr.write(
-    `${left} records that were not restored. To discard them: trimaran strays delete\n`,
+    `${unrestoredText} records that were not restored. To discard them: trimaran strays delete\n`,
   )
   process.exitCode = exitCodes.partly
 }
@@ -116,16 +122,19 @@ export async function restore(
 const nothingSelectedMessage =
   'No directory is marked as data loss. To restore other stray directories (see trimaran strays list), specify their paths or use --all.'
 
-const originWarning = ({ path, metadata, isNamed }: StrayDirectory): string =>
+const originWarning = ({ path, metadata, isExplicitPath }: StrayDirectory): string =>
   `${path} existed before ${metadata.topic}-${metadata.partition} was created on its node, so its records may belong to another partition or topic.` +
-  (isNamed ? '' : ' It is skipped. To restore it, specify its path or use --to.')
+  (isExplicitPath ? '' : ' It is skipped. To restore it, specify its path or use --to.')
 
 const internalAdvice = (topic: string): string =>
   `Records of ${topic} cannot be restored. To inspect them, use trimaran dump-log DIRECTORY --print-data. ` +
   coordinatorTopics.get(topic)
 
-function isSelected({ metadata, isNamed }: StrayDirectory, { all }: RestoreOptions): boolean {
-  if (isNamed) return true
+function isSelected(
+  { metadata, isExplicitPath }: StrayDirectory,
+  { all }: RestoreOptions,
+): boolean {
+  if (isExplicitPath) return true
   // An `outdated` directory is a replica that fell behind compaction and was rebuilt. The only
   // records that it has and the partition lacks are those of keys that have since been deleted.
   if (metadata.restoredAtMs !== null || metadata.reason === 'outdated') return false
@@ -150,13 +159,13 @@ async function requireSameCluster(
   }
 }
 
-async function plansFor(
+async function planRestores(
   client: ClusterClient,
   logs: readonly QuarantinedLog[],
   options: RestoreOptions,
 ): Promise<Plan[]> {
   const plans: Plan[] = []
-  const onRecord = progress(done => `Comparing: ${count(done, 'record')} read`)
+  const onRecord = createProgressPrinter(done => `Comparing: ${count(done, 'record')} read`)
   for (const [name, ofTopic] of Map.groupBy(logs, ({ metadata }) => options.to ?? metadata.topic)) {
     const reader = new TargetReader(client, await fetchTargetTopic(client, name))
     const byPartition = Map.groupBy(ofTopic, ({ metadata }) => metadata.partition)
@@ -180,7 +189,7 @@ async function executePlans(
   done: StrayDirectory[],
 ): Promise<number> {
   const total = totalCounts(plans).missing
-  const onRecord = progress(
+  const onRecord = createProgressPrinter(
     written => `Writing: ${count(written, 'record')} of ${total.toLocaleString('en-US')}`,
   )
   let restoredCount = 0
@@ -232,12 +241,12 @@ async function refreshPlan(
 const progressIntervalMs = 2000
 
 /** Returns a callback that prints progress periodically. Short operations print nothing. */
-function progress(lineOf: (done: number) => string): Progress {
+function createProgressPrinter(formatLine: (done: number) => string): Progress {
   let done = 0
-  let dueMs = performance.now() + progressIntervalMs
+  let nextReportMs = performance.now() + progressIntervalMs
   return () => {
-    if (++done % 1024 !== 0 || performance.now() < dueMs) return
-    dueMs = performance.now() + progressIntervalMs
-    process.stderr.write(`${lineOf(done)}\n`)
+    if (++done % 1024 !== 0 || performance.now() < nextReportMs) return
+    nextReportMs = performance.now() + progressIntervalMs
+    process.stderr.write(`${formatLine(done)}\n`)
   }
 }

@@ -48,7 +48,7 @@ export async function remove(
   if (
     options.all !== true &&
     options.topic === undefined &&
-    directories.some(each => !each.isNamed)
+    directories.some(each => !each.isExplicitPath)
   )
     throw new UsageError('Specify the directories to delete, or use --topic or --all.')
   const losses = directories.filter(({ metadata }) => isLoss(metadata)).length

@@ -34,10 +34,10 @@ export const sizeText = (bytes: number): string => formatBytes(bytes, 'table')
 /** Prints the disk usage of each topic, largest first, and the free space of each node. */
 export async function printSizes(
   client: ClusterClient,
-  { brokers, topics: shown }: Pick<Metadata, 'brokers' | 'topics'>,
+  { brokers, topics: listedTopics }: Pick<Metadata, 'brokers' | 'topics'>,
   options: SizeOptions,
 ): Promise<void> {
-  const sizes = new Map(shown.map(({ name }) => [name ?? '', { all: 0, largest: 0 }]))
+  const sizes = new Map(listedTopics.map(({ name }) => [name ?? '', { all: 0, largest: 0 }]))
   const disks: DiskSize[] = []
   for (const { nodeId } of brokers.toSorted((a, b) => a.nodeId - b.nodeId)) {
     const directories = await describeLogDirs(await client.broker(nodeId), null)
@@ -56,8 +56,10 @@ export async function printSizes(
       }
     }
     const sum = (key: 'freeBytes' | 'totalBytes'): number | null => {
-      const known = directories.filter(isOnline).flatMap(each => each[key] ?? [])
-      return known.length === 0 ? null : known.reduce((total, bytes) => total + bytes)
+      const reportedSizes = directories.filter(isOnline).flatMap(each => each[key] ?? [])
+      return reportedSizes.length === 0
+        ? null
+        : reportedSizes.reduce((total, bytes) => total + bytes)
     }
     disks.push({
       node: nodeId,
@@ -67,7 +69,7 @@ export async function printSizes(
     })
   }
   const remote = remoteSizes(await describeNodes(client, { topics: null }))
-  const topics = shown
+  const topics = listedTopics
     .map(({ name, partitions }): TopicSize => {
       const { all = 0, largest = 0 } = sizes.get(name ?? '') ?? {}
       return {
@@ -80,10 +82,10 @@ export async function printSizes(
     })
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes || (a.topic < b.topic ? -1 : 1))
   if (options.json === true) printJson({ topics, disks })
-  else draw(topics, disks)
+  else printSizeTables(topics, disks)
 }
 
-function draw(topics: readonly TopicSize[], disks: readonly DiskSize[]): void {
+function printSizeTables(topics: readonly TopicSize[], disks: readonly DiskSize[]): void {
   const hasRemote = topics.some(each => each.remoteBytes !== undefined)
   printLine(
     table(

@@ -28,8 +28,11 @@ type TruncationResult = Truncation & { readonly error: string | null }
  * Deletes only up to the end offsets shown in the prompt, so records produced in the meantime are
  * kept.
  */
-export async function truncate(named: readonly string[], options: TruncateOptions): Promise<void> {
-  const topics = [...new Set(named)]
+export async function truncate(
+  requested: readonly string[],
+  options: TruncateOptions,
+): Promise<void> {
+  const topics = [...new Set(requested)]
   if (options.partition.length > 0 && topics.length > 1)
     throw new UsageError('--partition requires exactly one topic.')
   if (options.before !== undefined && options.partition.length !== 1)
@@ -68,13 +71,13 @@ export async function truncate(named: readonly string[], options: TruncateOption
 async function planTruncations(
   client: ClusterClient,
   topic: string,
-  { partition: named, before }: TruncateOptions,
+  { partition: requested, before }: TruncateOptions,
 ) {
   const metadata = await client.topic(topic)
   const partitions =
-    named.length === 0
+    requested.length === 0
       ? chosenPartitions(metadata, undefined)
-      : [...new Set(named)].flatMap(each => chosenPartitions(metadata, each))
+      : [...new Set(requested)].flatMap(each => chosenPartitions(metadata, each))
   const starts = await listOffsets(client, topic, partitions, earliest)
   const ends = await listOffsets(client, topic, partitions, latest)
   return partitions.map((partition): Truncation => {

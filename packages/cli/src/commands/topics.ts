@@ -37,9 +37,15 @@ export async function create(names: readonly string[], options: CreateOptions): 
   }
   const assignments = parseAssignment(replicaAssignment)
   const configs = options.config.map(setting => parseSetting('--config', setting))
-  const wanted = names.map(name => ({ name, partitions, replicationFactor, assignments, configs }))
+  const requestedTopics = names.map(name => ({
+    name,
+    partitions,
+    replicationFactor,
+    assignments,
+    configs,
+  }))
   const startedMs = performance.now()
-  const created = await withClient(options, client => createTopics(client, wanted))
+  const created = await withClient(options, client => createTopics(client, requestedTopics))
   const tolerated = options.ifNotExists === true ? errorCodes.TOPIC_ALREADY_EXISTS : null
   reportOutcomes(options.json, 'Created topic', created, tolerated)
   const alreadyExists = created.some(
@@ -50,7 +56,7 @@ export async function create(names: readonly string[], options: CreateOptions): 
       'The request was slow and may have been retried, so this command may have created the existing topic. See: trimaran topics describe',
     )
   }
-  for (const topic of created) warnOfMinIsr(topic)
+  for (const topic of created) warnAboutMinIsr(topic)
 }
 
 /**
@@ -60,16 +66,16 @@ export async function create(names: readonly string[], options: CreateOptions): 
 const possibleRetryAfterMs = 3000
 
 /** Warns if a new topic rejects writes with acks=all while one node is down. */
-function warnOfMinIsr({
+function warnAboutMinIsr({
   name,
   replicationFactor,
   configs,
 }: IncomingResponseOf<typeof apis.createTopics>['topics'][number]): void {
-  const minimum = Number(configs?.find(config => config.name === minInSync)?.value ?? 1)
+  const minimum = Number(configs?.find(config => config.name === minIsrKey)?.value ?? 1)
   // A single replica needs no warning. If the minimum exceeds the replication factor, the topic
   // always rejects such writes.
   if (replicationFactor < 2 || minimum < replicationFactor) return
-  const configText = `${name} has replication factor ${replicationFactor} and ${minInSync}=${minimum}`
+  const configText = `${name} has replication factor ${replicationFactor} and ${minIsrKey}=${minimum}`
   const effect =
     minimum > replicationFactor
       ? 'it rejects all writes with acks=all'
@@ -77,7 +83,7 @@ function warnOfMinIsr({
   process.stderr.write(`${yellow('note:')} ${configText}: ${effect}.\n`)
 }
 
-const minInSync = 'min.insync.replicas'
+const minIsrKey = 'min.insync.replicas'
 
 export async function list(
   options: ClientCommandOptions & { readonly excludeInternal?: boolean; readonly size?: boolean },
@@ -193,8 +199,8 @@ export async function alter(
   name: string,
   options: ClientCommandOptions & { readonly partitions: number },
 ): Promise<void> {
-  const wanted = [{ name, count: options.partitions, assignments: null }]
-  const outcomes = await withClient(options, client => createPartitions(client, wanted))
+  const requestedTopics = [{ name, count: options.partitions, assignments: null }]
+  const outcomes = await withClient(options, client => createPartitions(client, requestedTopics))
   reportOutcomes(options.json, 'Altered topic', outcomes)
 }
 

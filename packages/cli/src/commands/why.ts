@@ -169,20 +169,22 @@ function incidentsFor(report: ClusterReport, { args, sinceMs, event }: WhyQuery)
 function formatDiagnosis(report: ClusterReport, query: WhyQuery, sources: Sources): string[] {
   const { verdict, history, view } = report
   const { subject, shown, omittedCount } = incidentsFor(report, query)
-  const trees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
+  const causeTrees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
   const event = history.find(query.event ?? null)
   if (event !== undefined) {
     const isOngoing = history.conditions.open.some(each => each.event.id === event.id)
-    return blocks(eventLines(event, history, { isOngoing }), trees)
+    return joinBlocks(eventLines(event, history, { isOngoing }), causeTrees)
   }
-  const down = view === null ? stoppedClusterSummary(report, sources) : null
-  const none = `The journal has no event${subject === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
-  return blocks(
-    paragraph(down?.heading ?? ''),
+  const stoppedSummary = view === null ? stoppedClusterSummary(report, sources) : null
+  const noEventsText = `The journal has no event${subject === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
+  return joinBlocks(
+    paragraph(stoppedSummary?.heading ?? ''),
     verdictLines(verdict),
     stateLines(report, subject),
-    shown.length === 0 && report.reportingNodes.length > 0 ? paragraph(none, 'faint') : trees,
-    remedyLines([...verdict.remedies, ...(down?.remedies ?? [])]),
+    shown.length === 0 && report.reportingNodes.length > 0
+      ? paragraph(noEventsText, 'faint')
+      : causeTrees,
+    remedyLines([...verdict.remedies, ...(stoppedSummary?.remedies ?? [])]),
     footnotes(report, query, omittedCount).flatMap(note => paragraph(note, 'faint')),
   )
 }
@@ -221,7 +223,7 @@ function stoppedClusterSummary(
 }
 
 /** Joins the non-empty blocks of lines, with a blank line between them. */
-const blocks = (...all: readonly (readonly string[])[]): string[] =>
+const joinBlocks = (...all: readonly (readonly string[])[]): string[] =>
   all
     .filter(lines => lines.length > 0)
     .flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]))
@@ -305,7 +307,7 @@ async function watch(
       printJsonLine(jsonDocument(report, changed))
       continue
     }
-    const trees = changed.map(({ steps }) => {
+    const causeTrees = changed.map(({ steps }) => {
       const causeIds = new Set(
         steps
           .filter(isNew)
@@ -320,6 +322,6 @@ async function watch(
       report.view === null
         ? paragraph('No node is responding.', 'bad')
         : [...verdictLines(report.verdict), ...remedyLines(report.verdict.remedies)]
-    printLine(['', ...blocks(...trees, isNewVerdict ? verdict : [])].join('\n'))
+    printLine(['', ...joinBlocks(...causeTrees, isNewVerdict ? verdict : [])].join('\n'))
   }
 }

@@ -16,21 +16,24 @@ type Candidates = readonly Candidate[] | 'files'
 export async function candidatesFor(
   program: Command,
   words: readonly string[],
-  namesOf: NameLookup,
+  lookUpNames: NameLookup,
 ): Promise<Candidates> {
   const current = words.at(-1) ?? ''
   const { command, leading, rest } = sortWords(program, words.slice(0, -1))
   const isGroup = command.commands.length > 0
   if (isGroup && rest.length > 0 && rest[0] !== 'help') return []
   const options = isGroup ? optionsBeforeCommand(program) : command.options
-  const { explicit, operands, pending } = parsePartialCommandLine(options, [...leading, ...rest])
+  const { explicit, operands, optionAwaitingValue } = parsePartialCommandLine(options, [
+    ...leading,
+    ...rest,
+  ])
   const completeValues = async (declared: Option | Argument | undefined, prefix = '') => {
-    const values = await valuesFor(declared, operands, kind => namesOf(kind, explicit))
+    const values = await valuesFor(declared, operands, kind => lookUpNames(kind, explicit))
     return values === 'files' ? values : values.map(word => ({ word: prefix + word }))
   }
   const [, flag] = /^(--[\w-]+)=/.exec(current) ?? []
   let all: Candidates
-  if (pending !== undefined) all = await completeValues(pending)
+  if (optionAwaitingValue !== undefined) all = await completeValues(optionAwaitingValue)
   else if (flag !== undefined) all = await completeValues(optionNamed(options, flag), `${flag}=`)
   else if (current.startsWith('-')) all = listFlagCandidates(options, command)
   else if (isGroup) all = command.commands.map(commandCandidate)
@@ -58,18 +61,18 @@ function parsePartialCommandLine(options: readonly Option[], words: readonly str
       : value
   }
   const operands: string[] = []
-  let pending: Option | undefined
+  let optionAwaitingValue: Option | undefined
   for (const word of words) {
     const [, flag = word, value] = /^(--[\w-]+(?==)|-\w(?=.))=?(.*)$/s.exec(word) ?? []
     const option = optionNamed(options, flag)
-    if (pending !== undefined) {
-      set(pending, word)
-      pending = undefined
+    if (optionAwaitingValue !== undefined) {
+      set(optionAwaitingValue, word)
+      optionAwaitingValue = undefined
     } else if (!word.startsWith('-')) operands.push(word)
-    else if (option?.required === true && value === undefined) pending = option
+    else if (option?.required === true && value === undefined) optionAwaitingValue = option
     else if (option?.required === true) set(option, value ?? '')
   }
-  return { explicit, operands, pending }
+  return { explicit, operands, optionAwaitingValue }
 }
 
 const commandCandidate = (command: Command): Candidate => ({
@@ -95,7 +98,7 @@ function argumentAt({ registeredArguments: all }: Command, index: number): Argum
 async function valuesFor(
   declared: Option | Argument | undefined,
   operands: readonly string[],
-  namesOf: (kind: NameKind) => Promise<readonly string[]>,
+  lookUpNames: (kind: NameKind) => Promise<readonly string[]>,
 ): Promise<readonly string[] | 'files'> {
   if (declared === undefined) return []
   const choices = declared.argChoices ?? suggestions.get(declared)
@@ -106,6 +109,6 @@ async function valuesFor(
   // In `configs describe topic NAME`, the first operand is the entity type.
   const kind = placeholder === 'name' && !('flags' in declared) ? operands[0] : placeholder
   if (kind === 'topic' || kind === 'group' || kind === 'context' || kind === 'subject')
-    return namesOf(kind)
+    return lookUpNames(kind)
   return ['file', 'directory', 'path'].includes(placeholder) ? 'files' : []
 }

@@ -7,12 +7,12 @@ import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/wh
 /** Fetches names from the cluster that the command being completed would connect to. */
 export async function clusterNames(
   kind: 'topic' | 'group',
-  typed: ExplicitOptions,
+  explicitOptions: ExplicitOptions,
 ): Promise<readonly string[]> {
-  const { value, security } = await chooseBrokers(typed)
+  const { value, security } = await chooseBrokers(explicitOptions)
   const bootstrapServer = String(
     value ??
-      (typed['bootstrapServer'] as string | undefined) ??
+      (explicitOptions['bootstrapServer'] as string | undefined) ??
       process.env[bootstrapVariable] ??
       resolveBootstrapServers(process.env[clusterVariable]),
   )

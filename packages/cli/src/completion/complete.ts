@@ -11,9 +11,9 @@ const namesTimeoutMs = 3000
 
 export async function complete(
   program: Command,
-  [shell, ...given]: readonly string[],
+  [shell, ...shellWords]: readonly string[],
 ): Promise<number> {
-  const words = shell === 'bash' ? rejoinWords(given) : given
+  const words = shell === 'bash' ? rejoinWords(shellWords) : shellWords
   const candidates = await candidatesFor(program, words, lookUpNames).catch(() => [])
   if (candidates === 'files') return filesExitCode
   // Bash replaces only the text after the last `:` or `=`.
@@ -45,13 +45,13 @@ export function rejoinWords(pieces: readonly string[]): string[] {
   return words
 }
 
-const lookUpNames: NameLookup = async (kind, typed) => {
+const lookUpNames: NameLookup = async (kind, explicitOptions) => {
   if (kind === 'context') return Object.keys(readContexts().contexts)
   // Exiting also aborts a hanging DNS lookup, which closing the client would not.
   setTimeout(() => process.exit(exitCodes.done), namesTimeoutMs).unref()
   if (kind === 'subject') {
     const { connectToRegistry } = await import('../schemas/registry-connection.ts')
-    return (await connectToRegistry(typed)).subjects()
+    return (await connectToRegistry(explicitOptions)).subjects()
   }
-  return (await import('./cluster-names.ts')).clusterNames(kind, typed)
+  return (await import('./cluster-names.ts')).clusterNames(kind, explicitOptions)
 }

@@ -24,10 +24,10 @@ function scenarioList(): string {
   ) as typeof import('@trimaran/chaos/scenarios')
   return scenarios.map(({ name, words }) => `  ${name.padEnd(21)} ${words}`).join('\n')
 }
-const whichCluster = `Without --scenario, the cluster running in this directory is tested, or a
+const clusterSelectionHelp = `Without --scenario, the cluster running in this directory is tested, or a
 temporary cluster if there is none. With --scenario, a temporary cluster is
 used unless you specify --here, --dir or -b.`
-const verdictCodes =
+const exitCodeHelp =
   'Exit codes: 0 all guarantees held, 1 a guarantee was violated or the result is\ninconclusive'
 
 export const chaos = commandGroup(
@@ -112,7 +112,7 @@ export const chaos = commandGroup(
         'trimaran chaos run --scenario blackout --override log.flush.interval.messages=9223372036854775807   # expected to lose records',
       ],
       notes: () =>
-        `${whichCluster}\n\nScenarios:\n${scenarioList()}\n\n${verdictCodes}, 2 usage error.\n`,
+        `${clusterSelectionHelp}\n\nScenarios:\n${scenarioList()}\n\n${exitCodeHelp}, 2 usage error.\n`,
       load: async () => (await import('../commands/chaos-run.ts')).runChaosCommand,
     }),
     defineCommand('check', {
@@ -128,7 +128,7 @@ export const chaos = commandGroup(
         'trimaran chaos check chaos-stranded-leader-7.jsonl --count-acks-1',
         'trimaran chaos check history.jsonl --json | jq .lost',
       ],
-      notes: () => `${verdictCodes}, 2 the file is not a history.\n`,
+      notes: () => `${exitCodeHelp}, 2 the file is not a history.\n`,
       load: async () => (await import('../commands/chaos-check.ts')).check,
     }),
   ],

@@ -148,14 +148,14 @@ export function defineCommand(
       command.addOption(configure?.(option) ?? option)
       if (discover !== undefined) discoveries.set(option.attributeName(), discover)
     }
-    const repeated = watchRepetitions(command)
+    const repeated = trackRepeatedOptions(command)
     const examples = spec.examples?.map(line => `  $ ${line}\n`).join('')
     if (examples !== undefined) command.addHelpText('after', `\nExamples:\n${examples}`)
     if (spec.notes !== undefined) command.addHelpText('after', spec.notes)
     command.action(async (...values) => {
       const explicit = explicitOptions(command)
       const ignored = spec.noEffect?.(command.opts(), command.args, explicit) ?? {}
-      const warnings = [...repeated(), ...ignoredTexts(command, explicit, ignored)]
+      const warnings = [...repeated(), ...ignoredOptionWarnings(command, explicit, ignored)]
       for (const [key, discover] of discoveries) {
         const found = await discover(explicit)
         if (found?.value !== undefined)
@@ -181,12 +181,13 @@ export const commandGroup = (
 function commandDefinition(
   name: string,
   description: string,
-  fill: (command: Command) => void,
+  configureCommand: (command: Command) => void,
 ): CommandDefinition {
   const [first = '', ...aliases] = name.split('|')
   return {
     names: [first, ...aliases],
-    addTo: parent => fill(parent.command(first).aliases(aliases).description(description)),
+    addTo: parent =>
+      configureCommand(parent.command(first).aliases(aliases).description(description)),
   }
 }
 
@@ -195,7 +196,7 @@ const explicitOptions = (command: Command): ExplicitOptions =>
     Object.entries(command.opts()).filter(([key]) => command.getOptionValueSource(key) === 'cli'),
   )
 
-const ignoredTexts = (
+const ignoredOptionWarnings = (
   command: Command,
   explicit: ExplicitOptions,
   ignored: ExplicitOptions,
@@ -210,16 +211,16 @@ const ignoredTexts = (
  * Commander keeps only the last value of a repeated option. Returns a function that lists warnings
  * for such options.
  */
-function watchRepetitions(command: Command): () => string[] {
-  const given = new Map<Option, readonly string[]>()
+function trackRepeatedOptions(command: Command): () => string[] {
+  const valuesByOption = new Map<Option, readonly string[]>()
   for (const option of command.options) {
     if (option.isBoolean() || Array.isArray(option.defaultValue)) continue
     command.on(`option:${option.name()}`, (text: string) => {
-      given.set(option, [...(given.get(option) ?? []), text])
+      valuesByOption.set(option, [...(valuesByOption.get(option) ?? []), text])
     })
   }
   return () =>
-    [...given]
+    [...valuesByOption]
       .filter(([, texts]) => new Set(texts).size > 1)
       .map(([{ long, flags }, texts]) => {
         // A URL can contain a password.

@@ -31,14 +31,14 @@ export const propertyOptions = {
 /**
  * `usesClusterFiles` is true for commands that also use `--dir` to access a local cluster's files.
  */
-const brokerOptions = (hasFiles: boolean) => ({
+const brokerOptions = (usesClusterFiles: boolean) => ({
   '-b, --bootstrap-server <host:port,…>': {
     ...withVariable(
       bootstrapVariable,
       () => resolveBootstrapServers(process.env[clusterVariable]),
       'bootstrap servers; defaults to the current context, or the cluster running in this directory',
     ),
-    discover: (explicit: ExplicitOptions) => chooseBrokers(explicit, hasFiles),
+    discover: (explicit: ExplicitOptions) => chooseBrokers(explicit, usesClusterFiles),
   },
   '--context <context>': orVariable(contextVariable, 'connect using this saved context'),
   ...propertyOptions,

@@ -19,7 +19,7 @@ import type { Discovery, ExplicitOptions } from './define-command.ts'
 
 export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
 /** The client properties file that applies only to `bootstrapVariable` and `registryVariable`. */
-const propertiesVariable = 'TRIMARAN_COMMAND_CONFIG'
+const commandConfigEnvVar = 'TRIMARAN_COMMAND_CONFIG'
 export const contextVariable = 'TRIMARAN_CONTEXT'
 export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
 export const registryVariable = 'TRIMARAN_REGISTRY_URL'
@@ -45,9 +45,12 @@ interface DiscoveredCluster extends Discovery<string> {
  */
 export async function chooseBrokers(
   explicit: ExplicitOptions,
-  hasFiles = false,
+  usesClusterFiles = false,
 ): Promise<Discovery<string>> {
-  const { found, inheritedProperties, explicitProperties } = await selectCluster(explicit, hasFiles)
+  const { found, inheritedProperties, explicitProperties } = await selectCluster(
+    explicit,
+    usesClusterFiles,
+  )
   if (inheritedProperties === null && explicitProperties.size === 0) return found
   const { loadClientSecurity } = await import('@trimaran/terminal/client-properties')
   const properties = new Map([...(inheritedProperties ?? []), ...explicitProperties])
@@ -70,25 +73,28 @@ const selections = new WeakMap<ExplicitOptions, Promise<SelectedCluster>>()
  */
 export function selectCluster(
   explicit: ExplicitOptions,
-  hasFiles = false,
+  usesClusterFiles = false,
 ): Promise<SelectedCluster> {
-  const selection = selections.get(explicit) ?? findCluster(explicit, hasFiles)
+  const selection = selections.get(explicit) ?? findCluster(explicit, usesClusterFiles)
   selections.set(explicit, selection)
   return selection
 }
 
-async function findCluster(explicit: ExplicitOptions, hasFiles: boolean): Promise<SelectedCluster> {
+async function findCluster(
+  explicit: ExplicitOptions,
+  usesClusterFiles: boolean,
+): Promise<SelectedCluster> {
   const { bootstrapServer, context, dir } = explicit as Readonly<Record<string, string | undefined>>
-  const named = [bootstrapServer, context, hasFiles ? undefined : dir]
-  if (named.filter(each => each !== undefined).length > 1)
+  const clusterSelectors = [bootstrapServer, context, usesClusterFiles ? undefined : dir]
+  if (clusterSelectors.filter(each => each !== undefined).length > 1)
     throw new UsageError('Specify only one of --bootstrap-server, --context and --dir.')
   const explicitProperties = await loadClientProperties(explicit)
-  const listed = explicitProperties.get('bootstrap.servers')
+  const serversFromProperties = explicitProperties.get('bootstrap.servers')
   // Never send the credentials of a context or local cluster to brokers specified elsewhere.
   const { properties, ...found }: DiscoveredCluster =
-    listed !== undefined && (bootstrapServer ?? context ?? dir) === undefined
-      ? { value: listed, source: 'cli' }
-      : await findBrokers(explicit, hasFiles)
+    serversFromProperties !== undefined && (bootstrapServer ?? context ?? dir) === undefined
+      ? { value: serversFromProperties, source: 'cli' }
+      : await findBrokers(explicit, usesClusterFiles)
   const inherited = explicit['commandConfig'] === undefined ? (properties ?? null) : null
   const inheritedProperties =
     typeof inherited === 'string'
@@ -121,7 +127,7 @@ async function loadClientProperties(
 
 async function findBrokers(
   explicit: ExplicitOptions,
-  hasFiles: boolean,
+  usesClusterFiles: boolean,
 ): Promise<DiscoveredCluster> {
   const { bootstrapServer, context, dir } = explicit as Readonly<Record<string, string | undefined>>
   if (bootstrapServer !== undefined) return { source: 'cli' }
@@ -129,16 +135,21 @@ async function findBrokers(
   if (dir === undefined) return defaultBrokers()
   // For backward compatibility, TRIMARAN_BOOTSTRAP_SERVER takes precedence over `--dir` for
   // commands that use the cluster's files.
-  if (hasFiles && process.env[bootstrapVariable] !== undefined)
+  if (usesClusterFiles && process.env[bootstrapVariable] !== undefined)
     return {
       source: 'default',
       warning: `Using the brokers in ${bootstrapVariable} instead of those of --dir.`,
     }
   const value = findRunningBootstrapServers(dir)
   if (value !== null)
-    return { value, source: hasFiles ? 'default' : 'cli', properties: clientPropertiesIn(dir) }
+    return {
+      value,
+      source: usesClusterFiles ? 'default' : 'cli',
+      properties: clientPropertiesIn(dir),
+    }
   const problem = `No cluster is running in ${dir}`
-  if (!hasFiles) throw new UsageError(`${problem}. Start it with: trimaran cluster up --dir ${dir}`)
+  if (!usesClusterFiles)
+    throw new UsageError(`${problem}. Start it with: trimaran cluster up --dir ${dir}`)
   return { ...(await defaultBrokers()), warning: `${problem}.` }
 }
 
@@ -157,21 +168,21 @@ async function defaultBrokers(): Promise<DiscoveredCluster> {
   const { env } = process
   const source = 'default'
   if (env[bootstrapVariable] !== undefined)
-    return { source, properties: env[propertiesVariable] || null }
+    return { source, properties: env[commandConfigEnvVar] || null }
   const shellContext = env[contextVariable] ?? ''
   if (shellContext !== '') return fromContext(readContexts(), shellContext)
   const directory = env[clusterVariable]
-  const runsHere = findRunningBootstrapServers(directory) !== null
+  const isLocalClusterRunning = findRunningBootstrapServers(directory) !== null
   const local: DiscoveredCluster = {
     source,
-    properties: runsHere ? clientPropertiesIn(directory) : null,
+    properties: isLocalClusterRunning ? clientPropertiesIn(directory) : null,
   }
   if (directory !== undefined) return local
   const file = readContexts()
-  const compose = runsHere ? null : composeDirectory()
+  const compose = isLocalClusterRunning ? null : composeDirectory()
   if (typeof file.current === 'string') {
     const current = fromContext(file, file.current)
-    if (!runsHere && compose === null) return current
+    if (!isLocalClusterRunning && compose === null) return current
     const warning = `Using context "${file.current}" instead of the cluster in this directory. To change that: trimaran contexts use --none`
     return { ...current, warning: [current.warning ?? [], warning].flat().join(' ') }
   }

@@ -21,7 +21,7 @@ export const leadingOptions = {
 /**
  * Returns the number of words in the leading option at the start of `words`, or 0 if there is none.
  */
-function leadingLength([word = '']: readonly string[]): number {
+function leadingOptionLength([word = '']: readonly string[]): number {
   if (leadingOptions.withValue.includes(word)) return 2
   const isJoined = leadingOptions.withValue.some(name =>
     word.startsWith(name.startsWith('--') ? `${name}=` : name),
@@ -31,7 +31,7 @@ function leadingLength([word = '']: readonly string[]): number {
 
 /** Returns the first word that is not part of a leading option. */
 export function firstCommand(words: readonly string[]): string | undefined {
-  const length = leadingLength(words)
+  const length = leadingOptionLength(words)
   return length === 0 ? words[0] : firstCommand(words.slice(length))
 }
 
@@ -53,7 +53,7 @@ export function sortWords(program: Command, words: readonly string[]): SortedWor
   const rest = [...words]
   let command = program
   while (command.commands.length > 0) {
-    const length = leadingLength(rest)
+    const length = leadingOptionLength(rest)
     leading.push(...rest.splice(0, length))
     if (length > 0) continue
     const [word = ''] = rest

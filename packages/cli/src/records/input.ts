@@ -37,8 +37,8 @@ export function inputReader(
   const { format, partition, tombstone = false } = options
   const headers = options.header.map(parseHeader)
   const key = options.key === undefined ? null : fixedKey(options.key, options)
-  const parseInputRecord = (piece: Buffer): InputRecord => {
-    const parsed = format === 'json' ? fromJson(piece, options) : fromText(piece, options)
+  const parseInputRecord = (rawRecord: Buffer): InputRecord => {
+    const parsed = format === 'json' ? fromJson(rawRecord, options) : fromText(rawRecord, options)
     return {
       partition,
       ...parsed,
@@ -52,12 +52,12 @@ export function inputReader(
   const skipsBlankLines = format === 'json' || hasJsonValues
   return async function* (input, encode) {
     let lineNumber = 0
-    for await (const piece of format === 'raw' ? readAll(input) : readLines(input)) {
+    for await (const rawRecord of format === 'raw' ? readAll(input) : readLines(input)) {
       lineNumber++
-      if (skipsBlankLines && piece.every(byte => byte === 32 || byte === 9)) continue
+      if (skipsBlankLines && rawRecord.every(byte => byte === 32 || byte === 9)) continue
       let record: InputRecord
       try {
-        record = parseInputRecord(piece)
+        record = parseInputRecord(rawRecord)
         if (encode !== undefined) record = encode(record)
       } catch (error) {
         if (!(error instanceof CliError) || format === 'raw') throw error

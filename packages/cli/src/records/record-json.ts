@@ -79,8 +79,8 @@ function decodeBytesField(json: Json, name: Field, fallback: Encoding): Buffer |
   const text = json[name] ?? null
   if (text === null) return null
   if (typeof text !== 'string') throw new CliError(`"${name}" must be a string or null.`)
-  const named = json[`${name}Encoding`] ?? fallback
-  const encoding = encodings.find(each => each === named)
+  const encodingName = json[`${name}Encoding`] ?? fallback
+  const encoding = encodings.find(each => each === encodingName)
   if (encoding === undefined)
     throw new CliError(`"${name}Encoding" must be one of ${encodings.join(', ')}.`)
   return decoded(Buffer.from(text), encoding)

@@ -40,30 +40,32 @@ export async function selectRegistry(explicit: ExplicitOptions): Promise<Selecte
   const localUrls = found.registryUrls?.length
     ? found.registryUrls
     : findLocalUrls(dir ?? process.env[clusterVariable] ?? defaultDirectory, brokers)
-  const variableUrls = parseUrls(registryVariable, process.env[registryVariable] || undefined)
-  const isNamed = (context ?? dir) !== undefined
+  const environmentUrls = parseUrls(registryVariable, process.env[registryVariable] || undefined)
+  const hasExplicitCluster = (context ?? dir) !== undefined
   // TRIMARAN_BOOTSTRAP_SERVER, TRIMARAN_COMMAND_CONFIG and TRIMARAN_REGISTRY_URL are assumed to
   // describe the same cluster.
-  const isFromVariables = !isNamed && process.env[bootstrapVariable] !== undefined
+  const isFromEnvironment = !hasExplicitCluster && process.env[bootstrapVariable] !== undefined
   const clusterUrls =
-    urlsInProperties(inherited) ?? localUrls ?? (isFromVariables ? variableUrls : null)
+    urlsInProperties(inherited) ?? localUrls ?? (isFromEnvironment ? environmentUrls : null)
   const urls =
     parseUrls('--registry', registry) ??
     urlsInProperties(explicitProperties) ??
-    (isNamed ? clusterUrls : null) ??
-    variableUrls ??
+    (hasExplicitCluster ? clusterUrls : null) ??
+    environmentUrls ??
     clusterUrls ??
     defaultUrls(dir, brokers)
   // Never send the credentials of a context or local cluster to a registry specified elsewhere.
   const properties = new Map([
-    ...(areAmong(urls, clusterUrls) ? inherited : []),
+    ...(areAllIn(urls, clusterUrls) ? inherited : []),
     ...explicitProperties,
   ])
   const builtInUrls = [
     ...(localUrls ?? []),
-    ...(variableUrls ?? []).filter(url => isFromVariables && isHttpsOnBrokerHost(url, brokers)),
+    ...(environmentUrls ?? []).filter(
+      url => isFromEnvironment && isHttpsOnBrokerHost(url, brokers),
+    ),
   ]
-  return { urls, properties, isBuiltIn: areAmong(urls, builtInUrls) }
+  return { urls, properties, isBuiltIn: areAllIn(urls, builtInUrls) }
 }
 
 /**
@@ -128,5 +130,5 @@ const withLoopbackAddress = (address: string): string =>
 const addressOf = (url: string): string =>
   withLoopbackAddress(parseRegistryUrl(url)?.url.href ?? url).replace(/\/$/, '')
 
-const areAmong = (urls: Urls, allowed: Urls | null): boolean =>
+const areAllIn = (urls: Urls, allowed: Urls | null): boolean =>
   urls.every(url => allowed?.some(each => addressOf(each) === addressOf(url)))

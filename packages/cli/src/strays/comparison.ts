@@ -94,7 +94,7 @@ export async function compare(
   const recordCount = logs.reduce((sum, { summary }) => sum + summary.recordCount, 0)
   const passCount = Math.ceil(recordCount / (options.recordsPerPass ?? recordsPerPass))
   for (let pass = 0; pass < passCount; pass++)
-    await new Pass(comparisons, options, { pass, passCount }).run()
+    await new ComparisonPass(comparisons, options, { pass, passCount }).run()
   return comparisons
 }
 
@@ -115,7 +115,7 @@ interface Candidate extends RecordDigests {
  * Compares the records in one hash bucket. Equal records, and records with the same key, always
  * share a bucket.
  */
-class Pass {
+class ComparisonPass {
   readonly #comparisons: readonly LogComparison[]
   readonly #options: ComparisonOptions
   readonly #passIndex: bigint
@@ -142,27 +142,27 @@ class Pass {
     const newest = new NewestValues(this.#keys)
     if (this.#options.isCompacted) for (const each of this.#candidates()) newest.offer(each)
     /** How often each content digest occurs in the partition. */
-    const stored = new Uint32Array(this.#contents.size)
+    const partitionCounts = new Uint32Array(this.#contents.size)
     for await (const records of this.#options.readPartition()) {
       for (const record of records) {
         const digests = this.#digest(record)
         if (digests === null) continue
         const index = this.#contents.indexOf(digests.content)
-        if (index >= 0) stored[index] = (stored[index] as number) + 1
+        if (index >= 0) partitionCounts[index] = (partitionCounts[index] as number) + 1
         newest.addStored(digests, index >= 0)
       }
     }
-    this.#classify(stored, newest)
+    this.#classify(partitionCounts, newest)
   }
 
-  #classify(stored: Uint32Array, newest: NewestValues): void {
-    const seen = new Uint32Array(stored.length)
+  #classify(partitionCounts: Uint32Array, newest: NewestValues): void {
+    const countsInLog = new Uint32Array(partitionCounts.length)
     /** How often each content digest has been counted, across all quarantined logs. */
-    const counted = new Uint32Array(stored.length)
+    const counted = new Uint32Array(partitionCounts.length)
     let current: LogComparison | null = null
     for (const candidate of this.#candidates()) {
       const { comparison, status } = candidate
-      if (comparison !== current) seen.fill(0)
+      if (comparison !== current) countsInLog.fill(0)
       current = comparison
       const index = this.#contents.indexOf(candidate.content)
       // A producer may have resent the same record after an abort, and the resent one is counted
@@ -171,8 +171,8 @@ class Pass {
         comparison.counts.aborted++
         continue
       }
-      const occurrence = (seen[index] = (seen[index] as number) + 1)
-      const isPresent = occurrence <= (stored[index] as number)
+      const occurrence = (countsInLog[index] = (countsInLog[index] as number) + 1)
+      const isPresent = occurrence <= (partitionCounts[index] as number)
       if (status !== 'committed' && !isPresent) {
         comparison.counts[status]++
         continue
@@ -195,8 +195,8 @@ class Pass {
         index++
         const digests = this.#digest(record)
         if (digests === null) continue
-        const decided = outcome === 'open' && withOpenTransactions ? 'committed' : outcome
-        const status = record.offset < startOffset ? 'deleted' : decided
+        const effectiveOutcome = outcome === 'open' && withOpenTransactions ? 'committed' : outcome
+        const status = record.offset < startOffset ? 'deleted' : effectiveOutcome
         yield {
           ...digests,
           comparison,

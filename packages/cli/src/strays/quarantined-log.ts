@@ -52,16 +52,16 @@ export class QuarantinedLog {
   /** Yields the records of intact batches. Each record is valid only until the next iteration. */
   *records(): Generator<readonly [DecodedRecord, TransactionOutcome]> {
     const { outcomes } = this.summary
-    const open = new Map<number, TransactionOutcome>()
+    const openTransactions = new Map<number, TransactionOutcome>()
     const firstOffset = this.metadata.firstOffset ?? 0
     for (const step of this.#steps()) {
-      if (step.kind === 'corrupt') open.clear()
-      else if (step.header.isControl) open.delete(step.header.producerId)
+      if (step.kind === 'corrupt') openTransactions.clear()
+      else if (step.header.isControl) openTransactions.delete(step.header.producerId)
       else {
         const { producerId, isTransactional } = step.header
-        if (isTransactional && !open.has(producerId))
-          open.set(producerId, outcomes.get(transactionKey(step.header)) ?? 'committed')
-        const outcome = (isTransactional ? open.get(producerId) : null) ?? 'committed'
+        if (isTransactional && !openTransactions.has(producerId))
+          openTransactions.set(producerId, outcomes.get(transactionKey(step.header)) ?? 'committed')
+        const outcome = (isTransactional ? openTransactions.get(producerId) : null) ?? 'committed'
         for (const record of decodeBatch(step.bytes).records)
           if (record.offset >= firstOffset) yield [record, outcome]
       }
@@ -93,7 +93,7 @@ const transactionKey = ({ producerId, baseOffset }: BatchHeader): string =>
 
 function summarize(steps: Iterable<WalkStep>): LogSummary {
   const outcomes = new Map<string, TransactionOutcome>()
-  const open = new Map<number, string>()
+  const openTransactions = new Map<number, string>()
   const sum = { recordCount: 0, corruptRangeCount: 0, batchBytesMax: 0 }
   let compression: Compression = 'none'
   for (const step of steps) {
@@ -101,13 +101,13 @@ function summarize(steps: Iterable<WalkStep>): LogSummary {
       sum.corruptRangeCount++
       // The corrupt range may hide an abort marker, so a later marker cannot be applied to earlier
       // records.
-      open.clear()
+      openTransactions.clear()
       continue
     }
     const { header, bytes } = step
-    const transaction = open.get(header.producerId)
+    const transaction = openTransactions.get(header.producerId)
     if (header.isControl) {
-      open.delete(header.producerId)
+      openTransactions.delete(header.producerId)
       const marker = decodeMarkerBatch(bytes)
       if (transaction === undefined || marker === null) continue
       if (marker.isCommit) outcomes.delete(transaction)
@@ -119,7 +119,7 @@ function summarize(steps: Iterable<WalkStep>): LogSummary {
     if (header.compression !== 'none' && header.compression !== 'unknown')
       compression = header.compression
     if (header.isTransactional && transaction === undefined) {
-      open.set(header.producerId, transactionKey(header))
+      openTransactions.set(header.producerId, transactionKey(header))
       outcomes.set(transactionKey(header), 'open')
     }
   }

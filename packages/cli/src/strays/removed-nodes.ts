@@ -42,11 +42,11 @@ export function retireNode(clusterDirectory: string, id: number, wasDown: boolea
     fs.rmSync(nodePath, { recursive: true, force: true })
     return null
   }
-  const kept = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
-  fs.renameSync(nodePath, kept)
-  for (const logDir of wasDown ? logDirsIn(kept) : [])
+  const keptPath = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
+  fs.renameSync(nodePath, keptPath)
+  for (const logDir of wasDown ? logDirsIn(keptPath) : [])
     for (const name of replicasIn(logDir)) quarantine(logDir, name)
-  return kept
+  return keptPath
 }
 
 function replicasIn(logDir: string): string[] {
@@ -77,11 +77,11 @@ function quarantine(logDir: string, name: string): void {
     ? parsePartitionMetadata(fs.readFileSync(metadata, 'utf8'))
     : null
   const { topicName: topic, partition } = parsed
-  const note = parseStrayMetadata(null, { topic, topicId, partition, sizeBytes: null })
+  const strayMetadata = parseStrayMetadata(null, { topic, topicId, partition, sizeBytes: null })
   const setAsideAtMs = Date.now()
   fs.writeFileSync(
     join(path, strayMetadataFileName),
-    formatStrayMetadata({ ...note, reason: 'moved', setAsideAtMs }),
+    formatStrayMetadata({ ...strayMetadata, reason: 'moved', setAsideAtMs }),
   )
   const unique = `${topicId ?? 'unknown'}.${setAsideAtMs}`
   fs.renameSync(path, join(logDir, retiredDirectoryName({ ...parsed, unique, suffix: 'stray' })))

@@ -31,7 +31,7 @@ export interface StrayDirectory {
   /** The segment paths, in offset order. */
   readonly segments: readonly string[]
   /** True if the user specified this directory itself rather than its data directory. */
-  readonly isNamed: boolean
+  readonly isExplicitPath: boolean
 }
 
 /**
@@ -65,7 +65,7 @@ export async function findStrays(
           ...cluster.nodes.map(({ id }) => nodeDirectory(cluster.directory, id)),
           ...removedNodeDirectories(cluster.directory),
         ].flatMap(straysOfNode)
-  warnOfOtherLogDirs(paths)
+  warnAboutOtherLogDirs(paths)
   const byPath = new Map(found.map(each => [resolve(each.path), each]))
   const { topic } = options
   const directories = [...byPath.values()].filter(
@@ -78,11 +78,11 @@ export async function findStrays(
  * Warns if a node has log directories other than the given `paths`. Those directories are not
  * searched automatically, because `strays delete` must only affect the paths that it is given.
  */
-function warnOfOtherLogDirs(paths: readonly string[]): void {
-  const given = new Set(paths.map(path => resolve(path)))
+function warnAboutOtherLogDirs(paths: readonly string[]): void {
+  const requestedPaths = new Set(paths.map(path => resolve(path)))
   for (const path of paths) {
     try {
-      const others = recordedSecondaryPaths(path).filter(each => !given.has(each))
+      const others = recordedSecondaryPaths(path).filter(each => !requestedPaths.has(each))
       if (others.length > 0)
         printWarning(
           `The node has more log directories. To include them, add: ${others.map(shellWord).join(' ')}`,
@@ -122,9 +122,10 @@ function straysAt(path: string): StrayDirectory[] {
 }
 
 /** Skips a directory that has no records or that its node is still writing. */
-function readStray(path: string, isNamed: boolean): StrayDirectory[] {
-  const named = parseStrayName(basename(resolve(path)))
-  if (named === null || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return []
+function readStray(path: string, isExplicitPath: boolean): StrayDirectory[] {
+  const parsedName = parseStrayName(basename(resolve(path)))
+  if (parsedName === null || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
+    return []
   const names = attempt(path, () => readdirSync(path)).toSorted()
   const segments = names
     .filter(name => parseSegmentFileName(name)?.kind === 'log')
@@ -138,7 +139,14 @@ function readStray(path: string, isNamed: boolean): StrayDirectory[] {
   const bytes = existsSync(metadataPath)
     ? attempt(metadataPath, () => readFileSync(metadataPath))
     : null
-  return [{ path, segments, isNamed, metadata: parseStrayMetadata(bytes, { ...named, sizeBytes }) }]
+  return [
+    {
+      path,
+      segments,
+      isExplicitPath,
+      metadata: parseStrayMetadata(bytes, { ...parsedName, sizeBytes }),
+    },
+  ]
 }
 
 /** Returns the cluster id of the enclosing data directory, or null if there is none. */
@@ -159,7 +167,7 @@ export function markRestored({ path, metadata }: StrayDirectory): void {
 }
 
 /** Nodes check their stray directories every second. */
-const unreportedTimeoutMs = 5000
+const statusUpdateTimeoutMs = 5000
 const pollIntervalMs = 100
 
 /**
@@ -172,20 +180,20 @@ export async function waitUntilUnreported(
 ): Promise<void> {
   if (cluster === null) return
   const paths = new Set(directories.map(({ path }) => resolve(path)))
-  const deadlineMs = performance.now() + unreportedTimeoutMs
+  const deadlineMs = performance.now() + statusUpdateTimeoutMs
   while (performance.now() < deadlineMs) {
     const strays = (await cluster.observe()).flatMap(({ status }) => status?.strays ?? [])
     // A `tail` directory holds records truncated from the end of a log. After the reporting window
     // it no longer affects the health status and is polled only once a minute, so do not wait for
     // it.
-    const watched = strays.filter(
+    const reportedStrays = strays.filter(
       ({ isLoss, reason, restoredAtMs, setAsideAtMs }) =>
         isLoss ||
         (reason === 'tail' &&
           restoredAtMs === null &&
           Date.now() - (setAsideAtMs ?? 0) < dataLossReportWindowMs),
     )
-    if (!watched.some(({ path }) => paths.has(resolve(path)))) return
+    if (!reportedStrays.some(({ path }) => paths.has(resolve(path)))) return
     await sleep(pollIntervalMs)
   }
 }

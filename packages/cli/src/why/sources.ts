@@ -136,8 +136,8 @@ export class Sources {
 
   async #queryCluster(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
     const processes = this.hasRunningNode ? this.#processes() : []
-    const nodeIdsInState = (wanted: string): NodeId[] =>
-      processes.filter(({ state }) => state === wanted).map(({ id }) => id)
+    const nodeIdsInState = (targetState: string): NodeId[] =>
+      processes.filter(({ state }) => state === targetState).map(({ id }) => id)
     const stoppedJournals = await Promise.all(
       nodeIdsInState('down').map(async id => readJournal(await this.#dataDirectory(id))),
     )

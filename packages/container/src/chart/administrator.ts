@@ -92,20 +92,20 @@ export const isAccepted = (plan: Plan, credentials: Login): Promise<boolean> =>
  */
 export const findValidCredentials = (
   plan: Plan,
-  wanted: Login,
+  configured: Login,
   knownPassword: string | undefined,
 ): Promise<Login> =>
   withRetries(async () => {
     if (
       knownPassword !== undefined &&
-      wanted.password !== undefined &&
-      knownPassword !== wanted.password
+      configured.password !== undefined &&
+      knownPassword !== configured.password
     ) {
-      const previous = { ...wanted, password: knownPassword }
+      const previous = { ...configured, password: knownPassword }
       if (await isAccepted(plan, previous)) return previous
     }
-    await withAdminClient(plan, wanted, client => client.metadata([]))
-    return wanted
+    await withAdminClient(plan, configured, client => client.metadata([]))
+    return configured
   })
 
 /** Runs `trimaran cluster remove`, and throws `failureMessage` unless it succeeds. */
@@ -114,7 +114,7 @@ export async function clusterRemove(
   { bootstrapServer }: Plan,
   credentials: Login,
   args: readonly (string | number)[],
-  failure: string,
+  failureMessage: string,
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-hook-'))
   const file = join(directory, 'client.properties')
@@ -122,5 +122,5 @@ export async function clusterRemove(
   const command = ['cluster', 'remove', ...args.map(String), '-b', bootstrapServer]
   const code = await run([...command, '--command-config', file])
   rmSync(directory, { recursive: true })
-  if (code !== 0) throw new CliError(failure)
+  if (code !== 0) throw new CliError(failureMessage)
 }

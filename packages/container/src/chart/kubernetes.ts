@@ -27,7 +27,7 @@ export interface Namespace {
   list(kind: 'pods' | 'persistentvolumeclaims'): Promise<ListedObject[]>
 }
 
-interface Item {
+interface KubernetesObject {
   readonly metadata: {
     readonly name: string
     readonly labels?: StringMap
@@ -37,7 +37,7 @@ interface Item {
   readonly status?: { readonly conditions?: readonly { type: string; status: string }[] }
 }
 
-const account = '/var/run/secrets/kubernetes.io/serviceaccount'
+const serviceAccountDirectory = '/var/run/secrets/kubernetes.io/serviceaccount'
 const callTimeoutMs = 15_000
 /** A new role binding can take a moment to propagate, and an API server may restart. */
 const attemptsMax = 10
@@ -50,10 +50,10 @@ async function send(method: string, path: string, body: object | undefined) {
     port,
     method,
     path: `/api/v1/${path}`,
-    ca: readFileSync(`${account}/ca.crt`),
+    ca: readFileSync(`${serviceAccountDirectory}/ca.crt`),
     signal: AbortSignal.timeout(callTimeoutMs),
     headers: {
-      authorization: `Bearer ${readFileSync(`${account}/token`, 'utf8').trim()}`,
+      authorization: `Bearer ${readFileSync(`${serviceAccountDirectory}/token`, 'utf8').trim()}`,
       'content-type': method === 'PATCH' ? 'application/merge-patch+json' : 'application/json',
     },
   }
@@ -64,7 +64,11 @@ async function send(method: string, path: string, body: object | undefined) {
 }
 
 /** Returns null if the path does not exist. */
-async function call<T = Item>(method: string, path: string, body?: object): Promise<T | null> {
+async function call<T = KubernetesObject>(
+  method: string,
+  path: string,
+  body?: object,
+): Promise<T | null> {
   if (process.env['KUBERNETES_SERVICE_HOST'] === undefined)
     throw new CliError("This command is part of Trimaran's Helm chart and runs only in its pods.")
   for (let attempt = 1; ; attempt++) {
@@ -106,7 +110,7 @@ export function createNamespaceClient(namespace: string, owner: string): Namespa
     },
     async list(kind) {
       const path = `${base}/${kind}?labelSelector=app.kubernetes.io%2Fname%3Dtrimaran`
-      const { items = [] } = (await call<{ items: Item[] }>('GET', path)) ?? {}
+      const { items = [] } = (await call<{ items: KubernetesObject[] }>('GET', path)) ?? {}
       return items
         .filter(({ metadata }) => metadata.deletionTimestamp === undefined)
         .map(({ metadata, status }) => ({

@@ -21,22 +21,27 @@ const key = 'min.insync.replicas'
 const allBrokers = [brokerResource('')]
 
 /** Raises the stored value if that is safe, and otherwise warns. Returns the cluster's errors. */
-export async function reconcileMinInsync(client: ClusterClient, wanted: number): Promise<string[]> {
+export async function reconcileMinInsync(
+  client: ClusterClient,
+  desired: number,
+): Promise<string[]> {
   const [result] = await describeConfigs(client, allBrokers, { keys: [key] })
   if (result !== undefined) requireSuccess(result)
   const stored = Number(result?.configs[0]?.value ?? 1)
-  if (stored === wanted) return []
+  if (stored === desired) return []
   const reasonToKeep =
-    wanted < stored ? 'The chart never lowers it.' : await availabilityRisk(client, stored, wanted)
+    desired < stored
+      ? 'The chart never lowers it.'
+      : await availabilityRisk(client, stored, desired)
   if (reasonToKeep === null) {
-    const statuses = await alterConfigs(client, allBrokers, [[key, String(wanted)]])
-    return collectErrors(statuses, `Raised ${key} from ${stored} to ${wanted}.`).map(
+    const statuses = await alterConfigs(client, allBrokers, [[key, String(desired)]])
+    return collectErrors(statuses, `Raised ${key} from ${stored} to ${desired}.`).map(
       text => `${key}: ${text}`,
     )
   }
   printWarning(
-    `The Helm values set ${key}=${wanted}, but the cluster keeps ${stored}. ${reasonToKeep} ` +
-      `To apply it: trimaran configs alter broker default --set ${key}=${wanted}`,
+    `The Helm values set ${key}=${desired}, but the cluster keeps ${stored}. ${reasonToKeep} ` +
+      `To apply it: trimaran configs alter broker default --set ${key}=${desired}`,
   )
   return []
 }
@@ -49,14 +54,14 @@ export async function reconcileMinInsync(client: ClusterClient, wanted: number):
 async function availabilityRisk(
   client: ClusterClient,
   stored: number,
-  wanted: number,
+  desired: number,
 ): Promise<string | null> {
   const { topics } = await client.metadata(null)
   const candidates = topics
     .filter(({ partitions }) =>
       partitions.some(
         ({ replicaNodes: { length }, isrNodes }) =>
-          length > stored && (length <= wanted || isrNodes.length < wanted),
+          length > stored && (length <= desired || isrNodes.length < desired),
       ),
     )
     .map(({ name }) => topicResource(name ?? ''))

@@ -35,15 +35,21 @@ export async function prepare(
   ): Promise<ListedObject[]> =>
     (await namespace.list(kind)).filter(({ name }) => releaseNamePattern.test(name))
   const hasData = (await listReleaseObjects('persistentvolumeclaims')).length > 0
-  const before = hasData ? await readState(namespace, plan) : null
-  const rejection = before && findUpgradeError(plan, before, await listReleaseObjects('pods'))
+  const previousState = hasData ? await readState(namespace, plan) : null
+  const rejection =
+    previousState && findUpgradeError(plan, previousState, await listReleaseObjects('pods'))
   if (rejection !== null) throw new CliError(rejection)
-  if (before !== null && before.podsChecksum !== plan.podsChecksum && !plan.restartWhileUnready)
+  if (
+    previousState !== null &&
+    previousState.podsChecksum !== plan.podsChecksum &&
+    !plan.restartWhileUnready
+  )
     await requireSafeRollout(() => listReleaseObjects('pods'), timeoutMs)
 
   const secrets = new ReleaseSecrets(namespace, plan)
   const knownPassword = hasData ? await secrets.knownPassword() : undefined
-  const hadCredentials = hasData && usesSasl(plan.protocol) && usesSasl((before ?? plan).protocol)
+  const hadCredentials =
+    hasData && usesSasl(plan.protocol) && usesSasl((previousState ?? plan).protocol)
   if (
     hadCredentials &&
     (knownPassword ?? (await secrets.readPassword(administrator))) === undefined
@@ -58,17 +64,17 @@ export async function prepare(
   if (knownPassword === undefined && admin.password !== undefined)
     await secrets.setKnownPassword(admin.password)
 
-  const isShrinking = before !== null && plan.replicas < before.replicas
+  const isShrinking = previousState !== null && plan.replicas < previousState.replicas
   const isDraining = isShrinking && plan.scaleDown === 'drain'
-  const drainedFrom = before?.drainedFrom ?? null
+  const drainedFrom = previousState?.drainedFrom ?? null
   const state: State = {
     ...releaseParameters(plan),
     // The provision hook updates `replicas`, `podsChecksum` and `volumeBytes` after the upgrade has
     // been applied.
-    replicas: Math.max(plan.replicas, before?.replicas ?? 0),
-    podsChecksum: (before ?? plan).podsChecksum,
-    volumeBytes: (before ?? plan).volumeBytes,
-    managed: before?.managed ?? nothingManaged,
+    replicas: Math.max(plan.replicas, previousState?.replicas ?? 0),
+    podsChecksum: (previousState ?? plan).podsChecksum,
+    volumeBytes: (previousState ?? plan).volumeBytes,
+    managed: previousState?.managed ?? nothingManaged,
     drainedFrom: isDraining ? Math.min(plan.replicas, drainedFrom ?? Infinity) : drainedFrom,
   }
   await writeState(namespace, plan, state)

@@ -37,15 +37,19 @@ const brokersTimeoutMs = 120_000
 const stopTimeoutSeconds = 120
 
 export async function provision(namespace: Namespace, plan: Plan, run: RunCommand): Promise<void> {
-  const before = await readState(namespace, plan)
-  if (before === null)
+  const previousState = await readState(namespace, plan)
+  if (previousState === null)
     throw new CliError(`The ConfigMap ${plan.name}-state is missing. Rerun the upgrade.`)
   const managed = managedResources(plan)
-  const dropped = removedResources(before.managed, managed)
+  const removed = removedResources(previousState.managed, managed)
   // Record both the old and new resources first, so that the next hook can clean up if this one is
   // interrupted.
-  const pendingState = { ...before, ...releaseParameters(plan), replicas: before.replicas }
-  await writeState(namespace, plan, { ...pendingState, managed: mergeManaged(managed, dropped) })
+  const pendingState = {
+    ...previousState,
+    ...releaseParameters(plan),
+    replicas: previousState.replicas,
+  }
+  await writeState(namespace, plan, { ...pendingState, managed: mergeManaged(managed, removed) })
 
   await withRetries(async () => {
     if (usesTls(plan.protocol) && !(await namespace.read('secrets', plan.tlsSecret))?.['tls.crt'])
@@ -61,7 +65,7 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
   const problems = await withRetries(() =>
     withAdminClient(plan, admin, async client => {
       if (usesSasl(plan.protocol)) {
-        await reconcileAccess(client, plan, dropped)
+        await reconcileAccess(client, plan, removed)
         const existing = new Set((await describeUsers(client)).map(({ name }) => name))
         for (const credentials of users) {
           const isSet =
@@ -72,19 +76,19 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
       await waitForBrokers(client, plan)
       const { minInsyncReplicas = 0 } = plan
       return [
-        ...(await reconcileTopics(client, plan, dropped)),
+        ...(await reconcileTopics(client, plan, removed)),
         ...(minInsyncReplicas > 0 ? await reconcileMinInsync(client, minInsyncReplicas) : []),
       ]
     }),
   )
-  await finishScaling(run, plan, before, admin)
+  await finishScaling(run, plan, previousState, admin)
   await writeState(namespace, plan, {
     ...releaseParameters(plan),
     drainedFrom: null,
     managed:
       problems.length === 0
         ? managed
-        : { ...managed, configs: [...managed.configs, ...dropped.configs] },
+        : { ...managed, configs: [...managed.configs, ...removed.configs] },
   })
   if (problems.length > 0)
     throw new CliError(
@@ -114,17 +118,17 @@ async function waitForBrokers(client: ClusterClient, { topics, replicas }: Plan)
 async function finishScaling(
   run: RunCommand,
   plan: Plan,
-  before: State,
+  previousState: State,
   admin: Login,
 ): Promise<void> {
   const { replicas } = plan
-  const first = before.drainedFrom ?? replicas
+  const first = previousState.drainedFrom ?? replicas
   if (first < replicas) {
-    const staying = Array.from({ length: replicas - first }, (_, at) => first + at)
+    const remainingIds = Array.from({ length: replicas - first }, (_, index) => first + index)
     const failure = 'The interrupted scale-down could not be rolled back. Rerun the upgrade.'
-    await clusterRemove(run, plan, admin, [...staying, '--cancel'], failure)
+    await clusterRemove(run, plan, admin, [...remainingIds, '--cancel'], failure)
   }
-  if (before.replicas <= replicas) return
+  if (previousState.replicas <= replicas) return
   await clusterRemove(
     run,
     plan,

@@ -70,11 +70,13 @@ const toConfigEntries = ({ config = {} }: DesiredTopic): [key: string, value: st
 
 /** Returns the resources that the Helm values define. Throws for an ACL that could never apply. */
 export function managedResources({ users, topics }: DesiredState): Managed {
-  const named = Object.entries(users)
+  const userEntries = Object.entries(users)
   return {
     users: Object.keys(users).filter(user => user !== administrator),
-    acls: named.flatMap(([user, { acls = [] }]) => acls.flatMap(rule => buildAcls(user, rule))),
-    quotas: named.flatMap(([user, { quotas = {} }]) =>
+    acls: userEntries.flatMap(([user, { acls = [] }]) =>
+      acls.flatMap(rule => buildAcls(user, rule)),
+    ),
+    quotas: userEntries.flatMap(([user, { quotas = {} }]) =>
       Object.keys(quotas).map(key => [user, key] as const),
     ),
     configs: Object.entries(topics).flatMap(([name, topic]) =>
@@ -88,12 +90,12 @@ function without<T>(all: readonly T[], others: readonly T[], keyOf: (item: T) =>
   return all.filter(each => !keys.has(keyOf(each)))
 }
 
-/** Returns the resources that are in `before` but not in `now`. */
-export const removedResources = (before: Managed, now: Managed): Managed => ({
-  users: without(before.users, now.users),
-  acls: without(before.acls, now.acls, aclKey),
-  quotas: without(before.quotas, now.quotas),
-  configs: without(before.configs, now.configs),
+/** Returns the resources that are in `before` but not in `after`. */
+export const removedResources = (before: Managed, after: Managed): Managed => ({
+  users: without(before.users, after.users),
+  acls: without(before.acls, after.acls, aclKey),
+  quotas: without(before.quotas, after.quotas),
+  configs: without(before.configs, after.configs),
 })
 
 export const mergeManaged = (a: Managed, b: Managed): Managed => ({
@@ -108,8 +110,8 @@ async function sendInChunks(
   verb: string,
   send: (part: Acl[]) => Promise<unknown>,
 ) {
-  for (let at = 0; at < acls.length; at += aclsPerRequest) {
-    const part = acls.slice(at, at + aclsPerRequest)
+  for (let start = 0; start < acls.length; start += aclsPerRequest) {
+    const part = acls.slice(start, start + aclsPerRequest)
     await send(part)
     for (const acl of part) printLine(printable(`${verb}: ${aclText(acl)}`))
   }
@@ -117,22 +119,22 @@ async function sendInChunks(
 
 export async function reconcileAccess(
   client: ClusterClient,
-  wanted: DesiredState,
-  dropped: Managed,
+  desired: DesiredState,
+  removed: Managed,
 ): Promise<void> {
   // Add DENY rules first and delete them last, so that access never exceeds what the old or new
   // values allow.
   const isDenial = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
-  const missing = without(managedResources(wanted).acls, await describeAcls(client), aclKey)
+  const missing = without(managedResources(desired).acls, await describeAcls(client), aclKey)
   const added = missing.toSorted((a, b) => isDenial(b) - isDenial(a))
-  const deleted = dropped.acls.toSorted((a, b) => isDenial(a) - isDenial(b))
+  const deleted = removed.acls.toSorted((a, b) => isDenial(a) - isDenial(b))
   await sendInChunks(added, 'Added', part => createAcls(client, part))
   await sendInChunks(deleted, 'Deleted', part => deleteAcls(client, part))
-  for (const [user, { quotas }] of Object.entries(wanted.users))
+  for (const [user, { quotas }] of Object.entries(desired.users))
     if (quotas !== undefined) await alterQuotas(client, { user }, Object.entries(quotas))
-  for (const [user, key] of dropped.quotas) await alterQuotas(client, { user }, [[key, null]])
+  for (const [user, key] of removed.quotas) await alterQuotas(client, { user }, [[key, null]])
   for (const { name, credentials } of await describeUsers(client)) {
-    if (!dropped.users.includes(name)) continue
+    if (!removed.users.includes(name)) continue
     for (const { mechanism } of credentials)
       if (isScramMechanism(mechanism)) await deleteCredential(client, name, mechanism)
     printLine(`Deleted user ${name}.`)
@@ -140,10 +142,10 @@ export async function reconcileAccess(
 }
 
 /** Prints `successMessage` on success, or returns the error. Throws if the error is retriable. */
-export function collectErrors(statuses: readonly ItemStatus[], done: string): string[] {
+export function collectErrors(statuses: readonly ItemStatus[], successMessage: string): string[] {
   const failed = statuses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) {
-    printLine(printable(done))
+    printLine(printable(successMessage))
     return []
   }
   const { errorCode } = failed
@@ -180,13 +182,13 @@ async function reconcilePartitions(
 async function reconcileConfigs(
   client: ClusterClient,
   name: string,
-  wanted: readonly ConfigChange[],
+  desired: readonly ConfigChange[],
 ): Promise<string[]> {
-  if (wanted.length === 0) return []
+  if (desired.length === 0) return []
   const [described] = await describeConfigs(client, [topicResource(name)])
   const topicOverrides =
     described?.configs.filter(each => each.configSource === configSources.topic) ?? []
-  const changes = wanted.filter(
+  const changes = desired.filter(
     ([key, value]) => (topicOverrides.find(each => each.name === key)?.value ?? null) !== value,
   )
   if (changes.length === 0) return []
@@ -204,29 +206,29 @@ async function reconcileConfigs(
 export async function reconcileTopics(
   client: ClusterClient,
   { topics }: DesiredState,
-  dropped: Managed,
+  removed: Managed,
 ): Promise<string[]> {
   const { topics: found } = await client.metadata(Object.keys(topics))
   const existing = new Map(
     found.filter(each => each.partitions.length > 0).map(each => [each.name, each]),
   )
-  const reconcile = async (name: string, wanted: DesiredTopic): Promise<string[]> => {
-    const [topic, configs] = [existing.get(name), toConfigEntries(wanted)]
+  const reconcile = async (name: string, desired: DesiredTopic): Promise<string[]> => {
+    const [topic, configs] = [existing.get(name), toConfigEntries(desired)]
     if (topic === undefined)
       return collectErrors(
-        await createTopics(client, [{ ...wanted, name, configs }]),
+        await createTopics(client, [{ ...desired, name, configs }]),
         `Created topic ${name}.`,
       )
-    const resets = dropped.configs
-      .filter(([of]) => of === name)
+    const resets = removed.configs
+      .filter(([topicName]) => topicName === name)
       .map(([, key]) => [key, null] as const)
     return [
-      ...(await reconcilePartitions(client, name, topic, wanted)),
+      ...(await reconcilePartitions(client, name, topic, desired)),
       ...(await reconcileConfigs(client, name, [...configs, ...resets])),
     ]
   }
   const problems: string[] = []
-  for (const [name, wanted] of Object.entries(topics))
-    problems.push(...(await reconcile(name, wanted)).map(text => `topics.${name}: ${text}`))
+  for (const [name, desired] of Object.entries(topics))
+    problems.push(...(await reconcile(name, desired)).map(text => `topics.${name}: ${text}`))
   return problems
 }

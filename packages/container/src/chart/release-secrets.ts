@@ -21,11 +21,11 @@ const validityMs = 10 * 365 * 24 * 3_600_000
 
 export class ReleaseSecrets {
   readonly #namespace: Namespace
-  readonly #plan: Plan
+  readonly #release: Plan
 
   constructor(namespace: Namespace, plan: Plan) {
     this.#namespace = namespace
-    this.#plan = plan
+    this.#release = plan
   }
 
   async #read(name: string): Promise<StringMap> {
@@ -38,22 +38,27 @@ export class ReleaseSecrets {
    */
   async #ensureSecret(
     suffix: string,
-    wanted: (present: StringMap) => StringMap,
+    desiredData: (existing: StringMap) => StringMap,
   ): Promise<StringMap> {
-    const name = `${this.#plan.name}-${suffix}`
-    const present = await this.#read(name)
-    const changed = Object.entries(wanted(present)).filter(([key, text]) => present[key] !== text)
+    const name = `${this.#release.name}-${suffix}`
+    const existing = await this.#read(name)
+    const changed = Object.entries(desiredData(existing)).filter(
+      ([key, text]) => existing[key] !== text,
+    )
     if (changed.length > 0) {
       await this.#namespace.write('secrets', name, Object.fromEntries(changed))
       printLine(`Wrote ${changed.map(([key]) => key).join(', ')} to the secret ${name}.`)
     }
-    return { ...present, ...Object.fromEntries(changed) }
+    return { ...existing, ...Object.fromEntries(changed) }
   }
 
   async ensureNodeSecrets(): Promise<void> {
-    if (this.#plan.protocol === 'PLAINTEXT') return
-    await this.#ensureSecret('nodes', present => ({ 'link-secret': randomPassword(), ...present }))
-    await this.#ensureSecret('metrics', present => ({ token: randomPassword(), ...present }))
+    if (this.#release.protocol === 'PLAINTEXT') return
+    await this.#ensureSecret('nodes', existing => ({
+      'link-secret': randomPassword(),
+      ...existing,
+    }))
+    await this.#ensureSecret('metrics', existing => ({ token: randomPassword(), ...existing }))
   }
 
   /**
@@ -61,16 +66,19 @@ export class ReleaseSecrets {
    * no change.
    */
   async ensureCertificate(): Promise<void> {
-    const { protocol, ownCertificateHosts: hosts, tlsSecret, name } = this.#plan
+    const { protocol, ownCertificateHosts: hosts, tlsSecret, name } = this.#release
     if (!usesTls(protocol) || hosts === null) return
-    const present = (await this.#read(tlsSecret))['tls.crt']
-    if (present !== undefined && hosts.every(host => coversHost(present, host))) return
+    const existing = (await this.#read(tlsSecret))['tls.crt']
+    if (existing !== undefined && hosts.every(host => coversHost(existing, host))) return
     const notAfter = new Date(Date.now() + validityMs)
     const { 'ca.key': key = '', 'ca.crt': certificate = '' } = await this.#ensureSecret(
       'authority',
-      kept => {
-        if (kept['ca.key'] !== undefined) return kept
-        const authority = createAuthority({ subject: `Trimaran ${this.#plan.clusterId}`, notAfter })
+      existingData => {
+        if (existingData['ca.key'] !== undefined) return existingData
+        const authority = createAuthority({
+          subject: `Trimaran ${this.#release.clusterId}`,
+          notAfter,
+        })
         return { 'ca.key': authority.key, 'ca.crt': authority.certificate }
       },
     )
@@ -84,13 +92,13 @@ export class ReleaseSecrets {
 
   /** Returns the user's password from `passwordSecret` or from the generated user secret. */
   async readPassword(user: string): Promise<string | undefined> {
-    const source = this.#plan.users[user]?.passwordSecret
-    const { name, key = 'password' } = source ?? { name: `${this.#plan.name}-user-${user}` }
+    const source = this.#release.users[user]?.passwordSecret
+    const { name, key = 'password' } = source ?? { name: `${this.#release.name}-user-${user}` }
     // `kubectl create secret --from-file` keeps the trailing newline.
     const password = (await this.#read(name))[key]?.replace(/[\r\n]+$/, '') || undefined
     if (password !== undefined || source === undefined) return password
     throw new CliError(
-      `users.${user}.passwordSecret: there is no secret ${name} with the key ${key} in the namespace ${this.#plan.namespace}. Create it first.`,
+      `users.${user}.passwordSecret: there is no secret ${name} with the key ${key} in the namespace ${this.#release.namespace}. Create it first.`,
     )
   }
 
@@ -99,21 +107,21 @@ export class ReleaseSecrets {
    * returned first.
    */
   async ensureCredentials(): Promise<[Login, ...Login[]]> {
-    const { protocol, tlsSecret, users, bootstrapServer } = this.#plan
+    const { protocol, tlsSecret, users, bootstrapServer } = this.#release
     if (protocol === 'PLAINTEXT') return [{ protocol }]
     // The CA may be absent: cert-manager writes its secret only after the first hook, and public
     // CAs are not included.
     const ca = usesTls(protocol) ? (await this.#read(tlsSecret))['ca.crt'] : undefined
     const ensureUser = async (username: string): Promise<Login> => {
       const password = (await this.readPassword(username)) ?? randomPassword()
-      const named = usesSasl(protocol) && { username, password }
+      const saslLogin = usesSasl(protocol) && { username, password }
       const credentials = {
         protocol,
         ...(ca && { ca }),
-        ...(named && { ...defaultAuthentication, ...named, protocol }),
+        ...(saslLogin && { ...defaultAuthentication, ...saslLogin, protocol }),
       }
       await this.#ensureSecret(`user-${username}`, () => ({
-        ...named,
+        ...saslLogin,
         ...(ca && { 'ca.crt': ca }),
         'bootstrap.servers': bootstrapServer,
         'client.properties': formatJavaProperties(forJava(credentials)),
@@ -128,7 +136,7 @@ export class ReleaseSecrets {
 
   /** Returns the admin password that the cluster was last known to accept. */
   async knownPassword(): Promise<string | undefined> {
-    return (await this.#read(`${this.#plan.name}-nodes`))['admin-password']
+    return (await this.#read(`${this.#release.name}-nodes`))['admin-password']
   }
 
   /**

@@ -34,9 +34,9 @@ export async function runChartStep(
 }
 
 async function writeRack(label: string, file: string): Promise<void> {
-  const machine = process.env['NODE_NAME'] ?? ''
-  const rack = (await labelsOfNode(machine))[label]
+  const nodeName = process.env['NODE_NAME'] ?? ''
+  const rack = (await labelsOfNode(nodeName))[label]
   if (rack === undefined)
-    throw new CliError(`${machine} has no label ${label}. Label it, or change rack.nodeLabel.`)
+    throw new CliError(`${nodeName} has no label ${label}. Label it, or change rack.nodeLabel.`)
   writeFileSync(file, rack)
 }

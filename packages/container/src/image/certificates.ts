@@ -20,7 +20,7 @@ const bitnamiDirectories = ['/bitnami/kafka/config', '/opt/bitnami/kafka/config'
  */
 export function findBitnamiStores(
   variables: Variables,
-  textOf: (name: string, path: string) => string,
+  readVariableFile: (name: string, path: string) => string,
   directories: readonly string[] = bitnamiDirectories,
 ): void {
   // Bitnami's image does not modify a mounted configuration.
@@ -41,17 +41,20 @@ export function findBitnamiStores(
   const key = isPem ? find('kafka.keystore.key') : undefined
   variables['KAFKA_CFG_SSL_KEYSTORE_LOCATION'] = key === undefined ? store : ''
   if (key !== undefined) {
-    variables['KAFKA_CFG_SSL_KEYSTORE_KEY'] = textOf('KAFKA_TLS_TYPE', key)
-    variables['KAFKA_CFG_SSL_KEYSTORE_CERTIFICATE_CHAIN'] = textOf('KAFKA_TLS_TYPE', store)
+    variables['KAFKA_CFG_SSL_KEYSTORE_KEY'] = readVariableFile('KAFKA_TLS_TYPE', key)
+    variables['KAFKA_CFG_SSL_KEYSTORE_CERTIFICATE_CHAIN'] = readVariableFile(
+      'KAFKA_TLS_TYPE',
+      store,
+    )
   }
-  const named = variables['KAFKA_TLS_TRUSTSTORE_FILE'] || undefined
-  const trusted =
-    named === undefined
+  const configuredTrustStore = variables['KAFKA_TLS_TRUSTSTORE_FILE'] || undefined
+  const trustStore =
+    configuredTrustStore === undefined
       ? find(`kafka.truststore.${extension}`)
-      : existsSync(named)
-        ? named
-        : (find(basename(named)) ?? named)
-  if (trusted !== undefined) variables['KAFKA_CFG_SSL_TRUSTSTORE_LOCATION'] = trusted
+      : existsSync(configuredTrustStore)
+        ? configuredTrustStore
+        : (find(basename(configuredTrustStore)) ?? configuredTrustStore)
+  if (trustStore !== undefined) variables['KAFKA_CFG_SSL_TRUSTSTORE_LOCATION'] = trustStore
   // Unlike Kafka, Bitnami's image requires client certificates by default.
   if (!variables['KAFKA_CFG_SSL_CLIENT_AUTH'] && !variables['KAFKA_SSL_CLIENT_AUTH'])
     variables['KAFKA_TLS_CLIENT_AUTH'] ||= 'required'
@@ -70,11 +73,11 @@ export async function withCachedStores(
     /ssl\.(?:(?:key|trust)store\.location|trustStore)$/.test(key),
   )
   const contents = new Map(
-    paths.flatMap(([, path]) => attempt(() => [[path, readFileSync(path)] as const]) ?? []),
+    paths.flatMap(([, path]) => nullOnError(() => [[path, readFileSync(path)] as const]) ?? []),
   )
   dropPrivileges()
   const unreadable = [...contents].filter(
-    ([path]) => attempt(() => accessSync(path, constants.R_OK)) === null,
+    ([path]) => nullOnError(() => accessSync(path, constants.R_OK)) === null,
   )
   if (unreadable.length === 0) return []
   const { cacheStoreFile } = await import('@trimaran/security/store-files')
@@ -93,7 +96,7 @@ export async function withCachedStores(
 }
 
 /** Returns null on error. The node reports a missing keystore itself, with the config key. */
-function attempt<T>(action: () => T): T | null {
+function nullOnError<T>(action: () => T): T | null {
   try {
     return action()
   } catch {

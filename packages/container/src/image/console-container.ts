@@ -22,8 +22,8 @@ export function isCmakEnvironment(variables: Variables): boolean {
 /**
  * Prepares this process to run as the container's standalone console, and drops root privileges.
  */
-export function prepareContainerConsole(given: Variables): void {
-  Object.assign(process.env, given)
+export function prepareContainerConsole(assignments: Variables): void {
+  Object.assign(process.env, assignments)
   markContainerConsole()
   if (process.getuid?.() !== 0) return
   try {

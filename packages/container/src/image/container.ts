@@ -5,8 +5,8 @@ import { findProgram, execProgram } from './other-program.ts'
 import { extractRedpandaArguments, translateRedpanda } from './redpanda.ts'
 
 /** Kafka's start script, which many compose files use as their `command`. */
-const kafkaStart = /^(?:.*\/)?kafka-server-start(?:\.sh)?$/
-const variable = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s
+const kafkaStartScript = /^(?:.*\/)?kafka-server-start(?:\.sh)?$/
+const assignmentPattern = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s
 
 /**
  * The entry point of the container image. Like common Kafka images, it accepts no arguments,
@@ -19,34 +19,34 @@ export async function runContainer(
   environment: Variables,
   cli: CommandLine,
 ): Promise<number> {
-  const first = args.findIndex(arg => !variable.test(arg))
+  const first = args.findIndex(arg => !assignmentPattern.test(arg))
   const rest = first < 0 ? [] : args.slice(first)
-  const given = readVariables(first < 0 ? args : args.slice(0, first), variable)
+  const assignments = readVariables(first < 0 ? args : args.slice(0, first), assignmentPattern)
   const [name] = rest
   if (
     name === 'console' ||
-    (name === undefined && isCmakEnvironment({ ...environment, ...given }))
+    (name === undefined && isCmakEnvironment({ ...environment, ...assignments }))
   ) {
-    prepareContainerConsole(given)
+    prepareContainerConsole(assignments)
     return cli.run(['console', ...rest.slice(1)])
   }
-  if (name === 'security') Object.assign(process.env, given, { TRIMARAN_CONTAINER: 'true' })
+  if (name === 'security') Object.assign(process.env, assignments, { TRIMARAN_CONTAINER: 'true' })
   if (name === 'chart') {
     const { runChartStep } = await import('../chart/steps.ts')
     await runChartStep(rest.slice(1), cli)
     return 0
   }
-  if (name === undefined || name === 'start' || kafkaStart.test(name)) {
+  if (name === undefined || name === 'start' || kafkaStartScript.test(name)) {
     const { startContainer } = await import('./start.ts')
-    return startContainer(rest.slice(1), { ...environment, ...given })
+    return startContainer(rest.slice(1), { ...environment, ...assignments })
   }
   const redpanda = extractRedpandaArguments(rest)
   if (redpanda !== null) {
     const { startContainer } = await import('./start.ts')
-    const variables = { ...environment, ...given }
+    const variables = { ...environment, ...assignments }
     return startContainer([], variables, translateRedpanda(redpanda, variables))
   }
   const program = cli.hasCommand(name) ? null : findProgram(name, environment['PATH'])
-  if (program !== null) execProgram(program, rest.slice(1), { ...environment, ...given })
+  if (program !== null) execProgram(program, rest.slice(1), { ...environment, ...assignments })
   return cli.run(rest)
 }

@@ -26,15 +26,15 @@ export const readVariables = (args: readonly string[], pattern: RegExp): Variabl
 
 /** Preprocesses the environment as the entry scripts of common Kafka images do. */
 export function preprocessEnvironment(
-  given: Variables,
+  environment: Variables,
   secretsDirectory = '/etc/kafka/secrets',
 ): Variables {
-  const variables: Record<string, string | undefined> = { ...given }
-  readFiles(variables)
+  const variables: Record<string, string | undefined> = { ...environment }
+  resolveFileVariables(variables)
   readCredentials(variables, secretsDirectory)
   findBitnamiStores(variables, readVariableFile)
   findBitnamiJaasFile(variables)
-  runCommands(variables)
+  resolveCommandVariables(variables)
   return variables
 }
 
@@ -62,7 +62,7 @@ export function findBitnamiJaasFile(
 const fileVariable =
   /^((?:KAFKA_CFG_\w+|KAFKA_\w*(?:PASSWORDS?|USERS?|CLUSTER_ID)|CLUSTER_ID))_FILE$/
 
-function readFiles(variables: Record<string, string | undefined>): void {
+function resolveFileVariables(variables: Record<string, string | undefined>): void {
   for (const [name, path = ''] of Object.entries(variables)) {
     const [, key] = fileVariable.exec(name) ?? []
     if (key === undefined || path === '') continue
@@ -76,7 +76,7 @@ function readFiles(variables: Record<string, string | undefined>): void {
  * secrets directory. The second is set to that file's path (`…_LOCATION`) or content
  * (`…_PASSWORD`).
  */
-const credentials = [
+const sslFileVariables = [
   ['KEYSTORE_FILENAME', 'KEYSTORE_LOCATION'],
   ['TRUSTSTORE_FILENAME', 'TRUSTSTORE_LOCATION'],
   ['KEY_CREDENTIALS', 'KEY_PASSWORD'],
@@ -88,7 +88,7 @@ function readCredentials(
   variables: Record<string, string | undefined>,
   secretsDirectory: string,
 ): void {
-  for (const [from, to] of credentials) {
+  for (const [from, to] of sslFileVariables) {
     const name = `KAFKA_SSL_${from}`
     const file = variables[name] ?? ''
     delete variables[name]
@@ -118,7 +118,7 @@ const valueCommands = [
 ] as const
 
 /** Wurstmeister's and Bitnami's images use the output of a `*_COMMAND` variable as a value. */
-function runCommands(variables: Record<string, string | undefined>): void {
+function resolveCommandVariables(variables: Record<string, string | undefined>): void {
   for (const name of ['HOSTNAME_COMMAND', 'PORT_COMMAND']) {
     const command = variables[name] ?? ''
     if (command === '') continue
@@ -126,10 +126,11 @@ function runCommands(variables: Record<string, string | undefined>): void {
     for (const [key, text = ''] of Object.entries(variables)) {
       if (key.startsWith('KAFKA_')) variables[key] = text.replaceAll(`_{${name}}`, value)
     }
-    const isNamed = ['ADVERTISED_HOST_NAME', 'ADVERTISED_LISTENERS', 'LISTENERS'].some(
+    const hasConfiguredHost = ['ADVERTISED_HOST_NAME', 'ADVERTISED_LISTENERS', 'LISTENERS'].some(
       key => (variables[`KAFKA_${key}`] ?? '') !== '',
     )
-    if (name === 'HOSTNAME_COMMAND' && !isNamed) variables['KAFKA_ADVERTISED_HOST_NAME'] = value
+    if (name === 'HOSTNAME_COMMAND' && !hasConfiguredHost)
+      variables['KAFKA_ADVERTISED_HOST_NAME'] = value
   }
   for (const [name, key] of valueCommands) {
     const command = variables[name] ?? ''

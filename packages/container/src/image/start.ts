@@ -15,12 +15,12 @@ import type { TranslatedCommand } from './redpanda.ts'
 
 /** A JVM option of `kafka-server-start`, which is ignored. */
 const jvmOption = '-loggc'
-const daemon = /^--?daemon$/
+const daemonFlag = /^--?daemon$/
 /**
  * The image's default for `http.listener`. If the port is in use, the node falls back to a free
  * one, because a compose file written for Kafka may assign it to another service.
  */
-const httpDefault = '0.0.0.0:8080'
+const defaultHttpListener = '0.0.0.0:8080'
 
 /**
  * Runs the container's node until it receives a shutdown signal, or starts it in the background
@@ -28,10 +28,10 @@ const httpDefault = '0.0.0.0:8080'
  */
 export async function startContainer(
   args: readonly string[],
-  given: Variables,
+  rawEnvironment: Variables,
   translated?: TranslatedCommand,
 ): Promise<number> {
-  const environment = preprocessEnvironment(given)
+  const environment = preprocessEnvironment(rawEnvironment)
   runCustomScript(environment)
   const { config, settings } = await configure(
     { ...readArguments(args), ...translated },
@@ -55,7 +55,7 @@ export async function startContainer(
     : []
   requireWriteAccess(directories)
   runInitScripts(environment, config.dataDirectory)
-  if (args.some(arg => daemon.test(arg))) {
+  if (args.some(arg => daemonFlag.test(arg))) {
     const { runScript } = await import('@trimaran/kafka-scripts/run')
     process.env['LOG_DIR'] ??= join(tmpdir(), 'logs')
     return runScript('kafka-server-start.sh', args)
@@ -101,7 +101,7 @@ interface Arguments {
 function readArguments(args: readonly string[]): Arguments {
   try {
     const { values, positionals } = parseArgs({
-      args: args.filter(arg => arg !== jvmOption && !daemon.test(arg)),
+      args: args.filter(arg => arg !== jvmOption && !daemonFlag.test(arg)),
       allowPositionals: true,
       options: {
         config: { type: 'string', short: 'c' },
@@ -131,7 +131,7 @@ export async function configure(
   const load = (extraDefaults: Arguments['defaults'] = {}): ServerConfig =>
     loadConfig({
       defaults: {
-        'http.listener': httpDefault,
+        'http.listener': defaultHttpListener,
         'log.dirs': dataDirectory(readMountPoints()),
         ...defaults,
         ...extraDefaults,
@@ -150,7 +150,7 @@ export async function configure(
   const { httpListener } = config
   // If the default port is in use, the node replaces it with a free one.
   const isSpare =
-    httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === httpDefault
+    httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === defaultHttpListener
   return {
     config:
       httpListener === null ? config : { ...config, httpListener: { ...httpListener, isSpare } },

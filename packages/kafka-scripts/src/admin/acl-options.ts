@@ -44,7 +44,7 @@ export const parsePatternType = (options: ScriptOptions): number =>
 
 export function parseResources(options: ScriptOptions): AclResource[] {
   const patternType = parsePatternType(options)
-  const named = Object.entries(typesByOption).flatMap(([option, resourceType]) =>
+  const namedResources = Object.entries(typesByOption).flatMap(([option, resourceType]) =>
     [...new Set(options.all(option))].map(name => ({
       resourceType,
       resourceName: option === 'transactional-id' ? name : name.trim(),
@@ -52,14 +52,14 @@ export function parseResources(options: ScriptOptions): AclResource[] {
     })),
   )
   const option = ['cluster', 'idempotent'].find(name => options.has(name))
-  if (option === undefined) return named
+  if (option === undefined) return namedResources
   const isForProducer = options.has('producer') && options.has('idempotent')
   if (patternType !== patternTypes.literal && !isForProducer) {
     printNotice(`--${option} has no effect with a pattern type other than literal.`)
-    return named
+    return namedResources
   }
   const cluster = { resourceType: resourceTypes.cluster, resourceName: clusterResourceName }
-  return [...named, { ...cluster, patternType: patternTypes.literal }]
+  return [...namedResources, { ...cluster, patternType: patternTypes.literal }]
 }
 
 /** Reads the options of --add and --remove. */

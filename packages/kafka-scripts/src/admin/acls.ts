@@ -145,36 +145,36 @@ const add: Action = options => {
     throw new UsageError(
       `A '--resource-pattern-type' value of '${aclCodeName(patternTypes, patternType)}' is not valid when adding acls.`,
     )
-  const wanted = parseResourceAcls(options)
-  if (wanted.some(({ entries }) => entries.length === 0))
+  const aclsToAdd = parseResourceAcls(options)
+  if (aclsToAdd.some(({ entries }) => entries.length === 0))
     throw new UsageError(
       'You must specify one of: --allow-principal, --deny-principal when trying to add ACLs.',
     )
   return async client => {
-    for (const { resource, entries } of wanted) {
-      const known = new Set((await describeAcls(client, [resource])).map(aclKey))
-      const fresh: Acl[] = []
+    for (const { resource, entries } of aclsToAdd) {
+      const existingKeys = new Set((await describeAcls(client, [resource])).map(aclKey))
+      const newAcls: Acl[] = []
       for (const entry of entries) {
         const acl = { ...resource, ...entry }
         const text = `(pattern=${resourceText(acl)}, entry=${entryText(acl)})`
-        if (known.has(aclKey(acl))) printLine(`Acl ${text} already exists.`)
-        else fresh.push(acl)
+        if (existingKeys.has(aclKey(acl))) printLine(`Acl ${text} already exists.`)
+        else newAcls.push(acl)
       }
-      if (fresh.length === 0) continue
-      printLine(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(fresh)}`)
-      await createAcls(client, fresh)
+      if (newAcls.length === 0) continue
+      printLine(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(newAcls)}`)
+      await createAcls(client, newAcls)
     }
   }
 }
 
 const remove: Action = options => {
-  const unwanted = parseResourceAcls(options)
+  const aclsToRemove = parseResourceAcls(options)
   if (!options.has('force') && process.stdin.isTTY !== true)
     throw new CliError(
       'Cannot ask for confirmation without a terminal. Use --force to remove without confirmation.',
     )
   return async client => {
-    for (const each of unwanted) {
+    for (const each of aclsToRemove) {
       const { resource } = each
       const entries = removalFilters(options, each)
       if (!options.has('force') && !(await isConfirmed(resource, entries))) continue

@@ -93,14 +93,14 @@ function formatApiVersions(supported: readonly ApiVersionRange[]): string[] {
 }
 
 function formatApiVersion(key: number, supported: ApiVersionRange | undefined): string {
-  const known = kafkaApis.get(key)
-  const name = `${known?.name ?? 'UNKNOWN'}(${key}): `
+  const clientApi = kafkaApis.get(key)
+  const name = `${clientApi?.name ?? 'UNKNOWN'}(${key}): `
   if (supported === undefined) return `${name}UNSUPPORTED`
   const { minVersion, maxVersion } = supported
   const range = minVersion === maxVersion ? `${minVersion}` : `${minVersion} to ${maxVersion}`
-  if (known === undefined) return `${name}${range}`
-  const usable = Math.min(maxVersion, known.maxVersion)
-  if (usable < known.minVersion) return `${name}${range} [unusable: node too old]`
+  if (clientApi === undefined) return `${name}${range}`
+  const usable = Math.min(maxVersion, clientApi.maxVersion)
+  if (usable < clientApi.minVersion) return `${name}${range} [unusable: node too old]`
   if (usable < minVersion) return `${name}${range} [unusable: node too new]`
   return `${name}${range} [usable: ${usable}]`
 }

@@ -38,8 +38,8 @@ export type ClientPart = Entity & { readonly type: keyof typeof quotaTypeByEntit
 export const isClientPart = (entity: Entity): entity is ClientPart =>
   entity.type in quotaTypeByEntityType
 
-const buildQuotaFilter = (parts: readonly ClientPart[]): QuotaFilter =>
-  parts.map(({ type, name }) => [quotaTypeByEntityType[type], name === '' ? null : name])
+const buildQuotaFilter = (entities: readonly ClientPart[]): QuotaFilter =>
+  entities.map(({ type, name }) => [quotaTypeByEntityType[type], name === '' ? null : name])
 
 function entityText(entity: QuotaEntity): string {
   const texts = quotaEntityTypes.flatMap(type => {
@@ -53,13 +53,13 @@ function entityText(entity: QuotaEntity): string {
 
 export async function describeClient(
   client: ClusterClient,
-  parts: readonly ClientPart[],
+  entities: readonly ClientPart[],
 ): Promise<void> {
-  for (const { entity, values } of await describeQuotas(client, buildQuotaFilter(parts), true)) {
+  for (const { entity, values } of await describeQuotas(client, buildQuotaFilter(entities), true)) {
     const texts = Object.entries(values).map(([key, value]) => `${key}=${javaDecimal(value)}`)
     printLine(printable(`Quota configs for ${entityText(entity)} are ${texts.join(', ')}`))
   }
-  const [user, other] = parts
+  const [user, other] = entities
   if (user?.type !== 'users' || user.name === '' || other !== undefined) return
   const names = user.name === undefined ? [] : [user.name]
   for (const { name, credentials } of await describeUsers(client, names)) {
@@ -72,15 +72,15 @@ export async function describeClient(
 
 export async function alterClient(
   client: ClusterClient,
-  parts: readonly ClientPart[],
+  entities: readonly ClientPart[],
   changes: readonly ConfigChange[],
 ): Promise<void> {
-  const { type, name = '' } = must(parts[0], 'an entity must have at least one part')
-  if (changes.some(([key]) => isScramMechanism(key))) await alterScram(client, parts, changes)
+  const { type, name = '' } = must(entities[0], 'an entity must have at least one part')
+  if (changes.some(([key]) => isScramMechanism(key))) await alterScram(client, entities, changes)
   else
     await alterQuotas(
       client,
-      Object.fromEntries(buildQuotaFilter(parts)),
+      Object.fromEntries(buildQuotaFilter(entities)),
       parseQuotas(type, changes),
     )
   printLine(

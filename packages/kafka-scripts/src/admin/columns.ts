@@ -30,8 +30,8 @@ export function paddedTable(minWidths: readonly number[], rows: readonly Row[]):
 }
 
 /** Omits the columns at these indexes, such as those for --verbose only. */
-export const without = (rows: readonly Row[], ...extra: readonly number[]): Row[] =>
-  rows.map(row => row.filter((_, index) => !extra.includes(index)))
+export const without = (rows: readonly Row[], ...indexes: readonly number[]): Row[] =>
+  rows.map(row => row.filter((_, index) => !indexes.includes(index)))
 
 /**
  * Returns a table as Kafka's newer tools print it: each cell fills its column, and a tab follows

@@ -17,7 +17,7 @@ export type EntityType = keyof typeof shortForms
 const types = Object.keys(shortForms) as EntityType[]
 
 /** The entity types that support --entity-default. */
-const withDefaults = ['brokers', 'users', 'clients', 'ips'] as const
+const typesWithDefaults = ['brokers', 'users', 'clients', 'ips'] as const
 
 /**
  * A config entity. An undefined name means all entities of the type, and an empty name means the
@@ -33,7 +33,7 @@ export const entityOptions = [
   'entity-name',
   'entity-default',
   ...Object.values(shortForms),
-  ...withDefaults.map(type => `${shortForms[type]}-defaults`),
+  ...typesWithDefaults.map(type => `${shortForms[type]}-defaults`),
 ]
 
 /**
@@ -57,7 +57,7 @@ export function parseEntities(options: ScriptOptions, args: readonly string[]): 
       '--entity-{type,name,default} should not be used in conjunction with specific entity flags',
     )
   if (short.length > 0) return short
-  if (options.has('entity-default') && !withDefaults.some(each => each === type))
+  if (options.has('entity-default') && !typesWithDefaults.some(each => each === type))
     throw new UsageError(`--entity-default must not be specified with ${type}`)
   const names = options.all('entity-name').map(name => checkedName('entity-name', name))
   // Names pair with types by position, so the order and number of --entity-default options matter.
@@ -95,7 +95,7 @@ function shortEntities(options: ScriptOptions): Entity[] {
       .all(shortForms[type])
       .map(name => ({ type, name: checkedName(shortForms[type], name) })),
   )
-  const defaults = withDefaults.filter(type => options.has(`${shortForms[type]}-defaults`))
+  const defaults = typesWithDefaults.filter(type => options.has(`${shortForms[type]}-defaults`))
   return [...named, ...defaults.map(type => ({ type, name: '' }))]
 }
 

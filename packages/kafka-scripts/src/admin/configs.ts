@@ -70,13 +70,15 @@ export const configs: Script = {
     const changes = options.has('alter') ? parseConfigChanges(options) : null
     try {
       await withCluster(options, context, async client => {
-        const parts = entities.filter(isClientPart)
-        const isPair = parts[0]?.type !== parts.at(-1)?.type
-        for (const each of isPair ? [parts] : parts.map(part => [part]))
+        const clientEntities = entities.filter(isClientPart)
+        const isUserAndClientPair = clientEntities[0]?.type !== clientEntities.at(-1)?.type
+        for (const each of isUserAndClientPair
+          ? [clientEntities]
+          : clientEntities.map(part => [part]))
           await (changes === null
             ? describeClient(client, each)
             : alterClient(client, each, changes))
-        for (const entity of parts.length === 0 ? entities : [])
+        for (const entity of clientEntities.length === 0 ? entities : [])
           await (changes === null
             ? describe(client, entity, options)
             : alter(client, entity, changes))
@@ -205,17 +207,17 @@ async function describeGroups(
   const listed = await client.request(apis.listConfigResources, {
     resourceTypes: [resourceTypes.groups],
   })
-  const known = new Set([
+  const knownGroups = new Set([
     ...listed.configResources.map(({ resourceName }) => resourceName),
     ...(await listGroups(client)).map(({ groupId }) => groupId),
   ])
   // A client that may describe only its own group cannot list the groups that have configs.
   const isListed = listed.errorCode === errorCodes.NONE
-  if (name !== undefined && isListed && !known.has(name) && !options.has('all')) {
+  if (name !== undefined && isListed && !knownGroups.has(name) && !options.has('all')) {
     printLine(printable(`The group '${name}' doesn't exist and doesn't have dynamic config.`))
     return
   }
-  for (const each of name === undefined ? [...known].toSorted() : [name])
+  for (const each of name === undefined ? [...knownGroups].toSorted() : [name])
     await describeOne(client, { type, name: each }, options)
 }
 

@@ -57,7 +57,9 @@ export async function resetOffsets(
   // With --export, stdout is a file that --from-file must be able to read.
   const messageStream = options.has('export') ? process.stderr : process.stdout
   const texts = options.has('all-topics') ? [] : options.all('topic')
-  const named = (await Promise.all(texts.map(text => partitionsNamed(client, text)))).flat()
+  const requestedPartitions = (
+    await Promise.all(texts.map(text => partitionsNamed(client, text)))
+  ).flat()
   const planned = new Map<string, readonly NewOffset[]>()
   for (const groupId of groupIds) {
     // A group that does not exist can be given offsets before its first member joins.
@@ -71,7 +73,7 @@ export async function resetOffsets(
     const committed = await fetchCommitted(client, groupId, null)
     const partitions = options.has('all-topics')
       ? [...committed.keys()].map(parsePartitionName)
-      : named
+      : requestedPartitions
     const reset =
       strategy.kind === 'file'
         ? resetFromLines(strategy.lines, groupId)

@@ -75,13 +75,13 @@ export const consumerGroups: Script = {
   run: async (options, context) => {
     const action = selectAction(options, actions)
     if (action === 'validate-regex') return printLine(validateRegex(options.require(action)))
-    const work = parseOperation(action, options)
+    const operation = parseOperation(action, options)
     const timeoutMs = options.wholeNumber('timeout')
     try {
       await withCluster(
         options,
         context,
-        work,
+        operation,
         timeoutMs === undefined ? {} : { waitMs: timeoutMs },
       )
     } catch (error) {
@@ -148,13 +148,13 @@ const states = 'PreparingRebalance,CompletingRebalance,Stable,Dead,Empty,Assigni
 const types = 'Consumer,Classic'
 
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const wantedStates = parseListFilter(options, 'state', states)
-  const wantedTypes = parseListFilter(options, 'type', types)
+  const stateFilter = parseListFilter(options, 'state', states)
+  const typeFilter = parseListFilter(options, 'type', types)
   const groups = (await listedGroups(client))
     .filter(isConsumerGroup)
     .filter(
       ({ state, type }) =>
-        (wantedStates?.includes(state) ?? true) && (wantedTypes?.includes(type) ?? true),
+        (stateFilter?.includes(state) ?? true) && (typeFilter?.includes(type) ?? true),
     )
   if (!options.has('state') && !options.has('type')) {
     for (const { groupId } of groups) printLine(printable(groupId))

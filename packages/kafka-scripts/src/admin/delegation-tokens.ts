@@ -63,7 +63,7 @@ export const delegationTokens: Script = {
 
 type Token = IncomingResponseOf<typeof apis.describeDelegationToken>['tokens'][number]
 
-function principalOnWire(principal: string): Token['renewers'][number] {
+function toWirePrincipal(principal: string): Token['renewers'][number] {
   const index = principal.indexOf(':')
   return { principalType: principal.slice(0, index), principalName: principal.slice(index + 1) }
 }
@@ -92,7 +92,7 @@ function printTokens(tokens: readonly Token[]): void {
 
 async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const renewers = parsePrincipals(options, 'renewer-principal')
-  const [owner, other] = parsePrincipals(options, 'owner-principal').map(principalOnWire)
+  const [owner, other] = parsePrincipals(options, 'owner-principal').map(toWirePrincipal)
   if (other !== undefined)
     printNotice('A token can have only one owner; using the first --owner-principal.')
   const maxLifetimeMs = options.wholeNumber('max-life-time-period') ?? -1
@@ -102,7 +102,7 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
   const request = {
     ownerPrincipalType: owner?.principalType ?? '',
     ownerPrincipalName: owner?.principalName ?? '',
-    renewers: renewers.map(principalOnWire),
+    renewers: renewers.map(toWirePrincipal),
     maxLifetimeMs,
   }
   const created = await client.request(apis.createDelegationToken, request)
@@ -152,7 +152,7 @@ async function describe(client: ClusterClient, options: ScriptOptions): Promise<
   const owners = parsePrincipals(options, 'owner-principal')
   const ownersText = owners.length === 0 ? 'current user.' : `owners: ${listText(owners)}`
   printLine(`Calling describe token operation for ${ownersText}`)
-  const request = { owners: owners.length === 0 ? null : owners.map(principalOnWire) }
+  const request = { owners: owners.length === 0 ? null : owners.map(toWirePrincipal) }
   const response = await client.request(apis.describeDelegationToken, request)
   requireSuccess(response)
   process.stdout.write(`Total number of tokens : ${response.tokens.length}`)

@@ -17,8 +17,8 @@ export const releaseOf = (level: number): string | undefined => releases[level -
 /** A release without an `-IV` suffix maps to its highest level. */
 export function levelOfRelease(release: string): number {
   const [major, minor] = release.split('.')
-  const wanted = minor === undefined ? release : `${major}.${minor}`
-  const index = releases.findLastIndex(each => each === wanted || each.startsWith(`${wanted}-`))
+  const version = minor === undefined ? release : `${major}.${minor}`
+  const index = releases.findLastIndex(each => each === version || each.startsWith(`${version}-`))
   if (index >= 0) return firstLevel + index
   throw new UsageError(
     `Unknown metadata.version '${release}'. Supported metadata.version are: ${releases.join(', ')}`,

@@ -91,9 +91,9 @@ async function describe(client: ClusterClient, nodeId: number | undefined): Prom
 function requestedLevels(command: Change, options: ScriptOptions): Map<string, number> {
   const release = options.value('release-version')
   const metadata = options.value('metadata')
-  const named = options.all('feature')
+  const featureArguments = options.all('feature')
   if (release !== undefined) {
-    if (metadata !== undefined || named.length > 0)
+    if (metadata !== undefined || featureArguments.length > 0)
       throw new UsageError('Can not specify `release-version` with other feature flags.')
     // Upgrading to a release must not disable features introduced after it.
     const levels = [...levelsOfRelease(release)].filter(
@@ -104,7 +104,7 @@ function requestedLevels(command: Change, options: ScriptOptions): Map<string, n
   const levels = new Map(
     metadata === undefined ? [] : [[metadataVersion, levelOfRelease(metadata)]],
   )
-  for (const text of named) {
+  for (const text of featureArguments) {
     const [name, level] = command === 'disable' ? [text, 0] : parseFeatureLevel(text)
     if (levels.has(name)) throw new UsageError(`Feature ${name} was specified more than once.`)
     levels.set(name, level)
@@ -152,11 +152,13 @@ async function dropUnsupported(
   client: ClusterClient,
   levels: ReadonlyMap<string, number>,
 ): Promise<[string, number][]> {
-  const known = new Set((await fetchFeatures(client)).supportedFeatures.map(({ name }) => name))
-  const absent = [...levels.keys()].filter(name => !known.has(name))
+  const supportedNames = new Set(
+    (await fetchFeatures(client)).supportedFeatures.map(({ name }) => name),
+  )
+  const absent = [...levels.keys()].filter(name => !supportedNames.has(name))
   if (absent.length > 0)
     printNotice(`Skipping features that the cluster does not support: ${absent.join(', ')}`)
-  return [...levels].filter(([name]) => known.has(name))
+  return [...levels].filter(([name]) => supportedNames.has(name))
 }
 
 function printMapping(release: string): void {
@@ -164,10 +166,10 @@ function printMapping(release: string): void {
   for (const [name, level] of levelsOfRelease(release)) printLine(`${name}=${level}`)
 }
 
-function printDependencies(named: readonly string[]): void {
-  if (named.length === 0)
+function printDependencies(featureArguments: readonly string[]): void {
+  if (featureArguments.length === 0)
     throw new UsageError('feature-dependencies needs --feature, as in --feature group.version=1.')
-  for (const [name, level] of named.map(parseFeatureLevel)) {
+  for (const [name, level] of featureArguments.map(parseFeatureLevel)) {
     if (name === metadataVersion) {
       const release = releaseOf(level)
       if (release === undefined) throw new CliError(`Unknown ${metadataVersion} ${level}`)

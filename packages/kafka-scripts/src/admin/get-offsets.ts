@@ -33,9 +33,9 @@ export const getOffsets: Script = {
     if (options.has('topic-partitions') && (options.has('topic') || options.has('partitions')))
       throw toolError('--topic-partitions cannot be used with --topic or --partitions')
     const timestamp = parseTimestamp(options.value('time') ?? 'latest')
-    const isWanted = parsePartitionFilter(options)
+    const matchesFilter = parsePartitionFilter(options)
     await withCluster(options, context, async client => {
-      const found = await fetchMatchingPartitions(client, options, isWanted)
+      const found = await fetchMatchingPartitions(client, options, matchesFilter)
       if (found.length === 0)
         throw toolError('Could not match any topic-partitions with the specified filters')
       const offsets = await logOffsetsSkippingOffline(client, found, timestamp)
@@ -61,7 +61,7 @@ export const getOffsets: Script = {
 
 const toolError = (message: string): CliError => new CliError(`Error occurred: ${message}`)
 
-const times: Readonly<Record<string, number>> = {
+const timestampsByName: Readonly<Record<string, number>> = {
   latest: -1,
   earliest: -2,
   'max-timestamp': -3,
@@ -71,7 +71,9 @@ const times: Readonly<Record<string, number>> = {
 }
 
 function parseTimestamp(text: string): number {
-  const timestamp = Object.hasOwn(times, text) ? times[text] : Number(text.trim() || Number.NaN)
+  const timestamp = Object.hasOwn(timestampsByName, text)
+    ? timestampsByName[text]
+    : Number(text.trim() || Number.NaN)
   if (timestamp !== undefined && Number.isSafeInteger(timestamp)) return timestamp
   throw toolError(
     `Malformed time argument ${text}. Please use -1 or latest / -2 or earliest / -3 or max-timestamp / -4 or earliest-local / -5 or latest-tiered / -6 or earliest-pending-upload, or a specified long format timestamp`,
@@ -114,10 +116,10 @@ function parseRule(text: string): Filter {
 async function fetchMatchingPartitions(
   client: ClusterClient,
   options: ScriptOptions,
-  isWanted: Filter,
+  matchesFilter: Filter,
 ): Promise<AssignedPartition[]> {
   const { topics } = await client.metadata(null)
   const isShown = ({ isInternal }: TopicMetadata): boolean =>
     !(isInternal && options.has('exclude-internal-topics'))
-  return partitionsOfTopics(topics.filter(isShown)).filter(isWanted)
+  return partitionsOfTopics(topics.filter(isShown)).filter(matchesFilter)
 }

@@ -26,10 +26,10 @@ export const groupsTool: Script = {
   run: async (options, context) => {
     atMostOneOf(options, [...kinds, 'group-type'])
     atMostOneOf(options, [...kinds, 'protocol'])
-    const wanted = options.choice('group-type', types)
+    const typeFilter = options.choice('group-type', types)
     await withCluster(options, context, async client => {
       const groups = (await listedGroups(client)).filter(
-        group => (wanted ?? group.type) === group.type && isWanted(group, options),
+        group => (typeFilter ?? group.type) === group.type && matchesFilters(group, options),
       )
       // Kafka's tool pads every column to the longest group id, and adds a trailing space to data
       // rows.
@@ -42,7 +42,7 @@ export const groupsTool: Script = {
   },
 }
 
-function isWanted({ type, protocolType }: ListedGroup, options: ScriptOptions): boolean {
+function matchesFilters({ type, protocolType }: ListedGroup, options: ScriptOptions): boolean {
   return (
     (options.value('protocol') ?? protocolType) === protocolType &&
     (!options.has('consumer') || protocolType === 'consumer' || protocolType === '') &&

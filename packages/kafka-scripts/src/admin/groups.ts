@@ -70,15 +70,17 @@ export async function partitionsNamed(
 export function parseListFilter(
   options: ScriptOptions,
   name: string,
-  known: string,
+  validValues: string,
 ): readonly string[] | null {
   const text = options.value(name)
   if (text === undefined || text === '') return null
   return text.split(',').map(word => {
-    const found = known.split(',').find(each => each.toLowerCase() === word.trim().toLowerCase())
+    const found = validValues
+      .split(',')
+      .find(each => each.toLowerCase() === word.trim().toLowerCase())
     if (found !== undefined) return found
     throw new UsageError(
-      `Invalid ${name} list '${text}'. Valid ${name}s are: ${known.replaceAll(',', ', ')}`,
+      `Invalid ${name} list '${text}'. Valid ${name}s are: ${validValues.replaceAll(',', ', ')}`,
     )
   })
 }

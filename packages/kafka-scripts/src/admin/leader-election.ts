@@ -38,7 +38,7 @@ export const leaderElection: Script = {
       throw new UsageError(
         `Cannot parse argument '${text}' of option election-type: it is preferred or unclean`,
       )
-    const partitions = wantedPartitions(options)
+    const partitions = parseRequestedPartitions(options)
     await withCluster(options, context, async client => {
       const outcomes = await elect(client, type, partitions)
       printResult(type, outcomes)
@@ -74,7 +74,7 @@ export const preferredReplicaElection: Script = {
 }
 
 /** Returns null for all eligible partitions. */
-function wantedPartitions(options: ScriptOptions): readonly AssignedPartition[] | null {
+function parseRequestedPartitions(options: ScriptOptions): readonly AssignedPartition[] | null {
   const scope = atMostOneOf(options, ['topic', 'all-topic-partitions', 'path-to-json-file'])
   if (scope === undefined)
     throw new UsageError(
@@ -112,9 +112,9 @@ function printResult(type: string, outcomes: readonly PartitionOutcome[]): void 
   const unneeded = namesWith(errorCodes.ELECTION_NOT_NEEDED)
   if (unneeded !== '') printLine(`Valid replica already elected for partitions ${unneeded}`)
   for (const outcome of outcomes.filter(({ errorCode }) => isFailure(errorCode))) {
-    const why = new KafkaApiError(outcome.errorCode, outcome.errorMessage).asException
+    const reason = new KafkaApiError(outcome.errorCode, outcome.errorMessage).asException
     printLine(
-      `Error completing leader election (${type}) for partition: ${toPartitionName(outcome)}: ${why}`,
+      `Error completing leader election (${type}) for partition: ${toPartitionName(outcome)}: ${reason}`,
     )
   }
 }

@@ -32,16 +32,16 @@ export const logDirs: Script = {
 
 async function resolveBrokerIds(
   client: ClusterClient,
-  wanted: readonly string[],
+  requestedIds: readonly string[],
 ): Promise<number[]> {
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-  const unknown = wanted.filter(id => !ids.map(String).includes(id))
+  const unknown = requestedIds.filter(id => !ids.map(String).includes(id))
   if (unknown.length > 0)
     throw new CliError(
       `ERROR: The given brokers do not exist from --broker-list: ${unknown.join(',')}. Current existent brokers: ${ids.join(',')}`,
     )
-  return wanted.length === 0 ? ids : [...new Set(wanted)].map(Number)
+  return requestedIds.length === 0 ? ids : [...new Set(requestedIds)].map(Number)
 }
 
 async function fetchLogDirs(

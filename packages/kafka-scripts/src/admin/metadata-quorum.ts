@@ -70,10 +70,11 @@ async function printStatus(client: ClusterClient, quorum: Quorum): Promise<void>
   const voters = leaderFirst(quorum)
   // The leader sorts first, so if no voter is behind, it is compared with itself and the time lag
   // is 0.
-  const [last] = voters.toSorted((a, b) => a.logEndOffset - b.logEndOffset)
+  const [slowestVoter] = voters.toSorted((a, b) => a.logEndOffset - b.logEndOffset)
   const [leader] = voters
-  const lag = (leader?.logEndOffset ?? 0) - (last?.logEndOffset ?? 0)
-  const lagMs = (leader?.lastCaughtUpTimestampMs ?? 0) - (last?.lastCaughtUpTimestampMs ?? 0)
+  const lag = (leader?.logEndOffset ?? 0) - (slowestVoter?.logEndOffset ?? 0)
+  const lagMs =
+    (leader?.lastCaughtUpTimestampMs ?? 0) - (slowestVoter?.lastCaughtUpTimestampMs ?? 0)
   const rows = {
     ClusterId: clusterId,
     LeaderId: leaderId,
@@ -98,10 +99,12 @@ function memberText({ id, directoryId, address }: QuorumMember): string {
   return `{"id": ${id}${directory}${endpoints}}`
 }
 
-function printReplication(quorum: Quorum, isHuman: boolean): void {
+function printReplication(quorum: Quorum, isHumanReadable: boolean): void {
   const nowMs = Date.now()
   const timeText = (timestampMs: number): string =>
-    isHuman && timestampMs >= 0 ? `${Math.max(0, nowMs - timestampMs)} ms ago` : `${timestampMs}`
+    isHumanReadable && timestampMs >= 0
+      ? `${Math.max(0, nowMs - timestampMs)} ms ago`
+      : `${timestampMs}`
   const voters = leaderFirst(quorum)
   const end = voters[0]?.logEndOffset ?? 0
   const formatMemberRow = (member: QuorumMember, status: string): string[] => [

@@ -52,9 +52,9 @@ export function parseResetStrategy(options: ScriptOptions, scenario: Scenario): 
     case 'shift-by':
       return { kind: 'shift', by: options.wholeNumber(scenario) ?? 0 }
     case 'to-datetime':
-      return since(parseDateTimeMs(options.require(scenario)))
+      return timeTarget(parseDateTimeMs(options.require(scenario)))
     case 'by-duration':
-      return since(Date.now() - durationMs(options.require(scenario)))
+      return timeTarget(Date.now() - durationMs(options.require(scenario)))
     case 'from-file': {
       const file = options.require(scenario)
       return { kind: 'file', lines: parseOffsetsFile(readText(file), file) }
@@ -66,7 +66,7 @@ export function parseResetStrategy(options: ScriptOptions, scenario: Scenario): 
  * Returns the reset target for a time, clamped to 0 because ListOffsets reserves negative
  * timestamps for positions such as the end of the log.
  */
-const since = (timestampMs: number): ResetTarget => ({
+const timeTarget = (timestampMs: number): ResetTarget => ({
   kind: 'time',
   timestampMs: Math.max(0, Math.round(timestampMs)),
 })

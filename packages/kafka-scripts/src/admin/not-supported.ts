@@ -52,12 +52,12 @@ const unsupportedScript = ({ purpose, lists, apiKey, reason }: UnsupportedTool):
 /** Parses only the connection options and ignores the rest. */
 function connectionOptionsIn(args: readonly string[]): ReturnType<typeof parseOptions> {
   const names = Object.keys(clusterOptions).map(name => `--${name}`)
-  const known = args.flatMap((arg, index) => {
+  const connectionArgs = args.flatMap((arg, index) => {
     if (names.some(name => arg.startsWith(`${name}=`))) return [arg]
     const value = args[index + 1]
     return names.includes(arg) && value !== undefined ? [arg, value] : []
   })
-  return parseOptions(clusterOptions, known)
+  return parseOptions(clusterOptions, connectionArgs)
 }
 
 export const clientMetrics = unsupportedScript({

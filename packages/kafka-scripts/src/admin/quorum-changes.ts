@@ -15,13 +15,13 @@ export async function changeVoters(
   const isDryRun = options.has('dry-run')
   if (command === 'add-controller') return add(client, newVoterId(options), isDryRun)
   const id = options.wholeNumber('controller-id') ?? -1
-  const named = options.value('controller-directory-id')
-  if (named !== undefined && !/^[\w-]{22}$/.test(named))
+  const requestedDirectoryId = options.value('controller-directory-id')
+  if (requestedDirectoryId !== undefined && !/^[\w-]{22}$/.test(requestedDirectoryId))
     throw new UsageError(
-      `Failed to parse --controller-directory-id: "${named}" is not an id. Run describe --replication to list the directory ids.`,
+      `Failed to parse --controller-directory-id: "${requestedDirectoryId}" is not an id. Run describe --replication to list the directory ids.`,
     )
   const { voters } = await describeQuorum(client)
-  const directoryId = named ?? voters.find(each => each.id === id)?.directoryId
+  const directoryId = requestedDirectoryId ?? voters.find(each => each.id === id)?.directoryId
   if (directoryId === undefined) throw new CliError(`Controller ${id} is not a voter.`)
   if (!isDryRun) await removeVoter(client, id, directoryId)
   const verb = isDryRun ? 'DRY RUN of removing' : 'Removed'

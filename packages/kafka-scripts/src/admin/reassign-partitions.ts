@@ -111,8 +111,8 @@ async function executeAction(
   return { execute, verify, cancel }[action](client, plan, options)
 }
 
-const names = (moves: readonly Move[]): string => moves.map(toPartitionName).join(',')
-const plural = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
+const partitionNames = (moves: readonly Move[]): string => moves.map(toPartitionName).join(',')
+const pluralSuffix = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
 
 /** Kafka's tool always prints `log_dirs`. */
 const planText = (moves: readonly Move[]): string =>
@@ -135,8 +135,8 @@ async function currentPlanText(client: ClusterClient, current: readonly Move[]):
 
 async function generate(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const file = options.require('topics-to-move-json-file')
-  const wanted = parseTopicsToMove(readText(file), file)
-  const topics = await Promise.all(wanted.map(name => fetchTopic(client, name)))
+  const topicNames = parseTopicsToMove(readText(file), file)
+  const topics = await Promise.all(topicNames.map(name => fetchTopic(client, name)))
   const current = currentAssignments(topics)
   const brokers = parseBrokers('--broker-list', options.require('broker-list'))
   const live = (await client.metadata([])).brokers
@@ -182,7 +182,7 @@ async function execute(
   if (unknown !== undefined) throw new CliError(`Unknown broker id ${unknown}`)
   const currentByName = await fetchCurrentReplicas(client, plan)
   const absent = plan.filter(move => !currentByName.has(toPartitionName(move)))
-  if (absent.length > 0) throw new CliError(`Unable to find partition: ${names(absent)}`)
+  if (absent.length > 0) throw new CliError(`Unable to find partition: ${partitionNames(absent)}`)
   const before = plan.flatMap(move => currentByName.get(toPartitionName(move)) ?? [])
   printLine(
     `Current partition replica assignment\n\n${await currentPlanText(client, before)}\n\nSave this to use as the --reassignment-json-file option during rollback`,
@@ -201,7 +201,9 @@ async function execute(
     onThrottled: () => printThrottles(throttle, logDirThrottle),
     onReassigned: rejected => {
       checkOutcomes(rejected, 'Error reassigning partition(s):')
-      printLine(`Successfully started partition reassignment${plural(plan)} for ${names(plan)}`)
+      printLine(
+        `Successfully started partition reassignment${pluralSuffix(plan)} for ${partitionNames(plan)}`,
+      )
     },
   })
   printStartedMoves(targets)
@@ -285,8 +287,8 @@ async function verify(
   }
   const moves = await fetchMoveStatus(client, plan)
   printLine(moves.map(moveStatusText).join('\n'))
-  const areMovesOver = moves.every(({ location }) => location && location.from === location.to)
-  if (inProgress.size === 0 && areMovesOver && !options.has('preserve-throttles'))
+  const areMovesComplete = moves.every(({ location }) => location && location.from === location.to)
+  if (inProgress.size === 0 && areMovesComplete && !options.has('preserve-throttles'))
     await removeThrottles(client, plan)
 }
 
@@ -304,9 +306,9 @@ async function cancel(
       client,
       active.map(move => ({ ...move, replicas: null })),
     )
-    checkOutcomes(outcomes, `Error cancelling partition reassignment${plural(active)} for:`)
+    checkOutcomes(outcomes, `Error cancelling partition reassignment${pluralSuffix(active)} for:`)
     printLine(
-      `Successfully cancelled partition reassignment${plural(active)} for: ${names(active)}`,
+      `Successfully cancelled partition reassignment${pluralSuffix(active)} for: ${partitionNames(active)}`,
     )
   }
   const targets = logDirTargets(plan)
@@ -337,6 +339,6 @@ async function list(client: ClusterClient): Promise<void> {
 async function removeThrottles(client: ClusterClient, plan: readonly Move[]): Promise<void> {
   const topics = distinctTopics(plan)
   const ids = await clearThrottles(client, topics)
-  printLine(`Clearing broker-level throttles on broker${plural(ids)} ${ids.join(',')}`)
-  printLine(`Clearing topic-level throttles on topic${plural(topics)} ${topics.join(',')}`)
+  printLine(`Clearing broker-level throttles on broker${pluralSuffix(ids)} ${ids.join(',')}`)
+  printLine(`Clearing topic-level throttles on topic${pluralSuffix(topics)} ${topics.join(',')}`)
 }

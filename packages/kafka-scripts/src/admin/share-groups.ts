@@ -66,10 +66,10 @@ export const shareGroups: Script = {
   },
   run: async (options, context) => {
     const action = selectAction(options, actions)
-    const work = parseOperation(action, options)
+    const operation = parseOperation(action, options)
     const waitMs = options.wholeNumber('timeout')
     try {
-      await withCluster(options, context, work, waitMs === undefined ? {} : { waitMs })
+      await withCluster(options, context, operation, waitMs === undefined ? {} : { waitMs })
     } catch (error) {
       if (error instanceof UsageError) throw error
       if (error instanceof CliError && error.exitCode === exitCodes.unreachable) throw error
@@ -108,10 +108,10 @@ function parseOperation(action: keyof typeof actions, options: ScriptOptions): O
 }
 
 function listOperation(options: ScriptOptions): Operation {
-  const wanted = parseListFilter(options, 'state', 'Stable,Dead,Empty')
+  const stateFilter = parseListFilter(options, 'state', 'Stable,Dead,Empty')
   return async client => {
     const groups = (await listedShareGroups(client)).filter(
-      ({ state }) => wanted?.includes(state) ?? true,
+      ({ state }) => stateFilter?.includes(state) ?? true,
     )
     const rows = [['GROUP', 'STATE'], ...groups.map(({ groupId, state }) => [groupId, state])]
     const lines = options.has('state')
@@ -221,9 +221,9 @@ async function remove(
 ): Promise<void> {
   if (options.has('dry-run'))
     return printLine(`Without --dry-run these share groups would be deleted: ${quoted(groupIds)}`)
-  const known = new Set((await listedShareGroups(client)).map(({ groupId }) => groupId))
+  const shareGroupIds = new Set((await listedShareGroups(client)).map(({ groupId }) => groupId))
   const tryDeleteGroup = async (groupId: string): Promise<string | null> => {
-    if (!known.has(groupId))
+    if (!shareGroupIds.has(groupId))
       return `java.lang.IllegalArgumentException: Group '${groupId}' is not a share group.`
     const errorCode = await deleteGroup(client, groupId)
     const isInUse = errorCode === errorCodes.NON_EMPTY_GROUP

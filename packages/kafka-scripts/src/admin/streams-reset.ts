@@ -173,14 +173,16 @@ const internalPattern =
  * names (KAFKA-7930).
  */
 function internalTopics({ groupId, options, existingTopics }: Application): string[] {
-  const read = [...options.list('input-topics'), ...options.list('intermediate-topics')]
+  const consumedTopics = [...options.list('input-topics'), ...options.list('intermediate-topics')]
   const inferred = existingTopics.filter(
     topic =>
-      topic.startsWith(`${groupId}-`) && internalPattern.test(topic) && !read.includes(topic),
+      topic.startsWith(`${groupId}-`) &&
+      internalPattern.test(topic) &&
+      !consumedTopics.includes(topic),
   )
   if (!options.has('internal-topics')) return inferred
-  const named = [...new Set(options.list('internal-topics'))]
-  if (named.every(topic => inferred.includes(topic))) return named
+  const requestedTopics = [...new Set(options.list('internal-topics'))]
+  if (requestedTopics.every(topic => inferred.includes(topic))) return requestedTopics
   throw new CliError(
     'ERROR: Invalid topic specified in the --internal-topics option. Ensure that the topics specified are all internal topics. Do a dry run without the --internal-topics option to see the list of all internal topics that can be deleted.',
   )

@@ -48,7 +48,7 @@ const otherEscapes: Readonly<Record<string, string>> = {
 
 const tokenPattern = /\\Q(.*?)(?:\\E|$)|\\[pP](?:\{\w*\}|\w)|\\.|\{\d+\}|./gs
 
-const quoted = (text: string): string => text.replaceAll(/[^\w]/g, String.raw`\$&`)
+const escapeRegex = (text: string): string => text.replaceAll(/[^\w]/g, String.raw`\$&`)
 
 function translateJavaRegex(expression: string, flags: string): string {
   // A stack: the expression itself, followed by the character classes that are still open.
@@ -57,9 +57,13 @@ function translateJavaRegex(expression: string, flags: string): string {
   // `\s` never matches in a topic name. It stops a dash next to a nested class from forming a
   // range.
   const addClass = (members: readonly string[]): void =>
-    add(stack.length > 1 ? `\\s${quoted(members.join(''))}\\s` : `[${quoted(members.join(''))}]`)
+    add(
+      stack.length > 1
+        ? `\\s${escapeRegex(members.join(''))}\\s`
+        : `[${escapeRegex(members.join(''))}]`,
+    )
   for (const [token, literal] of expression.matchAll(tokenPattern)) {
-    if (literal !== undefined) add(quoted(literal))
+    if (literal !== undefined) add(escapeRegex(literal))
     else if (token === '[') stack.push('')
     else if (token === ']' && stack.length > 1)
       addClass(expandCharacterClass(stack.pop() ?? '', flags))

@@ -38,12 +38,12 @@ async function fetchConfigs(
   return new Map(
     results.map(({ resourceName, configs, ...outcome }) => {
       throwIfError({ ...outcome, resourceName })
-      const known = configs.map(({ name, value, configSource }) => ({
+      const entries = configs.map(({ name, value, configSource }) => ({
         name,
         value,
         isDefault: configSource === configSources.default,
       }))
-      return [resourceName, inJavaOrder(known)]
+      return [resourceName, inJavaOrder(entries)]
     }),
   )
 }
@@ -78,7 +78,7 @@ export async function describeTopics(
     if (!hasFilter(options) && isListed) lines.push(topicLine(topic, partitions, overrides))
     if (options.has('topics-with-overrides')) continue
     const filterContext = { options, live, minInSync }
-    lines.push(...partitions.filter(row => isWanted(row, filterContext)).map(partitionLine))
+    lines.push(...partitions.filter(row => matchesFilters(row, filterContext)).map(partitionLine))
   }
   if (lines.length > 0) process.stdout.write(`${lines.join('\n')}\n`)
 }
@@ -168,7 +168,7 @@ function partitionLine({ topic, partition, eligible, lastEligible, move }: Row):
   return fields.map(field => `\t${field}`).join('')
 }
 
-function isWanted(
+function matchesFilters(
   { partition: { leaderId, isrNodes }, replicationFactor }: Row,
   filterContext: {
     readonly options: ScriptOptions

@@ -13,11 +13,11 @@ import { formatErrorMessage } from '@trimaran/terminal/output'
 import { topicResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 
-const pageSize = 'partition-size-limit-per-response'
+const pageSizeOption = 'partition-size-limit-per-response'
 const actions = {
   list: {
     optional: ['topic', 'exclude-internal'],
-    ignored: ['topic-id', 'delete-config', pageSize],
+    ignored: ['topic-id', 'delete-config', pageSizeOption],
   },
   describe: {
     optional: [
@@ -27,24 +27,24 @@ const actions = {
       'exclude-internal',
       ...filters,
       'topics-with-overrides',
-      pageSize,
+      pageSizeOption,
     ],
     ignored: ['delete-config'],
   },
   create: {
     required: ['topic'],
     optional: ['partitions', 'replication-factor', 'replica-assignment', 'config', 'if-not-exists'],
-    ignored: ['topic-id', 'delete-config', pageSize],
+    ignored: ['topic-id', 'delete-config', pageSizeOption],
   },
   alter: {
     required: ['topic'],
     optional: ['partitions', 'replica-assignment', 'if-exists', 'config', 'delete-config'],
-    ignored: ['topic-id', pageSize],
+    ignored: ['topic-id', pageSizeOption],
   },
   delete: {
     required: ['topic'],
     optional: ['if-exists'],
-    ignored: ['topic-id', 'delete-config', pageSize],
+    ignored: ['topic-id', 'delete-config', pageSizeOption],
   },
 }
 type Action = keyof typeof actions
@@ -79,7 +79,9 @@ export const topics: Script = {
     ),
     'at-min-isr-partitions': flag('Only partitions whose ISR size equals min.insync.replicas.'),
     'topics-with-overrides': flag('Only topics with config overrides.'),
-    [pageSize]: noEffect(single('All partitions are shown, regardless of the response size.')),
+    [pageSizeOption]: noEffect(
+      single('All partitions are shown, regardless of the response size.'),
+    ),
     force: noEffect(flag('This script never prompts for confirmation.')),
     'disable-rack-aware': noEffect(flag('The controller places the replicas.')),
   },
@@ -102,7 +104,7 @@ export const topics: Script = {
 
 function checkDescribe(options: ScriptOptions): void {
   for (const filter of filters) atMostOneOf(options, [filter, 'topics-with-overrides'])
-  options.wholeNumber(pageSize)
+  options.wholeNumber(pageSizeOption)
   const id = options.value('topic-id')
   if (id !== undefined && !/^[\w-]{22}$/.test(id))
     throw new UsageError(
@@ -135,10 +137,10 @@ async function execute(
     process.stdout.write(`${found.map(({ name }) => name).join('\n')}\n`)
     return undefined
   }
-  const wanted = options.value('topic-id') ?? options.value('topic')
-  if (wanted === '') printNotice('The empty name matches no topic.')
-  else if (wanted !== undefined && found.length === 0 && !options.has('if-exists'))
-    throw new Error(`Topic '${wanted}' does not exist as expected`)
+  const requested = options.value('topic-id') ?? options.value('topic')
+  if (requested === '') printNotice('The empty name matches no topic.')
+  else if (requested !== undefined && found.length === 0 && !options.has('if-exists'))
+    throw new Error(`Topic '${requested}' does not exist as expected`)
   if (action === 'describe') return describeTopics(client, found, options)
   if (found.length === 0) return undefined
   return action === 'alter' ? alter(client, found, options) : remove(client, found)
@@ -182,8 +184,8 @@ async function create(client: ClusterClient, options: ScriptOptions): Promise<vo
   // startup scripts create topics immediately.
   await client.metadata([])
   const configs = options.all('config').map(parseSetting)
-  const wanted = { name, partitions, replicationFactor, assignments, configs }
-  for (const topic of await createTopics(client, [wanted])) {
+  const requested = { name, partitions, replicationFactor, assignments, configs }
+  for (const topic of await createTopics(client, [requested])) {
     const exists = topic.errorCode === errorCodes.TOPIC_ALREADY_EXISTS
     if (exists && options.has('if-not-exists')) continue
     throwIfError(topic)
@@ -229,12 +231,12 @@ async function alter(
     for (const { name } of found) process.stdout.write(`Updated config for topic ${name}.\n`)
   }
   if (count === undefined) return
-  const wanted = found.map(({ name, partitions }) => ({
+  const requested = found.map(({ name, partitions }) => ({
     name: name ?? '',
     count,
     assignments: added.length === 0 ? null : added.slice(partitions.length),
   }))
-  for (const each of await createPartitions(client, wanted)) throwIfError(each)
+  for (const each of await createPartitions(client, requested)) throwIfError(each)
 }
 
 async function remove(client: ClusterClient, found: readonly TopicMetadata[]): Promise<void> {

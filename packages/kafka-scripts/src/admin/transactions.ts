@@ -17,7 +17,7 @@ import { tabbedTable } from './columns.ts'
 
 const minuteMs = 60_000
 /** The default of --max-transaction-timeout, which equals that of transaction.max.timeout.ms. */
-const timeoutMinutesMax = 15
+const defaultMaxTimeoutMinutes = 15
 /**
  * InitProducerId requires a timeout even though no transaction follows. Kafka's tool uses its
  * request timeout.
@@ -85,7 +85,7 @@ function requireNumber(options: ScriptOptions, name: string): number {
   return value
 }
 
-const partitionIn = (options: ScriptOptions): AssignedPartition => ({
+const parseTopicPartition = (options: ScriptOptions): AssignedPartition => ({
   topic: options.require('topic'),
   partition: requireNumber(options, 'partition'),
 })
@@ -121,7 +121,7 @@ async function describe(client: ClusterClient, options: ScriptOptions): Promise<
 }
 
 async function producers(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const scope = { ...partitionIn(options), brokerId: options.wholeNumber('broker-id') }
+  const scope = { ...parseTopicPartition(options), brokerId: options.wholeNumber('broker-id') }
   printTable(
     'ProducerId ProducerEpoch LatestCoordinatorEpoch LastSequence LastTimestamp CurrentTransactionStartOffset',
     (await describeProducers(client, scope)).map(each => [
@@ -143,7 +143,8 @@ async function findHanging(client: ClusterClient, options: ScriptOptions): Promi
     throw new UsageError('find-hanging needs --topic or --broker-id.')
   if (topic === undefined && partition !== undefined)
     throw new UsageError('--partition needs --topic.')
-  const idleMsMin = (options.wholeNumber('max-transaction-timeout') ?? timeoutMinutesMax) * minuteMs
+  const idleMsMin =
+    (options.wholeNumber('max-transaction-timeout') ?? defaultMaxTimeoutMinutes) * minuteMs
   const open = await openTransactions(client, { topic, partition, brokerId })
   const nowMs = Date.now()
   printTable(
@@ -168,7 +169,7 @@ async function findHanging(client: ClusterClient, options: ScriptOptions): Promi
  * abort` does.
  */
 async function abort(client: ClusterClient, options: ScriptOptions): Promise<void> {
-  const topicPartition = partitionIn(options)
+  const topicPartition = parseTopicPartition(options)
   const startOffset = options.wholeNumber('start-offset')
   if (startOffset !== undefined) {
     for (const name of producerOptions.filter(each => options.has(each)))

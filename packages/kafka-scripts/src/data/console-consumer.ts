@@ -86,16 +86,16 @@ export const consoleConsumer: Script = {
 }
 
 export function resolveFormatter(options: ScriptOptions): Promise<Formatter> {
-  const typed = collectProperties(options, {
+  const formatterProperties = collectProperties(options, {
     files: ['formatter-config'],
     lines: ['property', 'formatter-property'],
   })
   for (const name of ['key', 'value']) {
     const className = options.value(`${name}-deserializer`)
-    if (className !== undefined && !typed.has(`${name}.deserializer`))
-      typed.set(`${name}.deserializer`, className)
+    if (className !== undefined && !formatterProperties.has(`${name}.deserializer`))
+      formatterProperties.set(`${name}.deserializer`, className)
   }
-  return formatterFor(options.value('formatter') ?? 'DefaultMessageFormatter', typed)
+  return formatterFor(options.value('formatter') ?? 'DefaultMessageFormatter', formatterProperties)
 }
 
 interface ConsumeContext {
@@ -151,20 +151,20 @@ export async function printAll<Polled>(
   let lastRecordMs: number | null = null
   // Start with no wait, so that idle partitions do not delay records that are already available.
   let waitMs = 0
-  for (let left = limits.messages; left > 0;) {
+  for (let remainingRecords = limits.messages; remainingRecords > 0;) {
     const polled = await pollWithRetry(() => source.poll(waitMs), stop)
     if (polled === 'stopped') return
     lastRecordMs ??= performance.now()
     if (polled.length > 0) {
-      await source.print(polled.slice(0, left))
-      left -= polled.length
+      await source.print(polled.slice(0, remainingRecords))
+      remainingRecords -= polled.length
       lastRecordMs = performance.now()
     } else if (performance.now() - lastRecordMs >= limits.timeoutMs) {
       logLine('ERROR', 'Error processing message, terminating consumer process: ')
       process.stderr.write('org.apache.kafka.common.errors.TimeoutException\n')
       return
     }
-    const leftMs = limits.timeoutMs - (performance.now() - lastRecordMs)
-    waitMs = polled.length > 0 ? 0 : Math.max(0, Math.min(fetchWaitMs, Math.ceil(leftMs)))
+    const remainingMs = limits.timeoutMs - (performance.now() - lastRecordMs)
+    waitMs = polled.length > 0 ? 0 : Math.max(0, Math.min(fetchWaitMs, Math.ceil(remainingMs)))
   }
 }

@@ -108,9 +108,9 @@ function checkSettings(settings: ReadonlyMap<string, string>, groupId: string): 
  * attempt.
  */
 function maxRecordsOf(settings: ReadonlyMap<string, string>, messages: number): number | undefined {
-  const set = integerSetting(settings, 'max.poll.records')
-  if (set === 0) throw new UsageError('max.poll.records must be at least 1.')
-  return messages < (set ?? pollRecordsMax) ? Math.max(1, messages) : set
+  const configured = integerSetting(settings, 'max.poll.records')
+  if (configured === 0) throw new UsageError('max.poll.records must be at least 1.')
+  return messages < (configured ?? pollRecordsMax) ? Math.max(1, messages) : configured
 }
 
 /** Acknowledges a record only once it is written, since the queue may never deliver it again. */

@@ -162,15 +162,15 @@ function detailsPrinter(options: ScriptOptions): (progress: Progress) => void {
     totals.records += progress.records
     totals.megabytes += progress.bytes / 1024 / 1024
     totals.elapsedMs = progress.elapsedMs
-    const rates = [progress.megabytesPerSecond, progress.recordsPerSecond].map(fixed)
+    const rates = [progress.megabytesPerSecond, progress.recordsPerSecond].map(toFourDecimals)
     const time = dateText(Date.now(), options.value('date-format'))
     process.stdout.write(
-      `${time}, 0, ${fixed(totals.megabytes)}, ${rates[0]}, ${totals.records}, ${rates[1]}, 0, ${windowMs}, ${rates.join(', ')}\n`,
+      `${time}, 0, ${toFourDecimals(totals.megabytes)}, ${rates[0]}, ${totals.records}, ${rates[1]}, 0, ${windowMs}, ${rates.join(', ')}\n`,
     )
   })
 }
 
-const fixed = (value: number): string => value.toFixed(4)
+const toFourDecimals = (value: number): string => value.toFixed(4)
 
 /**
  * The report's `elapsedMs` starts at the first fetch. Kafka's tool also counts the time for joining
@@ -181,12 +181,12 @@ function printReport(options: ScriptOptions, report: ConsumeReport): void {
   const fetchMs = Math.round(report.elapsedMs)
   const seconds = (joinMs + fetchMs) / 1000
   const megabytes = report.bytes / 1024 / 1024
-  const perSecond = (amount: number): string => fixed(seconds === 0 ? 0 : amount / seconds)
+  const perSecond = (amount: number): string => toFourDecimals(seconds === 0 ? 0 : amount / seconds)
   const now = Date.now()
   const times = [now - joinMs - fetchMs, now].map(timeMs =>
     dateText(timeMs, options.value('date-format')),
   )
   process.stdout.write(
-    `${times.join(', ')}, ${fixed(megabytes)}, ${perSecond(megabytes)}, ${report.records}, ${perSecond(report.records)}, ${joinMs}, ${fetchMs}, ${fixed(report.megabytesPerSecond)}, ${fixed(report.recordsPerSecond)}\n`,
+    `${times.join(', ')}, ${toFourDecimals(megabytes)}, ${perSecond(megabytes)}, ${report.records}, ${perSecond(report.records)}, ${joinMs}, ${fetchMs}, ${toFourDecimals(report.megabytesPerSecond)}, ${toFourDecimals(report.recordsPerSecond)}\n`,
   )
 }

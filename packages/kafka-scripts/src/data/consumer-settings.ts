@@ -51,10 +51,10 @@ const ignoredByProtocol = {
 }
 
 export function parseGroupOptions(settings: ReadonlyMap<string, string>): GroupOptions {
-  const typed = settings.get('group.protocol') ?? 'classic'
-  const protocol = typed.trim().toLowerCase()
+  const configured = settings.get('group.protocol') ?? 'classic'
+  const protocol = configured.trim().toLowerCase()
   if (protocol !== 'classic' && protocol !== 'consumer')
-    throw new UsageError(`group.protocol must be classic or consumer, not "${typed}".`)
+    throw new UsageError(`group.protocol must be classic or consumer, not "${configured}".`)
   const ignored = ignoredByProtocol[protocol].filter(name => settings.has(name))
   if (ignored.length > 0)
     logLine('WARN', `Ignored with group.protocol=${protocol}: ${ignored.join(', ')}.`)

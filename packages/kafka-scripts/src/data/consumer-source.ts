@@ -115,14 +115,14 @@ function resolveTopics(
 
 /** Returns null if the consumer reads without a group. */
 export function resolveGroupId(options: ScriptOptions, settings: Settings): string | null {
-  const typed = options.value('group')
+  const fromOption = options.value('group')
   const configured = settings.get('group.id')
-  if (typed !== undefined && configured !== undefined && typed !== configured) {
+  if (fromOption !== undefined && configured !== undefined && fromOption !== configured) {
     throw new UsageError(
-      `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. Detected group ids: '${typed}', '${configured}'`,
+      `The group ids provided in different places (directly using '--group', via '--consumer-property', or via '--consumer.config') do not match. Detected group ids: '${fromOption}', '${configured}'`,
     )
   }
-  return typed ?? configured ?? null
+  return fromOption ?? configured ?? null
 }
 
 function resolveOffsetReset(options: ScriptOptions, settings: Settings): StartAt {
@@ -149,7 +149,7 @@ function parseStartOffset(options: ScriptOptions): number {
   )
 }
 
-interface WantedPartition {
+interface PartitionSelection {
   readonly topic: string
   readonly partition: number
   readonly start: number
@@ -159,16 +159,16 @@ interface WantedPartition {
 /** Reads one partition without a group, as soon as its topic exists. */
 class SinglePartitionSource implements RecordSource {
   readonly #client: ClusterClient
-  readonly #wanted: WantedPartition
+  readonly #selection: PartitionSelection
   readonly #reader: PartitionReader
   #isAssigned = false
 
-  constructor(client: ClusterClient, wanted: WantedPartition) {
+  constructor(client: ClusterClient, selection: PartitionSelection) {
     this.#client = client
-    this.#wanted = wanted
-    const to = wanted.start === earliest ? earliest : latest
+    this.#selection = selection
+    const to = selection.start === earliest ? earliest : latest
     this.#reader = new PartitionReader(client, {
-      readCommitted: wanted.readCommitted,
+      readCommitted: selection.readCommitted,
       // Reset an out-of-range offset, as `auto.offset.reset` does.
       whenGone: { to, tell: logOffsetReset },
     })
@@ -180,7 +180,7 @@ class SinglePartitionSource implements RecordSource {
   }
 
   async #assign(): Promise<void> {
-    const { topic, partition, start, readCommitted } = this.#wanted
+    const { topic, partition, start, readCommitted } = this.#selection
     const { partitions } = await this.#client.topic(topic, true)
     if (!partitions.some(({ partitionIndex }) => partitionIndex === partition))
       throw new UsageError(

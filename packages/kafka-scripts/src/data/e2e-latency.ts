@@ -9,7 +9,7 @@ import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
 import { createTopics } from '@trimaran/admin/topics'
 import { throwIfError } from '../errors.ts'
 
-const reportEvery = 1000
+const recordsPerReport = 1000
 const pollTimeoutMs = 60_000
 const argumentNames = [
   'bootstrap-server',
@@ -35,16 +35,16 @@ export const e2eLatency: Script = {
     'record-header-size': noEffect(single('Records have no key or headers.')),
   },
   run: async options => {
-    const wanted = parseArguments(options)
-    const client = new ClusterClient(await clusterAt(wanted['bootstrap-server'], wanted.settings))
+    const args = parseArguments(options)
+    const client = new ClusterClient(await clusterAt(args['bootstrap-server'], args.settings))
     try {
       await waitForBroker(client)
-      const { topic } = wanted
+      const { topic } = args
       await ensureTopic(client, topic)
-      const settings = new Map([...wanted.settings, ['acks', wanted['producer-acks']]])
+      const settings = new Map([...args.settings, ['acks', args['producer-acks']]])
       const producer = new Producer(client, { topic, ...parseProducerOptions(settings) })
       await producer.open()
-      const counts = [wanted['num-records'], wanted['record-size']].map(Number)
+      const counts = [args['num-records'], args['record-size']].map(Number)
       const stop = stopSignal()
       const latencies = await measure(
         { client, producer, topic, stop },
@@ -114,7 +114,7 @@ async function measure(
   while (latencies.length < count) {
     const latencyMs = await stop.race(measureLatency(producer, reader, size))
     if (latencyMs === 'stopped') break
-    if (latencies.length % reportEvery === 0)
+    if (latencies.length % recordsPerReport === 0)
       process.stdout.write(`${latencies.length}\t${latencyMs}\n`)
     latencies.push(latencyMs)
   }

@@ -5,7 +5,7 @@ import { messageFormatter, timestampText, type Formatter } from './message-forma
 
 type Settings = ReadonlyMap<string, string>
 
-const none = new Uint8Array()
+const noOutput = new Uint8Array()
 const decodeText = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
 function loggingFormatter(settings: Settings): Formatter {
@@ -27,19 +27,21 @@ function loggingFormatter(settings: Settings): Formatter {
 const formatters: Readonly<Record<string, (settings: Settings) => Promise<Formatter>>> = {
   DefaultMessageFormatter: async settings => messageFormatter(settings),
   LoggingMessageFormatter: async settings => loggingFormatter(settings),
-  NoOpMessageFormatter: async () => () => none,
-  OffsetsMessageFormatter: async () => (await internal()).jsonFormatter('offsets'),
-  GroupMetadataMessageFormatter: async () => (await internal()).jsonFormatter('groups'),
-  TransactionLogMessageFormatter: async () => (await internal()).jsonFormatter('transactions'),
+  NoOpMessageFormatter: async () => () => noOutput,
+  OffsetsMessageFormatter: async () => (await loadInternalFormatters()).jsonFormatter('offsets'),
+  GroupMetadataMessageFormatter: async () =>
+    (await loadInternalFormatters()).jsonFormatter('groups'),
+  TransactionLogMessageFormatter: async () =>
+    (await loadInternalFormatters()).jsonFormatter('transactions'),
   GroupMetadataManager$OffsetsMessageFormatter: async () =>
-    (await internal()).textFormatter('offsets'),
+    (await loadInternalFormatters()).textFormatter('offsets'),
   GroupMetadataManager$GroupMetadataMessageFormatter: async () =>
-    (await internal()).textFormatter('groups'),
+    (await loadInternalFormatters()).textFormatter('groups'),
   TransactionLog$TransactionLogMessageFormatter: async () =>
-    (await internal()).jsonFormatter('transactions'),
+    (await loadInternalFormatters()).jsonFormatter('transactions'),
 }
 
-const internal = (): Promise<typeof import('./internal-formatters.ts')> =>
+const loadInternalFormatters = (): Promise<typeof import('./internal-formatters.ts')> =>
   import('./internal-formatters.ts')
 
 /** @throws UsageError for a class that is not one of Kafka's */

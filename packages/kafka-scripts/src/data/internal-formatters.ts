@@ -2,15 +2,15 @@
 import { internalRecord, type RecordKind } from './internal-records.ts'
 import type { Formatter } from './message-formatter.ts'
 
-const none = new Uint8Array()
+const noOutput = new Uint8Array()
 
 /** The formatters of Kafka 3.9 and later, which print JSON with no separator between records. */
 export const jsonFormatter =
   (kind: RecordKind): Formatter =>
   record => {
-    const read = internalRecord(kind, record.key, record.value)
-    if (read === null) return none
-    const { key, value } = read
+    const decoded = internalRecord(kind, record.key, record.value)
+    if (decoded === null) return noOutput
+    const { key, value } = decoded
     const valueText = value && `{"version":${value.version},"data":${value.data}}`
     return Buffer.from(`{"key":{"type":${key.version},"data":${key.data}},"value":${valueText}}`)
   }
@@ -58,10 +58,13 @@ function groupText(groupId: string, fields: GroupFields): string {
 export const textFormatter =
   (kind: 'offsets' | 'groups'): Formatter =>
   record => {
-    const read = internalRecord(kind, record.key, record.value)
-    if (read === null) return none
-    const { group, topic, partition } = JSON.parse(read.key.data) as Record<string, string | number>
-    const value = read.value === null ? undefined : (JSON.parse(read.value.data) as unknown)
+    const decoded = internalRecord(kind, record.key, record.value)
+    if (decoded === null) return noOutput
+    const { group, topic, partition } = JSON.parse(decoded.key.data) as Record<
+      string,
+      string | number
+    >
+    const value = decoded.value === null ? undefined : (JSON.parse(decoded.value.data) as unknown)
     const text =
       kind === 'offsets'
         ? `[${group},${topic},${partition}]::${value === undefined ? 'NULL' : offsetText(value as never)}`

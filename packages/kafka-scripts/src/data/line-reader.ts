@@ -15,7 +15,7 @@ const distinctPairs = [
   ['null.marker', 'headers.key.separator'],
 ] as const
 
-const switches = ['parse.key', 'parse.headers', 'ignore.error']
+const booleanProperties = ['parse.key', 'parse.headers', 'ignore.error']
 const defaults = {
   'key.separator': '\t',
   'headers.delimiter': '\t',
@@ -28,7 +28,7 @@ const defaults = {
  * present only with parse.headers and parse.key. Bytes pass through without decoding.
  */
 export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
-  warnUnsupported(settings, [...switches, 'null.marker', ...Object.keys(defaults)])
+  warnUnsupported(settings, [...booleanProperties, 'null.marker', ...Object.keys(defaults)])
   const readSetting = (name: string): string | undefined =>
     settings.get(name) ?? defaults[name as keyof typeof defaults]
   for (const [one, other] of distinctPairs) {
@@ -45,19 +45,19 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
   return (line, lineNumber) => {
     let rest = line
     const take = (name: 'key.separator' | 'headers.delimiter', label: string): Buffer | null => {
-      const by = separator(name)
-      const index = rest.indexOf(by)
+      const delimiter = separator(name)
+      const index = rest.indexOf(delimiter)
       if (index < 0 && ignoresErrors) return null
       if (index < 0)
         throw new Error(`No ${label} found on line number ${lineNumber}: '${line.toString()}'`)
       const part = rest.subarray(0, index)
-      rest = rest.subarray(index + by.length)
+      rest = rest.subarray(index + delimiter.length)
       return part
     }
     const headerText = hasHeaders ? take('headers.delimiter', 'headers delimiter') : null
     const key = hasKey ? take('key.separator', 'key separator') : null
-    const known = headerText === null ? null : orNull(headerText)
-    const headers = splitBy(known, separator('headers.separator')).map(pair =>
+    const headerBytes = headerText === null ? null : orNull(headerText)
+    const headers = splitBy(headerBytes, separator('headers.separator')).map(pair =>
       parseHeader(pair, separator('headers.key.separator'), { lineNumber, ignoresErrors, orNull }),
     )
     return { key: key === null ? null : orNull(key), value: orNull(rest), headers }

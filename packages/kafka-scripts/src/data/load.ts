@@ -5,7 +5,7 @@ import type { StopSignal } from '@trimaran/terminal/stop-signal'
 
 const reportingIntervalMs = 5000
 /** Tolerance for timer jitter in the load generator's once-per-second progress reports. */
-const slackMs = 100
+const jitterToleranceMs = 100
 
 /** Aggregates progress reports and emits one per --reporting-interval. */
 export function everyInterval(
@@ -13,14 +13,14 @@ export function everyInterval(
   report: (window: Progress) => void,
 ): (progress: Progress) => void {
   const intervalMs = options.wholeNumber('reporting-interval') ?? reportingIntervalMs
-  let waiting: Progress[] = []
+  let pendingReports: Progress[] = []
   let lastMs = 0
   return progress => {
-    waiting.push(progress)
+    pendingReports.push(progress)
     const windowMs = progress.elapsedMs - lastMs
-    if (windowMs < intervalMs - slackMs) return
+    if (windowMs < intervalMs - jitterToleranceMs) return
     const sum = (pick: (each: Progress) => number): number =>
-      waiting.reduce((total, each) => total + pick(each), 0)
+      pendingReports.reduce((total, each) => total + pick(each), 0)
     const records = sum(each => each.records)
     report({
       elapsedMs: progress.elapsedMs,
@@ -29,9 +29,9 @@ export function everyInterval(
       recordsPerSecond: (records * 1000) / windowMs,
       megabytesPerSecond: sum(each => each.bytes) / 1024 / 1024 / (windowMs / 1000),
       averageMs: records === 0 ? 0 : sum(each => each.averageMs * each.records) / records,
-      maxMs: Math.max(...waiting.map(each => each.maxMs)),
+      maxMs: Math.max(...pendingReports.map(each => each.maxMs)),
     })
-    waiting = []
+    pendingReports = []
     lastMs = progress.elapsedMs
   }
 }

@@ -37,8 +37,8 @@ const textSettings = [
  * tabs.
  */
 export function messageFormatter(settings: ReadonlyMap<string, string>): Formatter {
-  const readBytesSetting = (name: string, otherwise: string): Buffer =>
-    Buffer.from(settings.get(name) ?? otherwise)
+  const readBytesSetting = (name: string, defaultValue: string): Buffer =>
+    Buffer.from(settings.get(name) ?? defaultValue)
   const separator = readBytesSetting('key.separator', '\t')
   const lineEnd = readBytesSetting('line.separator', '\n')
   const headerSeparator = readBytesSetting('headers.separator', ',')

@@ -99,18 +99,18 @@ async function buildProduceOptions(
     if (index <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
     settings.set(text.slice(0, index), text.slice(index + 1))
   }
-  const transactions = takeTransactions(options, settings)
-  const known = [...settings].filter(([key]) => isProducerProperty(key))
+  const transactions = extractTransactionOptions(options, settings)
+  const supported = [...settings].filter(([key]) => isProducerProperty(key))
   warnUnsupported(
     settings,
-    known.map(([key]) => key),
+    supported.map(([key]) => key),
   )
   const rate = options.value('throughput') ?? '-1'
   const throughput = Number(rate)
   if (rate.trim() === '' || Number.isNaN(throughput))
     throw new UsageError(`--throughput must be a number, not "${rate}".`)
   return {
-    ...producerProperties(known.map(([key, value]) => `${key}=${value}`)),
+    ...producerProperties(supported.map(([key, value]) => `${key}=${value}`)),
     ...transactions,
     ...(await clusterFor(options, context, settings)),
     topic: options.require('topic'),
@@ -123,7 +123,7 @@ async function buildProduceOptions(
  * Removes the transaction properties from `settings` and returns them. As in Kafka, an id or a
  * duration enables transactions.
  */
-function takeTransactions(
+function extractTransactionOptions(
   options: ScriptOptions,
   settings: Map<string, string>,
 ): Pick<ProduceOptions, 'transactions'> {
@@ -171,8 +171,8 @@ function parsePayloadOptions(options: ScriptOptions): Payload {
   }
   if (recordSizeBytes !== undefined) return { options: { recordSizeBytes }, remove: () => {} }
   if (file !== undefined) {
-    const typed = options.value('payload-delimiter') ?? '\n'
-    const payloadDelimiter = typed.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
+    const rawDelimiter = options.value('payload-delimiter') ?? '\n'
+    const payloadDelimiter = rawDelimiter.replaceAll('\\n', '\n').replaceAll('\\t', '\t')
     process.stdout.write(`Reading payloads from: ${resolve(file)}\n`)
     // The load generator leaves out empty values.
     const count = readText(file).split(payloadDelimiter).filter(Boolean).length

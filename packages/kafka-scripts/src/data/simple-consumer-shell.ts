@@ -34,7 +34,7 @@ export const simpleConsumerShell: Script = {
       options.value('formatter') ?? 'DefaultMessageFormatter',
       collectProperties(options, { files: [], lines: ['property'] }),
     )
-    let left = options.limit('max-messages')
+    let remainingRecords = options.limit('max-messages')
     return withCluster(options, context, async client => {
       const start = options.wholeNumber('offset') ?? earliest
       if (start < earliest) throw new UsageError(`${start} is not an offset.`)
@@ -50,11 +50,11 @@ export const simpleConsumerShell: Script = {
       })
       reader.assign([{ topic, partition, nextOffset, highWatermark: -1 }])
       const stop = stopSignal()
-      while (left > 0) {
+      while (remainingRecords > 0) {
         const polled = await stop.race(reader.poll())
         if (polled === 'stopped') break
-        const records = polled.slice(0, left)
-        left -= records.length
+        const records = polled.slice(0, remainingRecords)
+        remainingRecords -= records.length
         for (const record of records) {
           if (options.has('print-offsets'))
             process.stdout.write(`next offset = ${record.offset + 1}\n`)

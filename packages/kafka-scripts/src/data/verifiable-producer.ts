@@ -1,4 +1,4 @@
-import { setImmediate as yieldToOthers, setTimeout as sleep } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop, setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, type Delivery } from '@trimaran/client'
 import { clusterFor, clusterOptions } from '../cluster.ts'
 import { single, type ScriptOptions } from '../options.ts'
@@ -79,10 +79,10 @@ async function sendNumbers(
   const createMs = options.wholeNumber('message-create-time') ?? -1
   const startMs = performance.now()
   for (let sequence = 0; sequence < limit && !stop.isStopped; sequence++) {
-    const aheadMs =
+    const throttleDelayMs =
       throughput <= 0 ? 0 : (sequence * 1000) / throughput - performance.now() + startMs
-    if (aheadMs > 1) await stop.race(sleep(aheadMs))
-    else if (sequence % recordsPerYield === 0) await yieldToOthers()
+    if (throttleDelayMs > 1) await stop.race(sleep(throttleDelayMs))
+    else if (sequence % recordsPerYield === 0) await yieldToEventLoop()
     await send({
       key: keyCount === undefined ? null : Buffer.from(String(sequence % keyCount)),
       value: Buffer.from(prefix === undefined ? `${sequence}` : `${prefix}.${sequence}`),

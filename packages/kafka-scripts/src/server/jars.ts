@@ -50,8 +50,8 @@ ${dependencies.join('\n')}
  * Returns the entries of CLASSPATH, and then the jars in `libs`, in the order of Kafka's scripts.
  */
 export function buildClassPath(context: ScriptContext): string[] {
-  const given = (context.environment['CLASSPATH'] ?? '').split(delimiter)
-  return [...given.filter(entry => entry !== ''), join(siblingOfBin(context, 'libs'), '*')]
+  const entries = (context.environment['CLASSPATH'] ?? '').split(delimiter)
+  return [...entries.filter(entry => entry !== ''), join(siblingOfBin(context, 'libs'), '*')]
 }
 
 function namesIn(directory: string): string[] {

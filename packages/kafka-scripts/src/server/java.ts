@@ -44,10 +44,12 @@ export async function launch(
   const classPath = buildClassPath(context)
   const hasJars = program.artifact === null || hasJar(classPath, program.artifact)
   if (java === null || !hasJars)
-    throw new CliError(missingText(program, { hasJava: java !== null, hasJars }, context))
+    throw new CliError(
+      missingDependenciesText(program, { hasJava: java !== null, hasJars }, context),
+    )
   const options = [...jvmOptions(program, context), '-cp', classPath.join(delimiter)]
   const all = [...options, program.mainClass, ...args]
-  if (!isDaemon) return runInPlace(java, all)
+  if (!isDaemon) return execInPlace(java, all)
   const outFile = join(logDirectory(context), `${program.name}.out`)
   const out = openSync(outFile, 'a')
   const child = spawn(java, all, { detached: true, stdio: ['ignore', out, out] })
@@ -64,7 +66,7 @@ export async function launch(
  * With execve the JVM keeps this pid and receives every signal, even SIGKILL. Windows has no
  * execve.
  */
-function runInPlace(java: string, args: readonly string[]): Promise<number> {
+function execInPlace(java: string, args: readonly string[]): Promise<number> {
   if (process.platform === 'win32') return runAsChild(java, args)
   const before = isUnderNohup() ? ['/bin/sh', '-c', 'trap "" HUP; exec "$0" "$@"'] : []
   const [file = java, ...rest] = [...before, java, ...args]
@@ -93,11 +95,11 @@ function jvmOptions(program: JavaProgram, context: ScriptContext): string[] {
   const words = (name: string): string[] | null => context.environment[name]?.match(/\S+/g) ?? null
   const jmxPort = words('JMX_PORT')?.[0]
   const jmx = '-Dcom.sun.management.jmxremote'
-  const openJmx = [`${jmx}.authenticate=false`, `${jmx}.ssl=false`]
+  const unsecuredJmxOptions = [`${jmx}.authenticate=false`, `${jmx}.ssl=false`]
   return [
     ...(words('KAFKA_HEAP_OPTS') ?? [program.heap]),
     ...(words('KAFKA_JVM_PERFORMANCE_OPTS') ?? []),
-    ...(words('KAFKA_JMX_OPTS') ?? (jmxPort === undefined ? [] : openJmx)),
+    ...(words('KAFKA_JMX_OPTS') ?? (jmxPort === undefined ? [] : unsecuredJmxOptions)),
     ...(jmxPort === undefined ? [] : [`${jmx}.port=${jmxPort}`]),
     ...(program.logSettings === undefined ? [] : [`-Dkafka.logs.dir=${logDirectory(context)}`]),
     ...(words('KAFKA_LOG4J_OPTS') ?? [logOption(program, context)]),
@@ -157,7 +159,7 @@ const installers: Readonly<Record<string, { java: string; maven: string }>> = {
 }
 
 /** Lists the missing dependencies, followed by one command that installs them all. */
-function missingText(
+function missingDependenciesText(
   { title }: JavaProgram,
   { hasJava, hasJars }: { readonly hasJava: boolean; readonly hasJars: boolean },
   context: ScriptContext,

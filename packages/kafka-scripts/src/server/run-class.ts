@@ -75,9 +75,9 @@ function parse(all: readonly string[]) {
 
 function resolveProgram(className: string, context: ScriptContext): JavaProgram {
   if (namesOn(buildClassPath(context)).length === 0) {
-    const known = Object.keys(scriptOfClass).join(', ')
+    const builtInClasses = Object.keys(scriptOfClass).join(', ')
     throw new CliError(
-      `Cannot run ${className}: there are no jars in libs or CLASSPATH. These classes are built in: ${known}.`,
+      `Cannot run ${className}: there are no jars in libs or CLASSPATH. These classes are built in: ${builtInClasses}.`,
     )
   }
   return {

@@ -55,15 +55,15 @@ export const serverStart: Script = {
     // log.
     const inFile = parseProperties(readText(file))
     const overrides = Object.fromEntries(parseOverrides(options.all('override')))
-    const given = new StaticResolver(
+    const properties = new StaticResolver(
       new Map([...inFile, ...Object.entries(overrides)]),
     ).properties()
-    const usesDiscovery = await usesZookeeperDiscovery(given)
-    const notice = usesDiscovery ? null : unusedRemoteZookeeperWarning(given)
+    const usesDiscovery = await usesZookeeperDiscovery(properties)
+    const notice = usesDiscovery ? null : unusedRemoteZookeeperWarning(properties)
     if (notice !== null) process.stderr.write(`${notice}\n`)
     const logs = logDirectory(context)
     if (options.has('daemon')) return startDaemon(context, logs)
-    await runInForeground({ file, overrides, given, logs, usesDiscovery })
+    await runInForeground({ file, overrides, properties, logs, usesDiscovery })
     return 0
   },
 }
@@ -85,7 +85,7 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
   while (child.exitCode === null && child.signalCode === null) {
     const node = runningNodes().find(({ pid }) => pid === child.pid)
     if (node !== undefined) {
-      await printIfWaiting(node)
+      await warnIfAwaitingQuorum(node)
       return 0
     }
     if (performance.now() > deadlineMs) {
@@ -102,7 +102,7 @@ async function startDaemon(context: ScriptContext, logs: string): Promise<number
 }
 
 /** Warns if the node is waiting for a quorum, which would otherwise go unnoticed. */
-async function printIfWaiting({
+async function warnIfAwaitingQuorum({
   isBroker,
   isSecured,
   bootstrapServer,
@@ -126,11 +126,11 @@ function parseLogMessage(line: string): string {
   }
 }
 
-interface Foreground {
+interface ForegroundOptions {
   readonly file: string
   readonly overrides: Readonly<Record<string, string>>
   /** The settings of the file, with the overrides applied. */
-  readonly given: ReadonlyMap<string, string>
+  readonly properties: ReadonlyMap<string, string>
   readonly logs: string
   /** True if the node discovers its peers through a real ZooKeeper. */
   readonly usesDiscovery: boolean
@@ -139,11 +139,11 @@ interface Foreground {
 async function runInForeground({
   file,
   overrides,
-  given,
+  properties,
   logs,
   usesDiscovery,
-}: Foreground): Promise<void> {
-  const peerSettings = usesDiscovery ? {} : await localPeerSettings(given)
+}: ForegroundOptions): Promise<void> {
+  const peerSettings = usesDiscovery ? {} : await localPeerSettings(properties)
   const { runNode } = await import('@trimaran/server/run-node')
   await runNode({
     configFile: file,
@@ -154,11 +154,11 @@ async function runInForeground({
       ...(!usesDiscovery && { 'zookeeper.connect': '' }),
     },
     // Kafka itself does not take settings from the environment; only its images do.
-    environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: readFormatArguments(given) },
+    environment: { ...shellEnvironment(), STORAGE_FORMAT_ARGS: readFormatArguments(properties) },
     logFile: join(logs, 'server.log'),
     outputFile: join(logs, outFileName),
     onStarted: node => {
-      void printIfWaiting(announce(node, given.get('zookeeper.connect') ?? null))
+      void warnIfAwaitingQuorum(announce(node, properties.get('zookeeper.connect') ?? null))
       if (peerSettings['controller.quorum.bootstrap.servers'] !== undefined) void node.becomeVoter()
     },
   })
@@ -172,8 +172,8 @@ export function announce(
   zookeeper: string | null,
 ): RunningNode {
   const [first] = config.listeners
-  const isNamed = first !== undefined && !isWildcardHost(first.host)
-  const host = isNamed ? first.host : '127.0.0.1'
+  const hasSpecificHost = first !== undefined && !isWildcardHost(first.host)
+  const host = hasSpecificHost ? first.host : '127.0.0.1'
   const node: RunningNode = {
     pid: process.pid,
     nodeId: config.nodeId,

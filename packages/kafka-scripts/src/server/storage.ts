@@ -118,7 +118,7 @@ function format(options: ScriptOptions): void {
     throw new CliError(
       `Log directory ${formatted[0]} is already formatted. Use --ignore-formatted to ignore this directory and format the others.`,
     )
-  const othersClusterId = checkPrimaryDirectory(config)
+  const secondaryDirsClusterId = checkPrimaryDirectory(config)
   const nodeId = Number(settings.get('node.id') ?? settings.get('broker.id') ?? 1)
   if (formatted.includes(directory)) {
     const stored = parseProperties(readText(join(directory, 'meta.properties'))).get('cluster.id')
@@ -129,9 +129,9 @@ function format(options: ScriptOptions): void {
         `--add-scram has no effect. ${directory} keeps the users that it was formatted with.`,
       )
   } else {
-    if ((othersClusterId ?? clusterId) !== clusterId)
+    if ((secondaryDirsClusterId ?? clusterId) !== clusterId)
       throw new CliError(
-        `${formatted[0]} belongs to the cluster ${othersClusterId}. Pass that as --cluster-id.`,
+        `${formatted[0]} belongs to the cluster ${secondaryDirsClusterId}. Pass that as --cluster-id.`,
       )
     mkdirSync(directory, { recursive: true })
     if (credentials.length > 0) saveCredentials(directory, credentials)

@@ -26,17 +26,19 @@ const quorumKeys = ['controller.quorum.voters', 'controller.quorum.bootstrap.ser
  * Returns true if the node discovers its peers through a real ZooKeeper. A cluster keeps the
  * discovery method that it was bootstrapped with.
  */
-export async function usesZookeeperDiscovery(given: ReadonlyMap<string, string>): Promise<boolean> {
-  const zookeeper = given.get('zookeeper.connect') ?? ''
-  if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return false
+export async function usesZookeeperDiscovery(
+  properties: ReadonlyMap<string, string>,
+): Promise<boolean> {
+  const zookeeper = properties.get('zookeeper.connect') ?? ''
+  if (zookeeper === '' || quorumKeys.some(key => (properties.get(key) ?? '') !== '')) return false
   const { resolveDirectories } = await import('@trimaran/config/server-config')
   const { readEnsembleAddress, storedDiscoveryState } = await import('@trimaran/config/zookeeper')
-  const { isNew, role } = storedDiscoveryState(resolveDirectories(given))
+  const { isNew, role } = storedDiscoveryState(resolveDirectories(properties))
   if (!isNew) return role !== null
   const [peer] = findEnsembleNodes(zookeeper)
   // `hasMet` is true if that node discovered its peers through ZooKeeper.
   if (peer !== undefined) return peer.hasMet === true
-  const address = readEnsembleAddress(given)
+  const address = readEnsembleAddress(properties)
   if (address === null) return false
   const { Ensemble } = await import('@trimaran/server/zookeeper-discovery/ensemble')
   return new Ensemble(address).isReachable()
@@ -52,12 +54,15 @@ const findEnsembleNodes = (zookeeper: string): readonly RunningNode[] =>
  * machine. Returns none for other configs.
  */
 export async function localPeerSettings(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
 ): Promise<Readonly<Record<string, string>>> {
-  const zookeeper = given.get('zookeeper.connect') ?? ''
-  if (zookeeper === '' || quorumKeys.some(key => (given.get(key) ?? '') !== '')) return {}
-  const nodeListener = { 'node.listener': `127.0.0.1:${nodePortOf(given)}` }
-  const peers = await findPeers(zookeeper, given.get('broker.id') ?? given.get('node.id') ?? '1')
+  const zookeeper = properties.get('zookeeper.connect') ?? ''
+  if (zookeeper === '' || quorumKeys.some(key => (properties.get(key) ?? '') !== '')) return {}
+  const nodeListener = { 'node.listener': `127.0.0.1:${nodePortOf(properties)}` }
+  const peers = await findPeers(
+    zookeeper,
+    properties.get('broker.id') ?? properties.get('node.id') ?? '1',
+  )
   const [first] = peers
   if (first === undefined) return nodeListener
   return {
@@ -72,11 +77,13 @@ export async function localPeerSettings(
  * Returns a warning if zookeeper.connect lists other machines, or null. Without ZooKeeper
  * discovery, each machine forms a separate cluster.
  */
-export function unusedRemoteZookeeperWarning(given: ReadonlyMap<string, string>): string | null {
-  if (quorumKeys.some(key => (given.get(key) ?? '') !== '')) return null
+export function unusedRemoteZookeeperWarning(
+  properties: ReadonlyMap<string, string>,
+): string | null {
+  if (quorumKeys.some(key => (properties.get(key) ?? '') !== '')) return null
   const addresses = Object.values(networkInterfaces()).flatMap(each => each ?? [])
   const localHosts = new Set(['localhost', hostname(), ...addresses.map(({ address }) => address)])
-  const [hosts = ''] = (given.get('zookeeper.connect') ?? '').split('/')
+  const [hosts = ''] = (properties.get('zookeeper.connect') ?? '').split('/')
   const others = hosts
     .split(',')
     .map(each => each.trim().replace(/:\d+$/, ''))
@@ -109,9 +116,9 @@ async function findPeers(zookeeper: string, localNodeId: string): Promise<readon
 }
 
 /** Returns the default inter-node port, derived from the client port. */
-export function nodePortOf(given: ReadonlyMap<string, string>): number {
-  const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(given.get('listeners') ?? '') ?? []
-  const port = Number(inListeners ?? given.get('port') ?? defaultPort)
+export function nodePortOf(properties: ReadonlyMap<string, string>): number {
+  const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(properties.get('listeners') ?? '') ?? []
+  const port = Number(inListeners ?? properties.get('port') ?? defaultPort)
   const higherPort = port + nodePortOffset
   return higherPort < firstEphemeralPort ? higherPort : port - nodePortOffset
 }
