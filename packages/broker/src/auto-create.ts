@@ -88,7 +88,7 @@ export class TopicAutoCreator {
     const topic = this.#fitToClusterSize(this.#definition(name))
     const errorCode = await this.#send(topic, origin, internalTopics.has(name) ? null : client)
     if (errorCode !== errorCodes.NONE) {
-      this.#deleteLater(name)
+      this.#allowRetryLater(name)
       return transientErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
     }
     await this.#propagation.wait()
@@ -110,7 +110,7 @@ export class TopicAutoCreator {
     return { ...topic, replicationFactor: Math.min(topic.replicationFactor, maxReplicas) }
   }
 
-  #deleteLater(name: string): void {
+  #allowRetryLater(name: string): void {
     this.#clock.wakeAt(this.#clock.monotonicMs() + retryAfterMs, () => this.#inFlight.delete(name))
   }
 

@@ -354,9 +354,9 @@ function createReplicaManager(
     peers,
     config: {
       ...config.replication,
-      topic: (at, name) => topicReplicaConfig(at, config, nodeId, name),
-      cleanerBackoffMs: at => cleanerBackoffMs(at, config, nodeId),
-      rates: at => ioRates(at, config, nodeId),
+      topic: (image, name) => topicReplicaConfig(image, config, nodeId, name),
+      cleanerBackoffMs: image => cleanerBackoffMs(image, config, nodeId),
+      rates: image => ioRates(image, config, nodeId),
     },
     logEvent,
     emit,

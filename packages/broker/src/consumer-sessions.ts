@@ -78,8 +78,8 @@ export class ConsumerSession {
     for (const topic of topics) {
       for (const requested of topic.partitions) {
         const key = this.#toPartitionKey(topic, requested.partition)
-        const known = this.#partitions.get(key)
-        if (known !== undefined) known.requested = requested
+        const cached = this.#partitions.get(key)
+        if (cached !== undefined) cached.requested = requested
         else {
           const { topic: name, topicId } = topic
           this.#partitions.set(key, {
@@ -122,24 +122,24 @@ export class ConsumerSession {
       { topic: topic.topic ?? '', topicId: topic.topicId ?? '' },
       response.partitionIndex,
     )
-    const known = this.#partitions.get(key)
-    if (known === undefined) return true
+    const cached = this.#partitions.get(key)
+    if (cached === undefined) return true
     const { highWatermark, logStartOffset = -1 } = response
     const hasRecords = (response.records?.length ?? 0) > 0
     const hasChanged =
       hasRecords ||
       response.errorCode !== errorCodes.NONE ||
-      highWatermark !== known.highWatermark ||
-      logStartOffset !== known.logStartOffset ||
+      highWatermark !== cached.highWatermark ||
+      logStartOffset !== cached.logStartOffset ||
       response.divergingEpoch !== undefined ||
       (response.preferredReadReplica ?? -1) >= 0
     // An error is reported in every response, and the partition is reported once more when it
     // clears.
-    known.highWatermark = response.errorCode === errorCodes.NONE ? highWatermark : -1
-    known.logStartOffset = logStartOffset
+    cached.highWatermark = response.errorCode === errorCodes.NONE ? highWatermark : -1
+    cached.logStartOffset = logStartOffset
     if (hasRecords) {
       this.#partitions.delete(key)
-      this.#partitions.set(key, known)
+      this.#partitions.set(key, cached)
     }
     return hasChanged
   }

@@ -13,8 +13,8 @@ export const metadataWaitMs = 1000
 const waitersMax = 100
 
 interface Waiter {
-  readonly isMet: (image: Image) => boolean
-  readonly settle: () => void
+  readonly condition: (image: Image) => boolean
+  readonly complete: () => void
 }
 
 /**
@@ -30,35 +30,35 @@ export class ImageWaiters {
     this.#image = image
   }
 
-  until(isMet: (image: Image) => boolean, waitMs = metadataWaitMs): Promise<void> {
-    if (isMet(this.#image()) || this.#waiting.size >= waitersMax) return Promise.resolve()
+  until(condition: (image: Image) => boolean, waitMs = metadataWaitMs): Promise<void> {
+    if (condition(this.#image()) || this.#waiting.size >= waitersMax) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
-    const settle = (): void => {
+    const complete = (): void => {
       cancel()
       this.#waiting.delete(waiter)
       resolve()
     }
-    const waiter: Waiter = { isMet, settle }
-    const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + waitMs, settle)
+    const waiter: Waiter = { condition, complete }
+    const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + waitMs, complete)
     this.#waiting.add(waiter)
     return promise
   }
 
   /** Waits indefinitely. For internal use only, because these waiters are not limited in number. */
-  withoutDeadline(isMet: (image: Image) => boolean): Promise<void> {
-    if (isMet(this.#image())) return Promise.resolve()
-    return new Promise(settle => this.#waiting.add({ isMet, settle }))
+  withoutDeadline(condition: (image: Image) => boolean): Promise<void> {
+    if (condition(this.#image())) return Promise.resolve()
+    return new Promise(complete => this.#waiting.add({ condition, complete }))
   }
 
   onImage(image: Image): void {
     for (const waiter of this.#waiting) {
-      if (!waiter.isMet(image)) continue
+      if (!waiter.condition(image)) continue
       this.#waiting.delete(waiter)
-      waiter.settle()
+      waiter.complete()
     }
   }
 
   stop(): void {
-    for (const waiter of this.#waiting) waiter.settle()
+    for (const waiter of this.#waiting) waiter.complete()
   }
 }

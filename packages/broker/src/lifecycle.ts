@@ -109,7 +109,7 @@ export class BrokerLifecycle {
   #isPeerShuttingDown = false
   #isRequestInFlight = false
   /** Something changed while a request was in flight, so the next one is sent immediately. */
-  #isNextDue = false
+  #shouldSendImmediately = false
   #failures = 0
   /**
    * While the disk is hung, the metadata offset that the controller requires this broker to reach.
@@ -123,7 +123,7 @@ export class BrokerLifecycle {
   /** The next heartbeat may wait until this time, unless there is something to report. */
   #idleUntilMs = 0
   #cancelTimer: (() => void) | null = null
-  #shutdown: { readonly settle: () => void; readonly promise: Promise<void> } | null = null
+  #shutdown: { readonly resolve: () => void; readonly promise: Promise<void> } | null = null
   #cancelDeadline: (() => void) | null = null
 
   constructor(options: LifecycleOptions, incarnationId: Uuid) {
@@ -198,7 +198,7 @@ export class BrokerLifecycle {
   controlledShutdown(): Promise<void> {
     if (this.#shutdown !== null) return this.#shutdown.promise
     const { promise, resolve } = Promise.withResolvers<void>()
-    this.#shutdown = { promise, settle: resolve }
+    this.#shutdown = { promise, resolve }
     const isMember = this.#brokerEpoch !== noEpoch && !this.#fenced
     if (!isMember) {
       this.#finish('not a member')
@@ -217,16 +217,16 @@ export class BrokerLifecycle {
     this.#finish('stopped')
   }
 
-  #finish(why: string): void {
+  #finish(reason: string): void {
     if (this.#state === 'shuttingDown') return
     const from = this.#state
     this.#transitionTo('shuttingDown')
     this.#cancelTimer?.()
     this.#cancelDeadline?.()
     if (from === 'pendingControlledShutdown') {
-      this.#options.logEvent('info', 'controlled shutdown finished', { why })
+      this.#options.logEvent('info', 'controlled shutdown finished', { why: reason })
     }
-    this.#shutdown?.settle()
+    this.#shutdown?.resolve()
   }
 
   #transitionTo(state: LifecycleState): void {
@@ -243,13 +243,13 @@ export class BrokerLifecycle {
   #sendNext(): void {
     if (this.#isStopped()) return
     if (this.#isRequestInFlight) {
-      this.#isNextDue = true
+      this.#shouldSendImmediately = true
       return
     }
     this.#cancelTimer?.()
     this.#cancelTimer = null
     this.#isRequestInFlight = true
-    this.#isNextDue = false
+    this.#shouldSendImmediately = false
     const request = this.#brokerEpoch === noEpoch ? this.#register() : this.#heartbeat()
     void request.then(
       succeeded => this.#onResponse(succeeded),
@@ -265,7 +265,7 @@ export class BrokerLifecycle {
       return
     }
     this.#failures = 0
-    if (this.#isNextDue) this.#sendNext()
+    if (this.#shouldSendImmediately) this.#sendNext()
     else if (this.#isIdle()) this.#idle()
     else this.#scheduleNext(this.#intervalMs())
   }
@@ -331,7 +331,7 @@ export class BrokerLifecycle {
     this.#confirmedLogDirVersion = 0
     this.#options.logEvent('info', 'broker registered', { brokerEpoch: response.brokerEpoch })
     // Send the first heartbeat immediately, because it unfences the broker.
-    this.#isNextDue = true
+    this.#shouldSendImmediately = true
     return true
   }
 

@@ -97,17 +97,17 @@ export class LogDirReporter {
   #stopNodeIfFailoverTimedOut(): void {
     const { logDirs, brokerId, clock, timeoutMs, onFatal } = this.#options
     const image = this.state.offlineReplicas.length === 0 ? null : this.#options.image()
-    const ledReplica =
+    const leaderReplica =
       image &&
       logDirs.placements().find(({ dir, topicId, partition }) => {
         return dir?.logs === null && partitionOf(image, topicId, partition)?.leader === brokerId
       })
-    this.#leadingFailedDirSinceMs = ledReplica
+    this.#leadingFailedDirSinceMs = leaderReplica
       ? (this.#leadingFailedDirSinceMs ?? clock.monotonicMs())
       : null
     if (clock.monotonicMs() - (this.#leadingFailedDirSinceMs ?? Infinity) < timeoutMs) return
     const message =
-      `the log directory ${ledReplica?.dir?.path} is offline, and no controller has moved its ` +
+      `the log directory ${leaderReplica?.dir?.path} is offline, and no controller has moved its ` +
       'leaderships within log.dir.failure.timeout.ms; check that the quorum has a leader and ' +
       'that all controllers run this release'
     onFatal(new ClusterError('DISK_FAILED', message))

@@ -32,8 +32,9 @@ export interface LeaderPartition {
 }
 const flag = (condition: boolean): number => (condition ? 1 : 0)
 const replicaCount = ({ partition }: LeaderPartition): number => partition.replicas.length
-const inSyncCount = (led: LeaderPartition): number => led.inSyncCount
-const underReplicated = (led: LeaderPartition): number => flag(led.inSyncCount < replicaCount(led))
+const inSyncCount = (leaderPartition: LeaderPartition): number => leaderPartition.inSyncCount
+const underReplicated = (leaderPartition: LeaderPartition): number =>
+  flag(leaderPartition.inSyncCount < replicaCount(leaderPartition))
 
 /**
  * The series of Kafka's `kafka.cluster:type=Partition` beans and of kafka_exporter. Only the leader

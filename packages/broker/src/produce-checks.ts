@@ -43,13 +43,13 @@ export interface TopicCheck {
 }
 
 /** A batch deferred to the job, and where to store its outcome. */
-interface Deferred {
+interface DeferredBatch {
   readonly batch: Uint8Array
   readonly rules: BatchRules
   readonly topicId: TopicId
   readonly partition: number
   readonly outcomes: BatchOutcome[]
-  readonly at: number
+  readonly outcomeIndex: number
 }
 
 /** Returns a promise only if the job runs on a worker thread. */
@@ -57,7 +57,7 @@ export function checkProduce(
   request: Request,
   context: HandlerContext,
 ): readonly TopicCheck[] | Promise<readonly TopicCheck[]> {
-  const deferred: Deferred[] = []
+  const deferred: DeferredBatch[] = []
   const checks = request.topicData.map(each => checkTopic(request, each, deferred, context))
   if (deferred.length === 0) return checks
   const result = context.threads.run(checkBatches, {
@@ -78,7 +78,7 @@ export function checkProduce(
 function checkTopic(
   request: Request,
   { name, topicId, partitionData }: Request['topicData'][number],
-  deferred: Deferred[],
+  deferred: DeferredBatch[],
   context: HandlerContext,
 ): TopicCheck {
   const image = context.image()
@@ -94,7 +94,14 @@ function checkTopic(
   for (const { index: partition, records: batch } of partitionData) {
     if (partitionOf(topic, partition) === undefined) outcomes.push(unknownPartition)
     else if (batch !== null && needsCodec(batch, rules)) {
-      deferred.push({ batch, rules, topicId: topic.id, partition, outcomes, at: outcomes.length })
+      deferred.push({
+        batch,
+        rules,
+        topicId: topic.id,
+        partition,
+        outcomes,
+        outcomeIndex: outcomes.length,
+      })
       outcomes.push(unchecked)
     } else {
       const valid = validateProduceBatch(batch, rules)
@@ -141,16 +148,19 @@ function batchRules(topic: TopicImage, context: HandlerContext): BatchRules {
 
 function applyCheckResults(
   request: Request,
-  deferred: readonly Deferred[],
+  deferred: readonly DeferredBatch[],
   { data, bytes }: JobPayload<readonly BatchCheckResult[]>,
 ): void {
   let changedCount = 0
-  for (const [index, { batch: sent, topicId, partition, outcomes, at }] of deferred.entries()) {
+  for (const [
+    index,
+    { batch: originalBatch, topicId, partition, outcomes, outcomeIndex },
+  ] of deferred.entries()) {
     const checkResult = data[index] as BatchCheckResult
-    if (typeof checkResult !== 'string') outcomes[at] = checkResult
+    if (typeof checkResult !== 'string') outcomes[outcomeIndex] = checkResult
     else {
-      const batch = checkResult === 'same' ? sent : (bytes[changedCount++] as Uint8Array)
-      outcomes[at] = toAppendPartition(
+      const batch = checkResult === 'same' ? originalBatch : (bytes[changedCount++] as Uint8Array)
+      outcomes[outcomeIndex] = toAppendPartition(
         request,
         topicId,
         partition,

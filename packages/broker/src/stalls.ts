@@ -57,16 +57,16 @@ const stepsPerIteration = 500
  */
 export class StallDetector {
   readonly #options: StallsOptions
-  readonly #work: StepRunner
-  #lagging = new Map<string, TopicLag>()
+  readonly #stepRunner: StepRunner
+  #laggingTopics = new Map<string, TopicLag>()
   /** The entries from the previous check that the check in progress has not revisited yet. */
   #unchecked = new Map<string, TopicLag>()
-  readonly #open = new Map<HostedPartition, OpenTransaction>()
+  readonly #openTransactions = new Map<HostedPartition, OpenTransaction>()
   #cancel: () => void = () => {}
 
   constructor(options: StallsOptions) {
     this.#options = options
-    this.#work = new StepRunner({
+    this.#stepRunner = new StepRunner({
       clock: options.clock,
       stepsPerIteration,
       onIterationEnd: () => {},
@@ -78,7 +78,7 @@ export class StallDetector {
     this.#cancel = clock.wakeAt(
       clock.monotonicMs() + config.stalledAfterMs / checksPerTimeout,
       () => {
-        if (this.#work.isIdle) this.#work.run(this.#check())
+        if (this.#stepRunner.isIdle) this.#stepRunner.run(this.#check())
         this.start()
       },
     )
@@ -86,34 +86,34 @@ export class StallDetector {
 
   stop(): void {
     this.#cancel()
-    this.#work.stop()
+    this.#stepRunner.stop()
   }
 
   /** Yields each stalled group, and each partition with a hanging transaction. */
   *active(): Generator<About> {
-    for (const { about, eventId } of [...this.#lagging.values(), ...this.#unchecked.values()])
+    for (const { about, eventId } of [...this.#laggingTopics.values(), ...this.#unchecked.values()])
       if (eventId !== null) yield about
-    for (const [partition, { eventId }] of this.#open)
+    for (const [partition, { eventId }] of this.#openTransactions)
       if (eventId !== null) yield aboutReplica(this.#options.nodeId, partition)
   }
 
   *#check(): Generator<void> {
     const { replicas, groups, emit } = this.#options
-    for (const partition of new Set([...this.#open.keys(), ...replicas.partitions()]))
+    for (const partition of new Set([...this.#openTransactions.keys(), ...replicas.partitions()]))
       yield this.#checkTransactions(partition)
-    const before = this.#lagging
-    this.#unchecked = before
-    this.#lagging = new Map()
+    const previousCheck = this.#laggingTopics
+    this.#unchecked = previousCheck
+    this.#laggingTopics = new Map()
     const withMembers = new Set<string>()
     const coordinated = new Set<string>()
     for (const group of groups.committed()) {
       coordinated.add(group.groupId)
       if (group.memberCount > 0) withMembers.add(group.groupId)
       for (const topic of group.memberCount > 0 ? [...group.offsets.keys()] : [])
-        yield this.#checkGroup(group, topic, before)
+        yield this.#checkGroup(group, topic, previousCheck)
       yield
     }
-    for (const { about, type, eventId } of before.values()) {
+    for (const { about, type, eventId } of previousCheck.values()) {
       if (eventId === null) continue
       const groupId = about.group ?? ''
       const inactiveReason = coordinated.has(groupId) ? 'empty' : 'moved'
@@ -123,17 +123,17 @@ export class StallDetector {
       } as const
       emit({ kind: 'group.resumed', about, cause: eventId, facts })
     }
-    before.clear()
+    previousCheck.clear()
   }
 
   /**
    * Checks one topic of a group. `before` has the entries of the previous check. A stall that
    * continues is removed from it, so the stalls left in it at the end are those that have ended.
    */
-  #checkGroup(group: GroupOffsets, name: string, before: Map<string, TopicLag>): void {
+  #checkGroup(group: GroupOffsets, name: string, previousCheck: Map<string, TopicLag>): void {
     const { clock, config, image, replicas, emit } = this.#options
     const key = `${name} ${group.groupId}`
-    const known = before.get(key)
+    const previous = previousCheck.get(key)
     const topicId = image().topicsByName.get(name)?.id ?? ''
     const nowMs = clock.monotonicMs()
     const partitions = new Map<number, ObservedOffset>()
@@ -143,7 +143,7 @@ export class StallDetector {
       // Ignore a lag of 1: a transaction marker occupies an offset, which most clients do not
       // commit.
       if (offset < 0 || lag <= 1) continue
-      const last = known?.partitions.get(index)
+      const last = previous?.partitions.get(index)
       const seen = last?.offset === offset ? last : { offset, sinceMs: nowMs }
       partitions.set(index, seen)
       if (nowMs - seen.sinceMs < config.stalledAfterMs) continue
@@ -152,16 +152,16 @@ export class StallDetector {
       stalled.sinceMs = Math.min(stalled.sinceMs, seen.sinceMs)
     }
     const isStalled = stalled.partitions.length > 0 && group.isSubscribedTo(name)
-    if (isStalled && known !== undefined && known.eventId !== null) {
-      before.delete(key)
-      this.#lagging.set(key, { ...known, partitions })
+    if (isStalled && previous !== undefined && previous.eventId !== null) {
+      previousCheck.delete(key)
+      this.#laggingTopics.set(key, { ...previous, partitions })
     } else if (partitions.size > 0) {
       const topics = [{ name, partitions: toPartitionRanges(stalled.partitions) }]
       const about = { group: group.groupId, topics }
       const idleMs = Math.round(nowMs - stalled.sinceMs)
       const facts = { type: group.type, members: group.memberCount, lag: stalled.lag, idleMs }
       const eventId = isStalled ? emit({ kind: 'group.stalled', about, facts }) : null
-      this.#lagging.set(key, { about, type: group.type, partitions, eventId })
+      this.#laggingTopics.set(key, { about, type: group.type, partitions, eventId })
     }
   }
 
@@ -169,27 +169,27 @@ export class StallDetector {
     const { nodeId, clock, config, emit } = this.#options
     const isLeader = partition.role === 'leader'
     const [oldest] = isLeader ? partition.openTransactions() : []
-    const known = this.#open.get(partition)
+    const previous = this.#openTransactions.get(partition)
     const nowMs = clock.monotonicMs()
-    if (known !== undefined && known.offset === oldest?.currentTransactionFirstOffset) {
-      const { producerId, offset: firstOffset, sinceMs } = known
+    if (previous !== undefined && previous.offset === oldest?.currentTransactionFirstOffset) {
+      const { producerId, offset: firstOffset, sinceMs } = previous
       if (nowMs - sinceMs < config.stalledAfterMs) return
       const facts = { producerId, firstOffset, openMs: Math.round(nowMs - sinceMs) }
       const about = aboutReplica(nodeId, partition)
-      known.eventId ??= emit({ kind: 'transaction.hanging', about, facts })
+      previous.eventId ??= emit({ kind: 'transaction.hanging', about, facts })
       return
     }
-    if (known !== undefined && known.eventId !== null) {
+    if (previous !== undefined && previous.eventId !== null) {
       emit({
         kind: 'transaction.released',
         about: aboutReplica(nodeId, partition),
-        cause: known.eventId,
-        facts: { producerId: known.producerId, reason: isLeader ? 'ended' : 'leaderMoved' },
-        cost: { pauseMs: Math.round(nowMs - known.sinceMs) },
+        cause: previous.eventId,
+        facts: { producerId: previous.producerId, reason: isLeader ? 'ended' : 'leaderMoved' },
+        cost: { pauseMs: Math.round(nowMs - previous.sinceMs) },
       })
     }
-    if (oldest === undefined) return void this.#open.delete(partition)
+    if (oldest === undefined) return void this.#openTransactions.delete(partition)
     const { producerId, currentTransactionFirstOffset: offset } = oldest
-    this.#open.set(partition, { producerId, offset, sinceMs: nowMs, eventId: null })
+    this.#openTransactions.set(partition, { producerId, offset, sinceMs: nowMs, eventId: null })
   }
 }

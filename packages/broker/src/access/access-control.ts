@@ -142,7 +142,7 @@ class RestrictedCaller implements Caller {
   }
 
   isAllowedOnAny(operation: Operation, type: ResourceType): boolean {
-    if (!this.#isWithinCeiling(operation, type)) return false
+    if (!this.#isWithinPermissionLimit(operation, type)) return false
     return (
       this.#permissions.authorizer?.allowsOnAny(this.#accessRequest(operation, type, '')) ?? true
     )
@@ -153,13 +153,18 @@ class RestrictedCaller implements Caller {
    * within the limit and no ACLs apply, which allows it without an audit log line.
    */
   #decide(accessRequest: AccessRequest, operation: Operation, type: ResourceType): Decision | null {
-    if (!this.#isWithinCeiling(operation, type)) return { isAllowed: false, rule: 'ceiling' }
+    if (!this.#isWithinPermissionLimit(operation, type))
+      return { isAllowed: false, rule: 'permissionLimit' }
     return this.#permissions.authorizer?.decide(accessRequest) ?? null
   }
 
-  #isWithinCeiling(operation: Operation, type: ResourceType): boolean {
-    const { ceiling } = this.#permissions.connection
-    return ceiling === undefined || ceiling.has(operation) || ceiling.has(`${operation} ${type}`)
+  #isWithinPermissionLimit(operation: Operation, type: ResourceType): boolean {
+    const { ceiling: permissionLimit } = this.#permissions.connection
+    return (
+      permissionLimit === undefined ||
+      permissionLimit.has(operation) ||
+      permissionLimit.has(`${operation} ${type}`)
+    )
   }
 
   #accessRequest(operation: Operation, type: ResourceType, resourceName: string): AccessRequest {

@@ -11,10 +11,12 @@ import {
 } from '@trimaran/protocol'
 
 /**
- * The authorizer's decision, or a denial with the rule 'ceiling': the operation exceeds the fixed
+ * The authorizer's decision, or a denial with the rule 'permissionLimit': the operation exceeds the fixed
  * permission limit of the connection, which applies regardless of ACLs (see `PermissionCeiling`).
  */
-export type Decision = AccessDecision | { readonly isAllowed: false; readonly rule: 'ceiling' }
+export type Decision =
+  | AccessDecision
+  | { readonly isAllowed: false; readonly rule: 'permissionLimit' }
 
 export interface AuditedRequest {
   readonly api: string
@@ -106,7 +108,7 @@ function describeRule(decision: Decision): string {
       return decision.isAllowed ? 'allow.everyone.if.no.acl.found' : 'the resource has no ACL'
     case 'noAclMatches':
       return 'no ACL of the resource allows it'
-    case 'ceiling':
+    case 'permissionLimit':
       return 'the ceiling of the connection'
   }
 }

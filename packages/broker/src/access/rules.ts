@@ -98,12 +98,13 @@ export function authorizeEach<Request, Response, RequestField extends keyof Requ
   const outcomes = items.map(check)
   if (outcomes.every(outcome => outcome === errorCodes.NONE)) return errorCodes.NONE
   return fail => {
-    const allowed = items.filter((_item, at) => outcomes[at] === errorCodes.NONE)
-    const denied = outcomes.flatMap((outcome, at) => {
+    const allowed = items.filter((_item, index) => outcomes[index] === errorCodes.NONE)
+    const denied = outcomes.flatMap((outcome, index) => {
       if (outcome === errorCodes.NONE) return []
       if (typeof outcome !== 'number') return [outcome]
       return (
-        (fail({ ...request, [requestField]: [items[at]] }, outcome) as Lists)[responseField] ?? []
+        (fail({ ...request, [requestField]: [items[index]] }, outcome) as Lists)[responseField] ??
+        []
       )
     })
     const mergeResponse = appendDenied<Response>(responseField, denied)

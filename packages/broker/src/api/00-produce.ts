@@ -179,14 +179,14 @@ function collectBatches(
   const batches: AppendPartition[] = []
   const topics = checks.map(({ name, topicId, topic, partitionData, outcomes }) => {
     const topicKey = byId ? topicId : name
-    const partitions = partitionData.map(({ index, records }, at): CheckedPartition => {
+    const partitions = partitionData.map(({ index, records }, outcomeIndex): CheckedPartition => {
       const sizeBytes = records?.length ?? 0
       // A batch stays rejected even if its partition was created after validation.
       const hosted =
         topic && partitionOf(topic, index) && context.replicas.partition(topic.id, index)
       const isLeader = hosted?.role === 'leader'
       if (!isLeader) context.earlyBatches.record(topicKey, index, records)
-      const checked = outcomes[at] as BatchOutcome
+      const checked = outcomes[outcomeIndex] as BatchOutcome
       if ('errorCode' in checked) {
         const outcome = failed(index, checked.errorCode, checked.errorMessage, checked.recordErrors)
         return { topic, index, sizeBytes, recordCount: 0, outcome }

@@ -55,7 +55,7 @@ interface PlannedPartition {
   readonly partitionIndex: number
   readonly topicName: string | null
   readonly outcome:
-    | { readonly kind: 'reads'; readonly at: number }
+    | { readonly kind: 'read'; readonly readIndex: number }
     /** Redirect to a preferred read replica in the consumer's rack, which has the record. */
     | {
         readonly kind: 'redirect'
@@ -66,7 +66,10 @@ interface PlannedPartition {
 }
 interface FetchPlan {
   readonly reads: FetchPartition[]
-  readonly topics: { readonly request: TopicRequest; readonly slots: readonly PlannedPartition[] }[]
+  readonly topics: {
+    readonly request: TopicRequest
+    readonly plannedPartitions: readonly PlannedPartition[]
+  }[]
   /** True if the consumer is being redirected, in which case the fetch must not wait. */
   readonly hasRedirect: boolean
   readonly batchBytesMax: number
@@ -112,7 +115,7 @@ export const fetch = handler({
       responseMaxBytes,
       quotaBytes,
     )
-    const planned: FetchRequest = {
+    const fetchRequest: FetchRequest = {
       maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
       minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
       maxBytes,
@@ -122,12 +125,15 @@ export const fetch = handler({
       allowsRegions: connection.acceptsFileRegions === true,
       partitions: plan.reads,
     }
-    const tier = plan.hasRedirect ? null : context.replicas.tier
+    const tiering = plan.hasRedirect ? null : context.replicas.tier
     let results = await context.replicas.reads.fetch(
-      tier?.fetches.extendWait(planned) ?? planned,
+      tiering?.fetches.extendWait(fetchRequest) ?? fetchRequest,
       connection,
     )
-    if (context.lease.isRequired && plan.reads.some((read, at) => isBeyondLog(read, results[at])))
+    if (
+      context.lease.isRequired &&
+      plan.reads.some((read, index) => isBeyondLog(read, results[index]))
+    )
       results = await suppressStaleOutOfRange(plan, results, context)
     const { responses, ...rest } = buildResponse(plan, results, context)
     // A session's first response is complete, but still passes through the session, which caches
@@ -171,10 +177,10 @@ async function suppressStaleOutOfRange(
     read => context.replicas.partition(read.topicId, read.partition)?.leaderEpoch,
   )
   const isConfirmed = await confirmMetadata(context)
-  return results.map((result, at) => {
-    const read = reads[at] as FetchPartition
+  return results.map((result, index) => {
+    const read = reads[index] as FetchPartition
     const current = context.image().topicsById.get(read.topicId)?.partitions[read.partition]
-    const isCurrent = isConfirmed && current?.leaderEpoch === epochs[at]
+    const isCurrent = isConfirmed && current?.leaderEpoch === epochs[index]
     if (isCurrent || !isBeyondLog(read, result)) return result
     return { ...result, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER, diverging: null }
   })
@@ -214,10 +220,13 @@ function planReads(request: Request, context: HandlerContext): FetchPlan {
     const unknownTopicError = byId
       ? errorCodes.UNKNOWN_TOPIC_ID
       : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
-    const slots = topicRequest.partitions.map((requested): PlannedPartition => {
-      const slot = { partitionIndex: requested.partition, topicName: topic?.name ?? null }
+    const plannedPartitions = topicRequest.partitions.map((requested): PlannedPartition => {
+      const plannedPartition = {
+        partitionIndex: requested.partition,
+        topicName: topic?.name ?? null,
+      }
       const rejected = (errorCode: number): PlannedPartition => ({
-        ...slot,
+        ...plannedPartition,
         outcome: { kind: 'rejected', errorCode },
       })
       if (isDenied) return rejected(errorCodes.TOPIC_AUTHORIZATION_FAILED)
@@ -237,12 +246,12 @@ function planReads(request: Request, context: HandlerContext): FetchPlan {
         replica === null ? undefined : context.replicas.partition(topic.id, requested.partition)
       if (replica !== null && hosted !== undefined) {
         hasRedirect = true
-        return { ...slot, outcome: { kind: 'redirect', replica, partition: hosted } }
+        return { ...plannedPartition, outcome: { kind: 'redirect', replica, partition: hosted } }
       }
       reads.push(read)
-      return { ...slot, outcome: { kind: 'reads', at: reads.length - 1 } }
+      return { ...plannedPartition, outcome: { kind: 'read', readIndex: reads.length - 1 } }
     })
-    return { request: topicRequest, slots }
+    return { request: topicRequest, plannedPartitions }
   })
   return { reads, topics, hasRedirect, batchBytesMax }
 }
@@ -256,12 +265,12 @@ function buildResponse(
   let sizeBytes = 0
   for (const result of results) sizeBytes += fetchedBytes(result)
   context.metrics.consumerFetchBytes.record(sizeBytes)
-  const responses = plan.topics.map(({ request, slots }) => ({
+  const responses = plan.topics.map(({ request, plannedPartitions }) => ({
     topic: request.topic,
     topicId: request.topicId,
-    partitions: slots.map(slot => {
-      const partition = partitionResponse(slot, plan, results, hints)
-      countFetched(slot.topicName, partition, context)
+    partitions: plannedPartitions.map(plannedPartition => {
+      const partition = partitionResponse(plannedPartition, plan, results, hints)
+      countFetched(plannedPartition.topicName, partition, context)
       return partition
     }),
   }))
@@ -288,10 +297,10 @@ function partitionResponse(
       const preferredReadReplica = outcome.replica
       return { ...failed(partitionIndex, errorCodes.NONE), ...offsets, preferredReadReplica }
     }
-    case 'reads':
+    case 'read':
       return readResponse(
-        reads[outcome.at] as FetchPartition,
-        results[outcome.at] as FetchResult,
+        reads[outcome.readIndex] as FetchPartition,
+        results[outcome.readIndex] as FetchResult,
         hints,
       )
   }

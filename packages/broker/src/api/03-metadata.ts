@@ -68,8 +68,8 @@ export const metadata = handler({
   },
   errorResponse: ({ topics }, errorCode, image) => ({
     brokers: [],
-    topics: (topics ?? []).map(({ name: sent, topicId }) => {
-      const name = requestedName(sent, topicId)
+    topics: (topics ?? []).map(({ name: rawName, topicId }) => {
+      const name = requestedName(rawName, topicId)
       const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
       return failedTopic(errorCode, name ?? topic?.name ?? null, topic?.id ?? topicId)
     }),
@@ -150,8 +150,8 @@ function topicResponses(
   }
   const responses: TopicResponse[] = []
   const seen = new Set<string>()
-  for (const { name: sent, topicId } of topics) {
-    const name = requestedName(sent, topicId)
+  for (const { name: rawName, topicId } of topics) {
+    const name = requestedName(rawName, topicId)
     const requested = name ?? topicId
     if (seen.has(requested)) continue
     seen.add(requested)
@@ -160,9 +160,11 @@ function topicResponses(
       continue
     }
     const topic = name === null ? image.topicsById.get(topicId) : image.topicsByName.get(name)
-    const checked = name ?? topic?.name
+    const nameToAuthorize = name ?? topic?.name
     const denial =
-      checked === undefined ? errorCodes.NONE : caller.check('describe', 'topic', checked)
+      nameToAuthorize === undefined
+        ? errorCodes.NONE
+        : caller.check('describe', 'topic', nameToAuthorize)
     if (denial !== errorCodes.NONE)
       responses.push(failedTopic(denial, name, name === null ? topicId : zeroUuid))
     else if (topic !== undefined) responses.push(describe(topic))

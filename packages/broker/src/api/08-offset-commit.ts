@@ -30,7 +30,7 @@ export const offsetCommit = handler({
   handle: async (request, context) => {
     const { apiVersion } = context.header
     const image = context.image()
-    const found = request.topics.map(topic =>
+    const topicImages = request.topics.map(topic =>
       apiVersion >= firstVersionWithTopicIds
         ? image.topicsById.get(topic.topicId)
         : image.topicsByName.get(topic.name),
@@ -42,17 +42,19 @@ export const offsetCommit = handler({
       groupInstanceId: request.groupInstanceId,
       retentionTimeMs: request.retentionTimeMs,
       knowsGroupIdNotFound: apiVersion >= firstVersionWithGroupIdNotFound,
-      topics: request.topics.map((topic, at) => existingOffsets(topic, found[at])),
+      topics: request.topics.map((topic, index) => existingOffsets(topic, topicImages[index])),
     })
     return {
-      topics: request.topics.map((topic, at) => ({
+      topics: request.topics.map((topic, topicIndex) => ({
         name: topic.name,
         topicId: topic.topicId,
         partitions: partitionErrors(
           topic,
-          found[at],
-          index => committed.topics[at]?.partitions[index]?.errorCode,
-          found[at] ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION : unknownTopicError(context),
+          topicImages[topicIndex],
+          index => committed.topics[topicIndex]?.partitions[index]?.errorCode,
+          topicImages[topicIndex]
+            ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
+            : unknownTopicError(context),
         ),
       })),
     }

@@ -55,7 +55,9 @@ export function listAdvertisedApis(
 }
 
 /** `table` is a function because the table itself contains this handler. */
-export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<AdminContext> =>
+export const apiVersions = (
+  advertisedApis: () => readonly AdvertisedApi[],
+): Handler<AdminContext> =>
   handler({
     api: apis.apiVersions,
     versions: { min: 0, max: 4 },
@@ -75,8 +77,10 @@ export const apiVersions = (table: () => readonly AdvertisedApi[]): Handler<Admi
       const supported = features.filter(feature => apiVersion >= 4 || feature.minVersion > 0)
       return {
         errorCode: errorCodes.NONE,
-        apiKeys: table().filter(({ apiKey }) => !isPrivateKey(apiKey)),
-        privateApiKeys: table().filter(({ apiKey }) => isTrimaranClient && isPrivateKey(apiKey)),
+        apiKeys: advertisedApis().filter(({ apiKey }) => !isPrivateKey(apiKey)),
+        privateApiKeys: advertisedApis().filter(
+          ({ apiKey }) => isTrimaranClient && isPrivateKey(apiKey),
+        ),
         supportedFeatures: supported.map(({ name, minVersion, maxVersion }) => ({
           name,
           minVersion,

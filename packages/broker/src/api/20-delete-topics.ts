@@ -147,8 +147,8 @@ const errorCodeForVersion = (errorCode: number, { header }: AdminContext): numbe
 
 function partitionCountOf(topic: RequestedTopic, context: AdminContext): number {
   const { topicsById, topicsByName } = context.image()
-  const known = topic.name ? topicsByName.get(topic.name) : topicsById.get(topic.topicId)
-  return known?.partitions.length ?? 0
+  const topicImage = topic.name ? topicsByName.get(topic.name) : topicsById.get(topic.topicId)
+  return topicImage?.partitions.length ?? 0
 }
 
 const failed = (

@@ -62,10 +62,10 @@ function authorizeTopics(
 ): AccessResult<Request, Response> {
   const denials = topics.map(({ name }) => context.caller.check('write', 'topic', name))
   if (denials.every(denial => denial === errorCodes.NONE)) return errorCodes.NONE
-  const codes = topics.flatMap(({ name: topic, partitions }, at) =>
-    partitions.map(partition => denials[at] || partitionError({ topic, partition }, context)),
+  const codes = topics.flatMap(({ name: topic, partitions }, index) =>
+    partitions.map(partition => denials[index] || partitionError({ topic, partition }, context)),
   )
-  const results = topicResults(topics, at => codes[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
+  const results = topicResults(topics, index => codes[index] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
   return respondWith({ resultsByTopicV3AndBelow: results })
 }
 
@@ -74,15 +74,15 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
   const partitions = topics.flatMap(each =>
     each.partitions.map(partition => ({ topic: each.name, partition })),
   )
-  const areKnown = () =>
+  const allPartitionsExist = () =>
     partitions.every(
       each => partitionError(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
     )
   // The client may have discovered a new topic through a broker with newer metadata.
-  if (!areKnown()) await context.imageWaiters.until(areKnown)
+  if (!allPartitionsExist()) await context.imageWaiters.until(allPartitionsExist)
   const problems = partitions.map(each => partitionError(each, context))
   if (problems.some(problem => problem !== undefined)) {
-    return topicResults(topics, at => problems[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
+    return topicResults(topics, index => problems[index] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
   }
   const transactionVersion = header.apiVersion >= firstInterBrokerVersion ? 2 : 0
   const codes = await context.transactions.coordinator.addPartitions({
@@ -91,11 +91,11 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
     transactionVersion,
     connection,
   })
-  return topicResults(topics, at =>
+  return topicResults(topics, index =>
     fencedCodeFor(
       header,
       firstVersionWithFenced,
-      must(codes[at], 'missing result for a partition'),
+      must(codes[index], 'missing result for a partition'),
     ),
   )
 }
@@ -112,13 +112,13 @@ function partitionError(
 }
 
 /** `codeAt` receives the partition's index in the flattened list of all topics' partitions. */
-function topicResults(topics: Transaction['topics'], codeAt: (at: number) => number) {
-  let at = 0
+function topicResults(topics: Transaction['topics'], codeAt: (index: number) => number) {
+  let index = 0
   return topics.map(({ name, partitions }) => ({
     name,
     resultsByPartition: partitions.map(partitionIndex => ({
       partitionIndex,
-      partitionErrorCode: codeAt(at++),
+      partitionErrorCode: codeAt(index++),
     })),
   }))
 }

@@ -12,7 +12,7 @@ import { fencedCodeFor } from './fenced-code.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithFenced = 2
-const firstVersionWithNewIdentity = 5
+const firstVersionWithEpochBump = 5
 
 export const endTxn = handler({
   api: apis.endTxn,
@@ -23,7 +23,7 @@ export const endTxn = handler({
     const response = await transactions.coordinator.endTransaction({
       ...transaction,
       isCommit: committed,
-      transactionVersion: header.apiVersion >= firstVersionWithNewIdentity ? 2 : 0,
+      transactionVersion: header.apiVersion >= firstVersionWithEpochBump ? 2 : 0,
       connection,
     })
     return {

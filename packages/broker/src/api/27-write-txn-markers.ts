@@ -49,7 +49,7 @@ export const writeTxnMarkers = handler({
     })
     const codes = await Promise.all(writes.map(code => Promise.race([code, timeout.promise])))
     cancel()
-    return buildResponse(request, at => codes[at] as number)
+    return buildResponse(request, index => codes[index] as number)
   },
   errorResponse: (request, errorCode) => buildResponse(request, () => errorCode),
 })
@@ -87,8 +87,8 @@ async function write(
 }
 
 /** `codeAt` receives the partition's index in the flattened list of the request's partitions. */
-function buildResponse({ markers }: Request, codeAt: (at: number) => number): Response {
-  let at = 0
+function buildResponse({ markers }: Request, codeAt: (index: number) => number): Response {
+  let index = 0
   return {
     markers: markers.map(({ producerId, topics }) => ({
       producerId,
@@ -96,7 +96,7 @@ function buildResponse({ markers }: Request, codeAt: (at: number) => number): Re
         name,
         partitions: partitionIndexes.map(partitionIndex => ({
           partitionIndex,
-          errorCode: codeAt(at++),
+          errorCode: codeAt(index++),
         })),
       })),
     })),

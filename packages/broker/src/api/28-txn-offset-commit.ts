@@ -75,10 +75,10 @@ async function commit(request: Request, verification: VerificationResult, contex
     topics: request.topics.map(topic => existingOffsets(topic, topicsByName.get(topic.name))),
   })
   return {
-    topics: request.topics.map((topic, at) => ({
+    topics: request.topics.map((topic, topicIndex) => ({
       name: topic.name,
       partitions: partitionErrors(topic, topicsByName.get(topic.name), index =>
-        errorCodeForVersion(committed.topics[at]?.partitions[index]?.errorCode, context),
+        errorCodeForVersion(committed.topics[topicIndex]?.partitions[index]?.errorCode, context),
       ),
     })),
   }

@@ -30,7 +30,7 @@ export const createAcls = handler({
     const changed = await changeSecurity(context, 'createAcls', { acls })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
-    const created = acls.filter((_acl, at) => results[at]?.errorCode === errorCodes.NONE)
+    const created = acls.filter((_acl, index) => results[index]?.errorCode === errorCodes.NONE)
     logChange(context, 'ACLs created', created.map(aclText))
     const unmatchable = created.find(acl => !canMatchHost(acl))
     if (unmatchable !== undefined) {

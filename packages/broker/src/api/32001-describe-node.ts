@@ -38,8 +38,8 @@ export const describeNode = handler({
   versions: { min: 0, max: 0 },
   access: checkedByHandler,
   handle: (request, context: AdminContext) => {
-    const isFirst = request.cursor === null
-    const includesNodeDetails = isFirst && context.caller.isAllowed('describe', 'cluster')
+    const isFirstPage = request.cursor === null
+    const includesNodeDetails = isFirstPage && context.caller.isAllowed('describe', 'cluster')
     return {
       ...failed(request, errorCodes.NONE),
       nodeId: context.nodeId,
@@ -48,7 +48,7 @@ export const describeNode = handler({
         traffic: context.metrics.trafficOf(null, request.includeRates),
       }),
       ...(includesNodeDetails && request.includeClients && describeClients(context)),
-      ...(isFirst && { deletions: pendingDeletions(context) }),
+      ...(isFirstPage && { deletions: pendingDeletions(context) }),
       ...describeTopicPage(request, context),
     }
   },
@@ -56,7 +56,7 @@ export const describeNode = handler({
 })
 
 function visibleNodeDetails(context: AdminContext): Response['node'] {
-  const { replicaProblems = [], ...facts } = context.inspection.facts()
+  const { replicaProblems = [], ...details } = context.inspection.facts()
   const isVisible = (topic: string): boolean => context.caller.isAllowed('describe', 'topic', topic)
   const visible = replicaProblems.filter(({ topic }) => isVisible(topic))
   const hasHiddenTopics =
@@ -65,12 +65,12 @@ function visibleNodeDetails(context: AdminContext): Response['node'] {
   const stalls = [...(context.stalls?.active() ?? [])]
   const hasHiddenStalls = !stalls.every(each => isStallVisible(each, context.caller))
   const canDescribeConfigs = context.caller.isAllowed('describeConfigs', 'cluster')
-  const warnings = canDescribeConfigs ? facts.warnings : redactOverrideWarnings(facts.warnings)
+  const warnings = canDescribeConfigs ? details.warnings : redactOverrideWarnings(details.warnings)
   const status = context.inspection.tier()?.status()
   const tier = status
     ? visibleTierStatus(status, { isVisible, hasHiddenTopics, canDescribeConfigs })
     : null
-  return { ...facts, warnings, tier, replicaProblems: visible, hasHiddenTopics, hasHiddenStalls }
+  return { ...details, warnings, tier, replicaProblems: visible, hasHiddenTopics, hasHiddenStalls }
 }
 
 function failed(_request: Request, errorCode: number): Response {

@@ -63,8 +63,8 @@ async function addPartitions(
   context.quota?.throttle(forwarded.response.throttleTimeMs)
   const results = forwarded.response.topics
   if (!validateOnly) {
-    const done = new Set(successfulResults(results).map(({ name }) => name))
-    const expanded = topics.filter(({ name }) => done.has(name))
+    const succeeded = new Set(successfulResults(results).map(({ name }) => name))
+    const expanded = topics.filter(({ name }) => succeeded.has(name))
     logChange(
       context,
       'partitions added',

@@ -101,8 +101,8 @@ async function reassign(
     const { errorCode, errorMessage } = forwarded
     for (const each of partitions) responses.push({ ...each, errorCode, errorMessage })
   }
-  const done = new Set(successfulResults(responses).map(toPartitionKey))
-  const applied = validReassignments.filter(each => done.has(toPartitionKey(each)))
+  const succeeded = new Set(successfulResults(responses).map(toPartitionKey))
+  const applied = validReassignments.filter(each => succeeded.has(toPartitionKey(each)))
   logChange(
     context,
     'partitions reassigned',

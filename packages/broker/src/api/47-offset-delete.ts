@@ -44,8 +44,8 @@ export const offsetDelete = handler({
     if (errorCode !== errorCodes.NONE) return failed(request, errorCode)
     return {
       errorCode,
-      topics: requested.map(({ name, indexes, partitionExists }, at) => {
-        const results = deleted.topics[at]?.partitions.values()
+      topics: requested.map(({ name, indexes, partitionExists }, index) => {
+        const results = deleted.topics[index]?.partitions.values()
         return {
           name,
           partitions: indexes.map(partitionIndex => ({

@@ -59,9 +59,9 @@ function validateFilter(components: readonly Component[]): CallOutcome | null {
     }
   }
   const types = components.map(({ entityType }) => entityType)
-  const [twice] = findDuplicates(types)
-  if (twice !== undefined)
-    return invalid(`Entity type ${twice} cannot appear more than once in the filter.`)
+  const [duplicateType] = findDuplicates(types)
+  if (duplicateType !== undefined)
+    return invalid(`Entity type ${duplicateType} cannot appear more than once in the filter.`)
   if (types.length === 1 || !types.includes('ip')) return null
   return invalid(
     'Invalid entity filter component combination. IP filter component should not be used with user or clientId filter component.',

@@ -24,7 +24,7 @@ type Request = RequestOf<typeof apis.alterUserScramCredentials>
  * 100 ms.
  */
 const upsertionsMax = 10_000
-const tooMany: CallOutcome = {
+const tooManyUpsertions: CallOutcome = {
   errorCode: errorCodes.POLICY_VIOLATION,
   errorMessage: `A request may set at most ${upsertionsMax} credentials.`,
 }
@@ -52,7 +52,7 @@ export const alterUserScramCredentials = handler({
   versions: { min: 0, max: 0 },
   access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
-    if (request.upsertions.length > upsertionsMax) return failed(request, tooMany)
+    if (request.upsertions.length > upsertionsMax) return failed(request, tooManyUpsertions)
     const { deletions } = request
     const upsertions = request.upsertions.map(each => withKeys(context.hashing, each))
     const changed = await changeSecurity(context, 'alterScramCredentials', {
@@ -61,17 +61,17 @@ export const alterUserScramCredentials = handler({
     })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
-    const done = successfulResults(results).map(({ user }) => user)
+    const changedUsers = successfulResults(results).map(({ user }) => user)
     const deleted = new Set(deletions.map(({ name }) => name))
     logChange(
       context,
       'SCRAM credentials deleted',
-      done.filter(user => deleted.has(user)),
+      changedUsers.filter(user => deleted.has(user)),
     )
     logChange(
       context,
       'SCRAM credentials set',
-      done.filter(user => !deleted.has(user)),
+      changedUsers.filter(user => !deleted.has(user)),
     )
     return { results }
   },

@@ -61,8 +61,10 @@ export const describeQuorum = handler({
       ),
     }))
     // Include observers with a known address, because AddRaftVoter needs it to promote them.
-    const known = new Map([...quorum.observers, ...quorum.voters].map(each => [each.nodeId, each]))
-    const nodes = [...known.values()]
+    const replicasByNodeId = new Map(
+      [...quorum.observers, ...quorum.voters].map(each => [each.nodeId, each]),
+    )
+    const nodes = [...replicasByNodeId.values()]
       .filter(({ host }) => host !== '')
       .map(({ nodeId, host, port }) => ({
         nodeId,

@@ -23,9 +23,13 @@ export const updateFeatures = handler({
   access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
     const { errorCode, errorMessage } = await update(request, context)
-    const done = errorCode === errorCodes.NONE ? request.featureUpdates : []
+    const appliedUpdates = errorCode === errorCodes.NONE ? request.featureUpdates : []
     // Kafka returns the error code's name as the message of a successful update.
-    const results = done.map(({ feature }) => ({ feature, errorCode, errorMessage: 'NONE' }))
+    const results = appliedUpdates.map(({ feature }) => ({
+      feature,
+      errorCode,
+      errorMessage: 'NONE',
+    }))
     return { errorCode, errorMessage, results }
   },
   errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, results: [] }),

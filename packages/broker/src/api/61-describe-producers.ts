@@ -21,7 +21,7 @@ export const describeProducers = handler({
     const topics = Array.from(requested, ([name, partitions]) => {
       const topic = image.topicsByName.get(name)
       const errorMessage = topic === undefined ? topicNameProblem(name) : null
-      const missing =
+      const missingPartitionError =
         errorMessage === null
           ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
           : errorCodes.INVALID_TOPIC_EXCEPTION
@@ -31,7 +31,7 @@ export const describeProducers = handler({
           const exists = topic !== undefined && partitionOf(topic, partitionIndex) !== undefined
           const { errorCode, producers } = exists
             ? context.replicas.reads.producers(topic.id, partitionIndex)
-            : { errorCode: missing, producers: [] }
+            : { errorCode: missingPartitionError, producers: [] }
           const activeProducers = Array.from(producers, producer => ({
             producerId: producer.producerId,
             producerEpoch: producer.producerEpoch,

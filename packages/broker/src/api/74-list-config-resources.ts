@@ -14,7 +14,7 @@ import { handler } from './handler.ts'
 
 type Response = ResponseOf<typeof apis.listConfigResources>
 
-const known: readonly number[] = Object.values(resourceTypes)
+const knownResourceTypes: readonly number[] = Object.values(resourceTypes)
 
 export const listConfigResources = handler({
   api: apis.listConfigResources,
@@ -22,8 +22,10 @@ export const listConfigResources = handler({
   access: requireClusterAccess('describeConfigs'),
   handle: (request, context) => {
     if (context.header.apiVersion === 0) return empty(request, errorCodes.NONE)
-    const requested = new Set(request.resourceTypes.length === 0 ? known : request.resourceTypes)
-    if ([...requested].some(type => !known.includes(type)))
+    const requested = new Set(
+      request.resourceTypes.length === 0 ? knownResourceTypes : request.resourceTypes,
+    )
+    if ([...requested].some(type => !knownResourceTypes.includes(type)))
       return empty(request, errorCodes.UNSUPPORTED_VERSION)
     const { topicsByName, brokers } = context.image()
     const configResources: Response['configResources'][number][] = []

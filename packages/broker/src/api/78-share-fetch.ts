@@ -54,7 +54,7 @@ interface PartitionResult extends PartitionName {
 }
 
 interface ShareFetchPlan {
-  readonly served: readonly SessionPartition[]
+  readonly fetchable: readonly SessionPartition[]
   readonly rejected: readonly PartitionResult[]
   readonly deadlineMs: number
 }
@@ -66,9 +66,9 @@ export const shareFetch = handler({
   handle: async (request, context) => {
     const { shares, connection, clock } = context
     if (!hasMemberId(request)) return missingMemberResponse
-    const named = requestedPartitions(request)
-    const acknowledging = named.filter(({ batches }) => batches.length > 0)
-    const problem = validateRequest(request, acknowledging)
+    const requested = requestedPartitions(request)
+    const withAcknowledgements = requested.filter(({ batches }) => batches.length > 0)
+    const problem = validateRequest(request, withAcknowledgements)
     if (problem !== null) return failedRequest(errorCodes.INVALID_REQUEST, problem)
     const deadlineMs = clock.monotonicMs() + Math.min(request.maxWaitMs, waitMaxMs)
     const session = shares.openOrContinueSession(request, connection)
@@ -76,13 +76,13 @@ export const shareFetch = handler({
       return sessionLimitReached(deadlineMs, context)
     if (typeof session === 'number') return failedRequest(session)
     const isClosing = request.shareSessionEpoch === closingEpoch
-    if (!isClosing && !shares.update(session, named, forgottenPartitions(request)))
+    if (!isClosing && !shares.update(session, requested, forgottenPartitions(request)))
       return sessionLimitReached(deadlineMs, context)
     const { generation } = session
-    const pendingAcks = acknowledge(session, acknowledging, request.isRenewAck, context)
+    const pendingAcks = acknowledge(session, withAcknowledgements, request.isRenewAck, context)
     if (isClosing) shares.close(session)
     const plan = planFetch(request, session, deadlineMs, context)
-    const joining = session.join(plan.served)
+    const joining = session.join(plan.fetchable)
     session.leaveForgottenPartitions()
     const [acknowledged] = await Promise.all([pendingAcks, joining])
     if (!context.lease.isValid()) await tryRenewLease(context)
@@ -96,10 +96,10 @@ export const shareFetch = handler({
 
 function validateRequest(
   request: Request,
-  acknowledging: readonly RequestedPartition[],
+  withAcknowledgements: readonly RequestedPartition[],
 ): string | null {
   const { shareSessionEpoch, shareAcquireMode, isRenewAck } = request
-  if (shareSessionEpoch === openingEpoch && acknowledging.length > 0)
+  if (shareSessionEpoch === openingEpoch && withAcknowledgements.length > 0)
     return 'The request that opens a session cannot acknowledge records.'
   if (
     shareAcquireMode !== acquireModes.batchOptimized &&
@@ -147,7 +147,7 @@ function planFetch(
   deadlineMs: number,
   context: HandlerContext,
 ): ShareFetchPlan {
-  const served: SessionPartition[] = []
+  const fetchable: SessionPartition[] = []
   const rejected: PartitionResult[] = []
   let hasLeaderChanged = false
   for (const each of isRenewAck ? [] : partitions) {
@@ -155,12 +155,12 @@ function planFetch(
     if (errorCode !== errorCodes.NONE)
       rejected.push(partitionResult(each, deliveryWithoutRecords(errorResult(errorCode))))
     else if (groupId === '') rejected.push(partitionResult(each, deliveryWithoutRecords(noState)))
-    else served.push(each)
+    else fetchable.push(each)
     hasLeaderChanged ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }
   // A leader change is reported immediately. Other errors persist until a heartbeat or an
   // administrator resolves them, so they do not end the wait early.
-  return { served, rejected, deadlineMs: hasLeaderChanged ? -Infinity : deadlineMs }
+  return { fetchable, rejected, deadlineMs: hasLeaderChanged ? -Infinity : deadlineMs }
 }
 
 async function fetch(
@@ -170,11 +170,11 @@ async function fetch(
   context: HandlerContext,
 ): Promise<PartitionResult[]> {
   const limits = fetchLimits(request, session, plan, context)
-  const deliveries = limits && (await session.fetch(plan.served, limits, context.connection))
+  const deliveries = limits && (await session.fetch(plan.fetchable, limits, context.connection))
   const emptyDelivery =
     request.shareSessionEpoch === openingEpoch ? deliveryWithoutRecords(success) : null
-  return plan.served.flatMap((each, at) => {
-    const delivery = deliveries?.[at] ?? emptyDelivery
+  return plan.fetchable.flatMap((each, index) => {
+    const delivery = deliveries?.[index] ?? emptyDelivery
     return delivery === null ? [] : partitionResult(each, delivery)
   })
 }
@@ -183,7 +183,7 @@ async function fetch(
 function fetchLimits(
   request: Request,
   { groupId }: ShareSession,
-  { served: partitions, deadlineMs }: ShareFetchPlan,
+  { fetchable: partitions, deadlineMs }: ShareFetchPlan,
   { image, config, nodeId, quota, shares }: HandlerContext,
 ): ShareFetchLimits | null {
   const { maxRecords, batchSize } = request

@@ -36,10 +36,15 @@ export const shareAcknowledge = handler({
       )
     const session = shares.openOrContinueSession(request, connection)
     if (typeof session === 'number') return failedRequest(session)
-    const storing = acknowledge(session, requestedPartitions(request), request.isRenewAck, context)
+    const pendingAcks = acknowledge(
+      session,
+      requestedPartitions(request),
+      request.isRenewAck,
+      context,
+    )
     if (request.shareSessionEpoch === closingEpoch) shares.close(session)
     else session.leaveForgottenPartitions()
-    const acknowledged = await storing
+    const acknowledged = await pendingAcks
     const hints = new LeaderHints(context.image(), connection.listenerName)
     const responses = byTopic(acknowledged, each => ({
       partitionIndex: each.partition,

@@ -34,14 +34,17 @@ export const describeShareGroupOffsets = handler({
 })
 
 async function describe(
-  { groupId, topics: named }: DescribeShareOffsetsRequest,
+  { groupId, topics: requestedTopics }: DescribeShareOffsetsRequest,
   context: HandlerContext,
 ) {
   const { caller, header, shareGroups, shareState } = context
-  const { allowed = [], denied = [] } = Object.groupBy(named ?? [], ({ topicName }) =>
+  const { allowed = [], denied = [] } = Object.groupBy(requestedTopics ?? [], ({ topicName }) =>
     caller.check('describe', 'topic', topicName) === errorCodes.NONE ? 'allowed' : 'denied',
   )
-  const described = await shareGroups.describeOffsets({ groupId, topics: named && allowed })
+  const described = await shareGroups.describeOffsets({
+    groupId,
+    topics: requestedTopics && allowed,
+  })
   if (described.errorCode !== errorCodes.NONE) return { ...described, groupId, topics: [] }
   const visible = described.topics.filter(({ topicName }) =>
     caller.isAllowed('describe', 'topic', topicName),
@@ -56,9 +59,9 @@ async function describe(
         offset,
       })),
   )
-  const ends = await shareState.fetchLogEnds(initializedPartitions)
-  const lagLookups = initializedPartitions.map(async ({ topicId, partition, offset }, at) => {
-    const { offset: end = -1, truncation } = ends[at] ?? {}
+  const logEnds = await shareState.fetchLogEnds(initializedPartitions)
+  const lagLookups = initializedPartitions.map(async ({ topicId, partition, offset }, index) => {
+    const { offset: end = -1, truncation } = logEnds[index] ?? {}
     // After a log truncation, the stored state is rewound only when a member fetches. The group may
     // have no members, so compute the rewound state here.
     const { errorCode, startOffset, deliveryCompleteCount } = truncation

@@ -54,18 +54,21 @@ async function withCheckpoints(
   context: HandlerContext,
 ): Promise<AlterShareOffsetsRequest> {
   const { topicsByName } = context.image()
-  const ends = await context.shareState.fetchLogEnds(
+  const logEnds = await context.shareState.fetchLogEnds(
     topics.flatMap(({ topicName, partitions }) => {
       const topicId = topicsByName.get(topicName)?.id ?? zeroUuid
       return partitions.map(each => ({ topicId, partition: each.partitionIndex, checkpoint: null }))
     }),
   )
-  let at = 0
+  let index = 0
   return {
     groupId,
     topics: topics.map(({ topicName, partitions }) => ({
       topicName,
-      partitions: partitions.map(each => ({ ...each, checkpoint: ends[at++]?.checkpoint ?? null })),
+      partitions: partitions.map(each => ({
+        ...each,
+        checkpoint: logEnds[index++]?.checkpoint ?? null,
+      })),
     })),
   }
 }

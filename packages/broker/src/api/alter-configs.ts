@@ -151,8 +151,8 @@ async function send(
           errorCode: forwarded.errorCode,
           errorMessage: forwarded.errorMessage,
         }))
-  for (const [at, { errorCode }] of outcomes.entries()) {
-    const resource = resources[at]
+  for (const [index, { errorCode }] of outcomes.entries()) {
+    const resource = resources[index]
     if (errorCode !== errorCodes.NONE || validateOnly || resource === undefined) continue
     logConfigChange(context, before, resource)
   }

@@ -5,7 +5,7 @@ import { awaitFormatVersion } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
 import type { AdminContext } from './handler.ts'
 
-type Changed<K extends SecurityCall> =
+type ChangeResult<K extends SecurityCall> =
   | { readonly response: ControllerRequests[K]['response'] }
   /** The request has failed as a whole. */
   | { readonly failure: CallOutcome }
@@ -18,7 +18,7 @@ export async function changeSecurity<K extends SecurityCall>(
   context: AdminContext,
   kind: K,
   request: ControllerRequests[K]['request'],
-): Promise<Changed<K>> {
+): Promise<ChangeResult<K>> {
   const isFormatSupported = context.image().formatVersion >= securityFormatVersion
   if (!isFormatSupported && !(await awaitFormatVersion(context, securityFormatVersion))) {
     return {

@@ -6,7 +6,7 @@ interface Assignment {
   readonly topicPartitions: readonly { readonly topicName: string }[]
 }
 
-interface Described {
+interface DescribedGroup {
   readonly errorCode: number
   readonly members: readonly {
     readonly assignment: Assignment
@@ -18,7 +18,7 @@ interface Described {
  * Describes each group once. A group fails if it is assigned a topic that the caller may not
  * describe.
  */
-export async function describeAuthorizedGroups<Group extends Described, Failed>(
+export async function describeAuthorizedGroups<Group extends DescribedGroup, Failed>(
   request: { readonly groupIds: readonly string[]; readonly includeAuthorizedOperations: boolean },
   caller: Caller,
   describe: (groupId: string) => Promise<Group>,

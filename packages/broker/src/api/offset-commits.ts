@@ -9,17 +9,17 @@ import { partitionOf } from '../topics.ts'
 
 type RequestTopic = RequestOf<typeof apis.txnOffsetCommit>['topics'][number]
 
-const exists = (found: TopicImage | undefined, partition: number): boolean =>
-  partitionOf(found, partition) !== undefined
+const exists = (topicImage: TopicImage | undefined, partition: number): boolean =>
+  partitionOf(topicImage, partition) !== undefined
 
 export const existingOffsets = (
   topic: RequestTopic,
-  found: TopicImage | undefined,
+  topicImage: TopicImage | undefined,
 ): CommitOffsetsRequest['topics'][number] => ({
-  name: found?.name ?? topic.name,
-  topicId: found?.id,
+  name: topicImage?.name ?? topic.name,
+  topicId: topicImage?.id,
   partitions: topic.partitions
-    .filter(partition => exists(found, partition.partitionIndex))
+    .filter(partition => exists(topicImage, partition.partitionIndex))
     .map(partition => ({
       partition: partition.partitionIndex,
       offset: partition.committedOffset,
@@ -34,15 +34,15 @@ export const existingOffsets = (
  */
 export function partitionErrors(
   topic: RequestTopic,
-  found: TopicImage | undefined,
+  topicImage: TopicImage | undefined,
   codeAt: (index: number) => number | undefined,
-  missing: number = errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
+  missingPartitionError: number = errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
 ): { readonly partitionIndex: number; readonly errorCode: number }[] {
   let next = 0
   return topic.partitions.map(({ partitionIndex }) => ({
     partitionIndex,
-    errorCode: exists(found, partitionIndex)
+    errorCode: exists(topicImage, partitionIndex)
       ? (codeAt(next++) ?? errorCodes.UNKNOWN_SERVER_ERROR)
-      : missing,
+      : missingPartitionError,
   }))
 }

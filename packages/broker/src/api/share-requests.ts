@@ -50,9 +50,9 @@ export function requestedPartitions({ topics }: Request): RequestedPartition[] {
   const requested = new ByPartition<RequestedPartition>()
   for (const { topicId, partitions } of topics) {
     for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
-      const known = requested.get(topicId, partition) ?? { topicId, partition, batches: [] }
-      requested.set(topicId, partition, known)
-      for (const batch of acknowledgementBatches) known.batches.push(batch)
+      const merged = requested.get(topicId, partition) ?? { topicId, partition, batches: [] }
+      requested.set(topicId, partition, merged)
+      for (const batch of acknowledgementBatches) merged.batches.push(batch)
     }
   }
   return [...requested.values()]

@@ -67,9 +67,9 @@ const hmacs = new WeakMap<object, WeakMap<DelegationToken, Uint8Array>>()
 
 export function getCachedHmac(context: AdminContext, token: DelegationToken): Uint8Array {
   const { properties } = context.config
-  const known = hmacs.get(properties) ?? new WeakMap<DelegationToken, Uint8Array>()
-  const hmac = known.get(token) ?? computeHmac(context, token.tokenId)
-  hmacs.set(properties, known.set(token, hmac))
+  const hmacsByToken = hmacs.get(properties) ?? new WeakMap<DelegationToken, Uint8Array>()
+  const hmac = hmacsByToken.get(token) ?? computeHmac(context, token.tokenId)
+  hmacs.set(properties, hmacsByToken.set(token, hmac))
   return hmac
 }
 

@@ -91,10 +91,10 @@ export class ClientQuotas {
 
   #resolveClient(connection: ConnectionContext, clientId: string, image: Image): Client {
     const { principal } = connection
-    const known = this.#clients.get(connection)
+    const cached = this.#clients.get(connection)
     const quotas = image.clientQuotas
-    if (known?.quotas === quotas && known.clientId === clientId && known.principal === principal)
-      return known
+    if (cached?.quotas === quotas && cached.clientId === clientId && cached.principal === principal)
+      return cached
     const names = { user: (principal ?? anonymous).replace(/^User:/, ''), clientId }
     const client: Client = {
       quotas,
@@ -207,11 +207,11 @@ export class RequestQuota {
     const { spanSeconds: span, requestWaitMaxMs } = this.#quotas
     const nowMs = this.#nowMs
     const bucket = this.#quotas.bucket(kind, quota, nowMs)
-    const isTime = kind === 'request'
+    const isRequestQuota = kind === 'request'
     // The request quota's throttle time is capped, so throttling may never repay its debt. Limit
     // the debt to one measurement span, just as Kafka forgets usage outside its sample windows.
-    bucket.take(amount, nowMs, isTime ? bucket.perSecond * span : Infinity)
-    const waitMs = Math.min(bucket.waitMs(nowMs), isTime ? requestWaitMaxMs : int32Max)
+    bucket.take(amount, nowMs, isRequestQuota ? bucket.perSecond * span : Infinity)
+    const waitMs = Math.min(bucket.waitMs(nowMs), isRequestQuota ? requestWaitMaxMs : int32Max)
     bucket.recordUsage(amount, waitMs, nowMs)
     this.throttle(waitMs)
   }

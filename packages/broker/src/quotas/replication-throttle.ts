@@ -131,10 +131,12 @@ export class ReplicationThrottle {
     if (this.#timer !== null) timers.cancel(this.#timer)
     const waitMs = this.#waiting.size === 0 ? Infinity : this.#waitMs()
     this.#timer =
-      waitMs === Infinity ? null : timers.at(clock.monotonicMs() + waitMs, () => this.#serve())
+      waitMs === Infinity
+        ? null
+        : timers.at(clock.monotonicMs() + waitMs, () => this.#grantToWaiters())
   }
 
-  #serve(): void {
+  #grantToWaiters(): void {
     for (const [requester, replica] of this.#waiting) {
       if (this.#waitMs() > 0) break
       this.#waiting.delete(requester)

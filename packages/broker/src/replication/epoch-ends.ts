@@ -32,8 +32,8 @@ export function endOffsetAtLeader(
   if (epoch <= latestEpoch) return log.endOffsetForEpoch(epoch)
   if (epoch === leading.leaderEpoch) return { epoch, endOffset: log.logEndOffset }
   if (epoch > leading.leaderEpoch || epoch < 0) return { epoch: noEpoch, endOffset: -1 }
-  const known = latestEpoch === noEpoch ? epoch : latestEpoch
-  return { epoch: known, endOffset: leading.epochStartOffset }
+  const floorEpoch = latestEpoch === noEpoch ? epoch : latestEpoch
+  return { epoch: floorEpoch, endOffset: leading.epochStartOffset }
 }
 
 /**

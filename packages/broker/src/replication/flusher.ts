@@ -22,19 +22,19 @@ export class Flusher {
   request(partition: Partition): void {
     if (partition.isFlushing || partition.failure) return
     const { log } = partition
-    const { unwritten, logDirectory } = log
+    const { unwritten: pendingWrite, logDirectory } = log
     partition.isFlushing = true
-    const isWriteEnough = unwritten !== null && !partition.fsyncsBeforeAck
+    const isWriteEnough = pendingWrite !== null && !partition.fsyncsBeforeAck
     // Wait for `unwritten` too, because `flush` does not cover the creation of the first segment
     // file after a log reset.
-    void (isWriteEnough ? unwritten : Promise.all([unwritten, log.flush()])).then(
+    void (isWriteEnough ? pendingWrite : Promise.all([pendingWrite, log.flush()])).then(
       () => {
         partition.isFlushing = false
         // The log was deleted meanwhile, so its recovery point will never reach its end.
         if (log.isClosed) return
         const isBehind = partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset
         if (isBehind || log.unwritten !== null) this.request(partition)
-        this.#onWrittenOrSynced(partition, unwritten !== null)
+        this.#onWrittenOrSynced(partition, pendingWrite !== null)
       },
       (error: unknown) => {
         if (log.logDirectory !== logDirectory) return

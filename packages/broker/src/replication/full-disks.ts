@@ -113,23 +113,23 @@ export class FullDisks {
     const isTooLarge = batch.length > partition.log.room.spareBytes('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)
-    const full = [this.#brokerId, ...partition.isr].find(
+    const fullBrokerId = [this.#brokerId, ...partition.isr].find(
       id =>
         this.isFull(id, partition, usesReserve) ||
         (id === this.#brokerId && isTooLarge && !usesReserve),
     )
-    if (full === undefined) return null
+    if (fullBrokerId === undefined) return null
     return {
-      brokerId: full,
+      brokerId: fullBrokerId,
       // Coordinators get another error, because they treat KAFKA_STORAGE_ERROR as a loss of
       // leadership.
       errorCode: usesReserve
         ? errorCodes.NOT_ENOUGH_REPLICAS
         : this.#storageErrors.codeForFullDisk(),
       errorMessage:
-        full === this.#brokerId
+        fullBrokerId === this.#brokerId
           ? partition.log.room.refusal
-          : `The disk of node ${full}, a replica, is full.`,
+          : `The disk of node ${fullBrokerId}, a replica, is full.`,
     }
   }
 

@@ -3,7 +3,7 @@ import type { ReplicationContext } from './context.ts'
 import type { Flusher } from './flusher.ts'
 import type { Partition } from './partition.ts'
 
-interface Replicas {
+interface ReplicaHooks {
   readonly flusher: Flusher
   readonly needsRepair: (partition: Partition) => boolean
   readonly refetch: (partition: Partition) => void
@@ -17,7 +17,7 @@ interface Replicas {
 export function connectLogDirs(
   { clock, timers, table, config }: ReplicationContext,
   logDirs: LogDirs,
-  { flusher, needsRepair, refetch, stopServing }: Replicas,
+  { flusher, needsRepair, refetch, stopServing }: ReplicaHooks,
 ): void {
   logDirs.onFailure(dir =>
     timers.at(clock.monotonicMs(), () => {

@@ -2,7 +2,7 @@ import { type Clock, EndOfIterationTask, type LogEvent } from '@trimaran/common'
 
 type Fields = Readonly<Record<string, unknown>>
 
-interface Name {
+interface TopicPartition {
   readonly topicName: string
   readonly partition: number
 }
@@ -28,7 +28,11 @@ export class PartitionEvents {
     this.#endOfIteration = new EndOfIterationTask(clock, () => this.#logSummary())
   }
 
-  log(message: string, { topicName: topic, partition }: Name, fields: () => Fields): void {
+  log(
+    message: string,
+    { topicName: topic, partition }: TopicPartition,
+    fields: () => Fields,
+  ): void {
     this.#endOfIteration.request()
     if (this.#loggedCount < partitionEventsPerIteration) {
       this.#loggedCount++

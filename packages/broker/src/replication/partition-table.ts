@@ -18,7 +18,7 @@ export class PartitionTable {
   readonly flushedPeriodically = new Set<Partition>()
   image: Image = emptyImage
   /** A snapshot for iteration, rebuilt after a change. */
-  #all: readonly Partition[] | null = null
+  #snapshot: readonly Partition[] | null = null
 
   get size(): number {
     return this.#partitions.size
@@ -30,7 +30,7 @@ export class PartitionTable {
 
   add(partition: Partition): void {
     this.#partitions.set(partition.topicId, partition.partition, partition)
-    this.#all = null
+    this.#snapshot = null
     this.updateFlushSchedule(partition)
   }
 
@@ -43,15 +43,15 @@ export class PartitionTable {
 
   remove(partition: Partition): void {
     if (!this.#partitions.delete(partition.topicId, partition.partition)) return
-    this.#all = null
+    this.#snapshot = null
     this.checkpointDue.delete(partition)
     this.flushedPeriodically.delete(partition)
   }
 
   /** Iterates over the partitions as they are now, so the loop may add and remove some. */
   [Symbol.iterator](): IterableIterator<Partition> {
-    this.#all ??= [...this.#partitions.values()]
-    return this.#all.values()
+    this.#snapshot ??= [...this.#partitions.values()]
+    return this.#snapshot.values()
   }
 
   /**

@@ -272,8 +272,8 @@ export class Partition implements HostedPartition {
   }
 
   removePosition(position: FollowerPosition): void {
-    const left = this.positions.filter(other => other !== position)
-    this.positions = left.length === 0 ? noPositions : left
+    const remaining = this.positions.filter(other => other !== position)
+    this.positions = remaining.length === 0 ? noPositions : remaining
   }
 
   takePositions(): readonly FollowerPosition[] {

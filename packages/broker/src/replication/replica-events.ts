@@ -1,16 +1,23 @@
 import type { About, BrokerId, ClusterError, NewEvent } from '@trimaran/common'
 
-interface Name {
+interface TopicPartition {
   readonly topicName: string
   readonly partition: number
 }
 
-export const aboutReplica = (brokerId: BrokerId, { topicName: name, partition }: Name): About => ({
+export const aboutReplica = (
+  brokerId: BrokerId,
+  { topicName: name, partition }: TopicPartition,
+): About => ({
   nodes: [brokerId],
   topics: [{ name, partitions: [[partition, partition]] }],
 })
 
-export const replicaOffline = (brokerId: BrokerId, replica: Name, err: ClusterError): NewEvent => ({
+export const replicaOffline = (
+  brokerId: BrokerId,
+  replica: TopicPartition,
+  err: ClusterError,
+): NewEvent => ({
   kind: 'replica.damaged',
   about: aboutReplica(brokerId, replica),
   facts: { reason: 'offline', code: err.code },

@@ -91,12 +91,12 @@ export class ReplicaManager {
   readonly #followerSide: FollowerSide
   readonly #housekeeping: Housekeeping
   readonly #deletedTopics: DeletedTopics
-  readonly #lost: LostReplicas
+  readonly #isrRemovals: LostReplicas
   readonly #leaderless: LeaderlessReplicas
   readonly #corruption: CorruptReplicas
   readonly #missing: MissingRecords
   readonly #listeners = new Set<LeadershipListener>()
-  readonly #work: StepRunner
+  readonly #stepRunner: StepRunner
   #isStarted = false
   #isStopped = false
   #cancelRegistrationCheck: (() => void) | null = null
@@ -127,20 +127,25 @@ export class ReplicaManager {
     this.replicaFetches = new ReplicaFetches(context, this.#leaderSide)
     this.recordDeletions = new RecordDeletions(context, this.#leaderSide)
     this.#housekeeping = new Housekeeping({ context, logs, leaderSide: this.#leaderSide, flusher })
-    this.#work = new StepRunner({
+    this.#stepRunner = new StepRunner({
       clock,
       stepsPerIteration: options.replicasPerTurn ?? replicasPerTurn,
       onIterationEnd: () => this.#followerSide.send(),
     })
     this.#deletedTopics = new DeletedTopics(context)
-    this.#lost = new LostReplicas(context)
+    this.#isrRemovals = new LostReplicas(context)
     this.#missing = new MissingRecords(context, logs)
-    this.#corruption = new CorruptReplicas(context, this.#lost, this.#followerSide, partition => {
-      // The log start offset may have moved.
-      this.#leaderSide.wakeReaders(partition)
-      this.#followerSide.refetch(partition)
-      this.#reapplyPartition(partition.topicId, partition.partition)
-    })
+    this.#corruption = new CorruptReplicas(
+      context,
+      this.#isrRemovals,
+      this.#followerSide,
+      partition => {
+        // The log start offset may have moved.
+        this.#leaderSide.wakeReaders(partition)
+        this.#followerSide.refetch(partition)
+        this.#reapplyPartition(partition.topicId, partition.partition)
+      },
+    )
     this.#leaderless = new LeaderlessReplicas(context, logs, (topicId, partition) =>
       this.#corruption.has(topicId, partition),
     )
@@ -202,12 +207,12 @@ export class ReplicaManager {
     if (this.#isStopped) return
     this.#table.image = image
     if (!this.#isStarted) return this.#startWhenRegistered()
-    this.#startTierIfUsed()
+    this.#startTieringIfUsed()
     this.tier?.onRemoteLogsChange(delta.changedRemoteLogs)
-    this.#work.run(this.#applyDelta(delta))
+    this.#stepRunner.run(this.#applyDelta(delta))
   }
 
-  #startTierIfUsed(): void {
+  #startTieringIfUsed(): void {
     startTierIfUsed(this.#context, this.#options, {
       wakeReaders: partition => this.#leaderSide.wakeReaders(partition),
       refetch: partition => this.#followerSide.refetch(partition),
@@ -234,8 +239,8 @@ export class ReplicaManager {
       return
     }
     this.#isStarted = true
-    this.#startTierIfUsed()
-    this.#work.run(this.#start(image))
+    this.#startTieringIfUsed()
+    this.#stepRunner.run(this.#start(image))
   }
 
   *#start(image: Image): Generator<void> {
@@ -311,7 +316,7 @@ export class ReplicaManager {
     const hasNewMarkers = tier?.bootstrap.completeTieredTransactions(partition) === true
     if (partition.failure) {
       partition.image = image
-      this.#lost.leaveIsr(topicId, image.partition)
+      this.#isrRemovals.leaveIsr(topicId, image.partition)
       return
     }
     if (!isNewEpoch) {
@@ -355,7 +360,7 @@ export class ReplicaManager {
     this.#missing.onFollow(partition)
     if (this.#corruption.unreadable.dropDeletedPrefix(partition))
       this.#followerSide.refetch(partition)
-    if (partition.failure) return this.#lost.leaveIsr(topicId, image.partition)
+    if (partition.failure) return this.#isrRemovals.leaveIsr(topicId, image.partition)
     if (this.#corruption.mustLeaveIsr(topicId, image))
       return this.#corruption.leaveIsrIfNeeded(partition)
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
@@ -377,8 +382,8 @@ export class ReplicaManager {
   /** Finds or creates the replica. Returns null if its log is corrupt or offline. */
   #host(topicId: TopicId, topicName: string, image: PartitionImage): Partition | null {
     if (this.#stopIfDirectoryOffline(topicId, image.partition)) return null
-    const known = this.#table.get(topicId, image.partition)
-    if (known) return known
+    const existing = this.#table.get(topicId, image.partition)
+    if (existing) return existing
     if (this.#mustStayOffline(topicId, topicName, image)) return null
     const { logs } = this.#options
     const config = this.#context.config.topic(this.#table.image, topicName)
@@ -422,7 +427,7 @@ export class ReplicaManager {
     if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
       this.#table.corrupt.add(key)
       this.#context.emit(replicaOffline(brokerId, { ...image, topicName }, corruptLog.error))
-      this.#lost.leaveIsr(topicId, image.partition)
+      this.#isrRemovals.leaveIsr(topicId, image.partition)
       return true
     }
     this.#quarantineAndRebuild(topicId, topicName, image.partition, corruptLog.error)
@@ -442,7 +447,7 @@ export class ReplicaManager {
   #reapplyPartition(topicId: TopicId, index: number): void {
     const changes = findOneReplica(this.#table.image, this.#context.brokerId, topicId, index)
     // Queued behind the deltas that led to the current metadata.
-    if (changes !== null) this.#work.run(this.#apply(changes, new Set(), false))
+    if (changes !== null) this.#stepRunner.run(this.#apply(changes, new Set(), false))
   }
 
   /** `err` is passed only if the corruption has not been logged yet. */
@@ -468,8 +473,8 @@ export class ReplicaManager {
   }
 
   #delete(topicId: TopicId, index: number): void {
-    const known = { image: this.#table.image, brokerId: this.#context.brokerId }
-    const action = removalAction(known, topicId, this.#table.get(topicId, index))
+    const context = { image: this.#table.image, brokerId: this.#context.brokerId }
+    const action = removalAction(context, topicId, this.#table.get(topicId, index))
     this.#table.corrupt.delete(partitionKey(topicId, index))
     this.#leaderless.forget(topicId, index)
     this.#corruption.forget(topicId, index)
@@ -500,7 +505,7 @@ export class ReplicaManager {
     this.#dropRole(partition, this.#context.storageErrors.codeForOffline(partition))
     this.reads.purgatory.wake(partition)
     this.#leaderSide.sessions.wake(partition.positions)
-    this.#lost.leaveIsr(partition.topicId, partition.partition)
+    this.#isrRemovals.leaveIsr(partition.topicId, partition.partition)
   }
 
   // Queries and commands for the rest of the broker
@@ -578,12 +583,12 @@ export class ReplicaManager {
     if (this.#isStopped) return Promise.resolve()
     this.#isStopped = true
     this.#cancelRegistrationCheck?.()
-    this.#work.stop()
+    this.#stepRunner.stop()
     this.tier?.stop()
     this.#context.jbod?.moves.stop()
     this.#housekeeping.stop()
     this.#deletedTopics.stop()
-    this.#lost.stop()
+    this.#isrRemovals.stop()
     this.#corruption.unreadable.stop()
     this.#leaderless.stop()
     this.#followerSide.stop()

@@ -46,13 +46,13 @@ export function userAccount(
     services.image().scramCredentials.get(user)?.get(mechanism)
   const decoyParameters = decoySalt(user, mechanism, services)
   const { salt, iterations } = credential() ?? decoyParameters
-  const open = (): ResolvedAccount => {
+  const resolve = (): ResolvedAccount => {
     const keys = credential()
     if (keys === undefined) return decoy(`the user has no credential for ${mechanism}`)
     const identity = { principal: userPrincipal(user) }
     return { keys, identity, failureReason: `the password of ${user} is wrong` }
   }
-  return { salt, iterations, open }
+  return { salt, iterations, open: resolve }
 }
 
 /**
@@ -126,19 +126,19 @@ export class DelegationTokens {
       )
       return deriveScramKeys(hashing, mechanism, salted)
     }
-    const open = async (): Promise<ResolvedAccount> => {
+    const resolve = async (): Promise<ResolvedAccount> => {
       const token = services.image().delegationTokens.get(tokenId)
       if (token === undefined) return decoy('the delegation token does not exist')
       const expiresAtMs = Math.min(token.expiryTimestampMs, token.maxTimestampMs)
       if (expiresAtMs <= clock.wallMs()) return decoy('the delegation token has expired')
-      const known = this.#keys.get(token) ?? {}
-      this.#keys.set(token, known)
+      const keysByMechanism = this.#keys.get(token) ?? {}
+      this.#keys.set(token, keysByMechanism)
       return {
-        keys: await (known[mechanism] ??= derive()),
+        keys: await (keysByMechanism[mechanism] ??= derive()),
         identity: { principal: token.owner, expiresAtMs, isToken: true },
         failureReason: `the HMAC of delegation token ${tokenId} is wrong`,
       }
     }
-    return { salt, iterations: defaultIterations, open }
+    return { salt, iterations: defaultIterations, open: resolve }
   }
 }

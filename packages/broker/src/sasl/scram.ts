@@ -77,6 +77,6 @@ export function isProofValid(
 ): boolean {
   const signature = hashing.hmac(algorithm, storedKey, signed)
   if (proof.length !== signature.length) return false
-  const clientKey = signature.map((byte, at) => byte ^ (proof[at] as number))
+  const clientKey = signature.map((byte, index) => byte ^ (proof[index] as number))
   return hashing.equal(hashing.hash(algorithm, clientKey), storedKey)
 }

@@ -49,7 +49,7 @@ export interface PersisterOptions {
   ) => Promise<readonly ShareStateResult[] | null>
 }
 
-interface Pending {
+interface PendingOperation {
   readonly name: string
   readonly operation: ShareStateOperation
   readonly resolve: (result: ShareStateResult) => void
@@ -67,8 +67,8 @@ export class Persister implements ShareStateChannel {
   readonly #timers: TimerQueue
   readonly #endOfIteration: EndOfIterationTask
   /** The pending operations of each share partition. The first one is in flight. */
-  readonly #queues = new Map<string, Pending[]>()
-  #ready: Pending[] = []
+  readonly #queues = new Map<string, PendingOperation[]>()
+  #ready: PendingOperation[] = []
   #isStopped = false
 
   constructor(options: PersisterOptions) {
@@ -97,7 +97,7 @@ export class Persister implements ShareStateChannel {
       const name = sharePartitionName(operation)
       const expire = () => this.#finish(pending, notAvailable)
       const deadline = this.#timers.at(clock.monotonicMs() + timeoutMs, expire)
-      const pending: Pending = { name, operation, resolve, deadline, failures: 0 }
+      const pending: PendingOperation = { name, operation, resolve, deadline, failures: 0 }
       const queue = this.#queues.get(name)
       if (queue !== undefined) queue.push(pending)
       else {
@@ -116,7 +116,7 @@ export class Persister implements ShareStateChannel {
     this.#queues.clear()
   }
 
-  #makeReady(pending: Pending): void {
+  #makeReady(pending: PendingOperation): void {
     this.#ready.push(pending)
     this.#endOfIteration.request()
   }
@@ -130,14 +130,14 @@ export class Persister implements ShareStateChannel {
     const byPartition = Map.groupBy(ready, ({ name }) => partitionFor(name, partitions.length))
     for (const [partition, all] of byPartition) {
       const leader = partitions[partition]?.leader ?? noLeader
-      for (let at = 0; at < all.length; at += operationsPerCallMax)
-        void this.#call(leader, all.slice(at, at + operationsPerCallMax))
+      for (let start = 0; start < all.length; start += operationsPerCallMax)
+        void this.#call(leader, all.slice(start, start + operationsPerCallMax))
     }
   }
 
   /** A read-only query does not create the topic, since no state can exist yet. */
-  #awaitTopic(ready: readonly Pending[]): void {
-    const isReadOnly = ({ operation }: Pending) => operation.kind === 'summarize'
+  #awaitTopic(ready: readonly PendingOperation[]): void {
+    const isReadOnly = ({ operation }: PendingOperation) => operation.kind === 'summarize'
     if (!ready.every(isReadOnly)) this.#options.createStateTopic()
     for (const pending of ready) {
       if (isReadOnly(pending)) this.#finish(pending, shareStateError(errorCodes.NONE))
@@ -145,12 +145,12 @@ export class Persister implements ShareStateChannel {
     }
   }
 
-  async #call(leader: BrokerId, batch: readonly Pending[]): Promise<void> {
+  async #call(leader: BrokerId, batch: readonly PendingOperation[]): Promise<void> {
     const operations = batch.map(({ operation }) => operation)
     const results = leader === noLeader ? null : await this.#options.send(leader, operations)
-    for (const [at, pending] of batch.entries()) {
+    for (const [index, pending] of batch.entries()) {
       if (!isPending(pending)) continue
-      const result = results?.[at] ?? notAvailable
+      const result = results?.[index] ?? notAvailable
       if (this.#isRetriable(result.errorCode, pending.operation)) this.#retry(pending)
       else this.#finish(pending, result)
     }
@@ -170,12 +170,12 @@ export class Persister implements ShareStateChannel {
     }
   }
 
-  #retry(pending: Pending): void {
+  #retry(pending: PendingOperation): void {
     const delayMs = backoffMs(initialBackoffMs, pending.failures++, backoffMaxMs)
     this.#timers.at(this.#options.clock.monotonicMs() + delayMs, () => this.#makeReady(pending))
   }
 
-  #finish(pending: Pending, result: ShareStateResult): void {
+  #finish(pending: PendingOperation, result: ShareStateResult): void {
     const queue = this.#queues.get(pending.name) ?? []
     const index = queue.indexOf(pending)
     queue.splice(index, 1)
@@ -188,4 +188,4 @@ export class Persister implements ShareStateChannel {
 
 const unusedFields = { stateEpoch: -1, startOffset: -1, batches: [] }
 const notAvailable = shareStateError(errorCodes.COORDINATOR_NOT_AVAILABLE)
-const isPending = ({ deadline }: Pending): boolean => deadline.isArmed
+const isPending = ({ deadline }: PendingOperation): boolean => deadline.isArmed

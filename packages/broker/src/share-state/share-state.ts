@@ -73,7 +73,8 @@ export class ShareState {
       image,
       timeoutMs: config.shareState.writeTimeoutMs,
       createStateTopic: () => void topicCreator.create(shareGroupStateTopic, null),
-      send: async (to, operations) => (await this.#send(to, operations))?.results ?? null,
+      send: async (coordinatorId, operations) =>
+        (await this.#send(coordinatorId, operations))?.results ?? null,
     })
     this.#log.reportLeadershipTo(this.#coordinator)
   }
@@ -89,7 +90,7 @@ export class ShareState {
    */
   async fetchLogEnds(partitions: EndOffsetsRequest['partitions']): Promise<LogEnd[]> {
     const { nodeId, image, peers } = this.#options
-    const ends = partitions.map(() => ({ ...unknownLog, offset: -1 }))
+    const logEnds = partitions.map(() => ({ ...unknownLog, offset: -1 }))
     const byLeader = Map.groupBy(
       partitions.entries(),
       ([, { topicId, partition }]) =>
@@ -102,11 +103,14 @@ export class ShareState {
         leader === nodeId
           ? this.endOffsets(request)
           : await this.#calls.send(leader, () => peers.endOffsets(leader, request))
-      for (const [at, [place]] of entries.entries())
-        ends[place] = { ...(response?.logs[at] ?? unknownLog), offset: response?.offsets[at] ?? -1 }
+      for (const [index, [requestIndex]] of entries.entries())
+        logEnds[requestIndex] = {
+          ...(response?.logs[index] ?? unknownLog),
+          offset: response?.offsets[index] ?? -1,
+        }
     })
     await Promise.all(calls)
-    return ends
+    return logEnds
   }
 
   /** Serves a group coordinator's query about the partitions that this broker leads. */
@@ -152,11 +156,11 @@ export class ShareState {
   }
 
   #send(
-    to: BrokerId,
+    coordinatorId: BrokerId,
     operations: readonly ShareStateOperation[],
   ): Promise<ShareStateResponse | null> {
     const { nodeId, peers } = this.#options
-    if (to === nodeId) return this.serve({ operations })
-    return this.#calls.send(to, () => peers.shareState(to, { operations }))
+    if (coordinatorId === nodeId) return this.serve({ operations })
+    return this.#calls.send(coordinatorId, () => peers.shareState(coordinatorId, { operations }))
   }
 }

@@ -31,12 +31,12 @@ export function parseAcknowledgements(
     const problem = validateBatch(batch, ranges.at(-1)?.last ?? -1, isRenewAck)
     if (problem !== null) return `The acknowledgement of ${firstOffset}–${lastOffset} ${problem}.`
     let from = 0
-    for (let at = 1; at <= types.length; at++) {
+    for (let index = 1; index <= types.length; index++) {
       const type = types[from] as number
-      if (types[at] === type) continue
-      const last = at === types.length ? lastOffset : firstOffset + at - 1
+      if (types[index] === type) continue
+      const last = index === types.length ? lastOffset : firstOffset + index - 1
       ranges.push({ first: firstOffset + from, last, type })
-      from = at
+      from = index
     }
   }
   return ranges

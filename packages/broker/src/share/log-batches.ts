@@ -20,20 +20,20 @@ export function parseBatches({
   abortedTransactions,
 }: Pick<FetchResult, 'records' | 'abortedTransactions'>): ReadBatch[] {
   const batches: ReadBatch[] = []
-  const aborting = new Set<number>()
+  const abortedProducerIds = new Set<number>()
   let next = 0
-  forEachBatch(records, (header, at) => {
+  forEachBatch(records, (header, position) => {
     const { baseOffset: first, lastOffset: last, producerId, isControl, sizeBytes } = header
     for (
       let aborted;
       (aborted = abortedTransactions?.[next]) && aborted.firstOffset <= last;
       next++
     )
-      aborting.add(aborted.producerId)
-    if (isControl) aborting.delete(producerId)
-    const isAborted = header.isTransactional && aborting.has(producerId)
+      abortedProducerIds.add(aborted.producerId)
+    if (isControl) abortedProducerIds.delete(producerId)
+    const isAborted = header.isTransactional && abortedProducerIds.has(producerId)
     const isDeliverable = !isControl && !isAborted && header.recordCount > 0
-    batches.push({ first, last, isDeliverable, at, sizeBytes })
+    batches.push({ first, last, isDeliverable, at: position, sizeBytes })
   })
   return batches
 }
@@ -46,18 +46,18 @@ export function extractAcquiredBatches(
 ): Uint8Array {
   const pieces: { readonly from: number; to: number }[] = []
   let next = 0
-  for (const { first, last, at, sizeBytes } of batches) {
+  for (const { first, last, at: position, sizeBytes } of batches) {
     let range = ranges[next]
     while (range !== undefined && range.lastOffset < first) range = ranges[++next]
     if (range === undefined) break
     if (range.firstOffset > last) continue
     const piece = pieces.at(-1)
-    if (piece?.to === at) piece.to += sizeBytes
-    else pieces.push({ from: at, to: at + sizeBytes })
+    if (piece?.to === position) piece.to += sizeBytes
+    else pieces.push({ from: position, to: position + sizeBytes })
   }
   const [view = emptyBytes, ...more] = pieces.map(({ from, to }) => records.subarray(from, to))
   if (view.length === records.length) return records
-  const kept = more.length === 0 ? copyIfSparse(lend(view)) : concatBytes([view, ...more])
+  const acquiredBytes = more.length === 0 ? copyIfSparse(lend(view)) : concatBytes([view, ...more])
   free(records)
-  return kept
+  return acquiredBytes
 }

@@ -16,7 +16,7 @@ interface Options {
   readonly records: Counter
 }
 
-interface Unreported {
+interface UnreportedRecords {
   readonly topicName: string
   readonly offset: Offset
   readonly deliveryCount: number
@@ -28,7 +28,7 @@ interface Unreported {
  */
 export class PoisonEvents {
   readonly #options: Options
-  readonly #unreported = new Map<SharePartitionKey, Unreported>()
+  readonly #unreported = new Map<SharePartitionKey, UnreportedRecords>()
   readonly #timer = new Timer(() => this.flush())
   #reportedMs = -Infinity
 

@@ -59,8 +59,8 @@ export const isGap = (run: Run): boolean => run.state === archived && run.delive
  * Returns the index of the run that contains `offset`, searching from index `at`. There always is
  * one, because the last run extends to infinity.
  */
-export function findRunIndex(runs: readonly Run[], offset: Offset, at: number): number {
-  let index = at
+export function findRunIndex(runs: readonly Run[], offset: Offset, fromIndex: number): number {
+  let index = fromIndex
   while ((runs[index] as Run).last < offset) index++
   return index
 }

@@ -53,7 +53,7 @@ interface TriedRange extends AvailableRange {
 }
 
 /** True if nothing has changed between two available ranges of a partition. */
-const isSame = (a: TriedRange | undefined, b: AvailableRange): boolean =>
+const isUnchanged = (a: TriedRange | undefined, b: AvailableRange): boolean =>
   a?.window === b.window &&
   a.version === b.version &&
   a.visibleEnd === b.visibleEnd &&
@@ -71,11 +71,11 @@ export class ShareFetch implements Waiter {
    * Partitions whose last read returned too little, with the range that was read. They are read
    * again after a change.
    */
-  readonly #tried = new Map<SharePartition, TriedRange>()
+  readonly #triedRanges = new Map<SharePartition, TriedRange>()
   readonly #result = Promise.withResolvers<ReadonlyMap<SharePartition, Delivery>>()
   #timer: Timer | null = null
   #phase: 'waiting' | 'reading' | 'responded' = 'waiting'
-  #isDue = false
+  #isExpired = false
   #isCancelled = false
 
   /** The partitions are served in their order. */
@@ -97,9 +97,9 @@ export class ShareFetch implements Waiter {
     const { clock, timers } = this.#context
     const { deadlineMs } = this.#limits
     for (const partition of this.#partitions) partition.waiters.add(this)
-    this.#isDue = deadlineMs <= clock.monotonicMs()
+    this.#isExpired = deadlineMs <= clock.monotonicMs()
     this.wake()
-    if (this.#phase !== 'responded' && !this.#isDue)
+    if (this.#phase !== 'responded' && !this.#isExpired)
       this.#timer = timers.at(deadlineMs, () => this.#expire())
     return this.#result.promise
   }
@@ -127,11 +127,11 @@ export class ShareFetch implements Waiter {
   }
 
   get #mustRespond(): boolean {
-    return this.#isDue || this.#isAbandoned || this.#deliveries.size > 0
+    return this.#isExpired || this.#isAbandoned || this.#deliveries.size > 0
   }
 
   #expire(): void {
-    this.#isDue = true
+    this.#isExpired = true
     this.wake()
   }
 
@@ -147,7 +147,7 @@ export class ShareFetch implements Waiter {
       const range = remainingCount > 0 ? partition.availableRange(remainingCount) : null
       if (range === null || this.#deliveries.has(partition)) continue
       reads.push({ partition, range })
-      if (!isSame(this.#tried.get(partition), range)) remainingCount -= range.recordCount
+      if (!isUnchanged(this.#triedRanges.get(partition), range)) remainingCount -= range.recordCount
     }
     const hasChanged = remainingCount < this.#limits.maxRecords
     return hasChanged || this.#mustRespond ? reads : []
@@ -172,11 +172,11 @@ export class ShareFetch implements Waiter {
       },
       this.#requester,
     )
-    const keptBytes = this.#acquire(reads, results)
+    const responseBytes = this.#acquire(reads, results)
     // A read that timed out waiting for memory may have missed available records, so retry all
     // partitions.
-    if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#tried.clear()
-    this.#requester.recordRoom?.keep(keptBytes)
+    if (clock.monotonicMs() - sinceMs >= memoryWaitMinMs) this.#triedRanges.clear()
+    this.#requester.recordRoom?.keep(responseBytes)
     this.#phase = 'waiting'
     for (const { partition } of reads) partition.isBeingRead = false
     if (this.#mustRespond) this.#finish()
@@ -214,13 +214,13 @@ export class ShareFetch implements Waiter {
     const allBatches = results.map(parseBatches)
     let remainingCount =
       !this.#isAbandoned && this.#isEnough(reads, results, allBatches) ? maxRecords : 0
-    let keptBytes = 0
-    for (const [at, { partition, range }] of reads.entries()) {
-      const { errorCode, records, isStalled = false } = results[at] as FetchResult
-      const batches = allBatches[at] as ReadBatch[]
-      this.#tried.set(partition, { ...range, isStalled })
+    let responseBytes = 0
+    for (const [index, { partition, range }] of reads.entries()) {
+      const { errorCode, records, isStalled = false } = results[index] as FetchResult
+      const batches = allBatches[index] as ReadBatch[]
+      this.#triedRanges.set(partition, { ...range, isStalled })
       // An object store error waits for the deadline, because consumers retry without backoff.
-      if (isStalled && !this.#isDue) continue
+      if (isStalled && !this.#isExpired) continue
       // If the log start offset has passed the fetch offset, the next attempt advances the window.
       if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.OFFSET_OUT_OF_RANGE)
         this.#deliveries.set(partition, deliveryWithoutRecords(errorResult(errorCode)))
@@ -229,7 +229,7 @@ export class ShareFetch implements Waiter {
         maxRecords: remainingCount,
         isStrict,
         batchSize,
-        hasRecords: keptBytes > 0,
+        hasRecords: responseBytes > 0,
       }
       const acquired =
         remainingCount > 0 && batches.length > 0
@@ -239,16 +239,16 @@ export class ShareFetch implements Waiter {
         free(records)
         continue
       }
-      const kept = extractAcquiredBatches(records, batches, acquired.ranges)
+      const acquiredRecordBytes = extractAcquiredBatches(records, batches, acquired.ranges)
       this.#deliveries.set(partition, {
         ...success,
-        records: kept,
+        records: acquiredRecordBytes,
         acquiredRecords: acquired.ranges,
       })
-      keptBytes += kept.length
+      responseBytes += acquiredRecordBytes.length
       remainingCount = acquired.isIsolated ? 0 : remainingCount - acquired.recordCount
     }
-    return keptBytes
+    return responseBytes
   }
 
   /**
@@ -264,7 +264,7 @@ export class ShareFetch implements Waiter {
     for (const { records } of results) sizeBytes += records.length
     if (this.#mustRespond || sizeBytes >= this.#limits.minBytes) return true
     return reads.some(
-      ({ range }, at) => (allBatches[at]?.at(-1)?.last ?? Infinity) < range.endOffset - 1,
+      ({ range }, index) => (allBatches[index]?.at(-1)?.last ?? Infinity) < range.endOffset - 1,
     )
   }
 

@@ -153,14 +153,19 @@ export class ShareLeader {
   }
 
   status(): ShareStatus {
-    let parkedFetches = 0
+    let delayedFetches = 0
     let lockedRecords = 0
     for (const { sessions, partitions } of this.#groups.values()) {
-      for (const { isParked } of sessions.values()) if (isParked) parkedFetches++
+      for (const { isParked } of sessions.values()) if (isParked) delayedFetches++
       for (const { window } of partitions.values()) lockedRecords += window?.lockCount ?? 0
     }
     const sessionPartitions = this.#sessionPartitionCount
-    return { sessions: this.#sessionCount, sessionPartitions, parkedFetches, lockedRecords }
+    return {
+      sessions: this.#sessionCount,
+      sessionPartitions,
+      parkedFetches: delayedFetches,
+      lockedRecords,
+    }
   }
 
   /**
@@ -206,8 +211,8 @@ export class ShareLeader {
   }
 
   #getOrCreatePartition(group: Group, { topicId, partition }: PartitionName): SharePartition {
-    const known = group.partitions.get(topicId, partition)
-    if (known !== undefined) return known
+    const existing = group.partitions.get(topicId, partition)
+    if (existing !== undefined) return existing
     const key = { groupId: group.groupId, topicId, partition }
     const created: SharePartition = new SharePartition(this.#context, key, () => {
       if (group.partitions.get(topicId, partition) !== created) return

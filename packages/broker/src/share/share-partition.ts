@@ -205,12 +205,12 @@ export class SharePartition {
     memberId: string,
     { window, offset }: AvailableRange,
     batches: readonly LogBatch[],
-    demand: AcquireLimits,
+    limits: AcquireLimits,
   ): Acquired | null {
     this.refresh()
     if (window !== this.window) return null
     const nowMs = this.#context.clock.monotonicMs()
-    const acquired = window.acquire(memberId, { offset, batches }, demand, nowMs)
+    const acquired = window.acquire(memberId, { offset, batches }, limits, nowMs)
     this.#afterChange()
     return acquired
   }

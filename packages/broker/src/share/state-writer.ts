@@ -31,7 +31,7 @@ export class StateWriter {
   #next: PromiseWithResolvers<number> | null = null
   #failures = 0
   /** Forces the next write even if nothing has changed. */
-  #isDue = false
+  #isWriteForced = false
   #isStopped = false
 
   constructor(options: WriterOptions) {
@@ -48,12 +48,12 @@ export class StateWriter {
   }
 
   get #hasWork(): boolean {
-    return this.#isDue || this.#options.window.hasChanges
+    return this.#isWriteForced || this.#options.window.hasChanges
   }
 
   /** Like `whenPersisted`, but writes even if nothing has changed. */
   forceWrite(): Promise<number> {
-    this.#isDue = true
+    this.#isWriteForced = true
     return this.whenPersisted()
   }
 
@@ -69,7 +69,7 @@ export class StateWriter {
     const outcome = this.#next ?? Promise.withResolvers<number>()
     this.#current = outcome
     this.#next = null
-    this.#isDue = false
+    this.#isWriteForced = false
     const { write, window } = this.#options
     void write(window.takeChanges(this.isFailing)).then(({ errorCode }) => {
       outcome.resolve(errorCode)
@@ -91,7 +91,7 @@ export class StateWriter {
       // Also fail the requests that wait for the next write, which would probably time out too.
       this.#next?.resolve(errorCode)
       this.#next = null
-      this.#isDue = true
+      this.#isWriteForced = true
       timers.arm(this.#retry, backoffMs(initialBackoffMs, this.#failures++, backoffMaxMs))
       return
     }

@@ -138,8 +138,12 @@ export class ShareWindow {
   /** Returns how many offsets below `endOffset` a member could acquire, and where they end. */
   availableRange(maxRecords: number, endOffset: Offset): { count: number; endOffset: Offset } {
     const range = { count: 0, endOffset: this.startOffset }
-    for (let at = this.#firstAvailable; at < this.#runs.length && range.count < maxRecords; at++) {
-      const { first, last, state } = this.#runs[at] as Run
+    for (
+      let index = this.#firstAvailable;
+      index < this.#runs.length && range.count < maxRecords;
+      index++
+    ) {
+      const { first, last, state } = this.#runs[index] as Run
       const length = last === Infinity ? this.#capacity : last - first + 1
       const count = Math.min(length, endOffset - first, maxRecords - range.count)
       if (state !== available || count <= 0) continue
@@ -205,7 +209,7 @@ export class ShareWindow {
     const { renewAcknowledgeEnable, recordLockDurationMs } = this.#settings()
     const runs = this.#runs
     const edits: Edit[] = []
-    let at = 0
+    let index = 0
     for (const { first, last, type } of acknowledgements) {
       if (last < this.startOffset) continue
       if (last >= this.endOffset) return this.#notDeliveredError(Math.max(first, this.endOffset))
@@ -214,8 +218,8 @@ export class ShareWindow {
           'Lock renewal is disabled for the group: share.renew.acknowledge.enable is false.',
         )
       for (let offset = Math.max(first, this.startOffset); offset <= last;) {
-        at = findRunIndex(runs, offset, at)
-        const run = runs[at] as Run
+        index = findRunIndex(runs, offset, index)
+        const run = runs[index] as Run
         const isHeldByMember = run.memberId === memberId
         const isRepeated = mayRepeat && isHeldByMember && run.state === stateAfter(type)
         if (!(isHeldByMember && run.state === acquired) && !isRepeated && !isGap(run))
@@ -262,9 +266,9 @@ export class ShareWindow {
    */
   takeChanges(isFullState: boolean): StoredWindow {
     const batches: StateBatch[] = []
-    for (const [at, run] of this.#runs.entries()) {
+    for (const [index, run] of this.#runs.entries()) {
       if (!run.isChanged && !isFullState) continue
-      this.#runs[at] = { ...run, isChanged: false }
+      this.#runs[index] = { ...run, isChanged: false }
       const isLocked = run.state === acquired
       const deliveryCount = isLocked ? run.deliveryCount - 1 : run.deliveryCount
       if (deliveryCount === 0 && !isDone(run)) continue

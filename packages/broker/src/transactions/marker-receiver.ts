@@ -46,12 +46,12 @@ export class MarkerReceiver {
       resolve({ results: [...results] })
     }
     const deadline = this.#timers.at(this.#clock.monotonicMs() + responseWaitMs, respond)
-    let openCount = writes.length
-    for (const [at, write] of writes.entries()) {
+    let remainingCount = writes.length
+    for (const [index, write] of writes.entries()) {
       const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`
       this.#write(key, write, result => {
-        results[at] = result
-        if (--openCount === 0) respond()
+        results[index] = result
+        if (--remainingCount === 0) respond()
       })
     }
     return promise
@@ -75,9 +75,9 @@ export class MarkerReceiver {
   }
 
   #write(key: string, write: MarkerWrite, report: PendingMarker['report']): void {
-    const known = this.#pending.get(key)
-    if (known !== undefined) {
-      known.report = report
+    const existing = this.#pending.get(key)
+    if (existing !== undefined) {
+      existing.report = report
       return
     }
     const pending = { report }

@@ -39,7 +39,7 @@ export interface MarkerSenderOptions {
 interface Delivery extends TransactionPartition {
   readonly id: number
   readonly marker: TransactionMarker
-  readonly settle: (result: MarkerResult) => void
+  readonly onComplete: (result: MarkerResult) => void
   readonly retry: Timer
   /**
    * The latest attempt. Only its response counts, so that no attempt is in flight once the delivery
@@ -60,7 +60,7 @@ export class RetryingMarkerSender implements MarkerSender {
   readonly #options: MarkerSenderOptions
   readonly #deliveries = new Set<Delivery>()
   /** Deliveries to attempt at the end of this event loop iteration. */
-  readonly #due = new Set<Delivery>()
+  readonly #ready = new Set<Delivery>()
   readonly #timers: TimerQueue
   readonly #endOfIteration: EndOfIterationTask
   #lastId = 0
@@ -69,7 +69,7 @@ export class RetryingMarkerSender implements MarkerSender {
     this.#options = options
     this.#timers = new TimerQueue(options.clock)
     this.#endOfIteration = new EndOfIterationTask(options.clock, () =>
-      this.#attempt([...this.#due]),
+      this.#attempt([...this.#ready]),
     )
   }
 
@@ -80,7 +80,7 @@ export class RetryingMarkerSender implements MarkerSender {
   send(
     marker: TransactionMarker,
     partitions: readonly TransactionPartition[],
-    settled: (partition: TransactionPartition, result: MarkerResult) => void,
+    onComplete: (partition: TransactionPartition, result: MarkerResult) => void,
   ): () => void {
     const deliveries = partitions.map(target => {
       const delivery: Delivery = {
@@ -88,8 +88,8 @@ export class RetryingMarkerSender implements MarkerSender {
         topic: target.topic,
         partition: target.partition,
         marker,
-        settle: result => settled(target, result),
-        retry: new Timer(() => this.#makeDue(delivery)),
+        onComplete: result => onComplete(target, result),
+        retry: new Timer(() => this.#makeReady(delivery)),
         attempt: null,
         failures: 0,
       }
@@ -113,7 +113,7 @@ export class RetryingMarkerSender implements MarkerSender {
       const leaderEpoch = topic?.partitions[delivery.partition]?.leaderEpoch
       if (topic?.id === attempt?.topicId && leaderEpoch === attempt?.leaderEpoch) continue
       delivery.failures = 0
-      this.#makeDue(delivery)
+      this.#makeReady(delivery)
     }
   }
 
@@ -123,8 +123,8 @@ export class RetryingMarkerSender implements MarkerSender {
     this.#endOfIteration.stop()
   }
 
-  #makeDue(delivery: Delivery): void {
-    this.#due.add(delivery)
+  #makeReady(delivery: Delivery): void {
+    this.#ready.add(delivery)
     this.#endOfIteration.request()
   }
 
@@ -138,7 +138,7 @@ export class RetryingMarkerSender implements MarkerSender {
       const state = topic?.partitions[partition]
       if (topic === undefined || state === undefined) {
         this.#log('marker not needed: the partition is deleted', delivery)
-        void Promise.resolve().then(() => this.#settle(delivery, { errorCode: errorCodes.NONE }))
+        void Promise.resolve().then(() => this.#complete(delivery, { errorCode: errorCodes.NONE }))
         continue
       }
       const { leader, leaderEpoch } = state
@@ -161,10 +161,10 @@ export class RetryingMarkerSender implements MarkerSender {
   async #call(leader: BrokerId, attempts: readonly [Delivery, MarkerWrite][]): Promise<void> {
     const writes = attempts.map(([, write]) => write)
     const results = await this.#options.write(leader, writes)
-    for (const [at, [delivery, write]] of attempts.entries()) {
+    for (const [index, [delivery, write]] of attempts.entries()) {
       if (delivery.attempt !== write) continue
-      const result = results?.[at] ?? { errorCode: errorCodes.NETWORK_EXCEPTION }
-      if (finalCodes.has(result.errorCode)) this.#settle(delivery, result)
+      const result = results?.[index] ?? { errorCode: errorCodes.NETWORK_EXCEPTION }
+      if (finalCodes.has(result.errorCode)) this.#complete(delivery, result)
       else this.#retryLater(delivery, result.errorCode)
     }
   }
@@ -181,8 +181,8 @@ export class RetryingMarkerSender implements MarkerSender {
     )
   }
 
-  #settle(delivery: Delivery, result: MarkerResult): void {
-    if (this.#forget(delivery)) delivery.settle(result)
+  #complete(delivery: Delivery, result: MarkerResult): void {
+    if (this.#forget(delivery)) delivery.onComplete(result)
   }
 
   /** Returns false if the delivery had already ended. */
@@ -193,7 +193,7 @@ export class RetryingMarkerSender implements MarkerSender {
 
   #unschedule(delivery: Delivery): void {
     delivery.attempt = null
-    this.#due.delete(delivery)
+    this.#ready.delete(delivery)
     this.#timers.cancel(delivery.retry)
   }
 

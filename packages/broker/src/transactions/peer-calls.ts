@@ -9,23 +9,26 @@ export const openCallsMax = 1024
 
 /** Limits the in-flight calls of one kind to each broker. */
 export class PeerCalls {
-  readonly #openCounts = new Map<BrokerId, number>()
+  readonly #inFlightCounts = new Map<BrokerId, number>()
 
   /** Resolves with null if the limit is reached or the call fails. */
-  async send<Response>(to: BrokerId, call: () => Promise<Response>): Promise<Response | null> {
-    if (this.#openCount(to) >= openCallsMax) return null
-    this.#openCounts.set(to, this.#openCount(to) + 1)
+  async send<Response>(
+    brokerId: BrokerId,
+    call: () => Promise<Response>,
+  ): Promise<Response | null> {
+    if (this.#inFlightCount(brokerId) >= openCallsMax) return null
+    this.#inFlightCounts.set(brokerId, this.#inFlightCount(brokerId) + 1)
     try {
       return await call()
     } catch (error) {
       if (error instanceof ClusterError) return null
       throw error
     } finally {
-      this.#openCounts.set(to, this.#openCount(to) - 1)
+      this.#inFlightCounts.set(brokerId, this.#inFlightCount(brokerId) - 1)
     }
   }
 
-  #openCount(to: BrokerId): number {
-    return this.#openCounts.get(to) ?? 0
+  #inFlightCount(brokerId: BrokerId): number {
+    return this.#inFlightCounts.get(brokerId) ?? 0
   }
 }

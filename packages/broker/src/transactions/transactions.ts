@@ -130,14 +130,16 @@ export class Transactions {
    */
   async addPartitions(request: AddOrVerifyRequest): Promise<readonly number[]> {
     const { nodeId, peers } = this.#options
-    const to = this.#coordinatorOf(request.transactionalId)
+    const destination = this.#coordinatorOf(request.transactionalId)
     let response: AddOrVerifyResponse | null = null
-    if (to === nodeId) response = await this.addOrVerify(request)
-    else if (to !== noLeader) {
-      response = await this.#addCalls.send(to, () => peers.addOrVerify(to, request))
+    if (destination === nodeId) response = await this.addOrVerify(request)
+    else if (destination !== noLeader) {
+      response = await this.#addCalls.send(destination, () =>
+        peers.addOrVerify(destination, request),
+      )
     }
     return request.partitions.map(
-      (_, at) => response?.errorCodes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE,
+      (_, index) => response?.errorCodes[index] ?? errorCodes.COORDINATOR_NOT_AVAILABLE,
     )
   }
 
@@ -201,15 +203,15 @@ export class Transactions {
   }
 
   async #sendMarkers(
-    to: BrokerId,
+    destination: BrokerId,
     writes: readonly MarkerWrite[],
   ): Promise<readonly MarkerResult[] | null> {
     const { nodeId, brokerEpoch, peers } = this.#options
     const sequence = ++this.#markerSequence
     const request = { brokerId: nodeId, brokerEpoch: brokerEpoch(), sequence, writes }
-    const response = await (to === nodeId
+    const response = await (destination === nodeId
       ? this.writeMarkers(request)
-      : this.#markerCalls.send(to, () => peers.writeMarkers(to, request)))
+      : this.#markerCalls.send(destination, () => peers.writeMarkers(destination, request)))
     return response?.results ?? null
   }
 }

@@ -160,8 +160,8 @@ export class Verification {
       ),
       partitions: queries.map(({ topic, partition }) => ({ topic, partition })),
     })
-    for (const [at, { index, topic, partition }] of queries.entries()) {
-      const code = codes[at] ?? errorCodes.COORDINATOR_NOT_AVAILABLE
+    for (const [queryIndex, { index, topic, partition }] of queries.entries()) {
+      const code = codes[queryIndex] ?? errorCodes.COORDINATOR_NOT_AVAILABLE
       if (code === errorCodes.NONE) continue
       results[index] = rejection(code, request)
       const fields = { topic, partition, producerId, producerEpoch, error: errorInfo(code).name }

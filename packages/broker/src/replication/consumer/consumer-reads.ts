@@ -84,8 +84,8 @@ export class ConsumerReads {
    * Attempts the fetch, and releases the reserved memory that its results do not need. If it got
    * neither memory nor results, it keeps its place in the queue for memory.
    */
-  #attemptAndRelease(requester: Requester, attempt: Attempt, isDue: boolean): AttemptResult {
-    const results = this.#attempt(attempt, isDue)
+  #attemptAndRelease(requester: Requester, attempt: Attempt, mustComplete: boolean): AttemptResult {
+    const results = this.#attempt(attempt, mustComplete)
     if (results !== null || attempt.hasCapacity) releaseUnusedMemory(requester, results)
     return results
   }
@@ -104,9 +104,9 @@ export class ConsumerReads {
     const attemptsInPurgatory = (needsFiles || !hasCapacity) && !requester.closed
     if (attemptsInPurgatory) releaseUnusedMemory(requester, null)
     else {
-      const isDue = request.maxWaitMs <= 0 || requester.closed
+      const mustComplete = request.maxWaitMs <= 0 || requester.closed
       const attempt = { request: fitted.request, hasCapacity, files: nothingLoaded }
-      const results = this.#attemptAndRelease(requester, attempt, isDue)
+      const results = this.#attemptAndRelease(requester, attempt, mustComplete)
       if (results) return Promise.resolve(results)
     }
     const partitionWaiters: PartitionWaiters[] = []
@@ -122,12 +122,12 @@ export class ConsumerReads {
    * watermark, log start offset or role, or by a download from tiered storage. The call happens in
    * the middle of that change. Returns a function that unsubscribes.
    */
-  watch(topicId: TopicId, partition: number, changed: () => void): () => void {
+  watch(topicId: TopicId, partition: number, onChange: () => void): () => void {
     const waiters = this.#context.table.get(topicId, partition)?.ensureWaiters()
     if (waiters === undefined) return noop
     const watchers = (waiters.watchers ??= new Set())
-    watchers.add(changed)
-    return () => void watchers.delete(changed)
+    watchers.add(onChange)
+    return () => void watchers.delete(onChange)
   }
 
   /** Lists the requested partitions whose next records must be read from disk. */
@@ -181,17 +181,17 @@ export class ConsumerReads {
   ): Promise<ListOffsetResult> {
     const target = searchTimestamp(request)
     const { partition } = this.#find(request)
-    const leading = partition?.leading
-    if (target === null || !partition || !leading) return this.listOffset(request)
+    const leaderState = partition?.leading
+    if (target === null || !partition || !leaderState) return this.listOffset(request)
     try {
       const found = await (this.#context.tier?.lookups.search(partition, target, deadlineMs) ??
         partition.log.offsetForTimestampAsync(target))
       if (found !== null && 'errorCode' in found) return listOffsetError(found.errorCode)
       // A leader never truncates its log, so the record still exists.
-      if (partition.leading === leading) return listOffset(partition, request, () => found)
+      if (partition.leading === leaderState) return listOffset(partition, request, () => found)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      if (partition.leading === leading)
+      if (partition.leading === leaderState)
         return listOffsetError(this.#context.storageErrors.codeForReadError(partition, error))
     }
     return this.listOffsetAsync(request, deadlineMs)
@@ -229,12 +229,12 @@ export class ConsumerReads {
   }
 
   /** Returns null if there is not enough data and no reason to respond early. */
-  #attempt(attempt: Attempt, isDue: boolean): readonly FetchResult[] | null {
+  #attempt(attempt: Attempt, mustComplete: boolean): readonly FetchResult[] | null {
     const { request } = attempt
     const results: FetchResult[] = []
     let sizeBytes = 0
     let usefulBytes = 0
-    let isUrgent = isDue
+    let isUrgent = mustComplete
     for (const part of request.partitions) {
       const remainingBytes = request.maxBytes - sizeBytes
       const result = this.#read(
@@ -272,8 +272,8 @@ export class ConsumerReads {
   #hasBacklog({ request, files }: Attempt, results: readonly FetchResult[]): boolean {
     let availableBytes = 0
     let allHaveMore = true
-    for (const [at, part] of request.partitions.entries()) {
-      const result = results[at] as FetchResult
+    for (const [index, part] of request.partitions.entries()) {
+      const result = results[index] as FetchResult
       // Records that arrived during the read are not a backlog: they wake the fetch, which then
       // reads them.
       const loaded = files === 'wait' ? undefined : files.get(part)

@@ -19,7 +19,7 @@ export class FetchPurgatory {
   readonly #clock: Clock
   readonly #timers: TimerQueue
   readonly #attempt: AttemptFetch
-  readonly #parked = new Set<ParkedFetch>()
+  readonly #delayedFetches = new Set<ParkedFetch>()
   readonly #woken = new Set<ParkedFetch>()
   readonly #endOfIteration: EndOfIterationTask
 
@@ -31,7 +31,7 @@ export class FetchPurgatory {
   }
 
   get size(): number {
-    return this.#parked.size
+    return this.#delayedFetches.size
   }
 
   /**
@@ -40,7 +40,7 @@ export class FetchPurgatory {
    */
   park(
     pending: Pick<ParkedFetch, 'request' | 'requester' | 'partitionWaiters'>,
-    triesNow: boolean,
+    attemptImmediately: boolean,
   ): Promise<readonly FetchResult[]> {
     const { request, requester, partitionWaiters } = pending
     return new Promise(respond => {
@@ -54,18 +54,18 @@ export class FetchPurgatory {
         isDue: request.maxWaitMs <= 0,
         reading: 'no',
       }
-      this.#parked.add(fetch)
+      this.#delayedFetches.add(fetch)
       for (const waiters of partitionWaiters) waiters.addFetch(fetch)
       const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs
       fetch.timer = this.#timers.at(deadlineMs, () => this.#expire(fetch))
       fetch.unsubscribe = requester.onClose(() => this.#expire(fetch))
-      if (triesNow) this.#try(fetch)
+      if (attemptImmediately) this.#tryComplete(fetch)
     })
   }
 
   wake(partition: Partition): void {
     const watchers = partition.waiters?.watchers
-    if (watchers) for (const changed of watchers) changed()
+    if (watchers) for (const onChange of watchers) onChange()
     const fetches = partition.waiters?.fetches
     if (!fetches) return
     for (const fetch of fetches) this.#woken.add(fetch)
@@ -81,22 +81,22 @@ export class FetchPurgatory {
   /** Completes every delayed fetch with the records available. */
   stop(): void {
     this.#endOfIteration.stop()
-    for (const fetch of this.#parked) this.#expire(fetch)
+    for (const fetch of this.#delayedFetches) this.#expire(fetch)
   }
 
   #tryWoken(): void {
     const woken = [...this.#woken]
     this.#woken.clear()
-    for (const fetch of woken) this.#try(fetch)
+    for (const fetch of woken) this.#tryComplete(fetch)
   }
 
   #expire(fetch: ParkedFetch): void {
     fetch.isDue = true
-    this.#try(fetch)
+    this.#tryComplete(fetch)
   }
 
-  #try(fetch: ParkedFetch): void {
-    if (!this.#parked.has(fetch)) return
+  #tryComplete(fetch: ParkedFetch): void {
+    if (!this.#delayedFetches.has(fetch)) return
     if (fetch.reading !== 'no') {
       fetch.reading = 'woken'
       return
@@ -105,18 +105,18 @@ export class FetchPurgatory {
     if (attempted instanceof Promise) {
       fetch.reading = 'yes'
       void attempted.then(results => this.#afterReading(fetch, results))
-    } else if (attempted) this.#finish(fetch, attempted)
+    } else if (attempted) this.#complete(fetch, attempted)
   }
 
   #afterReading(fetch: ParkedFetch, results: AttemptResult): void {
     const wasWoken = fetch.reading === 'woken'
     fetch.reading = 'no'
-    if (results) this.#finish(fetch, results)
-    else if (wasWoken) this.#try(fetch)
+    if (results) this.#complete(fetch, results)
+    else if (wasWoken) this.#tryComplete(fetch)
   }
 
-  #finish(fetch: ParkedFetch, results: readonly FetchResult[]): void {
-    this.#parked.delete(fetch)
+  #complete(fetch: ParkedFetch, results: readonly FetchResult[]): void {
+    this.#delayedFetches.delete(fetch)
     this.#woken.delete(fetch)
     for (const waiters of fetch.partitionWaiters) waiters.removeFetch(fetch)
     if (fetch.timer) this.#timers.cancel(fetch.timer)

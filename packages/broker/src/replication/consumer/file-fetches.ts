@@ -108,7 +108,7 @@ export class FileFetches {
  * sent even without records.
  */
 async function loadPartitions(
-  waiting: DiskRead[],
+  remainingReads: DiskRead[],
   { request, requester }: PendingFetch,
   loaded: Map<FetchPartition, FileFetch>,
   stalledDirs: ReplicationContext['stalledDirs'],
@@ -117,16 +117,16 @@ async function loadPartitions(
   let sizeBytes = 0
   let hasFailure = false
   while (
-    waiting.length > 0 &&
+    remainingReads.length > 0 &&
     !requester.closed &&
     (sizeBytes === 0 || sizeBytes < request.maxBytes)
   ) {
     const remainingBytes = request.maxBytes - sizeBytes
     // The first batch of a response may have any size, so it is read on its own.
     const minOneBatch = sizeBytes === 0
-    const concurrentReads = waiting.splice(
+    const concurrentReads = remainingReads.splice(
       0,
-      minOneBatch ? 1 : Math.min(countWithin(waiting, remainingBytes), readsPerResponseMax),
+      minOneBatch ? 1 : Math.min(countWithin(remainingReads, remainingBytes), readsPerResponseMax),
     )
     const waits: Promise<unknown>[] = []
     const fetches = concurrentReads.map(({ part, log, offset, endOffset }) => {

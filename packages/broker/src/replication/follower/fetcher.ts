@@ -66,9 +66,9 @@ interface FollowedPartition {
    */
   requestedInEpoch: number
   failures: number
-  backOff: Timer | null
+  backoffTimer: Timer | null
   /** Bytes of the last response that may not be written yet. */
-  unwrittenBytes: number
+  pendingWriteBytes: number
   /** Set if those bytes count against this log directory instead of the whole fetcher. */
   slowDirectory: string | null
   /** The last fetch reported that this throttled replica has caught up. */
@@ -79,7 +79,7 @@ interface FollowedPartition {
  * The first backoff is short, to recover quickly from a leader change. It doubles up to
  * replica.fetch.backoff.ms.
  */
-const backOffFirstMs = 20
+const initialBackoffMs = 20
 const hungDiskRetryMs = 1_000
 /**
  * How long the next fetch waits for the previous response's records to be written. A healthy disk
@@ -114,9 +114,9 @@ export class ReplicaFetcher {
   /** Partitions still writing the last response's records, which they must not acknowledge yet. */
   readonly #beingWritten = new Set<FollowedPartition>()
   #writeTimer: Timer | null = null
-  #unwrittenBytes = 0
+  #pendingWriteBytes = 0
   /** The bytes of slow writes by log directory, if the broker has several. */
-  readonly #slowBytes = new Map<string, number>()
+  readonly #slowWriteBytes = new Map<string, number>()
   /** Partitions that are fetched again once their directory has written some of those bytes. */
   readonly #postponed = new Set<FollowedPartition>()
   #sessionId = 0
@@ -128,7 +128,7 @@ export class ReplicaFetcher {
   /** The last response had outdated records, which the leader sends again in the next one. */
   #expectsResend = false
   #failures = 0
-  #backOff: Timer | null = null
+  #backoffTimer: Timer | null = null
   #isStopped = false
 
   constructor(context: ReplicationContext, options: ReplicaFetcherOptions) {
@@ -150,8 +150,8 @@ export class ReplicaFetcher {
       requested: null,
       requestedInEpoch: 0,
       failures: 0,
-      backOff: null,
-      unwrittenBytes: 0,
+      backoffTimer: null,
+      pendingWriteBytes: 0,
       slowDirectory: null,
       hasCaughtUp: false,
     }
@@ -159,8 +159,8 @@ export class ReplicaFetcher {
     this.#changed.add(followed)
     this.#forgotten.delete(partitionKey(partition.topicId, partition.partition))
     // New metadata may mean that the leader is back, so cancel the backoff.
-    if (this.#backOff) this.#context.timers.cancel(this.#backOff)
-    this.#backOff = null
+    if (this.#backoffTimer) this.#context.timers.cancel(this.#backoffTimer)
+    this.#backoffTimer = null
   }
 
   remove(partition: Partition): void {
@@ -175,16 +175,16 @@ export class ReplicaFetcher {
     const followed = this.#find(partition)
     if (!followed) return
     this.#markWritten(followed)
-    if (followed.backOff) return
+    if (followed.backoffTimer) return
     this.#changed.add(followed)
     if (this.#beingWritten.delete(followed)) this.#sendWhenWritten()
     else this.send()
   }
 
   #markWritten(followed: FollowedPartition): void {
-    if (followed.slowDirectory === null) this.#unwrittenBytes -= followed.unwrittenBytes
-    else this.#addSlowBytes(followed.slowDirectory, -followed.unwrittenBytes)
-    followed.unwrittenBytes = 0
+    if (followed.slowDirectory === null) this.#pendingWriteBytes -= followed.pendingWriteBytes
+    else this.#addSlowWriteBytes(followed.slowDirectory, -followed.pendingWriteBytes)
+    followed.pendingWriteBytes = 0
     followed.slowDirectory = null
   }
 
@@ -195,14 +195,14 @@ export class ReplicaFetcher {
   #markSlow(followed: FollowedPartition): void {
     if (this.#context.jbod === null || followed.slowDirectory !== null) return
     followed.slowDirectory = followed.partition.log.logDirectory
-    this.#unwrittenBytes -= followed.unwrittenBytes
-    this.#addSlowBytes(followed.slowDirectory, followed.unwrittenBytes)
+    this.#pendingWriteBytes -= followed.pendingWriteBytes
+    this.#addSlowWriteBytes(followed.slowDirectory, followed.pendingWriteBytes)
   }
 
-  #addSlowBytes(directory: string, sizeBytes: number): void {
-    const total = (this.#slowBytes.get(directory) ?? 0) + sizeBytes
-    if (total === 0) this.#slowBytes.delete(directory)
-    else this.#slowBytes.set(directory, total)
+  #addSlowWriteBytes(directory: string, sizeBytes: number): void {
+    const total = (this.#slowWriteBytes.get(directory) ?? 0) + sizeBytes
+    if (total === 0) this.#slowWriteBytes.delete(directory)
+    else this.#slowWriteBytes.set(directory, total)
     if (sizeBytes >= 0) return
     for (const followed of this.#postponed) this.#changed.add(followed)
     this.#postponed.clear()
@@ -213,7 +213,8 @@ export class ReplicaFetcher {
     const { jbod, config } = this.#context
     if (jbod === null) return false
     const shareBytes = (config.unwrittenBytesMax ?? unwrittenBytesMax) / jbod.dirs.length
-    if ((this.#slowBytes.get(followed.partition.log.logDirectory) ?? 0) <= shareBytes) return false
+    if ((this.#slowWriteBytes.get(followed.partition.log.logDirectory) ?? 0) <= shareBytes)
+      return false
     this.#changed.delete(followed)
     this.#postponed.add(followed)
     return true
@@ -244,8 +245,8 @@ export class ReplicaFetcher {
    * Returns whether the next fetch is waiting only for small writes, about as fast as a system
    * call.
    */
-  #isFetchDue(): boolean {
-    if (this.#beingWritten.size === 0 || this.#unwrittenBytes > quickWriteBytesMax) return false
+  #isFetchImminent(): boolean {
+    if (this.#beingWritten.size === 0 || this.#pendingWriteBytes > quickWriteBytesMax) return false
     for (const { partition } of this.#beingWritten) if (partition.fsyncsBeforeAck) return false
     return true
   }
@@ -254,7 +255,7 @@ export class ReplicaFetcher {
     this.#isStopped = true
     this.#context.dueFetches.settle(this.#options.leader)
     if (this.#writeTimer) this.#context.timers.cancel(this.#writeTimer)
-    if (this.#backOff) this.#context.timers.cancel(this.#backOff)
+    if (this.#backoffTimer) this.#context.timers.cancel(this.#backoffTimer)
     for (const { partition } of this.#followed.values()) this.#detach(partition)
   }
 
@@ -265,14 +266,14 @@ export class ReplicaFetcher {
   send(): void {
     if (
       this.#isStopped ||
-      this.#backOff ||
-      this.#unwrittenBytes > (this.#context.config.unwrittenBytesMax ?? unwrittenBytesMax)
+      this.#backoffTimer ||
+      this.#pendingWriteBytes > (this.#context.config.unwrittenBytesMax ?? unwrittenBytesMax)
     )
       return
-    const { brokerId, brokerEpoch, config, disks } = this.#context
+    const { brokerId, brokerEpoch, config, disks: fullDisks } = this.#context
     // The leader must be notified of a full disk before it accepts records that this replica cannot
     // store.
-    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && disks.isAnyLocalFull)
+    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && fullDisks.isAnyLocalFull)
     if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasUpdates)) return
     if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
     const { peers, leader } = this.#options
@@ -285,7 +286,7 @@ export class ReplicaFetcher {
     const waitMs = (this.#isIdle && config.replicaFetchIdleWaitMs) || config.replicaFetchWaitMaxMs
     const sessionId = this.#sessionId
     const sessionEpoch = this.#sessionEpoch++
-    const partitions = this.#listChanged(sessionEpoch, deferred)
+    const partitions = this.#takeChangedPartitions(sessionEpoch, deferred)
     const request = {
       replicaId: brokerId,
       brokerEpoch: brokerEpoch(),
@@ -297,8 +298,8 @@ export class ReplicaFetcher {
       maxBytes: config.replicaFetchResponseMaxBytes,
       partitions,
       forgotten: [...this.#forgotten.values()],
-      diskState: disks.localState,
-      fullLogDirs: disks.fullLogDirs,
+      diskState: fullDisks.localState,
+      fullLogDirs: fullDisks.fullLogDirs,
     }
     this.#forgotten.clear()
     this.#inFlight++
@@ -323,7 +324,7 @@ export class ReplicaFetcher {
     return new Set([...this.#changed].filter(isAtRequestedOffset))
   }
 
-  #listChanged(
+  #takeChangedPartitions(
     sessionEpoch: number,
     deferred: ReadonlySet<FollowedPartition>,
   ): ReplicaFetchPartition[] {
@@ -392,7 +393,7 @@ export class ReplicaFetcher {
     if (hadCaughtUp) return 1
     const wake = (): boolean => {
       if (this.#isStopped || this.#find(partition) !== followed) return false
-      if (!followed.backOff) this.#changed.add(followed)
+      if (!followed.backoffTimer) this.#changed.add(followed)
       this.send()
       return true
     }
@@ -413,13 +414,13 @@ export class ReplicaFetcher {
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
     // The log has either copied or discarded the records.
     for (const { records } of response.partitions) free(records)
-    if (this.#isFetchDue()) this.#context.dueFetches.announce(this.#options.leader)
+    if (this.#isFetchImminent()) this.#context.dueFetches.announce(this.#options.leader)
     this.#sendWhenWritten()
   }
 
   #apply(result: ReplicaFetchResult, sessionEpoch: number): void {
     const followed = this.#followed.get(result.topicId, result.partition)
-    if (!followed?.requested || followed.backOff) return
+    if (!followed?.requested || followed.backoffTimer) return
     const { partition, follower, requested } = followed
     // A later fetch included the partition, so this response is for an outdated position.
     if (followed.requestedInEpoch > sessionEpoch) {
@@ -442,9 +443,9 @@ export class ReplicaFetcher {
       case 'flushing':
         followed.failures = 0
         this.#markWritten(followed)
-        followed.unwrittenBytes = result.records.length
-        this.#unwrittenBytes += result.records.length
-        if (this.#slowBytes.has(partition.log.logDirectory)) this.#markSlow(followed)
+        followed.pendingWriteBytes = result.records.length
+        this.#pendingWriteBytes += result.records.length
+        if (this.#slowWriteBytes.has(partition.log.logDirectory)) this.#markSlow(followed)
         else this.#beingWritten.add(followed)
         return
       case 'backOff':
@@ -470,9 +471,9 @@ export class ReplicaFetcher {
 
   #retryAfter(delayMs: number, followed: FollowedPartition): void {
     const { timers, clock } = this.#context
-    if (followed.backOff) timers.cancel(followed.backOff)
-    followed.backOff = timers.at(clock.monotonicMs() + delayMs, () => {
-      followed.backOff = null
+    if (followed.backoffTimer) timers.cancel(followed.backoffTimer)
+    followed.backoffTimer = timers.at(clock.monotonicMs() + delayMs, () => {
+      followed.backoffTimer = null
       this.#changed.add(followed)
       this.send()
     })
@@ -487,16 +488,16 @@ export class ReplicaFetcher {
     if (this.#isStopped) return
     logEvent('debug', 'replica fetch failed', { leader: this.#options.leader, ...fields })
     this.#resetSession()
-    if (this.#backOff) timers.cancel(this.#backOff)
-    this.#backOff = timers.at(clock.monotonicMs() + this.#delayMs(this.#failures++), () => {
-      this.#backOff = null
+    if (this.#backoffTimer) timers.cancel(this.#backoffTimer)
+    this.#backoffTimer = timers.at(clock.monotonicMs() + this.#delayMs(this.#failures++), () => {
+      this.#backoffTimer = null
       this.send()
     })
   }
 
   #delayMs(failures: number): number {
     const maxMs = this.#context.config.replicaFetchBackoffMs
-    const delayMs = backoffMs(backOffFirstMs, failures, maxMs)
+    const delayMs = backoffMs(initialBackoffMs, failures, maxMs)
     return delayMs + this.#context.random.between(0, Math.ceil(delayMs / 4))
   }
 
@@ -504,7 +505,7 @@ export class ReplicaFetcher {
     this.#newSession()
     for (const followed of this.#followed.values()) {
       followed.requested = null
-      if (!followed.backOff) this.#changed.add(followed)
+      if (!followed.backoffTimer) this.#changed.add(followed)
     }
     this.#forgotten.clear()
   }
@@ -520,7 +521,7 @@ export class ReplicaFetcher {
   #detach(partition: Partition): FollowedPartition | undefined {
     const followed = this.#find(partition)
     if (!followed) return undefined
-    if (followed.backOff) this.#context.timers.cancel(followed.backOff)
+    if (followed.backoffTimer) this.#context.timers.cancel(followed.backoffTimer)
     this.#followed.delete(partition.topicId, partition.partition)
     this.#changed.delete(followed)
     this.#postponed.delete(followed)

@@ -21,22 +21,22 @@ import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './mi
 export class FollowerSide {
   readonly #context: ReplicationContext
   readonly #peers: ReplicaFetchChannel
-  readonly #consumers: FetchPurgatory
+  readonly #fetchPurgatory: FetchPurgatory
   readonly #flusher: Flusher
-  readonly #truncations: LogTruncator
+  readonly #truncator: LogTruncator
   readonly #fetchers = new Map<BrokerId, ReplicaFetcher>()
 
   constructor(
     context: ReplicationContext,
-    consumers: FetchPurgatory,
+    fetchPurgatory: FetchPurgatory,
     flusher: Flusher,
     peers: ReplicaFetchChannel,
   ) {
     this.#context = context
-    this.#consumers = consumers
+    this.#fetchPurgatory = fetchPurgatory
     this.#flusher = flusher
     this.#peers = peers
-    this.#truncations = new LogTruncator(context, partition => this.refetch(partition))
+    this.#truncator = new LogTruncator(context, partition => this.refetch(partition))
     const notifyLeaders = new EndOfIterationTask(context.clock, () => this.send())
     context.disks.onLocalChange(() => notifyLeaders.request())
   }
@@ -61,7 +61,7 @@ export class FollowerSide {
     const { following } = partition
     if (!following) return
     partition.following = null
-    this.#truncations.cancel(partition)
+    this.#truncator.cancel(partition)
     this.#fetchers.get(following.leader)?.remove(partition)
   }
 
@@ -69,8 +69,8 @@ export class FollowerSide {
   send(): void {
     for (const [leader, fetcher] of this.#fetchers) {
       fetcher.send()
-      const isMember = this.#context.table.image.brokers.has(leader)
-      if (fetcher.size > 0 || isMember) continue
+      const isRegistered = this.#context.table.image.brokers.has(leader)
+      if (fetcher.size > 0 || isRegistered) continue
       fetcher.stop()
       this.#fetchers.delete(leader)
     }
@@ -90,12 +90,12 @@ export class FollowerSide {
   stop(): void {
     for (const fetcher of this.#fetchers.values()) fetcher.stop()
     this.#fetchers.clear()
-    this.#truncations.stop()
+    this.#truncator.stop()
   }
 
   #fetcher(leader: BrokerId): ReplicaFetcher {
-    const known = this.#fetchers.get(leader)
-    if (known) return known
+    const existing = this.#fetchers.get(leader)
+    if (existing) return existing
     const fetcher = new ReplicaFetcher(this.#context, {
       leader,
       peers: this.#peers,
@@ -125,7 +125,7 @@ export class FollowerSide {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       if (error instanceof ReadError) {
-        this.#truncations.cancel(partition)
+        this.#truncator.cancel(partition)
         if (!this.#context.isUnreadable(partition)) return 'backOff'
       } else if (error.code !== 'CORRUPT') {
         this.#context.takeOffline(partition, error)
@@ -213,7 +213,7 @@ export class FollowerSide {
     // Records that the leader is missing only because files were deleted are quarantined, not
     // dropped.
     const leaderLogStartOffset = follower.leaderMissingFrom ?? truncation.leaderLogStartOffset
-    const outcome = this.#truncations.truncate(partition, follower, {
+    const outcome = this.#truncator.truncate(partition, follower, {
       ...truncation,
       leaderLogStartOffset,
     })
@@ -224,7 +224,7 @@ export class FollowerSide {
     if (truncation.kind !== 'truncate' && truncation.offset === truncation.leaderLogStartOffset)
       this.#context.missingPrefixes.setDeletedBelow(partition.log, leaderLogStartOffset)
     partition.clampHighWatermark()
-    this.#consumers.wake(partition)
+    this.#fetchPurgatory.wake(partition)
     return 'again'
   }
 
@@ -250,19 +250,19 @@ export class FollowerSide {
       // A leader responds without records only if the follower has them all.
       partition.mayHaveLostRecords = false
     }
-    this.#truncations.cancel(partition)
+    this.#truncator.cancel(partition)
     this.#raiseHighWatermark(partition, follower, action.highWatermark)
     const startOffset = Math.min(leaderLogStartOffset, partition.highWatermark)
     shrinkMissingPrefix(this.#context, partition, startOffset)
-    const startMoves = startOffset > log.logStartOffset
-    if (startMoves) {
+    const logStartAdvances = startOffset > log.logStartOffset
+    if (logStartAdvances) {
       // The last stable offset also advances if the log now starts inside an open transaction.
-      if (partition.lastStableOffset < startOffset) this.#consumers.wake(partition)
+      if (partition.lastStableOffset < startOffset) this.#fetchPurgatory.wake(partition)
       log.incrementLogStartOffset(startOffset)
       partition.assertOffsetOrder()
     }
     if (follower.isDiskFull) return 'backOff'
-    if (records.length === 0) return startMoves ? 'again' : 'idle'
+    if (records.length === 0) return logStartAdvances ? 'again' : 'idle'
     if (!partition.needsFlushBeforeAck) return 'again'
     this.#flusher.request(partition)
     return 'flushing'
@@ -345,7 +345,7 @@ export class FollowerSide {
     const { highWatermark, logEndOffset } = partition
     follower.lag = Math.max(0, leaderHighWatermark - logEndOffset)
     const raised = follower.highWatermark(highWatermark, leaderHighWatermark, logEndOffset)
-    if (partition.raiseHighWatermark(raised)) this.#consumers.wake(partition)
+    if (partition.raiseHighWatermark(raised)) this.#fetchPurgatory.wake(partition)
   }
 
   #log(

@@ -21,7 +21,7 @@ export interface TruncationRequest {
 }
 
 /** The reason in the `log.truncated` event, for each kind of truncation. */
-const reasons = { truncate: 'diverged', restart: 'behind', rebuild: 'compacted' } as const
+const eventReasons = { truncate: 'diverged', restart: 'behind', rebuild: 'compacted' } as const
 
 /** A follower without free space retries every second, but logs only once a minute. */
 const noSpaceReportIntervalMs = 60_000
@@ -64,7 +64,7 @@ export class LogTruncator {
     if (isPartial) partition.log.truncateTo(truncation.offset, quarantine)
     else partition.log.truncateFullyAndStartAt(truncation.offset, quarantine, truncation.producers)
     this.#emitTruncated(partition, truncation, from, quarantine)
-    if (quarantine !== null) this.#report(partition, quarantine)
+    if (quarantine !== null) this.#logQuarantined(partition, quarantine)
     return 'done'
   }
 
@@ -102,8 +102,8 @@ export class LogTruncator {
    * records are removed.
    */
   #quarantineTail(partition: Partition, options: TruncationOptions): QuarantinedTail | null {
-    const known = this.#quarantines.get(partition)
-    if (known !== undefined && known.statusFor(options) !== 'outdated') return known
+    const existing = this.#quarantines.get(partition)
+    if (existing !== undefined && existing.statusFor(options) !== 'outdated') return existing
     this.cancel(partition)
     const quarantine = partition.log.keepTail(options)
     if (quarantine === null) return null
@@ -135,12 +135,12 @@ export class LogTruncator {
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
     const lostRecords = Math.min(records, Math.max(0, (highWatermark ?? 0) - (firstOffset ?? 0)))
-    const acknowledgedRecords = this.#reportAcknowledged(partition, quarantine)
+    const acknowledgedRecords = this.#reportLostAcknowledgedRecords(partition, quarantine)
     this.#context.emit({
       kind: 'log.truncated',
       about: aboutReplica(this.#context.brokerId, partition),
       facts: {
-        reason: isLoss ? 'diverged' : reasons[kind],
+        reason: isLoss ? 'diverged' : eventReasons[kind],
         leader,
         leaderEpoch,
         from,
@@ -153,7 +153,7 @@ export class LogTruncator {
   }
 
   /** Logs and counts the truncated, uncommitted records up to the last acks=1 acknowledgement. */
-  #reportAcknowledged(partition: Partition, quarantine: QuarantinedTail | null): number {
+  #reportLostAcknowledgedRecords(partition: Partition, quarantine: QuarantinedTail | null): number {
     const endOffset = partition.acknowledgedEndOffset
     partition.acknowledgedEndOffset = Math.min(endOffset, partition.logEndOffset)
     if (quarantine === null || quarantine.note.reason === 'outdated') return 0
@@ -173,7 +173,7 @@ export class LogTruncator {
     return endOffset - firstOffset
   }
 
-  #report({ leader, leaderEpoch }: Partition, { path, note }: QuarantinedTail): void {
+  #logQuarantined({ leader, leaderEpoch }: Partition, { path, note }: QuarantinedTail): void {
     const { logEvent } = this.#context
     const { topic, partition, reason, firstOffset, endOffset, highWatermark } = note
     const location = { topic, partition, leader, leaderEpoch }

@@ -34,8 +34,8 @@ export class RecordDeletions {
     const offset = request.offset === -1 ? partition.highWatermark : request.offset
     if (offset < 0 || offset > partition.highWatermark)
       return failed(errorCodes.OFFSET_OUT_OF_RANGE)
-    const tier = partition.config.tiering === undefined ? null : this.#context.tier
-    if (tier === null) this.#advanceLogStart(partition, offset)
+    const tiering = partition.config.tiering === undefined ? null : this.#context.tier
+    if (tiering === null) this.#advanceLogStart(partition, offset)
     const waiters = partition.ensureWaiters()
     return new Promise(resolve => {
       const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () =>
@@ -56,7 +56,11 @@ export class RecordDeletions {
       // With tiered storage, the controller stores the new start offset. That is needed even if it
       // is below the local log start offset, where it may cover manually deleted segments.
       if (offset > (partition.remote?.startOffset ?? 0))
-        void tier?.deleteRecords(partition, offset, () => waiters.deletions?.has(deletion) === true)
+        void tiering?.deleteRecords(
+          partition,
+          offset,
+          () => waiters.deletions?.has(deletion) === true,
+        )
     })
   }
 

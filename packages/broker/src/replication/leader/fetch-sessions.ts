@@ -174,16 +174,16 @@ export class FetchSessions {
   }
 
   #sessionFor(request: ReplicaFetchRequest): FetchSession | null {
-    const known = this.#sessions.get(request.replicaId)
+    const existing = this.#sessions.get(request.replicaId)
     if (request.sessionEpoch !== 0) {
       const isNextEpoch =
-        known?.sessionId === request.sessionId && request.sessionEpoch === known.epoch + 1
-      return known && isNextEpoch ? known : null
+        existing?.sessionId === request.sessionId && request.sessionEpoch === existing.epoch + 1
+      return existing && isNextEpoch ? existing : null
     }
     // A delayed first fetch from an earlier incarnation must not close the current incarnation's
     // session.
-    if (known && request.brokerEpoch < known.brokerEpoch) return null
-    if (known) this.#close(known)
+    if (existing && request.brokerEpoch < existing.brokerEpoch) return null
+    if (existing) this.#close(existing)
     if (this.#sessions.size >= sessionsMax) return null
     const session: FetchSession = {
       replicaId: request.replicaId,
@@ -277,11 +277,11 @@ export class FetchSessions {
   }
 
   #linger(session: FetchSession): void {
-    const { parked } = session
-    if (!parked || parked.lingerTimer) return
+    const { parked: delayedFetch } = session
+    if (!delayedFetch || delayedFetch.lingerTimer) return
     const { clock, timers } = this.#context
-    parked.lingerTimer = timers.at(clock.monotonicMs() + highWatermarkLingerMs, () => {
-      parked.lingerTimer = null
+    delayedFetch.lingerTimer = timers.at(clock.monotonicMs() + highWatermarkLingerMs, () => {
+      delayedFetch.lingerTimer = null
       this.#tryRespond(session, 'lingered')
     })
   }
@@ -303,14 +303,14 @@ export class FetchSessions {
    * sent.
    */
   #tryRespond(session: FetchSession, trigger: 'endOfIteration' | 'lingered' | 'deadline'): void {
-    const parked = session.parked
-    if (!parked) return
+    const delayedFetch = session.parked
+    if (!delayedFetch) return
     const isDeadline = trigger === 'deadline'
     if (isDeadline) for (const position of session.awaitingMetadata) this.#enqueue(position)
-    const { request } = parked
+    const { request } = delayedFetch
     const queue = [...takeNextToRead(session), ...session.queue]
     session.queue = []
-    const found: PositionResult[] = []
+    const results: PositionResult[] = []
     const limitBytes = Math.min(request.maxBytes, responseBytesMax)
     let sizeBytes = 0
     let isUrgent = isDeadline
@@ -322,42 +322,46 @@ export class FetchSessions {
         this.#enqueue(position)
         continue
       }
-      const result = parked.read(position, { maxBytes, minOneBatch: sizeBytes === 0, isDeadline })
+      const result = delayedFetch.read(position, {
+        maxBytes,
+        minOneBatch: sizeBytes === 0,
+        isDeadline,
+      })
       if (result === 'awaitsMetadata') session.awaitingMetadata.add(position)
       else session.awaitingMetadata.delete(position)
       if (result === 'awaitsRead') session.awaitingRead.add(position)
       else session.awaitingRead.delete(position)
       if (result === 'responseFull') this.#enqueue(position)
       if (typeof result === 'string') continue
-      found.push({ position, result })
+      results.push({ position, result })
       sizeBytes += result.records.length
       if (result.errorCode !== errorCodes.NONE || result.diverging) isUrgent = true
       else if (trigger === 'lingered' && result.records.length === 0) isUrgent = true
     }
-    const isEnough = sizeBytes > 0 && (sizeBytes >= request.minBytes || found.some(this.#hasMore))
+    const isEnough = sizeBytes > 0 && (sizeBytes >= request.minBytes || results.some(this.#hasMore))
     if (!isUrgent && !isEnough) {
-      for (const { position } of found) this.#enqueue(position)
-      if (found.length > 0) this.#linger(session)
+      for (const { position } of results) this.#enqueue(position)
+      if (results.length > 0) this.#linger(session)
       if (canStartRead(session)) this.#scheduleResponse(session)
       return
     }
-    for (const { position, result } of found) position.markSent(result)
+    for (const { position, result } of results) position.markSent(result)
     this.#context.metrics.followerFetchBytes.record(sizeBytes)
     this.#context.metrics.bytesOut.add(sizeBytes)
     this.#finish(
       session,
-      found.map(({ result }) => result),
+      results.map(({ result }) => result),
     )
   }
 
   #finish(session: FetchSession, partitions: readonly ReplicaFetchResult[]): void {
-    const parked = session.parked
-    if (!parked) return
+    const delayedFetch = session.parked
+    if (!delayedFetch) return
     session.parked = null
     const { timers } = this.#context
-    timers.cancel(parked.deadlineTimer)
-    if (parked.lingerTimer) timers.cancel(parked.lingerTimer)
-    parked.respond({ sessionUnknown: false, partitions })
+    timers.cancel(delayedFetch.deadlineTimer)
+    if (delayedFetch.lingerTimer) timers.cancel(delayedFetch.lingerTimer)
+    delayedFetch.respond({ sessionUnknown: false, partitions })
   }
 }
 

@@ -10,7 +10,7 @@ interface PendingChange {
   readonly partition: Partition
   readonly proposal: IsrProposal
   /** When an attempt last ended without a response, or −∞ if none did. */
-  lostAtMs: number
+  lastUnacknowledgedMs: number
 }
 
 /**
@@ -22,7 +22,7 @@ const alterPartitionTimeoutMs = 5_000
  * How long an attempt that got no response might still reach the controller. After six timeouts, it
  * is assumed to be neither in transit nor queued.
  */
-const lostAttemptMaxMs = 30_000
+const attemptInFlightMaxMs = 30_000
 const retryBackoff = { firstMs: 50, limitMs: 1_000 }
 /**
  * Maximum partitions per request. The controller handles a request in one event loop iteration, at
@@ -61,7 +61,7 @@ export class IsrChanges {
       isr: [...partition.isr],
       newIsr: proposal.newIsr.map(({ brokerId }) => brokerId),
     }))
-    this.#pending.set(partition, { partition, proposal, lostAtMs: -Infinity })
+    this.#pending.set(partition, { partition, proposal, lastUnacknowledgedMs: -Infinity })
     this.#loop.schedule()
   }
 
@@ -125,7 +125,7 @@ export class IsrChanges {
         // been carried out.
         if (error.code !== 'NOT_CONTROLLER') {
           const nowMs = this.#context.clock.monotonicMs()
-          for (const item of items) item.lostAtMs = nowMs
+          for (const item of items) item.lastUnacknowledgedMs = nowMs
         }
         return this.#onFailure(items, { err: error })
       },
@@ -149,7 +149,7 @@ export class IsrChanges {
       const { partition } = item
       if (this.#pending.get(partition) !== item) continue
       const response = byKey.get(partitionKey(partition.topicId, partition.partition))
-      if (!response || !this.#settle(item, response)) mustRetry = true
+      if (!response || !this.#applyResponse(item, response)) mustRetry = true
       // The response may already have triggered the next proposal, which must be kept.
       else if (this.#pending.get(partition) === item) this.#pending.delete(partition)
     }
@@ -161,8 +161,8 @@ export class IsrChanges {
    * Passes the response to the partition's `LeaderState`. Returns false if the proposal must be
    * sent again.
    */
-  #settle(
-    { partition, proposal, lostAtMs }: PendingChange,
+  #applyResponse(
+    { partition, proposal, lastUnacknowledgedMs }: PendingChange,
     response: AlterPartitionResponse,
   ): boolean {
     const leader = partition.leading
@@ -171,8 +171,8 @@ export class IsrChanges {
     const { errorCode, partitionEpoch, isr } = response
     const nowMs = clock.monotonicMs()
     const sizeBefore = leader.isrState.isr.size
-    const isCertain = nowMs - lostAtMs > lostAttemptMaxMs
-    const outcome = leader.onResponse(proposal, response, isCertain, nowMs)
+    const isOnlyAttempt = nowMs - lastUnacknowledgedMs > attemptInFlightMaxMs
+    const outcome = leader.onResponse(proposal, response, isOnlyAttempt, nowMs)
     if (outcome === 'committed') {
       events.log('isr change committed', partition, () => ({ partitionEpoch, isr }))
       this.onCommitted(partition, leader, sizeBefore)

@@ -73,12 +73,12 @@ export class LeaderSide {
   readonly underReplicated = new Set<Partition>()
   readonly #context: ReplicationContext
   readonly #transfers: LeadershipTransfers
-  readonly #consumers: FetchPurgatory
+  readonly #fetchPurgatory: FetchPurgatory
   readonly #flusher: Flusher
 
-  constructor(context: ReplicationContext, consumers: FetchPurgatory, flusher: Flusher) {
+  constructor(context: ReplicationContext, fetchPurgatory: FetchPurgatory, flusher: Flusher) {
     this.#context = context
-    this.#consumers = consumers
+    this.#fetchPurgatory = fetchPurgatory
     this.#flusher = flusher
     this.prefixes = new DeletedPrefixes(context, ({ positions }) =>
       this.sessions.wakeSoon(positions),
@@ -104,7 +104,7 @@ export class LeaderSide {
     this.acks.advance(partition)
     if (!partition.raiseHighWatermark(leading.highWatermark)) return
     partition.waiters?.acknowledgeCommitted(partition.highWatermark)
-    this.#consumers.wake(partition)
+    this.#fetchPurgatory.wake(partition)
     this.sessions.wakeSoon(partition.positions)
   }
 
@@ -212,7 +212,7 @@ export class LeaderSide {
   wakeReaders(partition: Partition): void {
     this.applyDecisions(partition)
     this.sessions.wake(partition.positions)
-    this.#consumers.wake(partition)
+    this.#fetchPurgatory.wake(partition)
   }
 
   stop(): void {

@@ -236,7 +236,7 @@ export class LeaderState {
     return proposal
   }
 
-  onAppend(logEndOffset: Offset, durable: Offset, nowMs: number): void {
+  onAppend(logEndOffset: Offset, durableEndOffset: Offset, nowMs: number): void {
     assert(logEndOffset >= this.#logEndOffset, 'a leader must not truncate its log')
     // Fetches list only changed partitions, so a replica that had everything before this append was
     // caught up until now.
@@ -244,7 +244,7 @@ export class LeaderState {
       if (replica.logEndOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs
     }
     this.#logEndOffset = logEndOffset
-    this.onWrittenOrSynced(durable, nowMs)
+    this.onWrittenOrSynced(durableEndOffset, nowMs)
   }
 
   /**
@@ -280,8 +280,8 @@ export class LeaderState {
     assert(fetch.fetchOffset <= this.#logEndOffset, 'a follower must not be ahead of its leader')
     // Within an epoch, a log shrinks only if it was lost. The replica must then catch up from
     // scratch.
-    const isLost = fetch.fetchOffset < replica.logEndOffset
-    if (isLost) replica.lastCaughtUpMs = -Infinity
+    const hasLostLog = fetch.fetchOffset < replica.logEndOffset
+    if (hasLostLog) replica.lastCaughtUpMs = -Infinity
     const hasTarget = replica.logEndOffset >= 0 && replica.brokerEpoch === fetch.brokerEpoch
     const isAtTarget = hasTarget && fetch.fetchOffset >= replica.targetOffset
     if (fetch.fetchOffset >= this.#logEndOffset) replica.lastCaughtUpMs = nowMs
@@ -297,7 +297,7 @@ export class LeaderState {
     replica.remoteOffsetCount = fetch.remoteOffsetCount ?? 0
     replica.lacksPrefix = fetch.lacksPrefix === true
     replica.isThrottled = fetch.isThrottled === true
-    if (isLost && this.#state.kind === 'committed') this.#removeReplicasWithLostLog()
+    if (hasLostLog && this.#state.kind === 'committed') this.#removeReplicasWithLostLog()
     this.#expand(replica)
     this.#advanceHighWatermark(nowMs)
     return true
@@ -355,7 +355,7 @@ export class LeaderState {
   onResponse(
     proposal: IsrProposal,
     response: AlterPartitionResponse,
-    isCertain: boolean,
+    isOnlyAttempt: boolean,
     nowMs: number,
   ): 'committed' | 'rejected' | 'retry' | 'stale' {
     // The metadata arrived before this response and already resolved the proposal.
@@ -370,7 +370,7 @@ export class LeaderState {
         return 'committed'
       case errorCodes.INELIGIBLE_REPLICA:
       case errorCodes.OPERATION_NOT_ATTEMPTED:
-        if (!isCertain && this.#mayStillBeCommitted(proposal)) return 'retry'
+        if (!isOnlyAttempt && this.#mayStillBeCommitted(proposal)) return 'retry'
         this.#state = { kind: 'committed', isr: this.#state.isr }
         this.#maximal = maximalIsr(this.#state)
         this.#advanceHighWatermark(nowMs)

@@ -52,7 +52,7 @@ export class Produces {
     const results: AppendResult[] = []
     for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks))
     const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
-    const produce = this.#newParkedProduce(results, request.acks, resolve)
+    const produce = this.#createDelayedProduce(results, request.acks, resolve)
     let hasFollowers = false
     let awaitsLeaderAcks = false
     // This loop must not create closures, which would retain the batches while the produce is
@@ -70,7 +70,7 @@ export class Produces {
           recordAcknowledged(partition, result)
         else acks.park(partition, endOffset, produce.waitFor(index, partition))
       } else {
-        park(partition, result.lastOffset + 1, request.acks, produce, index)
+        delayUnlessSatisfied(partition, result.lastOffset + 1, request.acks, produce, index)
         hasFollowers ||= (partition.leading?.isrState.isr.size ?? 0) > 1
       }
     }
@@ -162,17 +162,17 @@ export class Produces {
     }
   }
 
-  #newParkedProduce(
+  #createDelayedProduce(
     results: AppendResult[],
     acks: Acks,
     resolve: (results: readonly AppendResult[]) => void,
-  ): ParkedProduce {
+  ): DelayedProduce {
     const { clock, timers, metrics } = this.#context
-    const parkedMs = clock.monotonicMs()
-    return new ParkedProduce(timers, results, response => {
+    const delayedAtMs = clock.monotonicMs()
+    return new DelayedProduce(timers, results, response => {
       this.parkedCount--
       if (acks === -1 && response.every(isAcknowledged))
-        metrics.replicationTime.record(clock.monotonicMs() - parkedMs)
+        metrics.replicationTime.record(clock.monotonicMs() - delayedAtMs)
       resolve(response)
     })
   }
@@ -182,11 +182,11 @@ export class Produces {
  * Parks one partition of the produce, unless `acks` is already satisfied. A duplicate batch waits
  * like the original.
  */
-function park(
+function delayUnlessSatisfied(
   partition: Partition,
   endOffset: Offset,
   acks: Acks,
-  produce: ParkedProduce,
+  produce: DelayedProduce,
   index: number,
 ): void {
   if (!partition.leading) {
@@ -208,7 +208,7 @@ function recordAcknowledged(partition: Partition, { lastOffset }: AppendResult):
  * An appended produce that waits for all of its partitions. Each result is a success until that
  * partition fails.
  */
-class ParkedProduce {
+class DelayedProduce {
   readonly #timers: TimerQueue
   readonly #results: AppendResult[]
   /** The pending indexes. With acks=1, each maps to the partition that tracks acknowledgements. */

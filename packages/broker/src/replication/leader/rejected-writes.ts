@@ -3,7 +3,7 @@ import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
 
-type EndReason = LocalFacts['writes.resumed']['reason']
+type ResumeReason = LocalFacts['writes.resumed']['reason']
 
 /** The partitions of one topic that are rejecting writes for the same reason. */
 interface RejectionPeriod {
@@ -108,7 +108,7 @@ export class RejectedWrites {
     }
   }
 
-  #resumeReason(partition: Partition, { fullNode }: RejectionPeriod): EndReason | null {
+  #resumeReason(partition: Partition, { fullNode }: RejectionPeriod): ResumeReason | null {
     const { disks, brokerId } = this.#context
     if (!partition.leading) return 'leaderMoved'
     if (fullNode === null) {

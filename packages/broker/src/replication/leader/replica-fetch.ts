@@ -106,14 +106,14 @@ export class ReplicaFetches {
     const diverging = findDivergence(partition, position)
     if (!diverging) return this.#readRecords(partition, position, responseLimits)
     const missingFromOffset = this.#context.missingPrefixes.of(partition.log)?.fromOffset ?? null
-    const found =
+    const fields =
       diverging === 'outOfRange'
         ? {
             errorCode: outOfRangeError(partition, position),
             logStartOffset: partition.log.logStartOffset,
           }
         : { diverging }
-    return buildResult(position, partition, { ...found, missingFromOffset })
+    return buildResult(position, partition, { ...fields, missingFromOffset })
   }
 
   #readRecords(
@@ -185,9 +185,9 @@ export class ReplicaFetches {
     position: FollowerPosition,
     maxBytes: number,
   ): FileFetch | 'nothingNew' | 'awaitsRead' {
-    const { fileRead: known, session } = position
-    if (known !== null && !known.isLoaded) return 'nothingNew'
-    if (known !== null && known.isValidFor(log)) return known
+    const { fileRead: existingRead, session } = position
+    if (existingRead !== null && !existingRead.isLoaded) return 'nothingNew'
+    if (existingRead !== null && existingRead.isValidFor(log)) return existingRead
     position.dropFileRead()
     const { stalledDirs } = this.#context
     if (stalledDirs?.hasStalledRead(log) === true) {
@@ -303,7 +303,7 @@ function expectedLastFetchedEpoch(partition: Partition): LeaderEpoch {
 function buildResult(
   position: FollowerPosition,
   partition: Partition | null,
-  found: Partial<
+  fields: Partial<
     Pick<
       ReplicaFetchResult,
       'errorCode' | 'diverging' | 'records' | 'logStartOffset' | 'missingFromOffset'
@@ -313,13 +313,13 @@ function buildResult(
   return {
     topicId: position.topicId,
     partition: position.partition,
-    errorCode: found.errorCode ?? errorCodes.NONE,
+    errorCode: fields.errorCode ?? errorCodes.NONE,
     leaderEpoch: partition?.leaderEpoch ?? -1,
     highWatermark: partition?.highWatermark ?? -1,
-    logStartOffset: found.logStartOffset ?? partition?.logStartOffset ?? -1,
-    missingFromOffset: found.missingFromOffset ?? null,
-    diverging: found.diverging ?? null,
+    logStartOffset: fields.logStartOffset ?? partition?.logStartOffset ?? -1,
+    missingFromOffset: fields.missingFromOffset ?? null,
+    diverging: fields.diverging ?? null,
     wasElectedUncleanly: (partition?.uncleanEpoch ?? -1) > position.lastFetchedEpoch,
-    records: found.records ?? emptyBytes,
+    records: fields.records ?? emptyBytes,
   }
 }

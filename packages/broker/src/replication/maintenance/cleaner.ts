@@ -48,25 +48,27 @@ export class Cleaner {
     if (lengthMs === null || lengthMs === this.#backoff?.lengthMs) return
     if (this.#backoff !== null && this.#timer !== null) timers.cancel(this.#timer)
     this.#backoff = { sinceMs, lengthMs }
-    this.#after(Math.max(0, lengthMs - (clock.monotonicMs() - sinceMs)), () => {
+    this.#runAfter(Math.max(0, lengthMs - (clock.monotonicMs() - sinceMs)), () => {
       this.#backoff = null
       this.#clean([...table], 0)
     })
   }
 
   #clean(partitions: readonly Partition[], from: number): void {
-    for (let at = from; at < partitions.length; at++) {
-      const partition = partitions[at] as Partition
+    for (let index = from; index < partitions.length; index++) {
+      const partition = partitions[index] as Partition
       const pass = this.#runOrFail(partition, () => this.#startPass(partition))
       if (pass === null) continue
       if (pass instanceof Promise) {
-        const prepared = this.#runOrFailAsync(partition, () => pass.then(() => at))
+        const prepared = this.#runOrFailAsync(partition, () => pass.then(() => index))
         void this.#untilHung(partition, prepared).then(next =>
-          this.#after(0, () => this.#clean(partitions, next ?? at + 1)),
+          this.#runAfter(0, () => this.#clean(partitions, next ?? index + 1)),
         )
         return
       }
-      this.#after(0, () => this.#step(pass, partition, () => this.#clean(partitions, at + 1)))
+      this.#runAfter(0, () =>
+        this.#runStep(pass, partition, () => this.#clean(partitions, index + 1)),
+      )
       return
     }
     this.start()
@@ -97,8 +99,8 @@ export class Cleaner {
     this.#spareBytesAtPassStart = spareBytes
     const lastFailure = this.#outOfSpace.get(partition)
     if (lastFailure === undefined || spareBytes <= 0) return spareBytes > 0
-    const isDue = clock.monotonicMs() - lastFailure.atMs > outOfSpaceBackoffMs
-    return isDue || spareBytes > lastFailure.spareBytes * 1.25
+    const isBackoffOver = clock.monotonicMs() - lastFailure.atMs > outOfSpaceBackoffMs
+    return isBackoffOver || spareBytes > lastFailure.spareBytes * 1.25
   }
 
   #abandonForSpace(pass: CompactionPass, partition: Partition): void {
@@ -113,10 +115,10 @@ export class Cleaner {
     })
   }
 
-  #step(pass: CompactionPass, partition: Partition, next: () => void): void {
+  #runStep(pass: CompactionPass, partition: Partition, next: () => void): void {
     if (partition.log.room.spareBytes('compaction') <= 0) {
       this.#abandonForSpace(pass, partition)
-      return this.#after(0, next)
+      return this.#runAfter(0, next)
     }
     const { movedBytes } = pass
     const step = this.#runOrFailAsync(partition, () => pass.stepAsync())
@@ -127,7 +129,7 @@ export class Cleaner {
         void step.then(isOpen => isOpen && this.#runOrFail(partition, () => pass.abandon()))
       this.#afterThrottle(
         pass.movedBytes - movedBytes,
-        hasMore === true ? () => this.#step(pass, partition, next) : next,
+        hasMore === true ? () => this.#runStep(pass, partition, next) : next,
       )
     })
   }
@@ -143,8 +145,8 @@ export class Cleaner {
   #afterThrottle(bytes: number, run: () => void): void {
     const { config, table } = this.#context
     const perMs = (config.rates?.(table.image).cleaner ?? Infinity) / 1000
-    if (bytes / perMs <= rateCheckMs) this.#after(bytes / perMs, run)
-    else this.#after(rateCheckMs, () => this.#afterThrottle(bytes - perMs * rateCheckMs, run))
+    if (bytes / perMs <= rateCheckMs) this.#runAfter(bytes / perMs, run)
+    else this.#runAfter(rateCheckMs, () => this.#afterThrottle(bytes - perMs * rateCheckMs, run))
   }
 
   #runOrFail<T>(partition: Partition, work: () => T): T | null {
@@ -182,7 +184,7 @@ export class Cleaner {
     return null
   }
 
-  #after(delayMs: number, run: () => void): void {
+  #runAfter(delayMs: number, run: () => void): void {
     if (this.#isStopped) return
     const { clock, timers } = this.#context
     this.#timer = timers.at(clock.monotonicMs() + delayMs, run)

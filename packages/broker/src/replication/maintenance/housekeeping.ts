@@ -54,20 +54,20 @@ export class Housekeeping {
   start(): void {
     const { context, leaderSide } = this.#options
     const { config, table } = context
-    this.#every(config.replicaLagTimeMaxMs / 2, () =>
+    this.#runEvery(config.replicaLagTimeMaxMs / 2, () =>
       this.#runInSlices(table, partition => leaderSide.tick([partition])),
     )
-    this.#every(underReplicatedCheckMs, () => leaderSide.tick(leaderSide.underReplicated))
-    this.#every(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint())
-    this.#every(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints())
-    this.#every(config.retentionCheckIntervalMs, () => this.retain())
-    this.#every(config.producerExpirationCheckIntervalMs, () =>
+    this.#runEvery(underReplicatedCheckMs, () => leaderSide.tick(leaderSide.underReplicated))
+    this.#runEvery(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint())
+    this.#runEvery(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints())
+    this.#runEvery(config.retentionCheckIntervalMs, () => this.retain())
+    this.#runEvery(config.producerExpirationCheckIntervalMs, () =>
       this.#runInSlices(table, ({ log }) => log.expireProducers(context.clock.wallMs())),
     )
-    this.#every(flushCheckMs, () =>
-      this.#runInSlices(table.flushedPeriodically, partition => this.#flushIfDue(partition)),
+    this.#runEvery(flushCheckMs, () =>
+      this.#runInSlices(table.flushedPeriodically, partition => this.#flushIfNeeded(partition)),
     )
-    this.#every(fullDiskCheckMs, () => this.#checkDisks())
+    this.#runEvery(fullDiskCheckMs, () => this.#checkDisks())
     this.#cleaner.start()
   }
 
@@ -113,17 +113,17 @@ export class Housekeeping {
     const { logs, context } = this.#options
     const entries: HighWatermarkEntry[] = []
     const { checkpointDue } = context.table
-    for (const due of checkpointDue) {
+    for (const partition of checkpointDue) {
       // Skip a log whose directory does not exist yet. Creating the directory would remove its
       // checkpoint entry, which forces a rewrite of the whole file.
-      if (!due.log.isOnDisk) continue
+      if (!partition.log.isOnDisk) continue
       entries.push({
-        topicId: due.topicId,
-        topicName: due.topicName,
-        partition: due.partition,
-        offset: due.highWatermark,
+        topicId: partition.topicId,
+        topicName: partition.topicName,
+        partition: partition.partition,
+        offset: partition.highWatermark,
       })
-      checkpointDue.delete(due)
+      checkpointDue.delete(partition)
     }
     this.#tryCheckpoint(() => logs.checkpointHighWatermarks(entries))
   }
@@ -181,7 +181,7 @@ export class Housekeeping {
     })
   }
 
-  #flushIfDue(partition: Partition): void {
+  #flushIfNeeded(partition: Partition): void {
     const { clock } = this.#options.context
     if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.sync(partition)
   }
@@ -193,23 +193,23 @@ export class Housekeeping {
   #runInSlices(
     targets: Iterable<Partition>,
     job: (partition: Partition) => Promise<unknown> | void,
-    done?: () => void,
+    onComplete?: () => void,
   ): void {
     const partitions = [...targets]
     const runFrom = (from: number): void => {
       if (this.#isStopped) return
       const next = Math.min(from + logsPerIteration, partitions.length)
-      for (let at = from; at < next; at++) {
-        const partition = partitions[at] as Partition
+      for (let index = from; index < next; index++) {
+        const partition = partitions[index] as Partition
         if (partition.failure || partition.log.isClosed) continue
         try {
           const reading = job(partition)
           if (reading === undefined) continue
           reading.then(
-            () => runFrom(at),
+            () => runFrom(index),
             (error: unknown) => {
               this.#handleError(partition, error)
-              runFrom(at + 1)
+              runFrom(index + 1)
             },
           )
           return
@@ -217,8 +217,8 @@ export class Housekeeping {
           this.#handleError(partition, error)
         }
       }
-      if (next < partitions.length) this.#at(this.#nowMs, () => runFrom(next))
-      else done?.()
+      if (next < partitions.length) this.#runAt(this.#nowMs, () => runFrom(next))
+      else onComplete?.()
     }
     runFrom(0)
   }
@@ -230,10 +230,10 @@ export class Housekeeping {
     if (!this.#isStopped) this.#options.context.takeOffline(partition, error)
   }
 
-  #every(intervalMs: number, job: () => void): void {
-    this.#at(nextRunMs(this.#nowMs, intervalMs), () => {
+  #runEvery(intervalMs: number, job: () => void): void {
+    this.#runAt(nextRunMs(this.#nowMs, intervalMs), () => {
       job()
-      this.#every(intervalMs, job)
+      this.#runEvery(intervalMs, job)
     })
   }
 
@@ -241,9 +241,9 @@ export class Housekeeping {
     return this.#options.context.clock.monotonicMs()
   }
 
-  #at(dueMs: number, job: () => void): void {
+  #runAt(deadlineMs: number, job: () => void): void {
     if (this.#isStopped) return
-    const timer = this.#options.context.timers.at(dueMs, () => {
+    const timer = this.#options.context.timers.at(deadlineMs, () => {
       this.#timers.delete(timer)
       job()
     })

@@ -68,7 +68,7 @@ export async function expireNow(
  * Returns null if tiered storage is unreadable.
  */
 async function retentionStartOffset(
-  { clock, tier }: ReplicationContext,
+  { clock, tier: tiering }: ReplicationContext,
   reads: ReplicaManager['reads'],
   partition: Partition,
 ): Promise<Offset | null> {
@@ -78,7 +78,7 @@ async function retentionStartOffset(
   if (!log.config.cleanupDelete) return offset
   if (retentionMs >= 0) {
     const cutoffWallMs = clock.wallMs() - retentionMs
-    const found = await (tier?.lookups.search(partition, cutoffWallMs) ??
+    const found = await (tiering?.lookups.search(partition, cutoffWallMs) ??
       log.offsetForTimestampAsync(cutoffWallMs))
     if (found !== null && 'errorCode' in found) return null
     const firstRetained = found?.offset ?? highWatermark
@@ -86,19 +86,19 @@ async function retentionStartOffset(
   }
   if (retentionBytes < 0) return offset
   const batches: { readonly endOffset: Offset; readonly sizeBytes: number }[] = []
-  for (let at = offset; at < highWatermark;) {
+  for (let readOffset = offset; readOffset < highWatermark;) {
     const limits = { maxBytes: readBytesMax, endOffset: highWatermark, minOneBatch: true }
     const records =
-      tier !== null && at < log.logStartOffset
-        ? await tier.fetches.readThrough(reads, partition, at)
-        : (await log.fetchAsync(at, { ...limits, reader: 'replica' })).records
+      tiering !== null && readOffset < log.logStartOffset
+        ? await tiering.fetches.readThrough(reads, partition, readOffset)
+        : (await log.fetchAsync(readOffset, { ...limits, reader: 'replica' })).records
     if (records === null) return null
     // The log was truncated, compacted or trimmed during the read.
     if (records.length === 0) return offset
     forEachBatch(records, header => {
       batches.push({ endOffset: header.lastOffset + 1, sizeBytes: header.sizeBytes })
     })
-    at = batches.at(-1)?.endOffset ?? highWatermark
+    readOffset = batches.at(-1)?.endOffset ?? highWatermark
   }
   let remainingBytes = batches.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   for (const { endOffset, sizeBytes } of batches) {

@@ -42,7 +42,7 @@ const deferralAdvice = {
 export class CorruptReplicas {
   readonly unreadable: UnreadableReplicas
   readonly #context: ReplicationContext
-  readonly #lost: LostReplicas
+  readonly #isrRemovals: LostReplicas
   readonly #followerSide: FollowerSide
   readonly #corrupt = new Map<string, PartitionName>()
   /** When each replica was last quarantined and rebuilt. */
@@ -52,12 +52,12 @@ export class CorruptReplicas {
 
   constructor(
     context: ReplicationContext,
-    lost: LostReplicas,
+    isrRemovals: LostReplicas,
     followerSide: FollowerSide,
     resume: (partition: Partition) => void,
   ) {
     this.#context = context
-    this.#lost = lost
+    this.#isrRemovals = isrRemovals
     this.#followerSide = followerSide
     this.unreadable = new UnreadableReplicas(context, {
       repair: partition => {
@@ -65,11 +65,12 @@ export class CorruptReplicas {
         // The follower has stopped fetching for a repair that has since been deferred.
         else if (partition.role === 'offline' && partition.leader !== noLeader) resume(partition)
       },
-      hasSuccessor: partition => lost.hasSuccessor(partition.topicId, partition.image),
+      hasSuccessor: partition => isrRemovals.hasSuccessor(partition.topicId, partition.image),
       failOver: ({ topicId, image: { partition, leaderEpoch } }) =>
-        lost.leaveIsr(topicId, partition, {
+        isrRemovals.leaveIsr(topicId, partition, {
           isServing: true,
-          isStillNeeded: now => now.leaderEpoch === leaderEpoch || this.mustLeaveIsr(topicId, now),
+          isStillNeeded: latestImage =>
+            latestImage.leaderEpoch === leaderEpoch || this.mustLeaveIsr(topicId, latestImage),
         }),
       recovered: resume,
     })
@@ -103,7 +104,7 @@ export class CorruptReplicas {
     return this.#context.clock.monotonicMs() < quarantinedMs + rebuildIntervalMinMs
   }
 
-  #isRepairDue(topicId: TopicId, { partition: index, replicas, isr }: PartitionImage): boolean {
+  #shouldRepair(topicId: TopicId, { partition: index, replicas, isr }: PartitionImage): boolean {
     if (this.has(topicId, index)) return true
     const { table, brokerId } = this.#context
     const partition = table.get(topicId, index)
@@ -115,11 +116,11 @@ export class CorruptReplicas {
 
   #deferralReason(partition: Partition, replicaCount: number): keyof typeof deferralAdvice | null {
     if (replicaCount <= partition.config.minInsyncReplicas) return 'minIsr'
-    const { room, logDirectory } = partition.log
+    const { room: diskSpace, logDirectory } = partition.log
     // Use the same space limit as compaction, so that the copy cannot fill the disk and make the
     // node reject producers.
-    const spareBytes = room.spareBytes('compaction') - this.#bytesLeftToCopy(logDirectory)
-    return room.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
+    const spareBytes = diskSpace.spareBytes('compaction') - this.#bytesLeftToCopy(logDirectory)
+    return diskSpace.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
   }
 
   #bytesLeftToCopy(logDirectory: string): number {
@@ -153,7 +154,7 @@ export class CorruptReplicas {
 
   /** True if the replica needs repair and is in the ISR or ELR, where its records are relied on. */
   mustLeaveIsr(topicId: TopicId, image: PartitionImage): boolean {
-    return this.#isRepairDue(topicId, image) && isInIsrOrElr(image, this.#context.brokerId)
+    return this.#shouldRepair(topicId, image) && isInIsrOrElr(image, this.#context.brokerId)
   }
 
   /**
@@ -164,9 +165,9 @@ export class CorruptReplicas {
     const { topicId, image } = partition
     if (!this.mustLeaveIsr(topicId, image)) return
     this.#followerSide.unfollow(partition)
-    this.#lost.leaveIsr(topicId, image.partition, {
+    this.#isrRemovals.leaveIsr(topicId, image.partition, {
       isServing: true,
-      isStillNeeded: now => this.#isRepairDue(topicId, now),
+      isStillNeeded: latestImage => this.#shouldRepair(topicId, latestImage),
     })
   }
 
@@ -187,7 +188,7 @@ export class CorruptReplicas {
    */
   mayRebuild(partition: Partition, image: PartitionImage): boolean {
     const { brokerId } = this.#context
-    if (!this.#isRepairDue(partition.topicId, image) || partition.following) return false
+    if (!this.#shouldRepair(partition.topicId, image) || partition.following) return false
     const hasOtherLeader = image.leader !== brokerId && image.leader !== noLeader
     return hasOtherLeader && !this.mustLeaveIsr(partition.topicId, image)
   }

@@ -188,12 +188,12 @@ export class DeletedPrefixes {
       .request('alterPartition', { brokerId, brokerEpoch: brokerEpoch(), partitions }, timeoutMs)
       .then(response => {
         const isIgnored = response.partitions.some(
-          ({ errorCode, leader }, at) =>
-            errorCode === errorCodes.NONE && leader !== partitions[at]?.successor,
+          ({ errorCode, leader }, index) =>
+            errorCode === errorCodes.NONE && leader !== partitions[index]?.successor,
         )
         if (isIgnored) this.#backoffUntilMs = this.#context.clock.monotonicMs() + transferBackoffMs
         const rejected = partitions.filter(
-          (_, at) => response.partitions[at]?.errorCode === errorCodes.REPLICA_NOT_AVAILABLE,
+          (_, index) => response.partitions[index]?.errorCode === errorCodes.REPLICA_NOT_AVAILABLE,
         )
         if (rejected.length > 0) this.#skipSuccessors(rejected.map(each => each.successor))
         return 'afterBackoff'

@@ -33,19 +33,19 @@ export class FailoverBackoff {
   tryFailover(key: string, nowMs: number): boolean {
     for (const [each, { lastSeenMs }] of this.#byFile)
       if (nowMs - lastSeenMs > forgetAfterMs) this.#byFile.delete(each)
-    const cause = {
+    const file = {
       failoverCount: 0,
       nextFailoverMs: nowMs,
       ...this.#byFile.get(key),
       lastSeenMs: nowMs,
     }
-    this.#byFile.set(key, cause)
-    if (nowMs < Math.max(this.#nextFailoverMs, cause.nextFailoverMs)) return false
+    this.#byFile.set(key, file)
+    if (nowMs < Math.max(this.#nextFailoverMs, file.nextFailoverMs)) return false
     this.#nextFailoverMs =
       nowMs + backoffMs(replicaBackoffMinMs, this.#failoverCount++, replicaBackoffMaxMs)
-    const excess = ++cause.failoverCount - futileFailoverCount
+    const excess = ++file.failoverCount - futileFailoverCount
     if (excess >= 0)
-      cause.nextFailoverMs = nowMs + backoffMs(fileBackoffMinMs, excess, fileBackoffMaxMs)
+      file.nextFailoverMs = nowMs + backoffMs(fileBackoffMinMs, excess, fileBackoffMaxMs)
     return true
   }
 }

@@ -128,8 +128,12 @@ export class LeaderlessReplicas {
   /** Timeouts and rejections need no handling, because everything is reported again. */
   async #send(reports: readonly Report[]): Promise<void> {
     const { brokerId, brokerEpoch } = this.#context
-    for (let at = 0; at < reports.length && !this.#isStopped; at += partitionsPerRequestMax) {
-      const partitions = reports.slice(at, at + partitionsPerRequestMax)
+    for (
+      let start = 0;
+      start < reports.length && !this.#isStopped;
+      start += partitionsPerRequestMax
+    ) {
+      const partitions = reports.slice(start, start + partitionsPerRequestMax)
       const request = { brokerId, brokerEpoch: brokerEpoch(), partitions }
       try {
         const response = await this.#context.controller.request(

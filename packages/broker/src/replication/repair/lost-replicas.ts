@@ -17,7 +17,7 @@ interface LeaveConditions {
   readonly isStillNeeded?: (image: PartitionImage) => boolean
 }
 
-type LostReplica = PartitionName & LeaveConditions
+type PendingRemoval = PartitionName & LeaveConditions
 
 /**
  * Removes replicas with a failed or corrupt log from the ISR and ELR. The broker proposes an ISR
@@ -27,7 +27,7 @@ type LostReplica = PartitionName & LeaveConditions
  */
 export class LostReplicas {
   readonly #context: ReplicationContext
-  readonly #lost = new Map<string, LostReplica>()
+  readonly #pending = new Map<string, PendingRemoval>()
   readonly #loop: RequestLoop
 
   constructor(context: ReplicationContext) {
@@ -36,7 +36,7 @@ export class LostReplicas {
   }
 
   leaveIsr(topicId: TopicId, partition: number, conditions: LeaveConditions = {}): void {
-    this.#lost.set(partitionKey(topicId, partition), { topicId, partition, ...conditions })
+    this.#pending.set(partitionKey(topicId, partition), { topicId, partition, ...conditions })
     this.#loop.schedule()
   }
 
@@ -54,7 +54,7 @@ export class LostReplicas {
     partition,
     isServing,
     isStillNeeded,
-  }: LostReplica): PartitionImage | null {
+  }: PendingRemoval): PartitionImage | null {
     const { table, brokerId } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[partition]
     if (image === undefined || image.leader === noLeader) return null
@@ -80,12 +80,14 @@ export class LostReplicas {
   }
 
   #send(): Promise<NextRequest> | null {
-    for (const [key, lost] of this.#lost)
-      if (!this.#imageIfStillMember(lost)) this.#lost.delete(key)
-    const partitions = [...this.#lost.values()].slice(0, partitionsPerRequestMax).flatMap(lost => {
-      const image = this.#imageIfStillMember(lost)
-      return image ? [this.#isrChangeWithoutSelf(lost.topicId, image)] : []
-    })
+    for (const [key, removal] of this.#pending)
+      if (!this.#imageIfStillMember(removal)) this.#pending.delete(key)
+    const partitions = [...this.#pending.values()]
+      .slice(0, partitionsPerRequestMax)
+      .flatMap(removal => {
+        const image = this.#imageIfStillMember(removal)
+        return image ? [this.#isrChangeWithoutSelf(removal.topicId, image)] : []
+      })
     if (partitions.length === 0) {
       this.#loop.resetBackoff()
       return null
@@ -95,7 +97,7 @@ export class LostReplicas {
     return this.#context.controller.request('alterPartition', request, timeoutMs).then(response => {
       let isAccepted = response.errorCode === errorCodes.NONE
       for (const { topicId, partition, errorCode } of response.partitions) {
-        if (errorCode === errorCodes.NONE) this.#lost.delete(partitionKey(topicId, partition))
+        if (errorCode === errorCodes.NONE) this.#pending.delete(partitionKey(topicId, partition))
         else isAccepted = false
       }
       return isAccepted ? 'now' : 'afterBackoff'

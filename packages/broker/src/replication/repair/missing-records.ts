@@ -113,19 +113,22 @@ export class MissingRecords {
    */
   all(corrupt: Iterable<PartitionName>, unreadable: readonly Partition[]): IncompleteReplica[] {
     const { table } = this.#context
-    const incomplete = Array.from(this.#logs.corruptLogs(), describeCorrupt)
-    for (const open of unreadable)
-      incomplete.push({ ...describeOpen(open, 1, true), isUnreadable: true })
+    const incomplete = Array.from(this.#logs.corruptLogs(), describeCorruptLog)
+    for (const replica of unreadable)
+      incomplete.push({ ...describeOpenReplica(replica, 1, true), isUnreadable: true })
     for (const { topicId, partition } of corrupt) {
-      const open = table.get(topicId, partition)
-      if (open) incomplete.push(describeOpen(open, 1, true))
+      const replica = table.get(topicId, partition)
+      if (replica) incomplete.push(describeOpenReplica(replica, 1, true))
     }
     for (const { topicId, topicName, partition, previousEndOffset } of this.#logs.losses()) {
-      const open = table.get(
+      const replica = table.get(
         topicId ?? table.image.topicsByName.get(topicName)?.id ?? '',
         partition,
       )
-      if (open) incomplete.push(describeOpen(open, previousEndOffset - open.logEndOffset, false))
+      if (replica)
+        incomplete.push(
+          describeOpenReplica(replica, previousEndOffset - replica.logEndOffset, false),
+        )
     }
     return incomplete
   }
@@ -141,17 +144,29 @@ export class MissingRecords {
   }
 }
 
-function describeOpen(
+function describeOpenReplica(
   partition: Partition,
   missingCount: number,
-  isDamaged: boolean,
+  isCorrupt: boolean,
 ): IncompleteReplica {
   const { topicId, topicName, sizeBytes, logStartOffset, logEndOffset } = partition
   const extent = { sizeBytes, logStartOffset, logEndOffset }
-  return { topicId, topicName, partition: partition.partition, ...extent, missingCount, isDamaged }
+  return {
+    topicId,
+    topicName,
+    partition: partition.partition,
+    ...extent,
+    missingCount,
+    isDamaged: isCorrupt,
+  }
 }
 
-function describeCorrupt({ topicId, topicName, partition, ...log }: CorruptLog): IncompleteReplica {
+function describeCorruptLog({
+  topicId,
+  topicName,
+  partition,
+  ...log
+}: CorruptLog): IncompleteReplica {
   const { files, gaps, logStartOffset, logEndOffset } = log.survivingData
   return {
     topicId,

@@ -76,8 +76,8 @@ export class UnreadableReplicas {
   onReadError(partition: Partition, error: ReadError): void {
     this.#context.storageErrors.onReadError(partition, error)
     if (error.unreadable !== 'records') return
-    const known = this.#failures.get(partition)
-    if (known === undefined) {
+    const existing = this.#failures.get(partition)
+    if (existing === undefined) {
       const failure = {
         error,
         isConfirmed: false,
@@ -86,9 +86,9 @@ export class UnreadableReplicas {
       }
       this.#failures.set(partition, failure)
       this.#probeAfter(confirmationMs, partition, failure)
-    } else if (known.isConfirmed) {
-      known.error = error
-      this.#failOver(partition, known)
+    } else if (existing.isConfirmed) {
+      existing.error = error
+      this.#failOver(partition, existing)
     }
   }
 

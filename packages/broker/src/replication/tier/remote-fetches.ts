@@ -106,8 +106,8 @@ export class RemoteFetches {
    */
   afterAttempt({ partitions }: FetchRequest, results: readonly FetchResult[]): boolean {
     const positions = []
-    for (const [at, requested] of partitions.entries()) {
-      const { errorCode, diverging, records } = results[at] as FetchResult
+    for (const [index, requested] of partitions.entries()) {
+      const { errorCode, diverging, records } = results[index] as FetchResult
       if (errorCode !== errorCodes.NONE || diverging !== null) continue
       const position = this.#requestedRemotePosition(requested)
       if (position === null || this.#reader.gapEndOffset(position) >= position.localStartOffset)

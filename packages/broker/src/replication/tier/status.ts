@@ -90,13 +90,13 @@ export class TierReporter {
       recoveryPointTargetMs: config().recoveryPointMs,
       pendingBytes: leaders.reduce((sum, each) => sum + each.pendingBytes, 0),
       pendingAgeMs: Math.round(oldest?.pendingAgeMs ?? 0),
-      delayedBy: this.#delayOf(oldest),
+      delayedBy: this.#delayReasonOf(oldest),
       backupAgeMs: Math.round(this.#sources.backups.recoveryPointAgeMs()),
       failures: groupProblems(monitor.problems),
     }
   }
 
-  #delayOf(oldest: LeaderStatus | undefined): string | null {
+  #delayReasonOf(oldest: LeaderStatus | undefined): string | null {
     if (oldest !== undefined && waitsForTransaction(oldest)) return 'openTransaction'
     return this.#traffic.isCopyThrottled ? 'copyQuota' : null
   }

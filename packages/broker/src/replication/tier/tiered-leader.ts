@@ -138,14 +138,14 @@ export class TieredLeader {
       return { baseOffset, endOffset: sealedEnd, producers: null }
     if (this.#activeSegmentUpload !== null && this.#activeSegmentUpload.endOffset <= baseOffset)
       this.#activeSegmentUpload = null
-    if (this.#isActiveSegmentDue)
+    if (this.#shouldUploadActiveSegment)
       this.#activeSegmentUpload ??= {
         endOffset: log.logEndOffset,
         producers: currentProducerSnapshot(log),
       }
-    const checkpoint = this.#activeSegmentUpload
-    if (checkpoint === null || checkpoint.endOffset > lastStableOffset) return null
-    return endOffsetMin === Infinity ? null : { baseOffset, ...checkpoint }
+    const plannedUpload = this.#activeSegmentUpload
+    if (plannedUpload === null || plannedUpload.endOffset > lastStableOffset) return null
+    return endOffsetMin === Infinity ? null : { baseOffset, ...plannedUpload }
   }
 
   /**
@@ -160,9 +160,9 @@ export class TieredLeader {
     return { baseOffset, endOffset, producers: null }
   }
 
-  get #isActiveSegmentDue(): boolean {
-    const { isDue, ageMs } = this.backlog
-    if (isDue) return true
+  get #shouldUploadActiveSegment(): boolean {
+    const { isDue: isUploadRequired, ageMs } = this.backlog
+    if (isUploadRequired) return true
     // Active segments alone can fill a disk. Producers are then rejected, so none would be sealed.
     const partition = this.#partition
     const { disks } = this.#replication

@@ -79,7 +79,7 @@ export class Tiering {
   readonly #hooks: TierHooks
   readonly #uploads: Uploads
   /** Elected replicas that cannot lead yet. */
-  readonly #waiting = new Set<Partition>()
+  readonly #waitingToLead = new Set<Partition>()
   readonly #retentionInProgress = new Set<Partition>()
   /** Partitions whose corrupt records were discarded, which leaves gaps in the local log. */
   readonly #salvaged = new Set<string>()
@@ -116,7 +116,7 @@ export class Tiering {
   stop(): void {
     this.#isStopped = true
     this.lookups.stop()
-    for (const partition of this.#waiting) this.bootstrap.cancel(partition)
+    for (const partition of this.#waitingToLead) this.bootstrap.cancel(partition)
   }
 
   /** Returns null unless this broker has a replica of the partition and its topic is tiered. */
@@ -193,7 +193,7 @@ export class Tiering {
     const latest = this.context.image()
     const { log, remote } = partition
     partition.image = image
-    this.#waiting.add(partition)
+    this.#waitingToLead.add(partition)
     // The remote log comes from the latest metadata, so a later leader may have uploaded it. Only
     // the latest leader epoch may act on it.
     const isLatest =
@@ -225,10 +225,10 @@ export class Tiering {
   async deleteRecords(
     partition: Partition,
     offset: Offset,
-    isWanted: () => boolean,
+    isStillNeeded: () => boolean,
   ): Promise<void> {
     const leader = this.#uploads.leaderOf(partition)
-    while (leader?.leadership.isCurrent() === true && isWanted()) {
+    while (leader?.leadership.isCurrent() === true && isStillNeeded()) {
       try {
         return await advanceStartOffset(this.context, leader.leadership, offset)
       } catch (error) {
@@ -242,14 +242,14 @@ export class Tiering {
   #resume(partition: Partition): void {
     const isElected =
       partition.leader === this.context.brokerId && !partition.leading && !partition.failure
-    if (this.#waiting.has(partition) && isElected && !partition.log.isClosed)
+    if (this.#waitingToLead.has(partition) && isElected && !partition.log.isClosed)
       return this.#hooks.reapply(partition)
     this.#stopWaiting(partition)
     this.#hooks.refetch(partition)
   }
 
   #stopWaiting(partition: Partition): void {
-    if (this.#waiting.delete(partition)) this.bootstrap.cancel(partition)
+    if (this.#waitingToLead.delete(partition)) this.bootstrap.cancel(partition)
   }
 
   async #checkPeriodically(): Promise<void> {
@@ -258,19 +258,20 @@ export class Tiering {
     while (!this.#isStopped) {
       const { taskIntervalMs } = config()
       const nowMs = clock.monotonicMs()
-      const isRetentionDue = nowMs >= retentionAtMs
+      const shouldRunRetention = nowMs >= retentionAtMs
       const { retentionCheckIntervalMs } = this.#replication.config
-      if (isRetentionDue) retentionAtMs = nowMs + Math.min(taskIntervalMs, retentionCheckIntervalMs)
+      if (shouldRunRetention)
+        retentionAtMs = nowMs + Math.min(taskIntervalMs, retentionCheckIntervalMs)
       this.restores.check()
       this.#uploads.forgetResigned()
       this.bootstrap.forgetFinished()
-      for (const partition of Array.from(this.#waiting)) this.#resume(partition)
+      for (const partition of Array.from(this.#waitingToLead)) this.#resume(partition)
       let count = 0
       for (const partition of this.#replication.table) {
         if (partition.config.tiering === undefined) continue
         if (++count % replicasPerIteration === 0) await pause(clock, 0)
         this.#uploads.check(partition)
-        if (isRetentionDue || partition.log.room.isLow) void this.#applyRetention(partition)
+        if (shouldRunRetention || partition.log.room.isLow) void this.#applyRetention(partition)
       }
       const nextMs = nextRunMs(clock.monotonicMs(), Math.min(taskIntervalMs, checkIntervalMaxMs))
       await pause(clock, nextMs - clock.monotonicMs())

@@ -22,7 +22,7 @@ export class TotalRetention {
   readonly #context: TierContext
   readonly #partition: Partition
   readonly #leadership: Leadership
-  readonly #commits: Slots
+  readonly #controllerRequestSlots: Slots
   /**
    * The highest offset reported in a `segments.deleted` event. It prevents duplicate events if two
    * checks expire the same records before the metadata shows the first result.
@@ -36,11 +36,16 @@ export class TotalRetention {
    */
   #lastCheck: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
 
-  constructor(context: TierContext, partition: Partition, leadership: Leadership, commits: Slots) {
+  constructor(
+    context: TierContext,
+    partition: Partition,
+    leadership: Leadership,
+    controllerRequestSlots: Slots,
+  ) {
     this.#context = context
     this.#partition = partition
     this.#leadership = leadership
-    this.#commits = commits
+    this.#controllerRequestSlots = controllerRequestSlots
   }
 
   #expiry(): Expiry {
@@ -120,14 +125,14 @@ export class TotalRetention {
     const { log, config, highWatermark } = this.#partition
     if (config.tiering === undefined) return
     const remote = this.#partition.remoteOrEmpty
-    const isTierExpired =
+    const isRemoteLogExpired =
       !hasRemoteRecords(remote) || remote.retentionTimestampMs < this.#expiry().cutoffWallMs
     const { retentionMs, retentionBytes } = config.tiering
-    const limits = { retentionMs: isTierExpired ? retentionMs : -1, retentionBytes }
+    const limits = { retentionMs: isRemoteLogExpired ? retentionMs : -1, retentionBytes }
     const localEnd = await expiredEndOffset(log, highWatermark, limits)
-    const offset = Math.max(localEnd ?? 0, isTierExpired ? remote.endOffset : 0)
+    const offset = Math.max(localEnd ?? 0, isRemoteLogExpired ? remote.endOffset : 0)
     if (offset <= this.#partition.logStartOffset) return
-    await this.#commits.run(async () => {
+    await this.#controllerRequestSlots.run(async () => {
       const isUnchanged = this.#leadership.isCurrent() && this.#partition.config === config
       if (isUnchanged && offset > this.#partition.logStartOffset) await this.#advanceTo(offset)
     })

@@ -20,7 +20,10 @@ export class UploadBacklog {
     this.#partition = partition
     this.#wasInSync = this.#isInSync
     // The age of the existing records is unknown, so they are due at once.
-    this.#track(partition.leading?.epochStartOffset ?? partition.logEndOffset, this.#dueAgeMs)
+    this.#track(
+      partition.leading?.epochStartOffset ?? partition.logEndOffset,
+      this.#uploadThresholdMs,
+    )
   }
 
   /** The first offset that is neither uploaded nor deleted. */
@@ -42,12 +45,12 @@ export class UploadBacklog {
    * (`remote.log.recovery.point.ms`). The other half allows for open transactions, the upload
    * itself and retries.
    */
-  get #dueAgeMs(): number {
+  get #uploadThresholdMs(): number {
     return this.#context.config().recoveryPointMs / 2
   }
 
   get isDue(): boolean {
-    return this.ageMs >= this.#dueAgeMs
+    return this.ageMs >= this.#uploadThresholdMs
   }
 
   get #isInSync(): boolean {
@@ -62,7 +65,7 @@ export class UploadBacklog {
   trackAppends(): void {
     const areNew = this.#wasInSync && this.#isInSync
     this.#wasInSync = this.#isInSync
-    this.#track(this.#partition.logEndOffset, areNew ? 0 : this.#dueAgeMs)
+    this.#track(this.#partition.logEndOffset, areNew ? 0 : this.#uploadThresholdMs)
   }
 
   /** Notes that the log ends at `endOffset`, and that all its records have at least this age. */

@@ -32,9 +32,9 @@ export class Uploads {
 
   /** Returns null unless this broker leads the partition and its topic is tiered. */
   leaderOf(partition: Partition): TieredLeader | null {
-    const known = this.#leaders.get(partition)
-    if (known?.leadership.isCurrent() === true) return known
-    if (known !== undefined) this.#forget(partition)
+    const existing = this.#leaders.get(partition)
+    if (existing?.leadership.isCurrent() === true) return existing
+    if (existing !== undefined) this.#forget(partition)
     const { leading, log } = partition
     if (leading === null || partition.config.tiering === undefined) return null
     const leadership = {
