@@ -1,3 +1,6 @@
+/**
+ * Presents the broker's metrics as JMX beans, with the object names and attributes that Kafka uses.
+ */
 import {
   type Family,
   Histogram,

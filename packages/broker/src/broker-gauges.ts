@@ -133,6 +133,10 @@ export function registerBrokerGauges(
   registerTransactionGauges(registry, cachedBriefly(clock, read.transactions))
 }
 
+/**
+ * A stray directory holds records that were quarantined instead of deleted, for example when a
+ * follower truncated its log.
+ */
 function registerStrayGauges(
   registry: MetricsRegistry,
   strays: () => readonly StrayStatus[],

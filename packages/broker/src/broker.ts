@@ -58,6 +58,7 @@ export interface BrokerOptions {
   readonly nodeId: BrokerId
   readonly clusterId: string
   readonly config: BrokerConfig
+  /** The interfaces through which the broker reaches its host, which the simulator replaces. */
   readonly ports: {
     readonly clock: Clock
     readonly random: Random
@@ -78,6 +79,7 @@ export interface BrokerOptions {
   readonly onFatal: (error: ClusterError) => void
   readonly metrics?: BrokerMetrics
   readonly diskReport?: LifecycleOptions['diskReport']
+  /** Reports a disk whose I/O has stopped completing. */
   readonly hungDisk?: LifecycleOptions['hungDisk']
   readonly areReadsStalled?: (logDirectory: string) => boolean
   /** True while the node cannot serve clients, so that its partitions should fail over. */

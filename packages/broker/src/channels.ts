@@ -257,6 +257,10 @@ export interface EndOffsetsResponse {
   /** One entry per partition, in order. Empty if the broker runs release 0.3.0. */
   readonly logs: readonly ComparedLog[]
 }
+/**
+ * The result of comparing a leader's log with a checkpoint (an earlier high watermark and the
+ * leader epochs up to it). `truncation` is set if the log has lost records since.
+ */
 export interface ComparedLog {
   /** The current checkpoint of the log; null if the broker does not lead it. */
   readonly checkpoint: LogCheckpoint | null

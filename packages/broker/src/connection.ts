@@ -11,8 +11,8 @@ export interface RecordMemory {
    */
   reserve(wantedBytes: number, batchBytes: number, onAvailable: () => void): number
   /**
-   * Releases the reservation or cancels the wait. `sizeBytes` stay reserved until the listener has
-   * the response.
+   * Releases the reservation or cancels the wait. Only `sizeBytes`, the size of the records that
+   * were read, stay reserved until the listener has the response.
    */
   keep(sizeBytes: number): void
 }

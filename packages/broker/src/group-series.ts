@@ -1,3 +1,4 @@
+/** Prometheus metrics for the offsets, lag and members of consumer groups. */
 import { consumerLag, type TopicId } from '@trimaran/common'
 import { labelText } from '@trimaran/common/metrics'
 import type { GroupOffsets } from '@trimaran/coordinator'

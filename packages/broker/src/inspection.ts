@@ -5,6 +5,9 @@ import type { ConnectionContext } from './connection.ts'
 import type { TierReporter } from './replication/tier/status.ts'
 import type { HostedPartition } from './replication/types.ts'
 
+/**
+ * The node's role, inter-node connections, disk usage and warnings, as DescribeNode returns them.
+ */
 export type NodeFacts = NonNullable<ResponseOf<typeof privateApis.describeNode>['node']>
 
 /** An open connection of a client. Times are on the node's monotonic clock. */

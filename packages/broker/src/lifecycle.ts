@@ -59,6 +59,7 @@ export interface LifecycleOptions {
   readonly logEvent: LogEvent
   readonly diskReport?: (() => DiskReport | null) | undefined
   readonly logDirState?: () => LogDirState
+  /** `stall` is set while disk I/O is not completing. Heartbeats report it to the controller. */
   readonly hungDisk?: { readonly stall: DiskStall | null } | undefined
   /** True while the node cannot serve clients, so that its partitions should fail over. */
   readonly wantsFencing?: (() => boolean) | undefined
@@ -94,7 +95,10 @@ const shutdownHeartbeatIntervalMs = 100
 const controlledShutdownMaxMs = 15_000
 
 export class BrokerLifecycle {
-  /** True if the controller's last response showed that it uses fast failure detection. */
+  /**
+   * True if the controller's last response showed that it uses fast failure detection, which may
+   * fence a broker before its session times out.
+   */
   controllerFencesFast = false
   readonly #options: LifecycleOptions
   readonly #incarnationId: Uuid

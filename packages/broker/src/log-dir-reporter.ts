@@ -32,7 +32,7 @@ const byTopic = (replicas: readonly { topicId: TopicId; partition: number }[]): 
 export class LogDirReporter {
   state: LogDirState
   readonly #options: Options
-  /** Since when this broker has led a partition in a failed directory, or null if it leads none. */
+  /** The time since which this broker has led a partition in a failed directory, or null. */
   #leadingFailedDirSinceMs: number | null = null
   #cancelTimer: (() => void) | null = null
 

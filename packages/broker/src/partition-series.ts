@@ -1,3 +1,4 @@
+/** Per-partition metrics, for Prometheus and as JMX beans. */
 import { type ItemFamily, itemsText } from './item-series.ts'
 import type { HostedPartition } from './replication/types.ts'
 

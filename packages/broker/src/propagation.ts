@@ -38,8 +38,8 @@ export class Propagation {
   readonly #options: PropagationOptions
   readonly #rounds: SharedSync
   /**
-   * Brokers with a call in flight. One that is still pending when a round starts is lagging, and is
-   * not waited for again.
+   * Brokers with a call in flight. A broker whose call is still pending when the next round starts
+   * is lagging, and that round does not wait for it.
    */
   readonly #pendingBrokers = new Set<BrokerId>()
 

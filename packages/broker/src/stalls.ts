@@ -52,8 +52,8 @@ const stepsPerIteration = 500
 
 /**
  * Detects stalls: groups that commit no progress, and transactions that stay open. No request
- * signals these, so they are found by periodic checks. A coordinator knows a partition's end offset
- * only if its broker hosts a replica.
+ * signals these, so they are found by periodic checks. A group is checked only in partitions that
+ * have a replica on this broker, because the end offsets of the others are unknown here.
  */
 export class StallDetector {
   readonly #options: StallsOptions
@@ -127,8 +127,9 @@ export class StallDetector {
   }
 
   /**
-   * Checks one topic of a group. `before` has the entries of the previous check. A stall that
-   * continues is removed from it, so the stalls left in it at the end are those that have ended.
+   * Checks one topic of a group. `previousCheck` has the entries of the previous check. A stall
+   * that continues is removed from it, so the stalls left in it at the end are those that have
+   * ended.
    */
   #checkGroup(group: GroupOffsets, name: string, previousCheck: Map<string, TopicLag>): void {
     const { clock, config, image, replicas, emit } = this.#options

@@ -1,3 +1,6 @@
+/**
+ * Internal topic names, topic name validation, and lookups of brokers and leaders in the metadata.
+ */
 import type { BrokerId, TopicId } from '@trimaran/common'
 import {
   advertisedAddress,

@@ -26,8 +26,8 @@ const cachedTopicsMax = 512
 interface PermissionCache {
   readonly connection: ConnectionContext
   /**
-   * Null if no ACLs apply. The connection is then limited only by `connection.ceiling`, a fixed set
-   * of the operations that it may perform at most (see `PermissionCeiling`).
+   * Null if no ACLs apply. The connection is then restricted only by its permission limit: a fixed
+   * set of the operations that it may perform at most, as for a guest of the web console.
    */
   readonly authorizer: Authorizer | null
   /** Topics already authorized, so that Produce and Fetch need only one lookup per topic. */
@@ -55,6 +55,8 @@ export class AccessControl {
 
   callerOf(connection: ConnectionContext, api: string, { clientId }: RequestHeader): Caller {
     if (this.#settings === null && connection.ceiling === undefined) return unrestricted
+    // Internal clients that act for no user, such as the schema registry, bypass the ACLs. Only
+    // their permission limit applies.
     const isObserver = connection.isObserver === true && connection.ceiling !== undefined
     const authorizer = isObserver ? null : this.#authorizer()
     let permissions = this.#permissions.get(connection)

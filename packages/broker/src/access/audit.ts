@@ -11,8 +11,9 @@ import {
 } from '@trimaran/protocol'
 
 /**
- * The authorizer's decision, or a denial with the rule 'permissionLimit': the operation exceeds the fixed
- * permission limit of the connection, which applies regardless of ACLs (see `PermissionCeiling`).
+ * The authorizer's decision, or a denial with the rule 'permissionLimit': the operation exceeds the
+ * fixed permission limit of the connection, which applies regardless of ACLs (as for a guest of the
+ * web console).
  */
 export type Decision =
   | AccessDecision

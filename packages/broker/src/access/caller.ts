@@ -28,7 +28,7 @@ export interface Caller {
 
 /**
  * The caller that may do everything. Used if there is no authorizer, and the connection has no
- * `PermissionCeiling`.
+ * upper bound on its permissions.
  */
 export const unrestricted: Caller = {
   check: () => errorCodes.NONE,

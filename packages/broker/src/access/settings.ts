@@ -1,3 +1,4 @@
+/** Parses the authorizer's settings from the node's properties. */
 import { ClusterError } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { AuthorizerSettings } from '@trimaran/protocol'

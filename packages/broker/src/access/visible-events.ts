@@ -1,5 +1,8 @@
 /**
- * Filters journal events so that they reveal no more than the Kafka APIs would to the same caller.
+ * Filters the events of the journal (a node's history of elections, failures and other cluster
+ * events), so that they reveal no more than the Kafka APIs would to the same caller. An event's
+ * `about` lists the resources that it concerns, `facts` holds its fields, `cost` its impact, and
+ * `by` the principal that requested it.
  */
 import type { About, ClusterEvent } from '@trimaran/common'
 import { type Caller, unrestricted } from './caller.ts'

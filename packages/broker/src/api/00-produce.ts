@@ -16,8 +16,8 @@
  * - With NOT_LEADER_OR_FOLLOWER, v10+ returns the current leader and its endpoint (KIP-951). v13
  *   identifies topics by id (KIP-516).
  * - Writes to internal topics fail with INVALID_TOPIC_EXCEPTION, regardless of the client id.
- * - A batch cannot overtake one that its producer sent before this broker became leader
- *   (`early-batches.ts`).
+ * - If a batch was rejected because it arrived just before this broker became the leader, its
+ *   producer's later batches are rejected until it has been retried (`early-batches.ts`).
  * - Unless `compression.type` is `producer`, batches in a different codec are recompressed.
  * - A transactional batch without a transactional id in the request fails with
  *   TRANSACTIONAL_ID_AUTHORIZATION_FAILED. Before a transaction's first batch, the coordinator

@@ -20,7 +20,7 @@
  *   TOPIC_AUTHORIZATION_FAILED. Replica id −2 (kafka-replica-verification) may read from any
  *   replica.
  *
- * Limitation: a debugging consumer can read only up to the high watermark.
+ * Limitation: a debugging consumer (replica id −2) can read only up to the high watermark.
  */
 import { emptyBytes, type BrokerId } from '@trimaran/common'
 import { fetchedBytes } from '@trimaran/log'
@@ -130,6 +130,8 @@ export const fetch = handler({
       tiering?.fetches.extendWait(fetchRequest) ?? fetchRequest,
       connection,
     )
+    // A leader lease is required under fast failure detection, which can replace this leader before
+    // it notices.
     if (
       context.lease.isRequired &&
       plan.reads.some((read, index) => isBeyondLog(read, results[index]))

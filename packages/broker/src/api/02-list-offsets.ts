@@ -48,6 +48,7 @@ export const listOffsets = handler({
   versions: { min: 1, max: 11 },
   access: (request, context) => authorizeEachTopic('describe', request, context),
   handle: async (request, context) => {
+    // Without a valid lease, this broker may have been replaced as leader without noticing.
     if (!context.lease.isValid()) await tryRenewLease(context)
     const duplicates = findDuplicates(
       request.topics.flatMap(({ name, partitions }) =>

@@ -39,7 +39,8 @@ export const offsetFetch = handler({
 
 /**
  * Fetches the offsets only after confirming that this broker is still the coordinator, and
- * otherwise returns NOT_COORDINATOR. Stale offsets would make the group process records again.
+ * otherwise returns NOT_COORDINATOR. This is needed under fast failure detection, which can replace
+ * a coordinator before it notices. Stale offsets would make the group process records again.
  */
 async function fetchConfirmed(request: Request, context: HandlerContext): Promise<Response> {
   const isConfirmed = await confirmMetadata(context)

@@ -1,6 +1,6 @@
 /**
- * DescribeNode v0, a private API: returns the node's role, links, disk, traffic, clients and
- * replicas.
+ * DescribeNode v0, a private API: returns the node's role, inter-node connections, disk usage,
+ * traffic, clients, replicas and tiered storage status.
  *
  * It is never denied, but omits what the caller may not see. Node details, clients and sizes
  * require DESCRIBE on the cluster. A topic requires DESCRIBE on it, and its min.insync.replicas
@@ -23,7 +23,10 @@ type Topic = Response['topics'][number]
 const replicasPerPage = 2000
 /** Partitions per page if the request asks only for per-topic totals. */
 const partitionsPerTotalsPage = 10_000
-/** The fixed cost of a topic in a page, in partitions. It limits a page to 2,000 topics. */
+/**
+ * Each topic also counts as this many partitions toward the page size, which limits a page to 2,000
+ * topics.
+ */
 const topicWeight = 4
 /** The number of most recent leader epochs reported per replica. */
 const epochsMax = 16
@@ -62,6 +65,7 @@ function visibleNodeDetails(context: AdminContext): Response['node'] {
   const hasHiddenTopics =
     visible.length < replicaProblems.length ||
     ![...context.image().topicsByName.keys()].every(isVisible)
+  // Stalls are consumer groups that make no progress, and hanging transactions.
   const stalls = [...(context.stalls?.active() ?? [])]
   const hasHiddenStalls = !stalls.every(each => isStallVisible(each, context.caller))
   const canDescribeConfigs = context.caller.isAllowed('describeConfigs', 'cluster')

@@ -85,6 +85,7 @@ export const shareFetch = handler({
     const joining = session.join(plan.fetchable)
     session.leaveForgottenPartitions()
     const [acknowledged] = await Promise.all([pendingAcks, joining])
+    // Without a valid lease, this broker may have been replaced as leader without noticing.
     if (!context.lease.isValid()) await tryRenewLease(context)
     // The session may have closed, or a newer request may have superseded this one.
     const fetched =

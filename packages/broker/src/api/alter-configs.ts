@@ -1,6 +1,6 @@
 /**
- * IncrementalAlterConfigs and AlterConfigs share this code, which checks resources and forwards
- * their changes.
+ * Helpers shared by AlterConfigs and IncrementalAlterConfigs. They validate the requested resources
+ * and forward the changes to the controller.
  */
 import {
   type ConfigResourceType,

@@ -50,11 +50,14 @@ export interface AdminServices {
   /** The newest metadata that this node has applied. */
   image(): Image
   readonly controller: ControllerChannel
+  /** Waits until this node's metadata image satisfies a condition. */
   readonly imageWaiters: ImageWaiters
   /** Waits until every live broker has applied a metadata change. */
   readonly propagation: Propagation
   readonly metrics: BrokerMetrics
+  /** Reads the node's journal of cluster events. */
   readonly readEvents: ReadEvents
+  /** The node-wide state that DescribeNode reports. */
   readonly inspection: Inspection
   /** Lists stalled groups and hanging transactions. Absent on a controller's listeners. */
   readonly stalls?: Pick<StallDetector, 'active'>
@@ -68,6 +71,7 @@ export interface BrokerServices extends AdminServices {
   /** Returns −1 until the broker has registered. */
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
+  /** Confirms with the metadata quorum that this broker has not been replaced as a leader. */
   readonly lease: LeaderLease
   readonly groups: GroupCoordinator
   readonly shareGroups: ShareGroups
@@ -78,6 +82,7 @@ export interface BrokerServices extends AdminServices {
   /** Verifies transactional writes with the transaction coordinator (KIP-890). */
   readonly verification: Verification
   readonly consumerSessions: ConsumerSessions
+  /** Preserves the order of batches that arrive just before this broker becomes the leader. */
   readonly earlyBatches: EarlyBatches
   readonly topicCreator: TopicAutoCreator
   readonly producerIds: ProducerIds
@@ -95,6 +100,7 @@ export interface RequestOrigin {
   readonly header: RequestHeader
   /** Null if no quota applies to the client. */
   readonly quota: RequestQuota | null
+  /** Checks the permissions of the request's sender. */
   readonly caller: Caller
 }
 

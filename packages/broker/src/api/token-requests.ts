@@ -36,8 +36,8 @@ export const requesterOf = ({ connection }: AdminContext): Principal =>
 
 /**
  * Only authenticated clients may send token requests. Token sessions are excluded because a token
- * could renew itself, and connections with a fixed permission limit (`ceiling`) because a token
- * would not have that limit.
+ * could renew itself, and connections with a fixed permission limit, such as those of web console
+ * guests, because a token would not have that limit.
  */
 export const allowsTokenRequests = ({ connection }: AdminContext): boolean =>
   connection.securityProtocol !== 'PLAINTEXT' &&

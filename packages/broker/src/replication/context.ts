@@ -29,7 +29,9 @@ export interface ReplicationContext {
   readonly clock: Clock
   readonly random: Random
   readonly timers: TimerQueue
+  /** The replicas on this broker. */
   readonly table: PartitionTable
+  /** Tracks which of the local and follower disks are full. */
   readonly disks: FullDisks
   /** The offset ranges that logs lack because their oldest segment files were deleted manually. */
   readonly missingPrefixes: BrokerLogs['missingPrefixes']
@@ -39,15 +41,19 @@ export interface ReplicationContext {
   /** Null while neither this broker nor the cluster uses tiered storage. */
   tier: Tiering | null
   readonly storageErrors: StorageErrors
+  /** Reports whether disk I/O has stopped completing. */
   readonly hungDisk: HungDiskEffects | undefined
+  /** The leaders to which this broker is about to send a replica fetch. */
   readonly dueFetches: DueFetches
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
+  /** Records a cluster event in the node's journal. */
   readonly emit: EmitEvent
   readonly metrics: ReplicationMetrics
   readonly events: PartitionEvents
   readonly controller: ControllerChannel
+  /** Confirms with the metadata quorum that this broker has not been replaced as a leader. */
   readonly lease: LeaderLease
   readonly brokerEpoch: () => BrokerEpoch
   /** Stops serving a partition whose log has failed. Other partitions are unaffected. */

@@ -1,3 +1,4 @@
+/** Creates the state and services that a broker's replication components share. */
 import { TimerQueue } from '@trimaran/common'
 import { permanentLease } from '../leader-lease.ts'
 import { BrokerMetrics } from '../metrics.ts'

@@ -1,3 +1,4 @@
+/** Leader epoch lookups, which find the offset at which two logs diverge (KIP-101, KIP-279). */
 import { type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
 
 /** A leader epoch, and the offset after its last record. Both are −1 if the epoch is unknown. */

@@ -25,8 +25,8 @@ export class Flusher {
     const { unwritten: pendingWrite, logDirectory } = log
     partition.isFlushing = true
     const isWriteEnough = pendingWrite !== null && !partition.fsyncsBeforeAck
-    // Wait for `unwritten` too, because `flush` does not cover the creation of the first segment
-    // file after a log reset.
+    // Wait for the pending write too, because `flush` does not cover the creation of the first
+    // segment file after a log reset.
     void (isWriteEnough ? pendingWrite : Promise.all([pendingWrite, log.flush()])).then(
       () => {
         partition.isFlushing = false

@@ -16,10 +16,7 @@ interface DiskFullError {
 
 type FollowerDisks = Pick<ReplicaFetchRequest, 'diskState' | 'fullLogDirs'>
 
-/**
- * This broker's log directories. `room` is a directory's free space state. `logs` is null while the
- * directory is offline.
- */
+/** This broker's log directories. `logs` is null while a directory is offline. */
 type LocalDirectories = readonly { readonly logs: { readonly room: DiskCapacity } | null }[]
 
 const noLogDirs: FollowerDisks['fullLogDirs'] = []

@@ -1,3 +1,4 @@
+/** Treats a single log directory and several of them (JBOD) uniformly. */
 import type { ClusterError } from '@trimaran/common'
 import { LogDirectory, type LogDirs } from '@trimaran/log'
 

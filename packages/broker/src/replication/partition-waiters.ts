@@ -32,11 +32,11 @@ export interface ParkedDeletion {
 }
 
 /**
- * The delayed client requests of one partition, like Kafka's purgatory. To park a request is to add
- * it here until an event or its deadline completes it. Each list is created lazily.
+ * The delayed client requests of one partition, like Kafka's purgatory. A request stays here until
+ * an event or its deadline completes it. Each list is created lazily.
  *
  * The lists are bounded, because the listener limits in-flight requests per connection and each
- * request parks once. A timed-out produce stays listed until the high watermark advances, but
+ * request is added once. A timed-out produce stays listed until the high watermark advances, but
  * retains no batch.
  */
 export class PartitionWaiters {
@@ -50,21 +50,21 @@ export class PartitionWaiters {
   /** The error of the produces that are being failed. */
   #failureCode: number = errorCodes.NONE
 
-  /** Parks a produce with acks=all until the high watermark has reached `endOffset`. */
+  /** Delays a produce with acks=all until the high watermark has reached `endOffset`. */
   parkUntilCommitted(endOffset: Offset, part: ProducePart): void {
     this.#untilCommitted ??= this.#newList()
     this.#untilCommitted.park(endOffset, part)
   }
 
   /**
-   * Parks a produce with acks=0 or 1 until the leader's own disk has everything below `endOffset`.
+   * Delays a produce with acks=0 or 1 until the leader's own disk has everything below `endOffset`.
    */
   parkUntilDurable(endOffset: Offset, part: ProducePart): void {
     this.#untilDurable ??= this.#newList()
     this.#untilDurable.park(endOffset, part)
   }
 
-  /** Parks a produce with acks=1 until `LeaderAcks` releases everything below `endOffset`. */
+  /** Delays a produce with acks=1 until `LeaderAcks` releases everything below `endOffset`. */
   parkUntilReplicated(endOffset: Offset, part: ProducePart): void {
     this.#untilReplicated ??= this.#newList()
     this.#untilReplicated.park(endOffset, part)

@@ -40,7 +40,7 @@ export class Partition implements HostedPartition {
   following: FollowerState | null = null
   /**
    * A leader whose oldest segments were deleted manually may have to transfer leadership to a
-   * replica that still has them (repair/deleted-prefixes.ts). Until that is settled, it is either
+   * replica that still has them (repair/deleted-prefixes.ts). Until that is decided, it is either
    * on `standby` and serves only followers, or `draining` and rejects writes with acks=0 and
    * acks=1.
    */

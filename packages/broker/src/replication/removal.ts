@@ -1,3 +1,7 @@
+/**
+ * Removes the logs of replicas that are no longer assigned to this broker. To quarantine a log is
+ * to keep it in a `…-stray` directory, from which an operator can restore its records.
+ */
 import type { BrokerId, TopicId } from '@trimaran/common'
 import type { BrokerLogs, StrayReason } from '@trimaran/log'
 import { deletionKey, type Image } from '@trimaran/metadata'

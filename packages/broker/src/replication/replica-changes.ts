@@ -1,3 +1,4 @@
+/** Finds the metadata changes that affect this broker's replicas. */
 import { type BrokerId, inSlices, type Steps, type TopicId } from '@trimaran/common'
 import { type Delta, deltaBetweenInSteps, emptyImage } from '@trimaran/metadata'
 import type { Image, LocalChanges } from '@trimaran/metadata'

@@ -1,3 +1,4 @@
+/** Builds events about one replica for the journal, a node's history of cluster events. */
 import type { About, BrokerId, ClusterError, NewEvent } from '@trimaran/common'
 
 interface TopicPartition {
@@ -5,6 +6,7 @@ interface TopicPartition {
   readonly partition: number
 }
 
+/** Returns an event's `about` field, which lists the nodes and partitions that it concerns. */
 export const aboutReplica = (
   brokerId: BrokerId,
   { topicName: name, partition }: TopicPartition,

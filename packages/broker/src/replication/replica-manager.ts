@@ -82,7 +82,7 @@ export class ReplicaManager {
   readonly reads: ConsumerReads
   readonly replicaFetches: ReplicaFetches
   readonly recordDeletions: RecordDeletions
-  /** A function, so that the package loads this code on first use. */
+  /** Serves DescribeLogDirs and AlterReplicaLogDirs. A function, so that it is loaded lazily. */
   readonly logDirs: () => LogDirRequests
   readonly #options: ReplicaManagerOptions
   readonly #context: ReplicationContext
@@ -245,8 +245,7 @@ export class ReplicaManager {
 
   *#start(image: Image): Generator<void> {
     const changes = yield* findAllReplicas(image, this.#context.brokerId)
-    // Apply the controller's deletions first, so that only logs unknown to the metadata are
-    // quarantined.
+    // Apply topic deletions first, so that only logs unknown to the metadata are quarantined.
     for (const { topicId, partitions } of changes.deletions) {
       for (const partition of partitions) yield this.#delete(topicId, partition)
     }
@@ -264,17 +263,13 @@ export class ReplicaManager {
     this.#leaderless.onStarted()
   }
 
-  /**
-   * Each step changes one replica. Deltas are applied in order, each one completely before the
-   * next.
-   */
+  /** Each step changes one replica. Deltas are applied in order, one at a time. */
   *#apply(
     changes: LocalChanges,
     changedConfigs: ReadonlySet<string>,
     areBrokersChanged: boolean,
   ): Generator<void> {
-    // Deletions come first, because the delta may also create a topic with the same name and
-    // directories.
+    // Delete first, because the delta may also create a topic with the same directory names.
     for (const { topicId, partition } of changes.deletes) yield this.#delete(topicId, partition)
     for (const { topicId, partitions } of changes.deletions) {
       for (const partition of partitions) yield this.#delete(topicId, partition)
@@ -365,8 +360,7 @@ export class ReplicaManager {
       return this.#corruption.leaveIsrIfNeeded(partition)
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
     if (isSame) {
-      // The leader readmits this replica only after a fetch sent since it left the ISR, so fetch
-      // again.
+      // Fetch again: only a fetch sent after leaving the ISR lets this replica rejoin it.
       const isOutOfSync = !image.isr.includes(this.#context.brokerId)
       if (isOutOfSync && image.partitionEpoch > partitionEpoch)
         this.#followerSide.refetch(partition)
@@ -530,6 +524,7 @@ export class ReplicaManager {
     return strayStatuses(this.#options.logs, this.#table.image)
   }
 
+  /** Warns of replicas that are unreadable, or whose oldest segments were deleted manually. */
   warnings(): string[] {
     const { brokerId, missingPrefixes } = this.#context
     return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#corruption.warnings)
@@ -544,10 +539,7 @@ export class ReplicaManager {
     if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain()
   }
 
-  /**
-   * Applies retention to single records instead of whole segments. The leader deletes them on all
-   * replicas.
-   */
+  /** Applies retention to single records instead of whole segments, on all replicas. */
   expire(topicId: TopicId, partition: number, timeoutMs: number): Promise<DeleteRecordsResult> {
     return expireNow(this.#context, this, { topicId, partition, timeoutMs })
   }
@@ -575,10 +567,7 @@ export class ReplicaManager {
     }
   }
 
-  /**
-   * Completes all delayed requests, stops fetching and checkpoints the high watermarks. The logs
-   * stay open.
-   */
+  /** Completes delayed requests, stops fetching and checkpoints. The logs stay open. */
   shutdown(): Promise<void> {
     if (this.#isStopped) return Promise.resolve()
     this.#isStopped = true

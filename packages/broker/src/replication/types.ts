@@ -49,6 +49,7 @@ export interface ReplicaManagerOptions {
   readonly tier?: TierOptions
 }
 
+/** The options of tiered storage. */
 export interface TierOptions {
   readonly clusterId: string
   /** Undefined if tiered storage is off on this broker. */
@@ -56,6 +57,7 @@ export interface TierOptions {
   readonly properties: ReadonlyMap<string, string>
 }
 
+/** Reports whether disk I/O has stopped completing, and the consequences for the broker. */
 export interface HungDiskEffects {
   readonly isHung: () => boolean
   readonly areReadsStalled: (logDirectory: string) => boolean

@@ -1,3 +1,4 @@
+/** The interface between `SaslSession` and the SASL mechanisms. */
 import type { Clock, HashAlgorithm, Hashing, Principal } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 
@@ -31,6 +32,7 @@ export interface Rejected {
   readonly challenge?: Uint8Array
 }
 
+/** The result of processing one SASL message from the client. */
 export type Step =
   | Accepted
   | Rejected
@@ -44,6 +46,7 @@ export type Exchange = (message: Uint8Array, services: SaslServices) => Step | P
 
 /** A mechanism as configured on one listener. */
 export interface SaslMechanism {
+  /** Processes the client's first message. */
   readonly first: Exchange
   /** The value of `connections.max.reauth.ms`, or 0 if sessions never expire. */
   readonly sessionMaxMs: number

@@ -85,8 +85,8 @@ export class ShareState {
   }
 
   /**
-   * Queries the partition leaders for their high watermarks. The offset is −1 if a leader does not
-   * respond.
+   * Queries the partition leaders for their high watermarks, and whether their logs were truncated
+   * since the given checkpoints. The offset is −1 if a leader does not respond.
    */
   async fetchLogEnds(partitions: EndOffsetsRequest['partitions']): Promise<LogEnd[]> {
     const { nodeId, image, peers } = this.#options

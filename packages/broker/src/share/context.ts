@@ -10,10 +10,12 @@ export interface ShareContext {
   readonly clock: Clock
   readonly timers: TimerQueue
   readonly replicas: Pick<ReplicaManager, 'partition' | 'reads'>
+  /** Reads and writes the state that the share coordinator persists. */
   readonly state: ShareStateChannel
   readonly settingsOf: (groupId: string) => ShareGroupSettings
   readonly logEvent: LogEvent
   readonly emit: EmitEvent
   readonly metrics: ShareMetrics
+  /** Reports records that were archived at the delivery count limit. */
   readonly poison: PoisonEvents
 }

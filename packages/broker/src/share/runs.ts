@@ -56,7 +56,7 @@ export const isDone = ({ state }: Run): boolean => state === acknowledged || sta
 export const isGap = (run: Run): boolean => run.state === archived && run.deliveryCount === 0
 
 /**
- * Returns the index of the run that contains `offset`, searching from index `at`. There always is
+ * Returns the index of the run that contains `offset`, searching from `fromIndex`. There always is
  * one, because the last run extends to infinity.
  */
 export function findRunIndex(runs: readonly Run[], offset: Offset, fromIndex: number): number {

@@ -27,6 +27,7 @@ export interface ShareFetchLimits {
   /** The largest `max.message.bytes` of the topics. */
   readonly batchBytesMax: number
   readonly maxRecords: number
+  /** True in `record_limit` mode (KIP-1206), where `maxRecords` may split a batch. */
   readonly isStrict: boolean
   readonly batchSize: number
   readonly isolation: Isolation
@@ -221,7 +222,8 @@ export class ShareFetch implements Waiter {
       this.#triedRanges.set(partition, { ...range, isStalled })
       // An object store error waits for the deadline, because consumers retry without backoff.
       if (isStalled && !this.#isExpired) continue
-      // If the log start offset has passed the fetch offset, the next attempt advances the window.
+      // If the log start offset has passed the fetch offset, the next attempt advances the share
+      // partition's start offset.
       if (errorCode !== errorCodes.NONE && errorCode !== errorCodes.OFFSET_OUT_OF_RANGE)
         this.#deliveries.set(partition, deliveryWithoutRecords(errorResult(errorCode)))
       if (batches.length > 0) partition.lastRead = measureBatches(batches)

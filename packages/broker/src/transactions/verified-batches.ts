@@ -35,8 +35,8 @@ const abandonedRejection: VerificationResult = {
 
 /**
  * Verifies a produce's transactional batches and calls `append` with all batches, each
- * transactional one with its guard or its error. Returns a promise only if the coordinator must be
- * called.
+ * transactional one with its verification guard (KIP-890) or its error. Returns a promise only if
+ * the coordinator must be called.
  */
 export function withVerifiedBatches<T>(
   verification: Verification,

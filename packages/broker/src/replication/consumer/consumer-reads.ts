@@ -118,7 +118,7 @@ export class ConsumerReads {
   }
 
   /**
-   * Calls `changed` whenever the replica's delayed fetches are woken by a change of its high
+   * Calls `onChange` whenever the replica's delayed fetches are woken by a change of its high
    * watermark, log start offset or role, or by a download from tiered storage. The call happens in
    * the middle of that change. Returns a function that unsubscribes.
    */
@@ -355,6 +355,7 @@ export class ConsumerReads {
     }
     if (partition.failure)
       return { partition: null, errorCode: this.#context.storageErrors.codeForOffline(partition) }
+    // A leader on standby serves no clients, because it may hand over to a more complete replica.
     if (partition.servingMode === 'standby' || this.#isOutdatedByHungDisk(partition))
       return { partition: null, errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER }
     const errorCode = leaderEpochError(partition, part.currentLeaderEpoch)

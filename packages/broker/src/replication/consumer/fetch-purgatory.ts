@@ -12,8 +12,8 @@ type AttemptFetch = (fetch: ParkedFetch) => AttemptResult | Promise<AttemptResul
 
 /**
  * Holds consumer fetches that are waiting for more data or for file reads. A partition change wakes
- * the delayed ("parked") fetches of that partition. They are retried once, at the end of the event
- * loop iteration, so that one response covers everything appended in that iteration.
+ * the delayed fetches of that partition. They are retried once, at the end of the event loop
+ * iteration, so that one response covers everything appended in that iteration.
  */
 export class FetchPurgatory {
   readonly #clock: Clock
@@ -35,8 +35,8 @@ export class FetchPurgatory {
   }
 
   /**
-   * Adds a delayed fetch. With `triesNow`, the first attempt runs right after it is added, so that
-   * no partition change is missed during its reads.
+   * Adds a delayed fetch. With `attemptImmediately`, the first attempt runs right after it is
+   * added, so that no partition change is missed during its reads.
    */
   park(
     pending: Pick<ParkedFetch, 'request' | 'requester' | 'partitionWaiters'>,

@@ -189,7 +189,7 @@ export class ReplicaFetcher {
   }
 
   /**
-   * Counts the partition's unwritten bytes against its log directory instead of the whole fetcher,
+   * Counts the partition's pending writes against its log directory instead of the whole fetcher,
    * so that a slow directory does not pause fetching for the others.
    */
   #markSlow(followed: FollowedPartition): void {
@@ -208,7 +208,9 @@ export class ReplicaFetcher {
     this.#postponed.clear()
   }
 
-  /** Postpones the partition if its directory has used up its share of the unwritten bytes. */
+  /**
+   * Postpones the partition if its directory has used up its share of the limit on pending writes.
+   */
   #waitsForDirectory(followed: FollowedPartition): boolean {
     const { jbod, config } = this.#context
     if (jbod === null) return false
@@ -355,6 +357,7 @@ export class ReplicaFetcher {
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         remoteOffsetCount: partition.log.logStartOffset - partition.logStartOffset,
+        // A missing prefix means that the log's oldest segment files were deleted manually.
         lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
         logDirIndex: this.#context.jbod?.dirOf(partition.topicId, partition.partition)?.index ?? 0,
         // A replica with a full disk would drop the records, but still needs the leader's log start

@@ -17,6 +17,9 @@ import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './mi
 /**
  * Runs the partitions that this broker follows. It keeps one fetcher per leader and applies the
  * responses to the logs.
+ *
+ * A log has a "missing prefix" if its oldest segment files were deleted manually, rather than by
+ * retention. Other replicas keep their copies of those records (repair/deleted-prefixes.ts).
  */
 export class FollowerSide {
   readonly #context: ReplicationContext
@@ -148,10 +151,10 @@ export class FollowerSide {
   }
 
   /**
-   * Handles the response to a probe (see `FollowerState.isProbing`). This log belongs to a
-   * compacted or internal topic and its oldest segments were deleted manually, so it lacks records
-   * that are still current. It is emptied and replicated again if the leader's log starts earlier
-   * and has everything that is committed here.
+   * Handles the response to a probe, which is a fetch that only asks for the leader's log start
+   * offset. This log belongs to a compacted or internal topic and its oldest segments were deleted
+   * manually, so it lacks records that are still current. It is emptied and replicated again if the
+   * leader's log starts earlier and has everything that is committed here.
    */
   #restorePrefix(
     partition: Partition,

@@ -92,6 +92,8 @@ export class RecordDeletions {
   }
 
   #advanceLogStart(partition: Partition, offset: Offset): void {
+    // The missing prefix is the offset range of manually deleted segments. Offsets that are now
+    // deleted on request no longer count as missing.
     const hasShrunk = shrinkMissingPrefix(this.#context, partition, offset)
     if (offset <= partition.logStartOffset && !hasShrunk) return
     partition.log.incrementLogStartOffset(offset)

@@ -40,8 +40,9 @@ interface PositionResult {
  * partitions), and an idle pair of brokers exchanges one message per `maxWaitMs`.
  *
  * A fetch is completed at the end of the event loop iteration in which data became available, so
- * that all appends of that iteration are sent together, or slightly later along with an outgoing
- * fetch (`DueFetches`). Each follower has one session, and a new one replaces the old.
+ * that all appends of that iteration are sent together, or slightly later if this broker is about
+ * to send that follower a fetch of its own, so that both share a socket write (`DueFetches`). Each
+ * follower has one session, and a new one replaces the old.
  */
 export class FetchSessions {
   readonly #context: ReplicationContext
@@ -92,8 +93,8 @@ export class FetchSessions {
   }
 
   /**
-   * Delays ("parks") the fetch until `read` finds enough data among the queued positions, or until
-   * its deadline.
+   * Delays the fetch until `read` finds enough data among the queued positions, or until its
+   * deadline.
    */
   park(
     session: FetchSession,

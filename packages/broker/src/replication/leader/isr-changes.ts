@@ -75,7 +75,7 @@ export class IsrChanges {
       partition.waiters?.failUncommitted(errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
   }
 
-  /** The metadata has settled the proposal, or this broker has stopped leading the partition. */
+  /** The metadata has resolved the proposal, or this broker has stopped leading the partition. */
   withdraw(partition: Partition): void {
     this.#pending.delete(partition)
   }

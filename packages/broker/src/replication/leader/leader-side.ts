@@ -169,6 +169,7 @@ export class LeaderSide {
    */
   resign(partition: Partition, errorCode: number): void {
     if (!partition.leading) return
+    // Only a leader knows whether the other replicas lack its oldest records, so remember that.
     partition.mayHaveLastCopyOfPrefix = hasLastCopyOfPrefix(partition, partition.replicas)
     partition.leading = null
     this.isrChanges.withdraw(partition)

@@ -348,9 +348,9 @@ export class LeaderState {
   }
 
   /**
-   * Handles the controller's response to a proposal. `isCertain` means that no earlier attempt can
-   * still reach a controller. On 'retry' the outcome is unknown: the change stays pending, and the
-   * caller resends the proposal until a response or the metadata resolves it.
+   * Handles the controller's response to a proposal. `isOnlyAttempt` means that no earlier attempt
+   * can still reach a controller. On 'retry' the outcome is unknown: the change stays pending, and
+   * the caller resends the proposal until a response or the metadata resolves it.
    */
   onResponse(
     proposal: IsrProposal,

@@ -19,10 +19,10 @@ const leaderAckTimeoutMinMs = 15_000
  * Appends the batches of producers and coordinators to the logs that this broker leads.
  *
  * A produce that cannot be acknowledged immediately becomes a delayed produce, as in Kafka's
- * purgatory: it is "parked" in the `PartitionWaiters` of each of its partitions. `LeaderSide`
+ * purgatory: it waits in the `PartitionWaiters` of each of its partitions. `LeaderSide`
  * acknowledges it there when the high watermark (acks=all) or the leader's disk (acks=0 and 1) has
  * reached its last record, and fails it when the leadership ends. Under fast failure detection,
- * `LeaderAcks` decides about acks=1.
+ * acks=1 also waits for the followers (`LeaderAcks`).
  */
 export class Produces {
   readonly #context: ReplicationContext
@@ -56,7 +56,7 @@ export class Produces {
     let hasFollowers = false
     let awaitsLeaderAcks = false
     // This loop must not create closures, which would retain the batches while the produce is
-    // parked. acks=0 produces are parked too, for backpressure: the connection accepts more
+    // delayed. acks=0 produces are delayed too, for backpressure: the connection accepts more
     // requests only once this one is written.
     for (const [index, part] of request.partitions.entries()) {
       const partition = this.#context.table.get(part.topicId, part.partition)
@@ -89,7 +89,7 @@ export class Produces {
 
   /**
    * Waits, without a timeout, until the high watermark has reached `endOffset`. Resolves with NONE,
-   * or with the error that a produce parked there would get.
+   * or with the error that a produce delayed until that offset would get.
    */
   whenCommitted({ topicId, partition: index }: PartitionName, endOffset: Offset): Promise<number> {
     const partition = this.#context.table.get(topicId, index)
@@ -114,6 +114,8 @@ export class Produces {
     if (partition.failure)
       return rejectedResult(this.#context.storageErrors.codeForOffline(partition))
     if (!leading) return rejectedResult(errorCodes.NOT_LEADER_OR_FOLLOWER, partition.currentLeader)
+    // The mode is 'standby' or 'draining' while this leader may hand over to a replica that still
+    // has its manually deleted segments.
     const { servingMode } = partition
     if (servingMode === 'standby' || (servingMode === 'draining' && acks !== -1))
       return rejectedResult(errorCodes.NOT_LEADER_OR_FOLLOWER)
@@ -179,7 +181,7 @@ export class Produces {
 }
 
 /**
- * Parks one partition of the produce, unless `acks` is already satisfied. A duplicate batch waits
+ * Delays one partition of the produce, unless `acks` is already satisfied. A duplicate batch waits
  * like the original.
  */
 function delayUnlessSatisfied(

@@ -1,3 +1,4 @@
+/** Runs compaction and retention immediately, for tests, instead of on their schedules. */
 import { type Offset, pause } from '@trimaran/common'
 import { errorCodes, forEachBatch } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
@@ -51,6 +52,7 @@ export async function compactNow(
   }
 }
 
+/** Deletes the individual records that exceed the topic's retention, on all replicas. */
 export async function expireNow(
   context: ReplicationContext,
   { reads, recordDeletions }: Pick<ReplicaManager, 'reads' | 'recordDeletions'>,

@@ -194,8 +194,8 @@ export class CorruptReplicas {
   }
 
   /**
-   * True if this replica has just won an unclean election and may continue without its corrupt
-   * records.
+   * True if this replica has just won an unclean election and may salvage its log, which means to
+   * continue without its corrupt records.
    */
   maySalvage(partition: Partition, image: PartitionImage): boolean {
     const { topicId, failure, leaderEpoch } = partition

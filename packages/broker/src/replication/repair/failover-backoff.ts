@@ -22,14 +22,18 @@ interface FileFailovers {
 }
 
 /**
- * Limits the failovers of one unreadable replica, so that leadership settles if they do not help.
+ * Limits the failovers of one unreadable replica, so that leadership stops moving between replicas
+ * if none of them can read the records.
  */
 export class FailoverBackoff {
   readonly #byFile = new Map<string, FileFailovers>()
   #failoverCount = 0
   #nextFailoverMs = -Infinity
 
-  /** Returns true, and counts a failover, if one is due. `key` identifies the unreadable file. */
+  /**
+   * Returns true, and counts a failover, if the backoff has elapsed. `key` identifies the
+   * unreadable file.
+   */
   tryFailover(key: string, nowMs: number): boolean {
     for (const [each, { lastSeenMs }] of this.#byFile)
       if (nowMs - lastSeenMs > forgetAfterMs) this.#byFile.delete(each)

@@ -154,7 +154,7 @@ export class LeaderlessReplicas {
     }
   }
 
-  /** Returns null if the partition is gone, or its log directory is offline. */
+  /** Returns null if the partition was deleted, or its log directory is offline. */
   #buildReport({ topicId, partition: index }: PartitionName): Report | null {
     const { table } = this.#context
     const image = table.image.topicsById.get(topicId)?.partitions[index]

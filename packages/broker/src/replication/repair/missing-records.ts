@@ -9,9 +9,10 @@ import { reportMissingPrefix } from './deleted-prefixes.ts'
 
 /**
  * Tracks replicas that lost records while the broker was down. The broker's registration lists
- * them, so they are removed from the ISR and ELR, or marked as suspect if they were the last
- * member. Such a replica leads only if the controller finds no more complete replica, or after an
- * unclean election. The loss is kept and reported until the partition has a leader.
+ * them, so they are removed from the ISR and ELR, or, if they were the last member, recorded by the
+ * controller as possibly incomplete. Such a replica leads only if the controller finds no more
+ * complete replica, or after an unclean election. The record of the loss is kept and reported until
+ * the partition has a leader.
  */
 export class MissingRecords {
   readonly #context: ReplicationContext
@@ -35,6 +36,7 @@ export class MissingRecords {
   }
 
   onHosted(partition: Partition): void {
+    // A missing prefix means that the log's oldest segment files were deleted manually.
     reportMissingPrefix(this.#context, partition)
     const loss = this.#logs.lossOf(partition.log)
     if (loss === undefined) return

@@ -1,4 +1,7 @@
-/** Gives backups and restores access to the broker's replicas. */
+/**
+ * Gives backups and restores access to the broker's replicas. Backups copy compacted topics and
+ * group state to the object store, so that `trimaran restore` can rebuild a cluster from it.
+ */
 import { Backups } from '@trimaran/tiering/backup/backups'
 import { needsBackup, type StaticConfig } from '@trimaran/tiering/backup/format'
 import type { BackupSource } from '@trimaran/tiering/backup/partition-writer'

@@ -1,3 +1,4 @@
+/** Creates the config, clock and object store that a broker's tiered storage components share. */
 import { type Clock, pause, TokenBucket } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { effectiveBrokerConfig, type Image, Settings } from '@trimaran/metadata'

@@ -114,6 +114,7 @@ export class ReplicaBootstrap {
         : { kind: 'restart', offset, leaderLogStartOffset: offset }
       const { logEndOffset } = log
       if (restart === null || !this.#restart(partition, restart)) return false
+      // The tier ID is the cluster's key prefix. A restored cluster has a new one.
       const isOwnUpload = isInTier(remote.manifestKey ?? '', this.#context.image().tier?.id ?? '')
       const isRestored = logEndOffset === 0 && !isOwnUpload
       // An empty log is expected after `trimaran restore`, and after an unclean election the

@@ -1,3 +1,7 @@
+/**
+ * Serves RestoreCluster, with which `trimaran restore` rebuilds a cluster from tiered storage. A
+ * tier ID names the key prefix in the bucket under which the original cluster wrote.
+ */
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { isOperational } from '@trimaran/tiering/operational-error'

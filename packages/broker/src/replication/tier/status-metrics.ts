@@ -1,3 +1,4 @@
+/** Prometheus gauges for tiered storage. */
 import type { TieredReplicaStatus, TierStatus } from '@trimaran/common/tier-status'
 import { type ItemFamily, itemsText } from '../../item-series.ts'
 import type { Partition } from '../partition.ts'

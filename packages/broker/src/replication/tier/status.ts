@@ -21,7 +21,11 @@ interface StatusSources {
  */
 const messageLengthMax = 1000
 
-/** Reports on tiered storage from memory, so it also responds during an outage of the store. */
+/**
+ * Reports on tiered storage from memory, so it also responds during an outage of the store. A tier
+ * is a cluster's key prefix in the bucket, and inherited tiers are earlier prefixes that the
+ * cluster still reads.
+ */
 export class TierReporter {
   readonly #table: ReplicationContext['table']
   readonly #context: TierContext

@@ -72,7 +72,7 @@ export class TieredLeader {
     return this.#failures > 0 || this.retention.isRemoteCheckDue || this.#nextRange() !== null
   }
 
-  /** Performs one retention check and one manifest update, as far as they are due. */
+  /** Performs one retention check and one manifest update, if they are needed. */
   async work(): Promise<void> {
     const { monitor, clock, config } = this.#context
     if (this.#update?.isPending === false) this.#update = null
@@ -97,6 +97,7 @@ export class TieredLeader {
   }
 
   #planUpdate(needsRewrite: boolean): ManifestUpdate | null {
+    // The tier is the cluster's key prefix in the bucket. It is not active during a recovery.
     const { tier } = this.#context.image()
     const range = this.#nextRange()
     if (tier?.state !== 'active' || (range === null && !needsRewrite)) return null

@@ -64,7 +64,13 @@ export interface TieredPartitionStatus {
   readonly pendingAgeMs: number
 }
 
-/** Connects tiered storage to the replicas of one broker. */
+/**
+ * Connects tiered storage to the replicas of one broker.
+ *
+ * A tier is a cluster's key prefix in the bucket, and the metadata image holds its state.
+ * `Ownership` checks that no other cluster writes under that prefix, and `Sweeper` deletes objects
+ * that are no longer referenced.
+ */
 export class Tiering {
   readonly context: TierContext
   readonly ownership: Ownership
@@ -219,9 +225,7 @@ export class Tiering {
     this.#salvaged.add(partitionKey(topicId, partition))
   }
 
-  /**
-   * Stores a DeleteRecords offset in the cluster metadata, and retries while `isWanted` is true.
-   */
+  /** Stores a DeleteRecords offset in the metadata, and retries while `isStillNeeded` is true. */
   async deleteRecords(
     partition: Partition,
     offset: Offset,

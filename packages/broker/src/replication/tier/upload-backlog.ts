@@ -19,7 +19,7 @@ export class UploadBacklog {
     this.#context = context
     this.#partition = partition
     this.#wasInSync = this.#isInSync
-    // The age of the existing records is unknown, so they are due at once.
+    // The age of the existing records is unknown, so they are uploaded immediately.
     this.#track(
       partition.leading?.epochStartOffset ?? partition.logEndOffset,
       this.#uploadThresholdMs,
@@ -60,7 +60,7 @@ export class UploadBacklog {
 
   /**
    * Notes the arrival time of new records. Those that the replica fetched while it was out of sync
-   * may be much older, so they are due for upload immediately.
+   * may be much older, so they are uploaded immediately.
    */
   trackAppends(): void {
     const areNew = this.#wasInSync && this.#isInSync

@@ -15,6 +15,7 @@ const retentionCommitsMax = 32
 /** Schedules the work of the tiered partitions that this broker leads, in round-robin order. */
 export class Uploads {
   readonly #services: LeaderServices
+  /** Checks that no other cluster writes under this cluster's key prefix in the bucket. */
   readonly #verifyOwnership: () => Promise<void>
   readonly #backlogs = new Map<Partition, UploadBacklog>()
   readonly #leaders = new Map<Partition, TieredLeader>()
