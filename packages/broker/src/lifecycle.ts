@@ -205,7 +205,7 @@ export class BrokerLifecycle {
     this.#shutdown = { promise, resolve }
     const isMember = this.#brokerEpoch !== noEpoch && !this.#fenced
     if (!isMember) {
-      this.#finish('not a member')
+      this.#finish('not registered, or fenced')
       return promise
     }
     this.#transitionTo('pendingControlledShutdown')

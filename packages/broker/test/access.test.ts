@@ -228,7 +228,7 @@ test('a ceiling restricts a connection where there is no authorizer', async () =
   expect(topic.topicAuthorizedOperations).toBe(
     2 ** aclOperations.read + 2 ** aclOperations.describe,
   )
-  expect(logged()[0]).toMatchObject({ rule: 'the ceiling of the connection' })
+  expect(logged()[0]).toMatchObject({ rule: 'the permission limit of the connection' })
   expect(await produce(as('ANONYMOUS'), 'orders')).toBe(NONE)
 })
 

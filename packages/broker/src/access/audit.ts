@@ -110,7 +110,7 @@ function describeRule(decision: Decision): string {
     case 'noAclMatches':
       return 'no ACL of the resource allows it'
     case 'permissionLimit':
-      return 'the ceiling of the connection'
+      return 'the permission limit of the connection'
   }
 }
 

@@ -23,7 +23,8 @@ export const securityDisabled: CallOutcome = {
 
 /** Kafka treats a request with code 0 (UNKNOWN) as malformed. */
 export function requireCodes(...codes: readonly number[]): void {
-  if (codes.includes(0)) throw new CloseConnection('an ACL or a filter has the code UNKNOWN')
+  if (codes.includes(0))
+    throw new CloseConnection('an ACL or ACL filter has a field with the value UNKNOWN')
 }
 
 export const requireFilterCodes = (filter: AclFilter): void =>

@@ -55,7 +55,7 @@ export class SaslSession {
   readonly #listener: SaslListener
   readonly #connection: ConnectionContext
   #state: 'idle' | 'exchange' | 'verifying' | 'failed' = 'idle'
-  #next: Exchange = () => rejectedStep('no exchange has begun')
+  #next: Exchange = () => rejectedStep('the client has not sent a SaslHandshake request')
   /** The mechanism of the first handshake. */
   #mechanism = ''
   /** After SaslHandshake v0, SASL messages arrive as raw frames without a request header. */

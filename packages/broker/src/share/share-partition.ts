@@ -464,7 +464,7 @@ export const notLeader = errorResult(errorCodes.NOT_LEADER_OR_FOLLOWER)
 /** Kafka uses this code for a share partition that is not loaded. */
 export const noLocks: ShareResult = {
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
-  errorMessage: 'This leader has delivered no record of the partition to the group.',
+  errorMessage: 'The current leader has not delivered any records of this partition to the group.',
 }
 export const noState: ShareResult = {
   errorCode: errorCodes.UNKNOWN_SERVER_ERROR,

@@ -187,7 +187,7 @@ function rejection(code: number, request: VerificationRequest): VerificationResu
     case errorCodes.INVALID_PRODUCER_EPOCH:
       return rejected(
         errorCodes.INVALID_PRODUCER_EPOCH,
-        `epoch ${request.producerEpoch} is not the current one of producer ${request.producerId}: its transaction has ended or timed out, or another producer has taken its transactional id`,
+        `epoch ${request.producerEpoch} is not the current epoch of producer ${request.producerId}: its transaction has ended or timed out, or another producer has taken its transactional id`,
       )
     case errorCodes.TRANSACTION_ABORTABLE:
     case errorCodes.INVALID_TXN_STATE:

@@ -30,7 +30,8 @@ const mixedProducersRejection: VerificationResult = {
 const abandonedRejection: VerificationResult = {
   kind: 'rejected',
   errorCode: errorCodes.NETWORK_EXCEPTION,
-  errorMessage: 'the connection was closed while the batch waited',
+  errorMessage:
+    'the connection was closed while the batch was waiting for transaction verification',
 }
 
 /**

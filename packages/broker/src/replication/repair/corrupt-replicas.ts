@@ -14,8 +14,8 @@ const rebuildIntervalMinMs = 3_600_000
 
 const deferralAdvice = {
   minIsr:
-    'acks=all would fail during the copy. To start it, add a replica or temporarily lower ' +
-    'min.insync.replicas.',
+    'acks=all would fail while the log is replicated again. To start the repair, add a replica ' +
+    'or temporarily lower min.insync.replicas.',
   space: 'its disk has no space for a second copy. Free up space or enlarge the volume.',
 }
 

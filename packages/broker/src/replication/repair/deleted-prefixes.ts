@@ -67,10 +67,10 @@ export function missingPrefixWarnings(
   if (length === 0) return []
   return [
     `Node ${brokerId} lacks the oldest records of ${length} of its replicas, because segment ` +
-      'files were deleted; its log names the partitions. Other replicas keep what they have. To ' +
-      'discard the records, run kafka-delete-records up to the logged logStartOffset. To ' +
-      "replicate them again, stop the node and move the partition's folder out of the data " +
-      'directory while another replica leads.',
+      "files were deleted. The node's log output lists the partitions. Other replicas keep their " +
+      'copies. To delete the records on all replicas, run kafka-delete-records up to the logged ' +
+      "logStartOffset. To replicate them again, stop the node and move the partition's directory " +
+      'out of the data directory while another replica leads.',
   ]
 }
 

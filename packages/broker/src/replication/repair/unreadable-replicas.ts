@@ -63,9 +63,10 @@ export class UnreadableReplicas {
     const { length } = this.all()
     if (length === 0) return []
     return [
-      `Node ${this.#context.brokerId} cannot read records of ${length} of its replicas; its log ` +
-        'names the files. Check its disk. If no other replica has the records, restore the files ' +
-        'or discard the records up to the next segment with kafka-delete-records.',
+      `Node ${this.#context.brokerId} cannot read records of ${length} of its replicas. Its log ` +
+        'output lists the unreadable files. Check its disk. If no other replica has the records, ' +
+        'restore the files from a backup, or run kafka-delete-records to permanently delete all ' +
+        'records before the first segment after the unreadable one.',
     ]
   }
 
