@@ -14,17 +14,17 @@ const warning = (phrase: string, fields: ConfigNotice['fields']): ConfigNotice =
  * Warns about authorizer settings that protect less, or more, than they appear to. Throws
  * BAD_CONFIG for invalid ones.
  */
-export function authorizerNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
-  const settings = parseAuthorizerSettings(given)
+export function authorizerNotices(properties: ReadonlyMap<string, string>): ConfigNotice[] {
+  const settings = parseAuthorizerSettings(properties)
   if (settings === null) {
-    const keys = ['super.users', allowEveryoneKey].filter(key => (given.get(key) ?? '') !== '')
+    const keys = ['super.users', allowEveryoneKey].filter(key => (properties.get(key) ?? '') !== '')
     if (keys.length === 0) return []
     const advice = `set authorizer.class.name=${standardAuthorizer}`
     return [warning('no authorizer is configured, so all operations are allowed', { keys, advice })]
   }
   const { superUsers, allowsIfNoAclFound } = settings
   const notices = [...superUsers].flatMap(superUserNotices)
-  const className = given.get('authorizer.class.name')?.trim()
+  const className = properties.get('authorizer.class.name')?.trim()
   if (className !== standardAuthorizer) {
     const fields = { given: className, used: standardAuthorizer }
     notices.push({
@@ -33,7 +33,7 @@ export function authorizerNotices(given: ReadonlyMap<string, string>): ConfigNot
       fields,
     })
   }
-  const allowEveryoneText = given.get(allowEveryoneKey)?.trim() ?? ''
+  const allowEveryoneText = properties.get(allowEveryoneKey)?.trim() ?? ''
   if (!/^(?:true|false|)$/i.test(allowEveryoneText)) {
     notices.push(warning('unrecognized boolean value treated as false', { key: allowEveryoneKey }))
   }

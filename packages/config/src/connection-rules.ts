@@ -101,8 +101,8 @@ function buildRules(
         addresses.set(host, found)
         for (const address of found) values.set(plainAddress(address), value)
       }
-      const known = isIP(host) === 0 ? previous?.addresses.get(host) : [host]
-      if (known !== undefined) applyAddresses(known)
+      const cached = isIP(host) === 0 ? previous?.addresses.get(host) : [host]
+      if (cached !== undefined) applyAddresses(cached)
       else void resolveHost(host, logEvent).then(found => found !== null && applyAddresses(found))
     }
     return values
@@ -114,15 +114,15 @@ function buildRules(
   }
   const ratesByHost = [...rates].filter((entry): entry is [string, number] => entry[0] !== null)
   const byListener = new Map<string, ConnectionLimit>()
-  const reserved = text('inter.broker.listener.name').trim().toUpperCase()
+  const interBrokerName = text('inter.broker.listener.name').trim().toUpperCase()
   return {
     addresses,
     broker: readConnectionLimit(''),
     forListener: name => {
-      const known =
+      const cached =
         byListener.get(name) ?? readConnectionLimit(`listener.name.${name.toLowerCase()}.`)
-      byListener.set(name, known)
-      return known
+      byListener.set(name, cached)
+      return cached
     },
     defaultPerIp: {
       count: limit('max.connections.per.ip'),
@@ -130,7 +130,7 @@ function buildRules(
     },
     countByIp: byAddress(parseHostCounts(text('max.connections.per.ip.overrides')) ?? []),
     rateByIp: byAddress(ratesByHost),
-    reservedListener: new Set(listeners.map(({ name }) => name)).size > 1 ? reserved : '',
+    reservedListener: new Set(listeners.map(({ name }) => name)).size > 1 ? interBrokerName : '',
     burstSeconds: spanSeconds(limit('quota.window.num'), limit('quota.window.size.seconds')),
   }
 }

@@ -79,9 +79,9 @@ export function parseConsoleConfig(
   const settings = new Settings(properties)
   const text = (key: string): string => properties.get(key)?.trim() ?? ''
   const warnIfSet = (keys: readonly string[], reason: string): void => {
-    const given = keys.filter(key => key !== 'console.enable' && text(key) !== '')
+    const setKeys = keys.filter(key => key !== 'console.enable' && text(key) !== '')
     const phrase = `configuration keys without effect: ${reason}`
-    if (given.length > 0) notices.push({ level: 'warn', phrase, fields: { keys: given } })
+    if (setKeys.length > 0) notices.push({ level: 'warn', phrase, fields: { keys: setKeys } })
   }
   if (context.httpListener === null || !settings.boolean('console.enable')) {
     const keys = [...properties.keys()].filter(key => key.startsWith('console.'))

@@ -17,9 +17,9 @@ export interface DirectoryIdentity {
  * (`alone`), bootstrapped it while other brokers waited (`founder`), or joined it (`joiner`). A
  * joiner never bootstraps a quorum, even if its log is still empty. These values are stored.
  */
-const roles = ['alone', 'founder', 'joiner'] as const
-export type DiscoveryRole = (typeof roles)[number]
-const roleKey = 'zookeeper.role'
+const discoveryRoles = ['alone', 'founder', 'joiner'] as const
+export type DiscoveryRole = (typeof discoveryRoles)[number]
+const discoveryRoleKey = 'zookeeper.role'
 
 /** The file has the format of Kafka's meta.properties, version 1. */
 export const identityFile = 'meta.properties'
@@ -29,7 +29,7 @@ export const primaryKey = 'primary.directory.id'
  * Lists a primary directory's secondaries. The file then has version 2, so that earlier releases
  * reject it instead of recreating the replicas of those directories empty.
  */
-const secondariesKey = 'secondary.directory.ids'
+const secondaryDirectoryIdsKey = 'secondary.directory.ids'
 
 /**
  * Reads the node and cluster ids from meta.properties, or writes them on first startup. Throws
@@ -51,7 +51,8 @@ export function claimDirectory(
     nodeId: expected.nodeId,
     directoryId: stored?.get('directory.id') ?? newUuid(),
   }
-  const isComplete = stored?.has('directory.id') === true && (role === null || stored.has(roleKey))
+  const isComplete =
+    stored?.has('directory.id') === true && (role === null || stored.has(discoveryRoleKey))
   if (!isComplete)
     writeIdentity(directory, identity, primaryLines(role, storedSecondaryIds(directory)))
   return identity
@@ -89,7 +90,7 @@ export function readSecondaryIdentity(
 }
 
 export const storedSecondaryIds = (directory: string): Uuid[] =>
-  readIdentity(join(directory, identityFile))?.get(secondariesKey)?.split(',') ?? []
+  readIdentity(join(directory, identityFile))?.get(secondaryDirectoryIdsKey)?.split(',') ?? []
 
 export function storeSecondaryIds(
   directory: string,
@@ -102,8 +103,8 @@ export function storeSecondaryIds(
 
 /** Returns the lines of meta.properties that only the first log directory has. */
 const primaryLines = (role: DiscoveryRole | null, secondaryIds: readonly Uuid[]): string[] => [
-  ...(role === null ? [] : [`${roleKey}=${role}`]),
-  ...(secondaryIds.length === 0 ? [] : [`${secondariesKey}=${secondaryIds.join()}`]),
+  ...(role === null ? [] : [`${discoveryRoleKey}=${role}`]),
+  ...(secondaryIds.length === 0 ? [] : [`${secondaryDirectoryIdsKey}=${secondaryIds.join()}`]),
 ]
 
 /** Formats a log directory after the first, if necessary, and returns its id. */
@@ -178,8 +179,8 @@ export const storedClusterId = (directory: string): string | null =>
   readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
 
 export function storedRole(directory: string): DiscoveryRole | null {
-  const role = readIdentity(join(directory, identityFile))?.get(roleKey)
-  return roles.find(known => known === role) ?? null
+  const role = readIdentity(join(directory, identityFile))?.get(discoveryRoleKey)
+  return discoveryRoles.find(known => known === role) ?? null
 }
 
 /** Returns null unless a node has claimed the directory. */
@@ -212,7 +213,7 @@ function checkOwner(
       `${path}: ${problem}; give this node its own log.dirs`,
     )
   }
-  const version = stored.has(secondariesKey) ? '2' : '1'
+  const version = stored.has(secondaryDirectoryIdsKey) ? '2' : '1'
   if (stored.get('version') !== version) {
     reject(
       `expected version ${version}, but the version is ${stored.get('version') ?? 'missing'}: the file is corrupt`,
@@ -240,7 +241,7 @@ export function writeIdentity(
   fs.mkdirSync(directory, { recursive: true })
   const lines = [
     '#',
-    `version=${extraLines.some(line => line.startsWith(secondariesKey)) ? 2 : 1}`,
+    `version=${extraLines.some(line => line.startsWith(secondaryDirectoryIdsKey)) ? 2 : 1}`,
     `cluster.id=${clusterId}`,
     `node.id=${nodeId}`,
     `directory.id=${directoryId}`,

@@ -18,19 +18,19 @@ const directoryKeys: ReadonlySet<string> = new Set(['log.dir', 'log.dirs'])
 
 /**
  * As in Kafka, an empty value means the empty list or string. Kafka rejects it for other types, but
- * compose files often contain `${NAME:-}`. Such a key is therefore removed from `given` with a
+ * compose files often contain `${NAME:-}`. Such a key is therefore removed from `properties` with a
  * warning, as is an empty key for which the container image has a value in `defaults`.
  */
 export function dropInvalidEmptyValues(
-  given: Map<string, string>,
+  properties: Map<string, string>,
   defaults: Readonly<Record<string, string>>,
 ): ConfigNotice[] {
   const keys: string[] = []
-  for (const [key, text] of given) {
+  for (const [key, text] of properties) {
     if (text.trim() !== '') continue
-    given.set(key, '')
+    properties.set(key, '')
     if (!isEmptyInvalid(key, defaults)) continue
-    given.delete(key)
+    properties.delete(key)
     keys.push(key)
   }
   const notices: ConfigNotice[] = []
@@ -40,7 +40,7 @@ export function dropInvalidEmptyValues(
   }
   // Earlier releases treated an empty policy as `delete`. Warn now rather than let the disk fill
   // up.
-  if (given.get('log.cleanup.policy') === '') {
+  if (properties.get('log.cleanup.policy') === '') {
     notices.push({
       level: 'warn',
       phrase:

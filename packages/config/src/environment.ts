@@ -19,7 +19,7 @@ const nonBrokerPrefixes = ['LOG4J_', 'TLS_', 'ZOOKEEPER_TLS_', 'PORT_', 'SERVICE
  * Kubernetes sets these for each service whose name starts with kafka, such as kafka-0 or
  * kafka-bootstrap.
  */
-const serviceLink = /_SERVICE_(?:HOST$|PORT(?:$|_))|_PORT_\d+_(?:TCP|UDP|SCTP)(?:$|_)/
+const kubernetesServiceVariable = /_SERVICE_(?:HOST$|PORT(?:$|_))|_PORT_\d+_(?:TCP|UDP|SCTP)(?:$|_)/
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
@@ -55,8 +55,8 @@ export interface FromEnvironment {
  * wurstmeister) and `KAFKA_CFG_LOG_DIRS` (bitnami) are `log.dirs`; `__` is `_` and `___` is `-`. If
  * both forms are set, KAFKA_CFG_ wins, because it cannot be anything but a property.
  */
-export function readEnvironment(given: Environment): FromEnvironment {
-  const { environment, unquoted } = normalizeEnvironment(given)
+export function readEnvironment(rawEnvironment: Environment): FromEnvironment {
+  const { environment, unquoted } = normalizeEnvironment(rawEnvironment)
   const plain = new Map<string, string>()
   const prefixed = new Map<string, string>()
   for (const [name, value] of Object.entries(environment)) {
@@ -86,21 +86,23 @@ export function readEnvironment(given: Environment): FromEnvironment {
 /** Bitnami's image passes KAFKA_INITIAL_CONTROLLERS to `kafka-storage format`. */
 function buildBitnamiFormatArguments(environment: Environment): string {
   const initial = environment['KAFKA_INITIAL_CONTROLLERS']?.replaceAll(/\s/g, '') ?? ''
-  const given = environment['STORAGE_FORMAT_ARGS'] ?? ''
-  return initial === '' ? given : `${given} --initial-controllers ${initial}`.trim()
+  const formatArguments = environment['STORAGE_FORMAT_ARGS'] ?? ''
+  return initial === ''
+    ? formatArguments
+    : `${formatArguments} --initial-controllers ${initial}`.trim()
 }
 
 /**
  * Strips what editors add to env files and some tools pass through: a byte-order mark before the
  * first name, a carriage return after each value, and surrounding quotes.
  */
-function normalizeEnvironment(given: Environment): {
+function normalizeEnvironment(rawEnvironment: Environment): {
   readonly environment: Environment
   readonly unquoted: readonly string[]
 } {
   const environment: Record<string, string> = {}
   const unquoted: string[] = []
-  for (const [name, value] of Object.entries(given)) {
+  for (const [name, value] of Object.entries(rawEnvironment)) {
     if (value === undefined) continue
     const key = name.trim()
     const text = value.trim()
@@ -133,7 +135,7 @@ export const withoutHosts = (listeners: string): string =>
 function isSetting(suffix: string, value: string): boolean {
   // Kubernetes sets KAFKA_PORT=tcp://… for a service that is called kafka.
   if (nonBrokerVariables.has(suffix) || /^(?:tcp|udp|sctp):\/\//.test(value)) return false
-  if (serviceLink.test(suffix)) return false
+  if (kubernetesServiceVariable.test(suffix)) return false
   return !nonBrokerPrefixes.some(prefix => suffix.startsWith(prefix))
 }
 

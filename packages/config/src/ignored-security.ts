@@ -50,20 +50,20 @@ const typosMax = 2
  * Returns warnings about ignored security settings. Throws BAD_CONFIG if one would grant access.
  */
 export function checkIgnoredSecurity(
-  given: Properties,
+  properties: Properties,
   environment: Environment,
   kafkaListeners: Listeners,
 ): ConfigNotice[] {
   const securityProtocols = new Map(kafkaListeners.securityProtocols)
-  if (hasRegistryTls(given)) securityProtocols.set(registryListenerName, 'SASL_SSL')
+  if (hasRegistryTls(properties)) securityProtocols.set(registryListenerName, 'SASL_SSL')
   const listeners = { ...kafkaListeners, securityProtocols }
   const restrictions = [
-    ...missingRestrictions(given, listeners),
-    ...missingTrustStores(given, environment, listeners),
+    ...missingRestrictions(properties, listeners),
+    ...missingTrustStores(properties, environment, listeners),
   ]
-  for (const [key, value] of given) {
+  for (const [key, value] of properties) {
     const isUnknown = kindOfKey(key) === 'unknown'
-    if (isUnknown) rejectStrayAcl(given, key, value)
+    if (isUnknown) rejectAclRuleInUnknownKey(properties, key, value)
     if (!isUnknown && !key.startsWith('listener.name.')) continue
     const [intended] = restrictions.flatMap(restriction => intendedKey(key, restriction) ?? [])
     if (intended !== undefined && intended !== key && isRestrictive(intended, value)) {
@@ -73,8 +73,8 @@ export function checkIgnoredSecurity(
       )
     }
   }
-  rejectCertificateChecks(given, environment, listeners)
-  return [...uppercasePrefixNotices(given), ...jaasOptionNotices(given, listeners)]
+  rejectCertificateChecks(properties, environment, listeners)
+  return [...uppercasePrefixNotices(properties), ...jaasOptionNotices(properties, listeners)]
 }
 
 const toListenerPrefix = (listener: string): string => `listener.name.${listener.toLowerCase()}.`
@@ -87,29 +87,29 @@ const clientAuthPrefixes = (listener: string, protocol: SecurityProtocol): strin
   usesSasl(protocol) ? [toListenerPrefix(listener)] : [toListenerPrefix(listener), '']
 
 const resolveClientAuth = (
-  given: Properties,
+  properties: Properties,
   listener: string,
   protocol: SecurityProtocol,
 ): string =>
   clientAuthPrefixes(listener, protocol)
-    .flatMap(prefix => given.get(`${prefix}ssl.client.auth`) ?? [])[0]
+    .flatMap(prefix => properties.get(`${prefix}ssl.client.auth`) ?? [])[0]
     ?.toLowerCase() || 'none'
 
 function missingRestrictions(
-  given: Properties,
+  properties: Properties,
   { securityProtocols, sasl }: Listeners,
 ): Restriction[] {
   const missing: Restriction[] = nodeRestrictions
-    .filter(names => !names.some(name => given.get(name)))
+    .filter(names => !names.some(name => properties.get(name)))
     .flatMap(names => names.map(name => ({ name, prefixes: [''] })))
   for (const [listener, protocol] of securityProtocols) {
-    if (usesTls(protocol) && resolveClientAuth(given, listener, protocol) !== 'required')
+    if (usesTls(protocol) && resolveClientAuth(properties, listener, protocol) !== 'required')
       missing.push({ name: 'ssl.client.auth', prefixes: clientAuthPrefixes(listener, protocol) })
     if (!sasl.get(listener)?.mechanisms.some(({ name }) => name === 'OAUTHBEARER')) continue
     const prefixes = [toListenerPrefix(`${listener}.oauthbearer`), toListenerPrefix(listener), '']
     for (const setting of ['expected.audience', 'expected.issuer', 'jwks.endpoint.url']) {
       const name = `sasl.oauthbearer.${setting}`
-      if (!prefixes.some(prefix => given.get(prefix + name))) missing.push({ name, prefixes })
+      if (!prefixes.some(prefix => properties.get(prefix + name))) missing.push({ name, prefixes })
     }
   }
   return missing
@@ -120,15 +120,16 @@ function missingRestrictions(
  * store. Such a listener accepts certificates from any public CA.
  */
 function missingTrustStores(
-  given: Properties,
+  properties: Properties,
   environment: Environment,
   { securityProtocols }: Listeners,
 ): Restriction[] {
   if (readJvmTrustStore(parseSystemProperties(environment)) !== undefined) return []
   const names = ['ssl.truststore.location', 'ssl.truststore.certificates']
   return [...securityProtocols].flatMap(([listener, protocol]) => {
-    if (!usesTls(protocol) || resolveClientAuth(given, listener, protocol) === 'none') return []
-    if (names.some(name => filled(createSettingsLookup(given, listener)(name)))) return []
+    if (!usesTls(protocol) || resolveClientAuth(properties, listener, protocol) === 'none')
+      return []
+    if (names.some(name => filled(createSettingsLookup(properties, listener)(name)))) return []
     return names.map(name => ({ name, prefixes: [toListenerPrefix(listener), ''] }))
   })
 }
@@ -154,13 +155,13 @@ function intendedKey(key: string, { name, prefixes }: Restriction): string | nul
  * Throws if an unknown key looks like an ACL rule. That happens if `initial.acls` spans several
  * lines of a properties file without `\`, so that each further line is parsed as its own key.
  */
-function rejectStrayAcl(given: Properties, key: string, value: string): void {
+function rejectAclRuleInUnknownKey(properties: Properties, key: string, value: string): void {
   const line = `${key} ${value}`
   const resemblesRule = /\buser\b.*\s"?(?:topic|group|cluster|transactional|delegation)/i.test(line)
   const isRule =
     /^\W*(?:allow|deny)(?:\W*\s|user)/i.test(line) ||
     (/\bdeny\s/i.test(line) && (resemblesRule || /acl/i.test(key))) ||
-    (resemblesRule && given.has('initial.acls'))
+    (resemblesRule && properties.has('initial.acls'))
   if (!isRule) return
   throw badConfig(
     `the unknown key '${key}' contains an ACL rule, which would be ignored; put all rules in ` +
@@ -173,20 +174,22 @@ function rejectStrayAcl(given: Properties, key: string, value: string): void {
  * managers. Ignoring them would accept client certificates that Kafka rejects.
  */
 function rejectCertificateChecks(
-  given: Properties,
+  properties: Properties,
   environment: Environment,
   { securityProtocols }: Listeners,
 ): void {
   const revocation = 'com.sun.net.ssl.checkRevocation'
   for (const [listener, protocol] of securityProtocols) {
-    if (!usesTls(protocol) || resolveClientAuth(given, listener, protocol) === 'none') continue
+    if (!usesTls(protocol) || resolveClientAuth(properties, listener, protocol) === 'none') continue
     if (parseSystemProperties(environment).get(revocation)?.toLowerCase() === 'true') {
       throw badConfig(
         `-D${revocation} is not supported, so listener ${listener} would accept revoked ` +
           'certificates; deny their principals with ACLs, and remove the option',
       )
     }
-    const algorithm = filled(createSettingsLookup(given, listener)('ssl.trustmanager.algorithm'))
+    const algorithm = filled(
+      createSettingsLookup(properties, listener)('ssl.trustmanager.algorithm'),
+    )
     if (algorithm !== undefined && !/^(?:Sun|Ibm)?(?:PKIX|X\.?509)$/i.test(algorithm.value)) {
       throw badConfig(
         `${algorithm.key}: custom trust managers are not supported, so listener ${listener} ` +
@@ -197,8 +200,8 @@ function rejectCertificateChecks(
   }
 }
 
-function uppercasePrefixNotices(given: Properties): ConfigNotice[] {
-  const keys = [...given.keys()].filter(key => /^listener\.name\.[^.]*[A-Z]/.test(key))
+function uppercasePrefixNotices(properties: Properties): ConfigNotice[] {
+  const keys = [...properties.keys()].filter(key => /^listener\.name\.[^.]*[A-Z]/.test(key))
   const phrase = 'configuration keys without effect: the listener prefix must be lowercase'
   return keys.length === 0 ? [] : [{ level: 'warn', phrase, fields: { keys } }]
 }
@@ -215,11 +218,11 @@ function expectedOptionsOf(mechanism: MechanismConfig): RegExp {
     : /^unsecured(?:Login|Validator(?:(?:Principal|Scope)ClaimName|RequiredScope|AllowableClockSkewMs)$)/
 }
 
-function jaasOptionNotices(given: Properties, { sasl }: Listeners): ConfigNotice[] {
+function jaasOptionNotices(properties: Properties, { sasl }: Listeners): ConfigNotice[] {
   return [...sasl].flatMap(([listener, { mechanisms }]) =>
     mechanisms.flatMap((mechanism): ConfigNotice[] => {
       const key = jaasKeyOf(listener, mechanism.name)
-      const text = given.get(key) ?? ''
+      const text = properties.get(key) ?? ''
       const options = [...(text === '' ? [] : parseJaasConfig(key, text).options.keys())]
         .filter(name => !expectedOptionsOf(mechanism).test(name))
         // After a misplaced quote, part of a password can be parsed as an option name.

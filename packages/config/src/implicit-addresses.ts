@@ -44,11 +44,11 @@ export function implicitNodeHosts(
  * (`isSpare`).
  */
 export function resolveHttpAddress(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   isExplicit: boolean,
   topology: Listeners & { readonly nodeListener: HostPort },
 ): BindAddress | null {
-  const configuredAddress = optionalAddress(given, 'http.listener')
+  const configuredAddress = optionalAddress(properties, 'http.listener')
   if (configuredAddress === null || isExplicit) return configuredAddress
   const hosts = [
     resolveInterBrokerListener(topology) ?? [],

@@ -25,9 +25,9 @@ export const parseInitialAcls = (text: string): Acl[] =>
   splitRules(text).flatMap(rule => parseRule(rule, []))
 
 /** Warns about ALLOW rules that match nothing. A DENY rule that matches nothing is an error. */
-export function initialAclNotices(given: ReadonlyMap<string, string>): ConfigNotice[] {
+export function initialAclNotices(properties: ReadonlyMap<string, string>): ConfigNotice[] {
   const notices: ConfigNotice[] = []
-  for (const rule of splitRules(given.get(key) ?? ''))
+  for (const rule of splitRules(properties.get(key) ?? ''))
     notices.push(...operationNotices(rule.join(' '), parseRule(rule, notices)))
   return notices
 }

@@ -18,19 +18,23 @@ const initialItemsMax = 5000
  * `start --add-scram`.
  */
 export function parseInitialSecurity(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   formatArguments: string,
   addScram: readonly string[] = [],
 ): InitialSecurity {
   const key = 'initial.scram.credentials'
-  const acls = parseInitialAcls(given.get('initial.acls') ?? '')
-  if (acls.length > 0 && (given.get('authorizer.class.name') ?? '') === '' && isBroker(given)) {
+  const acls = parseInitialAcls(properties.get('initial.acls') ?? '')
+  if (
+    acls.length > 0 &&
+    (properties.get('authorizer.class.name') ?? '') === '' &&
+    isBroker(properties)
+  ) {
     throw badConfig(
       'initial.acls would not be enforced; set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     )
   }
   const credentials = [
-    ...parseCredentials(key, given.get(key) ?? ''),
+    ...parseCredentials(key, properties.get(key) ?? ''),
     ...extractAddScramValues(formatArguments).map(text =>
       parseCredential('--add-scram in STORAGE_FORMAT_ARGS', text),
     ),
@@ -53,5 +57,5 @@ export function withSavedCredentials<
   return { ...config, initialSecurity: { credentials: [...saved, ...credentials], acls } }
 }
 
-const isBroker = (given: ReadonlyMap<string, string>): boolean =>
-  given.get('process.roles')?.trim() !== 'controller'
+const isBroker = (properties: ReadonlyMap<string, string>): boolean =>
+  properties.get('process.roles')?.trim() !== 'controller'

@@ -42,8 +42,8 @@ function parseTopicConfigs(item: string, text: string): InitialTopic['configs'] 
   const options = words.join(' ').split(/(?:^| )--config[= ]/)
   const [before = '', ...settings] = options
   const configs = settings.map(setting => {
-    const at = setting.indexOf('=')
-    return { name: setting.slice(0, at), value: setting.slice(at + 1) }
+    const equalsIndex = setting.indexOf('=')
+    return { name: setting.slice(0, equalsIndex), value: setting.slice(equalsIndex + 1) }
   })
   if (before !== '' || configs.some(({ name, value }) => name === '' || /(^| )--/.test(value))) {
     throw badConfig(

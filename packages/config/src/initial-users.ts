@@ -47,7 +47,7 @@ export function parseCredentials(source: string, text: string): InitialCredentia
     .trim()
     .split(/(?<=\])[\s;,]+(?=SCRAM-[\w-]+=\[|$)/)
     .filter(item => item !== '')
-  return items.map((item, at) => parseCredential(`${source}, credential ${at + 1}`, item))
+  return items.map((item, index) => parseCredential(`${source}, credential ${index + 1}`, item))
 }
 
 /** Returns the values of `--add-scram` and `-S` among the arguments of `kafka-storage format`. */

@@ -11,8 +11,8 @@ export function jmxNotices(
   environment: Environment,
   httpListener: HostPort | null,
 ): readonly ConfigNotice[] {
-  const given = variables.filter(name => (environment[name] ?? '').trim() !== '')
-  if (given.length === 0) return []
+  const setVariables = variables.filter(name => (environment[name] ?? '').trim() !== '')
+  if (setVariables.length === 0) return []
   const { host, port } = httpListener ?? { host: '', port: 0 }
   const url = `http://${isWildcardHost(host) ? 'localhost' : host}:${port}`
   return [
@@ -20,7 +20,7 @@ export function jmxNotices(
       level: 'info',
       phrase: 'JMX is not supported; the same MBeans are available over HTTP',
       fields: {
-        ignored: given,
+        ignored: setVariables,
         ...(httpListener === null
           ? { hint: 'set http.listener=0.0.0.0:8080 to serve them at /metrics and /jolokia' }
           : { prometheus: `${url}/metrics`, jolokia: `${url}/jolokia` }),

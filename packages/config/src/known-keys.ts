@@ -28,14 +28,14 @@ export const rejectedKeys: readonly string[] = [
   'client.quota.callback.class',
 ]
 
-export const storeKeyPrefix = (given: ReadonlyMap<string, string>): string =>
-  given.get('remote.log.storage.manager.impl.prefix')?.trim() || 'rsm.config.'
+export const storeKeyPrefix = (properties: ReadonlyMap<string, string>): string =>
+  properties.get('remote.log.storage.manager.impl.prefix')?.trim() || 'rsm.config.'
 
 /**
  * The object store keys whose values may be displayed. The endpoint is excluded, because a URL can
  * contain credentials.
  */
-const storeLocationKey =
+const objectStoreLocationKey =
   /^rsm\.config\.(?:key\.prefix|storage\.(?:root|s3\.(?:bucket\.name|region)))$/
 
 /** `store` is a key of tiered storage's object store, and `client` a key for a client or plugin. */
@@ -56,7 +56,7 @@ export function kindOfKey(key: string): KeyKind {
  * unknown keys, which might hold a password.
  */
 export const isPublic = (key: string): boolean =>
-  legacyKeys.has(key) || storeLocationKey.test(key) || settingDef(key)?.sensitive === false
+  legacyKeys.has(key) || objectStoreLocationKey.test(key) || settingDef(key)?.sensitive === false
 
 /**
  * Compose files may have `- KAFKA_NODE_ID="3"`. Neither compose nor .properties files remove these
@@ -68,11 +68,11 @@ const isQuoted = (text: string): boolean => /^(["']).*\1$/s.test(text) && text.l
  * Throws BAD_CONFIG for an invalid value, and returns notices about keys that are unknown or have
  * no effect.
  */
-export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNotice[] {
+export function checkKeys(properties: ReadonlyMap<string, string>): readonly ConfigNotice[] {
   const notices: ConfigNotice[] = []
   const noEffectKeys = { unsupported: [] as string[], tuning: [] as string[] }
   const clientKeys: string[] = []
-  for (const [key, text] of given) {
+  for (const [key, text] of properties) {
     if (rejectedKeys.includes(key) && text !== '') {
       throw badConfig(
         `${key}: ${text} is a Java class and cannot be loaded; remove the key to start without it`,
@@ -99,7 +99,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
     if (noEffectKind !== null) noEffectKeys[noEffectKind].push(key)
     const kind = kindOfKey(key)
     if (kind === 'client') clientKeys.push(key)
-    if (kind === 'unknown' && key !== 'cluster.id' && !key.startsWith(storeKeyPrefix(given))) {
+    if (kind === 'unknown' && key !== 'cluster.id' && !key.startsWith(storeKeyPrefix(properties))) {
       const nearest = nearestKey(key)
       notices.push({
         level: 'warn',
@@ -108,7 +108,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
       })
     }
   }
-  for (const problem of groupSettingsWarnings(given)) {
+  for (const problem of groupSettingsWarnings(properties)) {
     notices.push({
       level: 'warn',
       phrase: 'unsupported or invalid group settings adjusted',
@@ -118,7 +118,7 @@ export function checkKeys(given: ReadonlyMap<string, string>): readonly ConfigNo
   if (noEffectKeys.unsupported.length > 0) {
     const phrase = 'configuration keys without effect: the feature is not supported'
     const instead = [
-      ...new Set(noEffectKeys.unsupported.map(key => fallbackBehaviorOf(key, given.get(key)))),
+      ...new Set(noEffectKeys.unsupported.map(key => fallbackBehaviorOf(key, properties.get(key)))),
     ]
     notices.push({ level: 'warn', phrase, fields: { keys: noEffectKeys.unsupported, instead } })
   }
@@ -142,11 +142,11 @@ export function nearestKey(key: string): string | null {
   return findClosestMatch(key, [...brokerConfigs.keys(), ...trimaranConfigs.keys()])
 }
 
-export function findClosestMatch(word: string, known: Iterable<string>): string | null {
+export function findClosestMatch(word: string, candidates: Iterable<string>): string | null {
   let best: string | null = null
   // Make no suggestion if more than a third of the letters differ.
   let bestDistance = Math.floor(word.length / 3) + 1
-  for (const candidate of known) {
+  for (const candidate of candidates) {
     if (Math.abs(candidate.length - word.length) >= bestDistance) continue
     const distance = editDistance(word, candidate)
     if (distance < bestDistance) {
@@ -158,7 +158,7 @@ export function findClosestMatch(word: string, known: Iterable<string>): string 
 }
 
 export function editDistance(a: string, b: string): number {
-  let previous = Array.from({ length: b.length + 1 }, (_, at) => at)
+  let previous = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let row = 1; row <= a.length; row++) {
     const current = [row]
     for (let column = 1; column <= b.length; column++) {

@@ -69,20 +69,20 @@ interface NodeTopology extends NodeAddresses {
 }
 
 export function buildLinkPlan(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   topology: NodeTopology,
 ): LinkPlan {
-  const text = (key: string): string => given.get(key)?.trim() ?? ''
+  const text = (key: string): string => properties.get(key)?.trim() ?? ''
   const modeText = text('node.link.security') || 'auto'
   const mode = modes.find(known => known === modeText.toLowerCase())
   if (mode === undefined)
     throw badConfig(`node.link.security: '${modeText}' is not one of ${modes.join(', ')}`)
   const resolveNodeListener = (name: string, mechanismKey: string): NodeListener => {
     const protocol =
-      topology.securityProtocols.get(name) ?? mappedProtocol(given, name) ?? 'PLAINTEXT'
+      topology.securityProtocols.get(name) ?? mappedProtocol(properties, name) ?? 'PLAINTEXT'
     const listener = { name, protocol, mechanismKey }
     // Anyone can create an unsigned token, so such a listener counts as unauthenticated.
-    return usesSasl(protocol) && usesUnsignedTokens(given, listener)
+    return usesSasl(protocol) && usesUnsignedTokens(properties, listener)
       ? { ...listener, protocol: usesTls(protocol) ? 'SSL' : 'PLAINTEXT' }
       : listener
   }
@@ -91,13 +91,13 @@ export function buildLinkPlan(
     'sasl.mechanism.inter.broker.protocol',
   )
   const controller = resolveNodeListener(
-    controllerNames(given)[0] ?? '',
+    controllerNames(properties)[0] ?? '',
     'sasl.mechanism.controller.protocol',
   )
   const isListenerSecured = [interBroker, controller].some(
     ({ protocol }) => protocol !== 'PLAINTEXT',
   )
-  const isImpliedByConfig = isListenerSecured || hasSecret(given, 'node.link.secret')
+  const isImpliedByConfig = isListenerSecured || hasSecret(properties, 'node.link.secret')
   const isEnabled = mode === 'auto' ? isImpliedByConfig : mode !== 'none'
   const authorizer = {
     superUsers: splitList(text('super.users'), ';'),
@@ -112,18 +112,18 @@ export function buildLinkPlan(
     isAnythingSecured: isEnabled || isImpliedByConfig || topology.isSecured || hasAuthorizer,
     peers: classifyPeers(topology),
     controllerHosts: topology.controllers.map(({ host }) => host),
-    hasSecretFallback: parseSecretFallback(given, isListenerSecured || mode !== 'auto'),
+    hasSecretFallback: parseSecretFallback(properties, isListenerSecured || mode !== 'auto'),
     principals: parsePrincipals(text('node.link.principals')),
     authorizer: hasAuthorizer ? authorizer : null,
   }
 }
 
 function parseSecretFallback(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   isSecuredWithoutSecret: boolean,
 ): boolean {
-  if (!new Settings(given).boolean('node.link.secret.fallback')) return false
-  if (!hasSecret(given, 'node.link.secret'))
+  if (!new Settings(properties).boolean('node.link.secret.fallback')) return false
+  if (!hasSecret(properties, 'node.link.secret'))
     throw badConfig('node.link.secret.fallback needs node.link.secret; set both or neither')
   if (isSecuredWithoutSecret) return true
   throw badConfig(
@@ -154,11 +154,15 @@ export function findLinkJaasConfig(
 }
 
 /** Whether nodes send unsigned tokens, and the listener also accepts them. */
-function usesUnsignedTokens(given: ReadonlyMap<string, string>, listener: NodeListener): boolean {
-  const jaas = findLinkJaasConfig(given, listener)
-  if (jaas === undefined || resolveLinkMechanism(given, listener) !== 'OAUTHBEARER') return false
+function usesUnsignedTokens(
+  properties: ReadonlyMap<string, string>,
+  listener: NodeListener,
+): boolean {
+  const jaas = findLinkJaasConfig(properties, listener)
+  if (jaas === undefined || resolveLinkMechanism(properties, listener) !== 'OAUTHBEARER')
+    return false
   const { options } = parseJaasConfig(jaas.key, jaas.value)
-  const settings = createSettingsLookup(given, `${listener.name}.OAUTHBEARER`, listener.name)
+  const settings = createSettingsLookup(properties, `${listener.name}.OAUTHBEARER`, listener.name)
   return (
     [...options.keys()].some(name => name.startsWith('unsecuredLogin')) &&
     acceptsUnsignedTokens({ options, setting: key => filled(settings(key)) })

@@ -22,18 +22,18 @@ const parseProtocol = (name: string): SecurityProtocol | undefined =>
   securityProtocols.find(protocol => protocol === name)
 
 /**
- * Determines the security protocol of each listener. `all` holds every entry of `listeners`, and
+ * Determines the security protocol of each listener. `allListeners` holds every entry of `listeners`, and
  * `clientListeners` those on which a broker serves clients.
  */
 export function resolveProtocols(
-  given: ReadonlyMap<string, string>,
-  all: readonly NamedAddress[],
+  properties: ReadonlyMap<string, string>,
+  allListeners: readonly NamedAddress[],
   clientListeners: readonly NamedAddress[],
   notices: ConfigNotice[],
 ): ListenerProtocols {
-  const map = parseMap(given.get(mapKey) ?? '')
-  const controllers = controllerNames(given).filter(name => name !== '')
-  const localListenerNames = all.map(({ name }) => name)
+  const map = parseMap(properties.get(mapKey) ?? '')
+  const controllers = controllerNames(properties).filter(name => name !== '')
+  const localListenerNames = allListeners.map(({ name }) => name)
   const protocols = new Map<string, SecurityProtocol>()
   const unmapped: string[] = []
   for (const name of new Set([...localListenerNames, ...controllers])) {
@@ -43,7 +43,8 @@ export function resolveProtocols(
       throw badConfig(`${mapKey}: ${text} is not one of ${securityProtocols.join(', ')}`)
     }
     protocols.set(name, protocol)
-    const isConfigured = localListenerNames.includes(name) || given.has('controller.listener.names')
+    const isConfigured =
+      localListenerNames.includes(name) || properties.has('controller.listener.names')
     if (text === undefined && isConfigured) unmapped.push(name)
   }
   const isSecured = [...protocols.values()].some(protocol => protocol !== 'PLAINTEXT')
@@ -61,20 +62,20 @@ export function resolveProtocols(
     const phrase = `listeners without an entry in ${mapKey} are PLAINTEXT`
     notices.push({ level: 'warn', phrase, fields: { listeners: defaulted } })
   }
-  if (isSecured) checkInterBrokerListener(given, clientListeners)
+  if (isSecured) checkInterBrokerListener(properties, clientListeners)
   // A secured node accepts clients only on listeners that are explicitly configured.
   const nodePortListenerName =
     localListenerNames.find(name => controllers.includes(name)) ??
     (isSecured ? null : (controllers[0] ?? ''))
-  const interBrokerListenerName = resolveInterBrokerName(given, clientListeners)
+  const interBrokerListenerName = resolveInterBrokerName(properties, clientListeners)
   return { securityProtocols: protocols, isSecured, nodePortListenerName, interBrokerListenerName }
 }
 
 function resolveInterBrokerName(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   clientListeners: readonly NamedAddress[],
 ): string {
-  const text = (key: string): string => given.get(key)?.trim().toUpperCase() ?? ''
+  const text = (key: string): string => properties.get(key)?.trim().toUpperCase() ?? ''
   const names = clientListeners.map(({ name }) => name)
   const defaultName = names.includes('PLAINTEXT') ? 'PLAINTEXT' : (names[0] ?? 'PLAINTEXT')
   return text('inter.broker.listener.name') || text('security.inter.broker.protocol') || defaultName
@@ -82,16 +83,16 @@ function resolveInterBrokerName(
 
 /** Returns the protocol of a listener, even one that this node does not have. */
 export const mappedProtocol = (
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   name: string,
 ): SecurityProtocol | undefined =>
-  parseProtocol(parseMap(given.get(mapKey) ?? '').get(name) ?? name)
+  parseProtocol(parseMap(properties.get(mapKey) ?? '').get(name) ?? name)
 
 const parseMap = (text: string): ReadonlyMap<string, string> =>
   new Map(
     splitList(text.toUpperCase()).map(item => {
-      const at = item.indexOf(':')
-      return [item.slice(0, at).trim(), item.slice(at + 1).trim()]
+      const colonIndex = item.indexOf(':')
+      return [item.slice(0, colonIndex).trim(), item.slice(colonIndex + 1).trim()]
     }),
   )
 
@@ -100,13 +101,13 @@ const parseMap = (text: string): ReadonlyMap<string, string> =>
  * of inter-node links.
  */
 function checkInterBrokerListener(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   clientListeners: readonly NamedAddress[],
 ): void {
   const [nameKey, protocolKey] = ['inter.broker.listener.name', 'security.inter.broker.protocol']
-  const name = given.get(nameKey)?.toUpperCase() ?? ''
+  const name = properties.get(nameKey)?.toUpperCase() ?? ''
   if (name === '') return
-  if (given.has(protocolKey))
+  if (properties.has(protocolKey))
     throw badConfig(`${nameKey} and ${protocolKey} are both set; keep one of them`)
   const names = clientListeners.map(listener => listener.name)
   if (names.length === 0 || names.includes(name)) return

@@ -52,8 +52,11 @@ export function parseHostPort(key: string, text: string): HostPort {
   return { host: parts['v6'] ?? parts['host'] ?? '', port }
 }
 
-export function optionalAddress(given: ReadonlyMap<string, string>, key: string): HostPort | null {
-  const text = given.get(key) ?? ''
+export function optionalAddress(
+  properties: ReadonlyMap<string, string>,
+  key: string,
+): HostPort | null {
+  const text = properties.get(key) ?? ''
   return text === '' ? null : parseHostPort(key, text)
 }
 
@@ -72,14 +75,14 @@ export function parseVoters(
   key = 'controller.quorum.voters',
 ): readonly VoterAddress[] {
   const voters = splitList(text).map(item => {
-    const at = item.indexOf('@')
-    const id = item.slice(0, at)
+    const separatorIndex = item.indexOf('@')
+    const id = item.slice(0, separatorIndex)
     if (!/^\d{1,10}$/.test(id) || Number(id) > nodeIdMax) {
       throw badConfig(
         `${key}: '${item}' is not a voter; write id@host:port, as in 1@node1:9093,2@node2:9093`,
       )
     }
-    return { nodeId: Number(id), ...parseHostPort(key, item.slice(at + 1)) }
+    return { nodeId: Number(id), ...parseHostPort(key, item.slice(separatorIndex + 1)) }
   })
   if (new Set(voters.map(({ nodeId }) => nodeId)).size < voters.length) {
     throw badConfig(`${key}: '${text}' contains a duplicate node id`)

@@ -30,17 +30,19 @@ export function resolveLogDirs(entries: readonly string[], metadataDirectory: st
     throw badConfig(`log.dirs lists ${paths.length} directories; list at most ${logDirCountMax}`)
   const prefixes = paths.map(path => join(canonicalPath(path), sep))
   const metadata = join(canonicalPath(resolve(metadataDirectory)), sep)
-  for (const [at, prefix] of prefixes.entries()) {
-    const inner = prefixes.findIndex((other, index) => index !== at && other.startsWith(prefix))
-    if (inner >= 0) {
-      const relation = prefixes[inner] === prefix ? 'the same directory as' : 'inside'
+  for (const [index, prefix] of prefixes.entries()) {
+    const nestedIndex = prefixes.findIndex(
+      (other, otherIndex) => otherIndex !== index && other.startsWith(prefix),
+    )
+    if (nestedIndex >= 0) {
+      const relation = prefixes[nestedIndex] === prefix ? 'the same directory as' : 'inside'
       throw badConfig(
-        `log.dirs: ${paths[inner]} is ${relation} ${paths[at]}; list separate directories`,
+        `log.dirs: ${paths[nestedIndex]} is ${relation} ${paths[index]}; list separate directories`,
       )
     }
-    if (at > 0 && metadata.startsWith(prefix))
+    if (index > 0 && metadata.startsWith(prefix))
       throw badConfig(
-        `metadata.log.dir is in ${paths[at]}, so the node cannot survive the failure of that ` +
+        `metadata.log.dir is in ${paths[index]}, so the node cannot survive the failure of that ` +
           'directory; list it first in log.dirs',
       )
   }

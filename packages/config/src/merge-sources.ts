@@ -61,18 +61,24 @@ export function mergeSources(sources: ConfigSources): MergedSources {
   }
 }
 
-function resolveEnvironment(given: FromEnvironment, resolver: StaticResolver): FromEnvironment {
+function resolveEnvironment(
+  unresolved: FromEnvironment,
+  resolver: StaticResolver,
+): FromEnvironment {
   const key = 'advertised.listeners'
   return {
-    ...given,
-    variables: resolver.variables(given.variables),
-    formatArguments: resolver.credential('STORAGE_FORMAT_ARGS', given.formatArguments),
+    ...unresolved,
+    variables: resolver.variables(unresolved.variables),
+    formatArguments: resolver.credential('STORAGE_FORMAT_ARGS', unresolved.formatArguments),
     // Resolve references before removing the hosts, because the colon in `${provider:key}` would be
     // mistaken for the one before the port.
     listeners:
-      given.listeners &&
+      unresolved.listeners &&
       withoutHosts(
-        resolver.value(key, given.variables['KAFKA_ADVERTISED_LISTENERS'] ?? given.listeners),
+        resolver.value(
+          key,
+          unresolved.variables['KAFKA_ADVERTISED_LISTENERS'] ?? unresolved.listeners,
+        ),
       ),
   }
 }

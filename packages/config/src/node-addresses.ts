@@ -36,44 +36,55 @@ interface NodeTopology {
 }
 
 export function resolveAddresses(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   topology: NodeTopology,
   notices: ConfigNotice[],
 ): NodeAddresses {
-  const hasNoListenerConfig = !given.has('listeners') && !given.has('advertised.listeners')
-  const all = parseListeners('listeners', given.get('listeners') ?? legacyListener(given))
-  const names = controllerNames(given)
+  const hasNoListenerConfig =
+    !properties.has('listeners') && !properties.has('advertised.listeners')
+  const allListeners = parseListeners(
+    'listeners',
+    properties.get('listeners') ?? legacyListener(properties),
+  )
+  const names = controllerNames(properties)
   const isClientListener = ({ name }: NamedAddress): boolean => !names.includes(name)
-  const listeners = topology.roles.broker ? all.filter(isClientListener) : []
+  const listeners = topology.roles.broker ? allListeners.filter(isClientListener) : []
   if (topology.roles.broker && listeners.length === 0) {
     throw badConfig(
       'listeners: no client listener is configured; add one in addition to the controller listener, such as PLAINTEXT://:9092',
     )
   }
   const defaultHost = hasNoListenerConfig ? 'localhost' : hostname()
-  const advertised = resolveAdvertisedListeners(given, listeners, {
+  const advertised = resolveAdvertisedListeners(properties, listeners, {
     defaultHost,
-    isClients: isClientListener,
+    isForClients: isClientListener,
   })
   const voter = topology.voters?.find(({ nodeId }) => nodeId === topology.nodeId)
-  const protocols = resolveProtocols(given, all, listeners, notices)
-  const explicit = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
-  const configured =
-    optionalAddress(given, 'node.advertised.listener') ??
+  const protocols = resolveProtocols(properties, allListeners, listeners, notices)
+  const explicitBindAddress =
+    optionalAddress(properties, 'node.listener') ?? controllerListener(properties, 'listeners')
+  const configuredAdvertised =
+    optionalAddress(properties, 'node.advertised.listener') ??
     voter ??
-    withHost(controllerListener(given, 'advertised.listeners'), defaultHost)
+    withHost(controllerListener(properties, 'advertised.listeners'), defaultHost)
   const { bind, advertisedHost } =
-    explicit === null
-      ? implicitNodeHosts({ ...topology, ...protocols, listeners: all, advertised }, configured)
-      : { bind: explicit, advertisedHost: routableHost(explicit.host) }
-  const nodeListener = { ...bind, port: explicit?.port ?? voter?.port ?? freeNodePort(all) }
-  requireDistinctPort(given, nodeListener, listeners)
-  if (explicit === null) notices.push(...loopbackNotices(nodeListener, topology))
-  const { host, port } = configured ?? {
+    explicitBindAddress === null
+      ? implicitNodeHosts(
+          { ...topology, ...protocols, listeners: allListeners, advertised },
+          configuredAdvertised,
+        )
+      : { bind: explicitBindAddress, advertisedHost: routableHost(explicitBindAddress.host) }
+  const nodeListener = {
+    ...bind,
+    port: explicitBindAddress?.port ?? voter?.port ?? freeNodePort(allListeners),
+  }
+  requireDistinctPort(properties, nodeListener, listeners)
+  if (explicitBindAddress === null) notices.push(...loopbackNotices(nodeListener, topology))
+  const { host, port } = configuredAdvertised ?? {
     host: advertisedHost ?? advertised[0]?.host ?? defaultHost,
     port: nodeListener.port,
   }
-  notices.push(...checkTlsKeys(given, protocols))
+  notices.push(...checkTlsKeys(properties, protocols))
   return { ...protocols, listeners, advertised, nodeListener, nodeAdvertised: { host, port } }
 }
 
@@ -95,7 +106,7 @@ function loopbackNotices(
  * twice, and exit with a confusing "address already in use".
  */
 function requireDistinctPort(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   { host, port }: HostPort,
   listeners: readonly NamedAddress[],
 ): void {
@@ -106,9 +117,10 @@ function requireDistinctPort(
   )
   if (conflicting === undefined) return
   const conflict = `listener ${conflicting.name} is a client listener, but its port ${port} is also the inter-node port`
-  if (optionalAddress(given, 'node.listener') !== null)
+  if (optionalAddress(properties, 'node.listener') !== null)
     throw badConfig(`${conflict}; give node.listener another port`)
-  const state = given.get('controller.listener.names') === '' ? 'is empty' : 'does not include it'
+  const state =
+    properties.get('controller.listener.names') === '' ? 'is empty' : 'does not include it'
   throw badConfig(
     `${conflict}, and controller.listener.names ${state}; set controller.listener.names=${conflicting.name}, or give the listener another port`,
   )
@@ -131,28 +143,28 @@ function freeNodePort(listeners: readonly NamedAddress[]): number {
 }
 
 /** `host.name` and `port` predate Kafka 0.9, but still appear in config files. */
-const legacyListener = (given: ReadonlyMap<string, string>): string =>
-  `PLAINTEXT://${given.get('host.name') ?? ''}:${given.get('port') ?? defaultBrokerPort}`
+const legacyListener = (properties: ReadonlyMap<string, string>): string =>
+  `PLAINTEXT://${properties.get('host.name') ?? ''}:${properties.get('port') ?? defaultBrokerPort}`
 
 function resolveAdvertisedListeners(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   listeners: readonly NamedAddress[],
   {
     defaultHost,
-    isClients,
-  }: { readonly defaultHost: string; readonly isClients: (address: NamedAddress) => boolean },
+    isForClients,
+  }: { readonly defaultHost: string; readonly isForClients: (address: NamedAddress) => boolean },
 ): readonly NamedAddress[] {
-  const text = given.get('advertised.listeners') ?? ''
+  const text = properties.get('advertised.listeners') ?? ''
   if (text === '') {
-    const host = given.get('advertised.host.name')
-    const port = given.get('advertised.port')
+    const host = properties.get('advertised.host.name')
+    const port = properties.get('advertised.port')
     return listeners.map(listener => ({
       name: listener.name,
       host: host ?? routableHost(listener.host) ?? defaultHost,
       port: port === undefined ? listener.port : legacyPort(port),
     }))
   }
-  const advertised = parseListeners('advertised.listeners', text).filter(isClients)
+  const advertised = parseListeners('advertised.listeners', text).filter(isForClients)
   for (const { name, host } of advertised) {
     if (host !== '' && routableHost(host) === null) {
       throw badConfig(

@@ -95,7 +95,7 @@ export function resolveObjectStore(
   sources: MergedSources,
   { properties, isBroker, logDirs, notices }: NodeContext,
 ): ObjectStoreConfig | null {
-  const keys = new StoreKeys(sources)
+  const keys = new ObjectStoreKeys(sources)
   const warn = (phrase: string, fields: ConfigNotice['fields']): void =>
     void notices.push({ level: 'warn', phrase, fields })
   if (properties.get(enableKey)?.trim().toLowerCase() !== 'true') {
@@ -106,7 +106,7 @@ export function resolveObjectStore(
   }
   try {
     for (const fields of keys.checkUnknown()) warn('unsupported object store key ignored', fields)
-    const config = readStore(keys, logDirs)
+    const config = readObjectStoreConfig(keys, logDirs)
     if (!isBroker) return null
     notices.push(...fitTieringToMemory(properties))
     const hint = config.kind === 's3' ? transportHint(config, keys) : null
@@ -145,7 +145,7 @@ function fitTieringToMemory(properties: Map<string, string>): ConfigNotice[] {
 }
 
 /** Reads keys by their names after the prefix. Errors omit values, which may be secrets. */
-class StoreKeys {
+class ObjectStoreKeys {
   readonly names: readonly string[]
   readonly #sources: MergedSources
   readonly #prefix: string
@@ -186,11 +186,11 @@ class StoreKeys {
 
   /** Returns the log fields for each ignored key. Throws if ignoring one is unsafe. */
   checkUnknown(): ConfigNotice['fields'][] {
-    const known = [...objectStoreConfigs.keys()].map(key => key.slice('rsm.config.'.length))
+    const knownNames = [...objectStoreConfigs.keys()].map(key => key.slice('rsm.config.'.length))
     return this.names.flatMap(name => {
-      if (known.includes(name)) return []
+      if (knownNames.includes(name)) return []
       if (!securityKey.test(name)) {
-        const nearest = findClosestMatch(name, known)
+        const nearest = findClosestMatch(name, knownNames)
         // Without the endpoint, requests for a private store would go to Amazon S3.
         if (
           nearest === 'storage.s3.endpoint.url' &&
@@ -210,7 +210,10 @@ class StoreKeys {
   }
 }
 
-function readStore(keys: StoreKeys, logDirs: readonly string[]): ObjectStoreConfig {
+function readObjectStoreConfig(
+  keys: ObjectStoreKeys,
+  logDirs: readonly string[],
+): ObjectStoreConfig {
   const backend = keys.text('storage.backend.class')?.split('.').at(-1)
   if (backend !== undefined && backend !== 'S3Storage' && backend !== 'FileSystemStorage')
     throw keys.invalid('storage.backend.class', 'must be S3Storage or FileSystemStorage')
@@ -231,7 +234,7 @@ function readStore(keys: StoreKeys, logDirs: readonly string[]): ObjectStoreConf
   return { kind: 'directory', root: resolve(root), prefix }
 }
 
-function readS3(keys: StoreKeys, bucket: string, prefix: string): S3StoreConfig {
+function readS3(keys: ObjectStoreKeys, bucket: string, prefix: string): S3StoreConfig {
   if (!/^\w[\w.-]*$/.test(bucket))
     throw keys.invalid('storage.s3.bucket.name', 'must be a bucket name, without s3:// or a path')
   const endpoint = keys.text('storage.s3.endpoint.url')
@@ -261,7 +264,7 @@ function readS3(keys: StoreKeys, bucket: string, prefix: string): S3StoreConfig 
   }
 }
 
-function readCredentials(keys: StoreKeys): S3StoreConfig['credentials'] {
+function readCredentials(keys: ObjectStoreKeys): S3StoreConfig['credentials'] {
   const [idName, secretName] = ['storage.aws.access.key.id', 'storage.aws.secret.access.key']
   const [accessKeyId, secretAccessKey] = [keys.text(idName), keys.text(secretName)]
   const sessionToken = keys.text('storage.aws.session.token')
@@ -272,7 +275,7 @@ function readCredentials(keys: StoreKeys): S3StoreConfig['credentials'] {
 }
 
 /** Returns how to secure the connection to the store, or null if it is secure. */
-function transportHint(config: S3StoreConfig, keys: StoreKeys): string | null {
+function transportHint(config: S3StoreConfig, keys: ObjectStoreKeys): string | null {
   const url = config.endpoint === null ? null : new URL(config.endpoint)
   if (url !== null && isLoopbackHost(url.hostname.replaceAll(/[[\]]/g, ''))) return null
   if (url?.protocol === 'http:') return `use https:// in ${keys.keyOf('storage.s3.endpoint.url')}`

@@ -19,11 +19,14 @@ const template = /(?<!\$)\{ordinal([^}]*)\}/g
 
 /**
  * Returns the node id, either configured or derived from `node.ordinal`, and expands the ordinal
- * templates in `given`.
+ * templates in `properties`.
  */
-export function applyOrdinal(given: Map<string, string>, givenId: number | null): number | null {
-  const offset = new Settings(given).number('node.id.offset')
-  const configuredOrdinal = parseOrdinal(given.get('node.ordinal') ?? '')
+export function applyOrdinal(
+  properties: Map<string, string>,
+  givenId: number | null,
+): number | null {
+  const offset = new Settings(properties).number('node.id.offset')
+  const configuredOrdinal = parseOrdinal(properties.get('node.ordinal') ?? '')
   const nodeId = configuredOrdinal === null ? givenId : offset + configuredOrdinal
   if (configuredOrdinal !== null && givenId !== null && givenId !== nodeId) {
     throw badConfig(
@@ -40,11 +43,11 @@ export function applyOrdinal(given: Map<string, string>, givenId: number | null)
       `node.ordinal and node.id.offset result in node id ${nodeId}; it must be between 0 and ${nodeIdMax}`,
     )
   for (const key of templateKeys) {
-    const expanded = given.get(key)?.replaceAll(template, (match, rule: string) => {
+    const expanded = properties.get(key)?.replaceAll(template, (match, rule: string) => {
       if (nodeId === null) throw badConfig(`${key}: ${match} needs node.ordinal or node.id`)
       return expandTemplate(`${key}: ${match}`, rule, nodeId - offset)
     })
-    if (expanded !== undefined) given.set(key, expanded)
+    if (expanded !== undefined) properties.set(key, expanded)
   }
   return nodeId
 }

@@ -6,7 +6,7 @@ import type { ConfigNotice } from './notices.ts'
  * machine's host name. Otherwise clients would bootstrap, receive the placeholder as a broker
  * address, and fail with no indication of the cause.
  */
-export function dropPlaceholders(given: Map<string, string>): ConfigNotice[] {
+export function dropPlaceholders(properties: Map<string, string>): ConfigNotice[] {
   const notices: ConfigNotice[] = []
   const isDropped = (key: string, host: string): boolean => {
     if (!isPlaceholder(host)) return false
@@ -21,12 +21,12 @@ export function dropPlaceholders(given: Map<string, string>): ConfigNotice[] {
     return true
   }
   const [listKey, hostKey] = ['advertised.listeners', 'advertised.host.name']
-  const list = given
+  const list = properties
     .get(listKey)
     ?.replaceAll(/(?<=:\/\/)[^,]*(?=:\d+\s*(?:,|$))/g, host =>
       isDropped(listKey, host) ? '' : host,
     )
-  if (list !== undefined) given.set(listKey, list)
-  if (isDropped(hostKey, given.get(hostKey) ?? '')) given.delete(hostKey)
+  if (list !== undefined) properties.set(listKey, list)
+  if (isDropped(hostKey, properties.get(hostKey) ?? '')) properties.delete(hostKey)
   return notices
 }

@@ -29,13 +29,13 @@ const credentialVariable = /^KAFKA_(?:CLIENT|INTER_BROKER|CONTROLLER)_(?:USER|PA
  * Resolves config provider references in the static configuration. Its methods throw BAD_CONFIG.
  */
 export class StaticResolver {
-  readonly #given: Properties
+  readonly #unresolved: Properties
   readonly #providers: ConfigProviders
   readonly #literalCredentials = new Set<string>()
 
-  constructor(given: Properties, environment: Environment = process.env) {
-    this.#given = given
-    this.#providers = new ConfigProviders(given, environment)
+  constructor(properties: Properties, environment: Environment = process.env) {
+    this.#unresolved = properties
+    this.#providers = new ConfigProviders(properties, environment)
   }
 
   /**
@@ -43,8 +43,8 @@ export class StaticResolver {
    * provider may be unsupported.
    */
   properties(isSelected: (key: string) => boolean = () => true): Map<string, string> {
-    const resolved = new Map(this.#given)
-    for (const [key, text] of this.#given) {
+    const resolved = new Map(this.#unresolved)
+    for (const [key, text] of this.#unresolved) {
       const isRead =
         kindOfKey(key) === 'known' || key === 'cluster.id' || key === 'zookeeper.connect'
       if (!isRead || !isSelected(key) || isProviderKey(key)) continue

@@ -31,7 +31,7 @@ export const defaultNodePort = 9093
  * nodes join, as after `--no-initial-controllers`.
  */
 export function resolveQuorum(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   nodeId: NodeId,
   formatArguments = '',
 ): QuorumConfig {
@@ -40,23 +40,26 @@ export function resolveQuorum(
     'KAFKA_INITIAL_CONTROLLERS or STORAGE_FORMAT_ARGS',
   )
   if (initial !== null) return { voters: initial, joins: [] }
-  const text = given.get(votersKey)
+  const text = properties.get(votersKey)
   if (text !== undefined && text !== '') return { voters: parseVoters(text), joins: [] }
-  const servers = splitList(given.get(serversKey) ?? '').map(item =>
+  const servers = splitList(properties.get(serversKey) ?? '').map(item =>
     parseHostPort(serversKey, item),
   )
   const [first] = servers
   if (first === undefined) return { voters: null, joins: [] }
-  const roles = given.get('process.roles') ?? ''
+  const roles = properties.get('process.roles') ?? ''
   const isController = roles === '' || roles.includes('controller')
   // The --initial-controllers stored by `kafka-storage format` apply only until the node has joined
   // a quorum, because the voters may have changed since.
   const formatted =
-    isController && !hasJoinedQuorum(given)
-      ? initialControllers(readFormatArguments(given), 'kafka-storage format --initial-controllers')
+    isController && !hasJoinedQuorum(properties)
+      ? initialControllers(
+          readFormatArguments(properties),
+          'kafka-storage format --initial-controllers',
+        )
       : null
   if (formatted?.some(voter => voter.nodeId === nodeId)) return { voters: formatted, joins: [] }
-  const isStandalone = isController && servers.length === 1 && isSelfAddress(first, given)
+  const isStandalone = isController && servers.length === 1 && isSelfAddress(first, properties)
   return isStandalone
     ? { voters: [{ nodeId, ...first }], joins: [] }
     : { voters: null, joins: servers }
@@ -84,8 +87,8 @@ function initialControllers(
  * Returns true if a bootstrap server is this node itself: it has this node's inter-node port, and
  * the configuration does not give this node a different host name.
  */
-function isSelfAddress(server: HostPort, given: ReadonlyMap<string, string>): boolean {
-  const selfAddress = readSelfAddress(given)
+function isSelfAddress(server: HostPort, properties: ReadonlyMap<string, string>): boolean {
+  const selfAddress = readSelfAddress(properties)
   if (server.port !== selfAddress.port) return false
   return (
     selfAddress.host === null ||
@@ -97,14 +100,15 @@ function isSelfAddress(server: HostPort, given: ReadonlyMap<string, string>): bo
 const isThisHost = (...hosts: readonly string[]): boolean =>
   hosts.every(host => ['localhost', '127.0.0.1', '::1', hostname()].includes(host))
 
-function readSelfAddress(given: ReadonlyMap<string, string>): {
+function readSelfAddress(properties: ReadonlyMap<string, string>): {
   readonly host: string | null
   readonly port: number
 } {
-  const configured = optionalAddress(given, 'node.advertised.listener')
+  const configured = optionalAddress(properties, 'node.advertised.listener')
   if (configured !== null) return configured
-  const advertised = controllerListener(given, 'advertised.listeners')
-  const listener = optionalAddress(given, 'node.listener') ?? controllerListener(given, 'listeners')
+  const advertised = controllerListener(properties, 'advertised.listeners')
+  const listener =
+    optionalAddress(properties, 'node.listener') ?? controllerListener(properties, 'listeners')
   const host = advertised?.host ?? listener?.host ?? ''
   return {
     host: isWildcardHost(host) ? null : host,
@@ -114,17 +118,17 @@ function readSelfAddress(given: ReadonlyMap<string, string>): {
 
 /** Returns the controller listener among those in `key`; null if there is none. */
 export function controllerListener(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   key: 'listeners' | 'advertised.listeners',
 ): HostPort | null {
-  const text = given.get(key) ?? ''
+  const text = properties.get(key) ?? ''
   if (text === '') return null
-  const names = controllerNames(given)
+  const names = controllerNames(properties)
   const found = parseListeners(key, text).find(({ name }) => names.includes(name))
   return found === undefined ? null : { host: found.host, port: found.port }
 }
 
-export const controllerNames = (given: ReadonlyMap<string, string>): readonly string[] =>
-  (given.get('controller.listener.names') ?? 'CONTROLLER')
+export const controllerNames = (properties: ReadonlyMap<string, string>): readonly string[] =>
+  (properties.get('controller.listener.names') ?? 'CONTROLLER')
     .split(',')
     .map(name => name.trim().toUpperCase())

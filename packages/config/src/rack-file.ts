@@ -5,17 +5,17 @@ import { badConfig, type ConfigNotice } from './notices.ts'
 const key = 'broker.rack.file'
 
 /** Sets `broker.rack` to the contents of `broker.rack.file`. */
-export function readRackFile(given: Map<string, string>): ConfigNotice[] {
-  const path = given.get(key) ?? ''
+export function readRackFile(properties: Map<string, string>): ConfigNotice[] {
+  const path = properties.get(key) ?? ''
   if (path === '') return []
-  if ((given.get('broker.rack') ?? '') !== '')
+  if ((properties.get('broker.rack') ?? '') !== '')
     throw badConfig(`broker.rack and ${key} are both set; keep one of them`)
   const rack = read(path)
   if (rack.includes('\n')) throw badConfig(`${key}: ${path} has several lines; keep only the rack`)
   // Kubernetes writes an empty file for a label that is missing.
   if (rack === '')
     return [{ level: 'warn', phrase: `${key} is empty, so the node has no rack`, fields: { path } }]
-  given.set('broker.rack', rack)
+  properties.set('broker.rack', rack)
   return []
 }
 

@@ -5,12 +5,12 @@ import { badConfig } from './notices.ts'
 import type { MechanismSettings } from './sasl.ts'
 import { UnusableMechanism } from './sasl-unusable.ts'
 
-interface Claims {
+interface ClaimSettings {
   readonly userClaim: string
   readonly skewMs: number
 }
 
-export interface SignedTokens extends Claims {
+export interface SignedTokens extends ClaimSettings {
   readonly kind: 'signed'
   readonly keys: KeySource
   readonly audiences: readonly string[]
@@ -29,7 +29,7 @@ export interface KeySource {
   readonly jvmTrustStore?: JvmTrustStore | undefined
 }
 
-export interface UnsignedTokens extends Claims {
+export interface UnsignedTokens extends ClaimSettings {
   readonly kind: 'unsigned'
   readonly scopeClaim: string
   readonly requiredScopes: readonly string[]

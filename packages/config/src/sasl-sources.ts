@@ -35,10 +35,10 @@ export const mechanismsKey = 'sasl.enabled.mechanisms'
 export const jaasFileProperty = 'java.security.auth.login.config'
 
 export const readEnabledMechanisms = (
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   listener: string,
 ): readonly string[] => [
-  ...new Set(splitList(createSettingsLookup(given, listener)(mechanismsKey)?.value ?? '')),
+  ...new Set(splitList(createSettingsLookup(properties, listener)(mechanismsKey)?.value ?? '')),
 ]
 
 /**
@@ -46,18 +46,18 @@ export const readEnabledMechanisms = (
  * mechanism, which a broker need not enable because it only connects to that listener.
  */
 export function jaasMechanismsOf(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   listener: string,
 ): readonly string[] {
-  const controllerMechanism = controllerNames(given).includes(listener)
-    ? given.get('sasl.mechanism.controller.protocol')
+  const controllerMechanism = controllerNames(properties).includes(listener)
+    ? properties.get('sasl.mechanism.controller.protocol')
     : undefined
-  return [...readEnabledMechanisms(given, listener), ...splitList(controllerMechanism ?? '')]
+  return [...readEnabledMechanisms(properties, listener), ...splitList(controllerMechanism ?? '')]
 }
 
-/** Adds the missing JAAS keys to `given`, for each mechanism of each SASL listener. */
+/** Adds the missing JAAS keys to `properties`, for each mechanism of each SASL listener. */
 export function addJaasKeys(
-  given: Map<string, string>,
+  properties: Map<string, string>,
   environment: Environment,
   protocols: ReadonlyMap<string, SecurityProtocol>,
 ): void {
@@ -67,26 +67,26 @@ export function addJaasKeys(
   const isBitnami =
     Object.values(users).flat().length > 0 ||
     parseSystemProperties(environment).get(jaasFileProperty)?.includes('/bitnami/kafka/') === true
-  if (isBitnami && !given.get(mechanismsKey))
-    given.set(mechanismsKey, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512')
+  if (isBitnami && !properties.get(mechanismsKey))
+    properties.set(mechanismsKey, 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512')
   addScramUsers(
-    given,
+    properties,
     users,
-    listeners.flatMap(([listener]) => readEnabledMechanisms(given, listener)),
+    listeners.flatMap(([listener]) => readEnabledMechanisms(properties, listener)),
   )
   let file: JaasFile | undefined
   for (const [listener] of listeners) {
-    const isController = controllerNames(given).includes(listener)
+    const isController = controllerNames(properties).includes(listener)
     const nodeUsers = isController
       ? users.controller
-      : isInterBroker(given, listener)
+      : isInterBroker(properties, listener)
         ? users.broker
         : []
     const userPasswords = isController ? nodeUsers : [...users.clients, ...nodeUsers]
-    for (const mechanism of jaasMechanismsOf(given, listener)) {
+    for (const mechanism of jaasMechanismsOf(properties, listener)) {
       const className = loginModules.get(mechanism)
       const key = jaasKeyOf(listener, mechanism)
-      if (className === undefined || given.get(key)) continue
+      if (className === undefined || properties.get(key)) continue
       file ??= readJaasFile(environment)
       const section = file.get(`${listener.toLowerCase()}.KafkaServer`) ?? file.get('KafkaServer')
       const modules = (section ?? []).filter(module => module.className === className)
@@ -98,45 +98,48 @@ export function addJaasKeys(
       if (mechanism === 'PLAIN')
         for (const [name, password] of userPasswords) options.set(`user_${name}`, password)
       if (modules.length + options.size > 0)
-        given.set(key, formatJaasConfig({ className, options }))
+        properties.set(key, formatJaasConfig({ className, options }))
     }
   }
 }
 
 /** Bitnami's users also become initial SCRAM credentials. */
 function addScramUsers(
-  given: Map<string, string>,
+  properties: Map<string, string>,
   users: BitnamiUsers,
   enabled: readonly string[],
 ): void {
   const texts = (['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const).flatMap(mechanism => {
     const userPasswords = new Map([
       ...(enabled.includes(mechanism) ? users.clients : []),
-      ...(given.get('sasl.mechanism.inter.broker.protocol') === mechanism ? users.broker : []),
-      ...(given.get('sasl.mechanism.controller.protocol') === mechanism ? users.controller : []),
+      ...(properties.get('sasl.mechanism.inter.broker.protocol') === mechanism ? users.broker : []),
+      ...(properties.get('sasl.mechanism.controller.protocol') === mechanism
+        ? users.controller
+        : []),
     ])
     return [...userPasswords].map(([name, password]) =>
       formatCredentialText(mechanism, name, password),
     )
   })
   const key = 'initial.scram.credentials'
-  if (texts.length > 0) given.set(key, [...texts, given.get(key) ?? ''].join(' '))
+  if (texts.length > 0) properties.set(key, [...texts, properties.get(key) ?? ''].join(' '))
 }
 
 /** Returns the mechanism with which nodes authenticate on this listener, if one is configured. */
 export function nodeMechanismOf(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   listener: string,
 ): string | undefined {
-  if (controllerNames(given)[0] === listener) return given.get('sasl.mechanism.controller.protocol')
-  return isInterBroker(given, listener)
-    ? given.get('sasl.mechanism.inter.broker.protocol')
+  if (controllerNames(properties)[0] === listener)
+    return properties.get('sasl.mechanism.controller.protocol')
+  return isInterBroker(properties, listener)
+    ? properties.get('sasl.mechanism.inter.broker.protocol')
     : undefined
 }
 
-const isInterBroker = (given: ReadonlyMap<string, string>, listener: string): boolean =>
+const isInterBroker = (properties: ReadonlyMap<string, string>, listener: string): boolean =>
   (
-    given.get('inter.broker.listener.name') || given.get('security.inter.broker.protocol')
+    properties.get('inter.broker.listener.name') || properties.get('security.inter.broker.protocol')
   )?.toUpperCase() === listener
 
 function readJaasFile(environment: Environment): JaasFile {
@@ -178,7 +181,7 @@ function bitnamiUsers(environment: Environment): BitnamiUsers {
         `${usersName} has ${users.length} entries, but ${passwordsName} has ${passwords.length}; give each user a password`,
       )
     }
-    return users.map((user, at) => [user, passwords[at] as string])
+    return users.map((user, index) => [user, passwords[index] as string])
   }
   return {
     clients: userPasswords('KAFKA_CLIENT_USERS', 'KAFKA_CLIENT_PASSWORDS', 'user'),

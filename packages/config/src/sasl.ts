@@ -65,15 +65,15 @@ const shortSessionMs = 60_000
 
 /**
  * Returns the settings of each SASL listener on this node, and adds the missing JAAS keys to
- * `given`. Throws BAD_CONFIG.
+ * `properties`. Throws BAD_CONFIG.
  */
 export function resolveSaslListeners(
-  given: Map<string, string>,
+  properties: Map<string, string>,
   environment: Environment,
   { securityProtocols, listeners, nodePortListenerName }: NodeAddresses,
   notices: ConfigNotice[],
 ): ReadonlyMap<string, SaslListenerConfig> {
-  addJaasKeys(given, environment, securityProtocols)
+  addJaasKeys(properties, environment, securityProtocols)
   const configs = new Map<string, SaslListenerConfig>()
   for (const [listener, protocol] of securityProtocols) {
     const isServed =
@@ -81,7 +81,7 @@ export function resolveSaslListeners(
     if (!isServed || !usesSasl(protocol)) continue
     const warn: MechanismSettings['warn'] = (phrase, fields) =>
       void notices.push({ level: 'warn', phrase, fields: { listener, ...fields } })
-    const config = saslListenerConfig(listener, given, environment, warn)
+    const config = saslListenerConfig(listener, properties, environment, warn)
     configs.set(listener, config)
     const cleartextMechanisms = config.mechanisms
       .map(({ name }) => name)
@@ -93,7 +93,7 @@ export function resolveSaslListeners(
       })
   }
   requireUsableListener(listeners.map(({ name }) => configs.get(name)))
-  notices.push(...unusedKeyNotices(given, securityProtocols))
+  notices.push(...unusedKeyNotices(properties, securityProtocols))
   return configs
 }
 
@@ -108,12 +108,12 @@ function requireUsableListener(configs: readonly (SaslListenerConfig | undefined
 }
 
 function unusedKeyNotices(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   protocols: NodeAddresses['securityProtocols'],
 ): ConfigNotice[] {
   const isUnused = (key: string): boolean => {
     const { listener, mechanism, name } = saslKey.exec(key)?.groups ?? {}
-    if (name === undefined || given.get(key) === '' || inertKind(key) !== null) return false
+    if (name === undefined || properties.get(key) === '' || inertKind(key) !== null) return false
     if (name === 'sasl.jaas.config' && mechanism === undefined) return true
     const matchingListeners = [...protocols].filter(
       ([listenerName, protocol]) =>
@@ -122,10 +122,10 @@ function unusedKeyNotices(
     return !matchingListeners.some(
       ([listenerName]) =>
         mechanism === undefined ||
-        jaasMechanismsOf(given, listenerName).includes(mechanism.toUpperCase()),
+        jaasMechanismsOf(properties, listenerName).includes(mechanism.toUpperCase()),
     )
   }
-  const keys = [...given.keys()].filter(isUnused)
+  const keys = [...properties.keys()].filter(isUnused)
   if (keys.length === 0) return []
   const phrase =
     'configuration keys without effect: they apply to no enabled mechanism of a SASL listener'
@@ -140,31 +140,31 @@ const numberSetting = (setting: Lookup, key: string): number => {
 
 function resolveListenerMechanisms(
   listener: string,
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   environment: Environment,
   warn: MechanismSettings['warn'],
 ): Pick<SaslListenerConfig, 'mechanisms' | 'disabled'> {
-  const enabledKey = createSettingsLookup(given, listener)(mechanismsKey)?.key ?? mechanismsKey
+  const enabledKey = createSettingsLookup(properties, listener)(mechanismsKey)?.key ?? mechanismsKey
   const unsupported = (problem: string): string =>
     `${enabledKey}: listener ${listener} ${problem}; use one or more of ${[...loginModules.keys()].join(', ')}`
   const mechanisms: MechanismConfig[] = []
   const disabled: DisabledMechanism[] = []
   const disable = (name: string, reason: string): void => {
-    if (name === nodeMechanismOf(given, listener)) throw badConfig(reason)
+    if (name === nodeMechanismOf(properties, listener)) throw badConfig(reason)
     disabled.push({ name, reason })
     warn('SASL mechanism disabled', { mechanism: name, reason })
   }
-  const names = readEnabledMechanisms(given, listener)
+  const names = readEnabledMechanisms(properties, listener)
   // GSSAPI is Kafka's default.
   if (names.length === 0) disable('GSSAPI', unsupported('has no mechanism'))
   for (const name of names) {
-    const mechanismLookup = createSettingsLookup(given, `${listener}.${name}`, listener)
+    const mechanismLookup = createSettingsLookup(properties, `${listener}.${name}`, listener)
     const jaasKey = jaasKeyOf(listener, name)
     try {
       if (!loginModules.has(name)) throw new UnusableMechanism(unsupported(`cannot offer ${name}`))
       const settings: MechanismSettings = {
         jaasKey,
-        options: parseLoginModuleOptions(name, jaasKey, given.get(jaasKey) ?? ''),
+        options: parseLoginModuleOptions(name, jaasKey, properties.get(jaasKey) ?? ''),
         systemProperties: parseSystemProperties(environment),
         setting: key => filled(mechanismLookup(key)),
         number: key => numberSetting(mechanismLookup, key),
@@ -181,12 +181,17 @@ function resolveListenerMechanisms(
 
 function saslListenerConfig(
   listener: string,
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   environment: Environment,
   warn: MechanismSettings['warn'],
 ): SaslListenerConfig {
-  const listenerLookup = createSettingsLookup(given, listener)
-  const { mechanisms, disabled } = resolveListenerMechanisms(listener, given, environment, warn)
+  const listenerLookup = createSettingsLookup(properties, listener)
+  const { mechanisms, disabled } = resolveListenerMechanisms(
+    listener,
+    properties,
+    environment,
+    warn,
+  )
   const shortMs = mechanisms
     .map(({ sessionMaxMs }) => sessionMaxMs)
     .find(ms => ms > 0 && ms < shortSessionMs)
@@ -197,7 +202,7 @@ function saslListenerConfig(
     })
   const delayKey = 'connection.failed.authentication.delay.ms'
   const failureDelayMs = numberSetting(listenerLookup, delayKey)
-  const idleMs = new Settings(given).number('connections.max.idle.ms')
+  const idleMs = new Settings(properties).number('connections.max.idle.ms')
   if (idleMs >= 0 && failureDelayMs >= idleMs)
     throw badConfig(`${delayKey} must be less than connections.max.idle.ms, which is ${idleMs}`)
   const receiveBytesMax = numberSetting(listenerLookup, 'sasl.server.max.receive.size')

@@ -158,7 +158,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const directories = resolveDirectories(given)
   notices.push(...resolveCordon(properties, directories.logDirs))
   const node = { properties, isBroker: roles.broker, logDirs: directories.logDirs, notices }
-  const objectStore = hasStoreKeys(given) ? resolveObjectStore(merged, node) : null
+  const objectStore = hasObjectStoreKeys(given) ? resolveObjectStore(merged, node) : null
   const settings = new Settings(properties)
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
@@ -210,7 +210,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
 }
 
 /** Without one of these keys, the code that reads the object store's settings is not loaded. */
-const hasStoreKeys = (given: ReadonlyMap<string, string>): boolean =>
+const hasObjectStoreKeys = (given: ReadonlyMap<string, string>): boolean =>
   [...given.keys()].some(key => /^(?:rsm\.config|remote\.log\.storage)\./.test(key))
 
 function readSources({ defaults = {} }: ConfigSources, merged: MergedSources) {

@@ -35,22 +35,22 @@ export function translateBitnamiTls(environment: Environment): ReadonlyMap<strin
  * principal builder.
  */
 export function checkTlsKeys(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   { securityProtocols: kafkaProtocols, isSecured }: ListenerProtocols,
 ): readonly ConfigNotice[] {
   const securityProtocols = new Map(kafkaProtocols)
   // The HTTP and registry ports count as SASL_SSL listeners, because they too ignore
   // `ssl.client.auth` without a listener prefix.
-  if (hasHttpTls(given)) securityProtocols.set(httpListenerName, 'SASL_SSL')
-  if (hasRegistryTls(given)) securityProtocols.set(registryListenerName, 'SASL_SSL')
+  if (hasHttpTls(properties)) securityProtocols.set(httpListenerName, 'SASL_SSL')
+  if (hasRegistryTls(properties)) securityProtocols.set(registryListenerName, 'SASL_SSL')
   const protocols = [...securityProtocols.values()]
-  const hasLinkTls = ['accept', 'require'].includes(given.get('node.link.security') ?? '')
+  const hasLinkTls = ['accept', 'require'].includes(properties.get('node.link.security') ?? '')
   const unused: string[] = []
-  for (const [key, text] of given) {
+  for (const [key, text] of properties) {
     const { listener, name = '' } = listenerKey.exec(key)?.groups ?? {}
     if (text === '') continue
     if (name === 'principal.builder.class' && text !== defaultPrincipalBuilder) {
-      if (isSecured || given.get('authorizer.class.name')) {
+      if (isSecured || properties.get('authorizer.class.name')) {
         throw badConfig(
           `${key}: ${text} is a Java class and cannot be loaded; remove the key, and map certificates to users with ssl.principal.mapping.rules`,
         )

@@ -82,36 +82,38 @@ const defaultTimeoutMs = 18_000
 const timeoutKeys = ['zookeeper.connection.timeout.ms', 'zookeeper.session.timeout.ms']
 
 export function resolveDiscovery(
-  given: ReadonlyMap<string, string>,
-  context: NodeContext,
   properties: ReadonlyMap<string, string>,
+  context: NodeContext,
+  multiNodeProperties: ReadonlyMap<string, string>,
 ): DiscoveryConfig {
   const { nodeId, isIdGiven, isContainer } = context
-  const connect = given.get('zookeeper.connect') ?? ''
-  const replicationKey = replicationKeys.find(each => Number(given.get(each)) > 1)
+  const connect = properties.get('zookeeper.connect') ?? ''
+  const replicationKey = replicationKeys.find(each => Number(properties.get(each)) > 1)
   const idHint = nodeId > 1 && nodeId <= reservedBrokerIdMax ? `the id ${nodeId}` : null
   return {
     connect,
-    ensemble: readEnsembleAddress(given),
+    ensemble: readEnsembleAddress(properties),
     timeoutMs:
-      timeoutKeys.map(key => Number(given.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
+      timeoutKeys.map(key => Number(properties.get(key))).find(ms => ms > 0) ?? defaultTimeoutMs,
     isIdGiven,
     isContainer,
     multiBrokerHint:
-      replicationKey === undefined ? idHint : `${replicationKey}=${given.get(replicationKey)}`,
+      replicationKey === undefined ? idHint : `${replicationKey}=${properties.get(replicationKey)}`,
     mayHaveStandalonePeer: replicationKey === undefined && idHint !== null,
-    votersLine: votersLine(given, context),
-    ...interBrokerAddresses(given, context),
-    properties,
+    votersLine: votersLine(properties, context),
+    ...interBrokerAddresses(properties, context),
+    properties: multiNodeProperties,
   }
 }
 
-export function readEnsembleAddress(given: ReadonlyMap<string, string>): EnsembleAddress | null {
-  const ensemble = parseEnsemble(given.get('zookeeper.connect') ?? '')
+export function readEnsembleAddress(
+  properties: ReadonlyMap<string, string>,
+): EnsembleAddress | null {
+  const ensemble = parseEnsemble(properties.get('zookeeper.connect') ?? '')
   // The second key is Bitnami's KAFKA_ZOOKEEPER_PROTOCOL.
   const usesTls =
-    given.get('zookeeper.ssl.client.enable')?.toLowerCase() === 'true' ||
-    /SSL$/i.test(given.get('zookeeper.protocol') ?? '')
+    properties.get('zookeeper.ssl.client.enable')?.toLowerCase() === 'true' ||
+    /SSL$/i.test(properties.get('zookeeper.protocol') ?? '')
   return ensemble && { ...ensemble, usesTls }
 }
 
@@ -134,12 +136,12 @@ function parseEnsemble(connect: string): EnsembleAddress | null {
  * inter-node port is configured.
  */
 function interBrokerAddresses(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   { listeners, advertised: standaloneAdvertised, nodeAdvertised }: NodeAddresses,
 ): Pick<DiscoveryConfig, 'sharedListener' | 'nodeAdvertised' | 'advertised'> {
-  const isGiven = (key: string): boolean => (given.get(key) ?? '') !== ''
+  const isGiven = (key: string): boolean => (properties.get(key) ?? '') !== ''
   const keys = ['inter.broker.listener.name', 'security.inter.broker.protocol'].filter(isGiven)
-  const interBrokerName = (given.get(keys[0] ?? '') ?? 'PLAINTEXT').toUpperCase()
+  const interBrokerName = (properties.get(keys[0] ?? '') ?? 'PLAINTEXT').toUpperCase()
   // Without any of these keys a single broker advertises localhost, which other machines cannot
   // reach.
   const hasConfiguredHost = [
@@ -156,7 +158,7 @@ function interBrokerAddresses(
   const sharedListener = listeners.find(({ name }) => name === interBroker?.name)
   const hasExplicitNodePort =
     ['node.listener', 'node.advertised.listener'].some(isGiven) ||
-    controllerListener(given, 'listeners') !== null
+    controllerListener(properties, 'listeners') !== null
   if (
     hasExplicitNodePort ||
     interBroker === undefined ||
@@ -196,11 +198,11 @@ export function storedDiscoveryState(context: {
 
 /** Returns a notice about ZooKeeper keys that have no effect. */
 export function zookeeperNotices(
-  given: ReadonlyMap<string, string>,
+  properties: ReadonlyMap<string, string>,
   discovery: DiscoveryConfig | null,
 ): readonly ConfigNotice[] {
   const used = discovery?.ensemble == null ? [] : ['zookeeper.connect', ...timeoutKeys]
-  const ignored = [...given]
+  const ignored = [...properties]
     .filter(([key, text]) => key.startsWith('zookeeper.') && text !== '' && !used.includes(key))
     .map(([key]) => key)
   if (ignored.length === 0) return []
@@ -216,11 +218,16 @@ export function zookeeperNotices(
   return [{ level: 'warn', phrase, fields: { ignored, hint } }]
 }
 
-function votersLine(given: ReadonlyMap<string, string>, context: NodeContext): string {
+function votersLine(properties: ReadonlyMap<string, string>, context: NodeContext): string {
   const { nodeId, isContainer } = context
-  const count = Math.max(voterCountMin, ...replicationKeys.map(key => Number(given.get(key) ?? 0)))
+  const count = Math.max(
+    voterCountMin,
+    ...replicationKeys.map(key => Number(properties.get(key) ?? 0)),
+  )
   const first = nodeId === 0 ? 0 : 1
-  const others = Array.from({ length: count }, (_, at) => first + at).filter(id => id !== nodeId)
+  const others = Array.from({ length: count }, (_, index) => first + index).filter(
+    id => id !== nodeId,
+  )
   const reachableHost = reachableHostName(context)
   const isNumbered = new RegExp(`^\\D*${nodeId}\\D*$`).test(reachableHost)
   const voters = [nodeId, ...others.slice(0, count - 1)]

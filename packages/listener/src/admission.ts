@@ -32,7 +32,7 @@ const requestBytesMax = 8 * 1024 * 1024
  * A client counts as backlogged after it has been at its in-flight limit, with more requests
  * waiting, for this long.
  */
-const backlogMs = 250
+const backloggedAfterMs = 250
 /**
  * A connection that holds fewer request bytes than this is always read, so small requests never
  * wait for large ones.
@@ -42,12 +42,12 @@ const alwaysReadBytes = 16 * 1024
  * While other clients wait for memory, a connection is closed if it takes longer than this to read
  * a response.
  */
-const unreadStallMs = 10_000
+const slowReaderTimeoutMs = 10_000
 /**
  * While other clients wait for memory, a connection is closed if it sends less than `progressBytes`
  * of its frame in this time.
  */
-const unfinishedStallMs = 5_000
+const slowSenderTimeoutMs = 5_000
 const progressBytes = 64 * 1024
 /**
  * When request memory is short, `ByteBudget` lets one privileged connection keep reading to finish
@@ -123,20 +123,20 @@ export class Admission {
   readonly #nowMs: () => number
   readonly #recheck: () => void
   /** This client's bytes in the request budget: buffered and in flight. */
-  #heldBytes = 0
-  /** The part of `#heldBytes` that belongs to complete frames. */
+  #usedRequestBytes = 0
+  /** The part of `#usedRequestBytes` that belongs to complete frames. */
   #completeBytes = 0
-  /** The part of `#heldBytes` that is allocated for the current frame but has not arrived. */
+  /** The part of `#usedRequestBytes` that is allocated for the current frame but has not arrived. */
   #reservedBytes = 0
   /** All bytes received since authentication. */
   #receivedBytes = 0
   #inFlightBytes = 0
   /** Bytes of responses that are queued behind earlier ones. */
-  #unwrittenBytes = 0
+  #queuedResponseBytes = 0
   /** Response bytes that were written to the socket but not yet read by the client. */
   #unreadBytes = 0
   /** When the client was last seen reading responses, or last had none left to read. */
-  #readMs: number
+  #lastResponseReadMs: number
   /** When the current wait for more of the frame started; null while the socket is paused. */
   #receivingSinceMs: number | null = null
   /** Time without progress that accumulated before the socket was last paused. */
@@ -163,12 +163,12 @@ export class Admission {
     this.#shared = shared
     this.#nowMs = nowMs
     this.#recheck = recheck
-    this.#readMs = nowMs()
+    this.#lastResponseReadMs = nowMs()
     this.recordReservation = new Reservation(shared.responses)
   }
 
   get readMs(): number {
-    return this.#readMs
+    return this.#lastResponseReadMs
   }
 
   /**
@@ -177,15 +177,16 @@ export class Admission {
    */
   stallReason(nowMs: number): string | null {
     const { requests, responses } = this.#shared
-    const blocksOtherRequests = requests.hasWaiters && this.#heldBytes >= alwaysReadBytes
-    const isSlowReader = this.#unreadBytes > 0 && nowMs - this.#readMs > unreadStallMs
+    const blocksOtherRequests = requests.hasWaiters && this.#usedRequestBytes >= alwaysReadBytes
+    const isSlowReader =
+      this.#unreadBytes > 0 && nowMs - this.#lastResponseReadMs > slowReaderTimeoutMs
     if (isSlowReader && (blocksOtherRequests || !responses.hasCapacityForRecords))
-      return `the client has not read its response in ${unreadStallMs} ms while other clients wait for memory`
+      return `the client has not read its response in ${slowReaderTimeoutMs} ms while other clients wait for memory`
     const isSlowSender =
       this.#receivingSinceMs !== null &&
-      this.#stalledMs + nowMs - this.#receivingSinceMs > unfinishedStallMs
+      this.#stalledMs + nowMs - this.#receivingSinceMs > slowSenderTimeoutMs
     if (isSlowSender && blocksOtherRequests)
-      return `the client has made no progress sending its request in ${unfinishedStallMs} ms while other clients wait for memory`
+      return `the client has made no progress sending its request in ${slowSenderTimeoutMs} ms while other clients wait for memory`
     return null
   }
 
@@ -211,7 +212,7 @@ export class Admission {
   }
 
   #acquire(byteCount: number): void {
-    this.#heldBytes += byteCount
+    this.#usedRequestBytes += byteCount
     this.#shared.requests.acquire(byteCount)
   }
 
@@ -236,9 +237,9 @@ export class Admission {
     const unreadBytes = this.#socket.destroyed ? 0 : this.#socket.writableLength
     const change = unreadBytes - this.#unreadBytes
     if (change === 0 && writtenBytes === 0) return
-    if (change < 0 || this.#unreadBytes === 0) this.#readMs = this.#nowMs()
+    if (change < 0 || this.#unreadBytes === 0) this.#lastResponseReadMs = this.#nowMs()
     this.#unreadBytes = unreadBytes
-    this.#unwrittenBytes -= writtenBytes
+    this.#queuedResponseBytes -= writtenBytes
     this.#shared.responses.change(change - writtenBytes)
   }
 
@@ -248,7 +249,7 @@ export class Admission {
    */
   readIfAllowed(isWaiting: boolean): void {
     const { requests } = this.#shared
-    const isSmall = this.#heldBytes < alwaysReadBytes
+    const isSmall = this.#usedRequestBytes < alwaysReadBytes
     if (!isSmall && !requests.mayRead(this)) {
       // Pause first, because `wait` may call back synchronously.
       this.#stopReading()
@@ -256,7 +257,7 @@ export class Admission {
       return
     }
     this.#socket.resume()
-    const isMidFrame = !isWaiting && this.#heldBytes > this.#completeBytes
+    const isMidFrame = !isWaiting && this.#usedRequestBytes > this.#completeBytes
     if (isMidFrame) this.#receivingSinceMs ??= this.#nowMs()
     // A client without a large partial frame may be idle for a long time, so it must not keep the
     // privilege.
@@ -331,7 +332,7 @@ export class Admission {
   #onBacklogged(): void {
     const nowMs = this.#nowMs()
     this.#backlogSinceMs ??= nowMs
-    if (nowMs - this.#backlogSinceMs < backlogMs) return
+    if (nowMs - this.#backlogSinceMs < backloggedAfterMs) return
     const waitMs = this.#shared.backlogThrottle.waitMs()
     this.#isThrottled = waitMs > 0
     if (!this.#isThrottled) return
@@ -361,11 +362,11 @@ export class Admission {
   end(request: RequestInFlight, responseBytes: number): void {
     if (request.isPipelined) this.#shared.pipelinedCount--
     if (this.#isClosed) return
-    this.#unwrittenBytes += responseBytes
+    this.#queuedResponseBytes += responseBytes
     this.#shared.responses.change(responseBytes)
     if (isFetch(request.apiKey)) this.recordReservation.keep(0)
     this.#inFlightBytes -= request.heldBytes
-    this.#heldBytes -= request.heldBytes
+    this.#usedRequestBytes -= request.heldBytes
     this.#completeBytes -= request.heldBytes
     this.#shared.requests.release(request.heldBytes, request.heldBytes)
   }
@@ -381,10 +382,10 @@ export class Admission {
     firstFetches.remove(this)
     requests.remove(this)
     const keptBytes = pendingProduce === undefined ? 0 : this.#inFlightBytes
-    requests.release(this.#heldBytes - keptBytes, this.#completeBytes - keptBytes)
+    requests.release(this.#usedRequestBytes - keptBytes, this.#completeBytes - keptBytes)
     void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
     responses.remove(this)
     this.recordReservation.close()
-    this.updateUnreadBytes(this.#unwrittenBytes)
+    this.updateUnreadBytes(this.#queuedResponseBytes)
   }
 }

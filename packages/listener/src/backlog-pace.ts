@@ -5,15 +5,15 @@
 interface ThrottleLimits {
   /** Backlogged clients are delayed while event loop utilization exceeds this fraction. */
   readonly busyShare: number
-  readonly waitMaxMs: number
+  readonly delayMaxMs: number
 }
 
 /**
  * Throttling applies even without other active clients, because this node may be a follower for a
  * leader whose clients are waiting.
  */
-const limitsWithoutOtherClients: ThrottleLimits = { busyShare: 0.5, waitMaxMs: 20 }
-const limitsWithOtherClients: ThrottleLimits = { busyShare: 0.25, waitMaxMs: 50 }
+const limitsWithoutOtherClients: ThrottleLimits = { busyShare: 0.5, delayMaxMs: 20 }
+const limitsWithOtherClients: ThrottleLimits = { busyShare: 0.25, delayMaxMs: 50 }
 /**
  * Minimum interval between adjustments of the delay. Event loop utilization is too noisy over a
  * shorter one.
@@ -24,7 +24,7 @@ const adjustIntervalMs = 20
  * inactive after the same time.
  */
 const resetAfterMs = 250
-const waitMinMs = 1
+const delayMinMs = 1
 const growthFactor = 1.5
 const shrinkFactor = 0.8
 
@@ -41,7 +41,7 @@ export class BacklogThrottle {
   readonly #utilization: () => number
   #adjustedMs: number
   #lastOtherRequestMs = Number.NEGATIVE_INFINITY
-  #waitMs = 0
+  #delayMs = 0
 
   /** `busyShare` returns the event loop utilization since its last call, from 0 to 1. */
   constructor(nowMs: () => number, busyShare: () => number) {
@@ -52,7 +52,7 @@ export class BacklogThrottle {
 
   /** Returns the current delay; 0 if no client is being delayed. */
   get currentWaitMs(): number {
-    return this.#isExpired(this.#nowMs()) ? 0 : this.#waitMs
+    return this.#isExpired(this.#nowMs()) ? 0 : this.#delayMs
   }
 
   recordOtherClientRequest(nowMs: number): void {
@@ -63,7 +63,7 @@ export class BacklogThrottle {
   waitMs(): number {
     const nowMs = this.#nowMs()
     if (nowMs - this.#adjustedMs >= adjustIntervalMs) {
-      if (this.#isExpired(nowMs)) this.#waitMs = 0
+      if (this.#isExpired(nowMs)) this.#delayMs = 0
       this.#adjustedMs = nowMs
       this.#adjust(
         nowMs - this.#lastOtherRequestMs > resetAfterMs
@@ -71,13 +71,15 @@ export class BacklogThrottle {
           : limitsWithOtherClients,
       )
     }
-    return this.#waitMs
+    return this.#delayMs
   }
 
-  #adjust({ busyShare, waitMaxMs }: ThrottleLimits): void {
+  #adjust({ busyShare, delayMaxMs }: ThrottleLimits): void {
     const isBusy = this.#utilization() > busyShare
-    if (isBusy) this.#waitMs = Math.min(Math.max(this.#waitMs * growthFactor, waitMinMs), waitMaxMs)
-    else this.#waitMs = this.#waitMs * shrinkFactor < waitMinMs ? 0 : this.#waitMs * shrinkFactor
+    if (isBusy)
+      this.#delayMs = Math.min(Math.max(this.#delayMs * growthFactor, delayMinMs), delayMaxMs)
+    else
+      this.#delayMs = this.#delayMs * shrinkFactor < delayMinMs ? 0 : this.#delayMs * shrinkFactor
   }
 
   #isExpired(nowMs: number): boolean {

@@ -27,25 +27,25 @@ const preallocationShare = 1 / 8
 export class ByteBudget {
   readonly #limitBytes: number
   readonly #waiting = new Map<object, () => void>()
-  #heldBytes = 0
+  #usedBytes = 0
   #completeBytes = 0
   #privileged: object | null = null
-  #isAdmitting = false
+  #isResuming = false
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes
   }
 
   get heldBytes(): number {
-    return this.#heldBytes
+    return this.#usedBytes
   }
 
   get hasCapacity(): boolean {
-    return this.#heldBytes < this.#limitBytes && this.#partialBytes < this.#limitBytes / 2
+    return this.#usedBytes < this.#limitBytes && this.#partialBytes < this.#limitBytes / 2
   }
 
   get #partialBytes(): number {
-    return this.#heldBytes - this.#completeBytes
+    return this.#usedBytes - this.#completeBytes
   }
 
   get hasWaiters(): boolean {
@@ -59,7 +59,7 @@ export class ByteBudget {
   mayPreallocate(count: number): boolean {
     return (
       this.#partialBytes + count <= this.#limitBytes * preallocationShare &&
-      this.#heldBytes + count < this.#limitBytes
+      this.#usedBytes + count < this.#limitBytes
     )
   }
 
@@ -78,7 +78,7 @@ export class ByteBudget {
   }
 
   acquire(count: number): void {
-    this.#heldBytes += count
+    this.#usedBytes += count
   }
 
   /** Records that `count` of the held bytes now form a complete frame of `client`. */
@@ -89,22 +89,22 @@ export class ByteBudget {
 
   /** Releases `count` bytes, of which `completeCount` belong to complete frames. */
   release(count: number, completeCount: number): void {
-    this.#heldBytes -= count
+    this.#usedBytes -= count
     this.#completeBytes -= completeCount
-    this.#admit()
+    this.#resumeWaiters()
   }
 
   /** `resume` is called once, when `client` may read again. */
   wait(client: object, resume: () => void): void {
     this.#waiting.set(client, resume)
-    this.#admit()
+    this.#resumeWaiters()
   }
 
   /** Removes `client` from the wait queue, and revokes its privilege. */
   remove(client: object): void {
     this.#waiting.delete(client)
     if (this.#privileged === client) this.#privileged = null
-    this.#admit()
+    this.#resumeWaiters()
   }
 
   /**
@@ -124,13 +124,13 @@ export class ByteBudget {
    * Resumes waiting clients. It guards against re-entry: a resumed client calls back into this
    * budget, so the stack would grow with each waiter.
    */
-  #admit(): void {
-    if (this.#isAdmitting) return
-    this.#isAdmitting = true
+  #resumeWaiters(): void {
+    if (this.#isResuming) return
+    this.#isResuming = true
     while (this.#waiting.size > 0) {
       const [client, resume] = this.#waiting.entries().next().value as [object, () => void]
       if (!this.hasCapacity) {
-        const isFull = this.#heldBytes >= this.#limitBytes
+        const isFull = this.#usedBytes >= this.#limitBytes
         if (this.#privileged !== null) break
         if (isFull && this.#completeBytes >= this.#limitBytes * longPollShare) break
         this.#privileged = client
@@ -138,6 +138,6 @@ export class ByteBudget {
       this.#waiting.delete(client)
       resume()
     }
-    this.#isAdmitting = false
+    this.#isResuming = false
   }
 }

@@ -33,43 +33,43 @@ export class ConnectionAuthenticator {
   readonly #socket: Socket
   readonly #context: ConnectionContext
   readonly #listener: ListenerContext
-  readonly #rules: AuthenticationLimits
+  readonly #limits: AuthenticationLimits
   readonly #callbacks: AuthenticationCallbacks
   readonly #frames: FrameReader
-  readonly #sinceMs: number
-  #state: 'reading' | 'handling' | 'over' = 'reading'
+  readonly #startedMs: number
+  #state: 'reading' | 'handling' | 'finished' = 'reading'
   #hasInputEnded = false
 
   constructor(
     socket: Socket,
     context: ConnectionContext,
     listener: ListenerContext,
-    rules: AuthenticationLimits,
+    limits: AuthenticationLimits,
     callbacks: AuthenticationCallbacks,
   ) {
     this.#socket = socket
     this.#context = context
     this.#listener = listener
-    this.#rules = rules
+    this.#limits = limits
     this.#callbacks = callbacks
-    this.#frames = new FrameReader(rules.frameBytesMax, 'sasl.server.max.receive.size')
-    this.#sinceMs = listener.nowMs()
+    this.#frames = new FrameReader(limits.frameBytesMax, 'sasl.server.max.receive.size')
+    this.#startedMs = listener.nowMs()
     context.onClose(() => this.#end())
   }
 
   hasTimedOut(): boolean {
-    const { timeoutMs, logClose } = this.#rules
-    if (this.#listener.nowMs() - this.#sinceMs <= timeoutMs) return false
+    const { timeoutMs, logClose } = this.#limits
+    if (this.#listener.nowMs() - this.#startedMs <= timeoutMs) return false
     // Don't log health probes and connection pools, which connect without sending anything.
-    if (this.#state !== 'over' && this.#socket.bytesRead > 0)
+    if (this.#state !== 'finished' && this.#socket.bytesRead > 0)
       logClose(`authentication did not complete within ${timeoutMs} ms`)
     return true
   }
 
   received(chunk: Buffer): void {
-    if (this.#state === 'over') return
+    if (this.#state === 'finished') return
     this.#frames.add(chunk)
-    this.#rules.pool.acquire(this, chunk.length + chunkOverheadBytes)
+    this.#limits.pool.acquire(this, chunk.length + chunkOverheadBytes)
     this.#processFrames()
   }
 
@@ -79,7 +79,7 @@ export class ConnectionAuthenticator {
   }
 
   onEvicted(): void {
-    this.#rules.logClose('unauthenticated connections exceeded their memory limit')
+    this.#limits.logClose('unauthenticated connections exceeded their memory limit')
     this.#end()
     this.#socket.destroy()
   }
@@ -96,7 +96,7 @@ export class ConnectionAuthenticator {
     }
     if (frame !== null) this.#handle(frame)
     else if (this.#hasInputEnded) this.#fail(null)
-    else if (this.#frames.bufferedBytes === 0) this.#rules.pool.release(this)
+    else if (this.#frames.bufferedBytes === 0) this.#limits.pool.release(this)
   }
 
   #handle(frame: Uint8Array): void {
@@ -112,7 +112,7 @@ export class ConnectionAuthenticator {
   }
 
   #respond(response: readonly Uint8Array[]): void {
-    if (this.#state === 'over') return
+    if (this.#state === 'finished') return
     this.#socket.write(Buffer.concat(response))
     if (this.#context.sasl?.hasFailed === true) this.#fail(null)
     else if (this.#context.principal !== null) this.#callbacks.succeeded(this.#end())
@@ -123,15 +123,15 @@ export class ConnectionAuthenticator {
   }
 
   #fail(reason: string | null): void {
-    if (this.#state === 'over') return
-    if (reason !== null && this.#context.sasl?.hasFailed !== true) this.#rules.logClose(reason)
+    if (this.#state === 'finished') return
+    if (reason !== null && this.#context.sasl?.hasFailed !== true) this.#limits.logClose(reason)
     this.#end()
     this.#callbacks.failed()
   }
 
   #end(): readonly Buffer[] {
-    this.#state = 'over'
-    this.#rules.pool.release(this)
+    this.#state = 'finished'
+    this.#limits.pool.release(this)
     return this.#frames.takeRest()
   }
 }

@@ -15,7 +15,7 @@ const pollIntervalMs = 20
 export class HeldConnections {
   readonly #isLoading: () => boolean
   readonly #whenStoresLoaded: () => Promise<unknown> | undefined
-  readonly #held = new Map<Socket, () => void>()
+  readonly #delayed = new Map<Socket, () => void>()
   #isPolling = false
 
   constructor(isLoading: () => boolean, whenStoresLoaded: () => Promise<unknown> | undefined) {
@@ -23,32 +23,32 @@ export class HeldConnections {
     this.#whenStoresLoaded = whenStoresLoaded
   }
 
-  /** Calls `admit` now or after the load, or closes the socket if too many are waiting. */
-  afterLoad(socket: Socket, admit: () => void): void {
-    if (!this.#isPolling && !this.#isLoading()) return admit()
+  /** Calls `proceed` now or after the load, or closes the socket if too many are waiting. */
+  afterLoad(socket: Socket, proceed: () => void): void {
+    if (!this.#isPolling && !this.#isLoading()) return proceed()
     const destroy = (): void => void socket.destroy()
     socket.on('error', destroy)
-    if (this.#held.size >= waitingMax) return destroy()
+    if (this.#delayed.size >= waitingMax) return destroy()
     // A paused socket emits `end` only if its client has sent nothing.
-    socket.once('end', destroy).once('close', () => this.#held.delete(socket))
-    this.#held.set(socket, () => {
-      if (!socket.off('end', destroy).destroyed) admit()
+    socket.once('end', destroy).once('close', () => this.#delayed.delete(socket))
+    this.#delayed.set(socket, () => {
+      if (!socket.off('end', destroy).destroyed) proceed()
     })
     if (!this.#isPolling) void this.#releaseWhenLoaded()
   }
 
   close(): void {
-    for (const socket of this.#held.keys()) socket.destroy()
+    for (const socket of this.#delayed.keys()) socket.destroy()
   }
 
   async #releaseWhenLoaded(): Promise<void> {
     this.#isPolling = true
-    while (this.#held.size > 0 && this.#isLoading()) {
+    while (this.#delayed.size > 0 && this.#isLoading()) {
       await sleep(pollIntervalMs)
       if (!this.#isLoading()) await this.#whenStoresLoaded()
     }
     this.#isPolling = false
-    for (const release of this.#held.values()) release()
-    this.#held.clear()
+    for (const release of this.#delayed.values()) release()
+    this.#delayed.clear()
   }
 }

@@ -98,17 +98,17 @@ export class KafkaConnection {
   readonly #socket: Socket
   readonly #listener: ListenerContext
   readonly #frames: FrameReader
-  readonly #admission: Admission
+  readonly #backpressure: Admission
   /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
   #authenticator: ConnectionAuthenticator | null = null
-  readonly #mute: Mute
+  readonly #muter: Mute
   readonly #slots: ResponseSlot[] = []
   /** Buffers whose write has failed. */
-  readonly #unsent: Uint8Array[] = []
+  readonly #failedWriteBuffers: Uint8Array[] = []
   /** The next frame, if it has been read but not yet admitted. */
-  #next: Uint8Array | null = null
+  #nextFrame: Uint8Array | null = null
   /** When the next frame started waiting; null if it is not waiting. */
-  #waitsSinceMs: number | null = null
+  #waitingSinceMs: number | null = null
   readonly #openedMs: number
   #lastActiveMs: number
   #zeroCopyBytes = 0
@@ -136,11 +136,11 @@ export class KafkaConnection {
     )
     this.#openedMs = listener.nowMs()
     this.#lastActiveMs = this.#openedMs
-    this.#admission = new Admission(socket, listener.shared, listener.nowMs, () =>
+    this.#backpressure = new Admission(socket, listener.shared, listener.nowMs, () =>
       this.#processFrames(),
     )
-    this.#mute = new Mute(context, () => this.#afterMute())
-    context.recordRoom = this.#admission.recordReservation
+    this.#muter = new Mute(context, () => this.#afterMute())
+    context.recordRoom = this.#backpressure.recordReservation
     if (authentication !== undefined) {
       this.#authenticator = new ConnectionAuthenticator(socket, context, listener, authentication, {
         succeeded: rest => this.#onAuthenticated(rest),
@@ -154,7 +154,7 @@ export class KafkaConnection {
       readTarget: () => (this.#closing ? null : this.#frames.readTarget()),
     })
     socket.on('drain', () => {
-      this.#admission.updateUnreadBytes()
+      this.#backpressure.updateUnreadBytes()
       this.#processFrames()
     })
     socket.on('end', () => this.#onHalfClose())
@@ -170,15 +170,15 @@ export class KafkaConnection {
     const { connectionsMaxIdleMs, halfClosedMaxMs = defaultHalfClosedMaxMs } = this.#listener.limits
     const nowMs = this.#listener.nowMs()
     const isBusy = this.#slots.length > 0
-    this.#admission.updateUnreadBytes()
+    this.#backpressure.updateUnreadBytes()
     if (this.#inputEndedMs !== null) {
       // A half-closed client is either waiting for a request to complete, or has not read a
       // response.
-      const { readMs } = this.#admission
+      const { readMs } = this.#backpressure
       const sinceMs = isBusy ? this.#inputEndedMs : Math.max(this.#inputEndedMs, readMs)
       if (nowMs - sinceMs > halfClosedMaxMs) return true
     }
-    const reason = this.#admission.stallReason(nowMs)
+    const reason = this.#backpressure.stallReason(nowMs)
     if (reason !== null) {
       this.#logClose(reason)
       return true
@@ -205,7 +205,7 @@ export class KafkaConnection {
       this.#authenticator.received(isBorrowed ? Buffer.from(new Uint8Array(chunk).buffer) : chunk)
       return
     }
-    this.#admission.onBytesReceived(chunk.length)
+    this.#backpressure.onBytesReceived(chunk.length)
     if (isBorrowed) this.#frames.addBorrowed(chunk)
     else this.#frames.add(chunk)
     this.#processFrames()
@@ -213,8 +213,8 @@ export class KafkaConnection {
 
   /** A client whose requests have to wait gets no memory beyond its read-ahead. */
   #reserveFrame(missingBytes: number): boolean {
-    const isWaiting = this.#next !== null || this.context.mutedForMs !== undefined
-    return !isWaiting && this.#admission.reserveFrame(missingBytes)
+    const isWaiting = this.#nextFrame !== null || this.context.mutedForMs !== undefined
+    return !isWaiting && this.#backpressure.reserveFrame(missingBytes)
   }
 
   #onAuthenticated(rest: readonly Buffer[]): void {
@@ -234,28 +234,28 @@ export class KafkaConnection {
       }
       // No frames are assembled while muted, so a muted client holds little of the shared request
       // memory.
-      if (this.#mute.isMuted()) {
-        isBlocked = this.#next !== null || this.#frames.bufferedBytes > 0
+      if (this.#muter.isMuted()) {
+        isBlocked = this.#nextFrame !== null || this.#frames.bufferedBytes > 0
         break
       }
       const frame = this.#peek()
       if (frame === null) {
-        this.#admission.onCaughtUp()
+        this.#backpressure.onCaughtUp()
         break
       }
       const apiKey = readApiKey(frame)
       isBlocked =
         waitsForSasl(this.context, apiKey, this.#slots) ||
         mustWaitForProduce(this.context, apiKey) ||
-        !this.#admission.mayHandle(apiKey, this.#slots)
-      if (isBlocked) this.#waitsSinceMs ??= this.#lastActiveMs
+        !this.#backpressure.mayHandle(apiKey, this.#slots)
+      if (isBlocked) this.#waitingSinceMs ??= this.#lastActiveMs
       else this.#handle(frame)
     }
     if (this.#closing) return
     if (!isBlocked && this.#inputEndedMs !== null) this.finish()
     else if (isBlocked && this.#frames.bufferedBytes >= readAheadBytes)
-      this.#admission.pauseReading()
-    else this.#admission.readIfAllowed(isBlocked)
+      this.#backpressure.pauseReading()
+    else this.#backpressure.readIfAllowed(isBlocked)
   }
 
   /**
@@ -269,11 +269,12 @@ export class KafkaConnection {
   }
 
   #peek(): Uint8Array | null {
-    if (this.#next !== null) return this.#next
+    if (this.#nextFrame !== null) return this.#nextFrame
     try {
-      this.#next = this.#frames.next()
-      if (this.#next !== null) this.#admission.onFrameComplete(sizeFieldBytes + this.#next.length)
-      return this.#next
+      this.#nextFrame = this.#frames.next()
+      if (this.#nextFrame !== null)
+        this.#backpressure.onFrameComplete(sizeFieldBytes + this.#nextFrame.length)
+      return this.#nextFrame
     } catch (error) {
       if (!(error instanceof FramingError)) throw error
       // Queue the error like a response, so that the responses to earlier requests are still
@@ -304,10 +305,10 @@ export class KafkaConnection {
       responseBytes: 0,
       closeReason: null,
     }
-    this.#next = null
-    this.context.requestSinceMs = this.#waitsSinceMs ?? this.#lastActiveMs
-    this.#waitsSinceMs = null
-    this.#admission.begin(slot, this.#slots.length, this.#lastActiveMs)
+    this.#nextFrame = null
+    this.context.requestSinceMs = this.#waitingSinceMs ?? this.#lastActiveMs
+    this.#waitingSinceMs = null
+    this.#backpressure.begin(slot, this.#slots.length, this.#lastActiveMs)
     this.#slots.push(slot)
     this.#listener.handle(this.context, frame).then(
       response => {
@@ -356,7 +357,7 @@ export class KafkaConnection {
 
   #onRequestComplete(slot: ResponseSlot): void {
     for (const part of slot.response ?? []) slot.responseBytes += part.length
-    this.#admission.end(slot, slot.responseBytes)
+    this.#backpressure.end(slot, slot.responseBytes)
     if (this.context.closed) return
     // Start no further requests, because their responses would never be written.
     if (slot.closeReason !== null) this.#closing = true
@@ -380,7 +381,7 @@ export class KafkaConnection {
     if (done > 0) {
       this.#slots.splice(0, done)
       this.#uncork()
-      this.#admission.updateUnreadBytes(writtenBytes)
+      this.#backpressure.updateUnreadBytes(writtenBytes)
     }
     if (reason !== null) this.#close(reason)
     else if (this.#closing && this.#slots.length === 0) this.#end()
@@ -401,7 +402,7 @@ export class KafkaConnection {
    */
   #freeAfterWrite(part: Uint8Array, error: Error | null | undefined): void {
     if (error === null || error === undefined || this.context.closed) free(part)
-    else this.#unsent.push(part)
+    else this.#failedWriteBuffers.push(part)
   }
 
   /**
@@ -417,7 +418,7 @@ export class KafkaConnection {
     const uncork = (): void => {
       this.#uncorkPending = false
       this.#socket.uncork()
-      this.#admission.updateUnreadBytes()
+      this.#backpressure.updateUnreadBytes()
     }
     if (isLast) process.nextTick(uncork)
     else setImmediate(uncork)
@@ -472,10 +473,10 @@ export class KafkaConnection {
 
   #onClosed(): void {
     this.#closing = true
-    this.#admission.close(this.context.pendingProduce)
-    this.#mute.stop()
+    this.#backpressure.close(this.context.pendingProduce)
+    this.#muter.stop()
     this.#slots.length = 0
-    for (const part of this.#unsent.splice(0)) free(part)
+    for (const part of this.#failedWriteBuffers.splice(0)) free(part)
     this.context.close()
     this.#listener.closed(this)
   }

@@ -69,12 +69,12 @@ export class KafkaListener {
   readonly #options: KafkaListenerOptions
   readonly #listener: ListenerContext
   readonly #ports: TcpPorts
-  readonly #nodePort: NodePort | null
+  readonly #interNodePort: NodePort | null
   readonly #connections = new Set<KafkaConnection>()
   readonly #handshakes = new Set<Socket>()
   readonly #rateLimitedLogger: RateLimitedLogger
   readonly #limiter: ConnectionGate
-  readonly #held = new HeldConnections(
+  readonly #delayedConnections = new HeldConnections(
     () => this.#options.isLoadingMetadata?.() === true,
     () => this.tls?.whenStoresLoaded(),
   )
@@ -88,7 +88,7 @@ export class KafkaListener {
     this.#options = options
     this.#ports = new TcpPorts(options.logEvent)
     const { nodes, logEvent } = options
-    this.#nodePort =
+    this.#interNodePort =
       nodes === undefined
         ? null
         : new NodePort({
@@ -210,9 +210,9 @@ export class KafkaListener {
     this.#isClosed = true
     this.#stopSweeping()
     this.#ports.close()
-    this.#held.close()
+    this.#delayedConnections.close()
     this.#limiter.close()
-    this.#nodePort?.close()
+    this.#interNodePort?.close()
     this.#options.tls?.close()
     this.#options.sasl?.close()
     for (const socket of this.#handshakes) socket.destroy()
@@ -220,9 +220,9 @@ export class KafkaListener {
 
   async #listenOn(address: NamedAddress): Promise<NamedAddress> {
     const { name, host, port } = address
-    const where = `on ${name}://${host}:${port}`
-    const nodePort = name === this.#options.nodes?.listenerName ? this.#nodePort : null
-    const bound = await this.#ports.listen(address, where, socket =>
+    const description = `on ${name}://${host}:${port}`
+    const nodePort = name === this.#options.nodes?.listenerName ? this.#interNodePort : null
+    const bound = await this.#ports.listen(address, description, socket =>
       nodePort === null ? this.accept(socket, name) : nodePort.accept(socket),
     )
     return { ...address, port: bound }
@@ -248,12 +248,12 @@ export class KafkaListener {
     this.#listener.shared.firstFetches.onConnectionAccepted()
     if (this.#isClosed) socket.on('error', () => {}).destroy()
     else
-      this.#held.afterLoad(socket, () =>
-        this.#limiter.admit(socket, listenerName, () => this.#onAdmitted(socket, listenerName)),
+      this.#delayedConnections.afterLoad(socket, () =>
+        this.#limiter.admit(socket, listenerName, () => this.#onWithinLimits(socket, listenerName)),
       )
   }
 
-  #onAdmitted(socket: Socket, listenerName: string): void {
+  #onWithinLimits(socket: Socket, listenerName: string): void {
     const ip = plainAddress(socket.remoteAddress ?? '')
     const protocol = this.#options.securityProtocols?.get(listenerName)
     const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)

@@ -10,29 +10,29 @@ export interface PreAuthPoolUser {
  */
 export class PreAuthMemoryPool {
   readonly #limitBytes: number
-  readonly #held = new Map<PreAuthPoolUser, number>()
-  #heldBytes = 0
+  readonly #bytesByUser = new Map<PreAuthPoolUser, number>()
+  #usedBytes = 0
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes
   }
 
   get heldBytes(): number {
-    return this.#heldBytes
+    return this.#usedBytes
   }
 
   acquire(user: PreAuthPoolUser, count: number): void {
-    this.#held.set(user, (this.#held.get(user) ?? 0) + count)
-    this.#heldBytes += count
-    for (const oldest of this.#held.keys()) {
-      if (this.#heldBytes <= this.#limitBytes) return
+    this.#bytesByUser.set(user, (this.#bytesByUser.get(user) ?? 0) + count)
+    this.#usedBytes += count
+    for (const oldest of this.#bytesByUser.keys()) {
+      if (this.#usedBytes <= this.#limitBytes) return
       this.release(oldest)
       oldest.onEvicted()
     }
   }
 
   release(user: PreAuthPoolUser): void {
-    this.#heldBytes -= this.#held.get(user) ?? 0
-    this.#held.delete(user)
+    this.#usedBytes -= this.#bytesByUser.get(user) ?? 0
+    this.#bytesByUser.delete(user)
   }
 }

@@ -29,8 +29,8 @@ export class ResponseBudget {
   readonly #waitingFetches = new Set<Reservation>()
   /** Connections whose next request, other than a fetch, waits for memory. */
   readonly #waitingConnections = new Map<object, () => void>()
-  #heldBytes = 0
-  #isAdmitting = false
+  #usedBytes = 0
+  #isResumeScheduled = false
 
   constructor(limitBytes: number) {
     this.#limitBytes = limitBytes
@@ -38,22 +38,22 @@ export class ResponseBudget {
   }
 
   get heldBytes(): number {
-    return this.#heldBytes
+    return this.#usedBytes
   }
 
   get hasCapacity(): boolean {
-    return this.#heldBytes < this.#limitBytes
+    return this.#usedBytes < this.#limitBytes
   }
 
   get hasCapacityForRecords(): boolean {
-    return this.#heldBytes < this.#recordBytesMax
+    return this.#usedBytes < this.#recordBytesMax
   }
 
   /** Adds `count` to the held bytes. A negative count releases bytes. */
   change(count: number): void {
-    this.#heldBytes += count
+    this.#usedBytes += count
     if (count >= 0) return
-    if (this.#waitingConnections.size > 0) this.#admitOther()
+    if (this.#waitingConnections.size > 0) this.#resumeNextConnection()
     if (this.#waitingFetches.size === 0) return
     for (const fetch of this.#waitingFetches) {
       if (!this.hasCapacityForRecords) return
@@ -64,7 +64,7 @@ export class ResponseBudget {
 
   /** Returns how many record bytes to grant to a fetch that requests `requestedBytes`. */
   grantableBytes(requestedBytes: number): number {
-    const shareBytes = Math.floor((this.#recordBytesMax - this.#heldBytes) * grantShare)
+    const shareBytes = Math.floor((this.#recordBytesMax - this.#usedBytes) * grantShare)
     return Math.min(requestedBytes, Math.max(shareBytes, grantBytesMin))
   }
 
@@ -93,16 +93,16 @@ export class ResponseBudget {
    * Resumes one waiter per event loop iteration, so that its response is counted before the next is
    * built.
    */
-  #admitOther(): void {
-    if (this.#isAdmitting || !this.hasCapacity) return
-    this.#isAdmitting = true
+  #resumeNextConnection(): void {
+    if (this.#isResumeScheduled || !this.hasCapacity) return
+    this.#isResumeScheduled = true
     setImmediate(() => {
-      this.#isAdmitting = false
+      this.#isResumeScheduled = false
       const [first] = this.#waitingConnections
       if (first === undefined || !this.hasCapacity) return
       this.#waitingConnections.delete(first[0])
       first[1]()
-      this.#admitOther()
+      this.#resumeNextConnection()
     })
   }
 }
@@ -110,7 +110,7 @@ export class ResponseBudget {
 /** The memory reserved by one connection, which has at most one fetch in flight. */
 export class Reservation implements RecordMemory {
   readonly #budget: ResponseBudget
-  #heldBytes = 0
+  #usedBytes = 0
   #grantedBytes = 0
   #requestedBytes = 0
   #batchBytes = 0
@@ -152,12 +152,12 @@ export class Reservation implements RecordMemory {
 
   #acquire(): void {
     this.#grantedBytes ||= this.#budget.grantableBytes(this.#requestedBytes)
-    this.#resize(Math.max(this.#grantedBytes, this.#batchBytes, this.#heldBytes))
+    this.#resize(Math.max(this.#grantedBytes, this.#batchBytes, this.#usedBytes))
   }
 
   #resize(sizeBytes: number): void {
-    const adjust = sizeBytes - this.#heldBytes
-    this.#heldBytes = sizeBytes
-    this.#budget.change(adjust)
+    const deltaBytes = sizeBytes - this.#usedBytes
+    this.#usedBytes = sizeBytes
+    this.#budget.change(deltaBytes)
   }
 }

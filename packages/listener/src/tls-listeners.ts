@@ -46,7 +46,7 @@ export interface TlsListenersOptions {
 interface ListenerState {
   readonly handshakes: TlsHandshakes
   /** The dynamic store configs that it was loaded with, serialized for comparison. */
-  readonly stores: string
+  readonly storeConfigs: string
   /** Why the last reload failed. */
   problem: string | null
 }
@@ -60,19 +60,21 @@ export class TlsListeners {
   readonly #logger: RateLimitedLogger
   readonly #states = new Map<string, ListenerState>()
   readonly #timers: NodeJS.Timeout[] = []
-  #dynamic: Properties = new Map()
+  #dynamicConfig: Properties = new Map()
   /** Loads run sequentially, so that an older one never replaces a newer one. */
   #lastLoad: Promise<unknown> = Promise.resolve()
-  #isRefreshDue = false
+  #isRefreshQueued = false
 
   /** Throws BAD_CONFIG. */
   static async open(options: TlsListenersOptions): Promise<TlsListeners> {
     const listeners = new TlsListeners(options)
     for (const name of options.protocols.keys()) {
-      const material = await listeners.#load(name, listeners.#dynamic).catch((error: unknown) => {
-        if (!(error instanceof ClusterError)) throw error
-        throw new ClusterError(error.code, `listener ${name}: ${error.message}`)
-      })
+      const material = await listeners
+        .#load(name, listeners.#dynamicConfig)
+        .catch((error: unknown) => {
+          if (!(error instanceof ClusterError)) throw error
+          throw new ClusterError(error.code, `listener ${name}: ${error.message}`)
+        })
       listeners.#install(name, material, '')
     }
     listeners.#timers.push(
@@ -98,7 +100,7 @@ export class TlsListeners {
 
   /** Applies this broker's dynamic config. */
   follow(dynamic: Properties): void {
-    this.#dynamic = dynamic
+    this.#dynamicConfig = dynamic
     this.#refreshSoon()
   }
 
@@ -148,30 +150,30 @@ export class TlsListeners {
   }
 
   #refreshSoon(): void {
-    if (this.#isRefreshDue) return
-    this.#isRefreshDue = true
+    if (this.#isRefreshQueued) return
+    this.#isRefreshQueued = true
     void this.#enqueue(() => {
-      this.#isRefreshDue = false
+      this.#isRefreshQueued = false
       return this.#refresh()
     })
   }
 
   async #refresh(): Promise<void> {
     const { logEvent } = this.#options
-    const dynamic = this.#dynamic
+    const dynamic = this.#dynamicConfig
     for (const [listener, served] of this.#states) {
-      const stores = serializeStoreConfigs(listener, dynamic)
+      const storeConfigs = serializeStoreConfigs(listener, dynamic)
       const previous = served.handshakes.material
       try {
-        if (stores === served.stores && !(await haveFilesChanged(previous))) continue
+        if (storeConfigs === served.storeConfigs && !(await haveFilesChanged(previous))) continue
         // Changed configs have already been validated by `check`. After a restart they replace the
         // static ones, even if the certificate names differ.
         const material = await this.#load(
           listener,
           dynamic,
-          stores === served.stores ? previous : null,
+          storeConfigs === served.storeConfigs ? previous : null,
         )
-        this.#install(listener, material, stores)
+        this.#install(listener, material, storeConfigs)
         logEvent('info', 'TLS stores reloaded', {
           listener,
           ...certificateLogFields(material.certificate),
@@ -219,7 +221,7 @@ export class TlsListeners {
     return material
   }
 
-  #install(listenerName: string, material: TlsMaterial, stores: string): void {
+  #install(listenerName: string, material: TlsMaterial, storeConfigs: string): void {
     const {
       properties,
       logEvent,
@@ -237,7 +239,7 @@ export class TlsListeners {
       timeoutMs,
       logger: this.#logger,
     })
-    this.#states.set(listenerName, { handshakes, stores, problem: null })
+    this.#states.set(listenerName, { handshakes, storeConfigs, problem: null })
   }
 
   #warnOfExpiry(): void {

@@ -129,13 +129,13 @@ const keyResolver =
     const unavailable = (): never => {
       throw new CloseConnection('the keys for OAUTHBEARER cannot be read')
     }
-    const known = (await jwks.keys()) ?? unavailable()
+    const cachedKeys = (await jwks.keys()) ?? unavailable()
     try {
-      return await known(header, token)
+      return await cachedKeys(header, token)
     } catch (error) {
       if (!(error instanceof errors.JWKSNoMatchingKey)) throw error
-      const newer = await jwks.keysAfterMiss()
-      return newer === null || jwks.isStale ? unavailable() : newer(header, token)
+      const refreshedKeys = await jwks.keysAfterMiss()
+      return refreshedKeys === null || jwks.isStale ? unavailable() : refreshedKeys(header, token)
     }
   }
 

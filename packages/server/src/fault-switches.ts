@@ -45,11 +45,11 @@ export class FaultSwitches {
       durable: storage.durable,
       logDirectory: storage.logDirectory,
       disk: this.#wrapDisk(0, storage.disk, storage.logDirectory),
-      secondaryLogDirs: storage.secondaryLogDirs?.map((each, at) => {
+      secondaryLogDirs: storage.secondaryLogDirs?.map((each, secondaryIndex) => {
         if ('failure' in each) return each
         // All directories of a `StorageOnDisk` have the same kind of disk.
-        const disk = this.#wrapDisk(at + 1, each.disk as AsyncDisk, each.path)
-        const hasFailed = (): boolean => this.#failedIndexes.has(at + 1)
+        const disk = this.#wrapDisk(secondaryIndex + 1, each.disk as AsyncDisk, each.path)
+        const hasFailed = (): boolean => this.#failedIndexes.has(secondaryIndex + 1)
         return { ...each, disk: withIoErrors(disk, each.path, hasFailed) }
       }),
       ...(storage.ballast && { ballast: storage.ballast }),

@@ -26,7 +26,7 @@ const sampleIntervalMs = 100
  * Below this utilization, a node without clients has no requests to delay and is sampled only once
  * per second.
  */
-const busyShareMin = 0.05
+const utilizationMin = 0.05
 /** The interval at which Kafka updates the rates of its beans. */
 const ratesIntervalMs = 5_000
 const idleWindowMs = 60_000
@@ -87,7 +87,7 @@ class LoopDelay {
     this.seconds.record(lateMs / msPerSecond)
     this.maxSeconds = Math.max(this.maxSeconds, lateMs / msPerSecond)
     this.lastMinute.record(lateMs / msPerSecond, nowMs)
-    let isIdle = busy < busyShareMin
+    let isIdle = busy < utilizationMin
     for (const watcher of this.#watchers) {
       watcher.sample()
       isIdle &&= !watcher.hasClients()
@@ -106,9 +106,9 @@ const startSeconds = performance.timeOrigin / msPerSecond
  */
 export function watchNode(registry: MetricsRegistry, listener: KafkaListener): () => void {
   const server = (name: string, help: string) => bean('kafka.network', 'SocketServer', name, help)
-  const held = server('MemoryPoolUsed', 'Bytes of requests received or being handled')
+  const memoryPoolUsed = server('MemoryPoolUsed', 'Bytes of requests received or being handled')
   const unread = server('UnreadResponseBytes', 'Bytes of responses that clients have not read')
-  registry.gauge(held, () => listener.requestBytes)
+  registry.gauge(memoryPoolUsed, () => listener.requestBytes)
   registry.gauge(unread, () => listener.unreadBytes)
   registry.gauge(
     server(

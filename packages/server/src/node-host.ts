@@ -115,7 +115,7 @@ export class NodeHost {
   readonly #metrics = new MetricsRegistry()
   readonly #threads: ThreadPool
   readonly #zeroCopy: ZeroCopyFetch
-  readonly #unwatch: () => void
+  readonly #stopMetrics: () => void
   #node: ClusterNode | null = null
   #readiness: Readiness | null = null
   #innerRequests: InnerRequests | null = null
@@ -126,7 +126,7 @@ export class NodeHost {
     const { config, logEvent } = options
     const host = await NodeHost.#open(options)
     try {
-      const store = await openStore(options)
+      const store = await openConfiguredObjectStore(options)
       host.#objectStore = store && (options.wrapObjectStore?.(store) ?? store)
       if (config.registryListener === null) return host
       const { openRegistry } = await import('./registry/node-registry.ts')
@@ -176,13 +176,13 @@ export class NodeHost {
       handle: faults ? (connection, frame) => faults.handle(connection, frame, requests) : handle,
       failed: error => options.onFatal(error),
     })
-    const stored = options.openStorage()
-    const guarded = stored.then(storage => openCopyGuard(options, storage))
+    const openingStorage = options.openStorage()
+    const openingCopyGuard = openingStorage.then(storage => openCopyGuard(options, storage))
     const opening = [
-      openLinks(options, listener, { guard, sockets }, guarded),
+      openLinks(options, listener, { guard, sockets }, openingCopyGuard),
       listener.listen(),
-      stored,
-      guarded,
+      openingStorage,
+      openingCopyGuard,
     ] as const
     try {
       const [links, bound, storage, copyGuard] = await Promise.all(opening)
@@ -237,7 +237,7 @@ export class NodeHost {
     if (opened.storage.metadataDirectory === undefined) this.#zeroCopy.disable()
     this.#zeroCopy.registerMetrics(this.#metrics)
     registerProcessGauges(this.#metrics)
-    const unwatch = watchNode(this.#metrics, opened.listener)
+    const stopSampling = watchNode(this.#metrics, opened.listener)
     // Without an HTTP listener no client can read the rates.
     const stopRateUpdates =
       options.config.httpListener === null
@@ -246,8 +246,8 @@ export class NodeHost {
             const broker = this.#node?.broker?.metrics.registry
             return broker === undefined ? [this.#metrics] : [this.#metrics, broker]
           })
-    this.#unwatch = () => {
-      unwatch()
+    this.#stopMetrics = () => {
+      stopSampling()
       stopRateUpdates()
     }
   }
@@ -383,7 +383,7 @@ export class NodeHost {
     this.#listener.destroyAfter(responseGraceMs)
     await this.#listener.close()
     this.#links.close()
-    this.#unwatch()
+    this.#stopMetrics()
     await this.#copyGuard?.flushed()
     await this.#storage.close()
   }
@@ -399,7 +399,7 @@ export class NodeHost {
     this.#zeroCopy.disable()
     this.#links.close()
     this.#listener.destroy()
-    this.#unwatch()
+    this.#stopMetrics()
     await Promise.all([this.#registry?.close(), this.#objectStore?.close()])
     // No write of this node may still be in flight at the next start.
     await this.#node?.diskSettled()
@@ -425,7 +425,9 @@ export class NodeHost {
 
 const responseGraceMs = 250
 
-async function openStore(options: NodeHostOptions): Promise<ObjectStore | undefined> {
+async function openConfiguredObjectStore(
+  options: NodeHostOptions,
+): Promise<ObjectStore | undefined> {
   const { config, logEvent } = options
   if (!config.objectStore) return undefined
   const store =

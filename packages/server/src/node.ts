@@ -269,16 +269,16 @@ export class ClusterNode {
    * retain the frame until the response.
    */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
-    const isAtController = connection.listenerName === this.#options.config.controllerListenerName
-    const part = isAtController ? this.#endpoint : this.broker
-    if (this.#failStop.isHalted || part === null)
+    const isForController = connection.listenerName === this.#options.config.controllerListenerName
+    const handler = isForController ? this.#endpoint : this.broker
+    if (this.#failStop.isHalted || handler === null)
       return Promise.reject(new CloseConnection('the node is stopping'))
     if (this.raft.isWithdrawn)
       return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
-    const isStarting = !isAtController && !this.#startGate.isOpen
+    const isStarting = !isForController && !this.#startGate.isOpen
     const gate = isStarting ? this.#startGate : this.#snapshotLoad.gate
     if (gate !== null) return gate.hold(connection, () => this.handle(connection, frame))
-    return part.handle(connection, frame).then(response => {
+    return handler.handle(connection, frame).then(response => {
       // Whatever halted the node may also have made the response wrong.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
       return response

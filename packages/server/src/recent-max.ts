@@ -11,23 +11,23 @@ export class RecentMax {
   }
 
   record(value: number, nowMs: number): void {
-    const second = this.#forgetOld(nowMs)
+    const second = this.#evictExpired(nowMs)
     this.#bySecond.set(second, Math.max(value, this.#bySecond.get(second) ?? 0))
   }
 
   /** Returns 0 if nothing was recorded in the window. */
   at(nowMs: number): number {
-    this.#forgetOld(nowMs)
+    this.#evictExpired(nowMs)
     return Math.max(0, ...this.#bySecond.values())
   }
 
   /** Returns the current second. */
-  #forgetOld(nowMs: number): number {
-    const present = Math.floor(nowMs / msPerSecond)
+  #evictExpired(nowMs: number): number {
+    const currentSecond = Math.floor(nowMs / msPerSecond)
     for (const second of this.#bySecond.keys()) {
-      if (second >= present - this.#windowSeconds) break
+      if (second >= currentSecond - this.#windowSeconds) break
       this.#bySecond.delete(second)
     }
-    return present
+    return currentSecond
   }
 }

@@ -115,7 +115,7 @@ export async function runConfiguredNode(
   config: ServerConfig,
   options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy'>,
 ): Promise<void> {
-  widenThreadPool(config.logDirs.length)
+  enlargeThreadPool(config.logDirs.length)
   useChunkArchive()
   const roles = [config.roles.broker ? 'broker' : '', config.roles.controller ? 'controller' : '']
   const stored = storedDiscovery(config)
@@ -197,7 +197,7 @@ const threadsPerLogDir = 32
  * used. With the default of four threads, small writes would queue behind other clients' large
  * writes and behind every fsync.
  */
-function widenThreadPool(logDirCount: number): void {
+function enlargeThreadPool(logDirCount: number): void {
   const size = Number((process.env['UV_THREADPOOL_SIZE'] ??= String(threadPoolSize)))
   if (logDirCount > 1)
     process.env['UV_THREADPOOL_SIZE'] = String(size + threadsPerLogDir * (logDirCount - 1))
@@ -270,12 +270,12 @@ async function open(
     onHttp,
   })
   const ports = { random, logEvent, host: () => host }
-  const { config, clusterId } = await claimIdentity(initialConfig, stored, space, ports)
+  const { config, clusterId } = await initializeIdentity(initialConfig, stored, space, ports)
   // No other node can have a newly generated cluster ID, so such a node need not wait for an
   // existing quorum before it bootstraps.
-  const isAlone = initialConfig.clusterId === null && stored?.isNew !== false
+  const isNewCluster = initialConfig.clusterId === null && stored?.isNew !== false
   const start = async (): Promise<readonly [NodeHost, ClusterNode]> => {
-    const hostContext = { config, clusterId, random, logEvent, space, faults, isAlone }
+    const hostContext = { config, clusterId, random, logEvent, space, faults, isNewCluster }
     host = await openHost(hostContext, options)
     if (http !== null) host.warningSources.add(http)
     // Write the console key before the node serves, because `cluster up` reads it at that point.
@@ -321,11 +321,11 @@ interface HostContext extends Pick<StartedNode, 'config' | 'clusterId' | 'logEve
   readonly random: Random
   readonly space: StartupSpace
   readonly faults: FaultSwitches | null
-  readonly isAlone: boolean
+  readonly isNewCluster: boolean
 }
 
 function openHost(
-  { config, clusterId, random, logEvent, space, faults, isAlone }: HostContext,
+  { config, clusterId, random, logEvent, space, faults, isNewCluster }: HostContext,
   { die, fatalErrors }: OpenOptions,
 ): Promise<NodeHost> {
   return NodeHost.open({
@@ -348,7 +348,7 @@ function openHost(
     wrapObjectStore: faults?.wrapObjectStore.bind(faults),
     onFatal: die,
     reclaimsLeadership: true,
-    foundingDelayMs: isAlone ? 0 : bootstrapDelayMs,
+    foundingDelayMs: isNewCluster ? 0 : bootstrapDelayMs,
   })
 }
 
@@ -367,7 +367,7 @@ function afterStart(
 }
 
 /** Determines the node ID and cluster ID, and stores them in the data directory. */
-async function claimIdentity(
+async function initializeIdentity(
   initialConfig: ServerConfig,
   stored: StoredDiscoveryState | null,
   space: StartupSpace,
@@ -381,14 +381,14 @@ async function claimIdentity(
           await import('./zookeeper-discovery/discovery.ts')
         ).discoverCluster(initialConfig, initialConfig.discovery, stored, ports)
   const config = withSavedCredentials(discovered?.config ?? initialConfig)
-  const wanted = clusterIdToClaim(
+  const expectedClusterId = resolveExpectedClusterId(
     config,
     storedClusterId(config.dataDirectory) ?? secondaryClusterId,
   )
   const { clusterId } = await space.retryWhileFull(() =>
     claimDirectory(
       config.dataDirectory,
-      { ...config, clusterId: wanted },
+      { ...config, clusterId: expectedClusterId },
       ports.random,
       discovered?.role,
     ),
@@ -470,12 +470,12 @@ function tuneV8(random: Random, memory: ServerConfig['memory']): void {
  * Returns null if any ID is acceptable. A joining node cannot generate one, because the cluster
  * would reject it.
  */
-function clusterIdToClaim(
+function resolveExpectedClusterId(
   { bootstrapServers, clusterId, isClusterIdGiven }: ServerConfig,
   stored: string | null,
 ): string | null {
-  const known = isClusterIdGiven ? clusterId : (stored ?? clusterId)
-  if (bootstrapServers.length === 0 || known !== null) return known
+  const expectedId = isClusterIdGiven ? clusterId : (stored ?? clusterId)
+  if (bootstrapServers.length === 0 || expectedId !== null) return expectedId
   throw new ClusterError(
     'BAD_CONFIG',
     'cluster.id is missing: a node that joins a cluster needs its ID; get it from `trimaran quorum status` and set it as CLUSTER_ID or cluster.id',
@@ -505,9 +505,9 @@ async function createInitialTopics(
   node: ClusterNode,
   logEvent: LogEvent,
 ): Promise<void> {
-  const wanted = Math.max(...initialTopics.map(topic => topic.replicationFactor))
+  const brokerCountMin = Math.max(...initialTopics.map(topic => topic.replicationFactor))
   await node.whenImage(
-    image => [...image.brokers.values()].filter(broker => !broker.fenced).length >= wanted,
+    image => [...image.brokers.values()].filter(broker => !broker.fenced).length >= brokerCountMin,
   )
   const response = await node.controllerChannel
     .request('createTopics', {

@@ -65,8 +65,8 @@ export async function openSecondaryLogDirs(options: Options): Promise<SecondaryL
     options.logEvent('warn', 'log directory was replaced', { path, replicaCount, hint })
   }
   const opened: SecondaryLogDir[] = []
-  for (const [at, path] of paths.entries()) {
-    const id = found[at] ?? null
+  for (const [index, path] of paths.entries()) {
+    const id = found[index] ?? null
     const expected =
       typeof id === 'string' ? undefined : [...missing].find(each => each.path === path)
     if (expected !== undefined) {

@@ -55,7 +55,7 @@ export function findSecondaryLogDirs({ logDirs, replacedLogDirIds }: LogDirConfi
     return stored === null || stored instanceof ClusterError ? [] : { id: stored.directoryId, path }
   })
   const file = readPlacementFile(first)
-  const known: MissingLogDir[] =
+  const expected: MissingLogDir[] =
     file === null
       ? storedSecondaryIds(first).map(id => ({ id, path: null, replicaCount: null }))
       : file.directories.slice(1).flatMap(({ id, path }) => {
@@ -63,7 +63,7 @@ export function findSecondaryLogDirs({ logDirs, replacedLogDirIds }: LogDirConfi
           return replicaCount > 0 || others.includes(path) ? { id, path, replicaCount } : []
         })
   const accountedFor = new Set([...present.map(({ id }) => id), ...replacedLogDirIds])
-  return { present, missing: known.filter(({ id }) => !accountedFor.has(id)) }
+  return { present, missing: expected.filter(({ id }) => !accountedFor.has(id)) }
 }
 
 export const missingLogDirText = ({ id, path }: MissingLogDir): string =>

@@ -65,8 +65,8 @@ export function otherStrayLines(nodes: readonly NodeStrays[]): string[] {
     strays.filter(each => !each.isLoss && !each.expires).map(() => id),
   )
   if (others.length === 0) return []
-  const where = formatNodes([...new Set(others)])
-  return [`${count(others.length, 'other log')} quarantined on ${where}`]
+  const nodeList = formatNodes([...new Set(others)])
+  return [`${count(others.length, 'other log')} quarantined on ${nodeList}`]
 }
 
 /** Returns the data directory that holds a node's lost records, or null if it has none. */

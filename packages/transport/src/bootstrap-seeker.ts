@@ -9,7 +9,7 @@ const unlinkedIntervalMs = 500
 /** The interval between dials while some node is connected, but another is unreachable. */
 const linkedIntervalMs = 2_000
 
-interface SeekerPorts {
+interface BootstrapDialerPorts {
   readonly clock: Clock
   readonly logEvent: LogEvent
   readonly health: LinkHealth
@@ -23,13 +23,13 @@ interface SeekerPorts {
  * address.
  */
 export class BootstrapSeeker {
-  readonly #ports: SeekerPorts
+  readonly #ports: BootstrapDialerPorts
   #targets: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
   #cancelRound: (() => void) | null = null
   #wasLinked = false
   #loggedRejection: string | null = null
 
-  constructor(ports: SeekerPorts) {
+  constructor(ports: BootstrapDialerPorts) {
     this.#ports = ports
   }
 

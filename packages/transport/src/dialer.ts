@@ -24,10 +24,10 @@ export interface DialerPorts {
 export interface DialEvents {
   /**
    * Sends this node's Hello (the message that identifies it) on a new stream, and calls `onHello`
-   * when the peer's arrives. `adopt` takes ownership of the stream and returns null, or returns the
+   * when the peer's arrives. `acceptPeer` takes ownership of the stream and returns null, or returns the
    * reason for rejecting the peer.
    */
-  opened(stream: LinkStream, onHello: (adopt: () => string | null) => void): void
+  opened(stream: LinkStream, onHello: (acceptPeer: () => string | null) => void): void
   /** `rejection` is set if a node responded, and either side explicitly rejected the other. */
   failed(reason: string, rejection: string | null): void
 }
@@ -41,8 +41,8 @@ interface Attempt {
 export class Dialer {
   readonly #ports: DialerPorts
   readonly #events: DialEvents
-  #current: Attempt | null = null
-  #slow: Attempt | null = null
+  #currentAttempt: Attempt | null = null
+  #slowAttempt: Attempt | null = null
   /**
    * Selects the address. It advances on failure, so the next dial starts with the address that last
    * worked.
@@ -55,7 +55,7 @@ export class Dialer {
   }
 
   get isDialing(): boolean {
-    return this.#current !== null
+    return this.#currentAttempt !== null
   }
 
   /**
@@ -72,7 +72,7 @@ export class Dialer {
 
   /** Cancels the dials in progress without reporting a failure. */
   stop(): void {
-    for (const attempt of [this.#current, this.#slow]) {
+    for (const attempt of [this.#currentAttempt, this.#slowAttempt]) {
       if (attempt === null) continue
       this.#removeAttempt(attempt)
       attempt.stream.destroy()
@@ -98,18 +98,18 @@ export class Dialer {
         fail(`no response within ${dialTimeoutMs} ms`, null, false)
       }),
     }
-    this.#current = attempt
+    this.#currentAttempt = attempt
     stream.onClose(reason => {
-      const isCurrent = this.#current === attempt
+      const isCurrent = this.#currentAttempt === attempt
       this.#removeAttempt(attempt)
       const rejection = reason?.startsWith(rejectionPrefix) === true ? reason : null
       if (isCurrent) fail(rejection ?? simplifyReason(reason), rejection, true)
     })
-    this.#events.opened(stream, adopt => {
-      if (this.#current !== attempt && this.#slow !== attempt) return
+    this.#events.opened(stream, acceptPeer => {
+      if (this.#currentAttempt !== attempt && this.#slowAttempt !== attempt) return
       this.#removeAttempt(attempt)
       this.stop()
-      const rejectionReason = adopt()
+      const rejectionReason = acceptPeer()
       if (rejectionReason === null) this.#addressIndex = addresses.indexOf(address)
       else {
         stream.destroy()
@@ -120,9 +120,9 @@ export class Dialer {
 
   #keepAsSlow(attempt: Attempt): void {
     const { clock } = this.#ports
-    this.#current = null
-    if (this.#slow !== null) return attempt.stream.destroy()
-    this.#slow = attempt
+    this.#currentAttempt = null
+    if (this.#slowAttempt !== null) return attempt.stream.destroy()
+    this.#slowAttempt = attempt
     attempt.cancelTimeout = clock.wakeAt(clock.monotonicMs() + slowDialTimeoutMs, () =>
       attempt.stream.destroy(),
     )
@@ -130,8 +130,8 @@ export class Dialer {
 
   #removeAttempt(attempt: Attempt): void {
     attempt.cancelTimeout()
-    if (this.#current === attempt) this.#current = null
-    if (this.#slow === attempt) this.#slow = null
+    if (this.#currentAttempt === attempt) this.#currentAttempt = null
+    if (this.#slowAttempt === attempt) this.#slowAttempt = null
   }
 }
 

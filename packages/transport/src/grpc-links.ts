@@ -72,7 +72,7 @@ export class GrpcLinks implements PeerLinks {
   readonly #names: HostNames
   readonly #health: LinkHealth
   readonly #authorizer: LinkAuthorizer
-  readonly #seeker: BootstrapSeeker
+  readonly #bootstrapDialer: BootstrapSeeker
   readonly #copyGuard: CopyGuard | null
   readonly #gossip: AddressGossip | null
   readonly #peers = new Map<NodeId, Peer>()
@@ -127,10 +127,10 @@ export class GrpcLinks implements PeerLinks {
     this.#gossip =
       copyGuard &&
       new AddressGossip(copyGuard, (to, peers) => void this.send(to, this.#hello(to, peers)))
-    this.#seeker = new BootstrapSeeker({
+    this.#bootstrapDialer = new BootstrapSeeker({
       ...options,
       health: this.#health,
-      dialer: failed => this.#serverDialer(failed),
+      dialer: failed => this.#bootstrapServerDialer(failed),
       linkedAddresses: () =>
         [...this.#peers.values()].flatMap(({ links, address }) =>
           links.length > 0 && address !== null ? [address] : [],
@@ -158,7 +158,7 @@ export class GrpcLinks implements PeerLinks {
       if (peer.links.length > 0) receiver.reachable(peer.nodeId)
       else this.#dial(peer)
     }
-    this.#seeker.seek()
+    this.#bootstrapDialer.seek()
     if (this.#peers.size === 0) this.#names.refresh(this.#options.advertised.host)
     this.#reportPendingLookups()
   }
@@ -168,8 +168,8 @@ export class GrpcLinks implements PeerLinks {
     const address =
       this.#options.detours?.find(({ nodeId }) => nodeId === reported.nodeId) ?? reported
     const peer = this.#peer(address.nodeId)
-    const known = peer.address
-    if (known !== null && isSameAddress(known, address)) return
+    const current = peer.address
+    if (current !== null && isSameAddress(current, address)) return
     peer.address = address
     peer.backoffMs = redialBackoffMinMs
     // Resolve the name now, because the redial after a link breaks has only 200 ms.
@@ -204,8 +204,8 @@ export class GrpcLinks implements PeerLinks {
 
   seek(servers: readonly HostPort[]): void {
     const { advertised } = this.#options
-    this.#seeker.setServers(servers.filter(server => !isSameAddress(server, advertised)))
-    if (this.#receiver !== null) this.#seeker.seek()
+    this.#bootstrapDialer.setServers(servers.filter(server => !isSameAddress(server, advertised)))
+    if (this.#receiver !== null) this.#bootstrapDialer.seek()
   }
 
   addressOf(nodeId: NodeId): HostPort | null {
@@ -263,7 +263,7 @@ export class GrpcLinks implements PeerLinks {
   close(): void {
     if (this.#closed) return
     this.#closed = true
-    this.#seeker.setServers([])
+    this.#bootstrapDialer.setServers([])
     this.#cancelLookupReport()
     for (const peer of this.#peers.values()) {
       peer.cancelRedial?.()
@@ -364,7 +364,7 @@ export class GrpcLinks implements PeerLinks {
       peer.dialer.stop()
       this.#dial(peer)
     }
-    this.#seeker.resolved(host)
+    this.#bootstrapDialer.resolved(host)
   }
 
   /**
@@ -373,7 +373,7 @@ export class GrpcLinks implements PeerLinks {
    */
   #reportPendingLookups(): void {
     const { clock, nodeId, advertised } = this.#options
-    const seeds = [advertised, ...this.#seeker.servers]
+    const seeds = [advertised, ...this.#bootstrapDialer.servers]
     const waiting = [...seeds.map(address => ({ nodeId, address })), ...this.#peers.values()]
     this.#cancelLookupReport = clock.wakeAt(clock.monotonicMs() + lookupReportIntervalMs, () => {
       const pending = waiting.filter(
@@ -402,7 +402,7 @@ export class GrpcLinks implements PeerLinks {
     const { host, port } = this.#copyGuard?.addressToDial(address, peer.failedDialCount) ?? address
     peer.failedDialCount++
     this.#health.onDialFailed(nodeId, authority(host, port), reason)
-    this.#seeker.seek()
+    this.#bootstrapDialer.seek()
     if (peer.cancelRedial !== null) return
     const activeBackoffMs = peer.lastRejection === null ? peer.backoffMs : rejectedBackoffMs
     peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
@@ -429,7 +429,7 @@ export class GrpcLinks implements PeerLinks {
     this.#options.logEvent('warn', 'link refused', { peer: peer.nodeId, reason })
   }
 
-  #serverDialer(failed: DialEvents['failed']): Dialer {
+  #bootstrapServerDialer(failed: DialEvents['failed']): Dialer {
     const onHello = (stream: LinkStream, hello: Hello): string | null => {
       const rejectionReason = this.#rejectionReason(hello, null)
       if (rejectionReason !== null) return rejectionReason
@@ -574,13 +574,13 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #onLinkClosed(peer: Peer, link: Link, reason: string | null): void {
-    const at = peer.links.indexOf(link)
-    if (this.#closed || at < 0) return
+    const index = peer.links.indexOf(link)
+    if (this.#closed || index < 0) return
     const { clock, logEvent } = this.#options
-    peer.links.splice(at, 1)
+    peer.links.splice(index, 1)
     this.#authorizer.linkClosed(link)
     const unsentBytes = link.framing.queuedBytes + link.stream.queuedBytes
-    if (at === 0) logEvent('info', 'link closed', { peer: peer.nodeId, reason, unsentBytes })
+    if (index === 0) logEvent('info', 'link closed', { peer: peer.nodeId, reason, unsentBytes })
     if (peer.links.length === 0) {
       this.#gossip?.unlinked(peer.nodeId)
       peer.isSuspect = true
@@ -588,8 +588,8 @@ export class GrpcLinks implements PeerLinks {
         this.#reportIfDown(peer),
       )
       this.#dial(peer)
-      this.#seeker.seek()
-    } else if (at === 0) {
+      this.#bootstrapDialer.seek()
+    } else if (index === 0) {
       // Frames in flight on the broken link are lost. The other link takes over.
       this.#receiver?.reachable(peer.nodeId)
     }

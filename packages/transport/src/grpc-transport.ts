@@ -75,13 +75,13 @@ export interface ConnectionHandlers {
 /** The network layer of the links: a gRPC server, and two clients per dial. */
 export class GrpcTransport {
   readonly #clients = new Set<Grpc.Client>()
-  readonly #guard: LinkGuard | null
+  readonly #authenticator: LinkGuard | null
   readonly #servers = new Set<Grpc.Server>()
   readonly #grants = new WeakMap<LinkStream, LinkGrant>()
   readonly #pairs = new StreamPairs()
-  readonly #takesOverStreams = canUsePrivateApi('grpc-stream')
+  readonly #usesRawStreams = canUsePrivateApi('grpc-stream')
   readonly #stopWatching = watchStreams()
-  #nodePort: NodePort | null = null
+  #interNodePort: NodePort | null = null
   #serve: ((socket: Socket) => void) | null = null
   #port = 0
   #closed = false
@@ -95,7 +95,7 @@ export class GrpcTransport {
   }
 
   private constructor(guard: LinkGuard | null) {
-    this.#guard = guard
+    this.#authenticator = guard
   }
 
   get port(): number {
@@ -113,13 +113,13 @@ export class GrpcTransport {
   ): Promise<number> {
     const { accept, clients, logEvent } = handlers
     const createHandler = (): ((socket: Socket) => void) =>
-      this.#guard === null
+      this.#authenticator === null
         ? this.#plaintextHandler(accept)
-        : this.#securedHandler(this.#guard, handlers)
+        : this.#securedHandler(this.#authenticator, handlers)
     let handler = expectsPeers ? createHandler() : null
     this.#serve = socket => (handler ??= createHandler())(socket)
-    this.#nodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
-    this.#port = await this.#nodePort.listen(address)
+    this.#interNodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
+    this.#port = await this.#interNodePort.listen(address)
     return this.#port
   }
 
@@ -133,7 +133,7 @@ export class GrpcTransport {
 
   #plaintextHandler(accept: ConnectionHandlers['accept']): (socket: Socket) => void {
     const { serve } = this.#server(accept, plaintextGrant())
-    return socket => (isSecuredOffer(socket) ? declineOffer(socket) : serve(socket))
+    return socket => (hasSecuredPreface(socket) ? declineOffer(socket) : serve(socket))
   }
 
   #securedHandler(
@@ -151,7 +151,7 @@ export class GrpcTransport {
       ? this.#server(accept, plaintextGrant())
       : this.#server(rejectLink, plaintextGrant([]), helloBytesMax)
     return socket => {
-      if (!isSecuredOffer(socket)) {
+      if (!hasSecuredPreface(socket)) {
         if (!guard.acceptsPlaintext) guard.watchUnauthenticated(socket)
         return plain.serve(socket)
       }
@@ -186,7 +186,7 @@ export class GrpcTransport {
       call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call, receivedBytesMax)
       const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
-      if (http2Stream !== null && this.#takesOverStreams) stream.takeOver(http2Stream)
+      if (http2Stream !== null && this.#usesRawStreams) stream.takeOver(http2Stream)
       stream.onHeaders()
       // The grant is part of the key, so that a less privileged stream cannot be paired with a more
       // privileged one.
@@ -219,7 +219,7 @@ export class GrpcTransport {
   dial(host: string, port: number, dial?: Dial): LinkStream {
     const linkId = randomUUID()
     const address = authority(host, port)
-    const guard = this.#guard
+    const guard = this.#authenticator
     const secure: Secure | null =
       guard &&
       (async (socket, signal) => {
@@ -265,7 +265,7 @@ export class GrpcTransport {
     const metadata = new grpc.Metadata()
     metadata.set(linkIdKey, linkId)
     const stopWaiting = onDialledStream(path, linkId, created => {
-      if (this.#takesOverStreams) stream.takeOver(created)
+      if (this.#usesRawStreams) stream.takeOver(created)
     })
     const call = client.makeBidiStreamRequest<Buffer, Buffer>(
       path,
@@ -301,15 +301,15 @@ export class GrpcTransport {
     if (this.#closed) return
     this.#closed = true
     this.#stopWatching()
-    this.#nodePort?.close()
-    this.#guard?.close()
+    this.#interNodePort?.close()
+    this.#authenticator?.close()
     for (const server of this.#servers) server.forceShutdown()
     for (const client of this.#clients) client.close()
     this.#clients.clear()
   }
 }
 
-function isSecuredOffer(socket: Socket): boolean {
+function hasSecuredPreface(socket: Socket): boolean {
   const prefix = socket.read(securedPreface.length) as Buffer | null
   if (prefix !== null) socket.unshift(prefix)
   return prefix?.toString('latin1') === securedPreface

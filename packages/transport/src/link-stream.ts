@@ -76,23 +76,23 @@ const pairWaitMaxMs = 2_000
 
 /** Pairs the accepted streams that carry the same link id. */
 export class StreamPairs {
-  readonly #waiting = new Map<string, { stream: LinkStream; forget: () => void }>()
+  readonly #waiting = new Map<string, { stream: LinkStream; stopWaiting: () => void }>()
 
   /** Returns the link if its other stream has already arrived; otherwise null. */
   add(linkId: string, stream: LinkStream, direction: 'incoming' | 'outgoing'): LinkStream | null {
     const other = this.#waiting.get(linkId)
     if (other !== undefined) {
-      other.forget()
+      other.stopWaiting()
       if (direction === 'outgoing') return joinStreams(stream, other.stream)
       return joinStreams(other.stream, stream)
     }
     const timer = setTimeout(() => stream.destroy(), pairWaitMaxMs).unref()
-    const forget = (): void => {
+    const stopWaiting = (): void => {
       clearTimeout(timer)
       this.#waiting.delete(linkId)
     }
-    stream.onClose(forget)
-    this.#waiting.set(linkId, { stream, forget })
+    stream.onClose(stopWaiting)
+    this.#waiting.set(linkId, { stream, stopWaiting })
     return null
   }
 }

@@ -19,8 +19,8 @@ export async function readKey(dataDirectory: string): Promise<string | null> {
 
 /** Returns the node's console key. A missing or truncated key is replaced with a new one. */
 export async function ensureKey(dataDirectory: string): Promise<string> {
-  const known = await readKey(dataDirectory)
-  if (known !== null) return known
+  const storedKey = await readKey(dataDirectory)
+  if (storedKey !== null) return storedKey
   const key = newSecret()
   // `mode` applies only to a newly created file.
   await rm(keyFileOf(dataDirectory), { force: true })

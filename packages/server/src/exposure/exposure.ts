@@ -34,11 +34,11 @@ export function assessExposure(config: ServerConfig, links: LinkSecurity): Expos
     const hosts = [socket.host, socket.extraHost ?? []].flat()
     const addresses = hosts.map(host => addressText({ ...socket, host }))
     const isLoopback = hosts.every(isLoopbackHost)
-    const where = { listener: socket.name, address: addresses.join(', ') }
+    const socketFields = { listener: socket.name, address: addresses.join(', ') }
     const services = socket.services.map(service => {
       const { findings: socketFindings, ...protection } = assess(service, socket, config, links)
       for (const each of isLoopback ? socketFindings.flatMap(adjustForLoopback) : socketFindings)
-        findings.push({ ...each, details: { ...where, ...each.details } })
+        findings.push({ ...each, details: { ...socketFields, ...each.details } })
       return { service, ...protection }
     })
     return { ...socket, addresses, isLoopback, services }
@@ -76,9 +76,9 @@ function assess(
  * reported, because the traffic crosses no network. Errors become warnings, because local users and
  * sidecar proxies can still connect.
  */
-function adjustForLoopback(found: Finding): Finding[] {
-  if (found.id === 'unencrypted') return []
-  return [found.severity === 'error' ? { ...found, severity: 'warning' } : found]
+function adjustForLoopback(original: Finding): Finding[] {
+  if (original.id === 'unencrypted') return []
+  return [original.severity === 'error' ? { ...original, severity: 'warning' } : original]
 }
 
 function addressText({ host, port, isIpv4Only }: NodeSocket): string {
@@ -88,8 +88,9 @@ function addressText({ host, port, isIpv4Only }: NodeSocket): string {
 
 export function logExposure({ isSecured, sockets, findings }: Exposure, logEvent: LogEvent): void {
   for (const { name, addresses, services, note } of sockets) {
-    const where = { listener: name, address: addresses.join(', '), ...(note && { note }) }
-    for (const service of services) logEvent('info', 'listener exposure', { ...where, ...service })
+    const socketFields = { listener: name, address: addresses.join(', '), ...(note && { note }) }
+    for (const service of services)
+      logEvent('info', 'listener exposure', { ...socketFields, ...service })
   }
   // A node without security settings is open intentionally, and its `listener exposure` log lines
   // already report that.

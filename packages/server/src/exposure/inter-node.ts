@@ -28,7 +28,7 @@ export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessm
 function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Assessment {
   const isOptional = plan.mode === 'accept'
   const withoutTls = methods.filter(({ tls }) => tls === null).map(({ name }) => name)
-  const open = methods.filter(({ openTo }) => openTo !== null)
+  const methodsOpenToClients = methods.filter(({ openTo }) => openTo !== null)
   const findings: Finding[] = []
   if (isOptional) {
     const hint = 'set node.link.security=require once every node has credentials'
@@ -41,31 +41,35 @@ function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Asse
     const hint = 'use SSL or SASL_SSL on the controller listener'
     findings.push(finding('warning', 'unencrypted', message, { methods: withoutTls, hint }))
   }
-  if (open.length > 0) findings.push(clientsAsNodes(plan, open))
+  if (methodsOpenToClients.length > 0) findings.push(clientsAsNodes(plan, methodsOpenToClients))
   findings.push(...sharedCredentials(plan, methods))
   const tlsMode = isOptional || withoutTls.length > 0 ? 'optional' : 'tls'
   return {
     encryption: withoutTls.length === methods.length ? 'none' : tlsMode,
     authentication: isOptional ? 'optional' : 'required',
     methods: methods.map(({ name }) => name),
-    authorization: isOptional || open.length > 0 ? 'none' : 'node-identity',
+    authorization: isOptional || methodsOpenToClients.length > 0 ? 'none' : 'node-identity',
     findings,
   }
 }
 
 /** Reports authentication methods under which a client could be accepted as a node. */
-function clientsAsNodes(plan: LinkPlan, open: readonly LinkAuthMethod[]): Finding {
-  const who = [...new Set(open.map(({ openTo }) => openTo))].join(', and ')
+function clientsAsNodes(plan: LinkPlan, methodsOpenToClients: readonly LinkAuthMethod[]): Finding {
+  const who = [...new Set(methodsOpenToClients.map(({ openTo }) => openTo))].join(', and ')
   const report = (severity: Finding['severity'], reason: string): Finding =>
     finding(severity, 'clients-as-nodes', 'clients can authenticate as nodes', {
       who,
       reason,
       hint: 'list the node principals in node.link.principals',
     })
-  if (open.some(({ keys, tls }) => keys.length === 0 && tls?.material.options.ca === undefined))
+  if (
+    methodsOpenToClients.some(
+      ({ keys, tls }) => keys.length === 0 && tls?.material.options.ca === undefined,
+    )
+  )
     return report('error', 'without ssl.truststore.location, every public CA is trusted')
   if (plan.authorizer !== null) return report('error', 'a node bypasses the ACLs')
-  if (open.some(({ scram }) => scram.length > 0))
+  if (methodsOpenToClients.some(({ scram }) => scram.length > 0))
     return report('warning', "unlike a client, a node can read other users' SCRAM credentials")
   return report('info', 'without an authorizer, these clients already have full access')
 }

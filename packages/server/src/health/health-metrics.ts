@@ -32,14 +32,14 @@ const exportedRules = ruleNames.filter(rule => rule !== 'cutOff' && rule !== 'un
 
 export function healthMetricsText(node: ClusterNode): string {
   const sources = node.statusSources()
-  const situation = stateFromSnapshot(
+  const clusterState = stateFromSnapshot(
     cachedEventHistory(node.journal, sources.nowMs),
     healthSnapshot(sources),
   )
-  const findings = collectFindings(situation, new Remedies(situation, {}))
+  const findings = collectFindings(clusterState, new Remedies(clusterState, {}))
   const current = deriveHealthStatus(
     findings,
-    node.raft.status.hasCaughtUp && listUnchecked(situation).length === 0,
+    node.raft.status.hasCaughtUp && listUnchecked(clusterState).length === 0,
   )
   const status = {
     name: 'trimaran_health_status',

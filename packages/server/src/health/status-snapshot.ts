@@ -16,7 +16,7 @@ import type { NodeStatus } from '../node/node-status.ts'
 import { parseRecoveryTime } from './recovery-time.ts'
 import { replicaProblems } from './replica-problems.ts'
 
-interface Observed {
+interface ObservedNode {
   readonly id: NodeId
   /** Null if the node does not respond. */
   readonly status: NodeStatus | null
@@ -24,7 +24,10 @@ interface Observed {
   readonly hasJournal: boolean
 }
 
-export function snapshotOfStatuses(observed: readonly Observed[], nowMs: number): HealthSnapshot {
+export function snapshotOfStatuses(
+  observed: readonly ObservedNode[],
+  nowMs: number,
+): HealthSnapshot {
   const statuses = observed.flatMap(({ status }) => status ?? [])
   const newest = mostCurrentReport(statuses)
   const voters = newest?.quorum.voters ?? observed.map(({ id }) => id)
@@ -51,7 +54,7 @@ export function snapshotOfStatuses(observed: readonly Observed[], nowMs: number)
 
 function nodeSnapshot(
   id: NodeId,
-  observed: Observed | undefined,
+  observed: ObservedNode | undefined,
   newest: NodeStatus | undefined,
 ): NodeSnapshot {
   const status = observed?.status ?? null

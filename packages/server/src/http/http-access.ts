@@ -14,7 +14,10 @@ export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean 
   hasSecret(properties, 'http.token') || links.isAnythingSecured
 
 /** Returns the host names and origins that an HTTP listener accepts. Throws BAD_CONFIG. */
-export function readSites(config: ServerConfig, ...own: readonly (HostPort | null)[]): Sites {
+export function readSites(
+  config: ServerConfig,
+  ...httpAddresses: readonly (HostPort | null)[]
+): Sites {
   const { properties, advertised, listeners, nodeAdvertised } = config
   const allowedHosts = splitList(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
   const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))
@@ -23,7 +26,7 @@ export function readSites(config: ServerConfig, ...own: readonly (HostPort | nul
       `http.allowed.hosts: '${invalid}' is not a host name; write names without scheme and port, or .example.com for a domain`,
     )
   }
-  const addresses = [...advertised, ...listeners, nodeAdvertised, ...own]
+  const addresses = [...advertised, ...listeners, nodeAdvertised, ...httpAddresses]
   return {
     serverHosts: [hostname(), ...addresses.map(each => each?.host ?? '')].map(name =>
       name.toLowerCase(),

@@ -116,9 +116,9 @@ function* serializeInChunks({
   const lists = { nodes, samples: rest.samples ?? [], timeDeltas: rest.timeDeltas ?? [] }
   for (const [name, list] of Object.entries(lists)) {
     yield `,"${name}":[`
-    for (let at = 0; at < list.length; at += chunkElements) {
-      const text = JSON.stringify(list.slice(at, at + chunkElements))
-      yield `${at === 0 ? '' : ','}${text.slice(1, -1)}`
+    for (let index = 0; index < list.length; index += chunkElements) {
+      const text = JSON.stringify(list.slice(index, index + chunkElements))
+      yield `${index === 0 ? '' : ','}${text.slice(1, -1)}`
     }
     yield ']'
   }

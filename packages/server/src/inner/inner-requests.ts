@@ -32,7 +32,7 @@ const requestsMax = 512
  * The timeout of a request. It is longer than any admin operation may take, and ends a long poll
  * whose sender has disconnected.
  */
-const innerRequestTimeoutMs = 40_000
+const requestTimeoutMs = 40_000
 /**
  * Limits on the pending requests that are relayed to one peer. An unresponsive peer holds each
  * request until the timeout. Relayed requests must not exhaust the per-peer limits (4,096 requests,
@@ -42,7 +42,7 @@ const relayedMax = 256
 const relayedBytesMax = 16 << 20
 
 /** The only operations allowed for the console's background polling (the observer). */
-const observerPermissions: PermissionCeiling = new Set(['describe', 'describeConfigs'])
+const pollerPermissions: PermissionCeiling = new Set(['describe', 'describeConfigs'])
 /** The only operations allowed for the schema registry's own connections. */
 const registryPermissions: PermissionCeiling = new Set([
   'describe topic',
@@ -54,8 +54,8 @@ const registryPermissions: PermissionCeiling = new Set([
 ])
 
 /** Returns the upper bound on the request's permissions, or undefined if only the ACLs apply. */
-function ceilingOf(request: ClientRequest): PermissionCeiling | undefined {
-  if (request.isObserver) return observerPermissions
+function permissionLimitOf(request: ClientRequest): PermissionCeiling | undefined {
+  if (request.isObserver) return pollerPermissions
   if (request.registryTopic !== null) return registryPermissions
   return request.ceiling === null ? undefined : (new Set(request.ceiling) as PermissionCeiling)
 }
@@ -64,7 +64,7 @@ function ceilingOf(request: ClientRequest): PermissionCeiling | undefined {
  * The delegation token APIs, which are rejected here. A token's HMAC is a password, and must not be
  * issued to a principal that another node merely asserts.
  */
-const tokenKeys: ReadonlySet<number> = new Set(
+const delegationTokenApiKeys: ReadonlySet<number> = new Set(
   [
     apis.createDelegationToken,
     apis.renewDelegationToken,
@@ -101,12 +101,12 @@ export class InnerRequests {
     const { listenerName, principal, remoteAddress, isObserver, frame } = request
     const context = Object.assign(this.#createContext(listenerName, remoteAddress), {
       principal,
-      ceiling: ceilingOf(request),
+      ceiling: permissionLimitOf(request),
       isObserver: isObserver || request.registryTopic !== null,
       isQuotaExempt: request.registryTopic !== null,
     })
     const close = (): void => context.close()
-    const timer = setTimeout(close, innerRequestTimeoutMs).unref()
+    const timer = setTimeout(close, requestTimeoutMs).unref()
     signal?.addEventListener('abort', close)
     this.#open.add(context)
     try {
@@ -137,7 +137,7 @@ export class InnerRequests {
     waiting.count += 1
     waiting.sizeBytes += length
     const response = await node
-      .relay(to, request, innerRequestTimeoutMs)
+      .relay(to, request, requestTimeoutMs)
       .catch((error: Error) => closedResponse(error.message))
     waiting.count -= 1
     waiting.sizeBytes -= length
@@ -159,8 +159,8 @@ export class InnerRequests {
   ): Promise<ClientResponse> {
     const { handle, failed, room } = this.#listener.forInnerRequest()
     context.recordRoom = {
-      reserve: (wantedBytes, ...rest) =>
-        room.reserve(Math.min(wantedBytes, recordBytesMax), ...rest),
+      reserve: (requestedBytes, ...rest) =>
+        room.reserve(Math.min(requestedBytes, recordBytesMax), ...rest),
       keep: sizeBytes => room.keep(sizeBytes),
     }
     try {
@@ -193,7 +193,7 @@ export class InnerRequests {
     const { listeners, securityProtocols } = this.#config
     if (this.#open.size >= requestsMax)
       return `too many concurrent console and registry requests (the limit is ${requestsMax})`
-    if (tokenKeys.has(((frame[0] ?? 0) << 8) | (frame[1] ?? 0)))
+    if (delegationTokenApiKeys.has(((frame[0] ?? 0) << 8) | (frame[1] ?? 0)))
       return 'delegation token requests are not allowed from the console'
     if (registryTopic !== null && !isWithinRegistryScope(frame, registryTopic, this.#image()))
       return `the schema registry may use only the topic ${registryTopic}`
@@ -212,10 +212,10 @@ export class InnerRequests {
 /** Concatenates the parts and frees them, as a socket does after writing them. */
 function concatAndFree(parts: readonly Uint8Array[]): Uint8Array {
   const frameBytes = new Uint8Array(totalLength(parts))
-  let at = 0
+  let offset = 0
   for (const part of parts) {
-    frameBytes.set(part, at)
-    at += part.length
+    frameBytes.set(part, offset)
+    offset += part.length
   }
   for (const part of parts) free(part)
   return frameBytes

@@ -39,14 +39,14 @@ const fullSizeVolumeBytes = 8192 * mebibyte
  * The journal stops appending when less free space than this would remain, which leaves it for Raft
  * votes and checkpoints. It is twice the level at which `DiskSpace` rejects all other writes.
  */
-const spareBytesMin = mebibyte
+const freeBytesMin = mebibyte
 /**
  * The size of the reserve file, which is preallocated so that the latest events (about 100) can be
  * stored even on a full disk.
  */
 const reserveBytes = 32 * 1024
 /** Write queue limit per stream. Beyond it, the oldest lines are dropped. */
-const unwrittenBytesMax = 2 * mebibyte
+const queuedBytesMax = 2 * mebibyte
 /**
  * Events come in bursts, which are batched into one write. A killed process loses at most the
  * events of this interval.
@@ -76,8 +76,8 @@ interface StreamFile {
   sizeBytes: number
   /** The file may end in a partial line, after a crash or a failed write. */
   mayBeTorn: boolean
-  readonly unwritten: string[]
-  unwrittenBytes: number
+  readonly queuedLines: string[]
+  queuedBytes: number
 }
 
 /**
@@ -145,16 +145,16 @@ export class JournalFiles implements JournalStore {
   }
 
   takeStoredEvents(stream: Stream): ReturnType<JournalStore['takeStoredEvents']> {
-    const past = this.#storedEvents.get(stream) ?? { events: [], hasOlder: false }
+    const stored = this.#storedEvents.get(stream) ?? { events: [], hasOlder: false }
     this.#storedEvents.delete(stream)
-    return past
+    return stored
   }
 
   swapStart(start: StartRecord): StartRecord | null {
-    const before = this.#start
+    const previousStart = this.#start
     this.#start = start
     this.#isOwnerWritten = false
-    return before
+    return previousStart
   }
 
   append(event: ClusterEvent, line: string): void {
@@ -163,9 +163,9 @@ export class JournalFiles implements JournalStore {
   }
 
   amend(event: ClusterEvent): void {
-    const known = this.#amended.get(event.id)
-    if (known !== undefined) {
-      known.event = event
+    const pendingUpdate = this.#amended.get(event.id)
+    if (pendingUpdate !== undefined) {
+      pendingUpdate.event = event
       return
     }
     if (this.#amended.size >= amendedCountMax) this.#queueAmended(Infinity)
@@ -226,7 +226,7 @@ export class JournalFiles implements JournalStore {
     this.#stop()
     try {
       const descriptor = openSync(join(this.#directory, reserveFileName), 'r+')
-      writeSync(descriptor, reserveFileContent(this.#unwritten()), 0, reserveBytes, 0)
+      writeSync(descriptor, reserveFileContent(this.#newestQueuedLines()), 0, reserveBytes, 0)
       closeSync(descriptor)
     } catch {
       // The fatal error is also in the log, and the process is exiting.
@@ -246,10 +246,10 @@ export class JournalFiles implements JournalStore {
 
   #queue(stream: Stream, line: string): void {
     const file = this.#files[stream]
-    file.unwritten.push(line)
-    file.unwrittenBytes += line.length
-    while (file.unwrittenBytes > unwrittenBytesMax && file.unwritten.length > 1) {
-      file.unwrittenBytes -= (file.unwritten.shift() as string).length
+    file.queuedLines.push(line)
+    file.queuedBytes += line.length
+    while (file.queuedBytes > queuedBytesMax && file.queuedLines.length > 1) {
+      file.queuedBytes -= (file.queuedLines.shift() as string).length
       this.#droppedCount++
     }
   }
@@ -262,8 +262,8 @@ export class JournalFiles implements JournalStore {
     }
   }
 
-  get #hasUnwritten(): boolean {
-    return streams.some(stream => this.#files[stream].unwritten.length > 0)
+  get #hasQueuedLines(): boolean {
+    return streams.some(stream => this.#files[stream].queuedLines.length > 0)
   }
 
   /** Only one write is in flight, so a hung disk blocks only one pool thread. */
@@ -275,10 +275,10 @@ export class JournalFiles implements JournalStore {
     const write = async (): Promise<void> => {
       this.#timer = null
       this.#queueAmended(performance.now())
-      if (this.#hasUnwritten) await (this.#writing = this.#write())
+      if (this.#hasQueuedLines) await (this.#writing = this.#write())
       this.#writing = null
-      if (this.#hasUnwritten && !this.#isFailing) this.#scheduleWrite(batchDelayMs)
-      else if (this.#hasUnwritten || this.#amended.size > 0) this.#scheduleWrite(retryMs)
+      if (this.#hasQueuedLines && !this.#isFailing) this.#scheduleWrite(batchDelayMs)
+      else if (this.#hasQueuedLines || this.#amended.size > 0) this.#scheduleWrite(retryMs)
     }
     this.#timer = { dueMs, handle: setTimeout(() => void write(), delayMs).unref() }
   }
@@ -288,8 +288,8 @@ export class JournalFiles implements JournalStore {
     const { logEvent, owner } = this.#options
     try {
       const { totalBytes, usableBytes } = await this.#volume()
-      const unwrittenBytes = streams.reduce((sum, s) => sum + this.#files[s].unwrittenBytes, 0)
-      if (usableBytes - unwrittenBytes < spareBytesMin) throw new Error('the disk is full')
+      const queuedBytes = streams.reduce((sum, s) => sum + this.#files[s].queuedBytes, 0)
+      if (usableBytes - queuedBytes < freeBytesMin) throw new Error('the disk is full')
       await fs.mkdir(this.#directory).catch(ignoreExists)
       if (!this.#isOwnerWritten) {
         const start = this.#start
@@ -309,18 +309,20 @@ export class JournalFiles implements JournalStore {
       if (!this.#isFailing) logEvent('warn', 'journal cannot be written', { reason })
       this.#isFailing = true
       this.#isReserveClean = false
-      await this.#writeReserve(reserveFileContent(this.#unwritten()), O_RDWR).catch(() => {})
+      await this.#writeReserve(reserveFileContent(this.#newestQueuedLines()), O_RDWR).catch(
+        () => {},
+      )
     }
   }
 
   async #writeStream(stream: Stream, scale: number): Promise<void> {
     const file = this.#files[stream]
     const bytesMax = fileBytesMax[stream] * scale
-    for (let left = file.unwritten.length; left > 0 && file.unwritten.length > 0;) {
+    for (let left = file.queuedLines.length; left > 0 && file.queuedLines.length > 0;) {
       if (file.sizeBytes >= bytesMax) await this.#roll(stream)
       const lines: string[] = []
       let sizeBytes = 0
-      for (const line of file.unwritten) {
+      for (const line of file.queuedLines) {
         lines.push(line)
         sizeBytes += Buffer.byteLength(line)
         if (file.sizeBytes + sizeBytes >= bytesMax) break
@@ -337,8 +339,8 @@ export class JournalFiles implements JournalStore {
       const count =
         droppedBefore === this.#droppedCount
           ? lines.length
-          : file.unwritten.indexOf(lines.at(-1) as string) + 1
-      for (const line of file.unwritten.splice(0, count)) file.unwrittenBytes -= line.length
+          : file.queuedLines.indexOf(lines.at(-1) as string) + 1
+      for (const line of file.queuedLines.splice(0, count)) file.queuedBytes -= line.length
     }
   }
 
@@ -361,9 +363,9 @@ export class JournalFiles implements JournalStore {
   }
 
   /** Returns the newest queued lines, with the most important ones last. */
-  #unwritten(): string[] {
+  #newestQueuedLines(): string[] {
     const order = ['clients', 'metadata', 'node'] as const
-    return order.flatMap(stream => this.#files[stream].unwritten.slice(-reservedLinesMax))
+    return order.flatMap(stream => this.#files[stream].queuedLines.slice(-reservedLinesMax))
   }
 
   async #volume(): Promise<{ readonly totalBytes: number; readonly usableBytes: number }> {
@@ -400,8 +402,8 @@ const newFile = (): StreamFile => ({
   number: 1,
   sizeBytes: 0,
   mayBeTorn: false,
-  unwritten: [],
-  unwrittenBytes: 0,
+  queuedLines: [],
+  queuedBytes: 0,
 })
 
 /**

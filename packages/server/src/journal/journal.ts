@@ -95,7 +95,7 @@ export class Journal {
   #count = 0
   #hasCrashed = false
   /** The highest offset and the latest time among the known replicated events. */
-  #replicated = { offset: -1, time: -Infinity }
+  #latestReplicated = { offset: -1, time: -Infinity }
 
   constructor(store: JournalStore | null = null) {
     this.#store = store
@@ -121,16 +121,16 @@ export class Journal {
 
   /** Stores this start and returns the previous one. */
   swapStart(start: StartRecord): StartRecord | null {
-    const before = this.#store?.swapStart(start) ?? this.#lastStart
+    const previousStart = this.#store?.swapStart(start) ?? this.#lastStart
     this.#lastStart = start
-    return before
+    return previousStart
   }
 
   /** Records a local event. This implements the `EmitEvent` port. */
   readonly emit = (newEvent: NewEvent): EventId => {
     if (this.#ports === null) return ''
     this.#hasCrashed ||= newEvent.kind === 'node.died'
-    const event = this.#complete(newEvent, this.#ports)
+    const event = this.#buildEvent(newEvent, this.#ports)
     const recent = this.#recent[streamOf(event)]
     const continued = newEvent.continues === undefined ? undefined : recent.get(newEvent.continues)
     if (continued !== undefined) return this.#amend(mergeEvents(continued, event, false))
@@ -161,7 +161,7 @@ export class Journal {
     if (this.#recent.metadata.get(event.id)?.time === event.time) return
     // Skip replayed events. An event with an earlier offset but a later time is new: it belongs to
     // a quorum that was recovered from a shorter log.
-    const { offset, time } = this.#replicated
+    const { offset, time } = this.#latestReplicated
     if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
     this.#trackReplicated(event)
     // Log only what this process decided, not what it replays or replicates.
@@ -171,7 +171,7 @@ export class Journal {
 
   /** The offset of the last replicated event, or −1. */
   get lastOffset(): Offset {
-    return this.#replicated.offset
+    return this.#latestReplicated.offset
   }
 
   /** Returns the newest in-memory event that matches, for use as a cause. */
@@ -231,10 +231,13 @@ export class Journal {
   }
 
   #trackReplicated({ id, time }: ClusterEvent): void {
-    this.#replicated = { offset: offsetOf(id) ?? 0, time: Math.max(time, this.#replicated.time) }
+    this.#latestReplicated = {
+      offset: offsetOf(id) ?? 0,
+      time: Math.max(time, this.#latestReplicated.time),
+    }
   }
 
-  #complete(newEvent: NewEvent, { nodeId, clock }: JournalPorts): ClusterEvent {
+  #buildEvent(newEvent: NewEvent, { nodeId, clock }: JournalPorts): ClusterEvent {
     const time = Math.floor(clock.wallMs())
     const needsCause = newEvent.cause === undefined && newEvent.continues === undefined
     const found = needsCause ? findCause(newEvent, { nodeId, time, find: this.find }) : null

@@ -58,10 +58,10 @@ export class NodeEvents {
 
   started(properties: ReadonlyMap<string, string>, quorum: () => QuorumState): void {
     const start = { version: productVersion, settings: nonSecretSettings(properties) }
-    const before = this.#journal.swapStart(start)
+    const previousStart = this.#journal.swapStart(start)
     const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(exitKinds, kind))
-    const isKnown = last !== undefined || before !== null
-    const previous = exitKinds[last?.kind ?? ''] ?? (isKnown ? 'killed' : 'unknown')
+    const hasRunBefore = last !== undefined || previousStart !== null
+    const previous = exitKinds[last?.kind ?? ''] ?? (hasRunBefore ? 'killed' : 'unknown')
     this.#emit({
       kind: 'node.started',
       about: { nodes: [this.#nodeId] },
@@ -69,8 +69,8 @@ export class NodeEvents {
       facts: {
         version: start.version,
         previous,
-        previousVersion: before?.version ?? null,
-        changedSettings: before === null ? [] : changesBetween(before, start),
+        previousVersion: previousStart?.version ?? null,
+        changedSettings: previousStart === null ? [] : changesBetween(previousStart, start),
       },
     })
     this.#scheduleCheck(quorum)
@@ -196,9 +196,9 @@ const nonSecretSettings = (properties: ReadonlyMap<string, string>): StartRecord
     ),
   )
 
-function changesBetween(before: StartRecord, now: StartRecord): ChangedSetting[] {
-  return Object.keys({ ...before.settings, ...now.settings })
+function changesBetween(previousStart: StartRecord, now: StartRecord): ChangedSetting[] {
+  return Object.keys({ ...previousStart.settings, ...now.settings })
     .sort()
-    .map(key => ({ key, from: before.settings[key] ?? null, to: now.settings[key] ?? null }))
+    .map(key => ({ key, from: previousStart.settings[key] ?? null, to: now.settings[key] ?? null }))
     .filter(({ from, to }) => from !== to)
 }

@@ -81,21 +81,21 @@ export async function* blocksBefore(
     if (file === null) continue
     try {
       let end = Math.min((await file.stat()).size, number === before.number ? before.end : Infinity)
-      for (let wanted = blockBytes; end > 0;) {
-        const start = Math.max(0, end - wanted)
+      for (let readSizeBytes = blockBytes; end > 0;) {
+        const start = Math.max(0, end - readSizeBytes)
         const { buffer, bytesRead } = await file.read(Buffer.alloc(end - start), {
           position: start,
         })
         const bytes = buffer.subarray(0, bytesRead)
         const first = start === 0 ? 0 : bytes.subarray(0, -1).indexOf('\n') + 1
-        if (start > 0 && first === 0 && wanted < lineBytesMax) {
-          wanted *= 2
+        if (start > 0 && first === 0 && readSizeBytes < lineBytesMax) {
+          readSizeBytes *= 2
           continue
         }
         const events = parseLines(bytes.toString('utf8', first))
         yield { events, sizeBytes: end - start - first, position: { number, end: start + first } }
         end = start + first
-        wanted = blockBytes
+        readSizeBytes = blockBytes
       }
     } finally {
       await file.close()
@@ -118,13 +118,13 @@ export async function readJournal(
   const journalDirectory = isJournalDirectory
     ? dataDirectory
     : join(dataDirectory, journalDirectoryName)
-  const isWanted = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
+  const isInRange = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
   const blocks: ClusterEvent[][] = []
   for (const stream of streams) {
     for await (const { events } of blocksBefore(journalDirectory, stream))
-      blocks.push(events.filter(isWanted))
+      blocks.push(events.filter(isInRange))
   }
-  const reserved = (await readReserve(journalDirectory)).filter(isWanted)
+  const reserved = (await readReserve(journalDirectory)).filter(isInRange)
   return latestEventVersions([...blocks.reverse().flat(), ...reserved]).sort(
     (a, b) => a.time - b.time,
   )

@@ -52,18 +52,18 @@ export class RecentEvents {
   /** Yields the entries below a sequence number, newest first. */
   *below(number: number): Generator<Readonly<Entry>> {
     const first = this.#nextNumber - this.#entries.length
-    for (let at = Math.min(number, this.#nextNumber) - first - 1; at >= 0; at--)
-      yield this.#entries[at] as Entry
+    for (let index = Math.min(number, this.#nextNumber) - first - 1; index >= 0; index--)
+      yield this.#entries[index] as Entry
   }
 
   /** Adds an event, or replaces its previous version. */
   put(event: ClusterEvent, line: string): void {
     const { id, time } = event
     const lastTime = lastTimeOf(event)
-    const known = this.#byId.get(id)
-    if (known?.time === time) {
-      this.#sizeBytes -= known.line.length
-      Object.assign(known, { lastTime, line, parsed: null })
+    const existing = this.#byId.get(id)
+    if (existing?.time === time) {
+      this.#sizeBytes -= existing.line.length
+      Object.assign(existing, { lastTime, line, parsed: null })
     } else {
       const entry = { number: this.#nextNumber++, id, time, lastTime, line, parsed: null }
       this.#entries.push(entry)

@@ -281,14 +281,14 @@ export class DiskSpace implements DiskCapacity {
     if (isBelowFloor || this.#waitingCount > 0) this.releaseBallast()
     else ballast?.restore()
     this.#updateState()
-    if (this.state === 'hasRoom') this.#events.onSpaceChecked(this.#facts())
+    if (this.state === 'hasRoom') this.#events.onSpaceChecked(this.#eventFields())
   }
 
   #updateState(): void {
     const state = this.#computeState()
     if (state === this.state) return
     this.state = state
-    this.#events.stateChanged(state, this.#facts())
+    this.#events.stateChanged(state, this.#eventFields())
     for (const listener of this.#listeners) listener()
   }
 
@@ -300,7 +300,7 @@ export class DiskSpace implements DiskCapacity {
     return usableBytes < fullBytes ? 'full' : 'hasRoom'
   }
 
-  #facts(): DiskFacts {
+  #eventFields(): DiskFacts {
     if (this.#size === null) return { totalBytes: null, usableBytes: null, reserveBytes: null }
     return {
       totalBytes: this.#size.totalBytes,

@@ -90,11 +90,11 @@ export class LogDirMonitor {
   }
 
   get sizes(): DiskSpace['sizes'] {
-    const known = this.#spaces.map(({ sizes }) => sizes).filter(each => each.totalBytes >= 0)
-    if (known.length === 0) return unknownSizes
+    const measured = this.#spaces.map(({ sizes }) => sizes).filter(each => each.totalBytes >= 0)
+    if (measured.length === 0) return unknownSizes
     // Elastic file systems report 8 EiB each, and the sum would overflow an int64.
     const total = (key: keyof typeof unknownSizes): number =>
-      Math.min(sum(known.map(each => each[key])), Number.MAX_SAFE_INTEGER)
+      Math.min(sum(measured.map(each => each[key])), Number.MAX_SAFE_INTEGER)
     return {
       totalBytes: total('totalBytes'),
       usableBytes: total('usableBytes'),

@@ -56,7 +56,7 @@ export class NodeDisks {
     return this.diskOf(this.monitor?.pathOf(topicId, partition) ?? '').space.state !== 'hasRoom'
   }
 
-  get #working(): DiskStack[] {
+  get #onlineDisks(): DiskStack[] {
     const secondaries = [...this.secondaries.values()].filter(each => !each.hasFailed)
     return [this.primary, ...secondaries.map(({ stack }) => stack)]
   }
@@ -85,7 +85,7 @@ export class NodeDisks {
   }
 
   startWriteBehind(): void {
-    for (const { writeBehind } of this.#working) writeBehind?.startWriteBehind()
+    for (const { writeBehind } of this.#onlineDisks) writeBehind?.startWriteBehind()
   }
 
   start(): void {
@@ -96,7 +96,7 @@ export class NodeDisks {
 
   /** Prepares for shutdown, which cannot wait for free space or a hung disk. */
   stop(): void {
-    for (const { space } of this.#working) space.stop()
+    for (const { space } of this.#onlineDisks) space.stop()
     for (const secondary of this.secondaries.values()) secondary.failIfStalled()
   }
 
@@ -109,6 +109,6 @@ export class NodeDisks {
   }
 
   async settled(): Promise<void> {
-    await Promise.all(this.#working.map(({ guarded }) => guarded.settled()))
+    await Promise.all(this.#onlineDisks.map(({ guarded }) => guarded.settled()))
   }
 }

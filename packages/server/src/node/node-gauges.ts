@@ -43,18 +43,22 @@ export function registerNodeGauges(
   const quorum = (name: string, help: string) => bean('kafka.server', 'raft-metrics', name, help)
   const gauge = (name: string, help: string, read: (status: RaftStatus) => number): void =>
     registry.gauge(quorum(name, help), () => read(raft.status))
-  gauge('current-leader', 'ID of the quorum leader, or -1 if unknown', now => now.leaderId ?? -1)
-  gauge('current-epoch', 'Current quorum epoch', now => now.epoch)
-  gauge('high-watermark', 'High watermark of the metadata log', now => now.highWatermark)
-  gauge('log-end-offset', 'End offset of the local metadata log', now => now.logEndOffset)
-  gauge('number-of-voters', 'Voters in the quorum', now => now.voters.length)
+  gauge(
+    'current-leader',
+    'ID of the quorum leader, or -1 if unknown',
+    current => current.leaderId ?? -1,
+  )
+  gauge('current-epoch', 'Current quorum epoch', current => current.epoch)
+  gauge('high-watermark', 'High watermark of the metadata log', current => current.highWatermark)
+  gauge('log-end-offset', 'End offset of the local metadata log', current => current.logEndOffset)
+  gauge('number-of-voters', 'Voters in the quorum', current => current.voters.length)
   gauge(
     'nodes-of-other-histories',
     'Peers whose quorum was bootstrapped separately',
-    now => now.foreignPeers.size,
+    current => current.foreignPeers.size,
   )
-  gauge('stands-aside', '1 while the node has withdrawn from the quorum', now =>
-    now.withdrawalReason === null ? 0 : 1,
+  gauge('stands-aside', '1 while the node has withdrawn from the quorum', current =>
+    current.withdrawalReason === null ? 0 : 1,
   )
   gauge(
     'format-version',

@@ -99,8 +99,8 @@ export class PeerMonitor {
     if (detector.deadlineMs < Infinity) clock.wakeAt(detector.deadlineMs, () => this.#check())
     for (const nodeId of probe) this.#probe(nodeId)
     for (const nodeId of suspected) {
-      const patienceMs = detector.suspects.get(nodeId)?.patienceMs
-      logEvent('info', 'peer is unresponsive', { peer: nodeId, patienceMs })
+      const timeoutMs = detector.suspects.get(nodeId)?.patienceMs
+      logEvent('info', 'peer is unresponsive', { peer: nodeId, patienceMs: timeoutMs })
       if (this.#triggersElections) this.#node.raft.peerUnresponsive(nodeId)
     }
     if (suspected.length > 0 || detector.suspects.size !== suspectCount) this.#notifyController()

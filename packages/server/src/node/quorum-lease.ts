@@ -72,7 +72,7 @@ export class QuorumLease implements LeaderLease {
     const nowMs = this.#options.clock.monotonicMs()
     this.#requestedMs = Math.max(this.#requestedMs, sinceMs, nowMs - renewAfterMs)
     this.#renewIfRequested()
-    return this.#covers(Math.max(sinceMs, nowMs - leaseMs))
+    return this.#isConfirmedSince(Math.max(sinceMs, nowMs - leaseMs))
   }
 
   whenValid(timeoutMs: number, sinceMs = -Infinity): Promise<boolean> {
@@ -86,7 +86,7 @@ export class QuorumLease implements LeaderLease {
         resolve(isValid)
       }
       const check = (): void => {
-        if (this.#covers(Math.max(sinceMs, nowMs - leaseMs))) settle(true)
+        if (this.#isConfirmedSince(Math.max(sinceMs, nowMs - leaseMs))) settle(true)
       }
       const cancelTimeout = clock.wakeAt(nowMs + timeoutMs, () => settle(false))
       this.#listeners.add(check)
@@ -126,7 +126,7 @@ export class QuorumLease implements LeaderLease {
     return this.#options.node.raft.core.state.voters.current
   }
 
-  #covers(sinceMs: number): boolean {
+  #isConfirmedSince(sinceMs: number): boolean {
     return this.#confirmedMs >= sinceMs || this.#isQuorumLost()
   }
 

@@ -68,11 +68,11 @@ export class QuorumWatch {
       const text = `Node ${nodeId} has withdrawn from the quorum and keeps its data. ${withdrawalText(withdrawalReason, history)}`
       return [{ level: 'error', message: 'node withdrew from the quorum', text }]
     }
-    const conflicts = [...foreignPeers].map(([peer, theirs]): QuorumProblem => ({
+    const conflicts = [...foreignPeers].map(([peer, peerHistory]): QuorumProblem => ({
       level: 'error',
       message: 'conflicting quorum detected',
       text:
-        `Node ${peer} is in a quorum that was bootstrapped separately from node ${nodeId}'s (history ${theirs}, not ${history}). ` +
+        `Node ${peer} is in a quorum that was bootstrapped separately from node ${nodeId}'s (history ${peerHistory}, not ${history}). ` +
         "The two quorums do not communicate. Choose the one to keep, and restart the other's nodes with empty data directories.",
     }))
     const waiting = this.#isInGracePeriod ? null : this.#waitingText(status)
@@ -116,10 +116,10 @@ export class QuorumWatch {
    */
   #logMissingVoters(): void {
     const { voters, lostVoters, leaderId } = this.#status()
-    const known = [...voters, ...lostVoters].map(({ nodeId }) => nodeId)
+    const quorumMembers = [...voters, ...lostVoters].map(({ nodeId }) => nodeId)
     const missing = this.#config.voters
       .map(({ nodeId }) => nodeId)
-      .filter(id => !known.includes(id))
+      .filter(id => !quorumMembers.includes(id))
     if (leaderId === null || voters.length === 0 || missing.length === 0) return
     this.#logEvent('warn', 'configured voters are not in the quorum', {
       missing,

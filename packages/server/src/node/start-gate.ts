@@ -7,7 +7,7 @@ import type { Clock } from '@trimaran/common'
  */
 export const holdMaxMs = 2_000
 
-interface HeldRequest {
+interface DelayedRequest {
   readonly connection: object
   readonly release: () => void
   readonly reject: () => void
@@ -20,7 +20,7 @@ interface HeldRequest {
  */
 export class StartGate {
   readonly #clock: Clock
-  readonly #held = new Set<HeldRequest>()
+  readonly #delayed = new Set<DelayedRequest>()
   #isOpen = false
 
   constructor(clock: Clock) {
@@ -36,7 +36,7 @@ export class StartGate {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         cancel()
-        this.#held.delete(request)
+        this.#delayed.delete(request)
       }
       const request = {
         connection,
@@ -52,13 +52,13 @@ export class StartGate {
       const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + holdMaxMs, () =>
         this.#rejectAllOf(connection),
       )
-      this.#held.add(request)
+      this.#delayed.add(request)
     })
   }
 
   open(): void {
     this.#isOpen = true
-    for (const { release } of this.#held) release()
+    for (const { release } of this.#delayed) release()
   }
 
   /**
@@ -66,10 +66,10 @@ export class StartGate {
    * reorder a producer's records.
    */
   #rejectAllOf(connection: object): void {
-    for (const request of this.#held) if (request.connection === connection) request.reject()
+    for (const request of this.#delayed) if (request.connection === connection) request.reject()
   }
 
   rejectAll(): void {
-    for (const { reject } of this.#held) reject()
+    for (const { reject } of this.#delayed) reject()
   }
 }

@@ -60,7 +60,7 @@ const electionsPerRequest = 1_000
 export class Readiness {
   readonly #options: ReadinessOptions
   readonly #startedMs: number
-  #waits: readonly Wait[] = [{ what: 'a leader of the quorum' }]
+  #unmetConditions: readonly Wait[] = [{ what: 'a leader of the quorum' }]
   #reportedMs: number
   #unfencedMs: number | null = null
   #outOfSync: readonly Replica[] = []
@@ -79,7 +79,7 @@ export class Readiness {
   /** The unmet readiness conditions; empty if the node is ready. */
   get waits(): readonly Wait[] {
     if (this.#isStopped) return [{ what: 'its shutdown to finish' }]
-    if (!this.#options.node.raft.isWithdrawn) return this.#waits
+    if (!this.#options.node.raft.isWithdrawn) return this.#unmetConditions
     return [{ what: 'an operator, because it has withdrawn from the quorum' }]
   }
 
@@ -101,20 +101,20 @@ export class Readiness {
   async #check(): Promise<void> {
     const { clock, logEvent } = this.#options
     try {
-      this.#waits = await this.#findUnmetConditions()
+      this.#unmetConditions = await this.#findUnmetConditions()
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
-      this.#waits = [{ what: 'a response from the controller' }]
+      this.#unmetConditions = [{ what: 'a response from the controller' }]
     }
     if (this.#isStopped) return
     const nowMs = clock.monotonicMs()
     const elapsedMs = Math.round(nowMs - this.#startedMs)
-    if (this.#waits.length === 0) return logEvent('info', 'node is ready', { elapsedMs })
+    if (this.#unmetConditions.length === 0) return logEvent('info', 'node is ready', { elapsedMs })
     // During a long wait, log at most once every ten minutes.
     const reportIntervalMs = Math.min(Math.max(elapsedMs / 5, reportEveryMs), 60 * reportEveryMs)
     if (nowMs - this.#reportedMs >= reportIntervalMs) {
       this.#reportedMs = nowMs
-      const waitsFor = this.#waits.map(wait => waitText(wait))
+      const waitsFor = this.#unmetConditions.map(wait => waitText(wait))
       logEvent('info', 'node is not ready yet', { elapsedMs, waitsFor })
     }
     this.#scheduleCheck()
@@ -126,8 +126,8 @@ export class Readiness {
     const quorumCondition = quorumWait(node.raft.status, nodeId, node.controller !== null)
     if (quorumCondition !== null) return [quorumCondition]
     if (broker?.isRegisteredAndUnfenced === false) return [{ what: 'the controller to unfence it' }]
-    const linksCondition = await this.#linksWait()
-    const waits = [linksCondition, broker && this.#replicasWait(broker)].filter(
+    const linksCondition = await this.#unmetLinksCondition()
+    const waits = [linksCondition, broker && this.#unmetIsrCondition(broker)].filter(
       wait => wait !== null,
     )
     if (waits.length > 0 || broker === null) return waits
@@ -135,7 +135,7 @@ export class Readiness {
     return []
   }
 
-  async #linksWait(): Promise<Wait | null> {
+  async #unmetLinksCondition(): Promise<Wait | null> {
     const { node, nodeId, reach } = this.#options
     const { brokers } = node.image
     const isUnlinked = (id: NodeId): boolean => id !== nodeId && !reach(id)
@@ -179,7 +179,7 @@ export class Readiness {
    * Returns the condition for replicas that are not in sync yet, or null. It scans all partitions
    * only once the replicas known to be behind have caught up.
    */
-  #replicasWait({ replicas }: Broker): Wait | null {
+  #unmetIsrCondition({ replicas }: Broker): Wait | null {
     const { node, nodeId, clock } = this.#options
     const { image } = node
     const nowMs = clock.monotonicMs()
@@ -189,8 +189,9 @@ export class Readiness {
     const isOutOfSync = (partition: PartitionImage, topicId: TopicId): boolean =>
       !isInOfflineLogDir(image, nodeId, topicId, partition.partition) &&
       isBehind(image, nodeId, partition, expectsElections)
-    const left = filterReplicas(image, this.#outOfSync, isOutOfSync)
-    this.#outOfSync = left.length > 0 ? left : replicasWhere(image, nodeId, isOutOfSync)
+    const stillOutOfSync = filterReplicas(image, this.#outOfSync, isOutOfSync)
+    this.#outOfSync =
+      stillOutOfSync.length > 0 ? stillOutOfSync : replicasWhere(image, nodeId, isOutOfSync)
     if (this.#outOfSync.length === 0) return null
     this.#outOfSyncCountMax = Math.max(this.#outOfSyncCountMax, this.#outOfSync.length)
     let lag = 0
@@ -210,10 +211,12 @@ export class Readiness {
     const pending = replicasWhere(node.image, nodeId, needsElection).filter(
       each => !node.isOnFullDisk(each.topicId, each.partition),
     )
-    for (let at = 0; at < pending.length && !this.#isStopped; at += electionsPerRequest) {
-      this.#waits = [{ what: `the leadership of ${count(pending.length - at, 'partition')}` }]
+    for (let index = 0; index < pending.length && !this.#isStopped; index += electionsPerRequest) {
+      this.#unmetConditions = [
+        { what: `the leadership of ${count(pending.length - index, 'partition')}` },
+      ]
       const partitions = pending
-        .slice(at, at + electionsPerRequest)
+        .slice(index, index + electionsPerRequest)
         .map(({ topic, partition }) => ({ topic, partition }))
       const request = { kind: 'preferred', partitions } as const
       await node.controllerChannel.request('electLeaders', request, requestTimeoutMs)

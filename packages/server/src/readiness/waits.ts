@@ -83,8 +83,8 @@ export const filterReplicas = (
   predicate: (partition: PartitionImage, topicId: TopicId) => boolean,
 ): Replica[] =>
   replicas.filter(({ topicId, partition }) => {
-    const now = partitionOf(image, topicId, partition)
-    return now !== undefined && predicate(now, topicId)
+    const current = partitionOf(image, topicId, partition)
+    return current !== undefined && predicate(current, topicId)
   })
 
 export function replicasWait(

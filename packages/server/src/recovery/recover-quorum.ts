@@ -40,8 +40,8 @@ export function readSurvivor({ vote, snapshot, logStartOffset, entries }: Durabl
   const loader = new MetadataLoader({ publishers: [] })
   if (snapshot !== null) loader.snapshotLoaded(snapshot.state, snapshot.id.endOffset)
   const endOffset = logStartOffset + entries.length
-  const data = entries.flatMap(({ kind, payload }, at) =>
-    kind === 'data' ? [{ offset: logStartOffset + at, payload }] : [],
+  const data = entries.flatMap(({ kind, payload }, index) =>
+    kind === 'data' ? [{ offset: logStartOffset + index, payload }] : [],
   )
   loader.committed(data, endOffset)
   const voters = entries.findLast(({ kind }) => kind === 'voters')?.payload ?? snapshot?.voters
@@ -80,9 +80,10 @@ export function withStoredPartitions(image: Image, options: StoredPartitionOptio
   for (const topicId of image.deletedTieredTopics.keys()) deleted.add(topicId)
   for (const [topicId, directories] of Map.groupBy(stored, each => each.topicId)) {
     const name = directories[0]?.topicName ?? ''
-    const known = delta.view.topicsByName.get(name)
-    if (deleted.has(topicId) || (known !== undefined && known.id !== topicId)) continue
-    if (known === undefined) {
+    const existingTopic = delta.view.topicsByName.get(name)
+    if (deleted.has(topicId) || (existingTopic !== undefined && existingTopic.id !== topicId))
+      continue
+    if (existingTopic === undefined) {
       delta.replay({ kind: 'topic', topicId, name })
       const isCompacted = internalCounts.has(name) && name !== shareGroupStateTopic
       const settings = isCompacted ? compacted : keptForever
@@ -95,9 +96,9 @@ export function withStoredPartitions(image: Image, options: StoredPartitionOptio
     )
     const count = directories.reduce(
       (most, { partition }) => Math.max(most, partition + 1),
-      known === undefined ? (internalCounts.get(name) ?? 0) : 0,
+      existingTopic === undefined ? (internalCounts.get(name) ?? 0) : 0,
     )
-    for (let partition = known?.partitions.length ?? 0; partition < count; partition++) {
+    for (let partition = existingTopic?.partitions.length ?? 0; partition < count; partition++) {
       delta.replay({
         kind: 'partition',
         topicId,
@@ -149,7 +150,7 @@ export function recoverQuorum(
     snapshot: {
       id: { endOffset, epoch },
       voters: encodeVoters({ voters: [voter], lost: others }),
-      state: encodeRecords(withMargins(withNewTier(survivor.image, history))),
+      state: encodeRecords(recordsWithBumpedEpochs(withNewTierId(survivor.image, history))),
     },
   }
 }
@@ -159,7 +160,7 @@ export function recoverQuorum(
  * Deleting them would be unsafe: the surviving log may lack the entries that reference some of
  * them, and the lost quorum may still be running elsewhere.
  */
-function withNewTier(image: Image, history: HistoryName): Image {
+function withNewTierId(image: Image, history: HistoryName): Image {
   const { tier } = image
   if (tier === null) return image
   const inherited = [...tier.inherited, tier].map(({ id }) => ({ id, isTakenOver: false }))
@@ -172,7 +173,7 @@ function withNewTier(image: Image, history: HistoryName): Image {
  * Returns the snapshot records, with epochs and the next producer ID raised above any value that
  * the lost part of the metadata log may have assigned.
  */
-function withMargins(image: Image): MetadataRecord[] {
+function recordsWithBumpedEpochs(image: Image): MetadataRecord[] {
   const nextProducerId = image.nextProducerId + producerIdMargin
   return [...snapshotRecords({ ...image, nextProducerId })].map(record =>
     record.kind === 'partition'

@@ -76,47 +76,49 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     )
   }
   const { paths, missingLogDirs } = findLogDirs(place)
-  const source = from === undefined ? place.metadataDirectory : findStore(from, identity)
+  const source = from === undefined ? place.metadataDirectory : findMetadataStore(from, identity)
   const { durable, problem } = await readStore(source)
-  const read = readSurvivor(durable)
-  const recorded = readQuorumCheckpoint(new NodeDisk(dataDirectory), {
+  const storedLog = readSurvivor(durable)
+  const checkpoint = readQuorumCheckpoint(new NodeDisk(dataDirectory), {
     ...identity,
     logDirectory: '.',
   })
-  const [recordedHistory, history] = [recorded?.history ?? null, read.history]
-  if (recordedHistory !== null && history !== null && !areRelated(history, recordedHistory)) {
+  const [checkpointHistory, history] = [checkpoint?.history ?? null, storedLog.history]
+  if (checkpointHistory !== null && history !== null && !areRelated(history, checkpointHistory)) {
     throw wrongDirectory(
-      `the partitions in ${dataDirectory} belong to quorum history ${recordedHistory}, but ${source} belongs to ${history}; recover on a node with the same history`,
+      `the partitions in ${dataDirectory} belong to quorum history ${checkpointHistory}, but ${source} belongs to ${history}; recover on a node with the same history`,
     )
   }
-  const knownOffset = recorded?.committedOffset ?? 0
-  const isBehind = problem !== null || read.lastEpoch === 0 || read.endOffset < knownOffset
+  const knownOffset = checkpoint?.committedOffset ?? 0
+  const isBehind =
+    problem !== null || storedLog.lastEpoch === 0 || storedLog.endOffset < knownOffset
   const stored = isBehind ? allStoredPartitions(paths) : []
   const image =
     stored.length === 0
-      ? read.image
-      : withStoredPartitions(read.image, {
+      ? storedLog.image
+      : withStoredPartitions(storedLog.image, {
           brokerId: identity.nodeId,
           stored,
           internalCounts: internalTopicPartitionCounts(new Settings(place.properties)),
           // A safe upper bound, because no cluster allocates 1,000 IDs per second.
           nextProducerId: systemClock.wallMs(),
         })
-  const sizeBefore = (name: string) => read.image.topicsByName.get(name)?.partitions.length ?? 0
-  const { voters, lost } = read.voters
+  const sizeBefore = (name: string) =>
+    storedLog.image.topicsByName.get(name)?.partitions.length ?? 0
+  const { voters, lost } = storedLog.voters
   // The recovery aborts a running `trimaran restore`, which may not have written all ACLs yet.
   const mayLackAcls = isBehind || image.tier?.state === 'restoring'
   return {
     place,
     identity,
     survivor: {
-      ...read,
+      ...storedLog,
       image: mayLackAcls && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
-      epoch: Math.max(read.epoch, recorded?.epoch ?? 0),
+      epoch: Math.max(storedLog.epoch, checkpoint?.epoch ?? 0),
       // The other nodes accept only a recovery of the latest history that they know.
       history:
-        recordedHistory !== null && (history === null || descendsFrom(recordedHistory, history))
-          ? recordedHistory
+        checkpointHistory !== null && (history === null || descendsFrom(checkpointHistory, history))
+          ? checkpointHistory
           : history,
     },
     problem,
@@ -210,11 +212,11 @@ export async function executeRecovery(plan: RecoveryPlan): Promise<string | null
   return previous
 }
 
-function findStore(from: string, localIdentity: DirectoryIdentity): string {
-  const theirs = storedIdentity(from)
-  if (theirs !== null && theirs.clusterId !== localIdentity.clusterId) {
+function findMetadataStore(from: string, localIdentity: DirectoryIdentity): string {
+  const sourceIdentity = storedIdentity(from)
+  if (sourceIdentity !== null && sourceIdentity.clusterId !== localIdentity.clusterId) {
     throw wrongDirectory(
-      `${from} belongs to cluster ${theirs.clusterId}, but this node belongs to ${localIdentity.clusterId}`,
+      `${from} belongs to cluster ${sourceIdentity.clusterId}, but this node belongs to ${localIdentity.clusterId}`,
     )
   }
   const store = [from, join(from, 'quorum')].find(path => existsSync(join(path, 'level')))

@@ -76,9 +76,9 @@ export async function discoverCluster(
   return {
     role,
     startPolling: () => {
-      const known = new KnownPeers(config.dataDirectory, found.clusterId)
+      const knownPeers = new KnownPeers(config.dataDirectory, found.clusterId)
       void maintainRoster(
-        { ensemble, known, self: { ...self, ticket }, clusterId: found.clusterId },
+        { ensemble, knownPeers, self: { ...self, ticket }, clusterId: found.clusterId },
         ports,
       )
     },
@@ -100,7 +100,7 @@ export async function discoverCluster(
 interface Membership extends Pick<MemberContext, 'self' | 'clusterId'> {
   /** Null if `zookeeper.connect` is no longer configured. */
   readonly ensemble: Ensemble | null
-  readonly known: KnownPeers
+  readonly knownPeers: KnownPeers
 }
 
 /**
@@ -108,12 +108,12 @@ interface Membership extends Pick<MemberContext, 'self' | 'clusterId'> {
  * accepts new brokers as members, and finds the peers again after all their addresses have changed.
  */
 async function maintainRoster(
-  { ensemble, known, self, clusterId }: Membership,
+  { ensemble, knownPeers, self, clusterId }: Membership,
   { host, logEvent }: DiscoveryPorts,
 ): Promise<never> {
-  const knownPeers = await known.read()
+  const storedPeers = await knownPeers.read()
   let warnAtMs = performance.now() + joinTimeoutMs
-  let reported = 'listed'
+  let loggedState = 'listed'
   for (;;) {
     const node = host()?.node ?? null
     const hasMetadataLog = node !== null && node.raft.history !== null && !node.raft.isWithdrawn
@@ -123,22 +123,23 @@ async function maintainRoster(
       port: broker.nodePort,
       isLive: !broker.fenced,
     }))
-    const presence = { self, clusterId, hasMetadataLog, brokers }
-    const result = (await ensemble?.updateRoster(roster => memberStep(roster, presence))) ?? null
+    const memberContext = { self, clusterId, hasMetadataLog, brokers }
+    const result =
+      (await ensemble?.updateRoster(roster => memberStep(roster, memberContext))) ?? null
     const step = result !== null && 'step' in result ? result.step : null
     const state = step?.kind ?? 'absent'
-    if (state !== reported && result !== null && 'unavailable' in result) {
+    if (state !== loggedState && result !== null && 'unavailable' in result) {
       const { reason } = result.unavailable
       logEvent('info', 'zookeeper is unavailable, but only new brokers need it', { reason })
-    } else if (state !== reported && step?.kind === 'otherCluster') {
+    } else if (state !== loggedState && step?.kind === 'otherCluster') {
       const reason = otherClusterText(step.clusterId, clusterId, ensemble?.path ?? '')
       logEvent('error', 'zookeeper lists a different cluster', { reason })
     }
-    reported = state
+    loggedState = state
     const isCurrent = node?.raft.status.hasCaughtUp === true
     if (step?.kind === 'listed') host()?.suggestPeers(step.members)
-    else if (!isCurrent) host()?.suggestPeers(knownPeers)
-    if (isCurrent) await known.save(brokers)
+    else if (!isCurrent) host()?.suggestPeers(storedPeers)
+    if (isCurrent) await knownPeers.save(brokers)
     if (node?.raft.history === null && performance.now() > warnAtMs) {
       warnAtMs = Infinity
       logEvent('warn', 'no quorum', { reason: isolatedBrokerMessage })
@@ -147,8 +148,8 @@ async function maintainRoster(
   }
 }
 
-const otherClusterText = (theirs: string, localClusterId: string, path: string): string =>
-  `New brokers join cluster ${theirs}, but this node has the data of cluster ${localClusterId} and continues to serve it. ` +
+const otherClusterText = (listedClusterId: string, localClusterId: string, path: string): string =>
+  `New brokers join cluster ${listedClusterId}, but this node has the data of cluster ${localClusterId} and continues to serve it. ` +
   `To join the other cluster, restart this node with an empty data directory. If the other cluster is gone, run "delete ${path}" in zkCli.sh. ` +
   'To keep both, give each its own path in zookeeper.connect.'
 

@@ -75,9 +75,9 @@ export async function findCluster(start: FirstStart): Promise<JoinResult> {
   try {
     for (;;) {
       const result = await ensemble.updateRoster(roster => {
-        const [nowMs, present] = [performance.now(), fingerprint(roster)]
-        if (present !== lastChange.fingerprint)
-          lastChange = { fingerprint: present, sinceMs: nowMs }
+        const [nowMs, currentFingerprint] = [performance.now(), fingerprint(roster)]
+        if (currentFingerprint !== lastChange.fingerprint)
+          lastChange = { fingerprint: currentFingerprint, sinceMs: nowMs }
         return newcomerStep(roster, {
           self,
           clusterId,
@@ -195,10 +195,10 @@ function unavailableText({ reason, zookeeper }: Unavailability, { discovery }: F
       `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${votersLine}.`
     )
   }
-  const why =
+  const multiBrokerClause =
     multiBrokerHint === null ? '' : `, and ${multiBrokerHint} indicates that there are several`
   return (
-    `New brokers discover each other through ZooKeeper at ${connect}${why}. ZooKeeper is unavailable (${reason}). Start it. ` +
+    `New brokers discover each other through ZooKeeper at ${connect}${multiBrokerClause}. ZooKeeper is unavailable (${reason}). Start it. ` +
     `To run without it, give every broker an empty data directory and the same ${votersLine} (a single broker lists only itself).`
   )
 }

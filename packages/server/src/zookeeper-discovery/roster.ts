@@ -158,17 +158,17 @@ function findUnreplacedMembers(roster: Roster): {
   readonly missing: readonly Member[]
   isGuessed: boolean
 } {
-  const left = new Set(pendingNewcomers(roster))
-  const take = (fits: (newcomer: Newcomer) => boolean): boolean => {
-    const found = [...left].find(fits)
-    return found !== undefined && left.delete(found)
+  const unassigned = new Set(pendingNewcomers(roster))
+  const removeFirst = (matches: (newcomer: Newcomer) => boolean): boolean => {
+    const found = [...unassigned].find(matches)
+    return found !== undefined && unassigned.delete(found)
   }
-  const unmatched = roster.members.filter(member => !take(each => replaces(each, member)))
+  const unmatched = roster.members.filter(member => !removeFirst(each => replaces(each, member)))
   const hasGeneratedIdentity = ({ nodeId, host }: Newcomer): boolean =>
     nodeId === null && isGeneratedHost(host)
   const missing = unmatched.filter(
     ({ nodeId, host }) =>
-      !(nodeId >= firstAssignedId && isGeneratedHost(host) && take(hasGeneratedIdentity)),
+      !(nodeId >= firstAssignedId && isGeneratedHost(host) && removeFirst(hasGeneratedIdentity)),
   )
   return { missing, isGuessed: missing.length < unmatched.length }
 }
@@ -200,8 +200,8 @@ export type MemberStep =
   | { readonly kind: 'listed'; readonly write?: never; readonly members: readonly Member[] }
   | { readonly kind: 'otherCluster'; readonly write?: never; readonly clusterId: string }
 
-export function memberStep(roster: Roster, presence: MemberContext): MemberStep {
-  const { self, clusterId, hasMetadataLog, brokers } = presence
+export function memberStep(roster: Roster, context: MemberContext): MemberStep {
+  const { self, clusterId, hasMetadataLog, brokers } = context
   if (roster.clusterId !== null && roster.clusterId !== clusterId)
     return { kind: 'otherCluster', clusterId: roster.clusterId }
   // List brokers that are down too: while one of them may still have its disk, no newcomer may

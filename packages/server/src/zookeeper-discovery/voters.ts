@@ -23,8 +23,9 @@ export function nextVoter(
     .filter(({ nodeId, logEndOffset }) => isLive(nodeId) && logEndOffset >= highWatermark)
     .filter(({ nodeId }) => !voters.some(voter => voter.nodeId === nodeId))
     .toSorted((a, b) => a.nodeId - b.nodeId)
-  const isDue = voters.length < targetVoterCount && voters.length + ready.length >= targetVoterCount
-  return isDue ? (ready[0] ?? null) : null
+  const canReachTarget =
+    voters.length < targetVoterCount && voters.length + ready.length >= targetVoterCount
+  return canReachTarget ? (ready[0] ?? null) : null
 }
 
 /**

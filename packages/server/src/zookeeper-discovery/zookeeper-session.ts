@@ -164,9 +164,9 @@ export class ZookeeperSession {
     }
   }
 
-  #intAt(body: Buffer, at: number): number {
-    if (at + 4 > body.length) throw this.#notZookeeper()
-    return body.readInt32BE(at)
+  #intAt(body: Buffer, offset: number): number {
+    if (offset + 4 > body.length) throw this.#notZookeeper()
+    return body.readInt32BE(offset)
   }
 
   #notZookeeper(): ZookeeperFailure {

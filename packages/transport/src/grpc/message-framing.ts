@@ -22,12 +22,15 @@ export class GatheredMessage {
   }
 
   copy(target: Uint8Array, targetStart: number): number {
-    let at = targetStart
+    let offset = targetStart
     for (const piece of this.pieces) {
-      target.set(piece, at)
-      at += piece.length
+      target.set(piece, offset)
+      offset += piece.length
     }
-    assert(at === targetStart + this.length, 'a piece of a message was freed before it was sent')
+    assert(
+      offset === targetStart + this.length,
+      'a piece of a message was freed before it was sent',
+    )
     for (const piece of this.pieces) free(piece)
     return this.length
   }
@@ -53,24 +56,24 @@ export function frameMessages(messages: readonly GatheredMessage[]): Uint8Array[
   const copied = markOwned(Buffer.allocUnsafe(copiedBytes))
   const buffers: Uint8Array[] = []
   let start = 0
-  let at = 0
+  let offset = 0
   for (const { pieces, length } of messages) {
     assert(totalLength(pieces) === length, 'a piece of a message was freed before it was sent')
-    copied[at] = 0
-    at = copied.writeUInt32BE(length, at + 1)
+    copied[offset] = 0
+    offset = copied.writeUInt32BE(length, offset + 1)
     for (const piece of pieces) {
       if (isReferenced(piece)) {
-        if (at > start) buffers.push(copied.subarray(start, at))
+        if (offset > start) buffers.push(copied.subarray(start, offset))
         buffers.push(lend(piece.subarray()))
-        start = at
+        start = offset
       } else {
-        copied.set(piece, at)
-        at += piece.length
+        copied.set(piece, offset)
+        offset += piece.length
       }
     }
     for (const piece of pieces) free(piece)
   }
-  if (at > start) buffers.push(start === 0 ? copied : copied.subarray(start))
+  if (offset > start) buffers.push(start === 0 ? copied : copied.subarray(start))
   return buffers
 }
 
@@ -93,14 +96,14 @@ export class MessageReader {
   /** Returns the messages that `chunk` completes, which the caller owns. Throws RPC_INVALID. */
   add(chunk: Uint8Array): Buffer[] {
     const messages: Buffer[] = []
-    for (let at = 0; at < chunk.length;) {
-      while (this.#prefixBytesRead < prefixBytes && at < chunk.length)
-        this.#addToPrefix(chunk[at++] as number)
+    for (let offset = 0; offset < chunk.length;) {
+      while (this.#prefixBytesRead < prefixBytes && offset < chunk.length)
+        this.#addToPrefix(chunk[offset++] as number)
       if (this.#prefixBytesRead < prefixBytes) break
-      const end = Math.min(chunk.length, at + this.#lengthBytes - this.#piecesBytes)
-      this.#pieces.push(chunk.subarray(at, end))
-      this.#piecesBytes += end - at
-      at = end
+      const end = Math.min(chunk.length, offset + this.#lengthBytes - this.#piecesBytes)
+      this.#pieces.push(chunk.subarray(offset, end))
+      this.#piecesBytes += end - offset
+      offset = end
       if (this.#piecesBytes < this.#lengthBytes) break
       messages.push(markOwned(Buffer.concat(this.#pieces, this.#lengthBytes)))
       this.#pieces = []

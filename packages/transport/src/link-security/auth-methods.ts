@@ -121,16 +121,16 @@ async function loadMethod(
   if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], plan)
   const usesCertificateIdentity =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
-  // `mayBeOpen` allows any trusted certificate to identify a node, whatever its name. With a TLS
+  // `mayAcceptAnyPrincipal` allows any trusted certificate to identify a node, whatever its name. With a TLS
   // listener, that is allowed unless the certificate replaces a SASL password. Without one, it
   // requires an explicit trust store, because public CAs issue certificates to anyone.
-  const mayBeOpen =
+  const mayAcceptAnyPrincipal =
     tlsListener === undefined
       ? tls?.hasExplicitTrustStore === true
       : hasKeys || saslListeners.length === 0
   const certificates =
     usesCertificateIdentity && tls !== null
-      ? certificateRule(plan, tls.localIdentity, mayBeOpen)
+      ? certificateRule(plan, tls.localIdentity, mayAcceptAnyPrincipal)
       : null
   const controllerTls = isInterBroker ? (controllerMethod?.tls ?? null) : tls
   const verifiesControllers =

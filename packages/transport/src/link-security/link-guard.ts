@@ -62,8 +62,8 @@ export class LinkGuard {
   /**
    * This broker's current dynamic TLS store configs, and the ones that `#methods` were loaded with.
    */
-  #dynamic: Entries = []
-  #loadedDynamic: Entries = []
+  #dynamicConfig: Entries = []
+  #loadedDynamicConfig: Entries = []
   /** Loads run sequentially, so that an older one never replaces a newer one. */
   #lastLoad: Promise<void> = Promise.resolve()
   #reloadFailure: string | null = null
@@ -237,7 +237,7 @@ export class LinkGuard {
 
   /** Applies this broker's dynamic config. */
   follow(dynamic: ReadonlyMap<string, string>): void {
-    this.#dynamic = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
+    this.#dynamicConfig = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
     void this.reload()
   }
 
@@ -292,7 +292,10 @@ export class LinkGuard {
   async #hasChanged(): Promise<boolean> {
     const [first] = this.#methods
     if (first === undefined) return false
-    if (this.#reloadFailure !== null || !isDeepStrictEqual(this.#dynamic, this.#loadedDynamic))
+    if (
+      this.#reloadFailure !== null ||
+      !isDeepStrictEqual(this.#dynamicConfig, this.#loadedDynamicConfig)
+    )
       return true
     for (const { tls } of this.#methods) if ((await tls?.haveFilesChanged()) === true) return true
     return !isDeepStrictEqual(
@@ -305,12 +308,12 @@ export class LinkGuard {
   async #reload(): Promise<void> {
     try {
       if (!(await this.#hasChanged())) return
-      const dynamic = this.#dynamic
+      const dynamic = this.#dynamicConfig
       const properties = new Map([...this.#config.properties, ...dynamic])
       const methods = await loadAuthMethods({ ...this.#config, properties })
       if (methods.length < this.#methods.length) throw badConfig('the key store cannot be read')
       this.#methods = methods
-      this.#loadedDynamic = dynamic
+      this.#loadedDynamicConfig = dynamic
       this.#reloadFailure = null
       this.#logEvent('info', 'inter-node credentials reloaded')
     } catch (error) {

@@ -135,7 +135,7 @@ export class LinkScram {
     if (salted === null) return noBytes
     const { storedKey } = deriveScramKeys(hashing, this.#options.mechanism, salted)
     const clientKey = this.#hmac(salted, Buffer.from('Client Key'))
-    return this.#hmac(storedKey, signed).map((byte, at) => byte ^ (clientKey[at] as number))
+    return this.#hmac(storedKey, signed).map((byte, index) => byte ^ (clientKey[index] as number))
   }
 
   async #saltedPassword({ salt, iterations }: SaltAndIterations): Promise<Uint8Array | null> {

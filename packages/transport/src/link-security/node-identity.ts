@@ -20,38 +20,38 @@ export const emptyPrincipal = userPrincipal('')
 
 /**
  * Returns the rule for which principals are nodes: this node's own, and those in
- * `node.link.principals` or, if that is not set, in `super.users`. If `mayBeOpen` is true and Kafka
+ * `node.link.principals` or, if that is not set, in `super.users`. If `mayAcceptAnyPrincipal` is true and Kafka
  * would let any principal act as a broker, every principal is a node.
  * docs/security/inter-node-authentication.md has this rule as a table.
  */
 export function principalRule(
   { principals, authorizer }: LinkPlan,
   localPrincipals: readonly Principal[],
-  mayBeOpen: boolean,
+  mayAcceptAnyPrincipal: boolean,
 ): NodeRule<Principal> {
   const superUsers = authorizer?.superUsers ?? []
   const isListed = localPrincipals.some(principal => superUsers.includes(principal))
   // With these settings Kafka lets any principal act as a broker, so its configurations do not list
   // the brokers.
-  const isOpenInKafka =
+  const kafkaAcceptsAnyPrincipal =
     authorizer === null ||
     (!isListed && (authorizer.allowsEveryone || superUsers.includes(anonymous)))
-  const isOpen = mayBeOpen && principals === null && isOpenInKafka
-  const known = new Set([...localPrincipals, ...(principals ?? superUsers)])
-  known.delete(emptyPrincipal)
-  return { isOpen, isNode: principal => isOpen || known.has(principal) }
+  const isOpen = mayAcceptAnyPrincipal && principals === null && kafkaAcceptsAnyPrincipal
+  const nodePrincipals = new Set([...localPrincipals, ...(principals ?? superUsers)])
+  nodePrincipals.delete(emptyPrincipal)
+  return { isOpen, isNode: principal => isOpen || nodePrincipals.has(principal) }
 }
 
 /** A certificate without a subject is identified by its alternative names (RFC 5280, 4.1.2.6). */
 export function certificateRule(
   plan: LinkPlan,
   localIdentity: CertificateIdentity,
-  mayBeOpen: boolean,
+  mayAcceptAnyPrincipal: boolean,
 ): NodeRule<CertificateIdentity> {
   const { isOpen, isNode } = principalRule(
     plan,
     [localIdentity.principal ?? emptyPrincipal],
-    mayBeOpen,
+    mayAcceptAnyPrincipal,
   )
   const localNames = localIdentity.principal === null ? localIdentity.alternativeNames.join() : ''
   const isListed = (name: string): boolean =>

@@ -65,11 +65,11 @@ function chainsToTrustedCa(
   trustedPems: readonly string[],
 ): boolean {
   const trusted = parseCertificates(trustedPems)
-  for (const [at, certificate] of chain.entries()) {
+  for (const [index, certificate] of chain.entries()) {
     if (!isValidNow(certificate)) return false
     if (trusted.some(each => each.raw.equals(certificate.raw) || hasIssued(each, certificate)))
       return true
-    const issuer = chain[at + 1]
+    const issuer = chain[index + 1]
     if (issuer === undefined || !hasIssued(issuer, certificate)) return false
   }
   return false

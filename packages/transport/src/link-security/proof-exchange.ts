@@ -98,17 +98,17 @@ export async function sendProofs(
   })
   const challenged = method.scram.flatMap(scramUser => {
     const challenge = entryFor(first.challenges, scramUser.listener)
-    return challenge === undefined ? [] : [{ login: scramUser, challenge }]
+    return challenge === undefined ? [] : [{ scramUser, challenge }]
   })
   const responses = await Promise.all(
-    challenged.map(({ login, challenge }) => login.respond(challenge, exchange)),
+    challenged.map(({ scramUser, challenge }) => scramUser.respond(challenge, exchange)),
   )
   const result = responses.length === 0 ? first : await request({ proofs: [], scram: responses })
   const scram: ScramResult[] = []
-  for (const { login, challenge } of challenged) {
-    const presented = entryFor(result.scram, login.listener)
+  for (const { scramUser, challenge } of challenged) {
+    const presented = entryFor(result.scram, scramUser.listener)
     if (presented !== undefined)
-      scram.push(await login.verifyAcceptor(presented, challenge, exchange))
+      scram.push(await scramUser.verifyAcceptor(presented, challenge, exchange))
   }
   const keys = provedKeys(localKeys, [result, ...result.otherMacs], transcript.acceptor)
   return { ...grantedScopes(method, keys, scram), result }
@@ -142,7 +142,7 @@ export async function verifyProofs(
       ? []
       : [
           {
-            login: scramUser,
+            scramUser,
             user: presented.user,
             ...scramUser.verifyInitiator(presented, exchange),
           },
@@ -151,12 +151,12 @@ export async function verifyProofs(
   const proved = grantedScopes(method, keys, checked)
   if (proved.scopes.length === 0) return null
   const scram = await Promise.all(
-    checked.map(({ login, user, scopes }) =>
-      login.confirm(scopes.length > 0 ? user : null, exchange),
+    checked.map(({ scramUser, user, scopes }) =>
+      scramUser.confirm(scopes.length > 0 ? user : null, exchange),
     ),
   )
   const [firstMac, ...otherMacs] = keys
-    .filter((key, at) => keys.findIndex(({ bytes }) => bytes.equals(key.bytes)) === at)
+    .filter((key, index) => keys.findIndex(({ bytes }) => bytes.equals(key.bytes)) === index)
     .map(key => ({ mac: computeMac(key, transcript.acceptor) }))
   return { ...proved, result: { ...emptyResult, ...firstMac, otherMacs, scram } }
 }

@@ -136,13 +136,13 @@ export class CopyGuard {
   }
 
   #upsertPeer(peer: KnownPeer): boolean {
-    const known = this.#peers.get(peer.nodeId)
+    const existing = this.#peers.get(peer.nodeId)
     this.#peers.delete(peer.nodeId)
     this.#peers.set(peer.nodeId, peer)
     const [oldest] = this.#peers.keys()
     if (this.#peers.size > knownPeersMax && oldest !== undefined) this.#peers.delete(oldest)
-    if (known === undefined || !isSameAddress(known, peer)) return true
-    return known.lastStart?.startId !== peer.lastStart?.startId
+    if (existing === undefined || !isSameAddress(existing, peer)) return true
+    return existing.lastStart?.startId !== peer.lastStart?.startId
   }
 
   #persist(): void {

@@ -21,12 +21,12 @@ export function splitFrame(frame: readonly Uint8Array[]): readonly (readonly Uin
   let chunk: Uint8Array[] = []
   let remainingBytes = pieceBytesMax
   for (const piece of frame) {
-    for (let at = 0; at < piece.length;) {
+    for (let offset = 0; offset < piece.length;) {
       // Each message frees its views when it is sent, and the buffer must stay valid until the last
       // message is.
-      const part = lend(piece.subarray(at, at + remainingBytes))
+      const part = lend(piece.subarray(offset, offset + remainingBytes))
       chunk.push(part)
-      at += part.length
+      offset += part.length
       remainingBytes -= part.length
       if (remainingBytes > 0) continue
       messages.push(encodeChunk(sizeBytes, chunk))
@@ -71,10 +71,10 @@ export class PieceJoiner {
     this.#buffered.push(piece)
     if (this.#sizeBytes * 4 < sizeBytes) return null
     const frame = (this.#frame ??= Buffer.allocUnsafeSlow(sizeBytes))
-    let at = this.#sizeBytes - totalLength(this.#buffered)
+    let offset = this.#sizeBytes - totalLength(this.#buffered)
     for (const each of this.#buffered) {
-      frame.set(each, at)
-      at += each.length
+      frame.set(each, offset)
+      offset += each.length
       free(each)
     }
     this.#buffered = []

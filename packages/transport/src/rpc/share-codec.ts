@@ -55,14 +55,14 @@ const stateResponse: FieldsOf<ShareStateResponse> = {
 /** Sent by group coordinators and partition leaders to a share coordinator. */
 export const shareState = { number: 41, request: stateRequest, response: stateResponse }
 
-const endsRequest: FieldsOf<EndOffsetsRequest> = {
+const endOffsetsRequest: FieldsOf<EndOffsetsRequest> = {
   partitions: list(1, {
     topicId: text(1),
     partition: int(2),
     checkpoint: nullable(message(3, checkpoint)),
   }),
 }
-const endsResponse: FieldsOf<EndOffsetsResponse> = {
+const endOffsetsResponse: FieldsOf<EndOffsetsResponse> = {
   offsets: ints(1),
   logs: list(2, {
     checkpoint: nullable(message(1, checkpoint)),
@@ -74,4 +74,4 @@ const endsResponse: FieldsOf<EndOffsetsResponse> = {
  * Sent by a group coordinator to a partition leader, to get the end offsets for a share group's
  * lag.
  */
-export const endOffsets = { number: 42, request: endsRequest, response: endsResponse }
+export const endOffsets = { number: 42, request: endOffsetsRequest, response: endOffsetsResponse }

@@ -74,27 +74,27 @@ function compile<T>(
 ): MessageCodec<T> {
   for (const [key] of [...entries, ...constants])
     assert(keyPattern.test(key), `${name} has the invalid field name ${key}`)
-  const lines = (render: (key: string, field: Field, at: number) => string): string =>
-    entries.map(([key, field], at) => render(key, field, at)).join('\n')
+  const lines = (render: (key: string, field: Field, index: number) => string): string =>
+    entries.map(([key, field], index) => render(key, field, index)).join('\n')
   const text = `'use strict'
-${lines((_, __, at) => `const { encode: encode${at}, decode: decode${at}, absent: absent${at} } = fields[${at}]`)}
+${lines((_, __, index) => `const { encode: encode${index}, decode: decode${index}, absent: absent${index} } = fields[${index}]`)}
 return {
 encode(writer, value) {
-${lines((key, _, at) => `encode${at}(writer, value.${key})`)}
+${lines((key, _, index) => `encode${index}(writer, value.${key})`)}
 },
 decode(reader, end) {
-${lines((_, __, at) => `let value${at} = absent${at}`)}
+${lines((_, __, index) => `let value${index} = absent${index}`)}
 while (reader.pos < end) {
 const tag = reader.uint32()
 switch (tag >>> 3) {
-${lines((_, { number }, at) => `case ${number}: value${at} = decode${at}(reader, value${at}); break`)}
+${lines((_, { number }, index) => `case ${number}: value${index} = decode${index}(reader, value${index}); break`)}
 default: reader.skipType(tag & 7)
 }
 }
 if (reader.pos !== end) throw new RangeError('${name} runs past its end')
 return {
 ${constants.map(([key, value]) => `${key}: ${JSON.stringify(value)},`).join('\n')}
-${lines((key, _, at) => `${key}: value${at},`)}
+${lines((key, _, index) => `${key}: value${index},`)}
 }
 }
 }

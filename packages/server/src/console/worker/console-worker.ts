@@ -25,7 +25,7 @@ const send = (message: FromWorker): void => parent.postMessage(message)
  * identity's `ceiling` is an upper bound on its permissions; null means no bound. For this identity
  * the node applies its own describe-only bound.
  */
-const observer: Identity = {
+const pollerIdentity: Identity = {
   principal: 'User:trimaran-console',
   address: '127.0.0.1',
   ceiling: null,
@@ -54,10 +54,10 @@ const router = new Router({
   memory,
   remember: () => send({ kind: 'memory', memory }),
   assets,
-  observer,
+  observer: pollerIdentity,
   optionsOf(identity) {
     const { principal, address, ceiling } = identity
-    const caller = { principal, address, ceiling, isObserver: identity === observer }
+    const caller = { principal, address, ceiling, isObserver: identity === pollerIdentity }
     return { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, caller) }
   },
   builtInRegistry: identity => (hasRegistry ? registryTransport(identity) : null),

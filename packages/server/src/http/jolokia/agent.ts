@@ -118,8 +118,8 @@ function readAll(
   const values: Record<string, unknown> = {}
   for (const bean of found) {
     const all = bean.attributes()
-    const wanted = attributes.length === 0 ? Object.keys(all) : attributes
-    const present = wanted.filter(attribute => Object.hasOwn(all, attribute))
+    const requested = attributes.length === 0 ? Object.keys(all) : attributes
+    const present = requested.filter(attribute => Object.hasOwn(all, attribute))
     if (present.length > 0)
       values[beanNameText(bean, options)] = Object.fromEntries(
         present.map(each => [each, all[each]]),
@@ -143,15 +143,15 @@ function valueAtPath(value: unknown, path: readonly string[]): unknown {
     if (!items.has(part)) throw new JolokiaError('badRequest', `No value at ${path.join('/')}`)
     return valueAtPath(items.get(part), rest)
   }
-  const kept: [string, unknown][] = []
+  const matching: [string, unknown][] = []
   for (const [key, item] of items) {
     try {
-      kept.push([key, valueAtPath(item, rest)])
+      matching.push([key, valueAtPath(item, rest)])
     } catch (error) {
       if (!(error instanceof JolokiaError)) throw error
     }
   }
-  return Object.fromEntries(kept)
+  return Object.fromEntries(matching)
 }
 
 /**

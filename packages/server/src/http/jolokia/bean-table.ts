@@ -28,9 +28,9 @@ export class BeanTable {
     this.#sources = sources
   }
 
-  find(wanted: ObjectName): Bean | undefined {
-    const name = nameText(wanted.domain, sortProperties(wanted.properties))
-    for (const source of this.#sources.filter(each => mayMatch(each, wanted))) {
+  find(objectName: ObjectName): Bean | undefined {
+    const name = nameText(objectName.domain, sortProperties(objectName.properties))
+    for (const source of this.#sources.filter(each => mayMatch(each, objectName))) {
       let byName = this.#byName.get(source)
       if (byName === undefined) {
         byName = new Map(
@@ -82,9 +82,9 @@ export class BeanTable {
 }
 
 /** Returns false if no bean of the source can match, so that its beans need not be built. */
-function mayMatch({ domain, common }: BeanSource, wanted: ObjectName): boolean {
-  if (domain !== null && !matchesWildcard(domain, wanted.domain)) return false
-  return wanted.properties.every(([key, value]) => {
+function mayMatch({ domain, common }: BeanSource, objectName: ObjectName): boolean {
+  if (domain !== null && !matchesWildcard(domain, objectName.domain)) return false
+  return objectName.properties.every(([key, value]) => {
     const commonProperty = common.find(([other]) => other === key)
     return commonProperty === undefined || matchesWildcard(commonProperty[1], value)
   })

@@ -25,23 +25,23 @@ export function parseObjectName(text: string): Parsed {
   if (domain.includes('\n')) return failed('Invalid character in the domain')
   const properties = new Map<string, string>()
   let allowsOtherProperties = false
-  let at = colon + 1
-  while (at <= text.length) {
-    if (text[at] === '*' && (at + 1 === text.length || text[at + 1] === ',')) {
+  let position = colon + 1
+  while (position <= text.length) {
+    if (text[position] === '*' && (position + 1 === text.length || text[position + 1] === ',')) {
       if (allowsOtherProperties) return failed('Cannot have several * in the property list')
       allowsOtherProperties = true
-      at += 2
+      position += 2
       continue
     }
-    const equals = text.indexOf('=', at)
-    const key = equals === -1 ? text.slice(at) : text.slice(at, equals)
+    const equals = text.indexOf('=', position)
+    const key = equals === -1 ? text.slice(position) : text.slice(position, equals)
     if (equals === -1 || key === '' || /[,:*?\n]/.test(key))
       return failed(`Invalid key in '${key}': a property is key=value`)
     if (properties.has(key)) return failed(`Duplicate key ${key}`)
     const value = valueAt(text, equals + 1)
     if (value === null) return failed(`Invalid value of ${key}`)
     properties.set(key, value)
-    at = equals + 1 + value.length + 1
+    position = equals + 1 + value.length + 1
   }
   if (properties.size === 0 && !allowsOtherProperties)
     return failed('Key properties cannot be empty')
@@ -93,9 +93,9 @@ export function matches(
   if (!pattern.allowsOtherProperties && properties.length !== pattern.properties.length)
     return false
   if (!matchesWildcard(domain, pattern.domain)) return false
-  return pattern.properties.every(([key, wanted]) => {
+  return pattern.properties.every(([key, expected]) => {
     const value = properties.find(([other]) => other === key)?.[1]
-    return value !== undefined && matchesWildcard(value, wanted)
+    return value !== undefined && matchesWildcard(value, expected)
   })
 }
 
@@ -104,26 +104,27 @@ export function matches(
  * time is bounded by the product of both lengths.
  */
 export function matchesWildcard(text: string, pattern: string): boolean {
-  let [at, next, asterisk, resumeAt] = [0, 0, -1, 0]
-  while (at < text.length) {
-    const wanted = pattern[next]
+  let [position, patternIndex, asterisk, resumePosition] = [0, 0, -1, 0]
+  while (position < text.length) {
+    const expected = pattern[patternIndex]
     // A backslash and the character that it escapes count as one.
-    const size = wanted === '\\' && next + 1 < pattern.length ? 2 : 1
-    const isEqual = pattern.slice(next, next + size) === text.slice(at, at + size)
+    const size = expected === '\\' && patternIndex + 1 < pattern.length ? 2 : 1
+    const isEqual =
+      pattern.slice(patternIndex, patternIndex + size) === text.slice(position, position + size)
     if (size === 2 && isEqual) {
-      at += size
-      next += size
-    } else if (wanted === '*') {
-      asterisk = next++
-      resumeAt = at
-    } else if (wanted === '?' || (size === 1 && next < pattern.length && isEqual)) {
-      at++
-      next++
+      position += size
+      patternIndex += size
+    } else if (expected === '*') {
+      asterisk = patternIndex++
+      resumePosition = position
+    } else if (expected === '?' || (size === 1 && patternIndex < pattern.length && isEqual)) {
+      position++
+      patternIndex++
     } else if (asterisk >= 0) {
-      next = asterisk + 1
-      at = ++resumeAt
+      patternIndex = asterisk + 1
+      position = ++resumePosition
     } else return false
   }
-  while (pattern[next] === '*') next++
-  return next === pattern.length
+  while (pattern[patternIndex] === '*') patternIndex++
+  return patternIndex === pattern.length
 }

@@ -91,9 +91,9 @@ function parseOptions(given: Readonly<Record<string, unknown>>): Options {
 export function pathParts(path: string): readonly string[] {
   const parts: string[] = []
   let part = ''
-  for (let at = 0; at < path.length; at++) {
-    if (path[at] === '!') part += path[++at] ?? ''
-    else if (path[at] !== '/') part += path[at]
+  for (let index = 0; index < path.length; index++) {
+    if (path[index] === '!') part += path[++index] ?? ''
+    else if (path[index] !== '/') part += path[index]
     else {
       parts.push(part)
       part = ''
