@@ -185,7 +185,8 @@ export class HistoryFile {
     const bytes = Buffer.from(this.#bufferedLines.join(''))
     this.#bufferedLines = []
     this.#bufferedBytes = 0
-    for (let at = 0; at < bytes.length;) at += writeSync(this.#file, bytes, at)
+    for (let position = 0; position < bytes.length;)
+      position += writeSync(this.#file, bytes, position)
   }
 
   close(): void {

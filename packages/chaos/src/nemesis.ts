@@ -7,7 +7,7 @@ import type { Leaders, Target } from './targets/target.ts'
  * become ready only if the other nodes are reachable and not paused, so those faults are reverted
  * first.
  */
-const remedyOrder: readonly RevertAction[] = [
+const revertOrder: readonly RevertAction[] = [
   'reconnect',
   'resume',
   'start',
@@ -124,11 +124,11 @@ export class Nemesis {
   }
 
   /** Applies a remedy to a node, which reverts the corresponding faults. */
-  async revert(remedy: RevertAction, node: number): Promise<void> {
-    this.#report(remedy, node)
-    await this.#target.act(remedy, node)
+  async revert(action: RevertAction, node: number): Promise<void> {
+    this.#report(action, node)
+    await this.#target.act(action, node)
     const faults = this.#faults.get(node)
-    for (const fault of faults ?? []) if (revertActionOf(fault) === remedy) faults?.delete(fault)
+    for (const fault of faults ?? []) if (revertActionOf(fault) === action) faults?.delete(fault)
     if (faults?.size === 0) this.#faults.delete(node)
   }
 
@@ -137,11 +137,11 @@ export class Nemesis {
    * quorum to become ready.
    */
   async revertAll(): Promise<void> {
-    for (const remedy of remedyOrder) {
+    for (const action of revertOrder) {
       const affectedNodes = [...this.#faults].filter(([, faults]) =>
-        [...faults].some(fault => revertActionOf(fault) === remedy),
+        [...faults].some(fault => revertActionOf(fault) === action),
       )
-      await Promise.all(affectedNodes.map(([node]) => this.revert(remedy, node)))
+      await Promise.all(affectedNodes.map(([node]) => this.revert(action, node)))
     }
   }
 
@@ -156,8 +156,8 @@ export class Nemesis {
   }
 
   /** An alias of `revert`. */
-  help(remedy: RevertAction, node: number): Promise<void> {
-    return this.revert(remedy, node)
+  help(action: RevertAction, node: number): Promise<void> {
+    return this.revert(action, node)
   }
 
   /** An alias of `revertAll`. */

@@ -44,15 +44,15 @@ const awaitedStates: Partial<Record<Action, string>> = {
  * wide.
  */
 export class Progress {
-  readonly #screen: Screen
+  readonly #output: Screen
   /** The waits in progress, which may overlap. The status line shows the most recent one. */
   readonly #waits = new Set<{ text: string }>()
   readonly #timer = setInterval(() => this.#show(), statusIntervalMs).unref()
   #source: ProgressSource | null = null
   #leaders: readonly number[] = []
 
-  constructor(screen: Screen) {
-    this.#screen = screen
+  constructor(output: Screen) {
+    this.#output = output
   }
 
   close(): void {
@@ -79,7 +79,7 @@ export class Progress {
   }
 
   event(text: string): void {
-    this.#screen.say(`${this.#time()}${text}`)
+    this.#output.say(`${this.#time()}${text}`)
   }
 
   /** Reports that a fault is about to be injected or reverted. */
@@ -130,7 +130,7 @@ export class Progress {
     const formatLine = (): string =>
       this.#time() + [...items, `waiting for ${wait.text}`].join(' · ')
     while (items.length > 0 && formatLine().length > columnsMax) items.pop()
-    this.#screen.show(formatLine())
+    this.#output.show(formatLine())
   }
 
   /** Ordered by importance, because the last items are dropped when the line is too long. */

@@ -125,9 +125,9 @@ async function runRounds(
   try {
     await pauseFor('the first fault', quietPeriodMs)
     const deadlineMs = performance.now() + durationMs
-    const isDue = (round: number, inMs = 0): boolean =>
+    const shouldRunRound = (round: number, inMs = 0): boolean =>
       round <= roundsMin || performance.now() + inMs < deadlineMs
-    for (let round = 1; isDue(round); round++) {
+    for (let round = 1; shouldRunRound(round); round++) {
       // Each round has its own random stream, so that its draws do not affect the next round.
       // Faults and pauses show their own progress text; any other wait in a round is for an
       // election.
@@ -137,7 +137,10 @@ async function runRounds(
       await nemesis.healed()
       progress.healed()
       const pauseMs = random.between(pauseMsMin, pauseMsMax)
-      await pauseFor(isDue(round + 1, pauseMs) ? 'the next fault' : 'the run to end', pauseMs)
+      await pauseFor(
+        shouldRunRound(round + 1, pauseMs) ? 'the next fault' : 'the run to end',
+        pauseMs,
+      )
     }
   } catch (error) {
     recordError(error)

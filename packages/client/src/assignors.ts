@@ -20,10 +20,10 @@ const range: Assignor = (members, partitions) => {
   const assignments = emptyAssignments(members)
   for (const [topic, unassigned] of Map.groupBy(partitions, each => each.topic)) {
     const subscribers = subscribersOf(members, topic)
-    for (const [at, { memberId }] of subscribers.entries())
+    for (const [index, { memberId }] of subscribers.entries())
       assignments
         .get(memberId)
-        ?.push(...unassigned.splice(0, Math.ceil(unassigned.length / (subscribers.length - at))))
+        ?.push(...unassigned.splice(0, Math.ceil(unassigned.length / (subscribers.length - index))))
   }
   return assignments
 }
@@ -57,11 +57,12 @@ const sticky: Assignor = (members, partitions) => {
     hasMoved = false
     for (const assigned of assignments.values()) {
       // Search from the end, so that newly assigned partitions move before previously owned ones.
-      const at = assigned.findLastIndex(
+      const index = assigned.findLastIndex(
         ({ topic }) => leastLoaded(topic).length + 1 < assigned.length,
       )
-      for (const moved of at < 0 ? [] : assigned.splice(at, 1)) leastLoaded(moved.topic).push(moved)
-      hasMoved ||= at >= 0
+      for (const moved of index < 0 ? [] : assigned.splice(index, 1))
+        leastLoaded(moved.topic).push(moved)
+      hasMoved ||= index >= 0
     }
   }
   return assignments

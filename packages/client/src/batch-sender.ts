@@ -3,7 +3,7 @@ import { apis, encodeBatch, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { BatchHeader, Compression, RecordHeader } from '@trimaran/protocol'
 import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 import { ConnectionError, isSecurityError } from './errors.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 
 /** Compression, timeout and retry options of a producer. */
 export interface DeliveryOptions {
@@ -108,7 +108,7 @@ export class BatchSender {
       try {
         const { errorCode, errorMessage, baseOffset } = await this.#attempt(partition, batch)
         if (errorCode === errorCodes.NONE) return { baseOffset, error: null }
-        error = outcomeText(errorCode, errorMessage, {
+        error = formatKafkaError(errorCode, errorMessage, {
           topic: this.#options.topic,
           transactionalId: this.#options.transactional?.id,
         })
@@ -134,13 +134,13 @@ export class BatchSender {
   }
 
   #notifyDelay(partition: number, error: string): void {
-    const known = this.#topic?.partitions.find(each => each.partitionIndex === partition)
+    const metadata = this.#topic?.partitions.find(each => each.partitionIndex === partition)
     this.#options.onDelay?.({
       partition,
       error,
-      leader: known?.leaderId ?? -1,
-      inSync: known?.isrNodes ?? [],
-      replicas: known?.replicaNodes ?? [],
+      leader: metadata?.leaderId ?? -1,
+      inSync: metadata?.isrNodes ?? [],
+      replicas: metadata?.replicaNodes ?? [],
     })
   }
 
@@ -155,8 +155,8 @@ export class BatchSender {
 
   /** Returns −1 if no leader is known. */
   #leaderOf(partition: number): number {
-    const known = this.#topic?.partitions.find(each => each.partitionIndex === partition)
-    return known?.leaderId ?? -1
+    const metadata = this.#topic?.partitions.find(each => each.partitionIndex === partition)
+    return metadata?.leaderId ?? -1
   }
 
   async #attempt(

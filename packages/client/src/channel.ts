@@ -64,7 +64,7 @@ const clientSideThrottleVersion = 2
 export class Channel {
   readonly #options: ChannelOptions
   readonly #events: ChannelEvents
-  readonly #name: string
+  readonly #address: string
   #socket: Duplex | null = null
   #versions: Versions = new Map()
   /** Set during a handshake, which receives all incoming bytes. */
@@ -79,7 +79,7 @@ export class Channel {
   private constructor(options: ChannelOptions, events: ChannelEvents) {
     this.#options = options
     this.#events = events
-    this.#name = `${options.host}:${options.port}`
+    this.#address = `${options.host}:${options.port}`
   }
 
   /** @throws ConnectionError if retriable; ClientError if TLS or SASL authentication fails */
@@ -120,11 +120,13 @@ export class Channel {
       socket.on('data', (bytes: Buffer) => this.#receive(bytes, bytes.length))
     socket.on('error', error =>
       this.#fail(
-        toTlsAlertError(this.#name, error) ??
-          new ConnectionError(`${this.#name}: ${error.message}`),
+        toTlsAlertError(this.#address, error) ??
+          new ConnectionError(`${this.#address}: ${error.message}`),
       ),
     )
-    socket.on('close', () => this.#fail(new ConnectionError(`${this.#name} closed the connection`)))
+    socket.on('close', () =>
+      this.#fail(new ConnectionError(`${this.#address} closed the connection`)),
+    )
     const handshake = this.#startHandshake(timeoutMs)
     if (readBuffer === undefined || security?.sasl !== undefined)
       await this.#requestVersions(handshake)
@@ -134,7 +136,7 @@ export class Channel {
 
   #startHandshake(timeoutMs: number): Handshake {
     const { clientId } = this.#options
-    this.#handshake = new Handshake(this.#name, clientId, timeoutMs, parts => this.write(parts))
+    this.#handshake = new Handshake(this.#address, clientId, timeoutMs, parts => this.write(parts))
     return this.#handshake
   }
 
@@ -219,7 +221,7 @@ export class Channel {
     const socket = this.#socket as Duplex
     const last = parts.length - 1
     socket.cork()
-    for (let at = 0; at < last; at++) socket.write(parts[at] as Uint8Array)
+    for (let index = 0; index < last; index++) socket.write(parts[index] as Uint8Array)
     socket.write(parts[last] as Uint8Array, onWritten)
     socket.uncork()
   }
@@ -229,7 +231,7 @@ export class Channel {
       if (this.#handshake !== null) this.#handshake.add(Buffer.from(bytes.subarray(0, end)))
       else if (this.#isOpen) this.#events.onBytes(bytes, end)
     } catch (error) {
-      this.#fail(new ConnectionError(`${this.#name}: ${(error as Error).message}`))
+      this.#fail(new ConnectionError(`${this.#address}: ${(error as Error).message}`))
     }
   }
 

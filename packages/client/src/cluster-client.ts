@@ -26,7 +26,7 @@ import {
   ClosedOnConnectError,
 } from './errors.ts'
 import { softwareOf } from './handshake.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 import type { ClientSecurity } from './security.ts'
 
 /** A Metadata response: brokers, topics, partitions and leaders. */
@@ -108,7 +108,7 @@ export class ClusterClient {
   /** `host:port` of brokers that failed. They are tried last until they respond again. */
   readonly #suspects = new Set<string>()
   /** `host:port` of the broker chosen by `quickestBroker`. It is tried first until it fails. */
-  #quickest: string | null = null
+  #quickestAddress: string | null = null
   #isClosed = false
   #isShuttingDown = false
   #hasReportedSlowResponse = false
@@ -144,12 +144,12 @@ export class ClusterClient {
     // alive.
     if (this.#isClosed) throw new ConnectionError('the client was closed')
     const key = `${purpose} ${host}:${port}`
-    const known = this.#connections.get(key)
-    if (known !== undefined) {
-      const connection = await known
+    const cached = this.#connections.get(key)
+    if (cached !== undefined) {
+      const connection = await cached
       if (connection.isOpen) return connection
       // Another request may have reconnected in the meantime. A second connection would leak.
-      if (this.#isClosed || this.#connections.get(key) !== known)
+      if (this.#isClosed || this.#connections.get(key) !== cached)
         return this.#open(purpose, host, port)
     }
     const opening = KafkaConnection.connect(this.#connectOptions({ host, port }))
@@ -218,9 +218,11 @@ export class ClusterClient {
     const bootstrap = parseBootstrap(this.#options.bootstrapServers)
     const suspects = [...this.#suspects]
     const rank = ({ host, port }: HostPort): number =>
-      `${host}:${port}` === this.#quickest ? -2 : suspects.indexOf(`${host}:${port}`)
-    const known = [...this.#addresses.values()]
-    const all = this.#options.prefersBootstrap ? [...bootstrap, ...known] : [...known, ...bootstrap]
+      `${host}:${port}` === this.#quickestAddress ? -2 : suspects.indexOf(`${host}:${port}`)
+    const discovered = [...this.#addresses.values()]
+    const all = this.#options.prefersBootstrap
+      ? [...bootstrap, ...discovered]
+      : [...discovered, ...bootstrap]
     return all.toSorted((a, b) => rank(a) - rank(b))
   }
 
@@ -245,7 +247,7 @@ export class ClusterClient {
     }
     broker ??= await first()
     if (broker === null) return this.retry(() => this.anyBroker())
-    this.#quickest = `${broker.host}:${broker.port}`
+    this.#quickestAddress = `${broker.host}:${broker.port}`
     return broker
   }
 
@@ -276,7 +278,7 @@ export class ClusterClient {
 
   /** Re-inserts the address, so that the most recent failure is tried last. */
   #markSuspect(address: string): void {
-    if (address === this.#quickest) this.#quickest = null
+    if (address === this.#quickestAddress) this.#quickestAddress = null
     this.#suspects.delete(address)
     this.#suspects.add(address)
   }
@@ -333,7 +335,7 @@ export class ClusterClient {
       const controller = await this.broker(controllerId)
       const result = await controller.request(definition, body, timeoutMs)
       if (isNotController(result))
-        throw new RetriableError(outcomeText(errorCodes.NOT_CONTROLLER), true)
+        throw new RetriableError(formatKafkaError(errorCodes.NOT_CONTROLLER), true)
       return result
     })
   }
@@ -430,7 +432,7 @@ export class ClusterClient {
           throw new ClientError(`There is no topic "${name}".`, { kind: 'noTopic', topic: name })
         throw withDetails(
           new RetriableError(
-            outcomeText(errorCode, null, { topic: name }),
+            formatKafkaError(errorCode, null, { topic: name }),
             errorInfo(errorCode).retriable,
           ),
           { errorCode, topic: name },
@@ -457,7 +459,10 @@ export class ClusterClient {
     if (found.errorCode !== errorCodes.NONE) {
       throw withDetails(
         new RetriableError(
-          outcomeText(found.errorCode, found.errorMessage, { group: key, transactionalId: key }),
+          formatKafkaError(found.errorCode, found.errorMessage, {
+            group: key,
+            transactionalId: key,
+          }),
           errorInfo(found.errorCode).retriable,
         ),
         { errorCode: found.errorCode },

@@ -55,7 +55,7 @@ export class KafkaConnection {
   readonly host: string
   readonly port: number
   #channel!: Channel
-  readonly #name: string
+  readonly #address: string
   readonly #clientId: string
   readonly #requestTimeoutMs: number
   readonly #pending = new Map<number, PendingRequest>()
@@ -73,7 +73,7 @@ export class KafkaConnection {
   private constructor(options: ConnectOptions) {
     this.host = options.host
     this.port = options.port
-    this.#name = `${options.host}:${options.port}`
+    this.#address = `${options.host}:${options.port}`
     this.#clientId = options.clientId
     this.#requestTimeoutMs = options.requestTimeoutMs ?? requestTimeoutMs
   }
@@ -114,7 +114,7 @@ export class KafkaConnection {
   ): Promise<Decoded<R>> {
     const version = this.versionOf(definition)
     if (version === null)
-      throw new ConnectionError(`${this.#name} does not support ${definition.name}`)
+      throw new ConnectionError(`${this.#address} does not support ${definition.name}`)
     return this.requestVersion(definition, Math.min(version, versionMax), body, timeoutMs)
   }
 
@@ -157,7 +157,7 @@ export class KafkaConnection {
       return
     }
     const error = new ConnectionError(
-      `${this.#name} did not respond to ${definition.name} within ${timeoutMs} ms`,
+      `${this.#address} did not respond to ${definition.name} within ${timeoutMs} ms`,
     )
     this.#pending.delete(correlationId)
     pending.fail(error)
@@ -177,14 +177,14 @@ export class KafkaConnection {
     if (this.#closeError !== null) throw this.#closeError
     const version = this.versionOf(definition)
     if (version === null)
-      throw new ConnectionError(`${this.#name} does not support ${definition.name}`)
+      throw new ConnectionError(`${this.#address} does not support ${definition.name}`)
     const header = { correlationId: 0, clientId: this.#clientId }
     const parts = encodeRequest(definition, version, header, body)
     const error = await new Promise(onWritten =>
       this.#send({ correlationId: null, parts, onWritten }),
     )
     if (error instanceof Error)
-      throw this.#closeError ?? new ConnectionError(`${this.#name}: ${error.message}`)
+      throw this.#closeError ?? new ConnectionError(`${this.#address}: ${error.message}`)
   }
 
   #send(request: QueuedRequest): void {
@@ -203,7 +203,7 @@ export class KafkaConnection {
   #receive(chunk: Buffer): void {
     this.#frames.add(chunk)
     try {
-      for (let frame; (frame = nextResponseFrame(this.#frames, this.#name)) !== null;)
+      for (let frame; (frame = nextResponseFrame(this.#frames, this.#address)) !== null;)
         this.#handleResponse(frame)
     } catch (error) {
       this.#fail(error as Error)

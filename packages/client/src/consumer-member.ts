@@ -28,7 +28,7 @@ export class ConsumerMember {
   /** Heartbeats report these as owned, so the coordinator gives them to no other member. */
   #owned: readonly ResolvedPartition[] = []
   /** The assignment from which `#owned` was resolved. */
-  #applied: readonly TopicPartitions[] | null = null
+  #appliedAssignment: readonly TopicPartitions[] | null = null
   #appliedEpoch = -1
 
   constructor(
@@ -57,7 +57,7 @@ export class ConsumerMember {
   }
 
   get needsRejoin(): boolean {
-    return !this.#heartbeats.isMember || this.#applied !== this.#heartbeats.assignment
+    return !this.#heartbeats.isMember || this.#appliedAssignment !== this.#heartbeats.assignment
   }
 
   get memberId(): string {
@@ -83,8 +83,8 @@ export class ConsumerMember {
   ): Promise<AssignedPartition[]> {
     const heartbeats = this.#heartbeats
     const setOwnedPartitions = (next: readonly ResolvedPartition[]): void => {
-      const kept = new Set(next.map(partitionKey))
-      const revoked = this.#owned.filter(each => !kept.has(partitionKey(each)))
+      const retained = new Set(next.map(partitionKey))
+      const revoked = this.#owned.filter(each => !retained.has(partitionKey(each)))
       this.#owned = next
       if (revoked.length > 0) onRevoked(revoked.map(toAssignedPartition))
     }
@@ -98,7 +98,7 @@ export class ConsumerMember {
     const { assignment, epoch } = heartbeats
     const { resolved, isComplete } = await resolveAssignment(this.#client, this.#topics, assignment)
     setOwnedPartitions(resolved)
-    this.#applied = isComplete ? assignment : null
+    this.#appliedAssignment = isComplete ? assignment : null
     this.#appliedEpoch = epoch
     await heartbeats.sendNow()
     return resolved.map(toAssignedPartition)

@@ -1,7 +1,7 @@
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterClient } from './cluster-client.ts'
 import { ClientError, RetriableError } from './errors.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 import type { KafkaConnection } from './connection.ts'
 
 export interface ProducerIdAndEpoch {
@@ -65,7 +65,7 @@ export class CoordinatorLink {
   }
 
   #toError(errorCode: number): Error {
-    const text = `Transactional id "${this.#transactionalId}": ${outcomeText(errorCode)}`
+    const text = `Transactional id "${this.#transactionalId}": ${formatKafkaError(errorCode)}`
     return errorInfo(errorCode).retriable ? new RetriableError(text, true) : new ClientError(text)
   }
 }

@@ -42,16 +42,16 @@ export function fetchedRecords(
   const visible: FetchedRecord[] = []
   let next = nextOffset
   const aborted = new AbortedProducers(abortedTransactions ?? [])
-  forEachBatch(records, (header, at) => {
+  forEachBatch(records, (header, batchStart) => {
     // With zero-copy fetch, brokers do not verify every batch that they send.
-    if (!verifyBatchCrc(records, at, header.sizeBytes))
+    if (!verifyBatchCrc(records, batchStart, header.sizeBytes))
       throw new CorruptBatchError(
         `${partitionName}: the batch at offset ${header.baseOffset} is corrupt (checksum ` +
           'mismatch). Retry in a minute, and run `trimaran why` if it fails again',
       )
-    if (!aborted.isAborted(header, records, at) && !header.isControl) {
+    if (!aborted.isAborted(header, records, batchStart) && !header.isControl) {
       const { timestampType, partitionLeaderEpoch: leaderEpoch } = header
-      for (const record of decodeBatch(records, at).records) {
+      for (const record of decodeBatch(records, batchStart).records) {
         if (record.offset >= nextOffset) visible.push({ ...record, timestampType, leaderEpoch })
       }
     }
@@ -71,9 +71,9 @@ export function skippedOffsets(
 ): { readonly count: number; readonly nextOffset: number } {
   const skipped = { count: 0, nextOffset }
   const aborted = new AbortedProducers(abortedTransactions ?? [])
-  forEachBatch(records, (header, at) => {
+  forEachBatch(records, (header, batchStart) => {
     skipped.nextOffset = header.lastOffset + 1
-    if (aborted.isAborted(header, records, at) || header.isControl)
+    if (aborted.isAborted(header, records, batchStart) || header.isControl)
       skipped.count += skipped.nextOffset - Math.max(header.baseOffset, nextOffset)
   })
   return skipped
@@ -83,27 +83,32 @@ export function skippedOffsets(
  * Identifies the batches of aborted transactions. Call `isAborted` for each batch, in offset order.
  */
 export class AbortedProducers {
-  readonly #upcoming: AbortedTransaction[]
-  readonly #open = new Set<number>()
+  readonly #upcomingTransactions: AbortedTransaction[]
+  readonly #abortedProducerIds = new Set<number>()
 
   constructor(transactions: readonly AbortedTransaction[]) {
     // Brokers may list them in marker order rather than by first offset.
-    this.#upcoming = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset)
+    this.#upcomingTransactions = [...transactions].sort((a, b) => b.firstOffset - a.firstOffset)
   }
 
-  isAborted(header: BatchHeader, records: Uint8Array, at: number): boolean {
-    for (let next = this.#upcoming.at(-1); next !== undefined; next = this.#upcoming.at(-1)) {
+  isAborted(header: BatchHeader, records: Uint8Array, batchStart: number): boolean {
+    for (
+      let next = this.#upcomingTransactions.at(-1);
+      next !== undefined;
+      next = this.#upcomingTransactions.at(-1)
+    ) {
       if (next.firstOffset > header.lastOffset) break
-      this.#open.add(next.producerId)
-      this.#upcoming.pop()
+      this.#abortedProducerIds.add(next.producerId)
+      this.#upcomingTransactions.pop()
     }
-    if (!header.isTransactional || !this.#open.has(header.producerId)) return false
-    if (header.isControl && isAbortMarker(records, at)) this.#open.delete(header.producerId)
+    if (!header.isTransactional || !this.#abortedProducerIds.has(header.producerId)) return false
+    if (header.isControl && isAbortMarker(records, batchStart))
+      this.#abortedProducerIds.delete(header.producerId)
     return true
   }
 }
 
-function isAbortMarker(records: Uint8Array, at: number): boolean {
-  const key = decodeBatch(records, at).records[0]?.key ?? null
+function isAbortMarker(records: Uint8Array, batchStart: number): boolean {
+  const key = decodeBatch(records, batchStart).records[0]?.key ?? null
   return key !== null && key.length >= 4 && key[markerTypeOffset + 1] === abortMarker
 }

@@ -13,7 +13,7 @@ import type { KafkaConnection } from './connection.ts'
 import type { ClusterClient } from './cluster-client.ts'
 import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError, RetriableError } from './errors.ts'
-import { isDenial, outcomeText } from './outcome.ts'
+import { isDenial, formatKafkaError } from './outcome.ts'
 import { type AssignedPartition, partitionName } from './partition-name.ts'
 
 export { type AssignedPartition, partitionName }
@@ -221,7 +221,7 @@ export class GroupMember {
       errorCode === errorCodes.ILLEGAL_GENERATION
     if (rejoin) this.#needsRejoin = true
     throw new RetriableError(
-      `group ${this.#groupId}: ${outcomeText(errorCode)}`,
+      `group ${this.#groupId}: ${formatKafkaError(errorCode)}`,
       rejoin || errorInfo(errorCode).retriable,
     )
   }
@@ -349,7 +349,7 @@ export async function fetchCommittedOffsets(
     if (group.errorCode !== errorCodes.NONE)
       throw withDetails(
         new RetriableError(
-          outcomeText(group.errorCode, null, { group: groupId }),
+          formatKafkaError(group.errorCode, null, { group: groupId }),
           errorInfo(group.errorCode).retriable,
         ),
         { errorCode: group.errorCode },
@@ -401,7 +401,7 @@ export async function commitOffsets(
       const { errorCode } = partitions.find(each => each.errorCode !== errorCodes.NONE) ?? {}
       if (errorCode === undefined) continue
       const topic = name || metadata.topics.find(each => each.topicId === topicId)?.name
-      const text = outcomeText(errorCode, null, { topic, group: groupId })
+      const text = formatKafkaError(errorCode, null, { topic, group: groupId })
       if (isDenial(errorCode)) throw withDetails(new ClientError(text), { errorCode, topic })
       const retriable =
         errorInfo(errorCode).retriable && errorCode !== errorCodes.REBALANCE_IN_PROGRESS

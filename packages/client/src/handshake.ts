@@ -46,14 +46,14 @@ export function decodeResponseFrame<Q extends Struct, R extends Struct>(
   return decodeResponse(definition, isVersion0 ? 0 : version, responseReader(frame)).body
 }
 
-export const tlsRequiredError = (name: string): ClientError =>
-  protocolMismatch(`${name} requires TLS. Set security.protocol to SSL or SASL_SSL.`)
+export const tlsRequiredError = (brokerAddress: string): ClientError =>
+  protocolMismatch(`${brokerAddress} requires TLS. Set security.protocol to SSL or SASL_SSL.`)
 
 /**
  * Returns the next complete response frame, or null.
  * @throws ConnectionError or ClientError if the bytes are not a Kafka response
  */
-export function nextResponseFrame(frames: FrameReader, name: string): Buffer | null {
+export function nextResponseFrame(frames: FrameReader, brokerAddress: string): Buffer | null {
   try {
     const frame = frames.next()
     if (frame === null || frame.length >= 4) return frame
@@ -61,9 +61,9 @@ export function nextResponseFrame(frames: FrameReader, name: string): Buffer | n
   } catch (error) {
     if (!(error instanceof FramingError)) throw error
     // A TLS alert starts with the bytes 0x15 0x03, which were read as the frame size.
-    if (error.frameBytes >>> 16 === 0x1503) throw tlsRequiredError(name)
+    if (error.frameBytes >>> 16 === 0x1503) throw tlsRequiredError(brokerAddress)
     throw new BadAddressError(
-      `${name} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`,
+      `${brokerAddress} sent a frame of ${error.frameBytes} bytes: this is not a Kafka listener`,
     )
   }
 }
@@ -82,12 +82,12 @@ export class Handshake {
   #correlationId = 0x7fffff00
 
   constructor(
-    name: string,
+    brokerAddress: string,
     clientId: string,
     timeoutMs: number,
     write: (parts: readonly Uint8Array[]) => void,
   ) {
-    this.name = name
+    this.name = brokerAddress
     this.#clientId = clientId
     this.#timeoutMs = timeoutMs
     this.#write = write

@@ -4,7 +4,7 @@ import { type Api, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterClient } from './cluster-client.ts'
 import type { KafkaConnection } from './connection.ts'
 import { ClientError, ConnectionError, RetriableError } from './errors.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 
 /** The partitions of one topic. The coordinator names topics by their ids. */
 export interface TopicPartitions {
@@ -102,10 +102,10 @@ export class Heartbeats {
    * member anyway.
    */
   async leave(): Promise<void> {
-    const mayBeKnown = this.#state === 'member' || this.#state === 'unjoined'
+    const mayHaveJoined = this.#state === 'member' || this.#state === 'unjoined'
     this.#state = 'left'
     clearTimeout(this.#timer)
-    if (!mayBeKnown) return
+    if (!mayHaveJoined) return
     try {
       await this.#client.retry(async () => this.#send(await this.#coordinator(), leaveEpoch))
     } catch (error) {
@@ -184,7 +184,7 @@ export class Heartbeats {
 
   #errorText({ errorCode, errorMessage }: HeartbeatResponse): string {
     const { groupId } = this.#options
-    return `Group ${groupId}: ${outcomeText(errorCode, errorMessage, { group: groupId })}`
+    return `Group ${groupId}: ${formatKafkaError(errorCode, errorMessage, { group: groupId })}`
   }
 
   #scheduleHeartbeat(): void {

@@ -32,10 +32,10 @@ export async function explainClosedOnConnect(
   { isAfterTlsHandshake }: ClosedOnConnectError,
 ): Promise<ClientError | null> {
   const tls = options.security?.tls
-  const name = formatAddress(options)
-  if (tls === undefined) return (await usesTls(options)) ? tlsRequiredError(name) : null
+  const address = formatAddress(options)
+  if (tls === undefined) return (await usesTls(options)) ? tlsRequiredError(address) : null
   if (!isAfterTlsHandshake && (await probeConnection(options)) === null)
-    return tlsNotEnabledError(name)
+    return tlsNotEnabledError(address)
   // Node's TLS server rejects an untrusted client certificate by closing the connection without an
   // alert, during the handshake with TLS 1.2. Connect again to see whether the close repeats.
   const retryError = await probeConnection(options, tls)
@@ -43,7 +43,7 @@ export async function explainClosedOnConnect(
   if (!(retryError instanceof ClosedOnConnectError)) return null
   if (!retryError.isAfterTlsHandshake && !(await usesTls(options))) return null
   return authenticationError(
-    `${name} closed the connection at the end of the TLS handshake, probably because it rejected the client certificate. ${certificateAdvice}`,
+    `${address} closed the connection at the end of the TLS handshake, probably because it rejected the client certificate. ${certificateAdvice}`,
   )
 }
 

@@ -37,7 +37,7 @@ export function openSocket(
   timeoutMs: number,
   onread?: OnReadOpts,
 ): Promise<Socket> {
-  const name = `${host}:${port}`
+  const address = `${host}:${port}`
   const options = { host, port, ...(onread !== undefined && { onread }) }
   const socket =
     tls === undefined
@@ -56,7 +56,7 @@ export function openSocket(
       reject(error)
     }
     const timer = setTimeout(
-      () => abort(new ConnectionError(`${name}: connection timed out`)),
+      () => abort(new ConnectionError(`${address}: connection timed out`)),
       timeoutMs,
     )
     socket.on('error', abort)
@@ -68,28 +68,31 @@ export function openSocket(
   }).then(
     () => socket,
     (error: NodeJS.ErrnoException) => {
-      throw error instanceof ConnectionError ? error : toConnectError(name, socket, error)
+      throw error instanceof ConnectionError ? error : toConnectError(address, socket, error)
     },
   )
 }
 
-function toConnectError(name: string, socket: Socket, error: NodeJS.ErrnoException): Error {
-  if (error.code === 'ECONNREFUSED') return new ConnectionError(`${name}: connection refused`)
+function toConnectError(address: string, socket: Socket, error: NodeJS.ErrnoException): Error {
+  if (error.code === 'ECONNREFUSED') return new ConnectionError(`${address}: connection refused`)
   if (error.code === 'ECONNRESET' || error.code === 'EPIPE')
-    return new ClosedOnConnectError(`${name} closed the connection`)
-  if ((socket as Partial<TLSSocket>).authorizationError) return toCertificateError(name, error)
+    return new ClosedOnConnectError(`${address} closed the connection`)
+  if ((socket as Partial<TLSSocket>).authorizationError) return toCertificateError(address, error)
   if (/WRONG_VERSION_NUMBER|PACKET_LENGTH_TOO_LONG/.test(error.code ?? ''))
-    return tlsNotEnabledError(name)
-  return toTlsAlertError(name, error) ?? new BadAddressError(`${name}: ${error.message}`)
+    return tlsNotEnabledError(address)
+  return toTlsAlertError(address, error) ?? new BadAddressError(`${address}: ${error.message}`)
 }
 
-export const tlsNotEnabledError = (name: string): ClientError =>
+export const tlsNotEnabledError = (address: string): ClientError =>
   protocolMismatch(
-    `${name} does not use TLS. Use the port of a TLS listener, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.`,
+    `${address} does not use TLS. Use the port of a TLS listener, or set security.protocol to PLAINTEXT or SASL_PLAINTEXT.`,
   )
 
-function toCertificateError(name: string, { code, message }: NodeJS.ErrnoException): ClientError {
-  const certificate = `The certificate of ${name}`
+function toCertificateError(
+  address: string,
+  { code, message }: NodeJS.ErrnoException,
+): ClientError {
+  const certificate = `The certificate of ${address}`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const reason = printable(message.replace(/^[^:]*: /, '').trim())
     return new BrokerCertificateError(
@@ -113,7 +116,10 @@ export const certificateAdvice =
  * Converts a TLS alert from the broker to an error, or returns null. With TLS 1.3 the alert arrives
  * after the client has finished its handshake.
  */
-export function toTlsAlertError(name: string, { code }: NodeJS.ErrnoException): ClientError | null {
+export function toTlsAlertError(
+  address: string,
+  { code }: NodeJS.ErrnoException,
+): ClientError | null {
   const alert = /^ERR_SSL_.*?(?:ALERT_(\w+)|(UNSUPPORTED_PROTOCOL|NO_\w+_AVAILABLE))$/.exec(
     code ?? '',
   )
@@ -122,7 +128,7 @@ export function toTlsAlertError(name: string, { code }: NodeJS.ErrnoException): 
     return null
   return authenticationError(
     /certificate|unknown ca|access denied/.test(alertText)
-      ? `${name} requires a trusted client certificate (TLS: ${alertText}). ${certificateAdvice}`
-      : `The TLS handshake with ${name} failed (${alertText}). The broker may require a client certificate (ssl.keystore.location), or different ssl.enabled.protocols or ssl.cipher.suites.`,
+      ? `${address} requires a trusted client certificate (TLS: ${alertText}). ${certificateAdvice}`
+      : `The TLS handshake with ${address} failed (${alertText}). The broker may require a client certificate (ssl.keystore.location), or different ssl.enabled.protocols or ssl.cipher.suites.`,
   )
 }

@@ -5,12 +5,12 @@ export function murmur2(key: Uint8Array): number {
   const mix = 0x5bd1e995
   let hash = (0x9747b28c ^ key.length) | 0
   const alignedLength = key.length & ~3
-  for (let at = 0; at < alignedLength; at += 4) {
+  for (let index = 0; index < alignedLength; index += 4) {
     let word =
-      (key[at] as number) |
-      ((key[at + 1] as number) << 8) |
-      ((key[at + 2] as number) << 16) |
-      ((key[at + 3] as number) << 24)
+      (key[index] as number) |
+      ((key[index + 1] as number) << 8) |
+      ((key[index + 2] as number) << 16) |
+      ((key[index + 3] as number) << 24)
     word = Math.imul(word, mix)
     word ^= word >>> 24
     word = Math.imul(word, mix)

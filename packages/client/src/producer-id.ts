@@ -3,7 +3,7 @@ import type { ClusterClient } from './cluster-client.ts'
 import type { ProducerIdAndEpoch } from './coordinator-link.ts'
 import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 
 /** Requests a producer id for an idempotent producer. `topic` is used only in the error message. */
 export const newProducerId = (client: ClusterClient, topic: string): Promise<ProducerIdAndEpoch> =>
@@ -14,11 +14,11 @@ export const newProducerId = (client: ClusterClient, topic: string): Promise<Pro
     })
     if (errorCode === errorCodes.NONE) return { producerId, producerEpoch }
     if (errorCode !== errorCodes.CLUSTER_AUTHORIZATION_FAILED)
-      throw new ConnectionError(outcomeText(errorCode))
+      throw new ConnectionError(formatKafkaError(errorCode))
     // InitProducerId requires write permission on at least one topic.
     throw withDetails(
       new ClientError(
-        outcomeText(errorCode, `Not authorized to write to topic ${topic}, or to any other`),
+        formatKafkaError(errorCode, `Not authorized to write to topic ${topic}, or to any other`),
       ),
       { errorCode },
     )

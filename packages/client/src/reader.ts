@@ -5,7 +5,7 @@ import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 import { withDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { requestOffsets } from './list-offsets.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 import { toPartitionName } from './partition-name.ts'
 
 /** A record with the topic and partition that it was read from. */
@@ -67,7 +67,9 @@ export async function listOffsets(
           )
         else if (!errorInfo(errorCode).retriable)
           throw withDetails(
-            new ClientError(`${topic}-${partition}: ${outcomeText(errorCode, null, { topic })}`),
+            new ClientError(
+              `${topic}-${partition}: ${formatKafkaError(errorCode, null, { topic })}`,
+            ),
             { errorCode, topic },
           )
       }
@@ -219,7 +221,7 @@ export class PartitionReader {
         rackId: '',
       })
       if (response.errorCode !== errorCodes.NONE)
-        throw new ConnectionError(outcomeText(response.errorCode))
+        throw new ConnectionError(formatKafkaError(response.errorCode))
       return response.responses
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
@@ -302,7 +304,7 @@ export class PartitionReader {
     }
     if (!errorInfo(errorCode).retriable) {
       throw new ClientError(
-        `${position.topic}-${position.partition}: ${outcomeText(errorCode, null, position)}`,
+        `${position.topic}-${position.partition}: ${formatKafkaError(errorCode, null, position)}`,
       )
     }
     this.#stale.add(position.topic)

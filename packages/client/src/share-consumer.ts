@@ -294,8 +294,8 @@ export class ShareConsumer {
   }
 
   async #getOrOpenSession(leaderId: number): Promise<ShareSession> {
-    const known = this.#sessions.get(leaderId)
-    if (known?.isOpen === true) return known
+    const existing = this.#sessions.get(leaderId)
+    if (existing?.isOpen === true) return existing
     const member = { groupId: this.#options.groupId, memberId: this.#heartbeats.memberId }
     const session = new ShareSession(await this.#client.broker(leaderId), member)
     this.#sessions.set(leaderId, session)

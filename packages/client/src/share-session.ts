@@ -3,7 +3,7 @@ import type { KafkaConnection } from './connection.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { fetchedRecords } from './fetched-records.ts'
 import { byTopicId, partitionKey, type ResolvedPartition } from './heartbeats.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 import { toPartitionName } from './partition-name.ts'
 import type { ConsumedRecord } from './reader.ts'
 
@@ -133,7 +133,7 @@ export class ShareSession {
         if (topicPartition === undefined) continue
         if (errorCode !== errorCodes.NONE && !isTransient(errorCode))
           throw new ClientError(
-            `${toPartitionName(topicPartition)}: ${outcomeText(errorCode, errorMessage, topicPartition)}`,
+            `${toPartitionName(topicPartition)}: ${formatKafkaError(errorCode, errorMessage, topicPartition)}`,
           )
         fetched.needsMetadataRefresh ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
@@ -209,7 +209,7 @@ export class ShareSession {
         const { errorCode, errorMessage } = response
         return errorCode === errorCodes.NONE
           ? []
-          : failure(topicPartition, outcomeText(errorCode, errorMessage, topicPartition))
+          : failure(topicPartition, formatKafkaError(errorCode, errorMessage, topicPartition))
       })
     } catch (error) {
       if (!(error instanceof ConnectionError) && !(error instanceof ClientError)) throw error
@@ -230,7 +230,7 @@ export class ShareSession {
       this.#epoch = (this.#epoch % epochMax) + 1
       const { errorCode, errorMessage } = response
       if (errorCode === errorCodes.NONE) return response
-      const text = outcomeText(errorCode, errorMessage, { group: this.#member.groupId })
+      const text = formatKafkaError(errorCode, errorMessage, { group: this.#member.groupId })
       throw isTransient(errorCode) ? new ConnectionError(text) : new ClientError(text)
     })
     this.#previousRequest = done.catch(() => this.#connection.close())

@@ -4,7 +4,7 @@ import {
   GroupMember,
   partitionName,
   type AssignedPartition,
-  type MemberTerms,
+  type GroupMemberOptions,
 } from './group-member.ts'
 import { toPartitionName } from './partition-name.ts'
 import {
@@ -26,7 +26,7 @@ export type StartAt = typeof earliest | typeof latest | { readonly agoMs: number
  * The group protocol options of a subscription. The assignors and session timeout apply only to the
  * classic protocol.
  */
-export interface GroupOptions extends MemberTerms {
+export interface GroupOptions extends GroupMemberOptions {
   /** Kafka's `group.protocol`; by default `classic`. */
   readonly protocol?: 'classic' | 'consumer' | undefined
   /** The server-side assignor for the `consumer` protocol (`group.remote.assignor`). */
@@ -85,7 +85,7 @@ export class Subscription {
    * fetch position, which may be past trailing markers and aborted records. When the caller has
    * processed `last`, `next` becomes the offset to commit and the entry is removed.
    */
-  readonly #unfinished = new Map<string, { readonly last: number; readonly next: number }>()
+  readonly #unprocessed = new Map<string, { readonly last: number; readonly next: number }>()
   #topics: readonly TopicMetadata[] = []
   #topicSignature = ''
   /**
@@ -163,16 +163,16 @@ export class Subscription {
     const before = positions.map(({ nextOffset }) => nextOffset)
     const records = await this.#reader.poll(waitMs)
     const lastRecords = records.filter(
-      ({ topic, partition }, at) =>
-        records[at + 1]?.partition !== partition || records[at + 1]?.topic !== topic,
+      ({ topic, partition }, index) =>
+        records[index + 1]?.partition !== partition || records[index + 1]?.topic !== topic,
     )
     const lastOffsets = new Map(lastRecords.map(record => [toPartitionName(record), record.offset]))
-    for (const [at, { topic, partition, nextOffset: next }] of positions.entries()) {
-      if (next === before[at]) continue
+    for (const [index, { topic, partition, nextOffset: next }] of positions.entries()) {
+      if (next === before[index]) continue
       const name = partitionName(topic, partition)
-      const last = lastOffsets.get(name) ?? this.#unfinished.get(name)?.last
+      const last = lastOffsets.get(name) ?? this.#unprocessed.get(name)?.last
       if (last === undefined) this.#uncommitted.set(name, { topic, partition, offset: next })
-      else this.#unfinished.set(name, { last, next })
+      else this.#unprocessed.set(name, { last, next })
     }
     return records
   }
@@ -181,10 +181,14 @@ export class Subscription {
   done({ topic, partition, offset }: ConsumedRecord): void {
     if (this.#member === null) return
     const name = partitionName(topic, partition)
-    const unfinished = this.#unfinished.get(name)
-    const isLast = unfinished?.last === offset
-    if (isLast) this.#unfinished.delete(name)
-    this.#uncommitted.set(name, { topic, partition, offset: isLast ? unfinished.next : offset + 1 })
+    const unprocessed = this.#unprocessed.get(name)
+    const isLast = unprocessed?.last === offset
+    if (isLast) this.#unprocessed.delete(name)
+    this.#uncommitted.set(name, {
+      topic,
+      partition,
+      offset: isLast ? unprocessed.next : offset + 1,
+    })
   }
 
   /** Commits the offsets of the processed records, and returns them. */
@@ -228,11 +232,11 @@ export class Subscription {
     // Keep the flag set until the reader has its positions, so that a failure causes a retry.
     this.#mustAssign = true
     const owned = await this.#join()
-    const kept = new Map(this.#reader.positions.map(each => [toPartitionName(each), each]))
-    const added = owned.filter(each => !kept.has(toPartitionName(each)))
+    const retained = new Map(this.#reader.positions.map(each => [toPartitionName(each), each]))
+    const added = owned.filter(each => !retained.has(toPartitionName(each)))
     const positions = await this.#positionsFor(added)
     this.#reader.assign([
-      ...owned.flatMap(each => kept.get(toPartitionName(each)) ?? []),
+      ...owned.flatMap(each => retained.get(toPartitionName(each)) ?? []),
       ...positions,
     ])
     this.#mustAssign = false
@@ -263,7 +267,7 @@ export class Subscription {
     if (partitions.length === 0) return
     const names = new Set(partitions.map(toPartitionName))
     this.#reader.assign(this.#reader.positions.filter(each => !names.has(toPartitionName(each))))
-    for (const name of names) this.#unfinished.delete(name)
+    for (const name of names) this.#unprocessed.delete(name)
     this.#options.onRevoked?.(partitions)
   }
 

@@ -4,7 +4,7 @@ import type { ClusterClient } from './cluster-client.ts'
 import { ClientError } from './errors.ts'
 import { CoordinatorLink, noProducerId, type ProducerIdAndEpoch } from './coordinator-link.ts'
 import { softwareOf } from './handshake.ts'
-import { outcomeText } from './outcome.ts'
+import { formatKafkaError } from './outcome.ts'
 import { partitionName } from './group-member.ts'
 
 /** The transactional id, timeout and protocol version of a `TransactionalProducer`. */
@@ -160,7 +160,7 @@ export class TransactionalProducer {
       const result = response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0]
       const errorCode = result?.partitionErrorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
       if (errorCode !== errorCodes.TOPIC_AUTHORIZATION_FAILED) return { errorCode }
-      throw new ClientError(outcomeText(errorCode, null, { topic }))
+      throw new ClientError(formatKafkaError(errorCode, null, { topic }))
     })
   }
 
@@ -183,8 +183,8 @@ export class TransactionalProducer {
   }
 
   #getOrCreateSender(topic: string): BatchSender {
-    const known = this.#senders.get(topic)
-    if (known !== undefined) return known
+    const existing = this.#senders.get(topic)
+    if (existing !== undefined) return existing
     const transactional = {
       id: this.#options.transactionalId,
       produceVersionMax: requestVersionsMax[this.version].produce,

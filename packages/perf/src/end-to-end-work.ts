@@ -12,7 +12,7 @@ import type { WorkShare, Work, WorkOutcome } from './work.ts'
 /** An acknowledged record that is not read within this time counts as lost. */
 const readTimeoutMs = 10_000
 /** The position of the scheduled send time in a value, which is also the length of the run id. */
-const sendTimeAt = 8
+const sendTimePosition = 8
 
 /**
  * Produces and consumes records in the same thread, so that both timestamps come from one clock.
@@ -24,7 +24,7 @@ export class EndToEndWork implements Work {
   readonly #tally = new Tally()
   readonly #completion: PromiseWithResolvers<void>
   /** Each value starts with this random run id, followed by its scheduled send time. */
-  readonly #runId = randomBytes(sendTimeAt)
+  readonly #runId = randomBytes(sendTimePosition)
   #consumer: LoadConsumer | null = null
   #isProduced = false
   #readTimer: NodeJS.Timeout | null = null
@@ -32,7 +32,7 @@ export class EndToEndWork implements Work {
   constructor(options: CheckedEndToEnd, share: WorkShare) {
     this.#options = options
     this.#produce = new ProduceWork(options, share, {
-      createRecord: dueMs => this.#value(dueMs),
+      createRecord: dueMs => this.#createValue(dueMs),
       isIdle: () => this.#tally.totalRecords >= this.#produce.tally.totalRecords,
     })
     this.#completion = Promise.withResolvers<void>()
@@ -44,10 +44,10 @@ export class EndToEndWork implements Work {
     )
   }
 
-  #value(dueMs: number): Buffer {
+  #createValue(dueMs: number): Buffer {
     const value = Buffer.alloc(this.#options.recordSizeBytes ?? stampBytes, 65)
     this.#runId.copy(value)
-    value.writeDoubleBE(dueMs, sendTimeAt)
+    value.writeDoubleBE(dueMs, sendTimePosition)
     return value
   }
 
@@ -76,8 +76,8 @@ export class EndToEndWork implements Work {
         onThrottled: ms => (this.#tally.throttledMs += ms),
         onError: name => this.#tally.error(name),
         reader: events =>
-          new RecordReader(version, events, (bytes, at, length) =>
-            this.#onValue(bytes, at, length),
+          new RecordReader(version, events, (bytes, position, length) =>
+            this.#onValue(bytes, position, length),
           ),
       },
       partitions.map(partition => ({
@@ -91,11 +91,13 @@ export class EndToEndWork implements Work {
   }
 
   /** Counts a record if it belongs to this run. */
-  #onValue(bytes: Uint8Array, at: number, length: number): void {
+  #onValue(bytes: Uint8Array, position: number, length: number): void {
     if (length < stampBytes) return
-    for (let index = 0; index < sendTimeAt; index++)
-      if (bytes[at + index] !== this.#runId[index]) return
-    const dueMs = new DataView(bytes.buffer, bytes.byteOffset + at).getFloat64(sendTimeAt)
+    for (let index = 0; index < sendTimePosition; index++)
+      if (bytes[position + index] !== this.#runId[index]) return
+    const dueMs = new DataView(bytes.buffer, bytes.byteOffset + position).getFloat64(
+      sendTimePosition,
+    )
     const nowMs = performance.now()
     this.#tally.count(1, length, dueMs)
     this.#tally.lastMs = nowMs

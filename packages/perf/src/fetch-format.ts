@@ -18,7 +18,7 @@ export const fetchVersionMin = 12
 const topicIdVersion = 13
 /** From this version on, the replica id is a tagged field, which consumers omit. */
 const replicaTagVersion = 15
-const correlationIdAt = 8
+const correlationIdPosition = 8
 
 export interface FetchTopic {
   readonly topic: string
@@ -49,11 +49,11 @@ export interface FetchSettings extends ClientSettings {
 export class FetchRequest {
   readonly bytes: Buffer
   readonly #positions: readonly FetchPosition[]
-  readonly #offsetsAt: readonly number[]
+  readonly #offsetFieldPositions: readonly number[]
 
   constructor(settings: FetchSettings, positions: readonly FetchPosition[]) {
     const { version } = settings
-    const offsetsAt: number[] = []
+    const offsetFieldPositions: number[] = []
     const writer = new Writer(256 + positions.length * 64)
     // The two zeros in the header are placeholders for the frame size and the correlation id.
     writer.int32(0)
@@ -82,7 +82,7 @@ export class FetchRequest {
         // partition_max_bytes and tagged fields.
         writer.int32(partition)
         writer.int32(-1)
-        offsetsAt.push(writer.sizeBytes)
+        offsetFieldPositions.push(writer.sizeBytes)
         writer.int64(0)
         writer.int32(-1)
         writer.int64(-1)
@@ -97,7 +97,7 @@ export class FetchRequest {
     writer.uvarint(0)
     const bytes = writer.finishOne()
     this.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
-    this.#offsetsAt = offsetsAt
+    this.#offsetFieldPositions = offsetFieldPositions
     setInt32(this.bytes, 0, this.bytes.length - 4)
   }
 
@@ -106,9 +106,9 @@ export class FetchRequest {
    * buffer.
    */
   prepare(correlationId: number): Buffer {
-    setInt32(this.bytes, correlationIdAt, correlationId)
+    setInt32(this.bytes, correlationIdPosition, correlationId)
     this.#positions.forEach((position, index) =>
-      setInt64(this.bytes, this.#offsetsAt[index] as number, position.nextOffset),
+      setInt64(this.bytes, this.#offsetFieldPositions[index] as number, position.nextOffset),
     )
     return this.bytes
   }
@@ -156,13 +156,13 @@ export class FetchParser {
   readonly #events: FetchEvents
   #step: () => void = this.#beginResponse
   #bytes: Buffer = Buffer.alloc(0)
-  #at = 0
+  #position = 0
   #end = 0
   /** Buffers the start of fields that continue in the next chunk. */
   readonly #partial = Buffer.allocUnsafeSlow(fieldsBytesMax)
   #partialBytes = 0
   /** Bytes to be skipped before the next step. */
-  #skip = 0
+  #bytesToSkip = 0
   /** The batch whose header has been read. It is reported once its records have been skipped. */
   #pendingBatch: FetchedBatch | null = null
   #correlationId = 0
@@ -179,28 +179,28 @@ export class FetchParser {
   }
 
   push(bytes: Buffer, end: number): void {
-    let at = 0
+    let position = 0
     while (this.#partialBytes > 0) {
       // Parse fields that span chunks from a copy, extended with the start of this chunk.
-      const kept = this.#partialBytes
-      const added = Math.min(end - at, copyBytes, fieldsBytesMax - kept)
-      if (added === 0 && at < end)
+      const bufferedBytes = this.#partialBytes
+      const added = Math.min(end - position, copyBytes, fieldsBytesMax - bufferedBytes)
+      if (added === 0 && position < end)
         throw new ConnectionError('malformed Fetch response: a field is too long')
-      bytes.copy(this.#partial, kept, at, at + added)
+      bytes.copy(this.#partial, bufferedBytes, position, position + added)
       this.#partialBytes = 0
-      const readTo = this.#read(this.#partial, 0, kept + added, kept)
-      if (readTo < kept) {
+      const readTo = this.#read(this.#partial, 0, bufferedBytes + added, bufferedBytes)
+      if (readTo < bufferedBytes) {
         // The copied bytes do not complete the fields yet.
-        this.#partialBytes = kept + added
-        if (readTo > 0) this.#partial.copyWithin(0, readTo, kept + added)
+        this.#partialBytes = bufferedBytes + added
+        if (readTo > 0) this.#partial.copyWithin(0, readTo, bufferedBytes + added)
         this.#partialBytes -= readTo
-        if (at + added === end) return
-        at += added
+        if (position + added === end) return
+        position += added
         continue
       }
-      at += readTo - kept
+      position += readTo - bufferedBytes
     }
-    const readTo = this.#read(bytes, at, end, end)
+    const readTo = this.#read(bytes, position, end, end)
     const left = end - readTo
     if (left > fieldsBytesMax)
       throw new ConnectionError('malformed Fetch response: a field is too long')
@@ -212,35 +212,35 @@ export class FetchParser {
    * Runs parser steps until it reaches `stopAt` or runs out of bytes. Returns where the next step
    * starts.
    */
-  #read(bytes: Buffer, from: number, end: number, stopAt: number): number {
+  #read(bytes: Buffer, from: number, end: number, stopPosition: number): number {
     this.#bytes = bytes
-    this.#at = from
+    this.#position = from
     this.#end = end
     for (;;) {
-      const skipped = Math.min(this.#skip, this.#end - this.#at)
-      this.#at += skipped
-      this.#skip -= skipped
-      if (this.#skip === 0 && this.#pendingBatch !== null) {
+      const skipped = Math.min(this.#bytesToSkip, this.#end - this.#position)
+      this.#position += skipped
+      this.#bytesToSkip -= skipped
+      if (this.#bytesToSkip === 0 && this.#pendingBatch !== null) {
         this.#events.onBatch(this.#pendingBatch)
         this.#pendingBatch = null
       }
-      if (this.#skip > 0 || this.#at >= stopAt) return this.#at
-      const stepStart = this.#at
+      if (this.#bytesToSkip > 0 || this.#position >= stopPosition) return this.#position
+      const stepStart = this.#position
       try {
         this.#step()
       } catch (error) {
         if (error !== incompleteField) throw error
-        this.#at = stepStart
+        this.#position = stepStart
         return stepStart
       }
     }
   }
 
   #consume(count: number): number {
-    const at = this.#at
-    if (at + count > this.#end) throw incompleteField
-    this.#at = at + count
-    return at
+    const position = this.#position
+    if (position + count > this.#end) throw incompleteField
+    this.#position = position + count
+    return position
   }
 
   #int8(): number {
@@ -256,8 +256,8 @@ export class FetchParser {
   }
 
   #int64(): number {
-    const at = this.#consume(8)
-    return int32At(this.#bytes, at) * 4294967296 + uint32At(this.#bytes, at + 4)
+    const position = this.#consume(8)
+    return int32At(this.#bytes, position) * 4294967296 + uint32At(this.#bytes, position + 4)
   }
 
   #uvarint(): number {
@@ -270,7 +270,7 @@ export class FetchParser {
     }
   }
 
-  #tags(): void {
+  #skipTaggedFields(): void {
     for (let left = this.#uvarint(); left > 0; left--) {
       this.#uvarint()
       this.#consume(this.#uvarint())
@@ -281,7 +281,7 @@ export class FetchParser {
   #beginResponse(): void {
     this.#int32()
     const correlationId = this.#int32()
-    this.#tags()
+    this.#skipTaggedFields()
     const throttleMs = this.#int32()
     const errorCode = this.#int16()
     this.#int32()
@@ -296,8 +296,8 @@ export class FetchParser {
   #beginTopic(): void {
     const topic =
       this.#version >= topicIdVersion
-        ? this.#bytes.toString('base64url', this.#consume(16), this.#at)
-        : this.#bytes.toString('utf8', this.#consume(this.#uvarint() - 1), this.#at)
+        ? this.#bytes.toString('base64url', this.#consume(16), this.#position)
+        : this.#bytes.toString('utf8', this.#consume(this.#uvarint() - 1), this.#position)
     const partitions = this.#uvarint() - 1
     this.#topic = topic
     this.#partitionsLeft = partitions
@@ -316,7 +316,7 @@ export class FetchParser {
     const aborted = this.#uvarint() - 1
     for (let left = aborted; left > 0; left--) {
       this.#consume(16)
-      this.#tags()
+      this.#skipTaggedFields()
     }
     this.#int32()
     const recordBytes = this.#uvarint() - 1
@@ -324,28 +324,28 @@ export class FetchParser {
     if (errorCode === errorCodes.NONE)
       this.#events.onPartition(this.#topic, partition, highWatermark)
     else this.#events.onError(this.#topic, partition, errorCode)
-    this.#step = this.#recordsLeft > 0 ? this.#batch : this.#endPartition
+    this.#step = this.#recordsLeft > 0 ? this.#readBatchHeader : this.#endPartition
   }
 
-  #batch(): void {
+  #readBatchHeader(): void {
     if (this.#recordsLeft < BATCH_OVERHEAD) {
       this.#skipRecords(this.#recordsLeft)
       return
     }
-    const at = this.#consume(BATCH_OVERHEAD)
+    const position = this.#consume(BATCH_OVERHEAD)
     const bytes = this.#bytes
     // In a batch header, the length is at byte 8 and excludes the first 12 bytes. The last offset
     // delta is at byte 23, and the record count at byte 57.
-    const sizeBytes = int32At(bytes, at + 8) + 12
+    const sizeBytes = int32At(bytes, position + 8) + 12
     if (sizeBytes < BATCH_OVERHEAD)
       throw new ConnectionError('malformed Fetch response: a batch is shorter than its header')
     if (sizeBytes <= this.#recordsLeft) {
-      const baseOffset = int32At(bytes, at) * 4294967296 + uint32At(bytes, at + 4)
-      const isControl = ((bytes[at + attributesAt + 1] as number) & controlBit) !== 0
+      const baseOffset = int32At(bytes, position) * 4294967296 + uint32At(bytes, position + 4)
+      const isControl = ((bytes[position + attributesAt + 1] as number) & controlBit) !== 0
       this.#pendingBatch = {
         baseOffset,
-        lastOffset: baseOffset + int32At(bytes, at + 23),
-        recordCount: isControl ? 0 : int32At(bytes, at + 57),
+        lastOffset: baseOffset + int32At(bytes, position + 23),
+        recordCount: isControl ? 0 : int32At(bytes, position + 57),
         sizeBytes,
       }
     }
@@ -355,25 +355,25 @@ export class FetchParser {
   }
 
   #skipRecords(count: number): void {
-    this.#skip = count
+    this.#bytesToSkip = count
     this.#recordsLeft -= count
     if (this.#recordsLeft <= 0) this.#step = this.#endPartition
   }
 
   #endPartition(): void {
-    this.#tags()
+    this.#skipTaggedFields()
     this.#partitionsLeft--
     this.#step = this.#partitionsLeft > 0 ? this.#beginPartition : this.#endTopic
   }
 
   #endTopic(): void {
-    this.#tags()
+    this.#skipTaggedFields()
     this.#topicsLeft--
     this.#step = this.#topicsLeft > 0 ? this.#beginTopic : this.#endResponse
   }
 
   #endResponse(): void {
-    this.#tags()
+    this.#skipTaggedFields()
     this.#step = this.#beginResponse
     this.#events.onEnd(this.#correlationId, this.#errorCode, this.#throttleMs)
   }

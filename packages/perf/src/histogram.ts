@@ -71,8 +71,8 @@ export class LatencyHistogram {
   }
 
   merge(other: HistogramData): void {
-    for (let at = 0; at < bucketCount; at++)
-      this.#buckets[at] = (this.#buckets[at] ?? 0) + (other.buckets[at] ?? 0)
+    for (let bucket = 0; bucket < bucketCount; bucket++)
+      this.#buckets[bucket] = (this.#buckets[bucket] ?? 0) + (other.buckets[bucket] ?? 0)
     this.#count += other.count
     this.#sumMs += other.sumMs
     this.#maxMs = Math.max(this.#maxMs, other.maxMs)
@@ -91,9 +91,9 @@ export class LatencyHistogram {
   percentileMs(percent: number): number {
     const rank = Math.ceil((percent / 100) * this.#count)
     let seen = 0
-    for (let at = 0; at < bucketCount; at++) {
-      seen += this.#buckets[at] ?? 0
-      if (seen > 0 && seen >= rank) return Math.min(microsOf(at) / 1000, this.#maxMs)
+    for (let bucket = 0; bucket < bucketCount; bucket++) {
+      seen += this.#buckets[bucket] ?? 0
+      if (seen > 0 && seen >= rank) return Math.min(microsOf(bucket) / 1000, this.#maxMs)
     }
     return this.#maxMs
   }

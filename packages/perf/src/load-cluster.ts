@@ -6,12 +6,12 @@ import type { Layout } from './load-producer.ts'
 import { notIdempotent, type ProducerIdentity } from './prepared-batch.ts'
 import type { ClientSettings } from './raw-socket.ts'
 
-const emptyLayout: Layout = { leaders: new Map(), addresses: new Map() }
+const noLeaders: Layout = { leaders: new Map(), addresses: new Map() }
 
 /** A worker thread's cached cluster metadata: leaders, addresses and API versions. */
 export class LoadCluster {
   readonly client: ClusterClient
-  readonly #layouts = new Map<string, Layout>()
+  readonly #leadersByTopic = new Map<string, Layout>()
   readonly #topics = new Map<string, FetchTopic>()
   #refreshing: Promise<void> | null = null
 
@@ -37,7 +37,7 @@ export class LoadCluster {
   }
 
   layout(topic: string): Layout {
-    return this.#layouts.get(topic) ?? emptyLayout
+    return this.#leadersByTopic.get(topic) ?? noLeaders
   }
 
   partitions(topic: string): number[] {
@@ -52,11 +52,11 @@ export class LoadCluster {
     topic: string,
     partitions: readonly number[] = this.partitions(topic),
   ): readonly number[] {
-    const known = this.partitions(topic)
-    const unknown = partitions.find(partition => !known.includes(partition))
+    const existing = this.partitions(topic)
+    const unknown = partitions.find(partition => !existing.includes(partition))
     if (unknown !== undefined || partitions.length === 0) {
       throw new ClientError(
-        `Topic ${topic} has no partition ${unknown ?? 0}; it has ${known.length}.`,
+        `Topic ${topic} has no partition ${unknown ?? 0}; it has ${existing.length}.`,
         { kind: 'badOption' },
       )
     }
@@ -79,7 +79,7 @@ export class LoadCluster {
       const leaders = new Map(
         topic.partitions.map(({ partitionIndex, leaderId }) => [partitionIndex, leaderId] as const),
       )
-      this.#layouts.set(topic.name, { leaders, addresses })
+      this.#leadersByTopic.set(topic.name, { leaders, addresses })
     }
   }
 

@@ -1,5 +1,5 @@
 import { errorCodes, errorInfo } from '@trimaran/protocol'
-import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
+import { ConnectionError, formatKafkaError, ClientError } from '@trimaran/client'
 import type { Channel } from '@trimaran/client/channel'
 import {
   FetchRequest,
@@ -265,7 +265,7 @@ export class LoadConsumer {
       position === undefined
         ? ''
         : `${position.topic.topic}-${position.partition}, offset ${position.nextOffset}: `
-    this.#context.onFatal(new ClientError(`${where}${outcomeText(errorCode)}`))
+    this.#context.onFatal(new ClientError(`${where}${formatKafkaError(errorCode)}`))
   }
 
   #onDisconnect(connection: BrokerConnection): void {

@@ -1,6 +1,6 @@
 import type { HostPort } from '@trimaran/common'
 import { errorCodes, errorInfo, sequenceAfter, BATCH_OVERHEAD } from '@trimaran/protocol'
-import { ConnectionError, outcomeText, ClientError } from '@trimaran/client'
+import { ConnectionError, formatKafkaError, ClientError } from '@trimaran/client'
 import type { Channel } from '@trimaran/client/channel'
 import type { BatchSource, LoadBatch } from './batch-source.ts'
 import { MetadataRefresher } from './metadata-refresher.ts'
@@ -186,8 +186,8 @@ export class LoadProducer {
       const address = this.#context.layout().addresses.get(connection.nodeId)
       if (address === undefined)
         throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
-      const frames = new FrameAssembler((bytes, at, end) =>
-        this.#onResponse(connection, bytes, at, end),
+      const frames = new FrameAssembler((bytes, position, end) =>
+        this.#onResponse(connection, bytes, position, end),
       )
       const socket = await openChannel(address, this.#options, {
         onBytes: (bytes, end) => {
@@ -286,19 +286,19 @@ export class LoadProducer {
     const parts: Buffer[] = []
     let bodyBytes = 0
     let from = 0
-    let at = format.begin(head, slot.correlationId, batches.length)
+    let position = format.begin(head, slot.correlationId, batches.length)
     for (const { state, batch, sequence } of batches) {
       state.inFlight++
       state.nodeId = connection.nodeId
-      at = format.beginPartition(head, at, state.partition, batch.sizeBytes)
-      if (batch.prepared !== null) at = batch.prepared.writeHead(head, at, sequence)
-      parts.push(head.subarray(from, at), batch.body)
+      position = format.beginPartition(head, position, state.partition, batch.sizeBytes)
+      if (batch.prepared !== null) position = batch.prepared.writeHead(head, position, sequence)
+      parts.push(head.subarray(from, position), batch.body)
       bodyBytes += batch.body.length
-      from = at
-      at = format.endPartition(head, at)
+      from = position
+      position = format.endPartition(head, position)
     }
-    at = format.end(head, at, bodyBytes)
-    parts.push(head.subarray(from, at))
+    position = format.end(head, position, bodyBytes)
+    parts.push(head.subarray(from, position))
     this.#context.tally.requests++
     connection.inFlightSlots.push(slot)
     if (acks === 0) socket.write(parts, error => void (error ?? this.#onWritten(connection, slot)))
@@ -307,9 +307,9 @@ export class LoadProducer {
 
   /** With acks=0, a batch counts as sent once the kernel has accepted it. */
   #onWritten(connection: BrokerConnection, slot: RequestSlot): void {
-    const at = connection.inFlightSlots.indexOf(slot)
-    if (at < 0) return
-    connection.inFlightSlots.splice(at, 1)
+    const index = connection.inFlightSlots.indexOf(slot)
+    if (index < 0) return
+    connection.inFlightSlots.splice(index, 1)
     const nowMs = performance.now()
     for (const pending of slot.batches) this.#onBatchResult(pending, 0, null, nowMs)
     this.#release(connection, slot)
@@ -321,9 +321,9 @@ export class LoadProducer {
     connection.freeSlots.push(slot)
   }
 
-  #onResponse(connection: BrokerConnection, bytes: Buffer, at: number, end: number): void {
+  #onResponse(connection: BrokerConnection, bytes: Buffer, position: number, end: number): void {
     const slot = connection.inFlightSlots[0]
-    if (slot === undefined || bytes.readInt32BE(at) !== slot.correlationId)
+    if (slot === undefined || bytes.readInt32BE(position) !== slot.correlationId)
       throw new ConnectionError('received a response with an unexpected correlation id')
     connection.inFlightSlots.shift()
     const { batches } = slot
@@ -331,7 +331,7 @@ export class LoadProducer {
     let resultCount = 0
     const throttleMs = this.#options.format.readResponse(
       bytes,
-      at,
+      position,
       end,
       (partition, code, message) => {
         const pending = batches.find(each => each.state.partition === partition)
@@ -372,11 +372,11 @@ export class LoadProducer {
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
       state.retryQueue.some(other => isBefore(other.sequence, pending.sequence))
     if (!errorInfo(code).retriable && !followsRetriedBatch) {
-      const text = outcomeText(code, message, { topic: this.#options.topic })
+      const text = formatKafkaError(code, message, { topic: this.#options.topic })
       this.#context.onFatal(new ClientError(`Partition ${state.partition}: ${text}`))
       return
     }
-    this.#retry(pending, outcomeText(code, message), nowMs)
+    this.#retry(pending, formatKafkaError(code, message), nowMs)
   }
 
   #retry(pending: PendingBatch, reason: string, nowMs: number): void {
@@ -390,9 +390,13 @@ export class LoadProducer {
       return
     }
     this.#context.tally.retries++
-    let at = retryQueue.length
-    while (at > 0 && isBefore(pending.sequence, (retryQueue[at - 1] as PendingBatch).sequence)) at--
-    retryQueue.splice(at, 0, pending)
+    let index = retryQueue.length
+    while (
+      index > 0 &&
+      isBefore(pending.sequence, (retryQueue[index - 1] as PendingBatch).sequence)
+    )
+      index--
+    retryQueue.splice(index, 0, pending)
     this.#refresher.request()
   }
 

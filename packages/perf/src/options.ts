@@ -153,7 +153,7 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
   const acks = options.acks ?? -1
-  const checked: CheckedProduce = {
+  const validated: CheckedProduce = {
     clientId: 'trimaran-perf',
     workers: 1,
     payloadDelimiter: '\n',
@@ -173,44 +173,46 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
     retryBackoffMs: 100,
     ...plain,
   }
-  checkSizes(checked)
-  checkTransactions(checked)
-  requireStopCondition('numRecords or durationMs', checked.numRecords, checked.durationMs)
+  checkSizes(validated)
+  checkTransactions(validated)
+  requireStopCondition('numRecords or durationMs', validated.numRecords, validated.durationMs)
   if (![-1, 0, 1].includes(acks)) fail(`acks must be -1, 0 or 1, not ${acks}.`)
-  if (!compressions.includes(checked.compression))
-    fail(`compression must be one of ${compressions.join(', ')}, not ${checked.compression}.`)
-  if (checked.idempotence && acks !== -1) fail('idempotence needs acks -1 (all).')
-  if (checked.idempotence && checked.maxInFlight > 5)
+  if (!compressions.includes(validated.compression))
+    fail(`compression must be one of ${compressions.join(', ')}, not ${validated.compression}.`)
+  if (validated.idempotence && acks !== -1) fail('idempotence needs acks -1 (all).')
+  if (validated.idempotence && validated.maxInFlight > 5)
     fail(
       'idempotence allows at most 5 requests in flight, because brokers track only the last 5 batches.',
     )
-  const { throughput } = checked
+  const { throughput } = validated
   if (throughput !== -1 && !(Number.isFinite(throughput) && throughput > 0))
     fail(`throughput must be -1 (unlimited) or above 0, not ${throughput}.`)
-  if (checked.workers > checked.producers)
-    fail(`${checked.workers} workers need at least as many producers, not ${checked.producers}.`)
-  return checked
+  if (validated.workers > validated.producers)
+    fail(
+      `${validated.workers} workers need at least as many producers, not ${validated.producers}.`,
+    )
+  return validated
 }
 
-function checkSizes(checked: CheckedProduce): void {
-  const { recordSizeBytes, payloadFile } = checked
+function checkSizes(validated: CheckedProduce): void {
+  const { recordSizeBytes, payloadFile } = validated
   requireInteger('recordSizeBytes', recordSizeBytes, 1, batchBytesMax)
-  requireInteger('numRecords', checked.numRecords, 1, Number.MAX_SAFE_INTEGER)
-  requireInteger('durationMs', checked.durationMs, 1)
-  requireInteger('warmUpMs', checked.warmUpMs, 0)
-  requireInteger('batchBytes', checked.batchBytes, 1, batchBytesMax)
-  requireInteger('lingerMs', checked.lingerMs, 0)
-  requireInteger('maxInFlight', checked.maxInFlight, 1, 1000)
-  requireInteger('partitionsPerRequest', checked.partitionsPerRequest, 1)
-  requireInteger('producers', checked.producers, 1, 10_000)
-  requireInteger('requestTimeoutMs', checked.requestTimeoutMs, 1)
-  requireInteger('deliveryTimeoutMs', checked.deliveryTimeoutMs, 1)
-  requireInteger('retryBackoffMs', checked.retryBackoffMs, 0)
+  requireInteger('numRecords', validated.numRecords, 1, Number.MAX_SAFE_INTEGER)
+  requireInteger('durationMs', validated.durationMs, 1)
+  requireInteger('warmUpMs', validated.warmUpMs, 0)
+  requireInteger('batchBytes', validated.batchBytes, 1, batchBytesMax)
+  requireInteger('lingerMs', validated.lingerMs, 0)
+  requireInteger('maxInFlight', validated.maxInFlight, 1, 1000)
+  requireInteger('partitionsPerRequest', validated.partitionsPerRequest, 1)
+  requireInteger('producers', validated.producers, 1, 10_000)
+  requireInteger('requestTimeoutMs', validated.requestTimeoutMs, 1)
+  requireInteger('deliveryTimeoutMs', validated.deliveryTimeoutMs, 1)
+  requireInteger('retryBackoffMs', validated.retryBackoffMs, 0)
   if (recordSizeBytes === undefined && payloadFile === undefined)
     fail('recordSizeBytes or payloadFile is required.')
   if (recordSizeBytes !== undefined && payloadFile !== undefined)
     fail('recordSizeBytes and payloadFile are mutually exclusive.')
-  if (checked.payloadDelimiter === '') fail('payloadDelimiter must not be empty.')
+  if (validated.payloadDelimiter === '') fail('payloadDelimiter must not be empty.')
   if (payloadFile !== undefined && !existsSync(payloadFile))
     fail(`The payload file ${payloadFile} does not exist.`)
 }
@@ -241,7 +243,7 @@ export type CheckedConsume = Required<
 export function checkConsume(options: ConsumeOptions): CheckedConsume {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
-  const checked: CheckedConsume = {
+  const validated: CheckedConsume = {
     clientId: 'trimaran-perf',
     workers: 1,
     members: 1,
@@ -253,25 +255,25 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
     fetchMaxWaitMs: 500,
     ...plain,
   }
-  if (checked.topics.length === 0) fail('topics must name at least one topic.')
-  if (checked.group === undefined && checked.members > 1) fail('members above 1 need a group.')
-  if (checked.group === undefined && checked.workers > 1) fail('workers above 1 need a group.')
-  requireInteger('members', checked.members, 1, 10_000)
-  if (checked.workers > checked.members)
-    fail(`${checked.workers} workers need at least as many members, not ${checked.members}.`)
-  requireInteger('numRecords', checked.numRecords, 1, Number.MAX_SAFE_INTEGER)
-  requireInteger('durationMs', checked.durationMs, 1)
-  requireInteger('fetchMaxBytes', checked.fetchMaxBytes, 1)
-  requireInteger('partitionMaxBytes', checked.partitionMaxBytes, 1)
-  requireInteger('fetchMinBytes', checked.fetchMinBytes, 0)
-  requireInteger('fetchMaxWaitMs', checked.fetchMaxWaitMs, 0)
+  if (validated.topics.length === 0) fail('topics must name at least one topic.')
+  if (validated.group === undefined && validated.members > 1) fail('members above 1 need a group.')
+  if (validated.group === undefined && validated.workers > 1) fail('workers above 1 need a group.')
+  requireInteger('members', validated.members, 1, 10_000)
+  if (validated.workers > validated.members)
+    fail(`${validated.workers} workers need at least as many members, not ${validated.members}.`)
+  requireInteger('numRecords', validated.numRecords, 1, Number.MAX_SAFE_INTEGER)
+  requireInteger('durationMs', validated.durationMs, 1)
+  requireInteger('fetchMaxBytes', validated.fetchMaxBytes, 1)
+  requireInteger('partitionMaxBytes', validated.partitionMaxBytes, 1)
+  requireInteger('fetchMinBytes', validated.fetchMinBytes, 0)
+  requireInteger('fetchMaxWaitMs', validated.fetchMaxWaitMs, 0)
   requireStopCondition(
     'numRecords, durationMs or untilEnd',
-    checked.numRecords,
-    checked.durationMs,
-    checked.untilEnd,
+    validated.numRecords,
+    validated.durationMs,
+    validated.untilEnd,
   )
-  return checked
+  return validated
 }
 
 /** Each end-to-end value starts with an 8-byte run id and an 8-byte timestamp. */
@@ -281,12 +283,13 @@ export type CheckedEndToEnd = CheckedProduce & { readonly fetchMaxWaitMs: number
 
 /** @throws ClientError naming the invalid option */
 export function checkEndToEnd(options: EndToEndOptions): CheckedEndToEnd {
-  const checked = checkProduce(options)
-  if (checked.throughput === -1)
+  const validated = checkProduce(options)
+  if (validated.throughput === -1)
     fail('throughput must be above 0: at an unlimited rate, latency would only measure queueing.')
-  if (checked.acks === 0) fail('acks must not be 0: there would be no acknowledgement to measure.')
-  if ((checked.recordSizeBytes ?? 0) < stampBytes)
+  if (validated.acks === 0)
+    fail('acks must not be 0: there would be no acknowledgement to measure.')
+  if ((validated.recordSizeBytes ?? 0) < stampBytes)
     fail(`recordSizeBytes must be at least ${stampBytes}: each value contains a timestamp.`)
   requireInteger('fetchMaxWaitMs', options.fetchMaxWaitMs, 0)
-  return { ...checked, fetchMaxWaitMs: options.fetchMaxWaitMs ?? 500 }
+  return { ...validated, fetchMaxWaitMs: options.fetchMaxWaitMs ?? 500 }
 }

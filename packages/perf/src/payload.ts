@@ -32,8 +32,11 @@ export function payloads(options: PayloadOptions): readonly Buffer[] {
   const count = Math.max(1, Math.floor(randomValuesBytes / size))
   const letters = Buffer.allocUnsafeSlow(size * count)
   // Kafka's tool also sends random capital letters, which compress to about two thirds.
-  for (let at = 0; at < letters.length; at++) letters[at] = 65 + Math.floor(Math.random() * 26)
-  return Array.from({ length: count }, (_, at) => letters.subarray(at * size, (at + 1) * size))
+  for (let index = 0; index < letters.length; index++)
+    letters[index] = 65 + Math.floor(Math.random() * 26)
+  return Array.from({ length: count }, (_, index) =>
+    letters.subarray(index * size, (index + 1) * size),
+  )
 }
 
 /**
@@ -54,11 +57,11 @@ function normalizeContent(file: string, isLineDelimited: boolean): Buffer {
 function splitPayloads(file: string, delimiter: Buffer): readonly Buffer[] {
   const content = normalizeContent(file, delimiter.toString() === '\n')
   const values: Buffer[] = []
-  for (let at = 0; at < Math.min(content.length, payloadBytesMax);) {
-    const end = content.indexOf(delimiter, at)
-    const value = content.subarray(at, end < 0 ? content.length : end)
+  for (let position = 0; position < Math.min(content.length, payloadBytesMax);) {
+    const end = content.indexOf(delimiter, position)
+    const value = content.subarray(position, end < 0 ? content.length : end)
     if (value.length > 0) values.push(value)
-    at += value.length + delimiter.length
+    position += value.length + delimiter.length
   }
   if (values.length === 0)
     throw new ClientError(`${file} contains no non-empty lines.`, { kind: 'badOption' })
@@ -73,8 +76,8 @@ export function valuesForBatch(
 ): Buffer[] {
   const taken: Buffer[] = []
   let bytes = BATCH_OVERHEAD
-  for (let at = from; ; at++) {
-    const value = values[at % values.length] as Buffer
+  for (let index = from; ; index++) {
+    const value = values[index % values.length] as Buffer
     bytes += value.length + recordOverheadBytes
     if (taken.length > 0 && bytes > bytesMax) return taken
     taken.push(value)
@@ -97,10 +100,10 @@ export function prepareBatches(
     )
   }
   const batches: PreparedBatch[] = []
-  for (let at = 0; at < values.length;) {
-    const taken = valuesForBatch(values, at, bytesMax)
+  for (let index = 0; index < values.length;) {
+    const taken = valuesForBatch(values, index, bytesMax)
     batches.push(PreparedBatch.of(taken, timestampMs, compression))
-    at += taken.length
+    index += taken.length
   }
   return batches
 }
@@ -112,7 +115,7 @@ export const prepareFinalBatch = (
   compression: Compression,
 ): PreparedBatch =>
   PreparedBatch.of(
-    Array.from({ length: recordCount }, (_, at) => values[at % values.length] as Buffer),
+    Array.from({ length: recordCount }, (_, index) => values[index % values.length] as Buffer),
     Date.now(),
     compression,
   )

@@ -13,10 +13,10 @@ import {
   type Compression,
 } from '@trimaran/protocol'
 
-const crcAt = 17
-const producerIdAt = 43
-const producerEpochAt = 51
-const sequenceAt = 53
+const crcPosition = 17
+const producerIdPosition = 43
+const producerEpochPosition = 51
+const sequencePosition = 53
 /** Sequence numbers are non-negative 32-bit integers. */
 const sequenceBits = 31
 
@@ -34,11 +34,11 @@ export class PreparedBatch {
   readonly sizeBytes: number
   /** The bytes after the header. Every send shares them, and they never change. */
   readonly body: Buffer
-  readonly #head: Uint8Array
+  readonly #header: Uint8Array
   readonly #isIdempotent: boolean
   /** The checksum of the batch with sequence 0. */
   readonly #crc: number
-  readonly #flips: Int32Array
+  readonly #checksumFlips: Int32Array
 
   private constructor(
     bytes: Uint8Array,
@@ -52,13 +52,13 @@ export class PreparedBatch {
     this.sizeBytes = bytes.length
     this.body = body
     this.#isIdempotent = identity.producerId >= 0
-    this.#flips = flips
-    setInt64(bytes, producerIdAt, identity.producerId)
-    setInt16(bytes, producerEpochAt, identity.producerEpoch)
-    setInt32(bytes, sequenceAt, this.#isIdempotent ? 0 : -1)
+    this.#checksumFlips = flips
+    setInt64(bytes, producerIdPosition, identity.producerId)
+    setInt16(bytes, producerEpochPosition, identity.producerEpoch)
+    setInt32(bytes, sequencePosition, this.#isIdempotent ? 0 : -1)
     this.#crc = batchCrc(bytes, 0, bytes.length)
-    setInt32(bytes, crcAt, this.#crc)
-    this.#head = bytes.slice(0, BATCH_OVERHEAD)
+    setInt32(bytes, crcPosition, this.#crc)
+    this.#header = bytes.slice(0, BATCH_OVERHEAD)
   }
 
   static of(
@@ -78,36 +78,36 @@ export class PreparedBatch {
   /** Returns this batch with another producer id and epoch. The body is shared. */
   withIdentity(identity: ProducerIdentity): PreparedBatch {
     const bytes = new Uint8Array(this.sizeBytes)
-    bytes.set(this.#head)
+    bytes.set(this.#header)
     bytes.set(this.body, BATCH_OVERHEAD)
-    return new PreparedBatch(bytes, this.body, this.#flips, identity, this)
+    return new PreparedBatch(bytes, this.body, this.#checksumFlips, identity, this)
   }
 
   crcWith(sequence: number): number {
     let crc = this.#crc
     for (let rest = sequence; rest !== 0; rest &= rest - 1)
-      crc ^= this.#flips[31 - Math.clz32(rest & -rest)] ?? 0
+      crc ^= this.#checksumFlips[31 - Math.clz32(rest & -rest)] ?? 0
     return crc >>> 0
   }
 
   /** Writes the batch's header as it is sent with this sequence, and returns where it ends. */
-  writeHead(into: Uint8Array, at: number, sequence: number): number {
-    into.set(this.#head, at)
+  writeHead(buffer: Uint8Array, position: number, sequence: number): number {
+    buffer.set(this.#header, position)
     if (this.#isIdempotent) {
-      setInt32(into, at + sequenceAt, sequence)
-      setInt32(into, at + crcAt, this.crcWith(sequence))
+      setInt32(buffer, position + sequencePosition, sequence)
+      setInt32(buffer, position + crcPosition, this.crcWith(sequence))
     }
-    return at + BATCH_OVERHEAD
+    return position + BATCH_OVERHEAD
   }
 }
 
 /** Returns the checksum bits that each sequence bit flips, for a batch of this length. */
 function computeChecksumFlips(bytes: Uint8Array): Int32Array {
   const flips = new Int32Array(sequenceBits)
-  setInt32(bytes, sequenceAt, 0)
+  setInt32(bytes, sequencePosition, 0)
   const crc = batchCrc(bytes, 0, bytes.length)
   for (let bit = 0; bit < sequenceBits; bit++) {
-    setInt32(bytes, sequenceAt, 2 ** bit)
+    setInt32(bytes, sequencePosition, 2 ** bit)
     flips[bit] = batchCrc(bytes, 0, bytes.length) ^ crc
   }
   return flips

@@ -3,7 +3,7 @@ import { Writer, apis, decodeResponse, int16At, int32At, responseReader } from '
 /** The first flexible Produce version (Kafka 2.4). Earlier versions have different headers. */
 export const produceVersionMin = 9
 const topicIdVersion = 13
-const correlationIdAt = 8
+const correlationIdPosition = 8
 
 export interface ProduceTarget {
   readonly version: number
@@ -40,10 +40,10 @@ export class ProduceFormat {
     writer.int16(target.acks)
     writer.int32(target.timeoutMs)
     writer.compactArrayLength(1)
-    const topicAt = writer.sizeBytes
+    const topicPosition = writer.sizeBytes
     if (target.version >= topicIdVersion) writer.uuid(target.topicId)
     else writer.compactString(target.topic)
-    this.#topicNameBytes = writer.sizeBytes - topicAt
+    this.#topicNameBytes = writer.sizeBytes - topicPosition
     this.#prefix = writer.finishOne()
     this.#version = target.version
   }
@@ -53,31 +53,31 @@ export class ProduceFormat {
     return this.#prefix.length + requestBytesMax + partitions * (partitionBytesMax + batchHeadBytes)
   }
 
-  begin(into: Buffer, correlationId: number, partitions: number): number {
-    into.set(this.#prefix)
-    into.writeInt32BE(correlationId, correlationIdAt)
-    return writeUvarint(into, this.#prefix.length, partitions + 1)
+  begin(buffer: Buffer, correlationId: number, partitions: number): number {
+    buffer.set(this.#prefix)
+    buffer.writeInt32BE(correlationId, correlationIdPosition)
+    return writeUvarint(buffer, this.#prefix.length, partitions + 1)
   }
 
-  beginPartition(into: Buffer, at: number, partition: number, batchBytes: number): number {
-    into.writeInt32BE(partition, at)
-    return writeUvarint(into, at + 4, batchBytes + 1)
+  beginPartition(buffer: Buffer, position: number, partition: number, batchBytes: number): number {
+    buffer.writeInt32BE(partition, position)
+    return writeUvarint(buffer, position + 4, batchBytes + 1)
   }
 
-  endPartition(into: Buffer, at: number): number {
-    into[at] = 0
-    return at + 1
+  endPartition(buffer: Buffer, position: number): number {
+    buffer[position] = 0
+    return position + 1
   }
 
   /**
    * Writes the topic and request tags, and the frame size, which includes the batch bodies stored
    * outside `into`.
    */
-  end(into: Buffer, at: number, bodyBytes: number): number {
-    into[at] = 0
-    into[at + 1] = 0
-    into.writeInt32BE(at + 2 + bodyBytes - 4, 0)
-    return at + 2
+  end(buffer: Buffer, position: number, bodyBytes: number): number {
+    buffer[position] = 0
+    buffer[position + 1] = 0
+    buffer.writeInt32BE(position + 2 + bodyBytes - 4, 0)
+    return position + 2
   }
 
   /**
@@ -86,24 +86,24 @@ export class ProduceFormat {
    */
   readResponse(
     bytes: Buffer,
-    at: number,
+    position: number,
     end: number,
     onPartition: (partition: number, errorCode: number, message: string | null) => void,
   ): number {
     // Skip the correlation id, the empty tags and the one topic.
-    const partitionsAt = at + 6 + this.#topicNameBytes
-    const count = (bytes[partitionsAt] ?? 0) - 1
+    const partitionsPosition = position + 6 + this.#topicNameBytes
+    const count = (bytes[partitionsPosition] ?? 0) - 1
     const hasFixedLayout =
-      bytes[at + 4] === 0 &&
-      bytes[at + 5] === 2 &&
+      bytes[position + 4] === 0 &&
+      bytes[position + 5] === 2 &&
       count < 127 &&
       // Without record errors, an error message or tags, a partition takes 33 bytes. The topic's
       // tags, the throttle time and the response's tags follow.
-      partitionsAt + 1 + count * fixedPartitionBytes + 6 === end
-    if (!hasFixedLayout) return this.#decode(bytes.subarray(at, end), onPartition)
+      partitionsPosition + 1 + count * fixedPartitionBytes + 6 === end
+    if (!hasFixedLayout) return this.#decode(bytes.subarray(position, end), onPartition)
     for (let index = 0; index < count; index++) {
-      const partitionAt = partitionsAt + 1 + index * fixedPartitionBytes
-      onPartition(int32At(bytes, partitionAt), int16At(bytes, partitionAt + 4), null)
+      const partitionPosition = partitionsPosition + 1 + index * fixedPartitionBytes
+      onPartition(int32At(bytes, partitionPosition), int16At(bytes, partitionPosition + 4), null)
     }
     return int32At(bytes, end - 5)
   }
@@ -127,10 +127,10 @@ export class ProduceFormat {
  */
 const fixedPartitionBytes = 4 + 2 + 3 * 8 + 1 + 1 + 1
 
-function writeUvarint(into: Buffer, start: number, value: number): number {
-  let at = start
+function writeUvarint(buffer: Buffer, start: number, value: number): number {
+  let position = start
   let rest = value
-  for (; rest >= 0x80; rest >>>= 7) into[at++] = (rest & 0x7f) | 0x80
-  into[at++] = rest
-  return at
+  for (; rest >= 0x80; rest >>>= 7) buffer[position++] = (rest & 0x7f) | 0x80
+  buffer[position++] = rest
+  return position
 }

@@ -25,7 +25,7 @@ export class ProduceWork implements Work {
   readonly done: Promise<void>
   readonly #options: CheckedProduce
   readonly #share: WorkShare
-  readonly #extras: ProduceExtras
+  readonly #hooks: ProduceExtras
   readonly #completion: PromiseWithResolvers<void>
   readonly #producers: LoadProducer[] = []
   readonly #scheduled: ScheduledSource[] = []
@@ -37,10 +37,10 @@ export class ProduceWork implements Work {
   /** No other thread shares this memory, so `Atomics.wait` on it is a precise sleep. */
   readonly #sleeper = new Int32Array(new SharedArrayBuffer(4))
 
-  constructor(options: CheckedProduce, share: WorkShare, extras: ProduceExtras = {}) {
+  constructor(options: CheckedProduce, share: WorkShare, hooks: ProduceExtras = {}) {
     this.#options = options
     this.#share = share
-    this.#extras = extras
+    this.#hooks = hooks
     this.cluster = new LoadCluster(options)
     this.#completion = Promise.withResolvers<void>()
     this.done = this.#completion.promise
@@ -113,7 +113,7 @@ export class ProduceWork implements Work {
       phaseMs: (producer * 1000) / throughput,
       intervalMs: (producers * 1000) / throughput,
       records: this.#recordCountFor(producer),
-      createRecord: this.#extras.createRecord,
+      createRecord: this.#hooks.createRecord,
     })
     this.#scheduled.push(source)
     return source
@@ -172,7 +172,7 @@ export class ProduceWork implements Work {
   #sleepUntil(nextMs: number): void {
     const leftMs = nextMs - performance.now()
     const isIdle =
-      this.#producers.every(producer => !producer.hasInFlight) && this.#extras.isIdle?.() !== false
+      this.#producers.every(producer => !producer.hasInFlight) && this.#hooks.isIdle?.() !== false
     if (leftMs > 0 && leftMs < blockingWaitMs && isIdle) Atomics.wait(this.#sleeper, 0, 0, leftMs)
     const timerMs = nextMs - performance.now()
     if (timerMs <= 0) setImmediate(() => this.#advance())

@@ -70,16 +70,16 @@ export function producerProperties(lines: readonly string[]): Properties {
     ...lines
       .filter(line => !isSecurityProperty(line))
       .map(line => {
-        const at = line.indexOf('=')
-        if (at < 1) throw new UsageError(`"${line}" is not a property; expected key=value.`)
-        const key = line.slice(0, at)
+        const index = line.indexOf('=')
+        if (index < 1) throw new UsageError(`"${line}" is not a property; expected key=value.`)
+        const key = line.slice(0, index)
         const read = Object.hasOwn(properties, key) ? properties[key] : undefined
         if (read === undefined) {
           throw new UsageError(
             `The load generator has no producer property "${key}". Did you mean ${nearest(key)}? Supported properties: ${Object.keys(properties).join(', ')}.`,
           )
         }
-        return read(key, line.slice(at + 1))
+        return read(key, line.slice(index + 1))
       }),
   ) as Properties
 }
@@ -91,7 +91,7 @@ function nearest(key: string): string {
 
 /** Counts the letters to insert, remove or change (the Levenshtein distance). */
 function distance(a: string, b: string): number {
-  let row = Array.from({ length: b.length + 1 }, (_, at) => at)
+  let row = Array.from({ length: b.length + 1 }, (_, index) => index)
   for (let i = 1; i <= a.length; i++) {
     const next = [i]
     for (let j = 1; j <= b.length; j++) {

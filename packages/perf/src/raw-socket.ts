@@ -30,12 +30,12 @@ export const openChannel = (
  * `FrameReader` is unsuitable because it retains chunks, and these channels reuse one read buffer.
  */
 export class FrameAssembler {
-  readonly #onFrame: (bytes: Buffer, at: number, end: number) => void
+  readonly #onFrame: (bytes: Buffer, position: number, end: number) => void
   /** The start of a frame that continues in the next chunk. */
   #partial: Buffer = Buffer.alloc(0)
   #partialBytes = 0
 
-  constructor(onFrame: (bytes: Buffer, at: number, end: number) => void) {
+  constructor(onFrame: (bytes: Buffer, position: number, end: number) => void) {
     this.#onFrame = onFrame
   }
 
@@ -45,25 +45,25 @@ export class FrameAssembler {
   }
 
   push(bytes: Buffer, end: number): void {
-    let at = 0
-    while (this.#partialBytes > 0 && at < end) {
-      const wanted = this.#frameBytesNeeded()
-      const taken = Math.min(wanted - this.#partialBytes, end - at)
-      this.#appendPartial(bytes, at, at + taken, wanted)
-      at += taken
+    let position = 0
+    while (this.#partialBytes > 0 && position < end) {
+      const neededBytes = this.#frameBytesNeeded()
+      const taken = Math.min(neededBytes - this.#partialBytes, end - position)
+      this.#appendPartial(bytes, position, position + taken, neededBytes)
+      position += taken
       if (this.#partialBytes >= 4 && this.#partialBytes === this.#frameBytesNeeded()) {
         const frameEnd = this.#partialBytes
         this.#partialBytes = 0
         this.#onFrame(this.#partial, 4, frameEnd)
       }
     }
-    while (end - at >= 4) {
-      const frameEnd = at + 4 + sizeAt(bytes, at)
+    while (end - position >= 4) {
+      const frameEnd = position + 4 + sizeAt(bytes, position)
       if (frameEnd > end) break
-      this.#onFrame(bytes, at + 4, frameEnd)
-      at = frameEnd
+      this.#onFrame(bytes, position + 4, frameEnd)
+      position = frameEnd
     }
-    if (at < end) this.#appendPartial(bytes, at, end, end - at)
+    if (position < end) this.#appendPartial(bytes, position, end, end - position)
   }
 
   #frameBytesNeeded(): number {
@@ -81,8 +81,8 @@ export class FrameAssembler {
   }
 }
 
-function sizeAt(bytes: Buffer, at: number): number {
-  const size = bytes.readInt32BE(at)
+function sizeAt(bytes: Buffer, position: number): number {
+  const size = bytes.readInt32BE(position)
   if (size < 4 || size > responseBytesMax)
     throw new ConnectionError(`a frame of ${size} bytes: this is not a Kafka listener`)
   return size

@@ -15,17 +15,19 @@ export class RecordReader {
   readonly #frames: FrameAssembler
   readonly #version: number
   readonly #events: FetchEvents
-  readonly #onValue: (bytes: Uint8Array, at: number, length: number) => void
+  readonly #onValue: (bytes: Uint8Array, position: number, length: number) => void
 
   constructor(
     version: number,
     events: FetchEvents,
-    onValue: (bytes: Uint8Array, at: number, length: number) => void,
+    onValue: (bytes: Uint8Array, position: number, length: number) => void,
   ) {
     this.#version = version
     this.#events = events
     this.#onValue = onValue
-    this.#frames = new FrameAssembler((bytes, at, end) => this.#onResponse(bytes.subarray(at, end)))
+    this.#frames = new FrameAssembler((bytes, position, end) =>
+      this.#onResponse(bytes.subarray(position, end)),
+    )
   }
 
   push(bytes: Buffer, end: number): void {
@@ -42,19 +44,19 @@ export class RecordReader {
           continue
         }
         this.#events.onPartition(key, part.partitionIndex, part.highWatermark)
-        if (part.records !== null) this.#batches(part.records)
+        if (part.records !== null) this.#readBatches(part.records)
       }
     }
     this.#events.onEnd(correlationId, body.errorCode, body.throttleTimeMs)
   }
 
-  #batches(records: Uint8Array): void {
-    forEachBatch(records, (header, at) => {
+  #readBatches(records: Uint8Array): void {
+    forEachBatch(records, (header, position) => {
       const { baseOffset, lastOffset, sizeBytes, isControl } = header
       const recordCount = isControl ? 0 : header.recordCount
       const from = this.#events.onBatch({ baseOffset, lastOffset, sizeBytes, recordCount })
       if (isControl) return
-      const cursor = recordCursor(records, at, header, DECOMPRESSED_BYTES_MAX)
+      const cursor = recordCursor(records, position, header, DECOMPRESSED_BYTES_MAX)
       for (let left = recordCount; left > 0; left--) {
         cursor.next()
         if (baseOffset + cursor.offsetDelta >= from)

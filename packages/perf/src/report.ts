@@ -71,7 +71,7 @@ export interface EndToEndReport extends LoadReport {
 
 const sum = (numbers: readonly number[]): number => numbers.reduce((a, b) => a + b, 0)
 
-export function computeThroughput(records: number, bytes: number, elapsedMs: number): Moved {
+export function computeThroughput(records: number, bytes: number, elapsedMs: number): Throughput {
   const seconds = elapsedMs / 1000
   return {
     records,

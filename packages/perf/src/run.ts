@@ -28,20 +28,21 @@ const sumRetries = (tallies: readonly { readonly retries: number }[]): number =>
  * @throws ClientError on an invalid option, a missing topic or a non-retriable broker error
  */
 export async function runProduce(options: ProduceOptions): Promise<ProduceReport> {
-  const checked = checkProduce(options)
+  const validated = checkProduce(options)
   const result = await new WorkerPool(
     options,
-    shares(checked.workers).map(share => ({ kind: 'produce', share, options: checked })),
+    shares(validated.workers).map(share => ({ kind: 'produce', share, options: validated })),
   ).run()
   const tallies = result.outcomes.map(({ tally }) => tally)
   // At a fixed rate, the measurement lasts until the last record is acknowledged, however late that
   // is.
-  const isFixed = checked.throughput === -1 && checked.numRecords === undefined && !result.aborted
+  const isFixed =
+    validated.throughput === -1 && validated.numRecords === undefined && !result.aborted
   return {
     ...loadReport(
       tallies,
       { cpuMs: result.cpuMs, aborted: result.aborted },
-      isFixed ? checked.durationMs : undefined,
+      isFixed ? validated.durationMs : undefined,
     ),
     retries: sumRetries(tallies),
     latency: summarizeLatency(tallies),
@@ -54,15 +55,19 @@ export async function runProduce(options: ProduceOptions): Promise<ProduceReport
  * @throws ClientError in the same cases as `runProduce`
  */
 export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport> {
-  const checked = checkConsume(options)
-  const isShared = checked.workers > 1 && checked.numRecords !== undefined
+  const validated = checkConsume(options)
+  const isShared = validated.workers > 1 && validated.numRecords !== undefined
   const readTotal = isShared ? new BigInt64Array(new SharedArrayBuffer(8)) : null
   const result = await new WorkerPool(
     options,
-    shares(checked.workers, readTotal).map(share => ({ kind: 'consume', share, options: checked })),
+    shares(validated.workers, readTotal).map(share => ({
+      kind: 'consume',
+      share,
+      options: validated,
+    })),
     {
-      members: checked.group === undefined ? 0 : checked.members,
-      stopsTogether: checked.numRecords !== undefined,
+      members: validated.group === undefined ? 0 : validated.members,
+      stopsTogether: validated.numRecords !== undefined,
     },
   ).run()
   const tallies = result.outcomes.map(({ tally }) => tally)
@@ -82,10 +87,10 @@ export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport
  * consumed
  */
 export async function runEndToEnd(options: EndToEndOptions): Promise<EndToEndReport> {
-  const checked = checkEndToEnd(options)
+  const validated = checkEndToEnd(options)
   const result = await new WorkerPool(
     options,
-    shares(1).map(share => ({ kind: 'e2e', share, options: checked })),
+    shares(1).map(share => ({ kind: 'e2e', share, options: validated })),
   ).run()
   const produced = result.outcomes.map(({ tally }) => tally)
   const consumed = result.outcomes.flatMap(outcome => outcome.consumed ?? [])

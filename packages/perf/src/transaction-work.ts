@@ -87,10 +87,10 @@ export class TransactionWork implements Work {
         await sleep(Math.min(dueMs, untilMs) - nowMs)
         continue
       }
-      const due = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left
+      const scheduledCount = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left
       const values = valuesForBatch(this.#values, this.#sentCount, batchBytes).slice(
         0,
-        Math.min(due, left),
+        Math.min(scheduledCount, left),
       )
       this.#sentCount += values.length
       this.#tally.requests++
@@ -100,9 +100,9 @@ export class TransactionWork implements Work {
         values.map(value => ({ key: null, value })),
       )
       const ackedMs = performance.now()
-      for (const [at, { length }] of values.entries()) {
+      for (const [index, { length }] of values.entries()) {
         this.#tally.count(1, length, ackedMs)
-        this.#tally.recordLatency(ackedMs - dueMs - at * intervalMs, 1, ackedMs)
+        this.#tally.recordLatency(ackedMs - dueMs - index * intervalMs, 1, ackedMs)
       }
     }
   }

@@ -56,4 +56,4 @@ export interface WorkShare {
 }
 
 export const assignedIndexes = (total: number, { index, count }: WorkShare): number[] =>
-  Array.from({ length: total }, (_, at) => at).filter(at => at % count === index)
+  Array.from({ length: total }, (_, item) => item).filter(item => item % count === index)

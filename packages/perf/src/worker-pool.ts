@@ -68,7 +68,7 @@ export class WorkerPool {
       worker,
       ready: Promise.withResolvers<void>(),
       done: Promise.withResolvers<void>(),
-      exited: new Promise(settle => worker.once('exit', () => settle())),
+      exited: new Promise(resolve => worker.once('exit', () => resolve())),
       sample: null,
       isSamplePending: false,
       isDone: false,

@@ -27,7 +27,7 @@ export function tuneHeapGrowth(memory = memoryBudgets(new Settings(new Map()))):
   setFlagsFromString('--no-parallel-scavenge')
   deadBytesMax = memory.deadBytes
   deadBytes = 0
-  hasSpareMemory = memory.limitBytes >= spareMemoryLimitBytesMin
+  hasLargeMemoryLimit = memory.limitBytes >= largeMemoryLimitBytesMin
 }
 
 /**
@@ -41,8 +41,8 @@ export function optimizeEarly(): void {
 }
 
 /** With at least this memory limit, a busy node trades tens of megabytes for less CPU time. */
-const spareMemoryLimitBytesMin = 512 * 1024 * 1024
-let hasSpareMemory = false
+const largeMemoryLimitBytesMin = 512 * 1024 * 1024
+let hasLargeMemoryLimit = false
 
 /** A scavenge runs after this many bytes of dead buffers, long before V8 would start a full GC. */
 let deadBytesMax = Infinity
@@ -119,17 +119,17 @@ const idleCpuShare = 0.03
  * An idle collection runs only if the heap has grown this much since the last one. An idle node
  * takes several minutes to reach it.
  */
-const grownBytesMin = 6 * 1024 * 1024
+const heapGrowthBytesMin = 6 * 1024 * 1024
 /**
  * A heap up to this size gets V8's `last-resort` collection: several full GCs in a row, which take
  * 2 ms per MB in use.
  */
-const thoroughBytesMax = 32 * 1024 * 1024
+const lastResortGcHeapBytesMax = 32 * 1024 * 1024
 /**
  * A heap up to this size is collected once, and V8 releases pages gradually. Larger heaps are left
  * to V8.
  */
-const heapBytesMax = 64 * 1024 * 1024
+const idleGcHeapBytesMax = 64 * 1024 * 1024
 
 /**
  * Collects garbage once the node is idle. Startup, a thousand new topics or an hour of traffic
@@ -141,7 +141,7 @@ const heapBytesMax = 64 * 1024 * 1024
  */
 export function releaseMemoryWhenIdle(random: Random): void {
   const periodMs = checkIntervalMs + random.between(0, checkJitterMs)
-  let keptBytes = 0
+  let heapBytesAfterGc = 0
   let idleChecks = 0
   let busyChecks = 0
   let cpu = process.cpuUsage()
@@ -149,28 +149,28 @@ export function releaseMemoryWhenIdle(random: Random): void {
     const spent = process.cpuUsage(cpu)
     cpu = process.cpuUsage()
     const isIdle = (spent.user + spent.system) / 1_000 <= periodMs * idleCpuShare
-    allowYoungGenerationGrowth(hasSpareMemory && !isIdle)
+    allowYoungGenerationGrowth(hasLargeMemoryLimit && !isIdle)
     idleChecks = isIdle ? idleChecks + 1 : 0
     if (!isIdle && ++busyChecks === busyChecksMin) setMemoryReducer(false)
     // Startup alone can make the first check a busy one.
     const isWarmingUp = !isIdle && busyChecks > 1 && busyChecks <= busyChecksMin
-    if (isWarmingUp && hasSpareMemory) raiseMallocTrimThreshold()
+    if (isWarmingUp && hasLargeMemoryLimit) raiseMallocTrimThreshold()
     const heap = getHeapStatistics()
     // V8 may have released memory on its own.
-    keptBytes = Math.min(keptBytes, heap.total_physical_size)
+    heapBytesAfterGc = Math.min(heapBytesAfterGc, heap.total_physical_size)
     if (busyChecks >= busyChecksMin) {
       if (idleChecks < idleChecksWhenWarmMin) return
       busyChecks = 0
       setMemoryReducer(true)
     }
     // One idle check is enough for the first collection, which frees the garbage from startup.
-    if (idleChecks < (keptBytes === 0 ? 1 : idleChecksMin)) return
-    if (keptBytes === 0) busyChecks = 0
-    if (heap.used_heap_size > heapBytesMax) return
-    if (heap.total_physical_size - keptBytes < grownBytesMin) return
-    const isThorough = heap.used_heap_size <= thoroughBytesMax
-    void collectGarbage(isThorough ? 'last-resort' : 'regular').then(() => {
-      keptBytes = getHeapStatistics().total_physical_size
+    if (idleChecks < (heapBytesAfterGc === 0 ? 1 : idleChecksMin)) return
+    if (heapBytesAfterGc === 0) busyChecks = 0
+    if (heap.used_heap_size > idleGcHeapBytesMax) return
+    if (heap.total_physical_size - heapBytesAfterGc < heapGrowthBytesMin) return
+    const usesLastResortGc = heap.used_heap_size <= lastResortGcHeapBytesMax
+    void collectGarbage(usesLastResortGc ? 'last-resort' : 'regular').then(() => {
+      heapBytesAfterGc = getHeapStatistics().total_physical_size
     })
   }, periodMs)
   timer.unref()

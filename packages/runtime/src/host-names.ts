@@ -61,33 +61,36 @@ export class HostNames {
   /** Starts a lookup, unless one for this name is in progress or has just finished. */
   refresh(host: string): void {
     if (isLiteral(host)) return
-    const name = this.#names.get(host) ?? {
+    const entry = this.#names.get(host) ?? {
       addresses: [],
       failure: null,
       isPending: false,
       hasResult: false,
       nextMs: -Infinity,
     }
-    this.#names.set(host, name)
+    this.#names.set(host, entry)
     const startMs = this.#clock.monotonicMs()
-    if (name.isPending || startMs < name.nextMs) return
-    name.isPending = true
+    if (entry.isPending || startMs < entry.nextMs) return
+    entry.isPending = true
     const onLookupDone = (failure: string | null): void => {
       const nowMs = this.#clock.monotonicMs()
-      name.nextMs = nowMs + Math.min(Math.max(nowMs - startMs, backoffMinMs), backoffMaxMs)
-      name.failure = failure
-      name.isPending = false
-      name.hasResult = true
+      entry.nextMs = nowMs + Math.min(Math.max(nowMs - startMs, backoffMinMs), backoffMaxMs)
+      entry.failure = failure
+      entry.isPending = false
+      entry.hasResult = true
     }
     this.#lookUp(host).then(
       found => {
         onLookupDone(null)
         const addresses = [...new Set(found)]
-        const known = name.addresses
+        const previous = entry.addresses
         // DNS servers rotate the order of addresses.
-        if (addresses.length === known.length && addresses.every(each => known.includes(each)))
+        if (
+          addresses.length === previous.length &&
+          addresses.every(each => previous.includes(each))
+        )
           return
-        name.addresses = addresses
+        entry.addresses = addresses
         this.#onChange(host)
       },
       (error: unknown) => onLookupDone((error as NodeJS.ErrnoException).code ?? String(error)),

@@ -36,7 +36,7 @@ export class LogSink {
 
   constructor(options: LogSinkOptions) {
     this.#options = options
-    this.#sizeBytes = sizeIfSame(options)
+    this.#sizeBytes = rotatedFileSize(options)
   }
 
   write(line: string): void {
@@ -103,13 +103,13 @@ export class LogSink {
   }
 
   async #writeAll(all: Buffer): Promise<Error | null> {
-    for (let at = 0; at < all.length;) {
+    for (let position = 0; position < all.length;) {
       const outcome = await new Promise<number | Error>(resolve => {
-        fs.write(this.#options.descriptor, all, at, (error, count) => resolve(error ?? count))
+        fs.write(this.#options.descriptor, all, position, (error, count) => resolve(error ?? count))
       })
       if (typeof outcome === 'number') {
-        at += outcome
-        this.#isMidLine = all[at - 1] !== 0x0a
+        position += outcome
+        this.#isMidLine = all[position - 1] !== 0x0a
         if (this.#sizeBytes !== null) this.#sizeBytes += outcome
       } else if (isBusy(outcome)) await new Promise(resolve => setTimeout(resolve, retryMs).unref())
       else return outcome
@@ -133,7 +133,7 @@ export class LogSink {
 const isBusy = (error: unknown): boolean =>
   ['EAGAIN', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '')
 
-function sizeIfSame({ descriptor, path }: LogSinkOptions): number | null {
+function rotatedFileSize({ descriptor, path }: LogSinkOptions): number | null {
   const named = path === undefined ? undefined : fs.statSync(path, { throwIfNoEntry: false })
   if (named?.isFile() !== true) return null
   const { dev, ino, size } = fs.fstatSync(descriptor)

@@ -44,14 +44,14 @@ type Fields = Readonly<Record<string, unknown>> | undefined
 
 interface Event {
   readonly level: LogLevel
-  readonly phrase: string
+  readonly message: string
   readonly fields: Fields
   readonly time: string
 }
 
-const eventNow = (level: LogLevel, phrase: string, fields: Fields): Event => ({
+const createEvent = (level: LogLevel, message: string, fields: Fields): Event => ({
   level,
-  phrase,
+  message,
   fields,
   time: new Date().toISOString(),
 })
@@ -79,7 +79,7 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
     format === 'text' ? logText(json, Object.keys(base)) : json
   const reserved = new Set([...reservedKeys, ...Object.keys(base)])
   /** Formats a line without pino. Of an error it keeps only the name and message. */
-  const plainLine = ({ level: eventLevel, phrase, fields, time }: Event): string => {
+  const formatWithoutPino = ({ level: eventLevel, message, fields, time }: Event): string => {
     const err = fields?.['err']
     const errorFields =
       err instanceof Error ? { err: { type: err.name, message: err.message } } : {}
@@ -88,7 +88,7 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
       ...standardFields,
       ...omitReserved(reserved, fields),
       ...errorFields,
-      msg: phrase,
+      msg: message,
     }
     return formatLine(`${JSON.stringify(line)}\n`)
   }
@@ -96,13 +96,13 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
     descriptor,
     path,
     droppedLine: (count, reason) =>
-      plainLine(eventNow('warn', 'log lines dropped', { count, reason })),
+      formatWithoutPino(createEvent('warn', 'log lines dropped', { count, reason })),
   })
   let buffered: Event[] = []
   /** Timestamp of the buffered event being written; null means the current time. */
   let eventTime: string | null = null
-  let write: LogEvent = (eventLevel, phrase, fields) => {
-    if (levels[eventLevel] >= levels[level]) buffered.push(eventNow(eventLevel, phrase, fields))
+  let write: LogEvent = (eventLevel, message, fields) => {
+    if (levels[eventLevel] >= levels[level]) buffered.push(createEvent(eventLevel, message, fields))
   }
   const opened = import('pino').then(({ default: pino }) => {
     const options = {
@@ -112,18 +112,19 @@ export function openLogger({ level, base, format, descriptor = 1, path }: Logger
       timestamp: () => `,"time":"${eventTime ?? new Date().toISOString()}"`,
     }
     const root = pino(options, { write: json => sink.write(formatLine(json)) })
-    write = (eventLevel, phrase, fields) => root[eventLevel](omitReserved(reserved, fields), phrase)
-    for (const { level: eventLevel, phrase, fields, time } of buffered) {
+    write = (eventLevel, message, fields) =>
+      root[eventLevel](omitReserved(reserved, fields), message)
+    for (const { level: eventLevel, message, fields, time } of buffered) {
       eventTime = time
-      write(eventLevel, phrase, fields)
+      write(eventLevel, message, fields)
     }
     eventTime = null
     buffered = []
   })
   return {
-    logEvent: (eventLevel, phrase, fields) => write(eventLevel, phrase, fields),
+    logEvent: (eventLevel, message, fields) => write(eventLevel, message, fields),
     flush: () => {
-      for (const event of buffered.splice(0)) sink.write(plainLine(event))
+      for (const event of buffered.splice(0)) sink.write(formatWithoutPino(event))
       sink.flushNow()
     },
     drained: () => opened.then(() => sink.drained()),

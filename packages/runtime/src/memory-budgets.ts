@@ -49,7 +49,7 @@ const fullBudgetLimitBytes = 2048 * MiB
  * The spare memory required per worker thread. A thread takes 20 MiB, or about 100 MiB while
  * recompressing the largest batch, and half of the memory is reserved for the budgets above.
  */
-const spareBytesPerThread = 256 * MiB
+const availableBytesPerThread = 256 * MiB
 export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
   /** Infinity if the process has no limit. */
   readonly limitBytes: number
@@ -72,10 +72,10 @@ export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
 export function memoryBudgets(settings: Settings): MemoryBudgets {
   const configuredBytes = settings.number(memoryLimitKey)
   const limitBytes = configuredBytes > 0 ? configuredBytes : Infinity
-  const spareBytes = Math.max(limitBytes - baseBytes, 0)
-  const share = Math.min(spareBytes / (fullBudgetLimitBytes - baseBytes), 1)
+  const availableBytes = Math.max(limitBytes - baseBytes, 0)
+  const fraction = Math.min(availableBytes / (fullBudgetLimitBytes - baseBytes), 1)
   const sizeOf = (name: keyof typeof ranges): number =>
-    Math.max(Math.floor(ranges[name].most * share), ranges[name].least)
+    Math.max(Math.floor(ranges[name].most * fraction), ranges[name].least)
   return {
     limitBytes,
     requestBytes: sizeOf('requestBytes'),
@@ -85,10 +85,10 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     unwrittenBytes: sizeOf('unwrittenBytes'),
     compactionKeyBytes: sizeOf('compactionKeyBytes'),
     deadBytes: sizeOf('deadBytes'),
-    frameBytes: Math.max(Math.floor(spareBytes / 4), 4 * MiB),
-    garbageBytes: Math.max(Math.floor(spareBytes / 6), 4 * MiB),
+    frameBytes: Math.max(Math.floor(availableBytes / 4), 4 * MiB),
+    garbageBytes: Math.max(Math.floor(availableBytes / 6), 4 * MiB),
     // A heap of 25 MiB may grow by an eighth of the spare memory.
-    heapGrowthPercent: Math.round(Math.min(Math.max(spareBytes / MiB / 2, 25), 150)),
-    threadCount: Math.floor(spareBytes / spareBytesPerThread),
+    heapGrowthPercent: Math.round(Math.min(Math.max(availableBytes / MiB / 2, 25), 150)),
+    threadCount: Math.floor(availableBytes / availableBytesPerThread),
   }
 }

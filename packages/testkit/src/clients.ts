@@ -226,8 +226,8 @@ function isPlain(value: unknown): value is Fields {
 function deepMerge(defaults: object, overrides: object): Fields {
   const all: Fields = { ...defaults }
   for (const [key, value] of Object.entries(overrides)) {
-    const known = all[key]
-    all[key] = isPlain(known) && isPlain(value) ? deepMerge(known, value) : value
+    const defaultValue = all[key]
+    all[key] = isPlain(defaultValue) && isPlain(value) ? deepMerge(defaultValue, value) : value
   }
   return all
 }

@@ -44,19 +44,19 @@ export const openProvider = (
 class PoolProvider implements ClusterProvider {
   readonly #loadPool: () => Promise<typeof import('./pool.ts')>
   #pool: ClusterPool | null = null
-  #announced: StartClusterOptions = {}
+  #upcomingOptions: StartClusterOptions = {}
 
   constructor(loadPool: () => Promise<typeof import('./pool.ts')>) {
     this.#loadPool = loadPool
   }
 
   announce(options: StartClusterOptions): void {
-    this.#announced = options
+    this.#upcomingOptions = options
   }
 
   async load(): Promise<void> {
     const pool = await this.#open()
-    pool.release(await pool.acquire(this.#announced))
+    pool.release(await pool.acquire(this.#upcomingOptions))
   }
 
   async acquire(options: StartClusterOptions): Promise<Lease> {
@@ -78,7 +78,7 @@ class PoolProvider implements ClusterProvider {
 
 /** Uses the test run's shared host process if there is one, and otherwise starts its own. */
 export class HostProvider implements ClusterProvider {
-  #link: HostLink | null = null
+  #connection: HostLink | null = null
   #stopHost: (() => Promise<void>) | null = null
 
   announce(): void {
@@ -102,17 +102,17 @@ export class HostProvider implements ClusterProvider {
   }
 
   async close(): Promise<void> {
-    this.#link?.close()
-    this.#link = null
+    this.#connection?.close()
+    this.#connection = null
     await this.#stopHost?.()
     this.#stopHost = null
   }
 
   async #open(): Promise<HostLink> {
-    if (this.#link !== null) return this.#link
+    if (this.#connection !== null) return this.#connection
     if (process.env[hostVariable] === undefined) this.#stopHost = await startHost()
-    this.#link = new HostLink(process.env[hostVariable] ?? '')
-    return this.#link
+    this.#connection = new HostLink(process.env[hostVariable] ?? '')
+    return this.#connection
   }
 }
 

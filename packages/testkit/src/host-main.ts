@@ -9,18 +9,18 @@ import { type HostOptions, optionsVariable } from './host-process.ts'
 
 let host: ClusterHostServer | null = null
 
-function end(): never {
+function exit(): never {
   host?.close()
   process.exit()
 }
 
 async function main(): Promise<void> {
-  process.on('disconnect', end)
+  process.on('disconnect', exit)
   // The runner may have exited before this listener was registered.
-  if (!process.connected) end()
+  if (!process.connected) exit()
   // Ctrl-C reaches the whole process group, but the runner may still need to tear down tests.
   process.on('SIGINT', () => {})
-  process.on('SIGTERM', end)
+  process.on('SIGTERM', exit)
   const { clusters, ...options } = JSON.parse(process.env[optionsVariable] ?? '{}') as HostOptions
   const pool = new ClusterPool(clusters)
   // Start a cluster now, so that the first test need not wait for it.

@@ -35,7 +35,7 @@ export async function startHost(options: HostOptions = {}): Promise<() => Promis
     env: { ...process.env, [optionsVariable]: JSON.stringify(options) },
   })
   const exited = once(host, 'exit')
-  const calledAt = new Error()
+  const callSite = new Error()
   const address = await Promise.race([
     once(host, 'message').then(([message]) => message as string | PackedError),
     exited.then(() => null),
@@ -45,7 +45,7 @@ export async function startHost(options: HostOptions = {}): Promise<() => Promis
       'RPC_UNAVAILABLE',
       'the process that hosts the test clusters failed to start',
     )
-  if (typeof address !== 'string') throw unpackError(address, calledAt)
+  if (typeof address !== 'string') throw unpackError(address, callSite)
   host.unref()
   host.channel?.unref()
   process.env[hostVariable] = address

@@ -127,11 +127,11 @@ class WorkerConnection {
   }
 
   async #execute(id: number, method: string, args: readonly unknown[]): Promise<unknown> {
-    if (method === 'take') return this.#acquire(args[0] as StartClusterOptions)
+    if (method === 'acquire') return this.#acquire(args[0] as StartClusterOptions)
     if (method === 'release') return this.#release(id, args[0] === true)
     const leased = this.#clusters.get(id)
     if (leased === undefined) throw testEndedError(method)
-    if (method === 'unfinished') return leased.guard.pendingCallReports
+    if (method === 'pendingCalls') return leased.guard.pendingCallReports
     leased.isUnused = false
     if (method === 'begin') return leased.cluster.endWaitsIn(args[0] as number)
     return leased.methods.execute(method, args)

@@ -112,9 +112,9 @@ class JestLeases {
   /** Records the cluster options for the tests that `define` registers. */
   recordOptions(options: StartClusterOptions, define: () => void): void {
     const { children } = this.#state.currentDescribeBlock
-    const known = children.length
+    const previousCount = children.length
     define()
-    for (const entry of children.slice(known)) this.#optionsByTest.set(entry, options)
+    for (const entry of children.slice(previousCount)) this.#optionsByTest.set(entry, options)
   }
 
   /**

@@ -77,14 +77,14 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<L
  */
 export class LocalCluster extends Cluster implements TestCluster {
   readonly #clients: Clients = new Clients(this)
-  #topics: TopicAccess | null = null
+  #cachedTopicClient: TopicAccess | null = null
   readonly #nodeCount = this.nodeIds.length
   #waitMs = defaultWaitMs
   #waitDeadlineMs = Infinity
 
   readonly #clusterWaits = new ClusterWaits({
     cluster: this,
-    topics: () => this.#access,
+    topics: () => this.#topicClient,
     waitMs: () => this.waitMs,
     events: filter => this.findEvents(filter),
     errors: this.#clients.errors,
@@ -155,7 +155,7 @@ export class LocalCluster extends Cluster implements TestCluster {
     await this.#clusterWaits.markers(topic, explicitTimeoutMs ?? this.waitMs)
     const timeoutMs = explicitTimeoutMs ?? this.waitMs
     const deadlineMs = performance.now() + timeoutMs
-    const reading = this.#access.read(topic, deadlineMs, isolation !== 'read_uncommitted')
+    const reading = this.#topicClient.read(topic, deadlineMs, isolation !== 'read_uncommitted')
     const expected = `the records of topic ${topic}`
     const found = await this.#clusterWaits.answer(reading, {
       expected,
@@ -197,8 +197,8 @@ export class LocalCluster extends Cluster implements TestCluster {
 
   /** Closes the clients created by `connect`. The cluster keeps running. */
   async disconnect(): Promise<void> {
-    const topics = this.#topics
-    this.#topics = null
+    const topics = this.#cachedTopicClient
+    this.#cachedTopicClient = null
     await Promise.all([this.#clients.close(), topics?.close()])
   }
 
@@ -208,7 +208,7 @@ export class LocalCluster extends Cluster implements TestCluster {
   ): Promise<StoredRecord[]> {
     const timeoutMs = this.waitMs
     let batches = 0
-    const producing = this.#access.produce(topic, encodedRecords, {
+    const producing = this.#topicClient.produce(topic, encodedRecords, {
       nowMs: this.clock.nowMs(),
       timeoutMs,
       onStored: () => batches++,
@@ -222,15 +222,15 @@ export class LocalCluster extends Cluster implements TestCluster {
     return stored.map(toStored)
   }
 
-  get #access(): TopicAccess {
+  get #topicClient(): TopicAccess {
     this.throwIfStopped()
-    this.#topics ??= new TopicAccess({
+    this.#cachedTopicClient ??= new TopicAccess({
       bootstrapServers: this.bootstrapServers,
       clientId: this.ownClientId,
       timeoutMs: this.waitMs,
       login: this.credentials(),
     })
-    return this.#topics
+    return this.#cachedTopicClient
   }
 
   #requireTopic(topic: string): void {
@@ -238,7 +238,8 @@ export class LocalCluster extends Cluster implements TestCluster {
     // Internal topics are not listed, but can be read.
     if (names.includes(topic) || String(topic).startsWith('__') || topic === this.schemasTopic)
       return
-    const known = names.length === 0 ? 'there are none' : `the topics are ${names.join(', ')}`
-    throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${known}`)
+    const existingTopics =
+      names.length === 0 ? 'there are none' : `the topics are ${names.join(', ')}`
+    throw new ClusterError('BAD_CONFIG', `there is no topic ${topic}; ${existingTopics}`)
   }
 }

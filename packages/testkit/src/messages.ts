@@ -59,7 +59,7 @@ function rebuildError({ name, message, code, exitCode, kafkaError }: PackedError
     return new ClusterError(code as ClusterErrorCode, message, options)
   }
   if (name === 'CliError') return new CliError(message, exitCode as ExitCode)
-  const Class = Object.entries(builtIn).find(([known]) => known === name)?.[1] ?? Error
+  const Class = Object.entries(builtIn).find(([className]) => className === name)?.[1] ?? Error
   const error = new Class(message)
   if (error.name !== name) error.name = name
   return code === undefined ? error : Object.assign(error, { code })

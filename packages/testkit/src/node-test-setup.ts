@@ -4,14 +4,14 @@
  */
 import { startHost } from './host-process.ts'
 
-let end = async (): Promise<void> => {}
+let stopHost = async (): Promise<void> => {}
 
 /** Node calls this before a run. */
 export async function globalSetup(): Promise<void> {
-  end = await startHost()
+  stopHost = await startHost()
 }
 
 /** Node calls this after a run. */
 export async function globalTeardown(): Promise<void> {
-  await end()
+  await stopHost()
 }

@@ -65,22 +65,22 @@ const throwBadConfig = (text: string): never => {
 }
 
 /** Validates and encodes a record in the caller's process, so that errors point to the test. */
-export function encodeRecord(seed: Seed): EncodedRecord {
-  if (Array.isArray(seed))
+export function encodeRecord(newRecord: Seed): EncodedRecord {
+  if (Array.isArray(newRecord))
     return throwBadConfig(
       'produce: pass records as separate arguments, such as produce(topic, ...records)',
     )
-  if (typeof seed !== 'object' || seed === null) {
+  if (typeof newRecord !== 'object' || newRecord === null) {
     return throwBadConfig(
-      `produce: a record must be an object such as { key: 'a', value: 'b' }, got ${String(seed)}`,
+      `produce: a record must be an object such as { key: 'a', value: 'b' }, got ${String(newRecord)}`,
     )
   }
-  const unknown = Object.keys(seed).find(key => !recordFields.includes(key))
+  const unknown = Object.keys(newRecord).find(key => !recordFields.includes(key))
   if (unknown !== undefined)
     return throwBadConfig(
       `produce: unknown record field "${unknown}"; valid fields are ${recordFields.join(', ')}`,
     )
-  const { key = null, value = null, headers = {}, partition = null, timestamp } = seed
+  const { key = null, value = null, headers = {}, partition = null, timestamp } = newRecord
   if (partition !== null && (!Number.isInteger(partition) || partition < 0))
     return throwBadConfig(`produce: partition must be a non-negative integer, got ${partition}`)
   const timestampMs = timestamp === undefined ? undefined : Number(timestamp)

@@ -32,13 +32,13 @@ interface LeaseInfo {
  */
 export class RemoteCluster implements TestCluster {
   readonly clusterId: string
-  readonly #link: HostLink
+  readonly #connection: HostLink
   readonly #id: number
   readonly #clients: Clients = new Clients(this)
   #isReleased = false
 
-  private constructor(link: HostLink, { id, clusterId }: LeaseInfo) {
-    this.#link = link
+  private constructor(connection: HostLink, { id, clusterId }: LeaseInfo) {
+    this.#connection = connection
     this.#id = id
     this.clusterId = clusterId
   }
@@ -48,8 +48,11 @@ export class RemoteCluster implements TestCluster {
     warnAboutExtraArguments(RemoteCluster.prototype, counts)
   }
 
-  static async take(link: HostLink, options: StartClusterOptions): Promise<RemoteCluster> {
-    return new RemoteCluster(link, (await link.request(0, 'take', [options])) as LeaseInfo)
+  static async take(connection: HostLink, options: StartClusterOptions): Promise<RemoteCluster> {
+    return new RemoteCluster(
+      connection,
+      (await connection.request(0, 'acquire', [options])) as LeaseInfo,
+    )
   }
 
   /** Sets a shared deadline for all subsequent waits. */
@@ -64,11 +67,11 @@ export class RemoteCluster implements TestCluster {
   async release(hasFailed = false): Promise<string[]> {
     if (this.#isReleased) return []
     const { unreported } = this.#clients.errors
-    const unfinished = hasFailed ? (this.#requestSync('unfinished') as string[]) : []
+    const pendingCalls = hasFailed ? (this.#requestSync('pendingCalls') as string[]) : []
     this.#isReleased = true
     await this.#clients.close()
-    await this.#link.request(this.#id, 'release', [hasFailed])
-    return hasFailed ? [...unreported, ...unfinished] : []
+    await this.#connection.request(this.#id, 'release', [hasFailed])
+    return hasFailed ? [...unreported, ...pendingCalls] : []
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -225,14 +228,14 @@ export class RemoteCluster implements TestCluster {
 
   #request(caller: Caller, method: string, ...args: readonly unknown[]): Promise<unknown> {
     if (this.#isReleased) return Promise.reject(testEndedError(method))
-    return this.#link.request(this.#id, method, args, caller).catch((error: unknown) => {
+    return this.#connection.request(this.#id, method, args, caller).catch((error: unknown) => {
       throw this.#clients.errors.attachTo(error)
     })
   }
 
   #requestSync(method: string, ...args: readonly unknown[]): unknown {
     if (this.#isReleased) throw testEndedError(method)
-    return this.#link.requestSync(this.#id, method, args)
+    return this.#connection.requestSync(this.#id, method, args)
   }
 
   #asyncMethod<Method extends PlainMethod>(method: Method): TypeOf<Method> {
@@ -243,7 +246,7 @@ export class RemoteCluster implements TestCluster {
   #syncMethod<Method extends PlainMethod>(method: Method): TypeOf<Method> {
     const call = (...args: readonly unknown[]): unknown => {
       if (this.#isReleased) throw testEndedError(method)
-      return this.#link.requestSync(this.#id, method, args, call)
+      return this.#connection.requestSync(this.#id, method, args, call)
     }
     return call as TypeOf<Method>
   }
@@ -253,10 +256,10 @@ export class RemoteCluster implements TestCluster {
  * Encodes the record's contents as bytes, so that validation happens here rather than in the host
  * process.
  */
-function encodeForHost(seed: Seed): Seed {
-  const { key, value, headers = [] } = encodeRecord(seed)
+function encodeForHost(newRecord: Seed): Seed {
+  const { key, value, headers = [] } = encodeRecord(newRecord)
   return {
-    ...seed,
+    ...newRecord,
     key,
     value,
     headers: Object.fromEntries(headers.map(header => [header.key, header.value])),

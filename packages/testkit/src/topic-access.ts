@@ -75,15 +75,15 @@ export class TopicAccess {
       requestTimeoutMs: Math.ceil((options.timeoutMs * 3) / 4),
       onDelivery: ({ partition, records, baseOffset, error }) => {
         if (error !== null) return void failures.push(error)
-        for (const [at, record] of records.entries())
-          positionsByRecord.set(record, { partition, offset: baseOffset + at })
+        for (const [index, record] of records.entries())
+          positionsByRecord.set(record, { partition, offset: baseOffset + index })
         options.onStored()
       },
     })
     await producer.open()
-    const records = newRecords.map(seed => ({
-      ...seed,
-      timestampMs: seed.timestampMs ?? options.nowMs,
+    const records = newRecords.map(newRecord => ({
+      ...newRecord,
+      timestampMs: newRecord.timestampMs ?? options.nowMs,
     }))
     for (const record of records) await producer.send(record, record.partition ?? undefined)
     await producer.flush()

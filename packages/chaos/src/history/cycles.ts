@@ -121,9 +121,9 @@ function collectOperations(history: History): Op[] {
     request: Pick<Op, 'process' | 'invokedAt' | 'endedAt'> & { readonly transaction?: number },
     description: string,
   ): Op => {
-    const known =
+    const transactionOp =
       request.transaction === undefined ? undefined : byTransaction.get(request.transaction)
-    return known ?? createOp(`${description} of ${request.process}`, request)
+    return transactionOp ?? createOp(`${description} of ${request.process}`, request)
   }
   const read = readsByValue(history)
   for (const send of history.sends) {
@@ -182,8 +182,8 @@ function orderEdges(ops: readonly Op[], isOrdered: (a: Op, b: Op) => boolean): E
 }
 
 function addEdge(edges: Map<Op, Set<Op>>, from: Op, to: Op): void {
-  const known = edges.get(from)
-  if (known) known.add(to)
+  const successors = edges.get(from)
+  if (successors) successors.add(to)
   else edges.set(from, new Set([to]))
 }
 

@@ -28,16 +28,17 @@ const adjacentOffsets = 1
  */
 export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
   const values = new Set(anomaly.values)
-  const near = new Set<number>()
+  const nearbyOffsets = new Set<number>()
   for (const offset of anomaly.offsets) {
-    for (let at = offset - adjacentOffsets; at <= offset + adjacentOffsets; at++) near.add(at)
+    for (let nearby = offset - adjacentOffsets; nearby <= offset + adjacentOffsets; nearby++)
+      nearbyOffsets.add(nearby)
   }
   const operations: Operation[] = []
   const transactionIds = new Set<number | undefined>()
   for (const send of history.sends) {
     if (send.partition !== anomaly.partition) continue
-    const touches = send.values.some(value => values.has(value))
-    if (!touches && !containsAnyOffset(send, anomaly.offsets)) continue
+    const hasAnomalousValue = send.values.some(value => values.has(value))
+    if (!hasAnomalousValue && !containsAnyOffset(send, anomaly.offsets)) continue
     operations.push(describeSend(send))
     transactionIds.add(send.transaction)
   }
@@ -46,7 +47,9 @@ export function evidenceOf(history: History, anomaly: Anomaly): Evidence {
   }
   for (const poll of history.polls) {
     if (poll.partition !== anomaly.partition) continue
-    const seen = poll.records.filter(({ offset, value }) => near.has(offset) || values.has(value))
+    const seen = poll.records.filter(
+      ({ offset, value }) => nearbyOffsets.has(offset) || values.has(value),
+    )
     if (seen.length > 0) operations.push(describePoll(poll, seen))
   }
   for (const delivery of history.deliveries) {
@@ -78,8 +81,8 @@ const acksLabels: Readonly<Record<Send['acks'], string>> = {
 function describeSend(send: Send): Operation {
   const { process, values, acks, invokedAt, endedAt, status, baseOffset } = send
   const [first = 0] = values
-  const isConsecutive = values.every((value, at) => value === first + at)
-  const what = isConsecutive ? formatRange(first, values.length) : values.join(', ')
+  const isConsecutive = values.every((value, index) => value === first + index)
+  const valuesText = isConsecutive ? formatRange(first, values.length) : values.join(', ')
   const outcomes: Readonly<Record<Send['status'], string>> = {
     acked: `acknowledged ${baseOffset < 0 ? '' : `at offset ${formatRange(baseOffset, values.length)} `}after ${(endedAt - invokedAt).toFixed(1)} ms`,
     failed: 'rejected',
@@ -89,7 +92,7 @@ function describeSend(send: Send): Operation {
   return {
     at: invokedAt,
     process,
-    what: `sends ${what} (${acksLabels[acks]}): ${outcomes[status]}`,
+    what: `sends ${valuesText} (${acksLabels[acks]}): ${outcomes[status]}`,
   }
 }
 
@@ -142,7 +145,7 @@ function withFaults({ faults }: History, operations: readonly Operation[]): Oper
       process: 'fault',
       what: node < 0 ? what : `${what} node ${node}`,
     }))
-  const kept =
+  const shownFaults =
     between.length <= operationsMax ? between : [...between.slice(0, half), ...between.slice(-half)]
-  return [...shown, ...kept].toSorted((a, b) => a.at - b.at)
+  return [...shown, ...shownFaults].toSorted((a, b) => a.at - b.at)
 }

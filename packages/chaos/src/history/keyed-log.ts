@@ -43,11 +43,14 @@ export class KeyedLog {
     for (const writes of this.#writesByKey.values()) {
       // Infinity − Infinity is NaN, so `|| 0` keeps writes with unknown offsets in send order.
       writes.sort((a, b) => a.offset - b.offset || 0)
-      let laterAt = Infinity
+      let supersededAt = Infinity
       for (const write of writes.toReversed()) {
         const { value, isTombstone, invokedAt } = write
-        this.#removableAt.set(value, isTombstone ? 0 : Math.min(laterAt, this.expiresAt(write)))
-        laterAt = Math.min(laterAt, invokedAt)
+        this.#removableAt.set(
+          value,
+          isTombstone ? 0 : Math.min(supersededAt, this.expiresAt(write)),
+        )
+        supersededAt = Math.min(supersededAt, invokedAt)
       }
     }
   }
@@ -62,7 +65,7 @@ export class KeyedLog {
   }
 
   /** Returns true if compaction or retention may have removed the value by the given time. */
-  mayBeRemoved(value: number, at: number): boolean {
-    return (this.#removableAt.get(value) ?? Infinity) <= at
+  mayBeRemoved(value: number, time: number): boolean {
+    return (this.#removableAt.get(value) ?? Infinity) <= time
   }
 }

@@ -64,10 +64,11 @@ function mayBeDeleted(
  * Returns the time of the last operation, which is no earlier than the last read of any partition.
  */
 function lastOperationTime({ polls, sends }: History): number {
-  let last = 0
-  for (const { endedAt } of polls) last = Math.max(last, endedAt)
-  for (const { endedAt } of sends) if (endedAt < Infinity) last = Math.max(last, endedAt)
-  return last
+  let latestTime = 0
+  for (const { endedAt } of polls) latestTime = Math.max(latestTime, endedAt)
+  for (const { endedAt } of sends)
+    if (endedAt < Infinity) latestTime = Math.max(latestTime, endedAt)
+  return latestTime
 }
 
 /**

@@ -32,9 +32,9 @@ export function* lostWrites(
     // A compacted partition guarantees only the latest record of each key, which `lostKeys` checks.
     if (log !== undefined && log.keyed !== null) continue
     const polled = log?.polled
-    for (const [at, value] of values.entries()) {
+    for (const [index, value] of values.entries()) {
       if (polled?.has(value) === true) continue
-      const offset = baseOffset < 0 ? baseOffset : baseOffset + at
+      const offset = baseOffset < 0 ? baseOffset : baseOffset + index
       if (mayBeDeleted(log, offset, value)) continue
       const isUnseen = (log?.polledEnd ?? 0) <= offset
       yield {
@@ -51,6 +51,6 @@ export function* lostWrites(
 
 function mayBeDeleted(log: SeenLog | undefined, offset: number, value: number): boolean {
   if (log === undefined || log.deletedBelow === 0) return false
-  const known = offset < 0 ? log.offsetOf(value) : offset
-  return known === undefined || known < log.deletedBelow
+  const observedOffset = offset < 0 ? log.offsetOf(value) : offset
+  return observedOffset === undefined || observedOffset < log.deletedBelow
 }

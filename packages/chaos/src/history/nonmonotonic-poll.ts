@@ -38,7 +38,7 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
     const position = positions.get(key)
     const start = startPosition(position, transaction)
     let last = start
-    for (const [at, { offset, value }] of records.entries()) {
+    for (const [index, { offset, value }] of records.entries()) {
       const previous = last
       last = offset
       if (previous === undefined || offset === previous + 1) continue
@@ -48,7 +48,7 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
       if (!isBackward && !skipsRecord(log, from, offset, endedAt)) continue
       yield {
         id: 'P13',
-        name: anomalyName(isBackward, at > 0),
+        name: anomalyName(isBackward, index > 0),
         what: `${isBackward ? 'nonmonotonic poll' : 'poll skip'}: ${key} reads ${offset} after ${previous}`,
         partition,
         values: [value],
@@ -61,11 +61,11 @@ export function* pollsOutOfOrder(history: History, logs = seenLogs(history)): Ge
 }
 
 /** Returns true if a known record between the two offsets must have existed at that time. */
-function skipsRecord(log: SeenLog | undefined, from: number, to: number, at: number): boolean {
+function skipsRecord(log: SeenLog | undefined, from: number, to: number, time: number): boolean {
   if (log === undefined) return false
   const { keyed } = log
   if (keyed === null) return log.knowsBetween(from, to)
-  for (const value of log.between(from, to)) if (!keyed.mayBeRemoved(value, at)) return true
+  for (const value of log.between(from, to)) if (!keyed.mayBeRemoved(value, time)) return true
   return false
 }
 

@@ -23,16 +23,16 @@ const simultaneousMs = 100
  */
 export function faultCosts({ sends, faults }: History): FaultCost[] {
   const injections = faults.filter(fault => fault.harms).toSorted((a, b) => a.at - b.at)
-  let lastAt = 0
+  let lastResponseAt = 0
   const acksByPartition = new Map<string, number[]>()
   for (const { partition, status, endedAt } of sends) {
-    if (Number.isFinite(endedAt)) lastAt = Math.max(lastAt, endedAt)
+    if (Number.isFinite(endedAt)) lastResponseAt = Math.max(lastResponseAt, endedAt)
     if (status !== 'acked') continue
     const acks = acksByPartition.get(partition) ?? []
     acks.push(endedAt)
     acksByPartition.set(partition, acks)
   }
-  const times = [...acksByPartition].map(([partition, acks]) => ({
+  const ackTimesByPartition = [...acksByPartition].map(([partition, acks]) => ({
     partition,
     acks: Float64Array.from(acks).sort(),
   }))
@@ -40,11 +40,11 @@ export function faultCosts({ sends, faults }: History): FaultCost[] {
     const next = injections.find(
       (other, otherIndex) => otherIndex > index && other.at - fault.at > simultaneousMs,
     )
-    const until = Math.min(next?.at ?? lastAt, lastAt)
+    const until = Math.min(next?.at ?? lastResponseAt, lastResponseAt)
     let worst: FaultCost = { fault, partition: '', silenceMs: 0 }
-    for (const { partition, acks } of times) {
-      const silenceMs = longestGap(acks, fault.at, until, lastAt)
-      if (silenceMs > worst.silenceMs) worst = { fault, partition, silenceMs }
+    for (const { partition, acks } of ackTimesByPartition) {
+      const unavailableMs = longestGap(acks, fault.at, until, lastResponseAt)
+      if (unavailableMs > worst.silenceMs) worst = { fault, partition, silenceMs: unavailableMs }
     }
     return worst
   })
@@ -54,7 +54,12 @@ export function faultCosts({ sends, faults }: History): FaultCost[] {
  * Returns the longest gap between two acknowledgements that overlaps `from`–`until`, clipped at
  * `until`.
  */
-function longestGap(acks: Float64Array, from: number, until: number, lastAt: number): number {
+function longestGap(
+  acks: Float64Array,
+  from: number,
+  until: number,
+  lastResponseAt: number,
+): number {
   let low = 0
   let high = acks.length
   while (low < high) {
@@ -66,7 +71,7 @@ function longestGap(acks: Float64Array, from: number, until: number, lastAt: num
   for (let index = low; index <= acks.length; index++) {
     const earlier = acks[index - 1] ?? from
     if (index > low && earlier >= until) break
-    longest = Math.max(longest, Math.min(acks[index] ?? lastAt, until) - earlier)
+    longest = Math.max(longest, Math.min(acks[index] ?? lastResponseAt, until) - earlier)
   }
   return longest
 }

@@ -30,16 +30,16 @@ function* redeliveredRecords({ deliveries }: History): Generator<readonly Delive
  */
 export function* repeatedDeliveries(history: History): Generator<Anomaly> {
   for (const recordDeliveries of redeliveredRecords(history)) {
-    for (const [at, later] of recordDeliveries.entries()) {
+    for (const [index, later] of recordDeliveries.entries()) {
       const { offset, value, delivery } = later
       const { process, group, partition } = delivery
       const record = { partition, values: [value], offsets: [offset] }
       const description = `${group} delivered offset ${offset} of ${partition} to ${process}`
-      const before = recordDeliveries.slice(0, at)
+      const before = recordDeliveries.slice(0, index)
       const finalDelivery = before.find(
         other => other.outcome !== 'release' && other.delivery.endedAt < delivery.requestedAt,
       )
-      const lockHolder = before.find(other => isHeldDuring(other, later))
+      const lockHolder = before.find(other => locksOverlap(other, later))
       if (finalDelivery !== undefined) {
         const what = `${description}, after ${finalDelivery.delivery.process} had ${finalDelivery.outcome}ed it`
         yield { id: 'Q2', name: 'redelivery', what, ...record }
@@ -57,7 +57,7 @@ export function* repeatedDeliveries(history: History): Generator<Anomaly> {
  * count, but the old leader then cannot persist its acknowledgement. If the first lock may have
  * expired before it was acknowledged, an overlap cannot be proven.
  */
-const isHeldDuring = (first: DeliveredRecord, second: DeliveredRecord): boolean =>
+const locksOverlap = (first: DeliveredRecord, second: DeliveredRecord): boolean =>
   first.deliveryCount === second.deliveryCount &&
   second.delivery.invokedAt < first.delivery.endedAt &&
   first.delivery.endedAt < first.delivery.requestedAt + first.delivery.lockMs
@@ -96,18 +96,18 @@ export function* unconsumedRecords(history: History, logs = seenLogs(history)): 
     if (log === undefined || log.keyed !== null || !history.finallyRead.has(partition)) continue
     const isSameGroupPartition = (each: { group?: string; partition: string }): boolean =>
       each.group === group && each.partition === partition
-    const done = new Set<number>()
+    const handledValues = new Set<number>()
     for (const { records } of history.polls.filter(isSameGroupPartition))
-      for (const { value } of records) done.add(value)
+      for (const { value } of records) handledValues.add(value)
     for (const { records, status } of history.deliveries.filter(isSameGroupPartition)) {
       for (const { value, outcome, deliveryCount } of records) {
         const isCompleted = outcome !== 'release' && status !== 'failed'
-        if (isCompleted || deliveryCount >= (deliveryLimit ?? Infinity)) done.add(value)
+        if (isCompleted || deliveryCount >= (deliveryLimit ?? Infinity)) handledValues.add(value)
       }
     }
     for (const value of log.polled) {
       const offset = log.offsetOf(value) ?? -1
-      if (done.has(value) || offset < log.deletedBelow) continue
+      if (handledValues.has(value) || offset < log.deletedBelow) continue
       yield {
         id: deliveryLimit === undefined ? 'G14' : 'Q3',
         name: 'unconsumed',

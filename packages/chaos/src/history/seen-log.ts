@@ -54,8 +54,8 @@ export class SeenLog {
       if ((offsets[middle] as number) <= from) low = middle + 1
       else high = middle
     }
-    for (let at = low; (offsets[at] ?? to) < to; at++) {
-      yield this.#valueByOffset.get(offsets[at] as number) as number
+    for (let index = low; (offsets[index] ?? to) < to; index++) {
+      yield this.#valueByOffset.get(offsets[index] as number) as number
     }
   }
 
@@ -76,9 +76,10 @@ function recordPair(
   key: number,
   found: number,
 ): void {
-  const known = first.get(key)
-  if (known === undefined) first.set(key, found)
-  else if (known !== found) conflicts.set(key, (conflicts.get(key) ?? new Set([known])).add(found))
+  const firstValue = first.get(key)
+  if (firstValue === undefined) first.set(key, found)
+  else if (firstValue !== found)
+    conflicts.set(key, (conflicts.get(key) ?? new Set([firstValue])).add(found))
 }
 
 /** Returns every value that any consumer has read. */
@@ -113,8 +114,8 @@ export const transactionsById = ({ transactions }: History): ReadonlyMap<number,
 export function seenLogs(history: History): Map<PartitionName, SeenLog> {
   const logs = new Map<PartitionName, SeenLog>()
   const getOrCreateLog = (partition: PartitionName): SeenLog => {
-    const known = logs.get(partition)
-    if (known) return known
+    const existingLog = logs.get(partition)
+    if (existingLog) return existingLog
     const log = new SeenLog()
     logs.set(partition, log)
     return log
@@ -134,7 +135,7 @@ export function seenLogs(history: History): Map<PartitionName, SeenLog> {
     // An acks=1 record may be overwritten after a failover, and aborted records are invisible to
     // consumers.
     if (statusIn(transactions, send) !== 'acked' || baseOffset < 0 || acks !== -1) continue
-    values.forEach((value, at) => getOrCreateLog(partition).add(baseOffset + at, value))
+    values.forEach((value, index) => getOrCreateLog(partition).add(baseOffset + index, value))
   }
   for (const deletion of history.deletions)
     markDeleted(getOrCreateLog(deletion.partition), deletionEndOffset(deletion))
@@ -154,8 +155,8 @@ function recordKeys(history: History, logs: ReadonlyMap<PartitionName, SeenLog>)
     const log = logs.get(partition)
     const status = statusIn(transactions, send)
     if (keys === undefined || log === undefined || status === 'failed') continue
-    for (const [at, value] of values.entries()) {
-      log.keyed?.add(keys[at] as string, {
+    for (const [index, value] of values.entries()) {
+      log.keyed?.add(keys[index] as string, {
         value,
         process,
         acks,

@@ -43,8 +43,8 @@ function* batchAnomalies(
 ): Generator<Anomaly> {
   // A retry of a non-idempotent batch may store the whole batch twice.
   if (!atMostOnce) return
-  for (let at = 1; at < values.length; at++) {
-    const [previous, value] = [values[at - 1] as number, values[at] as number]
+  for (let index = 1; index < values.length; index++) {
+    const [previous, value] = [values[index - 1] as number, values[index] as number]
     const [before, offset] = [offsetOf(previous), offsetOf(value)]
     if (before === undefined || offset === undefined || offset === before + 1) continue
     const isBackward = offset <= before

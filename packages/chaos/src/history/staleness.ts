@@ -18,11 +18,11 @@ export interface Staleness {
 export const remoteConsumerProcess = 'remote-consumer'
 
 export function worstRealtimeLag(history: History): Staleness | null {
-  const known = new Map<string, Map<number, number>>()
-  const recordOffset = (partition: string, offset: number, at: number): void => {
-    const offsets = known.get(partition) ?? new Map<number, number>()
-    known.set(partition, offsets)
-    offsets.set(offset, Math.min(offsets.get(offset) ?? Infinity, at))
+  const firstSeenTimes = new Map<string, Map<number, number>>()
+  const recordOffset = (partition: string, offset: number, time: number): void => {
+    const offsets = firstSeenTimes.get(partition) ?? new Map<number, number>()
+    firstSeenTimes.set(partition, offsets)
+    offsets.set(offset, Math.min(offsets.get(offset) ?? Infinity, time))
   }
   for (const { partition, records, endedAt } of history.polls) {
     for (const { offset } of records) recordOffset(partition, offset, endedAt)
@@ -42,7 +42,8 @@ export function worstRealtimeLag(history: History): Staleness | null {
     recordOffset(partition, baseOffset + values.length - 1, endedAt)
   }
   const earliestTimeAfter = new Map<string, (offset: number) => number>()
-  for (const [partition, offsets] of known) earliestTimeAfter.set(partition, suffixMinimum(offsets))
+  for (const [partition, offsets] of firstSeenTimes)
+    earliestTimeAfter.set(partition, suffixMinimum(offsets))
   const finalStreams = new Set(history.finalStreams.values())
   const finalReaders = new Set(
     history.polls.filter(({ stream }) => finalStreams.has(stream)).map(({ process }) => process),
@@ -67,8 +68,8 @@ export function worstRealtimeLag(history: History): Staleness | null {
 function suffixMinimum(offsets: ReadonlyMap<number, number>): (offset: number) => number {
   const sorted = [...offsets].sort(([a], [b]) => a - b)
   const firstAt = new Float64Array(sorted.length + 1).fill(Infinity)
-  for (let at = sorted.length - 1; at >= 0; at--) {
-    firstAt[at] = Math.min(firstAt[at + 1] as number, (sorted[at] as [number, number])[1])
+  for (let index = sorted.length - 1; index >= 0; index--) {
+    firstAt[index] = Math.min(firstAt[index + 1] as number, (sorted[index] as [number, number])[1])
   }
   return offset => {
     let low = 0

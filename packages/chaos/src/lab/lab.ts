@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { ResponseStatus } from '@trimaran/admin/client'
 import { alterConfigs, topicResource } from '@trimaran/admin/configs'
 import { createTopics } from '@trimaran/admin/topics'
-import { outcomeText, withClient } from '@trimaran/client'
+import { formatKafkaError, withClient } from '@trimaran/client'
 import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { CliError, count } from '@trimaran/common/tool'
 import type {
@@ -46,7 +46,7 @@ const topicSettings = {
 
 const pollIntervalMs = 250
 /** How long a lesson step lets the workload run, so that its effect becomes visible. */
-const lingerMs = 2000
+const workloadRunMs = 2000
 /** A node reports quorum loss after it has had no leader for up to this long. */
 const quorumLossReportMs = 3000
 const stepTimeoutMs = 60_000
@@ -73,7 +73,7 @@ export class Lab implements LabControls {
   readonly #cluster: TemporaryCluster
   readonly #nemesis: Nemesis
   readonly #orders: Orders
-  readonly #defaultRate: LoadSettings
+  readonly #initialLoadSettings: LoadSettings
   #partitions: readonly PartitionStatus[] = []
   #hasController = true
   #lessonRun: LessonRun | null = null
@@ -81,14 +81,14 @@ export class Lab implements LabControls {
   #failure: string | null = null
   #isClosed = false
 
-  constructor(cluster: TemporaryCluster, { pace, onAction }: LabOptions) {
+  constructor(cluster: TemporaryCluster, options: LabOptions) {
     this.#cluster = cluster
-    this.#defaultRate = pace
+    this.#initialLoadSettings = options.pace
     this.#nemesis = new Nemesis(
       new LocalTarget(cluster.processes, [topic], cluster.network),
-      onAction,
+      options.onAction,
     )
-    this.#orders = new Orders(cluster.bootstrapServers, pace, () => this.#partitions)
+    this.#orders = new Orders(cluster.bootstrapServers, options.pace, () => this.#partitions)
   }
 
   async open(): Promise<void> {
@@ -138,12 +138,12 @@ export class Lab implements LabControls {
       // A manual fault cancels the lesson, whose steps assume that only their own faults are
       // active.
       this.#lessonRun = null
-      return this.#act(action, node)
+      return this.#applyAction(action, node)
     })
   }
 
-  setPace(pace: LoadSettings): void {
-    this.#orders.pace = pace
+  setPace(settings: LoadSettings): void {
+    this.#orders.pace = settings
   }
 
   beginLesson(number: number): void {
@@ -156,7 +156,7 @@ export class Lab implements LabControls {
       this.#lessonRun = null
       await this.#recover()
       if (this.#orders.pace.recordsPerSecond === 0)
-        this.setPace({ ...this.#defaultRate, acks: 'all' })
+        this.setPace({ ...this.#initialLoadSettings, acks: 'all' })
       const context = this.#contextFor(await this.#nemesis.leader(0))
       const steps = lesson.steps(context)
       this.#lessonRun = {
@@ -203,7 +203,7 @@ export class Lab implements LabControls {
       .finally(() => (this.#busyWith = null))
   }
 
-  async #act(action: Action, node: number): Promise<void> {
+  async #applyAction(action: Action, node: number): Promise<void> {
     if (isFault(action)) await this.#nemesis.inject(action, node)
     else if (action !== 'back-up') await this.#nemesis.revert(action, node)
   }
@@ -240,7 +240,7 @@ export class Lab implements LabControls {
     return {
       leader,
       followers: [first, second],
-      act: (action, node) => this.#act(action, node),
+      act: (action, node) => this.#applyAction(action, node),
       configure: settings => this.#configure(settings),
       setAcks: async acks => {
         this.setPace({ ...this.#orders.pace, acks })
@@ -260,7 +260,7 @@ export class Lab implements LabControls {
         await this.#until('there is no controller', () => !this.#hasController)
         await sleep(quorumLossReportMs)
       },
-      linger: () => sleep(lingerMs),
+      linger: () => sleep(workloadRunMs),
     }
   }
 
@@ -284,7 +284,7 @@ function requireSuccess(responses: readonly ResponseStatus[]): void {
   const failed = responses.find(({ errorCode }) => errorCode !== 0)
   if (failed !== undefined)
     throw new CliError(
-      `Cannot configure topic ${topic}: ${outcomeText(failed.errorCode, failed.errorMessage)}`,
+      `Cannot configure topic ${topic}: ${formatKafkaError(failed.errorCode, failed.errorMessage)}`,
     )
 }
 

@@ -117,7 +117,7 @@ const twoLeaders: Lesson = {
 
 const noQuorum: Lesson = {
   title: 'No quorum',
-  steps: ({ leader, followers: [follower, survivor] }) => [
+  steps: ({ leader, followers: [follower, remainingNode] }) => [
     {
       text: 'The controller elects partition leaders. Each of its decisions needs a majority of the three voters.',
       button: `Kill node ${follower}`,
@@ -135,7 +135,7 @@ const noQuorum: Lesson = {
       },
     },
     {
-      text: `Node ${survivor} has every record, but there is no controller to elect it leader. It cannot distinguish two failed nodes from a network partition.`,
+      text: `Node ${remainingNode} has every record, but there is no controller to elect it leader. It cannot distinguish two failed nodes from a network partition.`,
       button: 'Start both',
       run: context => Promise.all([context.act('start', leader), context.act('start', follower)]),
     },

@@ -19,12 +19,12 @@ const group = 'billing'
 const auditEveryMs = 250
 const fetchBytes = 4 * 1024 * 1024
 const clientTimeouts = { retryTimeoutMs: 5000, queryTimeoutMs: 1000, requestTimeoutMs: 2000 }
-const statuses = ['paid', 'paid', 'paid', 'shipped', 'declined']
+const orderStatuses = ['paid', 'paid', 'paid', 'shipped', 'declined']
 
 function createOrder(number: number): OutgoingRecord {
   const order = {
     order: number,
-    status: statuses[number % statuses.length],
+    status: orderStatuses[number % orderStatuses.length],
     total: ((number * 7919) % 50_000) / 100,
   }
   return { key: Buffer.from(`order-${number}`), value: Buffer.from(JSON.stringify(order)) }
@@ -67,7 +67,7 @@ export class Orders {
    */
   auditBarrier(): () => boolean {
     const ends = this.#ledgers.map(({ acknowledgedEnd }) => acknowledgedEnd)
-    return () => this.#ledgers.every(({ auditedEnd }, at) => auditedEnd >= (ends[at] ?? 0))
+    return () => this.#ledgers.every(({ auditedEnd }, index) => auditedEnd >= (ends[index] ?? 0))
   }
 
   start(): void {
@@ -87,16 +87,16 @@ export class Orders {
   async #produce(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
     let sender: Sender | null = null
     let { acks } = this.pace
-    let due = 0
+    let pendingRecords = 0
     for (let lastMs = performance.now(); !this.#isStopped; await sleep(sleepMsMax)) {
       const nowMs = performance.now()
-      due = Math.min(
-        due + ((nowMs - lastMs) * this.pace.recordsPerSecond) / partitions / 1000,
+      pendingRecords = Math.min(
+        pendingRecords + ((nowMs - lastMs) * this.pace.recordsPerSecond) / partitions / 1000,
         recordsPerSendMax,
       )
       lastMs = nowMs
-      const numbers = Array.from({ length: Math.floor(due) }, () => this.#nextNumber++)
-      due -= numbers.length
+      const numbers = Array.from({ length: Math.floor(pendingRecords) }, () => this.#nextNumber++)
+      pendingRecords -= numbers.length
       if (numbers.length === 0) continue
       if (acks !== this.pace.acks) [sender, acks] = [null, this.pace.acks]
       try {
@@ -107,8 +107,8 @@ export class Orders {
           acks: acks === '1' ? 1 : -1,
         })
         const baseOffset = await sender.send(numbers.map(createOrder))
-        for (const [at, number] of numbers.entries())
-          ledger.recordAcknowledged(number, baseOffset + at)
+        for (const [index, number] of numbers.entries())
+          ledger.recordAcknowledged(number, baseOffset + index)
       } catch {
         // These records were not acknowledged, so they cannot count as lost. A new producer resets
         // the sequence numbers.

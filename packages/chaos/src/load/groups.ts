@@ -7,7 +7,7 @@ import {
   fetchCommitted,
   latest,
   listOffsets,
-  outcomeText,
+  formatKafkaError,
   PartitionReader,
   partitionName,
 } from '@trimaran/client'
@@ -77,8 +77,8 @@ export class GroupLoad {
     const random = new Prng(options.seed, 0x67)
     this.#running = Promise.all(
       options.types.flatMap(type =>
-        Array.from({ length: membersPerGroup }, (_, at) =>
-          this.#runMemberLoop(type, `${type}-${at + 1}`, random.fork(at)),
+        Array.from({ length: membersPerGroup }, (_, index) =>
+          this.#runMemberLoop(type, `${type}-${index + 1}`, random.fork(index)),
         ),
       ),
     )
@@ -219,7 +219,7 @@ async function configureShareGroup(
   const resource = { resourceType: groupResourceType, resourceName: groupIdOf(topic, 'share') }
   for (const { errorCode, errorMessage } of await alterConfigs(client, [resource], changes)) {
     if (errorCode === errorCodes.NONE) continue
-    const reason = outcomeText(errorCode, errorMessage)
+    const reason = formatKafkaError(errorCode, errorMessage)
     throw new ClientError(`Cannot configure group ${resource.resourceName}: ${reason}`)
   }
 }

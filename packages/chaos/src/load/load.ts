@@ -148,16 +148,16 @@ export class Load {
   #newTransactionWriters(recordsPerSecond: number): TransactionWriter[] {
     const { topics, producers, compression, seed, file } = this.#options
     const length = 2 * producers
-    return Array.from({ length }, (_, at) => {
-      const process = `transactor-${at + 1}`
+    return Array.from({ length }, (_, index) => {
+      const process = `transactor-${index + 1}`
       return new TransactionWriter({
         client: this.#client(`chaos-${process}`),
         process,
         topics,
         compression,
-        versionMax: at % 2 === 0 ? 1 : 2,
+        versionMax: index % 2 === 0 ? 1 : 2,
         recordsPerSecond: recordsPerSecond / length,
-        random: new Prng(seed, at + 1),
+        random: new Prng(seed, index + 1),
         file,
         counters: this.counters,
         isStopped: () => this.#stopWriting,
@@ -171,7 +171,7 @@ export class Load {
    * description of each phase after the sends.
    */
   async finish(
-    settleMs = hangingTransactionTimeoutMs,
+    transactionWaitMs = hangingTransactionTimeoutMs,
     onWait?: (awaited: string) => void,
   ): Promise<readonly string[]> {
     const { topics, transactions, file } = this.#options
@@ -181,7 +181,7 @@ export class Load {
     const reading = { client, process: 'final', topics, file, counters: this.counters }
     if (transactions) onWait?.('transactions to end')
     const blockedPartitions = transactions
-      ? await awaitLastStableOffsets(reading, settleMs)
+      ? await awaitLastStableOffsets(reading, transactionWaitMs)
       : new Set<string>()
     if (this.#groups !== null) onWait?.('the groups to catch up')
     const laggingGroups = (await this.#groups?.drain(client)) ?? []

@@ -51,9 +51,9 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
   const { recordsPerSecond, counters, isStopped } = options
   const intervalMs = 1000 / recordsPerSecond
   let sender: Sender | null = null
-  let nextDueMs = performance.now()
+  let nextSendMs = performance.now()
   while (!isStopped()) {
-    const waitMs = nextDueMs - performance.now()
+    const waitMs = nextSendMs - performance.now()
     if (waitMs > 0) {
       await sleep(Math.min(waitMs, sleepMsMax))
       continue
@@ -65,9 +65,9 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
       await sleep(errorBackoffMs)
       continue
     }
-    const due = Math.floor(-waitMs / intervalMs) + 1
-    const count = Math.min(due, recordsPerSendMax)
-    nextDueMs = due > count ? performance.now() : nextDueMs + count * intervalMs
+    const scheduledCount = Math.floor(-waitMs / intervalMs) + 1
+    const count = Math.min(scheduledCount, recordsPerSendMax)
+    nextSendMs = scheduledCount > count ? performance.now() : nextSendMs + count * intervalMs
     if (await writeOnce(options, count, sender.send)) continue
     // The batch may have used up its sequence numbers, so continue with a new producer ID.
     sender = null

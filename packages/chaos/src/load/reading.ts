@@ -92,9 +92,9 @@ async function tryListOffset(
 }
 
 const rewindPositions = (starts: readonly Position[], previous: readonly Position[]): Position[] =>
-  starts.map((start, at) => ({
+  starts.map((start, index) => ({
     ...start,
-    nextOffset: Math.max(start.nextOffset, (previous[at]?.nextOffset ?? 0) - rereadOffsets),
+    nextOffset: Math.max(start.nextOffset, (previous[index]?.nextOffset ?? 0) - rereadOffsets),
   }))
 
 /**

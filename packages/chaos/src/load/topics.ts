@@ -66,8 +66,8 @@ export function topicsWithCompaction(
   configs: Settings,
 ): readonly LoadTopic[] {
   const partitionCount = Math.min(partitionsMax, partitions)
-  const rolled = Array.from({ length: rolledTopics }, (_, at) =>
-    plainTopic(`${name}-rolled-${at + 1}`, partitionCount, { ...smallSegments, ...configs }),
+  const rolled = Array.from({ length: rolledTopics }, (_, index) =>
+    plainTopic(`${name}-rolled-${index + 1}`, partitionCount, { ...smallSegments, ...configs }),
   )
   const compacted: LoadTopic = {
     name: `${name}-compacted`,

@@ -71,7 +71,7 @@ export class TransactionWriter {
   readonly #options: TransactionWriterOptions
   #producer: TransactionalProducer | null = null
   #idNumber = 1
-  #nextDueMs = 0
+  #nextTransactionMs = 0
   #hasCommitted = false
   #lastError = 'no error was reported'
 
@@ -88,7 +88,7 @@ export class TransactionWriter {
   async run(): Promise<void> {
     const { counters, isStopped } = this.#options
     while (!isStopped()) {
-      const waitMs = this.#nextDueMs - performance.now()
+      const waitMs = this.#nextTransactionMs - performance.now()
       if (waitMs > 0) {
         await sleep(Math.min(waitMs, sleepMsMax))
         continue
@@ -178,11 +178,11 @@ export class TransactionWriter {
       Math.ceil((2 * recordsPerSecond) / batchesPerSecond),
       recordsPerSendMax,
     )
-    this.#nextDueMs = performance.now()
+    this.#nextTransactionMs = performance.now()
     const sends = [...chosen, ...chosen.filter(() => random.chance(1, 2))].map(
       ({ topic, partition }) => {
         const count = random.between(1, countMax)
-        this.#nextDueMs += (count * 1000) / recordsPerSecond
+        this.#nextTransactionMs += (count * 1000) / recordsPerSecond
         return writeOnce(
           { ...this.#options, topic, partition, acks: -1, transaction },
           count,

@@ -2,7 +2,7 @@ import { fileFaults, restoreFaults, type FileFault } from '../faults.ts'
 import type { Scenario, ScenarioContext } from './scenario.ts'
 import { randomLeader, shuffled } from './steps.ts'
 
-const takeDown = ({ nemesis, random }: ScenarioContext, node: number): Promise<void> =>
+const stopOrKill = ({ nemesis, random }: ScenarioContext, node: number): Promise<void> =>
   nemesis.inject(random.pick(['stop', 'kill'] as const), node)
 
 /**
@@ -16,7 +16,7 @@ async function prepareBackup(
 ): Promise<void> {
   const { nemesis, random, wait } = context
   if (!restoreFaults.includes(fault) || (nemesis.hasBackup(node) && random.chance(1, 2))) return
-  await takeDown(context, node)
+  await stopOrKill(context, node)
   await nemesis.backUp(node)
   await nemesis.start(node)
   await nemesis.healed()
@@ -28,7 +28,7 @@ export async function corruptOneNode(context: ScenarioContext, fault: FileFault)
   const { nemesis, random, wait } = context
   const node = await (random.chance(1, 3) ? nemesis.controller() : randomLeader(context))
   await prepareBackup(context, fault, node)
-  await takeDown(context, node)
+  await stopOrKill(context, node)
   await nemesis.inject(fault, node)
   await wait(0, 1500)
   await nemesis.start(node)
@@ -49,7 +49,7 @@ export async function corruptLastStoppedNode(
   const last = order.at(-1) as number
   await prepareBackup(context, fault, last)
   for (const node of order) {
-    await takeDown(context, node)
+    await stopOrKill(context, node)
     await wait(0, 2000)
   }
   await nemesis.inject(fault, last)

@@ -20,11 +20,11 @@ export function composeInjector(cluster: ComposeCluster): Injector {
     bootstrapServers: cluster.bootstrapServers,
     nodes: cluster.nodes.map(({ id }) => id),
     can: new Set(faults.filter(isSupported)),
-    act: (action, node) => act(cluster, action, node),
+    act: (action, node) => applyAction(cluster, action, node),
   }
 }
 
-async function act(cluster: ComposeCluster, action: Action, node: number): Promise<void> {
+async function applyAction(cluster: ComposeCluster, action: Action, node: number): Promise<void> {
   switch (action) {
     case 'kill':
     case 'stop':

@@ -63,7 +63,7 @@ export async function loadHookCommands(file: string): Promise<Hooks['commands']>
  * the output pipes open indefinitely.
  */
 export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<string> {
-  return new Promise((settle, fail) => {
+  return new Promise((resolveOutput, reject) => {
     const child = spawn('/bin/sh', ['-c', text], {
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
@@ -82,7 +82,7 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
     }, timeoutMs)
     child.once('error', error => {
       clearTimeout(timer)
-      fail(new CliError(`Cannot run "${text}": ${error.message}`))
+      reject(new CliError(`Cannot run "${text}": ${error.message}`))
     })
     child.once('exit', () => {
       clearTimeout(timer)
@@ -95,8 +95,8 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
       const failure = hasTimedOut
         ? `timed out after ${timeoutMs / 1000} s`
         : `exited with code ${String(code)}`
-      if (code === 0) settle(stdout)
-      else fail(new CliError(`"${text}" ${failure}: ${stderr.trim()}`))
+      if (code === 0) resolveOutput(stdout)
+      else reject(new CliError(`"${text}" ${failure}: ${stderr.trim()}`))
     })
   })
 }

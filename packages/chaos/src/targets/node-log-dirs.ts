@@ -1,6 +1,6 @@
 import { appendFile, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { outcomeText, withClient, type KafkaConnection } from '@trimaran/client'
+import { formatKafkaError, withClient, type KafkaConnection } from '@trimaran/client'
 import { must, type Prng } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
@@ -92,8 +92,8 @@ export class NodeLogDirs {
       const replicas = replicasIn(await describeLogDirs(broker)).filter(
         ({ isFutureKey }) => !isFutureKey,
       )
-      const dirs = paths.map((path, at) => {
-        const moved = replicas.filter(({ logDir }) => logDir === paths.at(at - 1))
+      const dirs = paths.map((path, index) => {
+        const moved = replicas.filter(({ logDir }) => logDir === paths.at(index - 1))
         const topics = Array.from(
           Map.groupBy(moved, ({ name }) => name),
           ([name, items]) => ({ name, partitions: items.map(each => each.partitionIndex) }),
@@ -103,12 +103,12 @@ export class NodeLogDirs {
       const { results } = await broker.request(apis.alterReplicaLogDirs, { dirs })
       for (const { errorCode } of results.flatMap(({ partitions }) => partitions))
         if (errorCode !== errorCodes.NONE)
-          throw new CliError(`Node ${node} rejected a move: ${outcomeText(errorCode, null)}`)
+          throw new CliError(`Node ${node} rejected a move: ${formatKafkaError(errorCode, null)}`)
       const deadlineMs = performance.now() + crashDelayMaxMs
-      const isDue = async (): Promise<boolean> =>
+      const shouldCrashNow = async (): Promise<boolean> =>
         performance.now() > deadlineMs ||
         (await countMoves(broker)) <= Math.ceil(replicas.length * remainingFraction)
-      await until(`node ${node} moves replicas`, isDue, stepTimeoutMs, movePollIntervalMs)
+      await until(`node ${node} moves replicas`, shouldCrashNow, stepTimeoutMs, movePollIntervalMs)
       await crash()
     })
   }

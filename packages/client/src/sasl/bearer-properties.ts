@@ -49,10 +49,12 @@ export async function parseBearerCredentials(
 
 function rejectJwtAssertionSettings(settings: Settings): void {
   const retriever = filled(settings(`${prefix}jwt.retriever.class`))
-  const isKnown = /^org\.apache\.kafka\..*\.(Default|ClientCredentials|File)JwtRetriever$/
+  const builtInRetriever = /^org\.apache\.kafka\..*\.(Default|ClientCredentials|File)JwtRetriever$/
   const unsupportedSetting =
     firstSetting(settings, `${prefix}assertion.file`, `${prefix}assertion.private.key.file`) ??
-    (retriever === undefined || isKnown.test(retriever.value.trim()) ? undefined : retriever)
+    (retriever === undefined || builtInRetriever.test(retriever.value.trim())
+      ? undefined
+      : retriever)
   if (unsupportedSetting === undefined) return
   throw invalidProperty(
     unsupportedSetting.key,

@@ -38,7 +38,7 @@ export const scram =
     const authMessage = `${clientFirstBare},${serverFirst},${clientFinalWithoutProof}`
     const clientKey = hmac(salted, 'Client Key')
     const signature = hmac(createHash(hash).update(clientKey).digest(), authMessage)
-    const proof = Buffer.from(clientKey.map((byte, at) => byte ^ (signature[at] as number)))
+    const proof = Buffer.from(clientKey.map((byte, index) => byte ^ (signature[index] as number)))
     const serverFinal = await send(`${clientFinalWithoutProof},p=${proof.toString('base64')}`)
     if (serverFinal.startsWith('e=')) throw new SaslFailure(serverFinal.slice(2))
     const received = Buffer.from(/^v=([^,]*)/.exec(serverFinal)?.[1] ?? '', 'base64')
@@ -72,12 +72,12 @@ function saltedPassword(
   credentials: PasswordLogin,
   { salt, iterations }: Challenge,
 ): Promise<Buffer> {
-  const known = saltedPasswords.get(credentials) ?? new Map<string, Promise<Buffer>>()
-  saltedPasswords.set(credentials, known)
+  const cache = saltedPasswords.get(credentials) ?? new Map<string, Promise<Buffer>>()
+  saltedPasswords.set(credentials, cache)
   const key = `${iterations} ${salt}`
-  let salted = known.get(key)
+  let salted = cache.get(key)
   if (salted === undefined) {
-    if (known.size >= cachedSaltsMax) known.clear()
+    if (cache.size >= cachedSaltsMax) cache.clear()
     const hash = hashAlgorithmOf(credentials)
     const keyBytes = hash === 'sha256' ? 32 : 64
     salted = promisify(pbkdf2)(
@@ -87,7 +87,7 @@ function saltedPassword(
       keyBytes,
       hash,
     )
-    known.set(key, salted)
+    cache.set(key, salted)
   }
   return salted
 }

@@ -10,20 +10,20 @@ export function containerLog(containerId: string, firstLines: number): LogReader
    * The timestamp of the last line returned. Docker's timestamps have a fixed width, so they
    * compare as text.
    */
-  let seenUntil = ''
+  let lastTimestamp = ''
   return async () => {
-    const range = seenUntil === '' ? ['--tail', String(firstLines)] : ['--since', seenUntil]
+    const range = lastTimestamp === '' ? ['--tail', String(firstLines)] : ['--since', lastTimestamp]
     const { stdout, stderr } = await dockerOutput(['logs', '--timestamps', ...range, containerId])
     const extractTimestamp = (line: string): string => line.slice(0, Math.max(0, line.indexOf(' ')))
     const lines = `${stdout}\n${stderr}`
       .split(/\r?\n/)
-      .filter(line => extractTimestamp(line) > seenUntil)
+      .filter(line => extractTimestamp(line) > lastTimestamp)
       .toSorted(
         (a, b) =>
           Number(extractTimestamp(a) > extractTimestamp(b)) -
           Number(extractTimestamp(a) < extractTimestamp(b)),
       )
-    seenUntil = extractTimestamp(lines.at(-1) ?? `${seenUntil} `)
+    lastTimestamp = extractTimestamp(lines.at(-1) ?? `${lastTimestamp} `)
     return lines.map(line => line.slice(line.indexOf(' ') + 1))
   }
 }

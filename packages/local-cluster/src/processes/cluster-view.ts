@@ -196,7 +196,7 @@ function topicViews(
   statuses: readonly NodeStatus[],
   bootstrapServers: string,
 ): ClusterView['topics'] {
-  const locals = new Map<
+  const replicasByPartition = new Map<
     string,
     Map<number, NonNullable<NodeStatus['partitions'][number]['local']>>
   >()
@@ -204,12 +204,15 @@ function topicViews(
     for (const { topicId, partition, local } of status.partitions) {
       if (local === null) continue
       const key = `${topicId}/${partition}`
-      locals.set(key, (locals.get(key) ?? new Map()).set(status.nodeId, local))
+      replicasByPartition.set(
+        key,
+        (replicasByPartition.get(key) ?? new Map()).set(status.nodeId, local),
+      )
     }
   }
   const views = newest.partitions.map(each => {
     const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
-    const hosted = [...(locals.get(`${topicId}/${partition}`) ?? [])]
+    const hosted = [...(replicasByPartition.get(`${topicId}/${partition}`) ?? [])]
     const localReplicas = hosted.map(([nodeId, local]) => ({ nodeId, ...local }))
     const minInSyncReplicas = localReplicas[0]?.minInSyncReplicas ?? 0
     const leaderReplica = localReplicas.find(({ nodeId }) => nodeId === leader)

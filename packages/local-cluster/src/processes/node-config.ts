@@ -27,7 +27,7 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     .map(each => `127.0.0.1:${each.nodePort}`)
     .join(',')
   const replicas = String(Math.min(3, state.nodes.length))
-  const inSyncMin = state.nodes.length >= 3 ? '2' : '1'
+  const minInSyncReplicas = state.nodes.length >= 3 ? '2' : '1'
   const listener = `${state.isSecured === true ? 'SASL_SSL' : 'PLAINTEXT'}://127.0.0.1:${node.port}`
   return new Map([
     ['process.roles', 'broker,controller'],
@@ -43,8 +43,8 @@ export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, 
     ['default.replication.factor', replicas],
     ['offsets.topic.replication.factor', replicas],
     ['transaction.state.log.replication.factor', replicas],
-    ['transaction.state.log.min.isr', inSyncMin],
-    ['share.coordinator.state.topic.min.isr', inSyncMin],
+    ['transaction.state.log.min.isr', minInSyncReplicas],
+    ['share.coordinator.state.topic.min.isr', minInSyncReplicas],
     // The cluster stores this value at its first start, so nodes that join later cannot change it.
     ...(initialVoters.length >= 3 ? [['min.insync.replicas', '2'] as const] : []),
     ['group.initial.rebalance.delay.ms', '0'],
@@ -161,11 +161,14 @@ async function readEdits(
   logDirCount: number | undefined,
 ): Promise<readonly (readonly [key: string, value: string | undefined])[]> {
   const file = configFile(directory, id)
-  const [now, written] = [file, generatedConfigFile(directory, id)].map(readTextIfExists)
-  if (now === undefined || written === undefined || now === written) return []
+  const [currentText, generatedText] = [file, generatedConfigFile(directory, id)].map(
+    readTextIfExists,
+  )
+  if (currentText === undefined || generatedText === undefined || currentText === generatedText)
+    return []
   const { parseProperties, parseServerProperties } =
     await import('@trimaran/config/properties-file')
-  const [after, before] = [parseServerProperties(now), parseProperties(written)]
+  const [after, before] = [parseServerProperties(currentText), parseProperties(generatedText)]
   const expected = logDirsOf(directory, id, logDirCount)
   const expectedValue = expected.join()
   const configured = after.get('log.dirs') ?? expectedValue

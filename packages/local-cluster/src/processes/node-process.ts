@@ -19,8 +19,8 @@ if (import.meta.filename.endsWith('.ts')) {
         return { url, format: 'module-typescript', shortCircuit: true }
       }
       if (!specifier.startsWith('@trimaran/')) return next(specifier, context)
-      const known = workspaceResolutions.get(specifier)
-      if (known !== undefined) return known
+      const cached = workspaceResolutions.get(specifier)
+      if (cached !== undefined) return cached
       const found = next(specifier, context)
       workspaceResolutions.set(specifier, { ...found, shortCircuit: true })
       return found

@@ -139,9 +139,9 @@ export async function stopNodes(
     signal(pid, 'SIGTERM')
   }
   const stopped = await Promise.all(
-    ids.map(async id => ({ id, gone: await waitUntilGone(directory, id, stopTimeoutMs) })),
+    ids.map(async id => ({ id, hasExited: await waitUntilGone(directory, id, stopTimeoutMs) })),
   )
-  const timedOut = stopped.filter(each => !each.gone).map(each => each.id)
+  const timedOut = stopped.filter(each => !each.hasExited).map(each => each.id)
   for (const id of timedOut) {
     const pid = readPid(directory, id)
     if (pid !== null) signal(pid, 'SIGKILL')
@@ -159,9 +159,9 @@ export function signal(pid: number, name: NodeJS.Signals): void {
 
 /** Returns the error code from binding the port, or null if the port is free. */
 export function probePort(port: number, host = '127.0.0.1'): Promise<string | null> {
-  return new Promise(settle => {
+  return new Promise(resolveProbe => {
     const probe = createServer()
-    probe.once('error', (error: NodeJS.ErrnoException) => settle(error.code ?? error.message))
-    probe.listen({ port, host, exclusive: true }, () => probe.close(() => settle(null)))
+    probe.once('error', (error: NodeJS.ErrnoException) => resolveProbe(error.code ?? error.message))
+    probe.listen({ port, host, exclusive: true }, () => probe.close(() => resolveProbe(null)))
   })
 }

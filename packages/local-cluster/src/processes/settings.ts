@@ -68,11 +68,11 @@ export function prepareTieredStorage(
 }
 
 function requireSetting({ settings, nodes }: LocalCluster, key: string): void {
-  const known = [settings, ...nodes.map(node => node.settings)].flatMap(each =>
+  const overriddenKeys = [settings, ...nodes.map(node => node.settings)].flatMap(each =>
     Object.keys(each ?? {}),
   )
-  if (known.includes(key)) return
-  const current = known.length === 0 ? 'none' : [...new Set(known)].join(', ')
+  if (overriddenKeys.includes(key)) return
+  const current = overriddenKeys.length === 0 ? 'none' : [...new Set(overriddenKeys)].join(', ')
   throw new UsageError(
     `--override expects key=value, got "${key}". A key without a value removes an existing override. Current overrides: ${current}.`,
   )

@@ -6,17 +6,17 @@ import { join } from 'node:path'
  * `cluster down` removes the file or another `cluster up` replaces it, Ctrl-C in the original
  * process leaves the nodes running.
  */
-const terminalFile = (directory: string): string => join(directory, 'terminal.pid')
+const foregroundPidFile = (directory: string): string => join(directory, 'terminal.pid')
 
 export const claimForeground = (directory: string): void =>
-  writeFileSync(terminalFile(directory), `${process.pid}\n`)
+  writeFileSync(foregroundPidFile(directory), `${process.pid}\n`)
 
 export const releaseForeground = (directory: string): void =>
-  rmSync(terminalFile(directory), { force: true })
+  rmSync(foregroundPidFile(directory), { force: true })
 
 export function ownsForeground(directory: string): boolean {
   try {
-    return Number(readFileSync(terminalFile(directory), 'utf8')) === process.pid
+    return Number(readFileSync(foregroundPidFile(directory), 'utf8')) === process.pid
   } catch {
     return false
   }

@@ -9,11 +9,11 @@ const dispatchCostMs = 0.02
  * Jobs must take this share of a window to justify a thread, which needs 20 MB and up to 250 ms to
  * start.
  */
-const offloadShare = 0.2
+const offloadUtilizationMin = 0.2
 /** Above this utilization of a thread, jobs start to queue. */
-const fullShare = 0.7
+const threadUtilizationMax = 0.7
 /** One thread stays in use for this long after demand drops, because load comes in bursts. */
-const lingerMs = 10_000
+const keepAliveMs = 10_000
 
 /** Estimates from recent job durations how many worker threads a node needs. It uses no timer. */
 export class Demand {
@@ -32,18 +32,18 @@ export class Demand {
   recordJob(elapsedMs: number, nowMs: number): void {
     this.#moveWindow(nowMs)
     this.#busyMs += Math.max(elapsedMs - dispatchCostMs, 0)
-    if (this.#busyMs >= offloadShare * windowMs) this.needsThread(nowMs)
+    if (this.#busyMs >= offloadUtilizationMin * windowMs) this.needsThread(nowMs)
   }
 
   /** Requests at least one worker thread for the next `lingerMs`. */
   needsThread(nowMs: number): void {
-    this.#offloadUntilMs = nowMs + lingerMs
+    this.#offloadUntilMs = nowMs + keepAliveMs
   }
 
   #moveWindow(nowMs: number): void {
     const elapsedMs = nowMs - this.#windowStartMs
     if (elapsedMs < windowMs) return
-    this.#neededCount = Math.ceil(this.#busyMs / elapsedMs / fullShare)
+    this.#neededCount = Math.ceil(this.#busyMs / elapsedMs / threadUtilizationMax)
     this.#windowStartMs = nowMs
     this.#busyMs = 0
   }

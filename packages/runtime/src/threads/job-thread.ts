@@ -30,7 +30,7 @@ export class JobThread {
   readonly #worker: Worker
   readonly #events: ThreadEvents
   readonly #pending: (readonly Task[])[] = []
-  readonly #idle: NodeJS.Timeout
+  readonly #idleTimer: NodeJS.Timeout
   #isReady = false
   #hasEnded = false
 
@@ -43,7 +43,7 @@ export class JobThread {
     this.#worker.on('error', error => this.end(error))
     this.#worker.on('exit', code => this.end(new Error(`worker thread exited with code ${code}`)))
     this.#worker.unref()
-    this.#idle = setTimeout(() => {
+    this.#idleTimer = setTimeout(() => {
       if (this.#isReady && this.#pending.length === 0) this.end()
     }, idleMs).unref()
   }
@@ -69,19 +69,19 @@ export class JobThread {
   end(error: unknown = null): void {
     if (this.#hasEnded) return
     this.#hasEnded = true
-    clearTimeout(this.#idle)
+    clearTimeout(this.#idleTimer)
     void this.#worker.terminate()
     this.#events.ended(this.#pending.splice(0).flat(), error)
   }
 
   #onMessage(message: Message<JobResult> | typeof ready): void {
     if (this.#hasEnded) return
-    this.#idle.refresh()
+    this.#idleTimer.refresh()
     if (message === ready) this.#isReady = true
     else {
       const tasks = this.#pending.shift() as readonly Task[]
-      for (const [at, outcome] of unpackPayloads(message).entries())
-        this.#events.finished(tasks[at] as Task, outcome)
+      for (const [index, outcome] of unpackPayloads(message).entries())
+        this.#events.finished(tasks[index] as Task, outcome)
     }
     this.#events.hasCapacity()
   }

@@ -32,11 +32,11 @@ export function post<T>(
   payloads: readonly JobPayload<T>[],
 ): void {
   const joined = Buffer.allocUnsafeSlow(payloads.reduce((sum, each) => sum + sizeOf(each), 0))
-  let at = 0
+  let position = 0
   for (const { bytes } of payloads) {
     for (const part of bytes) {
-      joined.set(part, at)
-      at += part.length
+      joined.set(part, position)
+      position += part.length
     }
   }
   const message: Message<T> = {
@@ -47,10 +47,10 @@ export function post<T>(
 }
 
 export function unpackPayloads<T>({ payloads, buffer }: Message<T>): JobPayload<T>[] {
-  let at = 0
+  let position = 0
   const take = (size: number): Uint8Array => {
-    at += size
-    return new Uint8Array(buffer, at - size, size)
+    position += size
+    return new Uint8Array(buffer, position - size, size)
   }
   return payloads.map(({ data, sizes }) => ({ data, bytes: sizes.map(take) }))
 }

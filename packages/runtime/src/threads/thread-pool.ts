@@ -46,7 +46,7 @@ export class ThreadPool implements Threads {
    * Oldest first. Older threads get work first, so that the newer ones time out when load drops.
    */
   readonly #threads: JobThread[] = []
-  #waiting: Task[] = []
+  #queuedTasks: Task[] = []
   /** Jobs that fell back to the event loop. One runs per iteration. */
   #fallbackTasks: Task[] = []
   #isDispatchScheduled = false
@@ -74,7 +74,7 @@ export class ThreadPool implements Threads {
       this.#demand.needsThread(nowMs)
     }
     const result = new Promise<OffloadedResult<unknown>>((resolve, reject) => {
-      this.#waiting.push({ job, input, resolve, reject })
+      this.#queuedTasks.push({ job, input, resolve, reject })
     })
     this.#scheduleDispatch()
     return result as Promise<OffloadedResult<Output>>
@@ -84,7 +84,7 @@ export class ThreadPool implements Threads {
   close(): void {
     this.#isClosed = true
     for (const thread of this.#threads.slice()) thread.end()
-    this.#waiting = []
+    this.#queuedTasks = []
     this.#fallbackTasks = []
   }
 
@@ -93,9 +93,9 @@ export class ThreadPool implements Threads {
   }
 
   /** Returns the threads that should receive jobs, and starts another if there are too few. */
-  #threadsInUse(wantedCount: number): readonly JobThread[] {
-    if (wantedCount === 0) return []
-    const count = Math.min(wantedCount, this.#options.threadCountMax())
+  #threadsInUse(desiredCount: number): readonly JobThread[] {
+    if (desiredCount === 0) return []
+    const count = Math.min(desiredCount, this.#options.threadCountMax())
     if (this.#threads.length < count && !this.#isClosed && this.#nowMs >= this.#restartAtMs)
       this.#start()
     return this.#threads.slice(0, count)
@@ -107,29 +107,29 @@ export class ThreadPool implements Threads {
     try {
       const thread: JobThread = new JobThread(entry, idleMs, {
         hasCapacity: () => this.#scheduleDispatch(),
-        finished: (task, outcome) => this.#finished(task, outcome),
+        finished: (task, outcome) => this.#onJobFinished(task, outcome),
         ended: (unfinished, error) => {
           this.#threads.splice(this.#threads.indexOf(thread), 1)
           this.#fallbackTasks = this.#fallbackTasks.concat(unfinished)
-          if (error !== null) this.#failed(error)
+          if (error !== null) this.#onThreadFailed(error)
           this.#scheduleDispatch()
         },
       })
       this.#threads.push(thread)
       this.#options.logEvent('debug', 'thread started', { threadCount: this.threadCount })
     } catch (error) {
-      this.#failed(error)
+      this.#onThreadFailed(error)
     }
   }
 
-  #failed(err: unknown): void {
+  #onThreadFailed(err: unknown): void {
     this.#restartAtMs = this.#nowMs + restartBackoffMs
     this.#options.logEvent('warn', 'worker thread failed, running its jobs on the event loop', {
       err,
     })
   }
 
-  #finished(task: Task, { data, bytes }: JobPayload<JobResult>): void {
+  #onJobFinished(task: Task, { data, bytes }: JobPayload<JobResult>): void {
     if (data === null) this.#fallbackTasks.push(task)
     else {
       this.#demand.recordJob(data.elapsedMs, this.#nowMs)
@@ -138,12 +138,13 @@ export class ThreadPool implements Threads {
   }
 
   #scheduleDispatch(): void {
-    if (this.#isDispatchScheduled || this.#waiting.length + this.#fallbackTasks.length === 0) return
+    if (this.#isDispatchScheduled || this.#queuedTasks.length + this.#fallbackTasks.length === 0)
+      return
     this.#isDispatchScheduled = true
     setImmediate(() => {
       this.#isDispatchScheduled = false
       if (this.#isClosed) return
-      if (this.#waiting.length > 0) this.#dispatch()
+      if (this.#queuedTasks.length > 0) this.#dispatch()
       const task = this.#fallbackTasks.shift()
       if (task !== undefined) this.#runOnLoop(task)
       if (this.#fallbackTasks.length > 0) this.#scheduleDispatch()
@@ -153,12 +154,12 @@ export class ThreadPool implements Threads {
   #dispatch(): void {
     const threads = this.#threadsInUse(Math.max(this.#demand.threadCount(this.#nowMs), 1))
     if (threads.length === 0)
-      this.#fallbackTasks = this.#fallbackTasks.concat(this.#waiting.splice(0))
+      this.#fallbackTasks = this.#fallbackTasks.concat(this.#queuedTasks.splice(0))
     const started = threads.filter(thread => thread.isReady)
-    const jobCountMax = Math.ceil(this.#waiting.length / started.length)
+    const jobCountMax = Math.ceil(this.#queuedTasks.length / started.length)
     for (let pendingCount = 0; pendingCount < messagesPerThread; pendingCount++) {
       for (const thread of started) {
-        if (thread.messageCount === pendingCount && this.#waiting.length > 0)
+        if (thread.messageCount === pendingCount && this.#queuedTasks.length > 0)
           thread.send(this.#takeMessage(jobCountMax))
       }
     }
@@ -167,11 +168,11 @@ export class ThreadPool implements Threads {
   #takeMessage(jobCountMax: number): Task[] {
     let count = 0
     let sizeBytes = 0
-    for (const { input } of this.#waiting) {
+    for (const { input } of this.#queuedTasks) {
       sizeBytes += sizeOf(input)
       if (++count === jobCountMax || sizeBytes >= messageBytes) break
     }
-    return this.#waiting.splice(0, count)
+    return this.#queuedTasks.splice(0, count)
   }
 
   #runOnLoop({ job, input, resolve, reject }: Task): void {

@@ -94,17 +94,17 @@ const isEmpty = (changes: ReturnType<typeof diffGrants>): boolean =>
   Object.values(changes).every(list => list.length === 0)
 
 function diffGrants(desired: Grants, image: Image | undefined) {
-  const now = collectGrants(image)
+  const current = collectGrants(image)
   const withCode = (each: UserCredential) => ({
     ...each,
     mechanism: scramMechanisms[each.mechanism],
   })
   return {
-    creations: missingFrom(desired.acls, now.acls, aclKey),
-    filters: missingFrom(now.acls, desired.acls, aclKey).map(toAclFilter),
-    upsertions: missingFrom(desired.credentials, now.credentials, credentialKey).map(withCode),
-    deletions: missingFrom(now.credentials, desired.credentials, userKey).map(withCode),
-    entries: quotaChanges(desired.quotas, now.quotas),
+    creations: missingFrom(desired.acls, current.acls, aclKey),
+    filters: missingFrom(current.acls, desired.acls, aclKey).map(toAclFilter),
+    upsertions: missingFrom(desired.credentials, current.credentials, credentialKey).map(withCode),
+    deletions: missingFrom(current.credentials, desired.credentials, userKey).map(withCode),
+    entries: quotaChanges(desired.quotas, current.quotas),
   }
 }
 
@@ -114,8 +114,8 @@ function missingFrom<T>(
   others: readonly T[],
   keyOf: (item: T) => string,
 ): T[] {
-  const known = new Set(others.map(keyOf))
-  return items.filter(item => !known.has(keyOf(item)))
+  const otherKeys = new Set(others.map(keyOf))
+  return items.filter(item => !otherKeys.has(keyOf(item)))
 }
 
 const toAclFilter = (acl: Acl) => ({
@@ -132,10 +132,10 @@ const aclKey = (acl: Acl): string => JSON.stringify(toAclFilter(acl))
 const userKey = ({ mechanism, name }: UserCredential): string => `${mechanism} ${name}`
 const credentialKey = (each: UserCredential): string => `${each.storedKey.join()} ${userKey(each)}`
 
-function quotaChanges(desired: readonly ClientQuota[], now: readonly ClientQuota[]) {
+function quotaChanges(desired: readonly ClientQuota[], current: readonly ClientQuota[]) {
   const byEntity = (quotas: readonly ClientQuota[]) =>
     new Map(quotas.map(quota => [quotaEntityKey(quota.entity), quota]))
-  const [after, before] = [byEntity(desired), byEntity(now)]
+  const [after, before] = [byEntity(desired), byEntity(current)]
   return [...new Map([...before, ...after])].flatMap(([id, { entity }]) => {
     const [values, old] = [after.get(id)?.values, before.get(id)?.values]
     if (isDeepStrictEqual(values, old)) return []

@@ -57,8 +57,8 @@ export const each =
         ]
 
 /** Earlier releases treated a value without keys as an empty object, so that is only a warning. */
-const notAnObject = (value: unknown, text: string): Problem =>
-  Object.keys(value ?? {}).length === 0 ? { warning: text } : text
+const notAnObject = (value: unknown, message: string): Problem =>
+  Object.keys(value ?? {}).length === 0 ? { warning: message } : message
 
 /**
  * Validates a method's options and reports all problems together. Unknown options are ignored with
@@ -94,9 +94,9 @@ export function check<T extends object>(
 
 /** Throws BAD_CONFIG with all problems if any is an error. Otherwise emits them as warnings. */
 export function report(method: string, problems: readonly Problem[]): void {
-  const texts = problems.map(problemText).filter(text => text !== '')
+  const texts = problems.map(problemText).filter(message => message !== '')
   if (problems.some(problem => typeof problem === 'string')) throw badConfig(method, texts)
-  for (const text of texts) warn(`${method}: ${text}`)
+  for (const message of texts) warn(`${method}: ${message}`)
 }
 
 const problemText = (problem: Problem): string =>

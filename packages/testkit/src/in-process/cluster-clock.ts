@@ -18,19 +18,19 @@ interface ScheduledTimer {
  * The clock shared by all nodes of a cluster: system time plus the offset that tests have added.
  */
 export class ClusterClock implements Clock {
-  #aheadMs = 0
+  #advancedMs = 0
   /** The offset from `jump`, which affects only the wall clock. */
   #jumpedMs = 0
-  readonly #waiting = new Set<ScheduledTimer>()
+  readonly #timers = new Set<ScheduledTimer>()
   readonly #advances = new SerialQueue()
 
   /** How far the wall clock is ahead of system time. */
   get aheadMs(): number {
-    return this.#aheadMs + this.#jumpedMs
+    return this.#advancedMs + this.#jumpedMs
   }
 
   monotonicMs(): number {
-    return systemClock.monotonicMs() + this.#aheadMs
+    return systemClock.monotonicMs() + this.#advancedMs
   }
 
   wallMs(): number {
@@ -39,10 +39,10 @@ export class ClusterClock implements Clock {
 
   wakeAt(deadlineMs: number, wake: () => void): () => void {
     const entry: ScheduledTimer = { deadlineMs, wake, cancel: () => {} }
-    this.#waiting.add(entry)
+    this.#timers.add(entry)
     this.#arm(entry)
     return () => {
-      if (this.#waiting.delete(entry)) entry.cancel()
+      if (this.#timers.delete(entry)) entry.cancel()
     }
   }
 
@@ -61,7 +61,7 @@ export class ClusterClock implements Clock {
 
   async #advance(byMs: number, awaitIdle: () => Promise<void>): Promise<void> {
     for (let leftMs = byMs; leftMs > 0; leftMs -= stepMsMax) {
-      this.#aheadMs += Math.min(stepMsMax, leftMs)
+      this.#advancedMs += Math.min(stepMsMax, leftMs)
       const nowMs = this.monotonicMs()
       this.#rearm(entry => entry.deadlineMs <= nowMs)
       await awaitIdle()
@@ -70,16 +70,18 @@ export class ClusterClock implements Clock {
   }
 
   #rearm(matches: (entry: ScheduledTimer) => boolean): void {
-    const due = [...this.#waiting].filter(matches).toSorted((a, b) => a.deadlineMs - b.deadlineMs)
-    for (const entry of due) {
+    const matching = [...this.#timers]
+      .filter(matches)
+      .toSorted((a, b) => a.deadlineMs - b.deadlineMs)
+    for (const entry of matching) {
       entry.cancel()
       this.#arm(entry)
     }
   }
 
   #arm(entry: ScheduledTimer): void {
-    entry.cancel = systemClock.wakeAt(entry.deadlineMs - this.#aheadMs, () => {
-      this.#waiting.delete(entry)
+    entry.cancel = systemClock.wakeAt(entry.deadlineMs - this.#advancedMs, () => {
+      this.#timers.delete(entry)
       entry.wake()
     })
   }

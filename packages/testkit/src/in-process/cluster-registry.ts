@@ -9,12 +9,12 @@ import type { Waits } from './waits.ts'
  * the other methods do nothing.
  */
 export class ClusterRegistry {
-  readonly #members: Members
+  readonly #nodes: Members
   readonly #waits: Waits
   #proxy: RegistryProxy | null = null
 
   constructor(members: Members, waits: Waits) {
-    this.#members = members
+    this.#nodes = members
     this.#waits = waits
   }
 
@@ -23,14 +23,14 @@ export class ClusterRegistry {
   }
 
   get urls(): string[] {
-    return this.#members.all.map(({ ports }) => this.#urlOf(ports.registry))
+    return this.#nodes.all.map(({ ports }) => this.#urlOf(ports.registry))
   }
 
   async open(logEvent: LogEvent): Promise<void> {
-    if (this.#members.schemasTopic === null) return
+    if (this.#nodes.schemasTopic === null) return
     const loaded = await import('./registry-proxy.ts')
     this.#waits.throwIfStopped()
-    await (this.#proxy ??= new loaded.RegistryProxy(this.#members, logEvent)).open()
+    await (this.#proxy ??= new loaded.RegistryProxy(this.#nodes, logEvent)).open()
   }
 
   async close(): Promise<void> {
@@ -46,7 +46,7 @@ export class ClusterRegistry {
    * reuse those IDs for other schemas.
    */
   async clear(): Promise<void> {
-    const { all, image, schemasTopic } = this.#members
+    const { all, image, schemasTopic } = this.#nodes
     // Without the topic there is nothing to delete, and a call would start a worker thread.
     if (schemasTopic === null || !image?.topicsByName.has(schemasTopic)) return
     const registry = all.find(({ state }) => state === 'running')?.registry
@@ -54,7 +54,7 @@ export class ClusterRegistry {
   }
 
   #urlOf(port: number): string {
-    const listener = this.#members.get(1).registryListener
+    const listener = this.#nodes.get(1).registryListener
     if (listener !== null) return `${listener.hasTls ? 'https' : 'http'}://${loopbackHost}:${port}`
     throw new ClusterError(
       'BAD_CONFIG',

@@ -62,18 +62,18 @@ export class Cluster implements AsyncDisposable {
   readonly #logEvent: LogEvent
   readonly #clusterId: string
   readonly #clock = new ClusterClock()
-  readonly #links = new LinkFaults()
-  readonly #requests: RequestFaults
+  readonly #linkFaults = new LinkFaults()
+  readonly #requestFaults: RequestFaults
   readonly #context: MemberContext
-  readonly #members = new Members(this.#links)
+  readonly #nodes = new Members(this.#linkFaults)
   readonly #waits = new Waits(() => String(this.explain()))
-  readonly #admin = new Admin(this.#members, this.#waits)
+  readonly #admin = new Admin(this.#nodes, this.#waits)
   readonly #topics = new Topics(this.#admin)
-  readonly #groups = new Groups(this.#members, this.#waits)
-  readonly #registry = new ClusterRegistry(this.#members, this.#waits)
-  readonly #settings = new Settings(this.#admin)
+  readonly #groups = new Groups(this.#nodes, this.#waits)
+  readonly #registry = new ClusterRegistry(this.#nodes, this.#waits)
+  readonly #dynamicConfigs = new Settings(this.#admin)
   readonly #security: ClusterSecurity | null
-  readonly #access = new Access(this.#admin)
+  readonly #accessControl = new Access(this.#admin)
   readonly #securityFailures = new SecurityFailures()
   readonly #events = new EventLog()
   readonly #maintenance = new Maintenance(this.#admin, this.#topics)
@@ -99,7 +99,7 @@ export class Cluster implements AsyncDisposable {
     const stored = directory === undefined ? null : storedClusterId(dataDirectoryOf(directory, 1))
     this.#clusterId = stored ?? randomUuid(random)
     this.#logEvent = openLogger({ level: options.logLevel ?? 'silent', base: {} }).logEvent
-    this.#requests = new RequestFaults(this.#clock)
+    this.#requestFaults = new RequestFaults(this.#clock)
     this.#context = {
       clusterId: this.#clusterId,
       hasConsole: options.console === true,
@@ -108,19 +108,19 @@ export class Cluster implements AsyncDisposable {
       random,
       logEvent: this.#securityFailures.wrapLogger(this.#logEvent),
       onEvent: this.#events.add,
-      links: this.#links,
-      requests: this.#requests,
+      links: this.#linkFaults,
+      requests: this.#requestFaults,
       failed: (nodeId: NodeId, error: unknown) => this.#onNodeFailed(nodeId, error),
     }
     for (let nodeId = 1; nodeId <= count; nodeId++) {
       const config = memberConfig(nodeId, { ...options, nodes: count, secured }, this.#logEvent)
-      this.#members.add(new Member(nodeId, config, inMemory, this.#context))
+      this.#nodes.add(new Member(nodeId, config, inMemory, this.#context))
     }
     this.#initialVoterIds = this.nodeIds
   }
 
   get nodeIds(): readonly NodeId[] {
-    return this.#members.ids
+    return this.#nodes.ids
   }
 
   get clusterId(): string {
@@ -136,7 +136,7 @@ export class Cluster implements AsyncDisposable {
   protected async closeClients(): Promise<void> {}
 
   protected get schemasTopic(): string | null {
-    return this.#members.schemasTopic
+    return this.#nodes.schemasTopic
   }
 
   protected throwIfStopped(): void {
@@ -161,7 +161,7 @@ export class Cluster implements AsyncDisposable {
    * `['127.0.0.1:9092', …]`.
    */
   get brokers(): string[] {
-    return this.#members.all.map(({ address }) => address)
+    return this.#nodes.all.map(({ address }) => address)
   }
 
   /** The same addresses as a comma-separated string, for `bootstrap.servers`. */
@@ -173,7 +173,7 @@ export class Cluster implements AsyncDisposable {
    * The console URL of the first running node, without a trailing slash. Requires `console: true`.
    */
   get consoleUrl(): string {
-    return this.#members.consoleOf().url
+    return this.#nodes.consoleOf().url
   }
 
   /**
@@ -181,7 +181,7 @@ export class Cluster implements AsyncDisposable {
    * form.
    */
   consoleLink(nodeId?: NodeId): string {
-    return this.#members.consoleOf(nodeId).link
+    return this.#nodes.consoleOf(nodeId).link
   }
 
   /**
@@ -217,7 +217,7 @@ export class Cluster implements AsyncDisposable {
    */
   async start(): Promise<void> {
     this.#prepareToStart()
-    if (this.#members.all.some(({ node }) => node === null))
+    if (this.#nodes.all.some(({ node }) => node === null))
       this.#starting ??= this.#start().finally(() => (this.#starting = null))
     await this.#starting
   }
@@ -227,7 +227,7 @@ export class Cluster implements AsyncDisposable {
     const grants = this.#security?.grants()
     await requireRunningTimers()
     this.throwIfStopped()
-    const members = this.#members.all
+    const members = this.#nodes.all
     const opened = await Promise.allSettled(members.map(member => member.open()))
     // Wait for all members before throwing. One that finished opening after cleanup would leak its
     // ports.
@@ -236,8 +236,8 @@ export class Cluster implements AsyncDisposable {
     for (const member of members) member.start(this.#votersFor(member.nodeId))
     await this.#admin.awaitAllUnfenced('the cluster did not start')
     await this.#registry.open(this.#logEvent)
-    this.#settings.saveInitialState()
-    await this.#access.begin(this.#security?.userNames ?? [], await grants)
+    this.#dynamicConfigs.saveInitialState()
+    await this.#accessControl.begin(this.#security?.userNames ?? [], await grants)
     this.#clearEvents()
     this.throwIfStopped()
     this.#cancelStopWarning = warnIfNotStopped(this.brokers)
@@ -245,7 +245,7 @@ export class Cluster implements AsyncDisposable {
 
   /** Returns the running node. Throws if it is down or does not exist. */
   node(nodeId: NodeId): ClusterNode {
-    const { node } = this.#members.get(nodeId)
+    const { node } = this.#nodes.get(nodeId)
     if (node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is not running`)
     return node
   }
@@ -257,7 +257,7 @@ export class Cluster implements AsyncDisposable {
    * connections break.
    */
   async kill(nodeId: NodeId): Promise<void> {
-    await this.#members.get(nodeId).kill()
+    await this.#nodes.get(nodeId).kill()
     await this.#registry.whenDrained()
   }
 
@@ -267,17 +267,17 @@ export class Cluster implements AsyncDisposable {
    * be unfenced, so in that case it resolves once the node is running.
    */
   async restart(nodeId: NodeId): Promise<void> {
-    const member = this.#members.get(nodeId)
+    const member = this.#nodes.get(nodeId)
     this.#prepareToStart()
     await member.restart(() => this.#votersFor(nodeId))
     // A node can be restarted after the whole cluster has stopped.
     if (member.registry !== null) await this.#registry.open(this.#logEvent)
-    if (this.#links.cuts.some(({ from, to }) => from === nodeId || to === nodeId)) return
+    if (this.#linkFaults.cuts.some(({ from, to }) => from === nodeId || to === nodeId)) return
     await this.#waits.for(
       member.abortOnStop(
         this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
       ),
-      () => `node ${nodeId} did not rejoin the cluster (${this.#members.describeDownNodes()})`,
+      () => `node ${nodeId} did not rejoin the cluster (${this.#nodes.describeDownNodes()})`,
     )
   }
 
@@ -288,7 +288,7 @@ export class Cluster implements AsyncDisposable {
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
     checkContacts(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
-    const bootstrapServers = this.#members.formatBootstrapServers(contacts)
+    const bootstrapServers = this.#nodes.formatBootstrapServers(contacts)
     const options = {
       ...this.#options,
       nodes: this.#initialVoterIds.length,
@@ -296,7 +296,7 @@ export class Cluster implements AsyncDisposable {
     }
     const config = memberConfig(nodeId, options, this.#logEvent, bootstrapServers)
     const isInMemory = this.#options.inMemory ?? true
-    this.#members.add(new Member(nodeId, config, isInMemory, this.#context))
+    this.#nodes.add(new Member(nodeId, config, isInMemory, this.#context))
     await this.restart(nodeId)
     return nodeId
   }
@@ -319,7 +319,7 @@ export class Cluster implements AsyncDisposable {
    * The clock keeps running.
    */
   pause(nodeId: NodeId): void {
-    const member = this.#members.get(nodeId)
+    const member = this.#nodes.get(nodeId)
     if (member.node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is down`)
     member.pause()
   }
@@ -328,7 +328,7 @@ export class Cluster implements AsyncDisposable {
    * Resumes a node like SIGCONT. It then processes everything that was sent to it during the pause.
    */
   resume(nodeId: NodeId): void {
-    this.#members.get(nodeId).resume()
+    this.#nodes.get(nodeId).resume()
   }
 
   /**
@@ -336,7 +336,7 @@ export class Cluster implements AsyncDisposable {
    * stops the whole cluster.
    */
   async stop(nodeId?: NodeId): Promise<void> {
-    if (nodeId !== undefined) await this.#members.get(nodeId).shutdown()
+    if (nodeId !== undefined) await this.#nodes.get(nodeId).shutdown()
     else await (this.#stopping ??= this.#stopAll().finally(() => (this.#stopping = null)))
     await this.#registry.whenDrained()
   }
@@ -346,10 +346,10 @@ export class Cluster implements AsyncDisposable {
     this.#waits.onStopped()
     await this.closeClients()
     await this.#registry.close()
-    this.#requests.cancelAll()
+    this.#requestFaults.cancelAll()
     const isOnDisk = this.#options.inMemory === false
     await Promise.all(
-      this.#members.all.map(async member => {
+      this.#nodes.all.map(async member => {
         member.resume()
         if (isOnDisk) await member.shutdown({ handOver: false })
         else await member.kill()
@@ -367,17 +367,17 @@ export class Cluster implements AsyncDisposable {
     this.#prepareToStart()
     await this.closeClients()
     this.throwIfStopped()
-    this.#requests.cancelAll()
+    this.#requestFaults.cancelAll()
     this.#clock.jump(systemClock.wallMs())
     this.heal()
-    await Promise.all(this.#members.all.map(member => member.clearFaults()))
+    await Promise.all(this.#nodes.all.map(member => member.clearFaults()))
     this.throwIfStopped()
-    const down = this.#members.all.filter(({ node }) => node === null)
+    const down = this.#nodes.all.filter(({ node }) => node === null)
     await Promise.all(down.map(({ nodeId }) => this.restart(nodeId)))
     await this.#admin.awaitAllUnfenced('not all nodes rejoined the cluster')
-    await this.#settings.restore()
-    await this.#access.restore()
-    await endTransactions(this.#members, this.#waits)
+    await this.#dynamicConfigs.restore()
+    await this.#accessControl.restore()
+    await endTransactions(this.#nodes, this.#waits)
     await this.#groups.deleteAll()
     await this.#topics.deleteAll()
     await this.#registry.clear()
@@ -386,7 +386,7 @@ export class Cluster implements AsyncDisposable {
   }
 
   #clearEvents(): void {
-    this.#events.clear(this.#members.image?.endOffset ?? 0)
+    this.#events.clear(this.#nodes.image?.endOffset ?? 0)
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -404,7 +404,7 @@ export class Cluster implements AsyncDisposable {
    * Partitions accumulate until `heal`.
    */
   partition(...groups: readonly (readonly NodeId[])[]): void {
-    const sides = partitionSides(this.#members, groups)
+    const sides = partitionSides(this.#nodes, groups)
     for (const from of sides)
       for (const to of sides) if (from !== to) this.partitionOneWay({ from, to })
   }
@@ -415,13 +415,13 @@ export class Cluster implements AsyncDisposable {
   partitionOneWay(cut: OneWayCut): void {
     checkCut(cut)
     const { from, to } = cut
-    for (const nodeId of [...from, ...to]) this.#members.get(nodeId)
-    for (const sender of from) for (const receiver of to) this.#links.cut(sender, receiver)
+    for (const nodeId of [...from, ...to]) this.#nodes.get(nodeId)
+    for (const sender of from) for (const receiver of to) this.#linkFaults.cut(sender, receiver)
   }
 
   /** Removes all network partitions. Nodes retry lost requests immediately. */
   heal(): void {
-    this.#links.heal()
+    this.#linkFaults.heal()
   }
 
   // Request faults
@@ -434,8 +434,8 @@ export class Cluster implements AsyncDisposable {
    */
   failNext(options: FailNextOptions): Failure {
     const rule = parseFailNextRule(options)
-    if (rule.nodeId !== undefined) this.#members.get(rule.nodeId)
-    return this.#requests.failNext(rule)
+    if (rule.nodeId !== undefined) this.#nodes.get(rule.nodeId)
+    return this.#requestFaults.failNext(rule)
   }
 
   // Time
@@ -445,7 +445,7 @@ export class Cluster implements AsyncDisposable {
    * messages in between, so only the sessions of unresponsive nodes expire.
    */
   readonly clock = clockControls(this.#clock, this.#waits, this.#maintenance, () =>
-    awaitIdle(this.#members, this.#links),
+    awaitIdle(this.#nodes, this.#linkFaults),
   )
 
   // State inspection
@@ -462,7 +462,7 @@ export class Cluster implements AsyncDisposable {
    * Returns the active controller, or null. If several nodes claim the role, the newest epoch wins.
    */
   controller(): NodeId | null {
-    return this.#members.controller
+    return this.#nodes.controller
   }
 
   /**
@@ -474,9 +474,9 @@ export class Cluster implements AsyncDisposable {
     return explain({
       clusterId: this.#clusterId,
       controller: this.controller(),
-      members: this.#members,
-      cuts: this.#links.cuts,
-      requests: this.#requests,
+      members: this.#nodes,
+      cuts: this.#linkFaults.cuts,
+      requests: this.#requestFaults,
       refusals: this.#securityFailures.all,
       events: this.#events.find(),
       clockAheadMs: this.#clock.aheadMs,
@@ -534,7 +534,7 @@ export class Cluster implements AsyncDisposable {
    */
   coordinatorOf(group: string): NodeId | null {
     checkName('coordinatorOf', 'group', group)
-    if (!isTransactionalId(this.#members, group) || !this.#groups.isUnknown(group))
+    if (!isTransactionalId(this.#nodes, group) || !this.#groups.isUnknown(group))
       return this.#groups.coordinatorOf(group)
     warn(
       `coordinatorOf: '${group}' is a transactional ID, not a group; use transactionCoordinatorOf`,
@@ -548,7 +548,7 @@ export class Cluster implements AsyncDisposable {
    */
   transactionCoordinatorOf(transactionalId: string): NodeId | null {
     checkName('transactionCoordinatorOf', 'transaction', transactionalId)
-    return transactionCoordinatorOf(this.#members, transactionalId)
+    return transactionCoordinatorOf(this.#nodes, transactionalId)
   }
 
   /** Returns the group's member count, as reported by its coordinator. */
@@ -570,7 +570,7 @@ export class Cluster implements AsyncDisposable {
    * have propagated to the nodes.
    */
   configureGroup(group: string, settings: ConfigValues): Promise<void> {
-    return this.#settings.configureGroup(group, settings)
+    return this.#dynamicConfigs.configureGroup(group, settings)
   }
 
   /** Deletes a group and its offsets, removing its members first. */
@@ -584,7 +584,7 @@ export class Cluster implements AsyncDisposable {
    */
   #votersFor(id: NodeId): VoterAddress[] {
     return this.#initialVoterIds.includes(id)
-      ? this.#members.voterAddressesOf(this.#initialVoterIds)
+      ? this.#nodes.voterAddressesOf(this.#initialVoterIds)
       : []
   }
 

@@ -122,7 +122,7 @@ export function explain(sources: {
   readonly clockAheadMs: number
 }): ClusterReport {
   const { clusterId, controller, members, cuts, requests, refusals, clockAheadMs } = sources
-  const nodes = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
+  const nodeReports = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
     nodeId,
     state,
     address,
@@ -131,9 +131,9 @@ export function explain(sources: {
   }))
   const transactions = collectTransactions(members)
   const nowMs = Date.now() + clockAheadMs
-  const paused = nodes.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
+  const paused = nodeReports.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
   const eventHistory = new EventHistory(sources.events, { paused, nowMs })
-  const observed = nodes.map(({ nodeId: id, status }) => ({
+  const observed = nodeReports.map(({ nodeId: id, status }) => ({
     id,
     status: paused.includes(id) ? null : status,
     hasJournal: true,
@@ -142,8 +142,8 @@ export function explain(sources: {
     clusterId,
     health: computeHealth(snapshotOfStatuses(observed, nowMs), eventHistory),
     controller,
-    nodes,
-    partitions: buildPartitionReports(nodes, controller !== null, each =>
+    nodes: nodeReports,
+    partitions: buildPartitionReports(nodeReports, controller !== null, each =>
       openTransactionsIn(members, each, transactions),
     ),
     transactions,
@@ -188,7 +188,7 @@ function buildPartitionReports(
   )
   const [newest] = reported.toSorted((a, b) => b.status.metadataOffset - a.status.metadataOffset)
   if (newest === undefined) return []
-  const locals = new Map<
+  const replicasByPartition = new Map<
     string,
     { nodeId: NodeId; local: NonNullable<PartitionStatus['local']> }[]
   >()
@@ -196,14 +196,14 @@ function buildPartitionReports(
     for (const { topicId, partition, local } of status.partitions) {
       if (local === null) continue
       const key = `${topicId}/${partition}`
-      locals.set(key, [...(locals.get(key) ?? []), { nodeId, local }])
+      replicasByPartition.set(key, [...(replicasByPartition.get(key) ?? []), { nodeId, local }])
     }
   }
   const { partitions, brokers } = newest.status
   const bootstrapServers = formatBootstrapServers(nodes)
   return partitions.map(each => {
     const { topic, topicId, partition, leader, leaderEpoch, replicas, isr } = each
-    const hostedReplicas = locals.get(`${topicId}/${partition}`) ?? []
+    const hostedReplicas = replicasByPartition.get(`${topicId}/${partition}`) ?? []
     const leaderReplica = hostedReplicas.find(({ nodeId }) => nodeId === leader)
     const localReplicas = hostedReplicas.map(({ nodeId, local }) => ({ nodeId, ...local }))
     return {
@@ -268,7 +268,7 @@ function formatReport(report: Omit<ClusterReport, 'toString'>): string {
     ...(cuts.length === 0
       ? []
       : [`Blocked links: ${cuts.map(({ from, to }) => `${from} → ${to}`).join(', ')}.`]),
-    ...failing.map(failingText),
+    ...failing.map(failNextRuleText),
     ...(clockAheadMs === 0
       ? []
       : [`The clock is ${Math.abs(clockAheadMs)} ms ${clockAheadMs > 0 ? 'ahead' : 'behind'}.`]),
@@ -372,7 +372,7 @@ function blockerText(blocker: OpenTransactionReport | undefined): string {
   return `a transaction of producer ${blocker.producerId} that is unknown to the running coordinators`
 }
 
-function failingText({ api, error, left, nodeId, topic }: FailingReport): string {
+function failNextRuleText({ api, error, left, nodeId, topic }: FailingReport): string {
   const where = `${nodeId === null ? '' : ` to node ${nodeId}`}${topic === null ? '' : ` of topic ${topic}`}`
   return `The next ${left === 1 ? `${api} request` : `${left} ${api} requests`}${where}: ${error}.`
 }

@@ -12,17 +12,17 @@ import { checkName } from './option-rules.ts'
 
 /** Inspects and deletes groups of all types through their coordinators. */
 export class Groups {
-  readonly #members: Members
+  readonly #nodes: Members
   readonly #waits: Waits
 
-  constructor(members: Members, waits: Waits) {
-    this.#members = members
+  constructor(nodes: Members, waits: Waits) {
+    this.#nodes = nodes
     this.#waits = waits
   }
 
   get ids(): string[] {
     const all = { statesFilter: [], typesFilter: [] }
-    const ids = this.#members.all.flatMap(({ nodeId, node }) => {
+    const ids = this.#nodes.all.flatMap(({ nodeId, node }) => {
       const { groups = [] } = node?.broker?.groups.listGroups(all) ?? {}
       // A deposed coordinator that has not yet seen its successor may still list deleted groups.
       return groups.filter(({ groupId }) => this.coordinatorOf(groupId) === nodeId)
@@ -34,7 +34,7 @@ export class Groups {
     const partitions = this.#offsetsTopic?.partitions ?? []
     if (partitions.length === 0) return null
     const leader = partitions[partitionFor(groupId, partitions.length)]?.leader ?? -1
-    return this.#members.liveNode(leader) === null ? null : leader
+    return this.#nodes.liveNode(leader) === null ? null : leader
   }
 
   /** Returns false if the group exists or its coordinator is unavailable. */
@@ -62,9 +62,10 @@ export class Groups {
   async delete(groupId: string): Promise<void> {
     checkName('deleteGroup', 'group', groupId)
     const errorCode = await this.#forceDelete(groupId)
-    const known = this.ids.length === 0 ? 'there are none' : `the groups are ${this.ids.join(', ')}`
+    const existingGroups =
+      this.ids.length === 0 ? 'there are none' : `the groups are ${this.ids.join(', ')}`
     const isMissing = errorCode === errorCodes.GROUP_ID_NOT_FOUND
-    const errorMessage = isMissing ? `there is no such group; ${known}` : null
+    const errorMessage = isMissing ? `there is no such group; ${existingGroups}` : null
     requireSuccess(`group ${groupId}`, { errorCode, errorMessage })
   }
 
@@ -94,7 +95,7 @@ export class Groups {
   get #areLoaded(): boolean {
     const leaders = (this.#offsetsTopic?.partitions ?? []).map(({ leader }) => leader)
     return leaders.every(leader => {
-      const status = this.#members.liveNode(leader)?.broker?.groups.status()
+      const status = this.#nodes.liveNode(leader)?.broker?.groups.status()
       const ledCount = leaders.filter(other => other === leader).length
       return status?.loadingPartitions === 0 && status.partitions >= ledCount
     })
@@ -102,13 +103,13 @@ export class Groups {
 
   /** The offsets topic, or undefined until the first group is created. */
   get #offsetsTopic(): TopicImage | undefined {
-    return this.#members.image?.topicsByName.get(consumerOffsetsTopic)
+    return this.#nodes.image?.topicsByName.get(consumerOffsetsTopic)
   }
 
   /** Returns null while the coordinator is down or still loading the group. */
   #coordinator(groupId: string): GroupCoordinator | null {
     const nodeId = this.coordinatorOf(groupId)
-    const groups = this.#members.liveNode(nodeId ?? -1)?.broker?.groups
+    const groups = this.#nodes.liveNode(nodeId ?? -1)?.broker?.groups
     const { errorCode } = groups?.describeGroup(groupId) ?? { errorCode: -1 }
     const isServing = errorCode === errorCodes.NONE || errorCode === errorCodes.GROUP_ID_NOT_FOUND
     return isServing ? (groups ?? null) : null
@@ -117,16 +118,16 @@ export class Groups {
   #topicsOf(coordinator: GroupCoordinator | null, groupId: string): string[] {
     const names = coordinator?.topicsOf(groupId) ?? new Set()
     if (!isShareGroup(coordinator, groupId)) return [...names]
-    const consumedTopics = [...(this.#members.image?.topicsByName.values() ?? [])].filter(
-      topic => !internalTopics.has(topic.name) && mayHaveConsumed(this.#members, groupId, topic),
+    const consumedTopics = [...(this.#nodes.image?.topicsByName.values() ?? [])].filter(
+      topic => !internalTopics.has(topic.name) && mayHaveConsumed(this.#nodes, groupId, topic),
     )
     return [...new Set([...names, ...consumedTopics.map(({ name }) => name)])]
   }
 
   #lag(coordinator: GroupCoordinator | null, groupId: string, name: string): number {
-    const topic = this.#members.image?.topicsByName.get(name)
+    const topic = this.#nodes.image?.topicsByName.get(name)
     if (topic === undefined) return Infinity
-    if (isShareGroup(coordinator, groupId)) return shareGroupLag(this.#members, groupId, topic)
+    if (isShareGroup(coordinator, groupId)) return shareGroupLag(this.#nodes, groupId, topic)
     const partitions = topic.partitions.map(({ partition }) => partition)
     const fetched = coordinator?.fetchOffsets({
       groupId,
@@ -136,7 +137,7 @@ export class Groups {
     const committed = new Map(
       fetched?.topics[0]?.partitions.map(({ partition, offset }) => [partition, offset]),
     )
-    return committedLag(this.#members, topic, committed)
+    return committedLag(this.#nodes, topic, committed)
   }
 }
 
@@ -159,8 +160,8 @@ async function removeMembers(coordinator: GroupCoordinator, groupId: string): Pr
     )
   } else if (memberIds.length > 0) {
     const reason = 'the group is being deleted'
-    const members = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
-    await coordinator.leaveGroup({ groupId, members })
+    const leaving = memberIds.map(memberId => ({ memberId, groupInstanceId: null, reason }))
+    await coordinator.leaveGroup({ groupId, members: leaving })
   }
 }
 

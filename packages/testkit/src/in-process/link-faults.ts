@@ -109,7 +109,7 @@ class FaultyLinks implements PeerLinks {
   readonly #links: PeerLinks
   readonly #gate: PauseGate
   readonly #faults: LinkFaults
-  readonly #linked = new Set<NodeId>()
+  readonly #connectedPeers = new Set<NodeId>()
   /** Peer connection changes that a fault still hides from this node. */
   readonly #pendingEvents = new Map<NodeId, 'gone' | 'reachable'>()
   #receiver: PeerReceiver | null = null
@@ -162,13 +162,13 @@ class FaultyLinks implements PeerLinks {
       frame: (from, frame) => this.#onFrame(from, frame),
       gone: nodeId => {
         this.#faults.clearInFlight(this.#nodeId, nodeId)
-        this.#linked.delete(nodeId)
+        this.#connectedPeers.delete(nodeId)
         this.#pendingEvents.set(nodeId, 'gone')
         this.deliverPending(nodeId)
       },
       reachable: nodeId => {
         this.#faults.clearInFlight(this.#nodeId, nodeId)
-        this.#linked.add(nodeId)
+        this.#connectedPeers.add(nodeId)
         this.#pendingEvents.set(nodeId, 'reachable')
         this.deliverPending(nodeId)
       },
@@ -180,7 +180,7 @@ class FaultyLinks implements PeerLinks {
    * requests were lost.
    */
   healed(peer: NodeId): void {
-    if (!this.#pendingEvents.has(peer) && this.#linked.has(peer))
+    if (!this.#pendingEvents.has(peer) && this.#connectedPeers.has(peer))
       this.#pendingEvents.set(peer, 'reachable')
     this.deliverPending(peer)
   }

@@ -30,11 +30,14 @@ export function memberConfig(
   bootstrapServers: string | null = null,
 ): ServerConfig {
   const { directory, config, ports, inMemory = true, logDirs = 1, secured } = options
-  const given = asText(config)
-  const superUsers = [secured?.settings['super.users'] ?? [], given['super.users'] ?? []].flat()
+  const userConfigs = asText(config)
+  const superUsers = [
+    secured?.settings['super.users'] ?? [],
+    userConfigs['super.users'] ?? [],
+  ].flat()
   const replicas = String(Math.min(3, options.nodes))
   const first = inMemory ? memoryLogDirectory : dataDirectoryOf(directory ?? '', nodeId)
-  const others = Array.from({ length: logDirs - 1 }, (_, at) => `${first}-${at + 2}`)
+  const others = Array.from({ length: logDirs - 1 }, (_, index) => `${first}-${index + 2}`)
   const protocol = secured?.protocol ?? 'PLAINTEXT'
   const loaded = loadConfig({
     overrides: {
@@ -63,7 +66,7 @@ export function memberConfig(
       }),
       ...(options.tieredStorage && tieredStorageSettings(options)),
       ...secured?.settings,
-      ...given,
+      ...userConfigs,
       // The cluster's own client stays a super user.
       ...(superUsers.length > 1 && { 'super.users': superUsers.join(';') }),
       ...(options.console === true && {

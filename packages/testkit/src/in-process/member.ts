@@ -48,10 +48,10 @@ export class Member {
   /**
    * Resolves when every earlier open, shutdown and kill has finished with the ports and the disk.
    */
-  #idle: Promise<unknown> = Promise.resolve()
+  #lastTransition: Promise<unknown> = Promise.resolve()
   #restarting: Promise<void> | null = null
   #stopCount = 0
-  readonly #onDown = new Set<() => void>()
+  readonly #stopListeners = new Set<() => void>()
 
   constructor(nodeId: NodeId, config: ServerConfig, inMemory: boolean, context: MemberContext) {
     this.nodeId = nodeId
@@ -113,13 +113,13 @@ export class Member {
   /**
    * Settles like `work`, or with the result of `onDown` if the node stops first and abandons it.
    */
-  async abortOnStop<T>(work: Promise<T>, onDown: () => T = this.#throwStopped): Promise<T> {
+  async abortOnStop<T>(work: Promise<T>, onStop: () => T = this.#throwStopped): Promise<T> {
     const { promise: down, resolve } = Promise.withResolvers<void>()
-    this.#onDown.add(resolve)
+    this.#stopListeners.add(resolve)
     try {
-      return await Promise.race([work, down.then(onDown)])
+      return await Promise.race([work, down.then(onStop)])
     } finally {
-      this.#onDown.delete(resolve)
+      this.#stopListeners.delete(resolve)
     }
   }
 
@@ -147,7 +147,7 @@ export class Member {
   /** Opens the ports and the disk, unless they are open. */
   open(): Promise<void> {
     const stopCount = this.#stopCount
-    const opening = this.#idle.then(async () => {
+    const opening = this.#lastTransition.then(async () => {
       if (this.#stopCount !== stopCount) this.#throwStopped()
       if (this.#host === null) await this.#open(stopCount)
     })
@@ -156,7 +156,9 @@ export class Member {
 
   /** Resolves when this transition and all earlier ones have finished. */
   async #track(transition: Promise<unknown>): Promise<void> {
-    await (this.#idle = Promise.allSettled([this.#idle, transition]).then(() => {}))
+    await (this.#lastTransition = Promise.allSettled([this.#lastTransition, transition]).then(
+      () => {},
+    ))
     await transition
   }
 
@@ -275,7 +277,7 @@ export class Member {
     this.#host = null
     this.#restarting = null
     this.#stopCount++
-    for (const notify of this.#onDown) notify()
+    for (const notify of this.#stopListeners) notify()
     return host
   }
 

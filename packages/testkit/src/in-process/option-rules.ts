@@ -33,11 +33,11 @@ const logLevels: Readonly<Record<LogLevel | 'silent', true>> = {
 
 const isLogLevel = (value: unknown): boolean => Object.hasOwn(logLevels, String(value))
 
-const isValue = (value: unknown): boolean =>
+const isConfigValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
 
 const brokerConfig = each((key, value) => {
-  if (!isValue(value))
+  if (!isConfigValue(value))
     return { warning: `${key} must be a string, number or boolean, got ${formatValue(value)}` }
   if (kindOfKey(key) !== 'unknown') return null
   const nearest = nearestKey(key)
@@ -49,14 +49,14 @@ const brokerConfig = each((key, value) => {
 const topicConfig = each((key, value) => {
   const def = topicConfigs.get(key)
   if (def === undefined) return unknownName(key, topicConfigs.keys())
-  if (!isValue(value))
+  if (!isConfigValue(value))
     return `${key} must be a string, number or boolean, got ${formatValue(value)}`
   const parsed = parseConfigValue(def, String(value))
   if (parsed.ok) return null
   return def.validText === '' ? parsed.error : `${parsed.error} (valid: ${def.validText})`
 })
 
-const always = (): boolean => true
+const anyValue = (): boolean => true
 const isDigits = (value: unknown): boolean => typeof value === 'string' && /^[1-9]\d*$/.test(value)
 
 /** As in Kafka, −1 selects the default. */
@@ -91,7 +91,7 @@ export function checkStart(options: StartClusterOptions): void {
       nodes: optional(integer('a positive integer', 1)),
       inMemory: optional(
         warnOnlyIf(
-          always,
+          anyValue,
           is('true or false', value => typeof value === 'boolean'),
         ),
       ),
@@ -99,7 +99,7 @@ export function checkStart(options: StartClusterOptions): void {
       logDirs: optional(integer('an integer from 1 to 32', 1, 32)),
       ports: optional(
         warnOnlyIf(
-          always,
+          anyValue,
           is(
             'an array of ports',
             value =>
@@ -197,13 +197,13 @@ export function checkName(
 /** The controller validates the values, because their bounds depend on the cluster's config. */
 export function checkGroupSettings(group: string, settings: unknown): void {
   checkName('configureGroup', 'group', group)
-  const known = each((key, value) => {
+  const groupConfigRule = each((key, value) => {
     if (!groupConfigs.has(key)) return unknownName(key, groupConfigs.keys())
-    return isValue(value)
+    return isConfigValue(value)
       ? null
       : `${key} must be a string, number or boolean, got ${formatValue(value)}`
   })
-  report('configureGroup', required(known)(settings, 'settings'))
+  report('configureGroup', required(groupConfigRule)(settings, 'settings'))
 }
 
 export function checkAdvance(byMs: number): void {
@@ -242,7 +242,7 @@ export function checkPartition(method: string, topic: string, partition: number)
 /** Only warns, because `leaderOf` returns null for anything that is not a partition. */
 export function checkLeaderOf(topic: string, partition: number): void {
   report('leaderOf', [
-    ...warnOnlyIf(always, partitionRules.topic)(topic, 'topic'),
-    ...warnOnlyIf(always, partitionRules.partition)(partition, 'partition'),
+    ...warnOnlyIf(anyValue, partitionRules.topic)(topic, 'topic'),
+    ...warnOnlyIf(anyValue, partitionRules.partition)(partition, 'partition'),
   ])
 }

@@ -12,7 +12,7 @@ export function partitionSides(members: Members, groups: NodeGroups): NodeGroups
   checkGroupsOfNodes(groups)
   const listed = groups.flat()
   for (const nodeId of listed) members.get(nodeId)
-  const duplicate = listed.find((nodeId, at) => listed.indexOf(nodeId) !== at)
+  const duplicate = listed.find((nodeId, index) => listed.indexOf(nodeId) !== index)
   if (duplicate !== undefined)
     throw new ClusterError('BAD_CONFIG', `node ${duplicate} is listed twice in the partition`)
   const rest = members.ids.filter(nodeId => !listed.includes(nodeId))

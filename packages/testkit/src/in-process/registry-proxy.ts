@@ -16,14 +16,14 @@ const drainTimeoutMs = 200
 export class RegistryProxy {
   /** Stays the same when the cluster is stopped and started again. */
   port = 0
-  readonly #members: Members
+  readonly #nodes: Members
   readonly #logEvent: LogEvent
   readonly #server = createServer(socketOptions, client => void this.#forward(client))
   readonly #draining = new Set<Promise<void>>()
   #listening: Promise<unknown> | null = null
 
   constructor(members: Members, logEvent: LogEvent) {
-    this.#members = members
+    this.#nodes = members
     this.#logEvent = logEvent
     this.#server
       .on('listening', () => (this.port = (this.#server.address() as AddressInfo).port))
@@ -53,9 +53,9 @@ export class RegistryProxy {
   }
 
   async #forward(client: Socket): Promise<void> {
-    const peerCount = (nodeId: number): number => this.#members.connectedTo(nodeId).length
+    const peerCount = (nodeId: number): number => this.#nodes.connectedTo(nodeId).length
     // In a network partition, only the largest side can serve requests.
-    const [member] = this.#members.all
+    const [member] = this.#nodes.all
       .filter(({ state }) => state === 'running')
       .toSorted((a, b) => peerCount(b.nodeId) - peerCount(a.nodeId))
     if (member === undefined) return void client.destroy()

@@ -83,7 +83,7 @@ const user = fields<UserOptions>(
         : [`${name} must be a non-empty string without NUL characters`],
     acls: (value, name) =>
       Array.isArray(value)
-        ? value.flatMap((each, at) => acl(each, `${name}[${at}]`))
+        ? value.flatMap((each, index) => acl(each, `${name}[${index}]`))
         : [`${name} must be an array, such as [{ allow: 'write', topic: 'orders' }]`],
     quotas: fields<QuotaOptions>({
       producer_byte_rate: integer('a positive integer', 1),

@@ -52,19 +52,19 @@ export class Settings {
   }
 
   async restore(): Promise<void> {
-    const now = this.#admin.members.image ?? undefined
-    const before = this.#initialImage
-    if (now === undefined || before === undefined) return
-    await this.#restoreFeatures(now, before)
-    if (now.configs === before.configs) return
-    const resources = [...new Set([...now.configs.keys(), ...before.configs.keys()])]
+    const current = this.#admin.members.image ?? undefined
+    const initial = this.#initialImage
+    if (current === undefined || initial === undefined) return
+    await this.#restoreFeatures(current, initial)
+    if (current.configs === initial.configs) return
+    const resources = [...new Set([...current.configs.keys(), ...initial.configs.keys()])]
       .map(key => ({
         ...parseConfigResource(key),
-        changes: diffConfigs(now.configs.get(key), before.configs.get(key)),
+        changes: diffConfigs(current.configs.get(key), initial.configs.get(key)),
       }))
       .filter(resource => resource.resourceType !== 'topic' && resource.changes.length > 0)
-    for (let at = 0; at < resources.length; at += resourcesPerRequest) {
-      const part = resources.slice(at, at + resourcesPerRequest)
+    for (let start = 0; start < resources.length; start += resourcesPerRequest) {
+      const part = resources.slice(start, start + resourcesPerRequest)
       const response = await this.#admin.request('alterConfigs', {
         validateOnly: false,
         resources: part,
@@ -76,18 +76,19 @@ export class Settings {
       ({ configs }) =>
         resources.every(({ resourceType, resourceName }) => {
           const key = configKey(resourceType, resourceName)
-          return diffConfigs(configs.get(key), before.configs.get(key)).length === 0
+          return diffConfigs(configs.get(key), initial.configs.get(key)).length === 0
         }),
       'the restored configs did not propagate to all nodes',
     )
   }
 
-  async #restoreFeatures(now: Image, before: Image): Promise<void> {
+  async #restoreFeatures(current: Image, initial: Image): Promise<void> {
     const updates = switchedFeatures
       // The startup image may have been captured just before the features were enabled.
-      .map(name => ({ name, level: before.featureLevels.get(name) ?? 1, allowsDowngrade: true }))
+      .map(name => ({ name, level: initial.featureLevels.get(name) ?? 1, allowsDowngrade: true }))
       .filter(
-        ({ name, level }) => now.featureLevels.has(name) && featureLevelOf(now, name) !== level,
+        ({ name, level }) =>
+          current.featureLevels.has(name) && featureLevelOf(current, name) !== level,
       )
     if (updates.length === 0) return
     requireSuccess(

@@ -83,12 +83,13 @@ export function openTransactionsIn(
   transactions: readonly TransactionReport[],
 ): OpenTransactionReport[] {
   const hosted = members.liveNode(leader)?.broker?.replicas.partition(topicId, partition)
-  const known = transactions.filter(({ partitions }) =>
+  const partitionTransactions = transactions.filter(({ partitions }) =>
     partitions.some(each => each.topic === topic && each.partition === partition),
   )
   return [...(hosted?.openTransactions() ?? [])].map(
     ({ producerId, producerEpoch, currentTransactionFirstOffset: firstOffset }) => ({
-      transactionalId: known.find(each => each.producerId === producerId)?.transactionalId ?? null,
+      transactionalId:
+        partitionTransactions.find(each => each.producerId === producerId)?.transactionalId ?? null,
       producerId,
       producerEpoch,
       firstOffset,

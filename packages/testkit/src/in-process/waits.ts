@@ -15,11 +15,11 @@ export const stoppedError = (): ClusterError =>
  */
 export class Waits {
   readonly #explain: () => string
-  readonly #waiting = new Set<(error: ClusterError) => void>()
+  readonly #rejectCallbacks = new Set<(error: ClusterError) => void>()
   /**
    * The error of the last node that crashed, which is nearly always the reason why a wait fails.
    */
-  #crash: unknown
+  #lastCrashError: unknown
   #isStopped = false
 
   constructor(explain: () => string) {
@@ -43,10 +43,10 @@ export class Waits {
     })
     if (this.#isStopped) reject(stoppedError())
     requireRunningTimers().catch(reject)
-    this.#waiting.add(reject)
+    this.#rejectCallbacks.add(reject)
     const end = (): void => {
       cancel()
-      this.#waiting.delete(reject)
+      this.#rejectCallbacks.delete(reject)
     }
     done.then(resolve, reject)
     promise.then(end, end)
@@ -72,15 +72,15 @@ export class Waits {
 
   onNodeCrashed(nodeId: NodeId, cause: unknown): void {
     const reason = cause instanceof Error ? cause.message : String(cause)
-    this.#crash = cause
+    this.#lastCrashError = cause
     const error = this.error('RPC_UNAVAILABLE', `node ${nodeId} crashed: ${reason}`)
-    for (const reject of this.#waiting) reject(error)
+    for (const reject of this.#rejectCallbacks) reject(error)
   }
 
   /** Rejects all pending and future waits, which a stopped cluster cannot satisfy. */
   onStopped(): void {
     this.#isStopped = true
-    for (const reject of this.#waiting) reject(stoppedError())
+    for (const reject of this.#rejectCallbacks) reject(stoppedError())
   }
 
   onRestarted(): void {
@@ -95,6 +95,6 @@ export class Waits {
    * Returns an error with the state of the cluster in its message, and the last crash as its cause.
    */
   error(code: 'RPC_TIMEOUT' | 'RPC_UNAVAILABLE', text: string): ClusterError {
-    return new ClusterError(code, `${text}\n\n${this.#explain()}`, { cause: this.#crash })
+    return new ClusterError(code, `${text}\n\n${this.#explain()}`, { cause: this.#lastCrashError })
   }
 }
