@@ -194,7 +194,7 @@ test('a corrupt folder without stray.json or a topic id restores intact batches,
   const segment = join(folder, `${'0'.repeat(20)}.log`)
   const bytes = readFileSync(segment)
   writeFileSync(segment, bytes.fill(7, (bytes.length / 4) * 3 - 4, (bytes.length / 4) * 3))
-  expect((await restore(data)).stdout).toContain('No directory is marked as data loss')
+  expect((await restore(data)).stdout).toContain('No stray directory is known to hold')
   expect((await restore(data, '--all')).stdout).toMatch(
     /1 record below the log start[^]*1 corrupt range/,
   )

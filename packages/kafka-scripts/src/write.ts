@@ -75,7 +75,7 @@ while [ ! -f "$program" ] && [ -n "$ancestor" ]; do
 done
 [ -f "$program" ] && exec "$node" "$program" script ${name} "$@"
 command -v trimaran >/dev/null && exec trimaran script ${name} "$@"
-printf '%s: %s is gone. Install Trimaran, and write the scripts again: trimaran scripts DIRECTORY\\n' ${name} "$program" >&2
+printf '%s: %s no longer exists. Install Trimaran, and write the scripts again: trimaran scripts DIRECTORY\\n' ${name} "$program" >&2
 exit 1
 `
 }

@@ -261,7 +261,7 @@ test('a script wrapper falls back to another Node or installation, and never run
   expect(without('program')).toMatchObject({
     status: 1,
     stdout: '',
-    stderr: expect.stringContaining('/gone is gone'),
+    stderr: expect.stringContaining('/gone no longer exists'),
   })
   standIn(join(project, 'node_modules/.bin'), 'trimaran')
   expect(without('program').stdout).toBe('trimaran script kafka-topics.sh a b\n')

@@ -58,12 +58,15 @@ async function fetchJournal({
     )
     const missing = [...unresponsive, ...unsupported]
     const notes = [
-      ...(missing.length === 0 ? [] : [`No journal was received from ${nodes(missing)}.`]),
+      ...(missing.length === 0 ? [] : [`No event journal was received from ${nodes(missing)}.`]),
       ...(isTruncated ? ['The oldest events are omitted.'] : []),
     ]
     return { events, notes }
   } catch (error) {
-    return { events: [], notes: [`The journals could not be read: ${(error as Error).message}`] }
+    return {
+      events: [],
+      notes: [`The nodes' event journals could not be read: ${(error as Error).message}`],
+    }
   }
 }
 

@@ -168,7 +168,9 @@ async function cancel(
     )
     canCordon &&= outcome !== 'unsupported'
     if (outcome === 'kept')
-      print(`Node ${id} keeps its own cordoned.log.dirs setting. See: trimaran log-dirs`)
+      print(
+        `Node ${id} keeps its own cordoned.log.dirs setting, so the directories listed there stay cordoned. See: trimaran log-dirs`,
+      )
     else if (outcome === 'unknown')
       printWarning(
         `Node ${id} is down, and its cordon is unchanged. Start it and repeat this command.`,

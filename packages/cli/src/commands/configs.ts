@@ -157,7 +157,7 @@ function printChanges(
       revertFlags.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
   }
   if (isTiered(before) && !isTiered(after))
-    printNotice('The remote records are permanently deleted.')
+    printNotice('Tiered storage is now disabled, and the remote records are permanently deleted.')
   else if (!isTiered(before) && isTiered(after))
     printNotice('To stop uploads and keep the remote records, set remote.log.copy.disable=true.')
   else if (revertFlags.length > 0)

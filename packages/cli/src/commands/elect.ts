@@ -71,7 +71,7 @@ async function confirmDataLoss(client: ClusterClient, options: ElectOptions): Pr
         : [explanation, `  ${choice.means.replace(/^To /, 'This will ')}.`],
     )
   if (reports.length > explainedPartitionsMax)
-    lines.push(`The same applies to ${reports.length - explainedPartitionsMax} more.`)
+    lines.push(`The same applies to ${reports.length - explainedPartitionsMax} more partitions.`)
   process.stderr.write(`${lines.join('\n')}\n`)
   if (options.yes === true || process.stdin.isTTY !== true) return true
   return confirm(

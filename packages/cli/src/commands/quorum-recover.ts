@@ -266,10 +266,10 @@ function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
   if (tier === null && !isEnabled) return []
   return [
     tier === null
-      ? 'Tier:   this metadata has no tier. The brokers will search the bucket for the objects of its topics.'
-      : `Tier:   the cluster gets a new tier ID and inherits the objects of ${tier.id}.`,
-    '        Tiered partitions are unavailable until their newest manifests have been read from the bucket.',
-    '        No inherited object is deleted until this cluster is their only owner. Once no other cluster needs them, run: trimaran tier take-over',
+      ? 'Tier:   this metadata has no tier ID (the prefix of the cluster in the tiered storage bucket), so the brokers will search the bucket for the objects of its topics.'
+      : `Tier:   the cluster gets a new tier ID (its prefix in the tiered storage bucket) and still reads the objects under ${tier.id}.`,
+    '        Tiered partitions are unavailable until their lists of remote segments have been read from the bucket.',
+    '        The existing objects are read-only, so retention cannot delete them. Once no other cluster needs them, allow that with: trimaran tier take-over',
     tier?.state === 'restoring' &&
       '        A restore was in progress and cannot be resumed. Unless it had finished, restore into a new cluster.',
   ]

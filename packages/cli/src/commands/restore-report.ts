@@ -40,7 +40,9 @@ function rowsOf({ name, coverage, partitions }: RestoredTopic): (string | number
 
 export function printRestoreReport(report: RestoreReport): void {
   const { topics } = report
-  printLine(`Cluster ${report.sourceClusterId}, tier ${report.sourceTierId} in ${report.location}`)
+  printLine(
+    `Cluster ${report.sourceClusterId}, tier ID ${report.sourceTierId} in ${report.location}`,
+  )
   const contents = [
     count(topics.length, 'topic'),
     count(report.aclCount, 'ACL'),

@@ -81,8 +81,9 @@ export async function restore(options: RestoreOptions): Promise<void> {
     const state = isDryRun ? null : (await readProgress(broker)).state
     if (state === 'restored')
       throw new CliError(
-        'This cluster has already been restored, recovered or forked, and no restore is in ' +
-          'progress. Nothing was changed. See: trimaran tier status',
+        'A restore needs a new cluster. This one has already been restored, or has inherited ' +
+          'remote data through `trimaran quorum recover` or `trimaran tier fork`. No restore is ' +
+          'in progress, and nothing was changed. See: trimaran tier status',
       )
     const isNewRestore = state === 'new'
     if (isNewRestore) await requireEmptyTopics(client)

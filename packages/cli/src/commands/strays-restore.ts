@@ -120,7 +120,7 @@ export async function restore(
 }
 
 const nothingSelectedMessage =
-  'No directory is marked as data loss. To restore other stray directories (see trimaran strays list), specify their paths or use --all.'
+  'No stray directory is known to hold committed records that the cluster lost. To restore the others (see trimaran strays list), specify their paths or use --all.'
 
 const originWarning = ({ path, metadata, isExplicitPath }: StrayDirectory): string =>
   `${path} existed before ${metadata.topic}-${metadata.partition} was created on its node, so its records may belong to another partition or topic.` +

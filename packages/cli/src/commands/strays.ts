@@ -61,7 +61,7 @@ export async function remove(
   ).length
   if (unverified > 0) {
     printWarning(
-      `${count(unverified, 'directory', 'directories')} in the state "kept" may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
+      `${count(unverified, 'directory', 'directories')} in the state "kept" (never deleted automatically) may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
     )
   }
   if (options.dryRun === true || directories.length === 0) return

@@ -44,16 +44,19 @@ async function alterTier(
 }
 
 const describeFork = ({ location, tierId }: Plan): string[] => [
-  `A fork gives the cluster a new tier, and makes ${location}${tierId}/ read-only for it.`,
-  'No records are copied or deleted. If another cluster owns that tier, it can still delete',
+  'A fork gives this cluster a new tier (its own prefix in the bucket) to upload to.',
+  `It keeps reading its existing records from ${location}${tierId}/.`,
+  'No records are copied or deleted. If another cluster owns that prefix, it can still delete',
   'records that this one reads.',
 ]
 
 const describeTakeover = ({ location, targets }: Plan): string[] => [
-  'A takeover makes this cluster the only owner of:',
+  'A takeover makes this cluster the only owner of these tiers (prefixes in the bucket):',
   ...targets.flatMap(({ tierId, ownerAgeMs, deletedTopicCount, unknownTopicCount }) => [
     `  ${location}${tierId}/`,
-    ...(ownerAgeMs < 0 ? [] : [`    Its owner last renewed it ${duration(ownerAgeMs)} ago.`]),
+    ...(ownerAgeMs < 0
+      ? []
+      : [`    The cluster that owns it last renewed its lease ${duration(ownerAgeMs)} ago.`]),
     ...(deletedTopicCount === 0
       ? []
       : [`    The objects of ${count(deletedTopicCount, 'deleted topic')} will be deleted.`]),
@@ -80,11 +83,14 @@ function run(operation: Operation, options: Options): Promise<void> {
     const description = isFork ? describeFork(plan) : describeTakeover(plan)
     if (options.dryRun === true) return report(false, plan, description)
     for (const line of description) printNotice(printable(line))
-    if (options.yes !== true && !(await confirm(isFork ? 'Fork the tier?' : 'Take over?')))
+    if (
+      options.yes !== true &&
+      !(await confirm(isFork ? 'Switch to a new prefix?' : 'Take over these prefixes?'))
+    )
       throw new CliError('Nothing was changed.')
     const result = await alterTier(client, operation, plan.tierId)
     const summary = isFork
-      ? 'Forked the tier.'
+      ? 'Created a new tier (prefix in the bucket).'
       : `Took over ${count(result.targets.length, 'tier')}.`
     report(true, result, [`${summary} The cluster writes to ${result.location}${result.tierId}/.`])
   })

@@ -35,7 +35,9 @@ export async function status(
     if (options.json === true) printJson(report)
     else printReport(report, names.length > 0)
     for (const id of report.unavailableNodes)
-      printWarning(`Node ${id} did not report, so its replicas and backups are not included.`)
+      printWarning(
+        `Node ${id} did not report its tiered storage status, so its replicas and backups are not included.`,
+      )
     if (report.unavailableNodes.length > 0) process.exitCode = exitCodes.partly
   })
 }

@@ -9,7 +9,8 @@ export const restore = defineCommand('restore', {
   description: 'restore a lost cluster from its tiered storage bucket into a new, empty cluster',
   options: {
     '--dry-run': 'show the offsets that would be restored, and which topics would have no records',
-    '--tier <id>': 'the tier to restore, if the bucket has several clusters',
+    '--tier <id>':
+      "tier ID (the cluster's prefix in the bucket), if several clusters share the bucket",
     '--exclude-topic <name>': repeatable('create this topic without its records'),
     '--max-replication-factor <count>': wholeNumber('use fewer replicas in a smaller cluster', 1),
     '--allow-no-authorizer': 'restore a cluster that enforced ACLs into one that does not',

@@ -35,7 +35,7 @@ export const strays = commandGroup('strays', 'list, restore and delete quarantin
     options: {
       ...topicOption,
       '--all':
-        'include directories that are not marked as data loss, such as log tails truncated after a failover',
+        'include directories not known to hold lost committed records, such as log tails truncated after a failover',
       '--to <topic>': 'write to this topic instead',
       '--with-open-transactions':
         'include records of transactions with no commit or abort marker in the stray directory',

@@ -21,13 +21,15 @@ export const tier = commandGroup('tier', 'inspect and manage tiered storage', [
     load: async () => (await import('../commands/tier-status.ts')).status,
   }),
   defineCommand('take-over', {
-    description: 'become the only owner of inherited data, so that retention can delete it',
+    description:
+      'own the remote data inherited from an earlier cluster, so that retention can delete it',
     options: ownershipOptions,
     examples: ['trimaran tier take-over --dry-run'],
     load: async () => (await import('../commands/tier-ownership.ts')).takeOver,
   }),
   defineCommand('fork', {
-    description: 'give a cloned cluster its own tier, and leave the existing data to the original',
+    description:
+      'give a cloned cluster its own prefix in the bucket; the original keeps the existing data',
     options: ownershipOptions,
     load: async () => (await import('../commands/tier-ownership.ts')).fork,
   }),

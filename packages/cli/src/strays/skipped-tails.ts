@@ -33,7 +33,7 @@ export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string 
         `  ${directory.path}: ${count(recordCount, 'record')}, expires ${formatExpiry(directory)}`,
     ),
     'These records are not known to be committed, but they may have been acknowledged to producers.',
-    'A directory can expire after only one day if its node is low on disk space or has many strays.',
+    'A directory can expire after only one day if its node is low on disk space or has many stray directories.',
     'To restore the records, run this command again with --all (add --dry-run to preview).',
   ].join('\n')
 }

@@ -105,7 +105,7 @@ export function eventLines(
   const unknown =
     event.cause === null
       ? 'No cause was recorded.'
-      : `Event ${displayName(event.cause)}, which was not read.`
+      : `Event ${displayName(event.cause)}, which is not in the event journals that were read.`
   const rows = {
     When: `${day(event.time)} ${clock(event.time)}${step.isOngoing ? ', ongoing' : ''}`,
     [event.certainty === 'probable' && cause !== undefined ? 'Probably' : 'Because']:

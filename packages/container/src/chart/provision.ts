@@ -92,7 +92,7 @@ export async function provision(namespace: Namespace, plan: Plan, run: RunComman
   })
   if (problems.length > 0)
     throw new CliError(
-      `These values could not be applied (all others were):\n${problems.join('\n')}`,
+      `These Helm values could not be applied (all others were):\n${problems.join('\n')}`,
     )
   printLine('The cluster matches the Helm values.')
 }

@@ -37,6 +37,8 @@ async function writeRack(label: string, file: string): Promise<void> {
   const nodeName = process.env['NODE_NAME'] ?? ''
   const rack = (await labelsOfNode(nodeName))[label]
   if (rack === undefined)
-    throw new CliError(`${nodeName} has no label ${label}. Label it, or change rack.nodeLabel.`)
+    throw new CliError(
+      `Kubernetes node ${nodeName} has no label ${label}. Label it, or change rack.nodeLabel.`,
+    )
   writeFileSync(file, rack)
 }

@@ -80,7 +80,9 @@ export function parseResourceAcls(options: ScriptOptions): ResourceAcls[] {
     const operations = hasRole ? roleOperations(options, resourceType) : namedOperations(options)
     const entries = validateEntries(buildAclEntries(options, operations), resourceType)
     if (operations.length > 0) return [{ resource, entries, operations }]
-    printNotice(`This role needs no ACL on a ${aclCodeName(resourceTypes, resourceType)}.`)
+    printNotice(
+      `Skipping the ${aclCodeName(resourceTypes, resourceType)} resource: the given --producer or --consumer role needs no ACL on it.`,
+    )
     return []
   })
 }
