@@ -65,8 +65,8 @@ const commands: readonly CommandDefinition[] = [
 ]
 
 /**
- * Builds the command parser. If `wanted` names a command, only that command is registered, because
- * registering all of them takes longer than some commands take to run.
+ * Builds the command parser. If `commandName` names a command, only that command is registered,
+ * because registering all of them takes longer than some commands take to run.
  */
 export function buildProgram(commandName = ''): Command {
   const program = new Command('trimaran')

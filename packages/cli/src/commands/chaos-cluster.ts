@@ -295,9 +295,9 @@ async function temporaryCluster(
   const { nodes = temporaryDefaults.nodes, port = temporaryDefaults.port } = options
   if (options.commandConfig !== undefined || (options.commandProperty?.length ?? 0) > 0)
     print('--command-config and -X have no effect on a temporary cluster, which is not secured.')
-  // A scenario `needs` its required faults and `wants` its optional ones. A fault's mechanism is
-  // how it is injected, for example through a network `proxy`, an HTTP `route` on the node, or by
-  // changing the node's `files`.
+  // Consider both the required and the optional faults of the scenario. The mechanism of a fault is
+  // how it is injected: through a network `proxy`, an HTTP `route` on the node, or by changing the
+  // `files` of the node, for example.
   const mechanisms = [...scenario.needs, ...(scenario.wants ?? [])].filter(isFault).map(mechanismOf)
   const logDirs = options.logDirs ?? scenario.logDirs ?? 1
   if (logDirs < 2 && scenario.needs.filter(isFault).map(mechanismOf).includes('logDirs'))

@@ -164,10 +164,7 @@ function validateOptions(
     throw new UsageError('--transactions requires --acks all.')
 }
 
-/**
- * Throws unless the cluster has enough nodes and supports (`target.can`) every fault that the
- * scenario needs.
- */
+/** Throws unless the cluster has enough nodes and supports every fault that the scenario needs. */
 function requireFaults(
   { name, needs, nodesMin = 1 }: Scenario,
   { target, diskFaultsHint }: ChaosCluster,
