@@ -1,3 +1,7 @@
+/**
+ * Derives a broker's connection quotas (`max.connections*` and the connection creation rates) from
+ * its static and dynamic configuration.
+ */
 import { isIP } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
 import {
@@ -25,8 +29,8 @@ export interface ConnectionRules {
   readonly countByIp: ReadonlyMap<string, number>
   readonly rateByIp: ReadonlyMap<string, number>
   /**
-   * The listener (the inter-broker one) that may exceed the broker-wide connection limit by a few
-   * connections, and is exempt from the broker-wide rate limit.
+   * Kafka's protected listener, the inter-broker one. It may exceed the broker-wide connection
+   * limit by a few connections, and is exempt from the broker-wide rate limit.
    */
   readonly reservedListener: string
   /**

@@ -1,3 +1,4 @@
+/** Parses the web console's settings, and decides how its users authenticate. */
 import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { badConfig, type ConfigNotice } from './notices.ts'
@@ -11,8 +12,9 @@ export interface ConsoleConfig {
   /** The SASL mechanisms with which Kafka users can log in to the console. */
   readonly mechanisms: readonly (typeof passwordMechanisms)[number][]
   /**
-   * Whether the console accepts an access key. With SASL or ACLs there is neither a key nor
-   * `console.user`: users log in with their Kafka credentials.
+   * Whether the console accepts login links that are signed with the node's access key (the file
+   * `console.key`). With SASL or ACLs there is neither a key nor `console.user`: users log in with
+   * their Kafka credentials.
    */
   readonly hasKey: boolean
   /** The clients that may use the console without logging in. */

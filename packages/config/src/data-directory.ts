@@ -1,3 +1,7 @@
+/**
+ * Reads and writes meta.properties, which identifies a log directory. The first entry of `log.dirs`
+ * is the primary directory, and all others are secondary directories.
+ */
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
@@ -160,7 +164,7 @@ const kafkaMarkerFiles = ['__cluster_metadata-0', 'bootstrap.checkpoint']
 /**
  * Throws WRONG_DIRECTORY for an Apache Kafka data directory, before modifying anything. The segment
  * format is the same, but Trimaran does not read Kafka's metadata log or checkpoints. All topics
- * would appear to be deleted, and their directories would become strays.
+ * would appear to be deleted, and their directories would be quarantined as stray logs.
  */
 export function rejectKafkaDataDirectory(directory: string): void {
   const markerFile = kafkaMarkerFiles.find(name => fs.existsSync(join(directory, name)))

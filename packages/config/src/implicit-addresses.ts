@@ -40,8 +40,8 @@ export function implicitNodeHosts(
 /**
  * Returns the bind address of the HTTP port. If `http.listener` is only the container image's
  * default (all interfaces), the port binds no more widely than the node's other listeners, plus
- * loopback for health checks and tools. The node also starts if a default port is in use
- * (`isSpare`).
+ * loopback for health checks and tools. That default is optional, so the node also starts if the
+ * port is in use.
  */
 export function resolveHttpAddress(
   properties: ReadonlyMap<string, string>,

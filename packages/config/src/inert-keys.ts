@@ -1,3 +1,4 @@
+/** Lists the Kafka configuration keys that a node accepts but that have no effect. */
 import { isListenerConnectionLimit, rackAwareSelector } from '@trimaran/metadata'
 
 /**

@@ -1,3 +1,4 @@
+/** Classifies and validates the keys of a node's static configuration. */
 import {
   brokerConfigs,
   groupSettingsWarnings,

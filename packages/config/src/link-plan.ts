@@ -1,3 +1,7 @@
+/**
+ * Derives the security settings of inter-node links. A link is the connection between two nodes,
+ * and carries the traffic of both of Kafka's inter-broker and controller listeners.
+ */
 import {
   type HostPort,
   type Principal,
@@ -34,6 +38,10 @@ export interface NodeListener {
  * keys and passwords.
  */
 export interface LinkPlan {
+  /**
+   * The value of `node.link.security`. `accept` allows both plaintext and authenticated peers, for
+   * a rolling change.
+   */
   readonly mode: (typeof modes)[number]
   readonly interBroker: NodeListener
   readonly controller: NodeListener

@@ -22,8 +22,8 @@ const parseProtocol = (name: string): SecurityProtocol | undefined =>
   securityProtocols.find(protocol => protocol === name)
 
 /**
- * Determines the security protocol of each listener. `allListeners` holds every entry of `listeners`, and
- * `clientListeners` those on which a broker serves clients.
+ * Determines the security protocol of each listener. `allListeners` has every entry of `listeners`,
+ * and `clientListeners` those on which a broker serves clients.
  */
 export function resolveProtocols(
   properties: ReadonlyMap<string, string>,

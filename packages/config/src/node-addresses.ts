@@ -1,3 +1,7 @@
+/**
+ * Resolves a node's bind addresses and advertised addresses. The inter-node port carries all
+ * traffic between nodes, and also serves as Kafka's controller listener.
+ */
 import { hostname } from 'node:os'
 import { type HostPort, isWildcardHost, type NodeId } from '@trimaran/common'
 import { implicitNodeHosts } from './implicit-addresses.ts'

@@ -3,7 +3,6 @@ import { ClusterError } from '@trimaran/common'
 /** A log message about a configuration problem that does not prevent startup. */
 export interface ConfigNotice {
   readonly level: 'info' | 'warn'
-  /** The log message. */
   readonly phrase: string
   readonly fields: Readonly<Record<string, unknown>>
 }

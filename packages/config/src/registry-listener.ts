@@ -1,3 +1,4 @@
+/** Parses the listener settings of the built-in schema registry. */
 import type { HostPort } from '@trimaran/common'
 import { parseHostPort } from './listeners.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'

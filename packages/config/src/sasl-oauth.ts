@@ -1,3 +1,4 @@
+/** Parses the settings with which a listener verifies OAUTHBEARER tokens. */
 import { type JvmTrustStore, readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { badSetting } from '@trimaran/security/settings'
 import { splitList } from './listeners.ts'

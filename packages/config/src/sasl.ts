@@ -1,3 +1,4 @@
+/** Parses and validates the SASL mechanisms of each listener. */
 import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { ScramMechanism } from '@trimaran/protocol'

@@ -1,3 +1,7 @@
+/**
+ * Builds a node's validated configuration. In this file, `given` is the merged input of all config
+ * sources, and `properties` is what the node runs with: its known keys plus derived defaults.
+ */
 import { createHash } from 'node:crypto'
 import { ClusterError, uuidFromBytes } from '@trimaran/common'
 import type { HostPort, LogLevel, NodeId, Uuid } from '@trimaran/common'
@@ -54,6 +58,7 @@ export interface ServerConfig extends NodeAddresses {
    * discovery sets it.
    */
   readonly sharedListenerName: string | null
+  /** The security settings of the links (connections) between nodes. */
   readonly links: LinkPlan
   readonly httpListener: BindAddress | null
   /** Null if this node serves no schema registry. */

@@ -1,3 +1,7 @@
+/**
+ * Parses the settings of ZooKeeper discovery. Brokers that have `zookeeper.connect` and no
+ * controller quorum use ZooKeeper only to find each other, and then form a KRaft-style quorum.
+ */
 import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { hostname } from 'node:os'
@@ -35,8 +39,8 @@ export interface DiscoveryConfig {
   /** The setting that implies a multi-broker cluster; null if there is none. */
   readonly multiBrokerHint: string | null
   /**
-   * True if only this node's id (above 1) suggests other brokers. A broker with id 1 and the same
-   * configuration has no such hint, and may have started as a single-node cluster.
+   * True if only this node's id (above 1) suggests other brokers. The broker with id 1 and the same
+   * configuration sees no sign of other brokers, and may have started as a single-node cluster.
    */
   readonly mayHaveStandalonePeer: boolean
   /** A suggested `controller.quorum.voters` setting that would replace ZooKeeper. */

@@ -51,7 +51,7 @@ const slowSenderTimeoutMs = 5_000
 const progressBytes = 64 * 1024
 /**
  * When request memory is short, `ByteBudget` lets one privileged connection keep reading to finish
- * its frame. The connection loses that privilege if it sends nothing for this long.
+ * its frame. The connection loses that privilege if its client sends nothing for this long.
  */
 const privilegedIdleMs = 50
 /**
@@ -90,6 +90,7 @@ const budgetExemptApiKeys: ReadonlySet<number> = new Set(
   ].map(({ key }) => key),
 )
 
+/** The node-wide budgets and throttles that all client connections share. */
 export interface SharedLimits {
   readonly requests: ByteBudget
   readonly responses: ResponseBudget
@@ -245,7 +246,7 @@ export class Admission {
 
   /**
    * Resumes reading, or pauses until the request budget has capacity. `isWaiting` means that a
-   * complete frame awaits admission.
+   * complete frame is waiting to be handled.
    */
   readIfAllowed(isWaiting: boolean): void {
     const { requests } = this.#shared
@@ -364,6 +365,7 @@ export class Admission {
     if (this.#isClosed) return
     this.#queuedResponseBytes += responseBytes
     this.#shared.responses.change(responseBytes)
+    // The response is now counted itself, so shrink the fetch's reservation to zero.
     if (isFetch(request.apiKey)) this.recordReservation.keep(0)
     this.#inFlightBytes -= request.heldBytes
     this.#usedRequestBytes -= request.heldBytes

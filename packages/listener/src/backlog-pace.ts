@@ -43,7 +43,7 @@ export class BacklogThrottle {
   #lastOtherRequestMs = Number.NEGATIVE_INFINITY
   #delayMs = 0
 
-  /** `busyShare` returns the event loop utilization since its last call, from 0 to 1. */
+  /** `loopUtilization` returns the event loop utilization since its last call, from 0 to 1. */
   constructor(nowMs: () => number, busyShare: () => number) {
     this.#nowMs = nowMs
     this.#utilization = busyShare

@@ -9,7 +9,7 @@ import { waitingMax } from './connection-gate.ts'
 const pollIntervalMs = 20
 
 /**
- * Holds new connections while a metadata snapshot loads, because the dynamic connection limits and
+ * Delays new connections while a metadata snapshot loads, because the dynamic connection limits and
  * trust stores are stale until it has finished.
  */
 export class HeldConnections {

@@ -64,6 +64,7 @@ export type SendRegions = (
   onSent: (sizeBytes: number) => void,
 ) => Promise<Uint8Array[]>
 
+/** What a connection needs from the socket server that accepted it. */
 export interface ListenerContext {
   readonly sendRegions?: SendRegions
   readonly limits: ConnectionLimits
@@ -105,7 +106,7 @@ export class KafkaConnection {
   readonly #slots: ResponseSlot[] = []
   /** Buffers whose write has failed. */
   readonly #failedWriteBuffers: Uint8Array[] = []
-  /** The next frame, if it has been read but not yet admitted. */
+  /** The next frame, if it has been read but may not be handled yet. */
   #nextFrame: Uint8Array | null = null
   /** When the next frame started waiting; null if it is not waiting. */
   #waitingSinceMs: number | null = null
@@ -140,6 +141,7 @@ export class KafkaConnection {
       this.#processFrames(),
     )
     this.#muter = new Mute(context, () => this.#afterMute())
+    // Fetch handlers reserve memory for their records through `recordRoom`.
     context.recordRoom = this.#backpressure.recordReservation
     if (authentication !== undefined) {
       this.#authenticator = new ConnectionAuthenticator(socket, context, listener, authentication, {
@@ -510,6 +512,7 @@ export class ClosableContext implements ConnectionContext {
   requestSinceMs = 0
   clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined
+  /** The connection's memory reservation for fetched records. */
   recordRoom: RecordMemory | undefined = undefined
   sasl: SaslSession | undefined = undefined
   pendingProduce: Promise<void> | undefined = undefined

@@ -58,7 +58,7 @@ export interface KafkaListenerOptions {
 /** How often connections are checked for timeouts. */
 const sweepIntervalMs = 1_000
 
-/** A port with `isSpare` is only a default, and is skipped if it is in use. */
+/** An optional port is only a default, and is skipped if it is in use. */
 const isRequired = ({ isSpare }: NamedAddress): boolean => isSpare !== true
 
 /**
@@ -160,6 +160,7 @@ export class KafkaListener {
     return this.#listener.shared.requests.heldBytes
   }
 
+  /** Bytes of responses that are being built, or that clients have not read yet. */
   get unreadBytes(): number {
     return this.#listener.shared.responses.heldBytes
   }

@@ -25,6 +25,7 @@ const flushTimeoutMs = 250
 
 export interface NodePortOptions {
   readonly logEvent: LogEvent
+  /** Receives the connections from other nodes. */
   readonly grpc: (socket: Socket) => void
   /** Receives all other connections: Kafka protocol, idle, and unknown protocols. */
   readonly clients: (socket: Socket) => void

@@ -1,4 +1,7 @@
-/** Resolves config provider references before dynamic configs reach the TLS stores. */
+/**
+ * Resolves config provider references before dynamic configs reach the TLS key stores and trust
+ * stores.
+ */
 import { ClusterError, type LogEvent } from '@trimaran/common'
 import { resolveDynamicStores } from '@trimaran/config/provider-references'
 import type { TlsListeners } from './tls-listeners.ts'
@@ -15,7 +18,7 @@ function tryResolve(staticConfig: Properties, dynamic: Properties): Properties |
   }
 }
 
-/** Wraps `tls.check`, which validates a dynamic config, to resolve its references first. */
+/** Returns a validator of dynamic configs that resolves their references first. */
 export const resolvingCheck =
   (tls: TlsListeners, staticConfig: Properties): TlsListeners['check'] =>
   (dynamic, listenerNames) => {
@@ -25,7 +28,7 @@ export const resolvingCheck =
       : tls.check(resolved, listenerNames)
   }
 
-/** Wraps `stores.follow`, which applies a dynamic config, to resolve its references first. */
+/** Wraps `stores`, so that references are resolved before a dynamic config is applied. */
 export const resolvingFollower = (
   stores: DynamicConfigTarget,
   staticConfig: Properties,

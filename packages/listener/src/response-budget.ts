@@ -107,7 +107,10 @@ export class ResponseBudget {
   }
 }
 
-/** The memory reserved by one connection, which has at most one fetch in flight. */
+/**
+ * The memory for fetched records that is reserved by one connection, which has at most one fetch in
+ * flight.
+ */
 export class Reservation implements RecordMemory {
   readonly #budget: ResponseBudget
   #usedBytes = 0
@@ -133,6 +136,7 @@ export class Reservation implements RecordMemory {
     return this.#grantedBytes
   }
 
+  /** Releases the reservation or cancels the wait, except for the `sizeBytes` that were read. */
   keep(sizeBytes: number): void {
     this.#budget.dequeue(this)
     this.#grantedBytes = 0

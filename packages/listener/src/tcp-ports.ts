@@ -8,6 +8,7 @@ const acceptBacklog = 1024
 
 const absentAddressCodes: ReadonlySet<string> = new Set(['EADDRNOTAVAIL', 'EAFNOSUPPORT'])
 
+/** A set of listening TCP sockets that are closed together. */
 export class TcpPorts {
   readonly #logEvent: LogEvent
   readonly #servers: Server[] = []

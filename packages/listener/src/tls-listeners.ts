@@ -45,7 +45,10 @@ export interface TlsListenersOptions {
 
 interface ListenerState {
   readonly handshakes: TlsHandshakes
-  /** The dynamic store configs that it was loaded with, serialized for comparison. */
+  /**
+   * The dynamic key store and trust store configs that `handshakes` was loaded with, serialized for
+   * comparison.
+   */
   readonly storeConfigs: string
   /** Why the last reload failed. */
   problem: string | null
@@ -166,8 +169,8 @@ export class TlsListeners {
       const previous = served.handshakes.material
       try {
         if (storeConfigs === served.storeConfigs && !(await haveFilesChanged(previous))) continue
-        // Changed configs have already been validated by `check`. After a restart they replace the
-        // static ones, even if the certificate names differ.
+        // Changed configs have already been validated by `validateDynamicConfig`. After a restart
+        // they replace the static ones, even if the certificate names differ.
         const material = await this.#load(
           listener,
           dynamic,

@@ -23,7 +23,8 @@ const plainText = 'text/plain; charset=utf-8'
 
 /**
  * Fault injection for a node under test: POST /faults/… on its http.listener, from localhost only.
- * Unless `test.faults` is true, neither these routes nor the port wrappers exist.
+ * Unless `test.faults` is true, neither these routes nor the wrappers around the disks and the
+ * object store exist.
  */
 export class FaultSwitches {
   readonly #options: FaultSwitchesOptions
@@ -52,6 +53,7 @@ export class FaultSwitches {
         const hasFailed = (): boolean => this.#failedIndexes.has(secondaryIndex + 1)
         return { ...each, disk: withIoErrors(disk, each.path, hasFailed) }
       }),
+      // The ballast is a file that reserves disk space for when the volume is full.
       ...(storage.ballast && { ballast: storage.ballast }),
       store,
       journal: storage.journal,
@@ -152,6 +154,7 @@ export class FaultSwitches {
   #cutPower(): string | null {
     const disks = [...this.#disks.values()]
     if (disks.length === 0) return 'the node has not opened its disk yet'
+    // Wait until no create, rename or delete is in flight, so that every file's path is known.
     FaultyDisk.betweenNameChanges(disks, () => {
       const lost = disks
         .map(({ unsynced }) => unsynced.cutPower(this.#options.random))

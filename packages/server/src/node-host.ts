@@ -44,11 +44,13 @@ import { ZeroCopyFetch } from './zero-copy-fetch.ts'
 export interface NodeStorage {
   readonly identity: DirectoryIdentity
   readonly disk: Disk
+  /** A file that reserves disk space, and is shrunk when the volume is full. */
   readonly ballast?: Ballast
   readonly logDirectory: string
   readonly secondaryLogDirs?: ClusterNodeOptions['secondaryLogDirs']
   /** Absent for an in-memory node. */
   readonly metadataDirectory?: string
+  /** The Raft state (vote, log and snapshot) that `store` held when it was opened. */
   readonly durable: DurableState
   readonly store: QuorumStore
   readonly journal: Journal
@@ -86,7 +88,7 @@ export interface NodeHostOptions {
   /** Replaces the store that `config.objectStore` describes. */
   readonly objectStore?: ObjectStore | undefined
   readonly wrapObjectStore?: ((store: ObjectStore) => ObjectStore) | undefined
-  /** How long a new sole voter waits before it bootstraps a quorum; see `NodeConfig`. */
+  /** How long a new sole voter waits before it bootstraps a quorum, in case it has one already. */
   readonly foundingDelayMs?: number
   /**
    * After a clean shutdown, the broker reclaims preferred leadership as soon as it is in sync. Test
@@ -290,7 +292,10 @@ export class NodeHost {
     return { clients: this.#bound.map(({ port }) => port), nodes: this.#links.port }
   }
 
-  /** Gives the links the current peer addresses. It has no effect before the node has started. */
+  /**
+   * Gives the inter-node links the current peer addresses. It has no effect before the node has
+   * started.
+   */
   suggestPeers(peers: readonly VoterAddress[]): void {
     if (this.#node !== null) this.#links.suggest(peers)
   }

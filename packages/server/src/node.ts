@@ -91,7 +91,7 @@ export class ClusterNode {
   readonly #events: NodeEvents
   readonly #options: ClusterNodeOptions
   readonly #failStop: FailStop
-  /** The ports given to the components. They become no-ops when the node halts. */
+  /** The dependencies injected into the components. They become no-ops when the node halts. */
   readonly #ports: Pick<ClusterNodeOptions, 'clock' | 'random' | 'logEvent' | 'checkStores'> & {
     readonly hashing: Hashing
     readonly threads: Threads
@@ -199,7 +199,7 @@ export class ClusterNode {
     return this.#channel
   }
 
-  /** True from when the broker is first unfenced and starts serving clients. */
+  /** True once the controller has unfenced the broker for the first time since startup. */
   get hasBeenAdmitted(): boolean {
     return this.#startGate.isOpen
   }

@@ -145,6 +145,9 @@ function identifyAll({
   })
 }
 
+/**
+ * Opens one directory. If its volume is full, the ballast (a file that reserves space) is shrunk.
+ */
 async function open(
   path: string,
   knownId: Uuid | null,

@@ -1,4 +1,8 @@
-/** Text about quarantined (stray) logs, shared by `cluster status`, `explain()` and `strays`. */
+/**
+ * Text about quarantined (stray) logs, shared by `cluster status`, `explain()` and `strays`. A node
+ * quarantines a log instead of deleting it if its records may still be needed. `isLoss` marks a log
+ * with committed records that its partition has lost.
+ */
 import type { NodeId } from '@trimaran/common'
 import { formatNodes } from '@trimaran/common/format'
 import { count } from '@trimaran/common/tool'

@@ -16,7 +16,10 @@ export const controllerKeys: readonly string[] = [
 
 export type ControllerSettings = readonly { readonly key: string; readonly value: string }[]
 
-/** Nodes exchange these when they connect. Defaults are included. */
+/**
+ * Returns this node's values of those keys. Nodes exchange them when they connect, so that a broker
+ * can warn if the active controller overrides its own value. Defaults are included.
+ */
 export function readControllerSettings(
   properties: ReadonlyMap<string, string>,
 ): ControllerSettings {

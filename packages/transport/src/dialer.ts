@@ -24,8 +24,8 @@ export interface DialerPorts {
 export interface DialEvents {
   /**
    * Sends this node's Hello (the message that identifies it) on a new stream, and calls `onHello`
-   * when the peer's arrives. `acceptPeer` takes ownership of the stream and returns null, or returns the
-   * reason for rejecting the peer.
+   * when the peer's arrives. `acceptPeer` takes ownership of the stream and returns null, or
+   * returns the reason for rejecting the peer.
    */
   opened(stream: LinkStream, onHello: (acceptPeer: () => string | null) => void): void
   /** `rejection` is set if a node responded, and either side explicitly rejected the other. */

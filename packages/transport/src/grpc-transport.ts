@@ -72,7 +72,7 @@ export interface ConnectionHandlers {
   readonly logEvent: LogEvent
 }
 
-/** The network layer of the links: a gRPC server, and two clients per dial. */
+/** The network layer of the inter-node links: a gRPC server, and two clients per dial. */
 export class GrpcTransport {
   readonly #clients = new Set<Grpc.Client>()
   readonly #authenticator: LinkGuard | null
@@ -87,8 +87,8 @@ export class GrpcTransport {
   #closed = false
 
   /**
-   * `guard` authenticates connections. Without one, links are plaintext. The transport owns the
-   * guard and closes it.
+   * Without an authenticator, links are plaintext. The transport owns the authenticator and closes
+   * it.
    */
   static load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
     return Promise.resolve(new GrpcTransport(guard))
@@ -214,7 +214,7 @@ export class GrpcTransport {
 
   /**
    * Makes one attempt on dedicated connections, so that gRPC's backoff cannot delay it. `host` is
-   * an IP address. `dial` is required if the transport has a guard.
+   * an IP address. `dial` is required if the transport has an authenticator.
    */
   dial(host: string, port: number, dial?: Dial): LinkStream {
     const linkId = randomUUID()

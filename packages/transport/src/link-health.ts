@@ -22,8 +22,8 @@ interface Outage {
 }
 
 /**
- * Tracks link problems for operators: which peers are unreachable and why, and which frames were
- * dropped.
+ * Tracks problems of the inter-node links for operators: which peers are unreachable and why, and
+ * which frames were dropped.
  */
 export class LinkHealth {
   readonly #clock: Clock

@@ -1,4 +1,6 @@
-/** The options of the gRPC links, and their per-peer state. */
+/**
+ * The options and the per-peer state of `GrpcLinks`. A link is the connection between two nodes.
+ */
 import type { Socket } from 'node:net'
 import type { Clock, HostPort, LogEvent, NodeId, Uuid } from '@trimaran/common'
 import type { BindAddress } from '@trimaran/runtime/addresses'

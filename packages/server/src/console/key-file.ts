@@ -1,3 +1,7 @@
+/**
+ * The web console's access key. It is stored in the data directory and signs login links, so
+ * whoever can read that directory can log in.
+ */
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { newSecret } from '@trimaran/security/link-codes'

@@ -19,8 +19,8 @@ export interface ConsoleNode {
 }
 
 /**
- * Loads the console on its first request, so that a node whose console is unused pays nothing for
- * it.
+ * Loads the web console on its first request, so that a node whose console is unused pays nothing
+ * for it.
  */
 export class LazyConsole {
   readonly #node: ConsoleNode

@@ -1,3 +1,7 @@
+/**
+ * Implements `trimaran security check`, which reports a node's exposure: the sockets that its
+ * configuration opens, and how each is protected.
+ */
 import type { LogEvent } from '@trimaran/common'
 import { loadHttpAccess } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'

@@ -1,3 +1,4 @@
+/** Assesses how the HTTP port and the web console are protected, for `trimaran security check`. */
 import { must } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
@@ -21,6 +22,7 @@ export function assessHttp(config: ServerConfig): Assessment {
   const [hasTls, token] = [hasHttpTls(properties), hasSecret(properties, 'http.token')]
   const mTLS = requiresCertificate(config)
   const isRequired = requiresHttpToken(config) || mTLS
+  // The method `local` means that requests from localhost need no credentials.
   const local = isRequired && new Settings(properties).boolean('http.trust.loopback')
   const isClosed = requiresHttpToken(config) && !token && !local
   const findings: Finding[] = []

@@ -1,3 +1,6 @@
+/**
+ * Assesses how the links (connections) between nodes are protected, for `trimaran security check`.
+ */
 import { usesSasl } from '@trimaran/common'
 import type { LinkPlan } from '@trimaran/config/link-plan'
 import type { LinkAuthMethod } from '@trimaran/transport/link-security/auth-methods'

@@ -1,3 +1,4 @@
+/** Assesses how a Kafka listener is protected, for `trimaran security check`. */
 import { parseAuthorizerSettings } from '@trimaran/broker'
 import { anonymous, usesSasl, usesTls } from '@trimaran/common'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'

@@ -1,3 +1,4 @@
+/** Assesses how the schema registry's port is protected, for `trimaran security check`. */
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { registryPolicy } from '../registry/policy.ts'
 import { assessKafka } from './kafka.ts'

@@ -1,4 +1,7 @@
-/** The part of a node's journal that the health rules need. */
+/**
+ * Selects the events in a node's journal (its log of cluster events) that the health rules need to
+ * diagnose problems.
+ */
 import type { ClusterEvent } from '@trimaran/common'
 import type { Journal } from '../journal/journal.ts'
 

@@ -1,7 +1,7 @@
 /**
- * The health rules as Prometheus series. A scrape queries no peer: each node evaluates its copy of
- * the metadata, its own storage and its own journal. To get the state of the cluster, take the
- * maximum of each series over all nodes.
+ * The health rules as Prometheus series. A finding is a problem that a rule has detected. A scrape
+ * queries no peer: each node evaluates its copy of the metadata, its own storage and its own event
+ * journal. To get the state of the cluster, take the maximum of each series over all nodes.
  */
 import { itemsText } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
@@ -98,6 +98,7 @@ function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
     id,
     host: null,
     rack: registration?.rack ?? null,
+    // Whether the node responds; null if that is unknown.
     answers: sources.unreachable.some(({ nodeId }) => nodeId === id) ? null : true,
     unchecked: null,
     hasController: local === null || knowsQuorumLeader(local.raft.status.role),
@@ -107,6 +108,7 @@ function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
     warnings: local?.warnings ?? [],
     replicaProblems: local === null ? [] : collectReplicaProblems(local),
     logDirs: local?.logDirs?.describe() ?? [],
+    // The status of tiered storage.
     tier: local?.broker?.replicas.tier?.reporter.status() ?? null,
   }
 }

@@ -1,8 +1,9 @@
 import type { HistoryName } from '@trimaran/raft'
 
 /**
- * Returns the time of the last `quorum recover`, which is encoded in the quorum history ID; −1 if
- * there was none.
+ * Returns the time of the last `quorum recover`, or −1 if there was none. The quorum history ID has
+ * one dot-separated part for the quorum's bootstrap and one for each recovery, and each part starts
+ * with a timestamp.
  */
 export function parseRecoveryTime(history: HistoryName | null | undefined): number {
   const lastPart = /^.*\.(\d{4})(\d\d)(\d\dT\d\d)(\d\d)(\d\d)(\d{3})Z[^.]*$/

@@ -1,3 +1,8 @@
+/**
+ * Lists a node's replicas that need attention. A stray is a log that the node has quarantined
+ * instead of deleting it. `isLoss` means that it has committed records that the partition lost, and
+ * `setAsideAtMs` is when it was quarantined.
+ */
 import type { StrayStatus } from '@trimaran/broker'
 import type { ReplicaProblem } from '@trimaran/diagnostics/health-snapshot'
 import type { StatusSources } from '../node/node-status.ts'

@@ -67,6 +67,7 @@ function nodeSnapshot(
     id,
     host: null,
     rack: registration?.rack ?? null,
+    // Whether the node responds; null if that is unknown.
     answers: observed === undefined ? null : status !== null,
     unchecked: isOlderRelease ? 'unsupported' : observed?.hasJournal ? null : 'journalUnavailable',
     hasController: status === null || knowsQuorumLeader(status.quorum.role),
@@ -77,6 +78,7 @@ function nodeSnapshot(
     unreachable: status?.unreachable ?? [],
     replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? [], inFullDirs ?? []),
     logDirs: status?.logDirs ?? [],
+    // The status of tiered storage.
     tier: status?.tier ?? null,
   }
 }

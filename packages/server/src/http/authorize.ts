@@ -1,3 +1,4 @@
+/** Decides which requests to a node's HTTP port are allowed. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import {

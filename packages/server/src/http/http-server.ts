@@ -159,6 +159,7 @@ function route(
   }
   // A node is unready only before it first becomes ready, and during shutdown.
   else if (path === '/readyz') {
+    // Each entry is an unmet readiness condition, and `what` is its description.
     const waits = node?.waits ?? [{ what: 'its ports and logs to open' }]
     const lines = waits.map(wait => `waits for ${waitText(wait, maySeeNames)}\n`)
     send(waits.length === 0 ? 200 : 503, textType, lines.join('') || 'ok\n')
@@ -187,6 +188,7 @@ const asHeader = (texts: readonly string[]): string =>
 /** Returns why the node cannot serve clients, or null if it can. */
 function unhealthyReason(node: ClusterNode, maySeeNames: boolean): string | null {
   if (node.isDiskHung) return 'disk is hung'
+  // A node withdraws, and stops serving, if its metadata log conflicts with that of the quorum.
   const { leaderId, role, withdrawalReason } = node.raft.status
   if (withdrawalReason !== null)
     return maySeeNames

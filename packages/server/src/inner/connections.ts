@@ -109,9 +109,12 @@ function createExchange(
   closed: AbortSignal,
 ): Exchange {
   const { config, host, registryTopic = null } = context
+  // `ceiling` is an upper bound on the caller's permissions, and `isObserver` marks the console's
+  // background polling.
   const { principal, address: remoteAddress, ceiling, isObserver } = caller
   const { node } = host
-  if (config.roles.broker && node?.hasBeenAdmitted !== true) {
+  const hasBeenUnfenced = node?.hasBeenAdmitted === true
+  if (config.roles.broker && !hasBeenUnfenced) {
     const reason = `node ${config.nodeId} has started and is waiting for the controller, which needs a majority of the voters. Start the other nodes, or diagnose with "trimaran why --dir ${config.dataDirectory}"`
     return async () => closedResponse(reason)
   }

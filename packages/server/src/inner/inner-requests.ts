@@ -1,6 +1,8 @@
 /**
  * Handles Kafka requests from a local or remote console or schema registry as if they had arrived
- * on a client connection.
+ * on a client connection. A request's `ceiling` is an upper bound on its permissions, which applies
+ * in addition to the ACLs. `isObserver` marks a request that bypasses the ACLs and is limited only
+ * by that bound.
  */
 import { type PermissionCeiling, CloseConnection } from '@trimaran/broker'
 import { anonymous, free, type NodeId, requireBytes, totalLength, usesSasl } from '@trimaran/common'
@@ -41,7 +43,7 @@ const requestTimeoutMs = 40_000
 const relayedMax = 256
 const relayedBytesMax = 16 << 20
 
-/** The only operations allowed for the console's background polling (the observer). */
+/** The only operations allowed for the console's background polling. */
 const pollerPermissions: PermissionCeiling = new Set(['describe', 'describeConfigs'])
 /** The only operations allowed for the schema registry's own connections. */
 const registryPermissions: PermissionCeiling = new Set([
@@ -158,6 +160,7 @@ export class InnerRequests {
     recordBytesMax = defaultRecordBytesMax,
   ): Promise<ClientResponse> {
     const { handle, failed, room } = this.#listener.forInnerRequest()
+    // Cap the memory that a fetch may reserve for its records.
     context.recordRoom = {
       reserve: (requestedBytes, ...rest) =>
         room.reserve(Math.min(requestedBytes, recordBytesMax), ...rest),

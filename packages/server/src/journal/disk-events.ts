@@ -27,7 +27,8 @@ export class DiskEvents {
     const common = { about: { nodes: [nodeId] }, cause: this.#cause }
     this.#isLow = false
     this.#nextThreshold = 0
-    if (state === 'hasRoom') {
+    const hasFreeSpace = state === 'hasRoom'
+    if (hasFreeSpace) {
       emit({ ...common, kind: 'disk.freed', facts: { ...sizes, was: 'full' } })
       this.#cause = null
     } else this.#cause = emit({ ...common, kind: 'disk.full', facts: { ...sizes, state } })

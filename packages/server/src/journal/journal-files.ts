@@ -81,9 +81,10 @@ interface StreamFile {
 }
 
 /**
- * Stores the event journal in the `events` subdirectory of a data directory. It bypasses the node's
- * `Disk`: writes are asynchronous and not fsynced, and no failure halts the node. The caller holds
- * the lock on the data directory.
+ * Stores the event journal in the `events` subdirectory of a data directory. Events are divided
+ * into three streams (metadata, node and clients), each with its own rolling files. This class
+ * bypasses the node's `Disk`: writes are asynchronous and not fsynced, and no failure halts the
+ * node. The caller holds the lock on the data directory.
  */
 export class JournalFiles implements JournalStore {
   readonly #options: JournalFilesOptions

@@ -1,6 +1,6 @@
 /**
- * The file that records which data directory a journal belongs to, and the node's last startup
- * settings.
+ * The file that records which data directory an event journal belongs to, and the node's last
+ * startup settings.
  */
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'

@@ -48,6 +48,7 @@ export interface JournalStore {
   read(query: EventQuery): Promise<EventPage>
 }
 
+/** The journal's injected dependencies. */
 export interface JournalPorts {
   readonly nodeId: NodeId
   readonly clock: Clock
@@ -79,8 +80,9 @@ const mergeKeyBytesMax = 256 * 1024
 
 /**
  * The event journal of one node. It assigns IDs and causes, merges repeated events, writes the log
- * lines, and serves queries. Without a store it is in-memory, and can be reused across restarts of
- * an in-process node.
+ * lines, and serves queries. Events are divided into three streams (metadata, node and clients), so
+ * that a flood of one kind does not evict the others. Without a store it is in-memory, and can be
+ * reused across restarts of an in-process node.
  */
 export class Journal {
   readonly #store: JournalStore | null
@@ -126,7 +128,7 @@ export class Journal {
     return previousStart
   }
 
-  /** Records a local event. This implements the `EmitEvent` port. */
+  /** Records a local event. */
   readonly emit = (newEvent: NewEvent): EventId => {
     if (this.#ports === null) return ''
     this.#hasCrashed ||= newEvent.kind === 'node.died'

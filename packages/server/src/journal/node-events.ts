@@ -95,6 +95,9 @@ export class NodeEvents {
     this.#emit({ kind: 'journal.gap', about: { nodes: [this.#nodeId] }, facts })
   }
 
+  /**
+   * `isRefused` means that the peer's port refused the connection, so its process is not running.
+   */
   peerGone(nodeId: NodeId, isRefused: boolean): void {
     const eventId = this.#emit({
       kind: 'peer.gone',

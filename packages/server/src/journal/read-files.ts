@@ -1,4 +1,7 @@
-/** Reads the journal files of a running or stopped node. */
+/**
+ * Reads the event journal of a running or stopped node. Each stream (category of events) is a
+ * sequence of numbered JSON Lines files.
+ */
 import { open, readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { ClusterEvent } from '@trimaran/common'

@@ -18,7 +18,9 @@ interface Entry {
 export const toClusterEvent = ({ parsed, line }: Entry): ClusterEvent =>
   parsed ?? (JSON.parse(line) as ClusterEvent)
 
-/** The newest events of one stream, kept in memory up to a byte limit. */
+/**
+ * The newest events of one journal stream (category of events), kept in memory up to a byte limit.
+ */
 export class RecentEvents {
   /** Events that were last updated at or before this time may have been evicted. */
   evictedUntilMs = -Infinity

@@ -24,6 +24,7 @@ export function buildControllerConfig(
       settings.number('leader.imbalance.check.interval.seconds') * 1000,
     deleteTopicEnable: settings.boolean('delete.topic.enable'),
     initialSecurity: config.initialSecurity,
+    // True if the quorum descends from a `trimaran quorum recover`.
     isRecovered: () => raft.history !== null && isRecoveredHistory(raft.history),
     describeQuorum: () => describeQuorum(raft.status, clock, nodeId => addresses.addressOf(nodeId)),
     changeVoters: change => raft.changeVoters(change),

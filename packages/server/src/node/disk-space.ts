@@ -44,6 +44,7 @@ export interface DiskSpaceOptions {
   readonly nodeId: number
   /** `disk.reserve.bytes`; −1 derives it from the volume size. */
   readonly reserveBytes: number
+  /** A file that reserves disk space, and is shrunk when the volume is full. */
   readonly ballast?: Ballast | undefined
 }
 
@@ -57,7 +58,7 @@ export const defaultReserveBytes = (totalBytes: number): number =>
 
 /**
  * Tracks the free space of the log volume and decides what may use it (docs/internals/decisions.md,
- * 14). As free space falls below each threshold:
+ * 14). The state is `hasRoom` while the disk is not full. As free space falls below each threshold:
  *
  * - 2 × reserve: retention runs continuously, and deleted files are removed immediately.
  * - 1 × reserve: state `full`. Produce requests are rejected until free space reaches 9/8 of the

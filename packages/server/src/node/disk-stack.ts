@@ -30,7 +30,7 @@ export interface DiskPorts {
 
 /** The layers that queue and monitor the I/O of one log directory. */
 export interface DiskStack {
-  /** The disk that the node's components use. */
+  /** The disk that the node's components use. It reports every I/O failure to `failed`. */
   readonly guarded: GuardedDisk
   /** The layer that queues changes; null if the given disk needs none. */
   readonly writeBehind: WriteBehindDisk | null
@@ -58,6 +58,7 @@ export function stackDisk(
   const space: DiskSpace = new DiskSpace({
     ...options,
     reserveBytes: settings.number('disk.reserve.bytes'),
+    // A file that reserves space for when another program fills the volume.
     ballast: (secondary ?? nodeOptions).ballast,
     volume: () => serving.volume(),
   })

@@ -1,6 +1,7 @@
 /**
  * Adapts a user-supplied disk that implements the `Disk` interface of an earlier release. It may
  * lack some methods, name its asynchronous methods `…Later`, or do its own write-behind.
+ * `FormerDisk` is the type of such a disk, and the `Loose…` types make the newer methods optional.
  */
 import { writeThrough, WriteThroughFile } from '@trimaran/common'
 import type { AsyncDisk, Disk, DiskFile, ServingDisk } from '@trimaran/common'

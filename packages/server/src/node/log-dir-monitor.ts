@@ -84,7 +84,7 @@ export class LogDirMonitor {
     return logDirs.dirs.filter(({ failure }) => failure === null).map(dir => diskOf(dir.path).space)
   }
 
-  /** The node as a whole is full only if all of its directories are. */
+  /** The node as a whole is full only if all of its directories are. `hasRoom` means not full. */
   get state(): DiskState {
     return diskStates.find(state => this.#spaces.some(each => each.state === state)) ?? 'hasRoom'
   }

@@ -70,10 +70,15 @@ export class QuorumMetadataLog implements MetadataLog {
     return this.#raft.status.voters.map(({ nodeId }) => nodeId)
   }
 
+  /** Returns the leader and voter changes at the end of the log, for the next audit header. */
   unreportedChanges(): readonly QuorumChange[] {
     return this.#raft.changesAtEnd()
   }
 
+  /**
+   * Appends one entry. Its first record carries `stamp`, the audit header with the time and the
+   * cause of the change.
+   */
   append(records: readonly MetadataRecord[], stamp: Stamp): ReturnType<MetadataLog['append']> {
     const proposal = this.#raft.propose([encodeRecords([{ kind: 'noOp', stamp }, ...records])])
     return proposal && { offset: proposal.baseOffset, endOffset: proposal.endOffset }
@@ -87,8 +92,8 @@ export class QuorumMetadataLog implements MetadataLog {
     if (this.#cancelSlice !== null) return
     if (since.bytes < this.#snapshotBytes && since.entries < snapshotEntryCount) return
     // A node that starts from a snapshot taken here would miss journal events: those of a partly
-    // applied change, or of an election that the controller has not yet described in an entry's
-    // audit header (`Stamp`).
+    // applied change, or of an election that the controller has not yet recorded in an entry's
+    // audit header.
     const wouldHideEvents = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
     if (wouldHideEvents && since.delays++ < snapshotDelayMax) return
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }

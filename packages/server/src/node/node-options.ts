@@ -60,6 +60,7 @@ export interface OnlineLogDir {
   readonly id: Uuid
   readonly path: string
   readonly disk: Disk
+  /** A file that reserves disk space, and is shrunk when the volume is full. */
   readonly ballast?: Ballast
   /** A file that exists as long as the volume is mounted. The node checks it every second. */
   readonly probePath?: string
@@ -81,7 +82,10 @@ export interface ClusterNodeOptions {
   readonly zeroCopy?: ZeroCopyPort
   /** The bucket of tiered storage. The caller closes it after the node has stopped. */
   readonly objectStore?: ObjectStore | undefined
-  /** Stores the partition logs, and the quorum checkpoint that every node keeps. */
+  /**
+   * Stores the partition logs, and the file in which every node records its position in the
+   * metadata log. `FormerDisk` is the disk interface of earlier releases.
+   */
   readonly disk: Disk | FormerDisk
   /** Reserved space on the volume of `disk`, which the node releases when the volume is full. */
   readonly ballast?: Ballast
@@ -90,9 +94,10 @@ export interface ClusterNodeOptions {
    * or replaced, because the replicas of an unlisted directory count as lost.
    */
   readonly secondaryLogDirs?: readonly SecondaryLogDir[] | undefined
-  /** What the quorum store held when it was opened. */
+  /** The Raft state (vote, log and snapshot) that the quorum store held when it was opened. */
   readonly durable: DurableState
   readonly store: QuorumStore
+  /** The connections to other nodes. */
   readonly links: PeerLinks
   readonly logEvent: LogEvent
   /** If absent, the node keeps its events in memory. */
@@ -131,7 +136,7 @@ export interface ClusterNodeOptions {
   readonly indexBytesMax?: number
   /** Overrides the budgets derived from the properties. Simulations set them low. */
   readonly budgets?: Partial<MemoryBudgets> | undefined
-  /** How many new logs may create their files per event loop iteration. */
+  /** How many new logs may create their files per event loop iteration (turn). */
   readonly birthsPerTurn?: number
   /** The maximum number of open segment files. */
   readonly openFileCountMax?: number

@@ -44,7 +44,7 @@ export interface NodeStatus {
   readonly diskState?: DiskState
   /** Absent on a node with one log directory. */
   readonly logDirs?: readonly LogDirStatus[]
-  /** Absent while tiered storage is disabled. */
+  /** The status of tiered storage. Absent while that is disabled. */
   readonly tier?: TierStatus
   /** The recent events that the health rules need. Only `/status?events` has them. */
   readonly events?: readonly ClusterEvent[]
@@ -163,6 +163,7 @@ export interface StatusSources {
     'describe' | 'pathOf' | 'replicasInFullDirs' | 'warnings'
   > | null
   readonly unreachable: readonly UnreachablePeer[]
+  /** The unmet readiness conditions. */
   readonly waits: readonly Wait[]
   readonly config: NodeConfig
   readonly raft: RaftDriver

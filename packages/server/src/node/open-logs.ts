@@ -38,6 +38,7 @@ export function openLogs(
     logEvent,
     configFor: () => log,
     compactionKeyBytesMax: compactionKeyBytes({ nodeId, properties, image, logEvent }),
+    // Tracks the free space of the log directory's volume.
     room: disks.primary.space,
     flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
     ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),

@@ -125,6 +125,8 @@ export class PeerMonitor {
   /** True if a frame from the peer is still arriving, which can take seconds on a slow link. */
   #isReceiving(nodeId: NodeId): boolean {
     const { links } = this.#options
+    // A link multiplexes several lanes (traffic classes). `movedMs` is the time of the last
+    // progress.
     return lanes.some(lane => {
       const transfer = links.transfer?.(nodeId, lane, 'incoming')
       return transfer?.isUnfinished === true && transfer.movedMs > this.#checkedMs

@@ -15,7 +15,11 @@ interface QuorumProblem {
 
 const recoverText = 'If a majority of the voters is permanently lost, run: trimaran quorum recover'
 
-/** Reports quorum problems that need an operator, in the log and in the node's status. */
+/**
+ * Reports quorum problems that need an operator, in the log and in the node's status. The quorum
+ * history is the ID of a quorum's bootstrap and of each later `quorum recover`. A node withdraws
+ * from the quorum, and stops serving, if its history or its log conflicts with a peer's.
+ */
 export class QuorumWatch {
   readonly #config: NodeConfig
   readonly #clock: Clock

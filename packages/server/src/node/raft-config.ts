@@ -8,7 +8,10 @@ interface Ports {
   readonly random: Random
 }
 
-/** Returns a new quorum history ID, in the format described at `HistoryName`. */
+/**
+ * Returns a new quorum history ID, a timestamp with a random suffix. It distinguishes quorums that
+ * have the same cluster ID but were bootstrapped or recovered separately.
+ */
 export function newHistoryName({ clock, random }: Ports): HistoryName {
   const time = new Date(clock.wallMs()).toISOString().replaceAll(/[-:.]/g, '')
   return `${time}_${randomUuid(random).slice(0, 8)}`
@@ -26,6 +29,7 @@ export function buildRaftConfig(
     directoryId: config.directoryId,
     incarnationId: randomUuid(ports.random),
     newHistory: newHistoryName(ports),
+    // How long a new sole voter waits before it bootstraps a quorum.
     foundingDelayMs: config.foundingDelayMs ?? 0,
     recorded,
     formatVersion: newestFormatVersion,

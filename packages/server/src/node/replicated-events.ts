@@ -3,8 +3,8 @@ import { EventDeriver } from '@trimaran/journal/derive'
 import type { EntryObserver, Image, MetadataRecord } from '@trimaran/metadata'
 
 /**
- * Derives journal events from committed entries. An error here loses the events of one change, but
- * never halts the node.
+ * Derives journal events from committed metadata log entries. An error here loses the events of one
+ * change, but never halts the node.
  */
 export class ReplicatedEvents implements EntryObserver {
   readonly #deriver: EventDeriver
@@ -15,6 +15,7 @@ export class ReplicatedEvents implements EntryObserver {
     this.#logEvent = logEvent
   }
 
+  /** True while a change that spans several log entries is only partly applied. */
   get isInChange(): boolean {
     return this.#deriver.isInChange
   }

@@ -9,8 +9,9 @@ const isDiskFull = (error: unknown): boolean =>
 
 /**
  * A disk whose writes wait for free space instead of failing. To the layers above, it only appears
- * slow, so nothing unwritten is acknowledged. A synchronous write cannot wait, and is retried only
- * while space can be freed by shrinking the ballast (a file that reserves disk space).
+ * slow, so no write is acknowledged before it has succeeded. A synchronous write cannot wait, and
+ * is retried only while space can be freed by shrinking the ballast (a file that reserves disk
+ * space).
  *
  * A failed fsync is never retried, because the retry may report success for pages that the first
  * one lost.

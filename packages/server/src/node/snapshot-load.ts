@@ -40,7 +40,7 @@ export class SnapshotLoad {
     this.#options = { clock, logEvent, node, loader, slices: snapshotLoadSlices }
   }
 
-  /** Holds client requests during a load, when ACLs and credentials are stale. Otherwise null. */
+  /** Delays client requests during a load, when ACLs and credentials are stale. Otherwise null. */
   get gate(): StartGate | null {
     return this.#gate
   }
@@ -71,7 +71,7 @@ export class SnapshotLoad {
           node.raft.endSnapshotLoad()
           return gate.open()
         } finally {
-          // If a queued entry halts the node, no request may stay held.
+          // If a queued entry halts the node, no request may stay delayed.
           gate.rejectAll()
         }
       }

@@ -2,7 +2,7 @@ import { CloseConnection } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
 
 /**
- * How long a request is held before its connection is closed. A broker usually starts serving
+ * How long a request is delayed before its connection is closed. A broker usually starts serving
  * within this time. If it does not, the client should try another broker.
  */
 export const holdMaxMs = 2_000
@@ -14,7 +14,7 @@ interface DelayedRequest {
 }
 
 /**
- * Holds client requests until the broker has current metadata. Before that, it would report
+ * Delays client requests until the broker has current metadata. Before that, it would report
  * existing topics as unknown, and clients would drop their records. The listener bounds the number
  * of requests in flight.
  */
@@ -62,8 +62,8 @@ export class StartGate {
   }
 
   /**
-   * Rejects all held requests of a connection when one times out. Handling its later requests would
-   * reorder a producer's records.
+   * Rejects all delayed requests of a connection when one times out. Handling its later requests
+   * would reorder a producer's records.
    */
   #rejectAllOf(connection: object): void {
     for (const request of this.#delayed) if (request.connection === connection) request.reject()

@@ -60,6 +60,7 @@ const electionsPerRequest = 1_000
 export class Readiness {
   readonly #options: ReadinessOptions
   readonly #startedMs: number
+  /** A `Wait` is an unmet condition. Its `what` completes the phrase "waits for". */
   #unmetConditions: readonly Wait[] = [{ what: 'a leader of the quorum' }]
   #reportedMs: number
   #unfencedMs: number | null = null

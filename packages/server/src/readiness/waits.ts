@@ -1,15 +1,17 @@
-/** An unmet condition that keeps a started node from being ready. */
+/** The readiness conditions of a started node, as `/readyz` reports them. */
 import { type BrokerId, noLeader, type NodeId, type TopicId } from '@trimaran/common'
 import { count, formatNumber } from '@trimaran/common/tool'
 import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 
+/** An unmet condition that keeps a node from being ready. */
 export interface Wait {
   /**
    * Completes the phrase "waits for". It must name no topic, node or address, because a secured
    * node shows it without authentication.
    */
   readonly what: string
+  /** The partitions or nodes concerned. Only authorized clients see them. */
   readonly names?: readonly string[]
 }
 

@@ -1,3 +1,7 @@
+/**
+ * Recovers from quorum loss by bootstrapping a new quorum from one node's metadata log, without
+ * I/O. The quorum history is the ID of a quorum's bootstrap and of each later `quorum recover`.
+ */
 import { hash } from 'node:crypto'
 import { shareGroupStateTopic } from '@trimaran/broker'
 import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common'
@@ -129,9 +133,9 @@ export interface Recovery {
 }
 
 /**
- * Returns the write that bootstraps a new quorum from the survivor's metadata, replacing the
- * store's entire content. The other voters are marked as having lost their disks, so each regains
- * its vote once it has caught up.
+ * Returns the write that bootstraps a new quorum from the surviving metadata, replacing the store's
+ * entire content. The other voters are marked as having lost their disks, so each regains its vote
+ * once it has caught up.
  */
 export function recoverQuorum(
   survivor: Survivor,
@@ -156,9 +160,10 @@ export function recoverQuorum(
 }
 
 /**
- * Gives the cluster a new tier ID for tiered storage, which makes all existing objects read-only.
- * Deleting them would be unsafe: the surviving log may lack the entries that reference some of
- * them, and the lost quorum may still be running elsewhere.
+ * Gives the cluster a new tier ID (its key prefix in the tiered storage bucket). The objects under
+ * earlier IDs are inherited: the cluster adopts their segments for reading, but does not take over
+ * their deletion. Deleting them would be unsafe: the surviving log may lack the entries that
+ * reference some of them, and the lost quorum may still be running elsewhere.
  */
 function withNewTierId(image: Image, history: HistoryName): Image {
   const { tier } = image

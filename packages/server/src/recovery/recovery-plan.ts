@@ -1,4 +1,7 @@
-/** Plans and executes `trimaran quorum recover` for the directories of one node. */
+/**
+ * Plans and executes `trimaran quorum recover` for the directories of one node. The quorum history
+ * is the ID of a quorum's bootstrap and of each later `quorum recover`.
+ */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
@@ -51,8 +54,8 @@ export interface RecoveryPlan {
   /** Why the store cannot be read completely; null if it can. */
   readonly problem: string | null
   /**
-   * The highest metadata offset that the node is known to have reached. It exceeds the survivor's
-   * end offset if the store has lost entries.
+   * The highest metadata offset that the node is known to have reached. It exceeds the end offset
+   * of the surviving metadata if the store has lost entries.
    */
   readonly knownOffset: Offset
   /** Topics that are recreated or extended from the partition directories on this node. */
@@ -150,8 +153,8 @@ function findLogDirs({ dataDirectory, logDirs: given, replacedLogDirIds }: Recov
 /**
  * Returns the partition directories in all log directories, ordered so that `withStoredPartitions`
  * resolves duplicates correctly. It uses the first of two topics with the same name, so topics
- * listed in the placement file come first. It uses the last of two directories of the same
- * partition, so they are sorted by leader epoch.
+ * listed in the placement file (the record of each replica's log directory) come first. It uses the
+ * last of two directories of the same partition, so they are sorted by leader epoch.
  */
 function allStoredPartitions(paths: readonly [string, ...string[]]) {
   const placed = new Set(readPlacementFile(paths[0])?.replicas.map(({ topicId }) => topicId))
@@ -174,8 +177,8 @@ export function requireAllLogDirs({ isBehind, missingLogDirs: [missing] }: Recov
 }
 
 /**
- * Sorts the best survivor first: one that has metadata, then the prevailing history, then the most
- * up-to-date log.
+ * Sorts the best node to recover from first: one that has metadata, then the one whose quorum
+ * history takes precedence, then the most up-to-date log.
  */
 export function compareSurvivors(
   { survivor: a }: RecoveryPlan,

@@ -13,6 +13,7 @@ import type { ClusterNode } from '../node.ts'
 import { repeat } from '@trimaran/runtime/clock'
 
 interface Request {
+  /** Another node's directory, whose metadata log is used instead of this node's (`--from`). */
   readonly from?: string | undefined
   /**
    * Expiry time. A killed command leaves its request behind, which must not be executed during a
@@ -21,6 +22,7 @@ interface Request {
   readonly untilMs: number
 }
 
+/** `formerLog` is the directory to which the previous metadata log was moved, if there was one. */
 export type RecoveryResult = { readonly formerLog: string | null } | { readonly failure: string }
 
 const requestFile = 'recovery-request'

@@ -60,6 +60,7 @@ export class HttpHandler {
           ? (https?.principalOf(socket) ?? anonymous)
           : await this.#authenticate(request, response, address)
       if (typeof principal !== 'string') return principal
+      // Only console users have a `ceiling`, an upper bound on their permissions.
       const immediate =
         this.service.authorize({ principal, address, ceiling: null }, method, url) ??
         this.service.cached(method, url)

@@ -94,7 +94,8 @@ export class RegistryService {
    * its copy of the users and ACLs may be stale, so no request may be authorized.
    */
   get isReady(): boolean {
-    return this.#context.host.node?.hasBeenAdmitted === true && !this.#context.closed.aborted
+    const hasBeenUnfenced = this.#context.host.node?.hasBeenAdmitted === true
+    return hasBeenUnfenced && !this.#context.closed.aborted
   }
 
   /**

@@ -40,8 +40,9 @@ const isWellFormed = ({ address, location, state, lineage, peers }: LocationReco
   [location, lineage.origin, ...lineage.startIds].every(each => typeof each === 'string')
 
 /**
- * Starts a new lineage (the record of a data directory's restarts that detects stale copies). After
- * a quorum recovery the other nodes must accept this one, even if it runs on a backup.
+ * Resets the data directory's start history (stored as `lineage`), the list of its process starts
+ * by which peers detect a stale copy. After a quorum recovery the other nodes must accept this one,
+ * even if it runs on a backup. `origin` identifies the new history.
  */
 export async function beginLineage(metadataDirectory: string, origin: string): Promise<void> {
   // The next start reports an unreadable file, and replaces it.

@@ -101,8 +101,8 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
 }
 
 /**
- * Adds this start to the lineage, the list of a data directory's starts by which peers detect an
- * outdated copy.
+ * Adds this start to the start history (stored as `lineage`), the list of a data directory's starts
+ * by which peers detect an outdated copy.
  */
 const extendLineage = (previous: Lineage | null, origin: string, startId: string): Lineage => ({
   origin,

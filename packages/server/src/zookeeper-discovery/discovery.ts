@@ -33,7 +33,8 @@ export interface Discovery {
 
 /**
  * Completes the configuration of a broker that finds its cluster through `zookeeper.connect`. Only
- * a broker with an empty data directory waits for ZooKeeper.
+ * a broker with an empty data directory waits for ZooKeeper. Its role is `founder` if it bootstraps
+ * the cluster, `alone` if it does so as the only broker, and otherwise `joiner`.
  */
 export async function discoverCluster(
   config: ServerConfig,
@@ -45,6 +46,7 @@ export async function discoverCluster(
   const { random, logEvent } = ports
   const ensemble = discovery.ensemble === null ? null : new Ensemble(discovery.ensemble)
   const { sharedListener, nodeAdvertised } = discovery
+  // Identifies this process in the broker list in ZooKeeper, even if it has no broker ID yet.
   const ticket = randomUuid(random)
   const knownId = discovery.isIdGiven ? config.nodeId : stored.nodeId
   const knownClusterId = config.isClusterIdGiven ? config.clusterId : stored.clusterId

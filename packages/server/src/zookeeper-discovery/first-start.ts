@@ -1,3 +1,8 @@
+/**
+ * ZooKeeper discovery for a broker with an empty data directory. The broker adds itself as a
+ * newcomer to the roster, the list of the cluster's brokers in ZooKeeper. It then either joins a
+ * running cluster (`joiner`) or bootstraps a new one (`founder`).
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ClusterError, HostPort, LogEvent, NodeId } from '@trimaran/common'
 import { badConfig } from '@trimaran/config/notices'

@@ -121,8 +121,8 @@ async function loadMethod(
   if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], plan)
   const usesCertificateIdentity =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
-  // `mayAcceptAnyPrincipal` allows any trusted certificate to identify a node, whatever its name. With a TLS
-  // listener, that is allowed unless the certificate replaces a SASL password. Without one, it
+  // `mayAcceptAnyPrincipal` lets any trusted certificate identify a node, whatever its name. With a
+  // TLS listener, that is allowed unless the certificate replaces a SASL password. Without one, it
   // requires an explicit trust store, because public CAs issue certificates to anyone.
   const mayAcceptAnyPrincipal =
     tlsListener === undefined

@@ -1,3 +1,4 @@
+/** Plugs the inter-node authentication handshake (handshake.ts) into a grpc-js client. */
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
 import { grpc } from '../grpc/library.ts'

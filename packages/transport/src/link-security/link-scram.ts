@@ -40,7 +40,7 @@ interface LinkScramOptions {
   readonly listener: LinkScope
   readonly mechanism: ScramMechanism
   readonly login: UserCredential
-  /** What a valid proof grants. */
+  /** The listeners (inter-broker, controller) whose traffic a peer with a valid proof may send. */
   readonly scopes: readonly LinkScope[]
   readonly isNode: (principal: Principal) => boolean
 }

@@ -1,3 +1,7 @@
+/**
+ * The messages of the inter-node authentication handshake (handshake.ts), and their framing. The
+ * initiator is the node that connects, and the acceptor the one that it connects to.
+ */
 import type { Socket } from 'node:net'
 import { concatBytes, type NodeId } from '@trimaran/common'
 import {
@@ -25,10 +29,7 @@ const offer = {
   nodeId: int<NodeId>(4),
   toNodeId: int<NodeId>(5),
 }
-/**
- * The acceptor's reply: a method, a rejection reason (`refusal`), or neither if its links are not
- * secured.
- */
+/** The acceptor's reply: a method, an `authError`, or neither if its links are not secured. */
 const choice = { nonce: nonceField, method: text(2), refusal: text(3), version: int(4) }
 const scramChallenge = { listener: text(1), salt: bytes(2), iterations: int(3) }
 const scramProof = { listener: text(1), user: text(2), proof: bytes(3), signature: bytes(4) }

@@ -20,8 +20,8 @@ export const emptyPrincipal = userPrincipal('')
 
 /**
  * Returns the rule for which principals are nodes: this node's own, and those in
- * `node.link.principals` or, if that is not set, in `super.users`. If `mayAcceptAnyPrincipal` is true and Kafka
- * would let any principal act as a broker, every principal is a node.
+ * `node.link.principals` or, if that is not set, in `super.users`. If `mayAcceptAnyPrincipal` is
+ * true and Kafka would let any principal act as a broker, every principal is a node.
  * docs/security/inter-node-authentication.md has this rule as a table.
  */
 export function principalRule(

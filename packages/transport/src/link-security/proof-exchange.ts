@@ -1,4 +1,7 @@
-/** The second half of the handshake: both nodes prove their passwords or secret. */
+/**
+ * The second half of the inter-node authentication handshake: both nodes prove their passwords or
+ * secret.
+ */
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { LinkAuthMethod } from './auth-methods.ts'

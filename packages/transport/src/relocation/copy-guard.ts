@@ -22,6 +22,10 @@ export interface KnownPeer extends PeerAddress {
   readonly lastStart: PeerStart | null
 }
 
+/**
+ * The content of node-location.json. `location` is the machine and listener at which the node runs,
+ * and `lineage` the start history of its metadata directory.
+ */
 export interface LocationRecord {
   readonly address: HostPort
   readonly location: string
@@ -41,15 +45,15 @@ export const unconfirmedAddressText =
   'or controller.quorum.voters'
 
 /**
- * Keeps a restored copy of a cluster from connecting to the original. Their cluster id, history and
- * directory ids are identical, so two other rules separate them:
+ * Keeps a restored copy of a cluster from connecting to the original. Their cluster id, quorum
+ * history and directory ids are identical, so two other rules separate them:
  *
  * 1. A relocated node (one whose data was written at another address) dials only addresses that its
  *    configuration or a connected peer has confirmed. The copy never contacts the original, so this
  *    works with any release there.
- * 2. A node rejects a peer that appears at a new location with a startup history (`Lineage`) that
- *    lacks the peer's last known start. This catches a copy whose configuration still points to the
- *    original.
+ * 2. A node rejects a peer that appears at a new location with a start history (the list of its
+ *    process starts) that lacks the peer's last known start. This catches a copy whose
+ *    configuration still points to the original.
  */
 export class CopyGuard {
   readonly #record: LocationRecord
@@ -111,7 +115,10 @@ export class CopyGuard {
     )
   }
 
-  /** Processes a Hello from a connected peer, either the first or a repeated one. */
+  /**
+   * Processes a Hello (the message that identifies a node) from a connected peer, either the first
+   * or a repeated one.
+   */
   onHello({ nodeId, host, port, relocation }: Hello): void {
     // A 'settled' peer (one that trusts the addresses in its metadata) dials them anyway, as does
     // one of a release without this guard. Once this node is connected to such a peer, it may too.
@@ -157,8 +164,8 @@ function latestStart(info: RelocationInfo | null): PeerStart | null {
 }
 
 /**
- * True if the startup history contradicts the peer's last known start. A start that is too old to
- * be listed proves nothing, and neither does a history from a new metadata directory.
+ * True if the start history contradicts the peer's last known start. A start that is too old to be
+ * listed proves nothing, and neither does a history from a new metadata directory.
  */
 function hasDiverged({ origin, startCount, startIds }: Lineage, last: PeerStart): boolean {
   if (origin !== last.origin) return false

@@ -1,4 +1,7 @@
-/** The Hello fields that keep a restored copy of a cluster from connecting to the original. */
+/**
+ * The fields of the Hello (the first message between two nodes) that keep a restored copy of a
+ * cluster from connecting to the original.
+ */
 import type { NodeId } from '@trimaran/common'
 import {
   int,
@@ -21,11 +24,14 @@ export const relocationStates = ['settled', 'relocated', 'empty'] as const
 export type RelocationState = (typeof relocationStates)[number]
 
 /**
- * The startup history of one metadata directory. A copy and its original diverge at their next
- * start.
+ * The history of process starts of one metadata directory. A copy and its original diverge at their
+ * next start.
  */
 const lineage = {
-  /** Random for a directory that started empty; '' for one that predates this field. */
+  /**
+   * Identifies the history. It is random for a directory that started empty; '' for one that
+   * predates this field.
+   */
   origin: text(1),
   startCount: int(2),
   /** Random ids of the latest starts, newest first. */
@@ -37,7 +43,7 @@ export const relocationInfo = {
   state: word(1, relocationStates),
   /** The machine and the listener. Unlike the advertised address, two processes cannot share it. */
   location: text(2),
-  /** Null if this start could not be recorded. */
+  /** The start history; null if this start could not be recorded. */
   lineage: nullable(message(3, lineage)),
   /** The sender's connected peers. Only a repeated Hello has any. */
   linkedPeers: list(4, { nodeId: int<NodeId>(1), host: text(2), port: int(3) }),

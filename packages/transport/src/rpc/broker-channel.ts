@@ -35,6 +35,7 @@ const transactionCallTimeoutMs = 3_000
  */
 const shareCallTimeoutMs = 2_000
 
+/** Sends broker-to-broker requests over the inter-node RPC layer. */
 export class PeerBrokerChannel implements BrokerChannel {
   readonly #rpc: PeerRpc
 

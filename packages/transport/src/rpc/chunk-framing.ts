@@ -5,10 +5,10 @@ import type { Framing, FramingPorts } from './lane-framing.ts'
 import type { Direction, Lane, Transfer } from './peer-links.ts'
 
 /**
- * The framing for peers of earlier releases, which cannot multiplex a link into lanes (see
- * lane-framing.ts). Frames are sent one after another, large ones in chunks of 1 MiB, and nothing
- * is acknowledged. Any awaited response may be queued behind the incoming chunks, so they count as
- * progress for every lane.
+ * The framing for peers of earlier releases, which cannot multiplex a link into lanes (traffic
+ * classes; see lane-framing.ts). Frames are sent one after another, large ones in chunks of 1 MiB,
+ * and nothing is acknowledged. Any awaited response may be queued behind the incoming chunks, so
+ * they count as progress for every lane.
  */
 export class ChunkFraming implements Framing {
   readonly queuedBytes = 0
@@ -30,6 +30,7 @@ export class ChunkFraming implements Framing {
   receive(message: Uint8Array): Uint8Array | null {
     if (isChunkFrame(message)) this.#receivedMs = this.#ports.clock.monotonicMs()
     const frame = this.#assembler.add(message)
+    // Report progress to Raft, because the incomplete frame may be a quorum message.
     if (frame === null) this.#ports.quorumFrameMoved('incoming')
     return frame
   }

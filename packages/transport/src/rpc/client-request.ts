@@ -77,10 +77,12 @@ export async function serveRelayed(
   relayed: ClientRequest,
   node: {
     readonly links: PeerLinks
+    /** Handles the relayed request. */
     answerClient?(request: ClientRequest): Promise<ClientResponse>
   },
 ): Promise<ClientResponse> {
-  if (node.links.qualityOf?.(from)?.isBelowOwnSecurity !== false)
+  const isTrustedLink = node.links.qualityOf?.(from)?.isBelowOwnSecurity === false
+  if (!isTrustedLink)
     return closedResponse(
       `the link to node ${from} is not secured, so its console requests are rejected`,
     )

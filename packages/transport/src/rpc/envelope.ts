@@ -1,3 +1,4 @@
+/** The protobuf envelope of every message between two nodes, and the table of inter-node calls. */
 import { assert, ClusterError, type NodeId, totalLength, type Uuid } from '@trimaran/common'
 import {
   bool,
@@ -77,7 +78,7 @@ const hello = {
   hasLanes: bool(7),
   /** A digest of the sender's authorizer settings; empty without an authorizer. */
   authorizerDigest: text(8),
-  /** The sender supports `clientRequest`. */
+  /** The sender supports `clientRequest`, the relayed Kafka requests of a console. */
   relaysClients: bool(9),
   /**
    * Lets the receiver detect a node that runs on a restored copy of another node's data. Null from

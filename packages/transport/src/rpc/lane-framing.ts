@@ -12,9 +12,9 @@ import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts
 import { defaultLinkLimits, type LinkLimits, SendWindow } from './send-window.ts'
 
 /**
- * The maximum frame size on the `records` lane. A fetch response may hold one batch of any size up
- * to the int32 limit. The current settings do not bound batches that were appended earlier, or on
- * another node.
+ * The maximum frame size on the `records` lane (traffic class). A fetch response may hold one batch
+ * of any size up to the int32 limit. The current settings do not bound batches that were appended
+ * earlier, or on another node.
  */
 const recordsFrameBytesMax = 2 ** 31 + frameBytesMax
 /**
@@ -32,6 +32,9 @@ export interface Framing {
   send(frame: readonly Uint8Array[], lane: Lane): string | null
   /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
   receive(message: Uint8Array): Uint8Array | null
+  /**
+   * Returns the progress of the lane's large frames. `movedMs` is the time of the last progress.
+   */
   transfer(lane: Lane, direction: Direction): Transfer | null
   /** Bytes of frames that are not written yet. */
   readonly queuedBytes: number
@@ -40,6 +43,7 @@ export interface Framing {
 export interface FramingPorts {
   readonly clock: Pick<Clock, 'monotonicMs'>
   readonly write: (message: readonly Uint8Array[]) => void
+  /** Called when the transfer of a large Raft message has made progress. */
   readonly quorumFrameMoved: (direction: Direction) => void
 }
 

@@ -1,3 +1,4 @@
+/** The reasons for which a node rejects a connection from another node. */
 import type { NodeId } from '@trimaran/common'
 import type { Hello } from './envelope.ts'
 

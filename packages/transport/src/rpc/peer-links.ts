@@ -7,10 +7,11 @@ export interface PeerAddress extends HostPort {
 }
 
 /**
- * A lane is a class of traffic on a link. Frames within a lane are ordered. Lanes share a link
- * round-robin, so a large frame delays only its own lane. The lanes carry quorum messages,
- * controller calls, broker calls, replica fetch responses, and console requests. Releases without
- * the `clients` lane never use it, because they neither send nor receive console requests.
+ * A lane is a class of traffic on a link (the connection between two nodes). Frames within a lane
+ * are ordered. Lanes share a link round-robin, so a large frame delays only its own lane. The lanes
+ * carry quorum messages, controller calls, broker calls, replica fetch responses, and console
+ * requests. Releases without the `clients` lane never use it, because they neither send nor receive
+ * console requests.
  */
 export const lanes = ['quorum', 'controller', 'broker', 'records', 'clients'] as const
 export type Lane = (typeof lanes)[number]
@@ -26,8 +27,9 @@ export interface Transfer {
   readonly isUnfinished: boolean
 }
 
+/** The capabilities and security of the link to a peer. */
 export interface LinkQuality {
-  /** The peer supports `clientRequest`. */
+  /** The peer accepts Kafka requests that this node's console or schema registry relays to it. */
   readonly relaysClients: boolean
   /** The link is plaintext although this node secures its links, so the peer is unauthenticated. */
   readonly isBelowOwnSecurity: boolean

@@ -108,7 +108,11 @@ const bodies: {
   history: { number: 9, fields: { epoch: int(1), leaderId: nullable(int(2)) } },
 }
 
-/** The quorum message types, each with its field number. */
+/**
+ * The quorum message types, each with its field number. Every message also has the sender's quorum
+ * history ID (which identifies the quorum's bootstrap and recoveries), and `knowsReceiver`: whether
+ * the sender's log lists the receiver as a voter.
+ */
 export const quorumMessages = Object.fromEntries(
   Object.entries(bodies).map(([kind, { number, fields }]) => [
     kind,

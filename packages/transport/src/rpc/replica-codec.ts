@@ -1,3 +1,7 @@
+/**
+ * The protobuf fields of the replica fetch call. `ReplicaFetchRequest` and `ReplicaFetchResponse`
+ * in the broker package document them.
+ */
 import type {
   ReplicaFetchPartition,
   ReplicaFetchRequest,

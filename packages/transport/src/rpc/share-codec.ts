@@ -1,3 +1,4 @@
+/** The protobuf fields of the inter-node calls for share groups (KIP-932). */
 import type {
   EndOffsetsRequest,
   EndOffsetsResponse,

@@ -1,3 +1,4 @@
+/** The protobuf fields of the inter-node calls for transactions. */
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,

@@ -73,6 +73,7 @@ async function* readChunks(
   }
 }
 
+/** The main thread's handle on the web console's worker thread. */
 export class ConsoleThread {
   readonly httpAdapter: HttpAdapter
   readonly #node: ConsoleNode

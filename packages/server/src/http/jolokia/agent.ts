@@ -1,3 +1,4 @@
+/** Executes Jolokia (JMX over HTTP) requests against the node's metrics. */
 import type { Bean, BeanValue } from '@trimaran/broker'
 import type { BeanTable } from './bean-table.ts'
 import { sortProperties, nameText, type ObjectName, parseObjectName } from './object-name.ts'

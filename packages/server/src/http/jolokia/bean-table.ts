@@ -18,6 +18,7 @@ const visitedMax = 300_000
 /** The most beans that one pattern may match. Each adds up to 300 bytes to the response. */
 const foundMax = 20_000
 
+/** Looks up JMX MBeans for one Jolokia HTTP request. Each source's beans are built on first use. */
 export class BeanTable {
   readonly #sources: readonly BeanSource[]
   readonly #beans = new Map<BeanSource, readonly Bean[]>()
