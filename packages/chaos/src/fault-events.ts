@@ -5,8 +5,8 @@ import { isFault, revertActionOf, type Action, type Fault } from './faults.ts'
 const eventsMax = 10_000
 
 /**
- * Records injected faults as events. The nodes are unaware of the injection, so these events supply
- * the root cause for what the nodes report.
+ * Records the faults that `trimaran chaos` or `trimaran lab` injects as cluster events. The nodes
+ * are unaware of the injection, so these events supply the root cause for what the nodes report.
  */
 export class FaultEvents {
   readonly #tool: 'chaos' | 'lab'
@@ -37,6 +37,7 @@ export class FaultEvents {
       kind: isFault(action) ? 'fault.injected' : 'fault.ended',
       about: { nodes: [node] },
       cause: ended[0]?.[0] ?? null,
+      // The cause is recorded rather than inferred, and no principal (`by`) requested the action.
       certainty: 'known',
       by: null,
       facts: { tool: this.#tool, action },

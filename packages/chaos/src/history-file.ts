@@ -1,3 +1,7 @@
+/**
+ * Writes and reads a history: the client operations and faults of a chaos run, as JSON Lines. As in
+ * Jepsen, `f` names the operation and `process` the client. See docs/reference/history-format.md.
+ */
 import { closeSync, createReadStream, openSync, writeSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'

@@ -3,9 +3,8 @@ import { revertActionOf, type Action, type Fault, type RevertAction } from './fa
 import type { Leaders, Target } from './targets/target.ts'
 
 /**
- * The order in which `revertAll` applies the remedies (the actions that revert faults). A node can
- * become ready only if the other nodes are reachable and not paused, so those faults are reverted
- * first.
+ * The order in which `revertAll` applies the actions that revert faults. A node can become ready
+ * only if the other nodes are reachable and not paused, so those faults are reverted first.
  */
 const revertOrder: readonly RevertAction[] = [
   'reconnect',
@@ -123,7 +122,7 @@ export class Nemesis {
     await this.#target.act(fault, node)
   }
 
-  /** Applies a remedy to a node, which reverts the corresponding faults. */
+  /** Reverts the faults of a node that the action undoes, such as `kill` for `start`. */
   async revert(action: RevertAction, node: number): Promise<void> {
     this.#report(action, node)
     await this.#target.act(action, node)

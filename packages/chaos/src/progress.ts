@@ -18,7 +18,7 @@ export interface ProgressCounters {
   readonly partitions: number
 }
 
-/** The clock and counters of the running workload. Times are history times. */
+/** The clock and counters of the running workload. Times are relative to the start of the run. */
 interface ProgressSource {
   readonly nowMs: () => number
   readonly counters: () => ProgressCounters
@@ -40,8 +40,8 @@ const awaitedStates: Partial<Record<Action, string>> = {
 }
 
 /**
- * Prints a run's events and, once a second, what it is waiting for. Lines are at most 80 columns
- * wide.
+ * Prints a chaos run's events and, once a second, what it is waiting for. Lines are at most 80
+ * columns wide.
  */
 export class Progress {
   readonly #output: Screen

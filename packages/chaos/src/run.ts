@@ -1,3 +1,7 @@
+/**
+ * Runs a chaos test: a workload runs while a scenario injects faults, and all client operations are
+ * recorded in a history file, which is checked afterwards.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { until } from '@trimaran/local-cluster/processes/wait-until'
 import { Prng } from '@trimaran/common'
@@ -18,7 +22,7 @@ export type Rescue = (node: number, isTerminated: boolean) => void
 export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly scenario: Scenario
   readonly target: Target
-  /** Restores a node without waiting. Called on process exit for each node with an active fault. */
+  /** Synchronously restores a node. Called on process exit for each node with an active fault. */
   readonly rescue?: Rescue | undefined
   /** Called just before each fault is injected or reverted. */
   readonly onAction?: (action: Action, node: number) => void
@@ -35,7 +39,7 @@ export interface RunOptions extends Omit<LoadOptions, 'file'> {
 
 /** How long the workload runs without faults, before the first fault and after the last. */
 const quietPeriodMs = 1000
-/** Faults start after this time even if nothing was acknowledged. The verdict then reports that. */
+/** Faults start after this time even if nothing was acknowledged. The run is then inconclusive. */
 const firstAckWaitMaxMs = 10_000
 /** The range of the random pause after each round. */
 const pauseMsMin = 300
@@ -174,6 +178,7 @@ export async function runRound(
 ): Promise<void> {
   const context: ScenarioContext = {
     nemesis,
+    // The older name of `nemesis`, which user-written scenarios may still use.
     torture: nemesis,
     random,
     partitions,

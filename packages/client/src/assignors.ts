@@ -1,3 +1,4 @@
+/** The client-side partition assignors of the classic consumer group protocol. */
 import { type AssignedPartition as Partition, toPartitionName } from './partition-name.ts'
 
 export interface Subscriber {

@@ -124,7 +124,8 @@ export class BatchSender {
         this.#notifyDelay(partition, error)
       }
       await sleep(retryBackoffMs)
-      // After two failures with the same leader, prefer other brokers for metadata.
+      // After two failures with the same leader, mark it as suspect (`doubt`), so that metadata
+      // requests try other brokers first.
       const leaderId = this.#leaderOf(partition)
       if (leaderId === lastFailedLeaderId) this.#client.doubt(leaderId)
       lastFailedLeaderId = leaderId

@@ -41,8 +41,8 @@ export class CoordinatorLink {
         if (response.errorCode !== errorCodes.NONE) throw this.#toError(response.errorCode)
         return response
       } catch (error) {
-        // Prefer another broker for the next FindCoordinator, because a coordinator in a network
-        // partition would keep returning itself.
+        // Mark the broker as suspect, so that the next FindCoordinator goes to another one, because
+        // a coordinator in a network partition would keep returning itself.
         client.doubt(nodeId)
         this.#nodeId = null
         throw error

@@ -61,8 +61,8 @@ export function fetchedRecords(
 }
 
 /**
- * Counts the offsets of the markers and aborted records that `fetchedRecords` would skip, without
- * decoding data.
+ * Counts the offsets of the markers and aborted records that `decodeFetchedRecords` would skip,
+ * without decoding data.
  */
 export function skippedOffsets(
   records: Uint8Array,

@@ -1,3 +1,4 @@
+/** The ApiVersions and SASL exchange at the start of a connection, and response framing. */
 import { productVersion } from '@trimaran/common/tool'
 import {
   apis,

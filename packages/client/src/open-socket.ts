@@ -1,3 +1,4 @@
+/** Opens TCP and TLS connections to brokers, and explains connection and certificate errors. */
 import { connect as connectTcp, isIP, type OnReadOpts, type Socket } from 'node:net'
 import type { ConnectionOptions, SecureContext, TLSSocket } from 'node:tls'
 import type { HostPort } from '@trimaran/common'

@@ -1,3 +1,4 @@
+/** Formats the Kafka error codes in responses as messages for the user. */
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 
 /**

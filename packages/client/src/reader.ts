@@ -286,6 +286,7 @@ export class PartitionReader {
     // An offset below the log start always resets to the log start, regardless of the policy.
     const isDeleted = nextOffset < start
     const to = isDeleted ? start : await listOffset(this.#resetPolicy?.to ?? latest)
+    // Notify the caller of the reset.
     this.#resetPolicy?.tell(position, to)
     position.nextOffset = to
     this.#outOfRange.delete(position)

@@ -191,6 +191,7 @@ export class ShareConsumer {
   }
 
   async #close(): Promise<AcknowledgeFailure[]> {
+    // Mark the client as shutting down, so that requests fail fast if no broker is reachable.
     this.#client.leave()
     try {
       for (const session of this.#sessions.values()) this.#uncommitted.add(session)
@@ -287,6 +288,7 @@ export class ShareConsumer {
       if (!fetched.needsMetadataRefresh) return
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
+      // Mark the broker as suspect, so that metadata requests try it last.
       this.#client.doubt(leaderId)
     }
     await sleep(backoffMs)

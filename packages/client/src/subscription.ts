@@ -50,6 +50,7 @@ export interface SubscriptionOptions {
   readonly member?: GroupOptions
   /** If null, offsets are committed only by `commit` and before a rebalance. */
   readonly autoCommitMs: number | null
+  /** Called before each offset reset, with the out-of-range position and the new offset. */
   readonly onOffsetReset: NonNullable<ReaderOptions['whenGone']>['tell']
   /**
    * The classic protocol revokes and reassigns all partitions in a rebalance. With the `consumer`
@@ -107,6 +108,7 @@ export class Subscription {
           ? new ConsumerMember(client, groupId, this.#topicNames, member.remoteAssignor)
           : new GroupMember(client, groupId, this.#topicNames, member)
     }
+    // The offset reset policy: `to` is the reset target, and `tell` is called on each reset.
     const resetPolicy = { to: startAt === latest ? latest : earliest, tell: onOffsetReset } as const
     const mayReset = startAt !== 'none'
     this.#reader = new PartitionReader(client, {
@@ -203,6 +205,7 @@ export class Subscription {
   /** Commits and leaves the group. The client is then shutting down and must not be reused. */
   async close(): Promise<void> {
     if (this.#member === null) return
+    // Mark the client as shutting down, so that requests fail fast if no broker is reachable.
     this.#client.leave()
     if (this.#options.autoCommitMs !== null) await this.commit()
     const { positions } = this.#reader

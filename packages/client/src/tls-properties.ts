@@ -1,3 +1,4 @@
+/** Converts Java and librdkafka `ssl.*` client properties to TLS settings. */
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'

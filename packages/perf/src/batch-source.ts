@@ -1,3 +1,4 @@
+/** Supplies the load generator's producers with batches, at an unlimited or a fixed rate. */
 import { encodeBatch, type Compression } from '@trimaran/protocol'
 import { recordOverheadBytes } from './payload.ts'
 import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'

@@ -20,7 +20,10 @@ import {
   type WorkOutcome,
 } from './work.ts'
 
-/** One consumer with a direct assignment, or this thread's share of the group members. */
+/**
+ * The consumer load of one thread: one consumer with a direct assignment, or this thread's share of
+ * the group members.
+ */
 export class ConsumeWork implements Work {
   readonly done: Promise<void>
   readonly #options: CheckedConsume

@@ -15,7 +15,8 @@ const readTimeoutMs = 10_000
 const sendTimePosition = 8
 
 /**
- * Produces and consumes records in the same thread, so that both timestamps come from one clock.
+ * Measures end-to-end latency. It produces and consumes records in the same thread, so that both
+ * timestamps come from one clock.
  */
 export class EndToEndWork implements Work {
   readonly done: Promise<void>

@@ -1,3 +1,6 @@
+/**
+ * Encodes Fetch requests and parses their responses for the load generator, with minimal copying.
+ */
 import {
   attributesAt,
   BATCH_OVERHEAD,
@@ -209,8 +212,8 @@ export class FetchParser {
   }
 
   /**
-   * Runs parser steps until it reaches `stopAt` or runs out of bytes. Returns where the next step
-   * starts.
+   * Runs parser steps until it reaches `stopPosition` or runs out of bytes. Returns where the next
+   * step starts.
    */
   #read(bytes: Buffer, from: number, end: number, stopPosition: number): number {
     this.#bytes = bytes

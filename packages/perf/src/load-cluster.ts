@@ -8,7 +8,7 @@ import type { ClientSettings } from './raw-socket.ts'
 
 const noLeaders: Layout = { leaders: new Map(), addresses: new Map() }
 
-/** A worker thread's cached cluster metadata: leaders, addresses and API versions. */
+/** A load generator thread's cached cluster metadata: leaders, addresses and API versions. */
 export class LoadCluster {
   readonly client: ClusterClient
   readonly #leadersByTopic = new Map<string, Layout>()

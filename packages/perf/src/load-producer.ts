@@ -80,7 +80,7 @@ interface BrokerConnection {
   readonly inFlightSlots: RequestSlot[]
 }
 
-/** This limit is Kafka's max.request.size. */
+/** Kafka's default max.request.size. */
 const requestBytesMax = 1024 * 1024
 
 /**

@@ -1,3 +1,4 @@
+/** Generates or loads the load generator's record values, and packs them into batches. */
 import { readFileSync } from 'node:fs'
 import { BATCH_OVERHEAD, type Compression } from '@trimaran/protocol'
 import { encodingFromBom, decodeTextFile } from '@trimaran/common/text-file'

@@ -71,7 +71,7 @@ export class ProduceFormat {
 
   /**
    * Writes the topic and request tags, and the frame size, which includes the batch bodies stored
-   * outside `into`.
+   * outside `buffer`.
    */
   end(buffer: Buffer, position: number, bodyBytes: number): number {
     buffer[position] = 0

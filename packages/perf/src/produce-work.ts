@@ -18,7 +18,7 @@ export interface ProduceExtras {
   readonly isIdle?: () => boolean
 }
 
-/** The producers of one worker thread, at a fixed or unlimited rate. */
+/** The producers of one load generator thread, at a fixed or unlimited rate. */
 export class ProduceWork implements Work {
   readonly tally = new Tally()
   readonly cluster: LoadCluster

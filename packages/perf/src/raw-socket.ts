@@ -1,3 +1,4 @@
+/** The load generator's broker connections, which share one read buffer per thread. */
 import type { HostPort } from '@trimaran/common'
 import { ConnectionError, type ClientSecurity } from '@trimaran/client'
 import { Channel, type ChannelEvents } from '@trimaran/client/channel'

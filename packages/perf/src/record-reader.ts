@@ -10,7 +10,10 @@ import {
 import { topicKey, type FetchEvents } from './fetch-format.ts'
 import { FrameAssembler } from './raw-socket.ts'
 
-/** Parses complete Fetch responses down to the record values, for tests that inspect them. */
+/**
+ * Parses complete Fetch responses down to the record values, for the end-to-end latency test, which
+ * reads the send time from each value.
+ */
 export class RecordReader {
   readonly #frames: FrameAssembler
   readonly #version: number

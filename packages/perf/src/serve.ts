@@ -1,4 +1,7 @@
-/** The main loop of a worker thread: connect, wait for the start command, run, report and exit. */
+/**
+ * The main loop of a load generator thread: connect, wait for the start command, run, report and
+ * exit.
+ */
 import type { MessagePort } from 'node:worker_threads'
 import { ClientError } from '@trimaran/client'
 import { ConsumeWork } from './consume-work.ts'

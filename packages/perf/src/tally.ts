@@ -12,7 +12,10 @@ export interface ProgressSample {
   readonly maxLatencyMs: number
 }
 
-/** A worker thread's counters. The measurement window is `[fromMs, untilMs)`. */
+/**
+ * The counters of one load generator thread. The measurement window is `[windowStartMs,
+ * windowEndMs)`.
+ */
 export class Tally {
   readonly latency = new LatencyHistogram()
   fromMs = 0
@@ -88,7 +91,7 @@ export class Tally {
 }
 
 /**
- * The serializable form of a `Tally`. Times are Unix times, since each thread's clock has its own
+ * The serializable form of `LoadStats`. Times are Unix times, since each thread's clock has its own
  * origin.
  */
 export interface TallyData {

@@ -1,7 +1,10 @@
 import type { ClientProblem } from '@trimaran/client'
 import type { TallyData, ProgressSample } from './tally.ts'
 
-/** The workload of one thread. `WorkerPool` opens all of them, then starts them together. */
+/**
+ * The workload of one load generator thread. `WorkerPool` opens all of them, then starts them
+ * together.
+ */
 export interface Work {
   open(): Promise<void>
   start(): void

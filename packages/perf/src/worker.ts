@@ -1,3 +1,4 @@
+/** The entry point of a load generator thread. */
 import module from 'node:module'
 import { parentPort, workerData } from 'node:worker_threads'
 import type { Assignment } from './serve.ts'

@@ -8,10 +8,10 @@ import { gunzipSync } from 'node:zlib'
 type ArchiveIndex = Readonly<Record<string, readonly [start: number, end: number] | null>>
 
 /**
- * Keeps a compressed copy of the chunks that a node may load later in memory, and makes the module
- * loader use it (scripts/package/chunks.ts writes it). A feature then still loads if an upgrade has
- * replaced the package, the process has no free descriptor, or the disk hangs. The hooks are
- * process-wide, so call this only in a dedicated node process.
+ * Keeps a compressed copy of the code chunks (bundled modules) that a node may import later in
+ * memory, and makes the module loader use it (scripts/package/chunks.ts writes it). A feature then
+ * still loads if an upgrade has replaced the package, the process has no free descriptor, or the
+ * disk hangs. The hooks are process-wide, so call this only in a dedicated node process.
  */
 export function useChunkArchive(): void {
   const isBuilt = import.meta.url.endsWith('.js')

@@ -31,8 +31,8 @@ export const systemClock: Clock = {
 }
 
 /**
- * Like an unref'd `setInterval`, but aligned with the other periodic jobs. Returns a function that
- * cancels it.
+ * Like an unref'd `setInterval`, but aligned with the other periodic jobs, so that an idle process
+ * wakes up less often. Returns a function that cancels it.
  */
 export function repeat(intervalMs: number, job: () => void): () => void {
   let timer: NodeJS.Timeout

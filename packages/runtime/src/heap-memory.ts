@@ -1,3 +1,4 @@
+/** Tunes V8's garbage collector and compiler for a broker process, and triggers explicit GCs. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { free, markOwned, type Random } from '@trimaran/common'

@@ -46,8 +46,9 @@ const baseBytes = 128 * MiB
  */
 const fullBudgetLimitBytes = 2048 * MiB
 /**
- * The spare memory required per worker thread. A thread takes 20 MiB, or about 100 MiB while
- * recompressing the largest batch, and half of the memory is reserved for the budgets above.
+ * The available memory (above `baseBytes`) required per worker thread. A thread takes 20 MiB, or
+ * about 100 MiB while recompressing the largest batch, and half of the memory is reserved for the
+ * budgets above.
  */
 const availableBytesPerThread = 256 * MiB
 export type MemoryBudgets = Readonly<Record<keyof typeof ranges, number>> & {
@@ -87,7 +88,7 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     deadBytes: sizeOf('deadBytes'),
     frameBytes: Math.max(Math.floor(availableBytes / 4), 4 * MiB),
     garbageBytes: Math.max(Math.floor(availableBytes / 6), 4 * MiB),
-    // A heap of 25 MiB may grow by an eighth of the spare memory.
+    // A heap of 25 MiB may grow by an eighth of the available memory.
     heapGrowthPercent: Math.round(Math.min(Math.max(availableBytes / MiB / 2, 25), 150)),
     threadCount: Math.floor(availableBytes / availableBytesPerThread),
   }

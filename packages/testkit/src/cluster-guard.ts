@@ -2,7 +2,7 @@ import { types } from 'node:util'
 import type { LocalCluster } from './local-cluster.ts'
 import { testEndedError } from './messages.ts'
 
-/** These methods are synchronous, so they throw instead of rejecting. */
+/** The synchronous cluster methods. After the test has ended, they throw instead of rejecting. */
 const syncMethods: ReadonlySet<string> = new Set([
   'clock.nowMs',
   'connect',

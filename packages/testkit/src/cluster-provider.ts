@@ -17,9 +17,12 @@ export interface Lease {
   end(hasFailed: boolean): Promise<string[]>
 }
 
-/** Supplies clusters to the tests of one worker. */
+/**
+ * Supplies clusters to the tests of one worker. They run either in the worker itself or in the host
+ * process, a separate process that all workers of a test run share.
+ */
 export interface ClusterProvider {
-  /** Declares that upcoming tests need clusters with these options. */
+  /** Sets the options of the cluster that `load` starts in advance. */
   announce(options: StartClusterOptions): void
   /**
    * Starts the first clusters. This is slow, so it runs in a hook rather than within the first

@@ -1,3 +1,4 @@
+/** Starts the host process: a child process that runs the clusters of all test workers. */
 import { fork } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'

@@ -1,6 +1,6 @@
 /**
- * A worker thread that communicates with the host process. It keeps running while the test's thread
- * is blocked, which lets methods such as `leaderOf` be synchronous.
+ * A worker thread that communicates with the host process, which runs the test clusters. It keeps
+ * running while the test's thread is blocked, which lets methods such as `leaderOf` be synchronous.
  */
 import { createConnection } from 'node:net'
 import { type MessagePort, workerData } from 'node:worker_threads'

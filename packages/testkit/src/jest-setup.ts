@@ -1,6 +1,6 @@
 /**
- * A `globalSetup` for Jest that starts one host process for all clusters of the run. It exits with
- * Jest.
+ * A `globalSetup` for Jest that starts one child process to host all clusters of the test run. It
+ * exits with Jest.
  */
 import { type HostOptions, hostVariable, startHost } from './host-process.ts'
 

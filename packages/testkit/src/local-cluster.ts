@@ -152,11 +152,13 @@ export class LocalCluster extends Cluster implements TestCluster {
   ): Promise<StoredRecord<Value>[]> {
     const { isolation, timeoutMs: explicitTimeoutMs } = recordsOptions(options)
     this.#requireTopic(topic)
+    // Wait for pending transaction markers, so that committed records are visible.
     await this.#clusterWaits.markers(topic, explicitTimeoutMs ?? this.waitMs)
     const timeoutMs = explicitTimeoutMs ?? this.waitMs
     const deadlineMs = performance.now() + timeoutMs
     const reading = this.#topicClient.read(topic, deadlineMs, isolation !== 'read_uncommitted')
     const expected = `the records of topic ${topic}`
+    // Await the response until the deadline, and add the cluster's state to any error.
     const found = await this.#clusterWaits.answer(reading, {
       expected,
       timeoutMs,
@@ -191,6 +193,7 @@ export class LocalCluster extends Cluster implements TestCluster {
    * cluster.
    */
   override async stop(nodeId?: number): Promise<void> {
+    // Stopping the whole cluster cancels the pending `until` calls.
     if (nodeId === undefined) this.#clusterWaits.stopped()
     await super.stop(nodeId)
   }

@@ -1,3 +1,6 @@
+/**
+ * The protocol between a test worker and the host process, which runs the clusters of a test run.
+ */
 import { deserialize, serialize } from 'node:v8'
 import { ClusterError, type ClusterErrorCode } from '@trimaran/common'
 import { CliError, type ExitCode } from '@trimaran/common/tool'
@@ -9,8 +12,8 @@ export interface HostRequest {
   readonly cluster: number
   /**
    * A method of `TestCluster`, such as `kill` or `clock.advance`, or an operation on the lease:
-   * `take` acquires a cluster, `begin` sets the deadline for waits, `unfinished` lists the pending
-   * calls, and `release` returns the cluster.
+   * `acquire` leases a cluster, `begin` sets the deadline for waits, `pendingCalls` lists the
+   * pending calls, and `release` returns the cluster.
    */
   readonly method: string
   readonly args: readonly unknown[]

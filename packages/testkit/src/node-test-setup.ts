@@ -1,6 +1,6 @@
 /**
- * A setup module for `node --test --test-global-setup` that starts one host process for all
- * clusters of the run.
+ * A setup module for `node --test --test-global-setup` that starts one child process to host all
+ * clusters of the test run.
  */
 import { startHost } from './host-process.ts'
 

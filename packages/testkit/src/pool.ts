@@ -156,6 +156,8 @@ async function resetOrReplace(
 ): Promise<LocalCluster> {
   await cluster.disconnect()
   const deadlineMs = performance.now() + disconnectTimeoutMs
+  // `reset` is sufficient only if the cluster has its original nodes and voters, and no connected
+  // clients (`isAsStarted`).
   while (!cluster.isAsStarted && performance.now() < deadlineMs)
     await sleep(disconnectTimeoutMs / 10)
   if (cluster.isAsStarted) {

@@ -1,3 +1,4 @@
+/** Encodes the records that tests produce, and decodes the records that they read back. */
 import { Buffer, isUtf8 } from 'node:buffer'
 import { ClusterError } from '@trimaran/common'
 import type { OutgoingRecord } from '@trimaran/client'

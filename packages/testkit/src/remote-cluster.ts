@@ -27,8 +27,8 @@ interface LeaseInfo {
 }
 
 /**
- * A proxy for a cluster leased from the host process. Its clients run in this process and connect
- * to the brokers directly.
+ * A proxy for a cluster leased from the host process, which runs the clusters of a test run. Its
+ * clients run in this process and connect to the brokers directly.
  */
 export class RemoteCluster implements TestCluster {
   readonly clusterId: string

@@ -55,8 +55,8 @@ const recordMethods = ['produce', 'records', 'until.stored'] as const
 type Method = (...args: readonly unknown[]) => unknown
 
 /**
- * Executes cluster methods on behalf of another process. Every result must be serializable with
- * `v8.serialize`.
+ * Executes cluster methods in the process that hosts the clusters, on behalf of a test worker.
+ * Every result must be serializable with `v8.serialize`.
  */
 export class RemoteMethods {
   readonly #cluster: LocalCluster

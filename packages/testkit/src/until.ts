@@ -17,8 +17,8 @@ const { setTimeout, clearTimeout, performance } = globalThis
 const pollIntervalMs = 5
 
 /**
- * Added to the deadline in `answer`, so that the client's own, more specific timeout error comes
- * first.
+ * Added to the deadline of the internal client's requests, so that the client's own, more specific
+ * timeout error comes first.
  */
 const graceMs = 300
 /**
@@ -84,6 +84,7 @@ export class ClusterWaits implements Until {
       actual: () => `there is no such topic; ${listNames('topic', cluster.topicNames())}`,
     })
     const reading = topics().wait(topic, count, deadlineMs)
+    // Await the response until the deadline, and add the cluster's state to any error.
     const found = await this.answer(reading, { expected, timeoutMs, deadlineMs })
     if (found.length < count)
       throw this.#error(timeoutMs, expected, `it has ${pluralize(found.length, 'record')}`)

@@ -1,4 +1,6 @@
-/** A `globalSetup` for vitest that starts one host process for all clusters of the run. */
+/**
+ * A `globalSetup` for vitest that starts one child process to host all clusters of the test run.
+ */
 import { type HostOptions, startHost } from './host-process.ts'
 
 /**

@@ -1,6 +1,6 @@
 /**
- * Mistakes that an earlier release accepted cause warnings instead of errors, so that existing
- * programs keep working.
+ * Warnings about incorrect use of the test cluster API. Mistakes that an earlier release accepted
+ * cause warnings instead of errors, so that existing programs keep working.
  */
 import { inspect } from 'node:util'
 

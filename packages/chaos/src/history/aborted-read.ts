@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for reads of failed or aborted
+ * records.
+ */
 import type { Anomaly } from './anomaly.ts'
 import { statusIn, transactionsById } from './seen-log.ts'
 import type { History, Send } from './history.ts'

@@ -1,3 +1,4 @@
+/** The anomalies that can be found in a history: the recorded client operations of a test run. */
 import type { History, PartitionName } from './history.ts'
 
 /** A violated guarantee, and where it occurs in the history. */

@@ -1,3 +1,4 @@
+/** Runs all consistency checks on a history: the recorded client operations of a test run. */
 import { abortedReads } from './aborted-read.ts'
 import type { Anomaly } from './anomaly.ts'
 import { lostCommits } from './committed-offsets.ts'

@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for dependency cycles between
+ * transactions.
+ */
 import type { Anomaly } from './anomaly.ts'
 import { readsByValue, seenLogs } from './seen-log.ts'
 import type { History, PartitionName } from './history.ts'

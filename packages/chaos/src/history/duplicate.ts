@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for duplicated records. Invariant
+ * IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly } from './anomaly.ts'
 import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
@@ -8,6 +12,7 @@ import type { History } from './history.ts'
  * whose log starts after a record has no state for its producer, and appends a retry again.
  */
 export function* duplicates(history: History, logs = seenLogs(history)): Generator<Anomaly> {
+  // `repeated` has the values that clients saw at more than one offset.
   const repeatedValues = new Set<number>()
   for (const { repeated } of logs.values())
     for (const value of repeated.keys()) repeatedValues.add(value)

@@ -1,3 +1,7 @@
+/**
+ * Selects the operations of a history (the recorded client operations of a test run) that
+ * demonstrate an anomaly. In an operation or a fault, `at` is its time and `what` describes it.
+ */
 import type { Anomaly } from './anomaly.ts'
 import type { Delivery, History, Poll, Send, Transaction } from './history.ts'
 

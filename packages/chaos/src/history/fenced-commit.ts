@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for offset commits by fenced
+ * group members. Invariant IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly } from './anomaly.ts'
 import type { History } from './history.ts'
 
@@ -16,6 +20,7 @@ export function* fencedCommits({ assignments, commits }: History): Generator<Ano
   for (const { process, group, partition, offset, generation, status, invokedAt } of commits) {
     if (status !== 'acked' || generation < 0) continue
     // Kafka lets a member commit offsets for a partition that it never owned or has revoked.
+    // `at` is the time at which the member received the assignment.
     const memberAssignment = byMember
       .get(`${group} ${process}`)
       ?.findLast(({ at }) => at <= invokedAt)

@@ -1,7 +1,7 @@
 /**
  * A history records client requests and their responses. Anomalies are computed from the history
  * alone, so simulated and real clients are checked in the same way. Times can come from any clock
- * that all clients share.
+ * that all clients share. As in Jepsen, a `process` is one client.
  */
 
 /** `topicId/partition`, or any name that is never used for another log. */
@@ -128,6 +128,7 @@ export interface Assignment {
   readonly generation: number
   readonly memberId: string
   readonly partitions: readonly PartitionName[]
+  /** The time at which the member received the assignment. */
   readonly at: number
 }
 
@@ -195,6 +196,7 @@ export interface Fault {
   readonly what: string
   /** -1 if the fault affects the whole cluster. */
   readonly node: number
+  /** The time of the action. */
   readonly at: number
   /** True if the action injects a fault. False if it reverts one, as `start` and `resume` do. */
   readonly harms: boolean

@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for offsets that hold different
+ * records. Invariant IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly } from './anomaly.ts'
 import { seenLogs } from './seen-log.ts'
 import type { History } from './history.ts'
@@ -10,6 +14,7 @@ export function* inconsistentOffsets(
   history: History,
   logs = seenLogs(history),
 ): Generator<Anomaly> {
+  // `contested` has the offsets at which clients saw more than one value.
   for (const [partition, { contested }] of logs) {
     for (const [offset, found] of contested) {
       const values = [...found]

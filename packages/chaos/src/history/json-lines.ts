@@ -1,5 +1,6 @@
 /**
- * Parses a history in JSON Lines format: one object per line, in chronological order. Any program
+ * Parses a history (the recorded client operations of a test run) in JSON Lines format: one object
+ * per line, in chronological order. As in Jepsen, the field `f` names the operation. Any program
  * can write this format and have its history checked. See docs/reference/history-format.md.
  */
 import type {

@@ -17,7 +17,8 @@ export interface KeyedWrite {
 
 /**
  * The writes to a compacted partition, by key. It determines the earliest time at which compaction
- * or retention may remove each record, so that the checks do not report such a record as lost.
+ * or retention may remove each record, so that the consistency checks of a chaos run do not report
+ * such a record as lost.
  */
 export class KeyedLog {
   readonly #writesByKey = new Map<string, KeyedWrite[]>()

@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for log start offsets that
+ * decrease. Invariant IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly } from './anomaly.ts'
 import type { History, LogStart } from './history.ts'
 

@@ -1,3 +1,8 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for keys that a compacted
+ * partition has lost. The final read is the read of all partitions at the end of the run. Invariant
+ * IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly } from './anomaly.ts'
 import { type SeenLog, seenLogs } from './seen-log.ts'
 import type { History, PartitionName } from './history.ts'

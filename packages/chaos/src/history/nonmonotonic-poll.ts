@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for consumers that skip or reread
+ * offsets. Invariant IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly, AnomalyName } from './anomaly.ts'
 import { type SeenLog, seenLogs, transactionsById } from './seen-log.ts'
 import type { History } from './history.ts'

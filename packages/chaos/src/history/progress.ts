@@ -1,3 +1,7 @@
+/**
+ * Measures from a history (the recorded client operations of a test run) how long writes were
+ * unavailable after each fault.
+ */
 import type { Fault, History } from './history.ts'
 
 /**
@@ -22,6 +26,7 @@ const simultaneousMs = 100
  * next fault.
  */
 export function faultCosts({ sends, faults }: History): FaultCost[] {
+  // `harms` is false for actions that revert a fault, and `at` is the time of the action.
   const injections = faults.filter(fault => fault.harms).toSorted((a, b) => a.at - b.at)
   let lastResponseAt = 0
   const acksByPartition = new Map<string, number[]>()

@@ -1,7 +1,8 @@
 /**
- * Checks the guarantees of share groups. A deposed leader in a network partition keeps delivering
- * records until it discovers the new leader, but it cannot persist acknowledgements. So only
- * successfully acknowledged deliveries are compared with each other.
+ * Checks a history (the recorded client operations of a test run) against the guarantees of share
+ * groups. A deposed leader in a network partition keeps delivering records until it discovers the
+ * new leader, but it cannot persist acknowledgements. So only successfully acknowledged deliveries
+ * are compared with each other. Invariant IDs refer to docs/internals/invariants.md.
  */
 import type { Anomaly } from './anomaly.ts'
 import type { Delivery, History } from './history.ts'

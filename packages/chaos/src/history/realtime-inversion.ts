@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for records that are stored out
+ * of real-time order. Invariant IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly } from './anomaly.ts'
 import type { History, Send } from './history.ts'
 

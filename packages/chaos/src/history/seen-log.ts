@@ -1,3 +1,6 @@
+/**
+ * Reconstructs each partition's log from a history: the recorded client operations of a test run.
+ */
 import type { Deletion, History, PartitionName, Send, Transaction } from './history.ts'
 import { KeyedLog } from './keyed-log.ts'
 

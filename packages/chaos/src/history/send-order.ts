@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for records that are stored out
+ * of send order.
+ */
 import type { Anomaly } from './anomaly.ts'
 import { seenLogs } from './seen-log.ts'
 import type { History, Send } from './history.ts'

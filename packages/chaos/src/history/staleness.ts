@@ -1,3 +1,4 @@
+/** Measures consumer lag in time from a history: the recorded client operations of a test run. */
 import type { History } from './history.ts'
 
 /**

@@ -1,3 +1,7 @@
+/**
+ * Checks a history (the recorded client operations of a test run) for transactions that are not
+ * atomic or never end. Invariant IDs refer to docs/internals/invariants.md.
+ */
 import type { Anomaly } from './anomaly.ts'
 import { readsByValue } from './seen-log.ts'
 import type { History, PartitionName, Send } from './history.ts'

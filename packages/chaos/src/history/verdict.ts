@@ -1,3 +1,4 @@
+/** Checks a history (the recorded client operations of a test run) and summarizes the result. */
 import type { Anomaly, AnomalyName } from './anomaly.ts'
 import { findAnomalies } from './checks.ts'
 import { evidenceOf, type Evidence } from './evidence.ts'

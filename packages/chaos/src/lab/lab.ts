@@ -68,7 +68,10 @@ interface LessonRun {
   result: string | null
 }
 
-/** A temporary cluster under load, with the controls that the lab page offers. */
+/**
+ * Implements `trimaran lab`: a temporary cluster under load, in which the user injects faults and
+ * follows guided lessons from the web console.
+ */
 export class Lab implements LabControls {
   readonly #cluster: TemporaryCluster
   readonly #nemesis: Nemesis
@@ -111,6 +114,8 @@ export class Lab implements LabControls {
   }
 
   get state(): LabState {
+    // In the console's JSON, `can` lists the available actions, `pace` has the load settings, and
+    // `tally` has the delivery counts.
     const nodes = this.#nemesis.nodes.map(id => {
       const faults = this.#nemesis.activeFaults.get(id) ?? new Set<Fault>()
       return { id, faults: [...faults], can: actionsFor(faults) }

@@ -1,8 +1,9 @@
 import type { DeliveryCounts } from '@trimaran/console/lab'
 
 /**
- * The number of recent records that are rechecked after a leader change. It is limited because a
- * lab can run for hours. At 1,000 records per second over six partitions, it covers two minutes.
+ * The number of recent records that are rechecked after a leader change. It is limited because
+ * `trimaran lab` can run for hours. At 1,000 records per second over six partitions, it covers two
+ * minutes.
  */
 const defaultAuditWindow = 20_000
 
@@ -14,7 +15,7 @@ const defaultAuditWindow = 20_000
 export class Ledger {
   /** The offset after the last acknowledged record. */
   acknowledgedEnd = 0
-  /** The offset up to which `tally` is valid. */
+  /** The offset up to which `counts` is valid. */
   auditedEnd = 0
   readonly #auditWindow: number
   /** The acknowledged offset of each record ID. */
@@ -57,7 +58,7 @@ export class Ledger {
     this.#position = offset + 1
   }
 
-  /** Restarts the read. The tally is unchanged until the end of the log is reached again. */
+  /** Restarts the read. The counts are unchanged until the end of the log is reached again. */
   rewind(): void {
     this.#idsByOffset.clear()
     this.#position = this.#start

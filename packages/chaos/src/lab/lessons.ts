@@ -1,6 +1,6 @@
 /**
- * The lab's six lessons. The user runs the steps one at a time and watches partition 0 of the
- * topic.
+ * The six guided lessons of `trimaran lab`, an interactive cluster for learning about failures. The
+ * user runs the steps one at a time and watches partition 0 of the topic.
  */
 import type { LoadSettings } from '@trimaran/console/lab'
 import type { Action } from '../faults.ts'

@@ -1,6 +1,6 @@
 /**
- * The lab's workload: a producer writes orders, a consumer group reads them, and an auditor counts
- * lost and duplicated records.
+ * The workload of `trimaran lab`, an interactive cluster for learning about failures: a producer
+ * writes orders, a consumer group reads them, and an auditor counts lost and duplicated records.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, earliest, type OutgoingRecord } from '@trimaran/client'

@@ -1,6 +1,9 @@
 import { CorruptBatchError } from '@trimaran/client/fetched-records'
 
-/** Workload counters for the live progress output. The history has the details. */
+/**
+ * Counters for the live progress output of a chaos run. The run's history file records each
+ * operation in detail.
+ */
 export class LoadCounters {
   unknown = 0
   errors = 0

@@ -1,3 +1,7 @@
+/**
+ * A group member of the chaos workload. The history (`file`) records every client operation, and is
+ * checked after the run. `process` is the name of a client in it.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   type AssignedPartition,
@@ -84,6 +88,7 @@ export class GroupReader implements LoadMember {
       protocol === 'classic'
         ? new GroupMember(this.#client, group, [topic], { sessionTimeoutMs })
         : new ConsumerMember(this.#client, group, [topic])
+    // The offset reset policy: `to` is the reset target, and `tell` is called on each reset.
     const resetPolicy = { to: earliest, tell: () => void this.#stream++ } as const
     this.#reader = new PartitionReader(this.#client, { readCommitted: true, whenGone: resetPolicy })
   }

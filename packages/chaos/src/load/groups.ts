@@ -1,3 +1,7 @@
+/**
+ * The consumer groups and share group of the chaos workload. The history (`file`) records every
+ * client operation, and is checked after the run.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { alterConfigs, toDefault, type ConfigChange } from '@trimaran/admin/configs'
 import {

@@ -1,3 +1,7 @@
+/**
+ * The workload of a chaos run. The history (`file`) records every client operation, and is checked
+ * after the run. The final read consumes all partitions again at the end, to detect lost records.
+ */
 import { ClusterClient, type ClientOptions, type ClientSecurity } from '@trimaran/client'
 import { Prng } from '@trimaran/common'
 import type { Compression } from '@trimaran/protocol'
@@ -166,9 +170,9 @@ export class Load {
   }
 
   /**
-   * Waits for in-flight sends, and up to `settleMs` for open transactions, then performs the final
-   * read. Returns the reasons why the history may be inconclusive. `onWait` is called with a
-   * description of each phase after the sends.
+   * Waits for in-flight sends, and up to `transactionWaitMs` for open transactions, then performs
+   * the final read. Returns the reasons why the history may be inconclusive. `onWait` is called
+   * with a description of each phase after the sends.
    */
   async finish(
     transactionWaitMs = hangingTransactionTimeoutMs,

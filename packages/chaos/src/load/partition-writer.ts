@@ -1,3 +1,7 @@
+/**
+ * The non-transactional producer of the chaos workload. The history (`file`) records every client
+ * operation, and is checked after the run.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Producer, type ClusterClient, type Delivery, type OutgoingRecord } from '@trimaran/client'
 import type { Compression } from '@trimaran/protocol'

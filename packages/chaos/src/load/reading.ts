@@ -1,3 +1,8 @@
+/**
+ * The consumers of the chaos workload that use no group. The history (`file`) records every client
+ * operation, and is checked after the run. The final read consumes all partitions again at the end,
+ * to detect lost records.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import {
   PartitionReader,
@@ -205,6 +210,7 @@ async function readOnce(
     )
   const reader = new PartitionReader(client, {
     readCommitted: true,
+    // The offset reset policy: `to` is the reset target, and `tell` is called on each reset.
     whenGone: { to: earliest, tell: onOffsetReset },
   })
   reader.assign([...ends.keys()])

@@ -1,6 +1,6 @@
 /**
- * The records of the workload. Each carries a number that is unique within the run, and that
- * identifies it in the history.
+ * The records of the chaos workload. Each carries a number that is unique within the run, and that
+ * identifies it in the history (the log of all client operations).
  */
 import type { ConsumedRecord, OutgoingRecord } from '@trimaran/client'
 

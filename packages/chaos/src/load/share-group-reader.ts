@@ -1,3 +1,7 @@
+/**
+ * A share group member of the chaos workload. The history (`file`) records every client operation,
+ * and is checked after the run. As in Jepsen, the outcome `info` means unknown.
+ */
 import { type AcquiredRecord, ShareConsumer } from '@trimaran/client'
 import type { Prng } from '@trimaran/common'
 import type { Delivery } from '../history/index.ts'

@@ -1,4 +1,7 @@
-/** The part of the workload that exercises tiered storage. */
+/**
+ * The part of the chaos workload that exercises tiered storage. The history (`file`) records every
+ * client operation, and is checked after the run.
+ */
 import { mkdirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { earliest, latest, listOffsets, PartitionReader } from '@trimaran/client'
@@ -125,6 +128,7 @@ export class RemoteConsumer {
     }
     const reader = new PartitionReader(client, {
       readCommitted: true,
+      // The offset reset policy: `to` is the reset target, and `tell` is called on each reset.
       whenGone: { to: earliest, tell: onOffsetReset },
     })
     reader.assign([{ topic, partition, nextOffset: offset, highWatermark: -1 }])

@@ -1,3 +1,5 @@
+/** The topics that the workload of a chaos run writes to, and their configs. */
+
 export interface LoadTopic {
   readonly name: string
   readonly partitions: number

@@ -1,3 +1,7 @@
+/**
+ * The transactional producer of the chaos workload. The history (`file`) records every client
+ * operation, and is checked after the run. As in Jepsen, the outcome `info` means unknown.
+ */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TransactionalProducer, type ClusterClient } from '@trimaran/client'
 import type { Prng } from '@trimaran/common'

@@ -5,6 +5,8 @@ import { LinkProxy } from './link-proxy.ts'
 /** The one-way delay, which gives an intercontinental round-trip time. */
 const slowLinkDelayMs = 100
 
+// `cut` isolates a node from the other nodes, and `unplug` also from clients. `mute` blocks only
+// its outbound traffic to other nodes, and `deafen` only its inbound traffic.
 const blocksOutbound: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'mute'])
 const blocksInbound: ReadonlySet<Fault | undefined> = new Set<Fault>(['cut', 'unplug', 'deafen'])
 const host = '127.0.0.1'
@@ -16,10 +18,10 @@ interface Link {
 }
 
 /**
- * The network of a local cluster. There is one proxy in front of each node's client listener, and
- * one for each ordered pair of nodes. Two nodes share one connection, which either may have opened.
- * So traffic from node 1 to node 2 goes either forward through one proxy or backward through the
- * other.
+ * Injects network faults into a local cluster. There is one proxy in front of each node's client
+ * listener, and one for each ordered pair of nodes. Two nodes share one connection, which either
+ * may have opened. So traffic from node 1 to node 2 goes either forward through one proxy or
+ * backward through the other.
  */
 export class LinkNetwork {
   readonly #links: readonly Link[]

@@ -1,3 +1,7 @@
+/**
+ * A scenario of `trimaran chaos`. `words` is the description shown to the user, and `needs` lists
+ * the faults that the cluster must support.
+ */
 import type { Scenario } from './scenario.ts'
 
 export const controllerKill: Scenario = {

@@ -1,3 +1,8 @@
+/**
+ * A scenario of `trimaran chaos`. `words` is the description shown to the user, and `needs` lists
+ * the faults that the cluster must support. `wants` lists optional faults, and `nemesis.can` the
+ * supported ones. `compacts` adds compacted topics to the workload.
+ */
 import type { Scenario } from './scenario.ts'
 
 /**

@@ -1,3 +1,8 @@
+/**
+ * A chaos scenario that simulates operator mistakes with the files of a stopped node. `words` is
+ * the description shown to the user, and `needs` lists the faults that the cluster must support.
+ * `compacts` adds compacted topics to the workload.
+ */
 import { fileFaults, restoreFaults, type FileFault } from '../faults.ts'
 import type { Scenario, ScenarioContext } from './scenario.ts'
 import { randomLeader, shuffled } from './steps.ts'

@@ -1,3 +1,10 @@
+/**
+ * Chaos scenarios with network faults. `cut` isolates a node from the other nodes, and `unplug`
+ * also from clients. `mute` and `deafen` block only its outbound or inbound traffic. `words` is the
+ * description shown to the user, and `needs` lists the faults that the cluster must support.
+ * `wants` lists optional faults, and `nemesis.can` the supported ones. `compacts` adds compacted
+ * topics to the workload.
+ */
 import type { Fault } from '../faults.ts'
 import type { Scenario, ScenarioContext } from './scenario.ts'
 import { randomLeader, injectIntoLeader, waitAroundSessionTimeout } from './steps.ts'

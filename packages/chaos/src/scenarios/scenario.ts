@@ -1,3 +1,4 @@
+/** The interface of a `trimaran chaos` scenario, for built-in and user-written scenarios. */
 import type { Prng } from '@trimaran/common'
 import type { Nemesis } from '../nemesis.ts'
 import type { Fault } from '../faults.ts'

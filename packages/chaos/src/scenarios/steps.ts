@@ -1,3 +1,6 @@
+/**
+ * Building blocks for chaos scenarios. As in Jepsen, the nemesis injects and reverts the faults.
+ */
 import type { Prng } from '@trimaran/common'
 import { revertActionOf, type Fault } from '../faults.ts'
 import type { Scenario, ScenarioContext } from './scenario.ts'
@@ -27,7 +30,7 @@ export const waitAroundSessionTimeout = ({ random, wait }: ScenarioContext): Pro
 
 /**
  * Returns a scenario round that injects the fault into a random partition leader, waits, and then
- * applies the fault's remedy: the action that reverts it, such as `start` after `kill`.
+ * reverts the fault, for example with `start` after `kill`.
  */
 export const injectIntoLeader =
   (

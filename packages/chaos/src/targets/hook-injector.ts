@@ -41,7 +41,7 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
 
 /**
  * Returns the commands of a hook script such as `deploy/chaos-hooks.sh`. `FILE can` prints the
- * supported faults, and `FILE <fault or remedy> <node>` performs one action.
+ * supported faults, and `FILE <action> <node>` injects or reverts one fault.
  */
 export async function loadHookCommands(file: string): Promise<Hooks['commands']> {
   if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)

@@ -37,13 +37,16 @@ const recoveryStallTimeoutMs = 60_000
  */
 const recoveryTimeoutMs = 600_000
 
-/** A target whose nodes are local processes. */
+/** Injects the faults of a chaos run into a cluster of local processes. */
 export class LocalTarget implements Target {
   readonly nodes: readonly number[]
   readonly can: ReadonlySet<Fault>
   readonly electionTimeoutMs = 30_000
   readonly #cluster: ProcessCluster
-  /** `view` covers the first topic. `healed` waits for the partitions of all topics. */
+  /**
+   * `currentLeaders` covers the first topic. `awaitRecovery` waits for the partitions of all
+   * topics.
+   */
   readonly #topics: readonly string[]
   /** Null if the nodes connect without proxies, in which case network faults are unavailable. */
   readonly #network: LinkNetwork | null
@@ -67,6 +70,7 @@ export class LocalTarget implements Target {
     this.nodes = cluster.nodeIds
     const isEnabled = (key: string): boolean =>
       this.nodes.every(node => isEnabledOn(cluster.directory, node, key))
+    // `route` faults are triggered through the node's HTTP fault injection routes.
     const route = isEnabled('test.faults')
     const supportedMechanisms = {
       signal: true,

@@ -154,8 +154,8 @@ export class NodeFiles {
   }
 
   /**
-   * The history records only the fault's name. `faults.log` in the node's directory lists the
-   * affected files.
+   * The run's history file records only the fault's name. `faults.log` in the node's directory
+   * lists the affected files.
    */
   #logFault(node: number, action: string, affected: readonly string[]): Promise<void> {
     const directoryOfNode = nodeDirectory(this.#directory, node)

@@ -19,8 +19,8 @@ const recoveryTimeoutMs = 180_000
 const queryTimeoutMs = 1000
 
 /**
- * A target for any Kafka cluster. An injector causes the faults, and the cluster's state is read
- * over the Kafka protocol.
+ * Runs a chaos test against any Kafka cluster. An injector causes the faults, and the cluster's
+ * state is read over the Kafka protocol.
  */
 export class RemoteTarget implements Target {
   readonly nodes: readonly number[]
@@ -45,7 +45,10 @@ export class RemoteTarget implements Target {
     this.can = injector.can
   }
 
-  /** `view` covers the first topic. `healed` waits for the partitions of all topics. */
+  /**
+   * `currentLeaders` covers the first topic. `awaitRecovery` waits for the partitions of all
+   * topics.
+   */
   static async open(
     injector: Injector,
     topics: readonly string[],

@@ -1,7 +1,8 @@
 import type { Action, Fault } from '../faults.ts'
 
 /**
- * The cluster under test: local processes, containers, or any cluster controlled by hook commands.
+ * The cluster that a chaos run tests: local processes, containers, or any cluster that is
+ * controlled by user-supplied shell commands.
  */
 export interface Target {
   readonly nodes: readonly number[]

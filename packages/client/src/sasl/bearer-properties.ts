@@ -1,3 +1,4 @@
+/** Converts Java and librdkafka client properties to SASL/OAUTHBEARER settings. */
 import { fileURLToPath } from 'node:url'
 import { filled, createSettingsLookup, type Settings } from '@trimaran/security/settings'
 import type { BearerLogin, ClientTls, TokenEndpoint, UnsecuredToken } from '../security.ts'

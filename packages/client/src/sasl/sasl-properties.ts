@@ -1,3 +1,4 @@
+/** Converts Java and librdkafka `sasl.*` client properties to credentials. */
 import { readFile } from 'node:fs/promises'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/security/jaas'

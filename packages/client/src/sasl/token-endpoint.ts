@@ -1,3 +1,4 @@
+/** Fetches and caches OAuth access tokens with the client credentials grant. */
 import type { IncomingMessage } from 'node:http'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { printable } from '@trimaran/common/printable'

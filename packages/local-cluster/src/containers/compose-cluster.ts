@@ -116,8 +116,8 @@ export class ComposeCluster implements ManagedCluster {
   }
 
   /**
-   * Like `wakeSync`, but also restarts the node. `docker start` would do nothing for a node that is
-   * still exiting.
+   * Like `resumeAndReconnectSync`, but also restarts the node. `docker start` would do nothing for
+   * a node that is still exiting.
    */
   restartSync(id: number): void {
     this.wakeSync(id)

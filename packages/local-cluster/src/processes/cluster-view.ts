@@ -1,3 +1,7 @@
+/**
+ * The cluster state that `trimaran cluster status` shows, built from the nodes' /status responses.
+ * The field names are those of its `--json` output.
+ */
 import { mostCurrentReport } from '@trimaran/diagnostics/health-snapshot'
 import { isOffline, isUnderMinIsr, isUnderReplicated } from '@trimaran/diagnostics/partition-health'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
@@ -21,7 +25,9 @@ export interface NodeView {
   readonly host?: string | null
   readonly isCordoned?: boolean
   readonly port: number
+  /** The number of partitions that the node leads. */
   readonly leaderOf: number
+  /** The number of replicas that the node hosts. */
   readonly replicaOf: number
   /** The age of the node's oldest pending disk write. */
   readonly diskWaitMs: number
@@ -35,7 +41,7 @@ export interface NodeView {
   readonly isReady: boolean | null
   /** The conditions that have kept the node from becoming ready since it started. */
   readonly waitsFor: readonly string[]
-  /** The stray logs that the node has quarantined. */
+  /** Stray logs: replica directories that the node quarantined instead of deleting them. */
   readonly strays: NodeStatus['strays']
 }
 export interface PartitionView {

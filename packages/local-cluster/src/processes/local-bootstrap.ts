@@ -1,3 +1,7 @@
+/**
+ * Finds the bootstrap servers and client properties of a local cluster, whose nodes are processes
+ * started by `trimaran cluster up`.
+ */
 import { existsSync } from 'node:fs'
 import {
   formatBootstrapServers,

@@ -1,3 +1,7 @@
+/**
+ * Writes the server.properties files, and preserves the user's edits to them, for a local cluster,
+ * whose nodes are processes started by `trimaran cluster up`.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'

@@ -1,3 +1,7 @@
+/**
+ * Reads and follows the node log files of a local cluster, whose nodes are processes started by
+ * `trimaran cluster up`.
+ */
 import { closeSync, fstatSync, openSync, readSync, statSync } from 'node:fs'
 import { logFile } from './state.ts'
 

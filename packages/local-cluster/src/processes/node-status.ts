@@ -1,3 +1,7 @@
+/**
+ * Fetches /status and /metrics over HTTP from a local cluster, whose nodes are processes started by
+ * `trimaran cluster up`.
+ */
 import type { NodeStatus } from '@trimaran/server'
 import type { StatusPath } from './managed-cluster.ts'
 import type { LocalNode } from './state.ts'

@@ -1,3 +1,7 @@
+/**
+ * Spawns, signals and stops the nodes of a local cluster, whose nodes are processes started by
+ * `trimaran cluster up`.
+ */
 import { spawn } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
 import { createServer } from 'node:net'

@@ -1,3 +1,7 @@
+/**
+ * The state of the metadata quorum in `trimaran cluster status`. The field names are those of its
+ * `--json` output.
+ */
 import type { NodeStatus } from '@trimaran/server'
 import { count } from '@trimaran/common/tool'
 

@@ -1,3 +1,7 @@
+/**
+ * Assigns the schema registry ports of a local cluster, whose nodes are processes started by
+ * `trimaran cluster up`.
+ */
 import { UsageError } from '@trimaran/common/tool'
 import type { LocalCluster } from './state.ts'
 

@@ -1,3 +1,7 @@
+/**
+ * Manages the config overrides of a local cluster, whose nodes are processes started by `trimaran
+ * cluster up`.
+ */
 import { mkdirSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'

@@ -1,3 +1,4 @@
+/** Starts the nodes of a local cluster (`trimaran cluster up`), and waits until they are ready. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { randomUuid } from '@trimaran/common'
 import { logDirCountMax } from '@trimaran/config/log-dirs'

@@ -1,3 +1,7 @@
+/**
+ * The directory layout, saved state and PID files of a local cluster, whose nodes are processes
+ * started by `trimaran cluster up`.
+ */
 import {
   existsSync,
   mkdirSync,

@@ -35,7 +35,7 @@ export class Demand {
     if (this.#busyMs >= offloadUtilizationMin * windowMs) this.needsThread(nowMs)
   }
 
-  /** Requests at least one worker thread for the next `lingerMs`. */
+  /** Requests at least one worker thread for the next `keepAliveMs`. */
   needsThread(nowMs: number): void {
     this.#offloadUntilMs = nowMs + keepAliveMs
   }

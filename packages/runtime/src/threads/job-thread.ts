@@ -19,6 +19,7 @@ export interface Task {
 }
 
 export interface ThreadEvents {
+  /** Called when the thread can accept more jobs. */
   hasCapacity(): void
   finished(task: Task, outcome: JobPayload<JobResult>): void
   /** The thread has exited. `error` is null unless the exit was unexpected. */

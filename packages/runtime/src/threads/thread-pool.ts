@@ -32,10 +32,11 @@ const messagesPerThread = 2
 const messageBytes = 256 * 1024
 
 /**
- * The production implementation of `Threads`. Jobs run on the event loop until demand justifies a
- * thread, and while that thread starts. After that, the jobs of one event loop iteration are
- * dispatched together. Jobs that a thread cannot finish are rerun on the event loop, so callers
- * never see a thread failure.
+ * Offloads CPU-intensive jobs, such as batch validation and compaction, to worker threads.
+ *
+ * Jobs run on the event loop until demand justifies a thread, and while that thread starts. After
+ * that, the jobs of one event loop iteration are dispatched together. Jobs that a thread cannot
+ * finish are rerun on the event loop, so callers never see a thread failure.
  *
  * The queue needs no limit, because each caller holds and accounts for its job's input.
  */
@@ -67,6 +68,7 @@ export class ThreadPool implements Threads {
   ): JobPayload<Output> | Promise<OffloadedResult<Output>> {
     const startMs = this.#nowMs
     if (this.#threadsInUse(this.#demand.threadCount(startMs))[0]?.isReady !== true) {
+      // `runBriefly` returns null if the job is too long to run on the event loop.
       const result = job.runBriefly === undefined ? job.run(input) : job.runBriefly(input)
       const nowMs = this.#nowMs
       this.#demand.recordJob(nowMs - startMs, nowMs)

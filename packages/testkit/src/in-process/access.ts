@@ -33,9 +33,9 @@ export class Access {
   }
 
   /**
-   * Creates the `managed` grants of `users`, and saves the result as the state that `restore`
-   * returns to. An on-disk cluster may have grants from previous runs. Those of other users are
-   * kept.
+   * Creates the ACLs, credentials and quotas in `managed`, which belong to `users`, and saves the
+   * result as the state that `restore` returns to. An on-disk cluster may have grants from previous
+   * runs. Those of other users are kept.
    */
   async begin(users: readonly string[], managed: Grants = this.#initialGrants): Promise<void> {
     const { acls, credentials, quotas } = collectGrants(this.#admin.members.image)

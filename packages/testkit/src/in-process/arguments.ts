@@ -1,3 +1,4 @@
+/** Composable rules that validate the arguments of the test cluster API at run time. */
 import { ClusterError } from '@trimaran/common'
 import { findClosestMatch } from '@trimaran/config/known-keys'
 import { formatValue, warn } from '../warnings.ts'

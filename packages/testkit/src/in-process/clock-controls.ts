@@ -3,7 +3,7 @@ import type { Maintenance } from './maintenance.ts'
 import { checkAdvance, checkDate } from './option-rules.ts'
 import type { Waits } from './waits.ts'
 
-/** Implements `cluster.clock`. */
+/** Implements `cluster.clock`, with which a test advances or sets the time that the nodes see. */
 export const clockControls = (
   clock: ClusterClock,
   waits: Waits,

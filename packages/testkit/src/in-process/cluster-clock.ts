@@ -19,7 +19,7 @@ interface ScheduledTimer {
  */
 export class ClusterClock implements Clock {
   #advancedMs = 0
-  /** The offset from `jump`, which affects only the wall clock. */
+  /** The time added by `jump`, which affects only the wall clock. */
   #jumpedMs = 0
   readonly #timers = new Set<ScheduledTimer>()
   readonly #advances = new SerialQueue()

@@ -143,9 +143,7 @@ export class Cluster implements AsyncDisposable {
     this.#waits.throwIfStopped()
   }
 
-  /**
-   * Nodes can be restarted after `stop`, but not during it, because they would outlive the cluster.
-   */
+  /** Nodes can restart after `stop`, but not during it, because they would outlive the cluster. */
   #prepareToStart(): void {
     if (this.#stopping !== null) throw stoppedError()
     this.#waits.onRestarted()
@@ -169,9 +167,7 @@ export class Cluster implements AsyncDisposable {
     return this.brokers.join(',')
   }
 
-  /**
-   * The console URL of the first running node, without a trailing slash. Requires `console: true`.
-   */
+  /** The first running node's console URL, without a trailing slash. Requires `console: true`. */
   get consoleUrl(): string {
     return this.#nodes.consoleOf().url
   }
@@ -282,8 +278,8 @@ export class Cluster implements AsyncDisposable {
   }
 
   /**
-   * Adds a node as a broker and quorum observer. It discovers the cluster through the nodes in
-   * `contacts`. Resolves with its ID when it is ready.
+   * Adds a node as a broker and quorum observer. It discovers the cluster through the bootstrap
+   * nodes listed in `contacts`. Resolves with its ID when it is ready.
    */
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
     checkContacts(contacts)
@@ -324,9 +320,7 @@ export class Cluster implements AsyncDisposable {
     member.pause()
   }
 
-  /**
-   * Resumes a node like SIGCONT. It then processes everything that was sent to it during the pause.
-   */
+  /** Resumes a node like SIGCONT. It then processes everything sent to it during the pause. */
   resume(nodeId: NodeId): void {
     this.#nodes.get(nodeId).resume()
   }
@@ -409,9 +403,7 @@ export class Cluster implements AsyncDisposable {
       for (const to of sides) if (from !== to) this.partitionOneWay({ from, to })
   }
 
-  /**
-   * Drops traffic from the nodes in `from` to the nodes in `to`. The other direction still works.
-   */
+  /** Drops traffic from the nodes in `from` to those in `to`. The other direction still works. */
   partitionOneWay(cut: OneWayCut): void {
     checkCut(cut)
     const { from, to } = cut
@@ -458,9 +450,7 @@ export class Cluster implements AsyncDisposable {
     return this.#topics.leaderOf(topic, partition)
   }
 
-  /**
-   * Returns the active controller, or null. If several nodes claim the role, the newest epoch wins.
-   */
+  /** Returns the active controller, or null. Among several claimants, the newest epoch wins. */
   controller(): NodeId | null {
     return this.#nodes.controller
   }

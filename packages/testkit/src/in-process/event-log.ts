@@ -4,7 +4,10 @@ import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import { isEmittedKind } from '@trimaran/diagnostics/sentences'
 import { check, is, isObject, optional, text, integer } from './arguments.ts'
 
-/** Selects journal events. An event must match every field that is set. */
+/**
+ * Selects cluster events, such as elections and ISR changes, which nodes record in their journals.
+ * An event must match every field that is set.
+ */
 export interface EventFilter<Kind extends EventKind = EventKind> {
   readonly kind?: Kind
   /** A node that the event concerns. */

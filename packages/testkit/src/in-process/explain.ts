@@ -1,3 +1,4 @@
+/** Builds the diagnostic report of `cluster.explain()`, as data and as text. */
 import { isAbsolute } from 'node:path'
 import type { ClusterEvent, NodeId, Offset } from '@trimaran/common'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
@@ -35,7 +36,10 @@ export interface ClusterReport {
    */
   readonly health: {
     readonly status: 'healthy' | 'unhealthy' | 'unknown'
-    /** The ID of the first health rule that applies, or `well` if the cluster is healthy. */
+    /**
+     * The ID of the first health rule that applies, or the literal `well` if the cluster is
+     * healthy.
+     */
     readonly rule: string
     /** A one-sentence summary, and its cause if that is known. */
     readonly sentence: string
@@ -56,7 +60,10 @@ export interface ClusterReport {
    * The most recent ACL denials and authentication failures since the start or the last `reset`.
    */
   readonly refusals: readonly SecurityFailure[]
-  /** The last 100 events of the journal since the start or the last `reset`. */
+  /**
+   * The last 100 cluster events (such as elections and ISR changes) since the start or the last
+   * `reset`.
+   */
   readonly events: readonly ClusterEvent[]
   /** How far the cluster's wall clock is ahead of system time. Negative if it is behind. */
   readonly clockAheadMs: number
@@ -275,6 +282,10 @@ function formatReport(report: Omit<ClusterReport, 'toString'>): string {
   ].join('\n')
 }
 
+/**
+ * Describes stray logs: replica directories that a node quarantined instead of deleting them,
+ * because they may hold the only copy of some records.
+ */
 function strayLines(reports: readonly NodeReport[]): string[] {
   const nodes = reports.map(({ nodeId, status }) => ({ id: nodeId, strays: status?.strays ?? [] }))
   // The restore command cannot access in-memory disks, whose paths are not absolute.

@@ -1,3 +1,7 @@
+/**
+ * Describes the request and response layouts for `cluster.failNext`, which injects errors into the
+ * next requests of a Kafka API.
+ */
 import { errorResponses } from '@trimaran/broker'
 import type { Image } from '@trimaran/metadata'
 import { apis, type Api } from '@trimaran/protocol'

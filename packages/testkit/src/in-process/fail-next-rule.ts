@@ -1,3 +1,7 @@
+/**
+ * Parses the options of `cluster.failNext`, which injects errors into the next requests of a Kafka
+ * API.
+ */
 import type { NodeId } from '@trimaran/common'
 import { apiByKey, apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ApiName, ErrorName } from '@trimaran/protocol'

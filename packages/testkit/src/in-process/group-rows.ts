@@ -1,3 +1,4 @@
+/** Builds the table of group members in the report of `cluster.explain()`. */
 import type { MemberAssignment } from '@trimaran/coordinator'
 import type { Members } from './members.ts'
 

@@ -1,3 +1,7 @@
+/**
+ * Builds the responses for `cluster.failNext`, which injects errors into the next requests of a
+ * Kafka API.
+ */
 import { CloseConnection } from '@trimaran/broker'
 import {
   ClusterError,

@@ -5,7 +5,7 @@ import { badConfig } from './arguments.ts'
 import type { LogDirAction } from './log-dir-faults.ts'
 import type { LogDirControls } from './options.ts'
 
-/** Implements `cluster.logDirs`. */
+/** Implements `cluster.logDirs`, with which a test fails, repairs or replaces a log directory. */
 export function logDirControls(
   admin: Admin,
   restart: (nodeId: NodeId) => Promise<void>,

@@ -1,4 +1,7 @@
-/** Loaded only by a cluster with several log directories per node. */
+/**
+ * Injects log directory failures into the nodes of a test cluster. It is imported only if the nodes
+ * have several log directories.
+ */
 import { rmSync } from 'node:fs'
 import { must, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
 import { injectedIoError, withIoErrors } from '@trimaran/server/failing-disk'

@@ -1,3 +1,4 @@
+/** Builds the broker configuration of each node of an in-process test cluster. */
 import { join } from 'node:path'
 import { type LogEvent, type NodeId, usesTls } from '@trimaran/common'
 import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'

@@ -30,7 +30,10 @@ export interface MemberContext {
   failed(nodeId: NodeId, error: unknown): void
 }
 
-/** One node of the cluster. Its ports and data persist across restarts. */
+/**
+ * Starts, stops, kills and pauses one node of an in-process test cluster. The node's ports and data
+ * persist across restarts.
+ */
 export class Member {
   readonly nodeId: NodeId
   readonly console: MemberConsole | null
@@ -111,7 +114,7 @@ export class Member {
   }
 
   /**
-   * Settles like `work`, or with the result of `onDown` if the node stops first and abandons it.
+   * Settles like `work`, or with the result of `onStop` if the node stops first and abandons it.
    */
   async abortOnStop<T>(work: Promise<T>, onStop: () => T = this.#throwStopped): Promise<T> {
     const { promise: down, resolve } = Promise.withResolvers<void>()
@@ -227,6 +230,7 @@ export class Member {
     await Promise.all([host.kill(), this.console?.close()])
   }
 
+  /** Shuts down gracefully. With `handOver: false`, leadership is not transferred first. */
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     if (this.#gate.isPaused) {
       const text = `node ${this.nodeId} is paused and cannot shut down gracefully: resume it first, or kill it`

@@ -9,7 +9,7 @@ import type { Member } from './member.ts'
 import { loopbackHost } from './member-config.ts'
 import type { MemberConsole } from './member-console.ts'
 
-/** All nodes of an in-process cluster, whether running, paused or down. */
+/** The handles of all nodes of an in-process cluster, whether running, paused or down. */
 export class Members {
   readonly #byId = new Map<NodeId, Member>()
   readonly #links: LinkFaults

@@ -1,3 +1,4 @@
+/** Validates the arguments of `startCluster` and of the test cluster's methods. */
 import { types } from 'node:util'
 import type { LogLevel } from '@trimaran/common'
 import { groupConfigs, parseConfigValue, topicConfigs } from '@trimaran/metadata'

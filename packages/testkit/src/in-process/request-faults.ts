@@ -32,6 +32,7 @@ export interface Failure {
 
 export interface IncomingRequest {
   readonly nodeId: NodeId
+  /** Queues the node's inputs while it is paused. */
   readonly gate: PauseGate
   readonly connection: ConnectionContext
   readonly frame: Uint8Array
@@ -46,7 +47,10 @@ interface Rule extends FailNextRule {
   readonly happened: PromiseWithResolvers<void>
 }
 
-/** Applies `failNext` rules in order, and holds requests to a paused node. */
+/**
+ * Injects errors into client requests as the rules of `cluster.failNext` specify, in order, and
+ * holds requests to a paused node.
+ */
 export class RequestFaults {
   readonly #clock: Clock
   #rules: Rule[] = []

@@ -1,3 +1,4 @@
+/** Validates the `security` option of `startCluster`. */
 import { aclOperations } from '@trimaran/protocol'
 import {
   type AclOptions,

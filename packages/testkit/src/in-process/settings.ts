@@ -83,6 +83,7 @@ export class Settings {
   }
 
   async #restoreFeatures(current: Image, initial: Image): Promise<void> {
+    // These are the features that can be enabled and disabled at run time.
     const updates = switchedFeatures
       // The startup image may have been captured just before the features were enabled.
       .map(name => ({ name, level: initial.featureLevels.get(name) ?? 1, allowsDowngrade: true }))

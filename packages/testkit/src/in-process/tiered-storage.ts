@@ -1,3 +1,4 @@
+/** Sets up the object store and broker configs of a test cluster with tiered storage. */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { ObjectStore } from '@trimaran/common/object-store'

@@ -1,3 +1,4 @@
+/** Inspects and ends the open transactions of an in-process test cluster. */
 import { transactionStateTopic } from '@trimaran/broker'
 import type { NodeId, Offset } from '@trimaran/common'
 import { partitionFor } from '@trimaran/coordinator'

@@ -1,3 +1,4 @@
+/** Adds and removes the quorum voters of an in-process test cluster (KIP-853). */
 import { ClusterError, type NodeId, zeroUuid } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
