@@ -127,7 +127,7 @@ export class Admission {
   #usedRequestBytes = 0
   /** The part of `#usedRequestBytes` that belongs to complete frames. */
   #completeBytes = 0
-  /** The part of `#usedRequestBytes` that is allocated for the current frame but has not arrived. */
+  /** The part of `#usedRequestBytes` that is allocated for a frame but has not arrived. */
   #reservedBytes = 0
   /** All bytes received since authentication. */
   #receivedBytes = 0

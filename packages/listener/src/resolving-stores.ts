@@ -37,7 +37,9 @@ export const resolvingFollower = (
   follow(dynamic) {
     const resolved = tryResolve(staticConfig, dynamic)
     if (resolved instanceof ClusterError)
-      logEvent('error', 'dynamic TLS stores not applied', { problem: resolved.message })
+      logEvent('error', 'dynamic TLS key store or trust store config not applied', {
+        problem: resolved.message,
+      })
     else stores.follow(resolved)
   },
 })

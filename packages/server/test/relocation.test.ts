@@ -146,7 +146,7 @@ describe('nodes that move stay in their cluster', slow, () => {
     const [before, after] = await backedUp()
     mkdirSync(`${locationFile(before, 1)}.tmp`)
     await before.start(all, before.bootstrap())
-    await before.logged(/node location not recorded/)
+    await before.logged(/cannot record the address at which this node runs/)
     await expect.poll(problemsOf(before), patiently).toEqual([])
     await before.stop([1])
     rmSync(`${locationFile(before, 1)}.tmp`, { recursive: true })

@@ -486,7 +486,7 @@ export class GrpcLinks implements PeerLinks {
     stream.onMessage(message => {
       const hello = helloIn(message)
       if (hello !== null) return onHello(hello)
-      this.#options.logEvent('warn', 'closed a link that did not start with a Hello')
+      this.#options.logEvent('warn', 'closed a link whose peer did not identify itself')
       stream.destroy()
     })
   }

@@ -98,7 +98,7 @@ export class LinkHealth {
       const afterMs = outage && Math.round(this.#clock.monotonicMs() - outage.sinceMs)
       this.#logEvent('info', 'peer is reachable again', { peer: nodeId, afterMs, droppedFrames })
     } else if (outage !== undefined && droppedFrames > 0)
-      this.#logEvent('info', 'peer is linked', { peer: nodeId, droppedFrames })
+      this.#logEvent('info', 'connected to peer', { peer: nodeId, droppedFrames })
   }
 
   /** Stops tracking a node that is no longer needed and is not a cluster member. */

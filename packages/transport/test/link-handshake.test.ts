@@ -144,7 +144,7 @@ test('a dial that is redirected to its own node, or to a third, opens no link', 
     /node id 1 is also used by another process/,
   )
   expect(await dial(await node(1, secret), { nodeId: 2, port: third.port })).toMatch(
-    /node 3 is not node 2/,
+    /node 1 dialed node 2, but reached node 3/,
   )
   expect([...a.seen, ...third.seen].filter(event => event.startsWith('reachable'))).toEqual([])
 })

@@ -70,7 +70,8 @@ export function verifiedCheckpoint(
   if (descendsFrom(stored, checkpointed) || descendsFrom(checkpointed, stored)) return recorded
   throw new ClusterError(
     'WRONG_DIRECTORY',
-    `the partitions in ${location.logDirectory} belong to quorum history ${checkpointed}, but this node's metadata log belongs to ${stored}; ` +
+    `the partitions in ${location.logDirectory} belong to quorum history ${checkpointed}, but this node's metadata log belongs to ${stored}, ` +
+      'a quorum that was bootstrapped or recovered separately; ' +
       'set metadata.log.dir to the matching metadata directory, or to an empty one',
   )
 }

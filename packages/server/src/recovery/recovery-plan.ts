@@ -89,7 +89,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
   const [checkpointHistory, history] = [checkpoint?.history ?? null, storedLog.history]
   if (checkpointHistory !== null && history !== null && !areRelated(history, checkpointHistory)) {
     throw wrongDirectory(
-      `the partitions in ${dataDirectory} belong to quorum history ${checkpointHistory}, but ${source} belongs to ${history}; recover on a node with the same history`,
+      `the partitions in ${dataDirectory} belong to quorum history ${checkpointHistory}, but ${source} belongs to ${history}, a quorum that was bootstrapped or recovered separately; recover on a node whose partitions and metadata log come from the same quorum`,
     )
   }
   const knownOffset = checkpoint?.committedOffset ?? 0

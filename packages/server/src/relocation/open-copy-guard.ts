@@ -50,7 +50,7 @@ export async function openCopyGuard(
       () => true,
       (err: unknown) => {
         // A node must start and serve on a full disk.
-        start.logEvent('warn', 'node location not recorded', { err })
+        start.logEvent('warn', 'cannot record the address at which this node runs', { err })
         return false
       },
     )
@@ -81,7 +81,7 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
     }
   let isReadable = true
   const previous = await readLocation(start.metadataDirectory).catch((err: unknown) => {
-    logEvent('warn', 'node location unknown', { err })
+    logEvent('warn', 'cannot read the address at which this node last ran', { err })
     isReadable = false
     return null
   })
@@ -158,7 +158,7 @@ async function storedAddresses({
     return { brokers, voters: voters.voters }
   } catch (err) {
     // The node's own replay reports metadata that this release cannot read, and what to do.
-    logEvent('warn', 'node location unknown', { err })
+    logEvent('warn', 'cannot read the node addresses in the stored metadata', { err })
     return { brokers: [], voters: [] }
   }
 }

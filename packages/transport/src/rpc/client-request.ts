@@ -98,6 +98,6 @@ export async function serveRelayed(
     )
   const isBusy = node.links.transfer?.(from, 'clients', 'outgoing')?.isUnfinished === true
   return isBusy && length > largeResponseBytes
-    ? closedResponse('the link is busy with another response')
+    ? closedResponse('the connection between the nodes is busy with another large response')
     : relayedResponse
 }

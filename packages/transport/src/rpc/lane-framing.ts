@@ -178,7 +178,7 @@ export class LaneFraming implements Framing {
     if (isPart(message)) return this.#receivePart(message)
     if (!isReceipt(message)) return this.#chunks.add(message)
     const lane = this.#pendingReceipts.shift()
-    if (lane === undefined) throw invalid('received an unexpected receipt')
+    if (lane === undefined) throw invalid('received an acknowledgement for no sent part')
     const nowMs = this.#ports.clock.monotonicMs()
     this.#window.onReceipt(decodeReceipt(message).arrivedMs, nowMs)
     if (lane !== null) {
@@ -235,7 +235,8 @@ export class LaneFraming implements Framing {
   #receivePart(message: Uint8Array): Uint8Array | null {
     const { lane: number, sizeBytes, piece } = decodePart(message)
     const lane = this.#lanes[number]
-    if (lane === undefined) throw invalid(`received a part for unknown lane ${number}`)
+    if (lane === undefined)
+      throw invalid(`received a frame part for unknown traffic class ${number}`)
     const isUnsplit = piece.length === sizeBytes
     const frame = lane.joiner.add(sizeBytes, piece)
     const nowMs = this.#ports.clock.monotonicMs()

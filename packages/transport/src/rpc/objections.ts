@@ -43,6 +43,6 @@ export function claimRejectionReason(
     return `expected node ${expected} at this address, but node ${claim.nodeId} responded`
   }
   if (claim.toNodeId !== nodeId && claim.toNodeId !== anyNodeId)
-    return `node ${nodeId} is not node ${claim.toNodeId}`
+    return `node ${claim.nodeId} dialed node ${claim.toNodeId}, but reached node ${nodeId}`
   return null
 }

@@ -273,7 +273,7 @@ export class PeerRpc {
     }
     const localHistory = this.#options.history()
     if (history !== undefined && history !== localHistory) {
-      const message = `its quorum history is ${localHistory ?? 'none'}, not ${history}`
+      const message = `it is not in the same bootstrap or recovery of the quorum as the sender: its quorum history ID is ${localHistory ?? 'not set yet'}, not ${history}`
       reply({ kind: 'failure', failure: { id, code: 'RPC_UNAVAILABLE', message } })
       return
     }
