@@ -47,10 +47,7 @@ const redialBackoffMaxMs = 200
  * another node id, or is still connected to a previous process of this node.
  */
 const rejectedBackoffMs = 500
-/**
- * If nothing was sent to a peer for this long, it is redialed only if it is a cluster member, and
- * less often.
- */
+/** After this long without traffic, a peer is redialed slowly, and only if it is a member. */
 const activeWindowMs = 10_000
 const memberBackoffMs = 1_000
 /**
@@ -62,9 +59,10 @@ const lookupReportIntervalMs = 100
 const helloTimeoutMs = 2_000
 
 /**
- * Inter-node links over gRPC: one long-lived link per pair of nodes, carrying raw envelope frames.
- * Either side may dial, and both write to the link that was established first. The first frame in
- * each direction must be a Hello, which identifies the node; nothing else is processed before it.
+ * Inter-node links over gRPC: one long-lived link per pair of nodes, carrying raw envelope frames
+ * in several lanes (traffic classes). Either side may dial, and both write to the link that was
+ * established first. The first frame in each direction must be a Hello, which identifies the node;
+ * nothing else is processed before it.
  */
 export class GrpcLinks implements PeerLinks {
   readonly #options: GrpcLinksOptions
@@ -146,10 +144,7 @@ export class GrpcLinks implements PeerLinks {
     return this.#options.guard ?? null
   }
 
-  /**
-   * Dials the known peers (the voters), so that the first quorum message does not have to wait for
-   * a connection.
-   */
+  /** Dials the known peers, so that the first quorum message need not wait for a connection. */
   start(receiver: PeerReceiver): void {
     this.#receiver = receiver
     const activeDeadlineMs = this.#options.clock.monotonicMs() + activeWindowMs
@@ -163,6 +158,7 @@ export class GrpcLinks implements PeerLinks {
     this.#reportPendingLookups()
   }
 
+  /** Sets or updates the address at which a peer is dialed. */
   learn(reported: PeerAddress): void {
     if (reported.nodeId === this.#options.nodeId) return
     const address =
@@ -202,6 +198,7 @@ export class GrpcLinks implements PeerLinks {
     this.#transport.inject(socket)
   }
 
+  /** Sets the bootstrap servers, and dials them if no node is connected. */
   seek(servers: readonly HostPort[]): void {
     const { advertised } = this.#options
     this.#bootstrapDialer.setServers(servers.filter(server => !isSameAddress(server, advertised)))
@@ -233,6 +230,7 @@ export class GrpcLinks implements PeerLinks {
     return latestTransfer(framings, lane, direction)
   }
 
+  /** Returns the capabilities and security of the link to a node, or null without a link. */
   qualityOf(nodeId: NodeId): LinkQuality | null {
     const links = this.#peers.get(nodeId)?.links ?? []
     if (links.length === 0) return null
@@ -256,10 +254,7 @@ export class GrpcLinks implements PeerLinks {
     ]
   }
 
-  /**
-   * Closes every link immediately and stops listening. To the peers this looks like a killed
-   * process.
-   */
+  /** Closes every link and stops listening. To the peers this looks like a killed process. */
   close(): void {
     if (this.#closed) return
     this.#closed = true
@@ -352,10 +347,7 @@ export class GrpcLinks implements PeerLinks {
     peer.dialer.dial(target)
   }
 
-  /**
-   * Called when a host name resolves for the first time, or to different addresses. Cancels dials
-   * to the previous ones.
-   */
+  /** Called when a host name resolves to new addresses. Cancels dials to the previous ones. */
   #onResolved(host: string): void {
     if (this.#closed) return
     for (const peer of this.#peers.values()) {
@@ -367,10 +359,7 @@ export class GrpcLinks implements PeerLinks {
     this.#bootstrapDialer.resolved(host)
   }
 
-  /**
-   * Periodically reports the startup host names that have not resolved yet to the receiver, until
-   * all have.
-   */
+  /** Periodically reports the startup host names that are still unresolved to the receiver. */
   #reportPendingLookups(): void {
     const { clock, nodeId, advertised } = this.#options
     const seeds = [advertised, ...this.#bootstrapDialer.servers]
@@ -491,10 +480,7 @@ export class GrpcLinks implements PeerLinks {
     })
   }
 
-  /**
-   * Returns the reason to reject the sender of this Hello, or null. `expected` is the node that
-   * this side dialed, if known.
-   */
+  /** Returns why the Hello's sender is rejected, or null. `expected` is the dialed node, if any. */
   #rejectionReason(hello: Hello, expected: NodeId | null): string | null {
     const rejectionReason = claimRejectionReason(hello, this.#options, expected)
     if (rejectionReason !== null) return rejectionReason
