@@ -34,7 +34,9 @@ function validateUpdate(
   }
   if (level < finalizedVersion && !allowsDowngrade)
     return 'It is lower than the current version, so the request must allow a downgrade.'
-  return image.formatVersion < groupsFormatVersion ? `It stays off ${untilAllAreUpgraded}.` : null
+  return image.formatVersion < groupsFormatVersion
+    ? `The feature cannot be enabled ${untilAllAreUpgraded}.`
+    : null
 }
 
 /**

@@ -95,9 +95,11 @@ export function checkTieredTopic(
 export function checkEnablingOnLiveTopic(cluster: Cluster): CallOutcome {
   const state = cluster.image.tier?.state ?? initialTierState(cluster)
   if (state === 'active') return success
+  const activity =
+    state === 'restoring' ? 'restoring tiered data' : 'recovering tiered data after quorum loss'
   return failure(
     'INVALID_CONFIG',
-    `Tiered storage cannot be enabled on an existing topic while the cluster is ${state} tiered data. Check the progress with: trimaran tier status`,
+    `Tiered storage cannot be enabled on an existing topic while the cluster is ${activity}. Check the progress with: trimaran tier status`,
   )
 }
 

@@ -35,7 +35,7 @@ import { topicNameError } from './topic-names.ts'
 type RestoreRequest = ControllerRequests['restoreMetadata']['request']
 type Result = MetadataRecord[] | CallOutcome
 
-const notNew = (reason: string): CallOutcome =>
+const clusterNotNewError = (reason: string): CallOutcome =>
   failure(
     'POLICY_VIOLATION',
     `A restore needs a new cluster, but ${reason}. Start a cluster with empty data directories, and keep clients away from it until it is restored.`,
@@ -50,7 +50,10 @@ export function beginRestore(
   const { tier } = image
   if (tier?.id === tierId) return []
   if (nextProducerId <= 0 || inheritedIds.includes(tierId))
-    return failure('INVALID_REQUEST', 'A restore needs a new tier ID and a positive producer ID.')
+    return failure(
+      'INVALID_REQUEST',
+      'A restore needs a new tier ID (prefix in the bucket) and a positive producer ID.',
+    )
   if (tier === null)
     return failure(
       'POLICY_VIOLATION',
@@ -59,15 +62,16 @@ export function beginRestore(
   if (tier.state === 'restoring')
     return failure('POLICY_VIOLATION', 'Another restore is in progress.')
   if (tier.state !== 'active' || tier.inherited.length > 0)
-    return notNew('this one has already been restored or recovered')
-  if (inheritedIds.includes(tier.id)) return notNew('the only backup that was found is its own')
+    return clusterNotNewError('this one has already been restored or recovered')
+  if (inheritedIds.includes(tier.id))
+    return clusterNotNewError('the only backup that was found is its own')
   // The restored partitions have state for the same producer IDs, so they could discard these
   // producers' new records as duplicates.
-  if (image.nextProducerId > 0) return notNew('producers have used this one')
+  if (image.nextProducerId > 0) return clusterNotNewError('producers have used this one')
   const empty = new Set(request.emptyTopicIds)
   const records: MetadataRecord[] = []
   for (const topic of image.topicsById.values()) {
-    if (!empty.has(topic.id)) return notNew(`this one has the topic ${topic.name}`)
+    if (!empty.has(topic.id)) return clusterNotNewError(`this one has the topic ${topic.name}`)
     records.push(...removeTopic(cluster, topic))
   }
   const inherited = inheritedIds.map(id => ({ id, isTakenOver: false }))
@@ -83,7 +87,7 @@ export function restoreMetadata(cluster: Cluster, request: RestoreRequest): Resu
   if (tier?.id !== request.tierId || tier.state === 'active')
     return failure(
       'INVALID_UPDATE_VERSION',
-      `Tier ${request.tierId} is not being restored or adopted.`,
+      `No restore or recovery of tiered data is in progress for tier ID ${request.tierId} (a prefix in the bucket).`,
     )
   if (findDuplicates(request.topics.flatMap(({ name, topicId }) => [name, `/${topicId}`])).size > 0)
     return failure('INVALID_REQUEST', 'Duplicate topic.')
@@ -156,11 +160,11 @@ function isPresent(image: Image, record: MetadataRecord): boolean {
 /** Creates the topic with its original ID, or adds the partitions that it still lacks. */
 function topicRecords({ image, random }: Cluster, topic: RestoreRequest['topics'][number]): Result {
   const { topicId, name, replicationFactor, leaderEpoch } = topic
-  const known = image.topicsById.get(topicId)
-  const existing = known?.partitions.map(({ replicas }) => replicas) ?? []
+  const existingTopic = image.topicsById.get(topicId)
+  const existing = existingTopic?.partitions.map(({ replicas }) => replicas) ?? []
   const partitionCount = topic.partitionCount - existing.length
   if (
-    known?.id !== image.topicsByName.get(name)?.id ||
+    existingTopic?.id !== image.topicsByName.get(name)?.id ||
     topicNameError(name) !== null ||
     replicationFactor < 1
   )
@@ -176,7 +180,7 @@ function topicRecords({ image, random }: Cluster, topic: RestoreRequest['topics'
     ...newPartitionRecord(image, topicId, existing.length + at, replicas),
     leaderEpoch,
   }))
-  if (known !== undefined) return partitions
+  if (existingTopic !== undefined) return partitions
   const configs = topic.configs.map(({ name: key, value }): MetadataRecord => ({
     kind: 'config',
     resourceType: 'topic',

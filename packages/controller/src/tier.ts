@@ -76,12 +76,12 @@ function createTier(cluster: Cluster): Result {
 const remoteLogOf = (image: Image, topicId: TopicId, partition: number): RemoteLog =>
   image.remoteLogs.get(partitionKey(topicId, partition)) ?? emptyRemoteLog(topicId, partition)
 
-const staleTier = (tier: Tier | null): CallOutcome =>
+const staleTierError = (tier: Tier | null): CallOutcome =>
   failure(
     'INVALID_UPDATE_VERSION',
     tier === null
-      ? 'The cluster has no tier.'
-      : `The cluster's tier is ${tier.id}, in state ${tier.state} with lease counter ${tier.lease.counter}.`,
+      ? 'Tiered storage is not initialized in this cluster.'
+      : `The request does not match the cluster's current tiered storage state: tier ID ${tier.id} (its prefix in the bucket), state ${tier.state}, lease counter ${tier.lease.counter}.`,
   )
 
 function checkLeader(
@@ -103,7 +103,7 @@ function checkLeader(
     return failure('NOT_LEADER_OR_FOLLOWER', `Broker ${brokerId} is not the leader of ${name}.`)
   if (!isTieredTopic(image, topic.name))
     return failure('INVALID_REQUEST', `Tiered storage is disabled for topic ${topic.name}.`)
-  return image.tier?.state === 'active' ? success : staleTier(image.tier)
+  return image.tier?.state === 'active' ? success : staleTierError(image.tier)
 }
 
 const isCount = (value: number): boolean => Number.isSafeInteger(value) && value >= 0
@@ -140,7 +140,7 @@ function commitRemoteLog(image: Image, request: Request<'commitRemoteLog'>): Res
   const { log, tierId } = request
   const rejection = [checkLeader(image, log, request), checkValues(log)].find(isFailure)
   if (rejection !== undefined) return rejection
-  if (image.tier?.id !== tierId) return staleTier(image.tier)
+  if (image.tier?.id !== tierId) return staleTierError(image.tier)
   const before = remoteLogOf(image, log.topicId, log.partition)
   if (log.sequence === before.sequence && log.manifestKey === before.manifestKey) return []
   if (log.sequence !== before.sequence + 1) {
@@ -174,19 +174,26 @@ const fingerprint = ({ id, state, inherited, lease }: Tier): string =>
 function updateTier({ tier: before }: Image, request: Request<'updateTier'>): Result {
   const { expectedId, expectedCounter, tier } = request
   if (tier.id === expectedId && tier.lease.counter <= expectedCounter)
-    return failure('INVALID_REQUEST', 'An update of the tier must raise its lease counter.')
+    return failure(
+      'INVALID_REQUEST',
+      'An update of the tiered storage state must increase its lease counter.',
+    )
   if (before !== null && fingerprint(before) === fingerprint(tier)) return []
   if (before?.id !== expectedId || before.lease.counter !== expectedCounter)
-    return staleTier(before)
+    return staleTierError(before)
   // An inherited ID is one that this cluster took data from. Another cluster may still be writing
   // under it.
   if ([...before.inherited, ...tier.inherited].some(({ id }) => id === tier.id))
-    return failure('INVALID_REQUEST', `The inherited tier ID ${tier.id} cannot be used again.`)
+    return failure(
+      'INVALID_REQUEST',
+      `Tier ID ${tier.id} (a prefix in the bucket) cannot be used again, because this cluster inherited data from it.`,
+    )
   return [{ kind: 'tier', tier }]
 }
 
+/** Stores the remote logs that a broker found in the bucket, in a restore or after a recovery. */
 function adoptRemoteLogs(image: Image, { tierId, logs }: Request<'adoptRemoteLogs'>): Result {
-  if (image.tier?.id !== tierId || image.tier.state === 'active') return staleTier(image.tier)
+  if (image.tier?.id !== tierId || image.tier.state === 'active') return staleTierError(image.tier)
   const rejection = logs.map(checkValues).find(isFailure)
   if (rejection !== undefined) return rejection
   const newest = new Map<string, MetadataRecord[]>()

@@ -55,8 +55,8 @@ export interface Proposal {
 
 export interface RaftStatus {
   /**
-   * The quorum history ID (see history-name.ts). Null until the node knows that the quorum's
-   * bootstrap is committed.
+   * The ID of the quorum history, which is one bootstrap of the quorum and everything committed
+   * since. Null until the node knows that the quorum's bootstrap is committed.
    */
   readonly history: HistoryName | null
   /** The node is a voter of a quorum that has not been bootstrapped yet. */
@@ -142,14 +142,14 @@ export class RaftDriver {
   #lastRoleKey = ''
   #lastVoters: readonly Voter[] | null = null
   #lastCheckpoint: QuorumCheckpoint | null = null
-  #lastProblemKey: string
+  #lastHistoryStatusKey: string
   #lastDirectoryId: Uuid
 
   constructor(options: RaftDriverOptions) {
     this.#options = options
     this.#raft = new Raft(options)
     this.#bytesLeft = this.#bytesPerIteration
-    this.#lastProblemKey = this.#problemKey
+    this.#lastHistoryStatusKey = this.#historyStatusKey
     this.#lastDirectoryId = this.#raft.state.directoryId
   }
 
@@ -430,7 +430,7 @@ export class RaftDriver {
   }
 
   #resolveResignations(): void {
-    for (const settle of this.#resigning.splice(0)) settle()
+    for (const resolve of this.#resigning.splice(0)) resolve()
   }
 
   #arm(): void {
@@ -473,14 +473,14 @@ export class RaftDriver {
         this.#options.logEvent?.('info', 'quorum voters changed', { nodeId, epoch, voters: now })
       }
     }
-    const seen = `${role.kind} ${epoch} ${leaderId}`
-    if (seen === this.#lastRoleKey) return
-    this.#lastRoleKey = seen
+    const roleKey = `${role.kind} ${epoch} ${leaderId}`
+    if (roleKey === this.#lastRoleKey) return
+    this.#lastRoleKey = roleKey
     const fields = { nodeId, role: role.kind, epoch, leaderId }
     this.#options.logEvent?.('info', 'quorum role changed', fields)
   }
 
-  get #problemKey(): string {
+  get #historyStatusKey(): string {
     const { withdrawal, foreignPeers, directoryId } = this.#raft.state
     return `${withdrawal?.cause} ${foreignPeers.size} ${directoryId}`
   }
@@ -497,12 +497,16 @@ export class RaftDriver {
     const { directoryId } = this.#raft.state
     if (directoryId !== this.#lastDirectoryId) {
       this.#lastDirectoryId = directoryId
-      const reason = 'it has lost entries or a vote, or predates a quorum recovery'
-      this.#options.logEvent?.('warn', 'metadata log counts as a new disk', { directoryId, reason })
+      const reason = 'the log has lost entries or a vote, or predates a quorum recovery'
+      this.#options.logEvent?.(
+        'warn',
+        'metadata log has a new directory ID, as if its disk had been replaced',
+        { directoryId, reason },
+      )
     }
-    const problem = this.#problemKey
-    if (problem === this.#lastProblemKey) return
-    this.#lastProblemKey = problem
+    const statusKey = this.#historyStatusKey
+    if (statusKey === this.#lastHistoryStatusKey) return
+    this.#lastHistoryStatusKey = statusKey
     listener.problemChanged?.()
   }
 

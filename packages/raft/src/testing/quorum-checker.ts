@@ -153,7 +153,7 @@ export class QuorumChecker {
   readonly #fetchTimeoutMs: number
   readonly #leaderOf = new Map<number, { nodeId: number; incarnation: number }>()
   readonly #byOffsetAndEpoch = new Map<number, number>()
-  readonly #stateAt = new Map<number, number>()
+  readonly #stateHashByOffset = new Map<number, number>()
   elections = 0
   /** Voters that leaders have added or removed. */
   voterChanges = 0
@@ -164,7 +164,7 @@ export class QuorumChecker {
 
   /** The node starts from its durable state. */
   started(nodeId: number, driver: RaftDriver): void {
-    const node = this.#nodes.get(nodeId) ?? this.#watch(nodeId)
+    const node = this.#nodes.get(nodeId) ?? this.#addNode(nodeId)
     node.driver = driver
     node.incarnation++
     node.memory.copyFrom(node.disk)
@@ -189,8 +189,8 @@ export class QuorumChecker {
   }
 
   /**
-   * Records an operator's request to add this node as a voter. A leader may add it until `addEnds`
-   * is called.
+   * Records an operator's request to add this node as a voter. A leader may add it until
+   * `addVoterFinished` is called.
    */
   askedToAdd(nodeId: number): void {
     this.#pendingAdds.set(nodeId, (this.#pendingAdds.get(nodeId) ?? 0) + 1)
@@ -206,7 +206,8 @@ export class QuorumChecker {
     const node = this.#node(nodeId)
     // The step that saves the snapshot may have committed entries that are not checked yet.
     if (write.snapshot && write.truncateTo === undefined) this.#checkCommit(node)
-    if (endOffset >= this.committed.length) fail('R17', `a snapshot of ${endOffset}, uncommitted`)
+    if (endOffset >= this.committed.length)
+      fail('R17', `the snapshot at offset ${endOffset} has uncommitted entries`)
     if (write.append?.entries.some(({ kind }) => kind === 'voters')) this.#checkChange(node, write)
     node.memory.apply(write)
   }
@@ -319,7 +320,8 @@ export class QuorumChecker {
     if (endOffset <= node.appliedEnd && node.appliedEnd > 0) {
       fail('R17', `node ${nodeId} loads a snapshot of ${endOffset} at ${node.appliedEnd}`)
     }
-    if (endOffset >= this.committed.length) fail('R17', `a snapshot of ${endOffset}, uncommitted`)
+    if (endOffset >= this.committed.length)
+      fail('R17', `the snapshot at offset ${endOffset} has uncommitted entries`)
     node.appliedEnd = endOffset
     node.appliedHash = stateHash
     this.#checkState(node)
@@ -418,9 +420,9 @@ export class QuorumChecker {
     if (!hasAdvanced) return
     const voters = votersOf(node)
     const durable = voters.filter(voter => {
-      const watched = this.#nodes.get(voter)
+      const voterNode = this.#nodes.get(voter)
       const hash = this.committed[end]
-      return watched?.disk.hashAt(end) === hash || watched?.lostDisk.hashAt(end) === hash
+      return voterNode?.disk.hashAt(end) === hash || voterNode?.lostDisk.hashAt(end) === hash
     })
     if (durable.length < majorityOf(voters.length)) {
       fail('R8', `leader ${node.nodeId} commits ${end}, durable on ${durable.join(' ')} only`)
@@ -437,26 +439,26 @@ export class QuorumChecker {
   }
 
   #votesOf(epoch: number, candidateId: number): Set<number> {
-    const ofEpoch = this.#votes.get(epoch) ?? new Map<number, Set<number>>()
-    this.#votes.set(epoch, ofEpoch)
-    const votes = ofEpoch.get(candidateId) ?? new Set<number>()
-    ofEpoch.set(candidateId, votes)
+    const byCandidate = this.#votes.get(epoch) ?? new Map<number, Set<number>>()
+    this.#votes.set(epoch, byCandidate)
+    const votes = byCandidate.get(candidateId) ?? new Set<number>()
+    byCandidate.set(candidateId, votes)
     return votes
   }
 
   #checkState(node: ObservedNode): void {
-    const known = this.#stateAt.get(node.appliedEnd)
-    if (known === undefined) this.#stateAt.set(node.appliedEnd, node.appliedHash)
+    const known = this.#stateHashByOffset.get(node.appliedEnd)
+    if (known === undefined) this.#stateHashByOffset.set(node.appliedEnd, node.appliedHash)
     else if (known !== node.appliedHash) {
       fail('R7', `node ${node.nodeId} has another state at ${node.appliedEnd}`)
     }
   }
 
   #node(nodeId: number): ObservedNode {
-    return this.#nodes.get(nodeId) ?? this.#watch(nodeId)
+    return this.#nodes.get(nodeId) ?? this.#addNode(nodeId)
   }
 
-  #watch(nodeId: number): ObservedNode {
+  #addNode(nodeId: number): ObservedNode {
     const node: ObservedNode = {
       nodeId,
       driver: null,
