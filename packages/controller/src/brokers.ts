@@ -253,7 +253,6 @@ export function heartbeat(
       isCaughtUp,
       isFenced,
       shouldShutDown,
-      // The wire name of the flag that lets the broker send heartbeats less often.
       allowsIdleInterval: allowsLongHeartbeatInterval,
       requiredMetadataOffset: requiredOffset(step),
       logDirStateVersion: broker.logDirState?.version ?? 0,

@@ -1,3 +1,7 @@
+/**
+ * The types and helpers that the controller's request handlers share. A handler reads a `Cluster`
+ * and returns a `Decision`: metadata records and a response, like Kafka's ControllerResult.
+ */
 import type {
   BrokerId,
   NodeId,

@@ -71,7 +71,10 @@ export function checkTopicConfigs(
   return isTiered && !isFailure(outcome) ? checkTieredTopic(cluster, topicName, values) : outcome
 }
 
-/** True if the record enables tiered storage on a topic, so that `Image.tier` must exist. */
+/**
+ * True if the record enables tiered storage on a topic, so that `Image.tier`, the cluster's tiered
+ * storage state, must exist.
+ */
 export const requiresTier = (record: MetadataRecord): boolean =>
   record.kind === 'config' &&
   record.resourceType === 'topic' &&
@@ -198,17 +201,17 @@ function checkBrokerKey(
   const isSecured = [...image.brokers.values()].some(({ endpoints }) =>
     endpoints.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT'),
   )
-  const unsafe = dynamicSecurityProblem(name, { isForAllBrokers: isDefault, isSecured })
-  if (unsafe !== null) return reject(unsafe)
+  const securityError = dynamicSecurityProblem(name, { isForAllBrokers: isDefault, isSecured })
+  if (securityError !== null) return reject(securityError)
   if (name === advertisedListenersKey) {
     const problem = checkAdvertised(value, image.brokers.get(Number(resource.resourceName)))
     return problem === null ? success : reject(`${name}: ${problem}`)
   }
-  const badCordon =
+  const cordonError =
     name === cordonKey
       ? cordonProblem(value, image.brokers.get(Number(resource.resourceName)))
       : null
-  if (badCordon !== null) return reject(`${name}: ${badCordon}`)
+  if (cordonError !== null) return reject(`${name}: ${cordonError}`)
   const parsed = parseConfigValue(def, value)
   return parsed.ok ? success : reject(parsed.error)
 }
@@ -225,8 +228,8 @@ function alterResource(
   isFromClient: boolean,
 ): ResourceDecision {
   const rejected = (outcome: CallOutcome): ResourceDecision => ({ records: [], outcome })
-  const exists = checkResource(cluster, resource)
-  if (isFailure(exists)) return rejected(exists)
+  const resourceOutcome = checkResource(cluster, resource)
+  if (isFailure(resourceOutcome)) return rejected(resourceOutcome)
   const { resourceType, resourceName } = resource
   if (new Set(resource.changes.map(change => change.name)).size !== resource.changes.length) {
     return rejected(failure('INVALID_REQUEST', 'Error due to duplicate config keys'))
@@ -276,7 +279,8 @@ function alterResource(
   if (enablesTiering(before) === enablesTiering(after)) return { records, outcome }
   if (enablesTiering(after)) {
     // Check only client requests. After `quorum recover`, brokers re-enable tiering on topics whose
-    // config was lost, and must be able to do so while the tier is still in the state `adopting`.
+    // config was lost, and must be able to do so while the cluster is still catching up with its
+    // bucket (state `adopting`).
     const allowed = isFromClient ? checkEnablingOnLiveTopic(cluster) : success
     return isFailure(allowed) ? rejected(allowed) : { records, outcome }
   }
@@ -290,9 +294,9 @@ function* affectedPartitions(
   key: string,
   records: readonly MetadataRecord[],
 ): IterableIterator<NamedPartition> {
-  const ofKey = records.filter(record => record.kind === 'config' && record.key === key)
+  const keyRecords = records.filter(record => record.kind === 'config' && record.key === key)
   const candidates = key === uncleanElectionKey ? cluster.index.leaderless : cluster.index.withElr
-  for (const record of ofKey) {
+  for (const record of keyRecords) {
     if (record.kind !== 'config') continue
     if (record.resourceType === 'broker') {
       yield* resolvePartitions(cluster, candidates)
@@ -300,8 +304,10 @@ function* affectedPartitions(
     }
     const topic = cluster.image.topicsByName.get(record.resourceName)
     if (topic === undefined) continue
-    const ofTopic = cluster.index.partitionsOfTopic(topic.id).filter(ref => candidates.has(ref))
-    yield* resolvePartitions(cluster, ofTopic)
+    const topicCandidates = cluster.index
+      .partitionsOfTopic(topic.id)
+      .filter(ref => candidates.has(ref))
+    yield* resolvePartitions(cluster, topicCandidates)
   }
 }
 
@@ -318,7 +324,7 @@ function withPartitionChanges(
   for (const record of configs) after.replay(record)
   const changed: Cluster = { ...cluster, image: after.view }
   const toPartitionKey = (topicId: string, partition: number): string => `${topicId}/${partition}`
-  const done = new Set<string>()
+  const changedKeys = new Set<string>()
   const elrChanges: MetadataRecord[] = []
   for (const { topicId, topicName, partition } of affectedPartitions(
     cluster,
@@ -327,11 +333,11 @@ function withPartitionChanges(
   )) {
     const record = changePartition(topicId, partition, defaultTarget(changed, topicName))
     if (record === null) continue
-    done.add(toPartitionKey(topicId, partition.partition))
+    changedKeys.add(toPartitionKey(topicId, partition.partition))
     elrChanges.push(record)
   }
   const leaderless = [...affectedPartitions(cluster, uncleanElectionKey, configs)].filter(
-    ({ topicId, partition }) => !done.has(toPartitionKey(topicId, partition.partition)),
+    ({ topicId, partition }) => !changedKeys.has(toPartitionKey(topicId, partition.partition)),
   )
   return [...elrChanges, ...configs, ...electionsFor(changed, leaderless)]
 }
@@ -342,7 +348,7 @@ function withPartitionChanges(
  */
 export function alterConfigs(
   cluster: Cluster,
-  { resources, validateOnly, asker = null }: AlterConfigs['request'],
+  { resources, validateOnly, asker: requester = null }: AlterConfigs['request'],
 ): Decision<AlterConfigs['response']> {
   const records: MetadataRecord[] = []
   const responses: AlterConfigs['response']['resources'][number][] = []
@@ -353,7 +359,7 @@ export function alterConfigs(
     const { resourceType, resourceName } = resource
     const decided = duplicates.has(toResourceKey(resource))
       ? null
-      : alterResource(cluster, resource, budget, asker !== null)
+      : alterResource(cluster, resource, budget, requester !== null)
     const exceedsRecordLimit =
       records.length + (decided?.records.length ?? 0) > recordsPerOperationMax
     if (decided !== null && !exceedsRecordLimit) records.push(...decided.records)

@@ -86,7 +86,7 @@ const userOperations: ReadonlySet<Kind> = new Set([
   ...securityOperations,
 ])
 
-/** The leader's interface to the metadata log. */
+/** The leader's interface to the metadata log. An entry's header says why it was written. */
 export interface MetadataLog extends StampedLog {
   /** Appends one entry atomically. Returns null if this node is not the leader. */
   append(
@@ -95,10 +95,7 @@ export interface MetadataLog extends StampedLog {
   ): { readonly offset: Offset; readonly endOffset: Offset } | null
 }
 
-/**
- * Limits the responses (about 1 kB each) that wait for a commit. Reaching it means that the quorum
- * is stuck.
- */
+/** Limits the responses (about 1 kB each) that await a commit. Only a stuck quorum reaches it. */
 const parkedResponsesMax = 10_000
 
 /**
@@ -113,8 +110,8 @@ const stallFractionOfSession = 1 / 4
  */
 const firstHeartbeatsMaxMs = 100
 
-const maintenance: WriteTrigger = { kind: 'maintenance' }
-const takeOver: WriteTrigger = { kind: 'takeOver' }
+const maintenanceTrigger: WriteTrigger = { kind: 'maintenance' }
+const failoverTrigger: WriteTrigger = { kind: 'takeOver' }
 
 const notController = (): ClusterError =>
   new ClusterError('NOT_CONTROLLER', 'this node is not the active controller')
@@ -132,9 +129,9 @@ const leadershipLost = (): ClusterError =>
  *    returns records and a response.
  * 2. The controller replays the records into the view and appends them to the metadata log. Steps 1
  *    and 2 are synchronous, so the next request sees their result.
- * 3. The response is delayed ("parked") until the quorum has committed the records.
+ * 3. The response is delayed until the quorum has committed the records.
  *
- * A controller that loses leadership discards its view and fails the parked responses; nothing is
+ * A controller that loses leadership discards its view and fails the delayed responses; nothing is
  * rolled back. Its successor starts from the committed metadata, which includes all work in
  * progress, such as reassignments and deletions.
  */
@@ -144,10 +141,7 @@ export class Controller {
   readonly #log: MetadataLog
   readonly #config: ControllerConfig
   readonly #logEvent: LogEvent
-  /**
-   * Disconnected nodes. Standby controllers also maintain this set, so that it is current at
-   * failover.
-   */
+  /** Standby controllers also track disconnected nodes, so that the set is current at failover. */
   readonly #disconnected = new Set<NodeId>()
   readonly #observations = new PeerObservations()
   readonly #mutations: MutationQuotas
@@ -222,9 +216,9 @@ export class Controller {
     }
     this.#term = term
     const records = bootstrapSecurity(this.#cluster(term))
-    this.#write(term, maintenance, { records }, recordsPerOperationMax + 1)
-    this.#write(term, maintenance, { records: initialConfigRecords(this.#cluster(term)) })
-    this.#takeOver(term)
+    this.#write(term, maintenanceTrigger, { records }, recordsPerOperationMax + 1)
+    this.#write(term, maintenanceTrigger, { records: initialConfigRecords(this.#cluster(term)) })
+    this.#completeFailover(term)
     this.#schedule()
   }
 
@@ -266,7 +260,7 @@ export class Controller {
     this.#index = yield* ClusterIndex.build(image)
   }
 
-  /** Records a committed event, so that later stamps can reference it as their cause. */
+  /** Records a committed event, so that later events can reference it as their cause. */
   learn(event: ClusterEvent): void {
     this.#observations.committed.add(event)
   }
@@ -289,8 +283,9 @@ export class Controller {
     }
     const command = { kind, request } as Command
     const decision = this.#decide(term, command)
+    // The first tiered topic also creates `tier`, the cluster's tiered storage state.
     if (term.view.tier === null && decision.records.some(requiresTier))
-      this.#write(term, maintenance, { records: newTierRecords(this.#cluster(term)) })
+      this.#write(term, maintenanceTrigger, { records: newTierRecords(this.#cluster(term)) })
     const entryMax = userOperations.has(kind) ? recordsPerOperationMax : recordsPerEntryMax
     const isWritten = this.#writeStep(term, command, decision, entryMax)
     if (!isWritten) return Promise.reject(notController())
@@ -299,14 +294,12 @@ export class Controller {
       return Promise.resolve(decision.response as ResponseOf<K>)
     }
     return new Promise((resolve, reject) => {
-      const parked = { response: decision.response, resolve, reject } as unknown as ParkedResponse
-      term.waiters.park(end, parked)
+      const delayed = { response: decision.response, resolve, reject } as unknown as ParkedResponse
+      term.waiters.park(end, delayed)
     })
   }
 
-  /**
-   * Called when a node's connections broke and reconnecting failed. Fences the broker immediately.
-   */
+  /** Called when a node's connections broke and reconnecting failed. Fences the broker at once. */
   peerGone(nodeId: NodeId): void {
     if (!this.#disconnected.has(nodeId))
       this.#observations.disconnectedAtMs.set(nodeId, this.#clock.monotonicMs())
@@ -430,12 +423,12 @@ export class Controller {
       if (records.length > 0) this.#write(term, { kind: 'logDirState', request }, { records })
       // A broker can be elected only after it has contacted this controller, so elections may be
       // waiting for this heartbeat.
-      if (isFirst && !term.hasTakenOver) this.#takeOver(term)
+      if (isFirst && !term.hasTakenOver) this.#completeFailover(term)
       else if (isFirst && isBrokerActive(before)) {
-        this.#writeStep(term, takeOver, electAfterUnfence(this.#cluster(term), brokerId))
+        this.#writeStep(term, failoverTrigger, electAfterUnfence(this.#cluster(term), brokerId))
       }
     }
-    this.#write(term, maintenance, { records: upgradeFormatVersion(this.#cluster(term)) })
+    this.#write(term, maintenanceTrigger, { records: upgradeFormatVersion(this.#cluster(term)) })
     this.#sweepTokens(term)
     return heartbeat(
       this.#cluster(term),
@@ -450,7 +443,7 @@ export class Controller {
     if (nowMs < term.nextSweepMs) return
     const settings = new Settings(this.#config.staticBrokerConfig)
     term.nextSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
-    this.#write(term, maintenance, { records: sweepDelegationTokens(this.#cluster(term)) })
+    this.#write(term, maintenanceTrigger, { records: sweepDelegationTokens(this.#cluster(term)) })
   }
 
   #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {
@@ -475,21 +468,23 @@ export class Controller {
    * Completes a failover: fences dead brokers and elects leaders for offline partitions. It first
    * waits briefly for a heartbeat from every unfenced broker, which they send immediately.
    */
-  #takeOver(term: Term): void {
+  #completeFailover(term: Term): void {
     if (this.#term !== term || term.hasTakenOver) return
     const { brokers } = term.view
     const isAwaited = ({ id, epoch, fenced }: BrokerImage): boolean =>
       !fenced && !this.#cluster(term).isUnreachable(id) && !term.sessions.hasContacted(id, epoch)
     const nowMs = this.#clock.monotonicMs()
     if (nowMs < term.takeOverAtMs && [...brokers.values()].some(isAwaited)) {
-      term.cancelTakeOverTimer ??= this.#clock.wakeAt(term.takeOverAtMs, () => this.#takeOver(term))
+      term.cancelTakeOverTimer ??= this.#clock.wakeAt(term.takeOverAtMs, () =>
+        this.#completeFailover(term),
+      )
       return
     }
     term.hasTakenOver = true
     term.cancelTakeOverTimer?.()
     for (const nodeId of this.#disconnected) this.#fence(nodeId, 'peerGone')
     this.peersUnresponsive(this.#observations.suspects)
-    this.#writeStep(term, takeOver, electLeaderless(this.#cluster(term)))
+    this.#writeStep(term, failoverTrigger, electLeaderless(this.#cluster(term)))
   }
 
   /** Writes the first step and schedules the rest, one per event loop iteration. */
@@ -519,7 +514,7 @@ export class Controller {
     const { records } = step
     if (records.length === 0) {
       if (trigger.kind === 'nextStep' && step.unfinished !== undefined) return true
-      // A stamp-only entry changes no metadata, so no response waits for it.
+      // An entry with only an audit header changes no metadata, so no response waits for it.
       const stamp = term.stamper.stampEmptyEntry(term.view, trigger)
       if (stamp !== null) this.#log.append([], stamp)
       return true

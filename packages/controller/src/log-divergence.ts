@@ -1,3 +1,6 @@
+/**
+ * Compares the logs that replicas of an offline partition have reported, by their leader epochs.
+ */
 import type { LeaderEpoch, Offset } from '@trimaran/common'
 import type { ReplicaLog } from './replica-reports.ts'
 

@@ -126,11 +126,11 @@ function nextLastKnownElr(
 ): readonly BrokerId[] {
   const { isr, leader, replicas, isLeaderComplete } = after
   if (leader !== noLeader && (isLeaderComplete || isr.length > 1)) return []
-  const known = before.lastKnownElr ?? []
+  const previous = before.lastKnownElr ?? []
   const lost = lostReplica ?? uncleanShutdown
   const wasComplete = lost !== undefined && [...before.isr, ...(before.elr ?? [])].includes(lost)
-  const joinsLastKnownElr = wasComplete && leader === noLeader && !known.includes(lost)
-  return (joinsLastKnownElr ? [...known, lost] : known).filter(
+  const joinsLastKnownElr = wasComplete && leader === noLeader && !previous.includes(lost)
+  return (joinsLastKnownElr ? [...previous, lost] : previous).filter(
     id => replicas.includes(id) && id !== leader && (id !== lostReplica || isr.includes(id)),
   )
 }
@@ -296,7 +296,7 @@ export function* resolvePartitions(
   }
 }
 
-/** Builds the default target for a topic's partitions from its configuration. */
+/** Builds the default change options for a topic's partitions from its configuration. */
 export function defaultTarget(
   cluster: Cluster,
   topicName: string,

@@ -29,8 +29,8 @@ export function removeRaftVoter(cluster: Cluster, request: RemoveRequest): Decis
   const { nodeId, directoryId } = request
   const error = validationError(cluster, request)
   if (error !== null) return rejectImmediately(error)
-  const known = directoryId === zeroUuid ? null : directoryId
-  return startVoterChange(cluster, { kind: 'remove', nodeId, directoryId: known }, true)
+  const knownDirectoryId = directoryId === zeroUuid ? null : directoryId
+  return startVoterChange(cluster, { kind: 'remove', nodeId, directoryId: knownDirectoryId }, true)
 }
 
 function startVoterChange(

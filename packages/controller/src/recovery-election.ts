@@ -66,8 +66,8 @@ export function recoveryElection(
   const [best] = ranked
   if (best && isNothingCommitted(all)) return best.id
 
-  const awaited = replicasToWaitFor(partition, all, absent, best)
-  if (awaited !== null) return awaited
+  const blocker = replicasToWaitFor(partition, all, absent, best)
+  if (blocker !== null) return blocker
 
   const inDoubt = all.filter(log => log.isInDoubt)
   const isDiskLost = partition.recovering === true && !inDoubt.some(hasRecords)

@@ -27,10 +27,10 @@ export interface Term {
   readonly isBootstrapping: boolean
   readonly sessions: BrokerSessions
   readonly replicaReports: ReplicaReports
-  /** Builds the audit header of each metadata log entry, for the journal. */
+  /** Builds the audit header of each metadata log entry, for the cluster's event journal. */
   readonly stamper: Stamper
   /**
-   * False while a new controller waits for the first heartbeats, until `takeOverAtMs` at the
+   * False while a new controller waits for the first heartbeats, until `failoverDeadlineMs` at the
    * latest.
    */
   hasTakenOver: boolean

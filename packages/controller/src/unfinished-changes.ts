@@ -20,8 +20,8 @@ export class UnfinishedChanges {
 
   add(change: UnfinishedChange): void {
     if (change.kind === 'elect') {
-      const known = this.#queue.get(change.kind)
-      const earlier = known?.kind === 'elect' ? known.remainingSteps : []
+      const queued = this.#queue.get(change.kind)
+      const earlier = queued?.kind === 'elect' ? queued.remainingSteps : []
       this.#queue.set(change.kind, {
         ...change,
         remainingSteps: [...earlier, ...change.remainingSteps],

@@ -72,7 +72,7 @@ export interface GroupOffsets {
   isSubscribedTo(topic: string): boolean
 }
 
-type Operate<R> = (shard: GroupShard, group: ClassicGroup, reply: Reply<R>) => void
+type GroupOperation<R> = (shard: GroupShard, group: ClassicGroup, reply: Reply<R>) => void
 
 /**
  * Coordinates the groups whose `__consumer_offsets` partition this broker leads. It runs the checks
@@ -114,13 +114,13 @@ export class GroupCoordinator {
   }
 
   /**
-   * Runs one operation in the group's mailbox, the queue that serializes its operations.
-   * `errorResponse` builds the response for an error code.
+   * Runs one operation in the group's operation queue. `errorResponse` builds the response for an
+   * error code.
    */
   #runInMailbox<R>(
     groupId: string,
     errorResponse: (errorCode: number) => R,
-    operate: Operate<R>,
+    operate: GroupOperation<R>,
     conditions: Pick<Operation<ClassicGroup>, 'waitsForWrites' | 'requester'> = {},
   ): Promise<R> {
     return new Promise(resolve => {
@@ -158,7 +158,7 @@ export class GroupCoordinator {
   #runClassicRequest<R>(
     groupId: string,
     errorResponse: (errorCode: number) => R,
-    inClassic: Operate<R>,
+    inClassic: GroupOperation<R>,
     inModern: (
       members: ClassicMembers<ModernGroup>,
       context: ModernGroupContext,
@@ -266,13 +266,13 @@ export class GroupCoordinator {
 
   #commit(
     request: CommitOffsetsRequest | TransactionalCommitRequest,
-    admit: (shard: GroupShard, group: ClassicGroup) => number,
+    validate: (shard: GroupShard, group: ClassicGroup) => number,
   ): Promise<CommitOffsetsResponse> {
     const { config, clock } = this.#options
     const transaction = 'guard' in request ? request : undefined
     const errorResponse = (errorCode: number) => ({ topics: failedCommit(request, errorCode) })
-    const operate: Operate<CommitOffsetsResponse> = (shard, group, reply) => {
-      const errorCode = admit(shard, group)
+    const operate: GroupOperation<CommitOffsetsResponse> = (shard, group, reply) => {
+      const errorCode = validate(shard, group)
       if (errorCode !== errorCodes.NONE) {
         const reject = (code: number) => reply(errorResponse(code || errorCode))
         // The state of a consumer or share group may be ahead of the committed log, and a member
@@ -363,14 +363,15 @@ export class GroupCoordinator {
 
   /** Lists the groups that this broker coordinates. Clients query every broker. */
   listGroups(request: ListGroupsRequest): ListGroupsResponse {
-    const passes = listFilter(request)
+    const matchesFilter = listFilter(request)
     const groups: ListGroupsResponse['groups'][number][] = []
     for (const shard of this.#shards.values()) {
       const errorCode = shard.availability
       if (errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) return { errorCode, groups: [] }
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
-        if (!group.isVacant && passes(group.summary)) groups.push(toListedGroup(group.summary))
+        if (!group.isVacant && matchesFilter(group.summary))
+          groups.push(toListedGroup(group.summary))
       }
     }
     return { errorCode: errorCodes.NONE, groups }
@@ -393,7 +394,7 @@ export class GroupCoordinator {
     const errorResponse = (errorCode: number): DeleteOffsetsResponse => ({ errorCode, topics: [] })
     const errorCode = groupIdError(request.groupId)
     if (errorCode !== errorCodes.NONE) return Promise.resolve(errorResponse(errorCode))
-    const operate: Operate<DeleteOffsetsResponse> = (shard, group, reply) => {
+    const operate: GroupOperation<DeleteOffsetsResponse> = (shard, group, reply) => {
       const decision = deleteOffsetsDecision(group, request)
       if (decision.errorCode !== errorCodes.NONE || decision.records.length === 0) {
         reply({ errorCode: decision.errorCode, topics: decision.topics })
@@ -508,7 +509,7 @@ function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: stri
   return errorCode
 }
 
-const deleteGroup: Operate<{ readonly errorCode: number }> = (shard, group, reply) => {
+const deleteGroup: GroupOperation<{ readonly errorCode: number }> = (shard, group, reply) => {
   const {
     groupId,
     stored: { modern },

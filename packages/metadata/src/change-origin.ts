@@ -8,7 +8,10 @@ const fields = {
   isImplicit: bool(4),
 }
 
-/** The client on whose behalf a broker calls the controller. It is used only for the journal. */
+/**
+ * The client on whose behalf a broker calls the controller. It is used only for the cluster's event
+ * journal.
+ */
 export type ChangeOrigin = MessageOf<typeof fields>
 
 /**

@@ -72,6 +72,7 @@ const diskStall = {
 export type DiskStall = MessageOf<typeof diskStall>
 
 const isrProblem = {
+  /** These values also appear in events. `damaged` means that the log is corrupt. */
   reason: word(1, ['lagging', 'lostLog', 'diskFull', 'damaged']),
   /** The time since the replica was last caught up, and its lag in records. Null if unknown. */
   lagMs: nullable(int(2)),
@@ -158,7 +159,7 @@ export interface ControllerCall {
 /**
  * The requests that brokers send to the active controller, independent of Kafka API versions and
  * transport. The controller responds once the records are committed. Per-item errors are returned
- * in the items.
+ * in the items. The field `asker` is the client that requested a change.
  */
 export const controllerCalls = {
   registerBroker: {
@@ -215,7 +216,7 @@ export const controllerCalls = {
       metadataOffset: int<Offset>(3),
       wantFence: bool(4),
       wantShutDown: bool(5),
-      /** For the journal. Null while the disk is healthy. */
+      /** For the cluster's event journal. Null while the disk is healthy. */
       disk: nullable(message(20, diskReport)),
       diskStall: nullable(message(30, diskStall)),
       /** Null once the controller has confirmed this version. */
@@ -256,7 +257,10 @@ export const controllerCalls = {
          */
         newIsr: list(5, { brokerId: int<BrokerId>(1), brokerEpoch: int<BrokerEpoch>(2) }),
         recovering: bool(6),
-        /** For the journal: why the first member missing from `newIsr` is being removed. */
+        /**
+         * For the cluster's event journal: why the first member missing from `newIsr` is being
+         * removed.
+         */
         trouble: nullable(message(20, isrProblem)),
         /**
          * The next leader, if the current one is leaving the ISR. Null lets the controller choose.

@@ -34,6 +34,7 @@ class LiveView extends LiveSecurity implements Image {
   readonly configs: MapEditor<string, ReadonlyMap<string, string>>
   nextProducerId: number
   readonly deletions: MapEditor<string, ReplicaDeletionImage>
+  /** The cluster's tiered storage state. */
   tier: Tier | null
   readonly remoteLogs: MapEditor<string, RemoteLog>
   readonly deletedTieredTopics: MapEditor<TopicId, string>
@@ -84,8 +85,8 @@ interface TopicBuilder extends TopicImage {
  */
 export class Delta {
   readonly base: Image
-  readonly #live: LiveView
-  readonly #log: StateChangeLog
+  readonly #mutableImage: LiveView
+  readonly #stateChangeLog: StateChangeLog
   #changes: Changes = {
     topics: new Set(),
     partitions: new Map(),
@@ -103,8 +104,8 @@ export class Delta {
 
   constructor(base: Image, listener?: TransitionListener) {
     this.base = base
-    this.#live = new LiveView(base)
-    this.#log = new StateChangeLog(listener)
+    this.#mutableImage = new LiveView(base)
+    this.#stateChangeLog = new StateChangeLog(listener)
   }
 
   /** Topics that were created or changed, and still exist. */
@@ -136,7 +137,7 @@ export class Delta {
   }
   /** A live view of the base plus everything replayed so far. */
   get view(): Image {
-    return this.#image ?? this.#live
+    return this.#image ?? this.#mutableImage
   }
 
   replay(record: MetadataRecord): void {
@@ -160,35 +161,38 @@ export class Delta {
         return this.#changeConfig(record)
       case 'producerIds':
         assert(
-          record.nextProducerId > this.#live.nextProducerId,
+          record.nextProducerId > this.#mutableImage.nextProducerId,
           'producer ids must not be allocated twice',
         )
-        this.#live.nextProducerId = record.nextProducerId
+        this.#mutableImage.nextProducerId = record.nextProducerId
         return
       case 'replicaDeletion':
         return this.#changeDeletion(record)
       case 'formatVersion':
-        assert(record.version > this.#live.formatVersion, 'the format version must increase')
-        this.#live.formatVersion = record.version
+        assert(
+          record.version > this.#mutableImage.formatVersion,
+          'the format version must increase',
+        )
+        this.#mutableImage.formatVersion = record.version
         return
       case 'featureLevel':
-        this.#live.featureLevels.set(record.name, record.level)
+        this.#mutableImage.featureLevels.set(record.name, record.level)
         return
       case 'tier':
-        this.#live.tier = record.tier
+        this.#mutableImage.tier = record.tier
         return
       case 'remoteLog':
         return this.#setRemoteLog(record.log)
       case 'resetRemoteLogs':
         return this.#resetRemoteLogs(record.topicId)
       case 'deletedTieredTopic':
-        if (record.name === null) this.#live.deletedTieredTopics.delete(record.topicId)
-        else this.#live.deletedTieredTopics.set(record.topicId, record.name)
+        if (record.name === null) this.#mutableImage.deletedTieredTopics.delete(record.topicId)
+        else this.#mutableImage.deletedTieredTopics.set(record.topicId, record.name)
         return
       case 'noOp':
         return
       default:
-        return this.#live.replaySecurity(record)
+        return this.#mutableImage.replaySecurity(record)
     }
   }
 
@@ -200,7 +204,7 @@ export class Delta {
         'a replica of a removed topic has no deletion state',
       )
       this.#builders.clear()
-      this.#image = this.#live.freeze(endOffset)
+      this.#image = this.#mutableImage.freeze(endOffset)
     }
     assert(
       this.#image.endOffset === endOffset,
@@ -228,7 +232,7 @@ export class Delta {
 
   #registerBroker(record: Extract<MetadataRecord, { kind: 'registerBroker' }>): void {
     const { kind: _kind, brokerId, brokerEpoch, ...rest } = record
-    const before = this.#live.brokers.get(brokerId)
+    const before = this.#mutableImage.brokers.get(brokerId)
     assert(
       before === undefined || before.epoch < brokerEpoch,
       'a broker epoch must increase with each registration',
@@ -243,16 +247,19 @@ export class Delta {
   }
 
   #unregisterBroker(brokerId: BrokerId, brokerEpoch: number): void {
-    const before = must(this.#live.brokers.get(brokerId), `broker ${brokerId} is not registered`)
+    const before = must(
+      this.#mutableImage.brokers.get(brokerId),
+      `broker ${brokerId} is not registered`,
+    )
     assert(before.epoch === brokerEpoch, 'cannot unregister a broker: broker epoch mismatch')
-    this.#live.brokers.delete(brokerId)
+    this.#mutableImage.brokers.delete(brokerId)
     this.#changes.brokers.add(brokerId)
-    this.#log.broker(brokerId, before, undefined)
+    this.#stateChangeLog.broker(brokerId, before, undefined)
   }
 
   #changeBroker(record: Extract<MetadataRecord, { kind: 'brokerChange' }>): void {
     const before = must(
-      this.#live.brokers.get(record.brokerId),
+      this.#mutableImage.brokers.get(record.brokerId),
       `broker ${record.brokerId} is not registered`,
     )
     assert(before.epoch === record.brokerEpoch, 'cannot change a broker: broker epoch mismatch')
@@ -265,24 +272,24 @@ export class Delta {
   }
 
   #setBroker(broker: BrokerImage): void {
-    const before = this.#live.brokers.get(broker.id)
-    this.#live.brokers.set(broker.id, broker)
+    const before = this.#mutableImage.brokers.get(broker.id)
+    this.#mutableImage.brokers.set(broker.id, broker)
     this.#changes.brokers.add(broker.id)
-    this.#log.broker(broker.id, before, broker)
+    this.#stateChangeLog.broker(broker.id, before, broker)
   }
 
   #createTopic(topicId: TopicId, name: string): void {
-    assert(!this.#live.topicsById.has(topicId), `topic id ${topicId} is already in use`)
-    assert(!this.#live.topicsByName.has(name), `topic ${name} already exists`)
+    assert(!this.#mutableImage.topicsById.has(topicId), `topic id ${topicId} is already in use`)
+    assert(!this.#mutableImage.topicsByName.has(name), `topic ${name} already exists`)
     this.#setTopic({ id: topicId, name, partitions: [] })
     // A restore reuses topic IDs, and the objects of a live topic must not be deleted.
-    this.#live.deletedTieredTopics.delete(topicId)
+    this.#mutableImage.deletedTieredTopics.delete(topicId)
   }
 
   #setTopic(topic: TopicBuilder): void {
     this.#builders.set(topic.id, topic)
-    this.#live.topicsById.set(topic.id, topic)
-    this.#live.topicsByName.set(topic.name, topic)
+    this.#mutableImage.topicsById.set(topic.id, topic)
+    this.#mutableImage.topicsByName.set(topic.name, topic)
     this.#changes.topics.add(topic.id)
   }
 
@@ -290,39 +297,48 @@ export class Delta {
   #builder(topicId: TopicId): TopicBuilder {
     const existing = this.#builders.get(topicId)
     if (existing !== undefined) return existing
-    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
+    const topic = must(
+      this.#mutableImage.topicsById.get(topicId),
+      `topic ${topicId} does not exist`,
+    )
     const copy = { id: topic.id, name: topic.name, partitions: topic.partitions.slice() }
     this.#setTopic(copy)
     return copy
   }
 
   #removeTopic(topicId: TopicId): void {
-    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
-    this.#log.topicRemoved(topic, this.#live)
-    if (this.#live.tier !== null) this.#removeRemoteLogs(topic)
+    const topic = must(
+      this.#mutableImage.topicsById.get(topicId),
+      `topic ${topicId} does not exist`,
+    )
+    this.#stateChangeLog.topicRemoved(topic, this.#mutableImage)
+    if (this.#mutableImage.tier !== null) this.#removeRemoteLogs(topic)
     for (const { partition, replicas } of topic.partitions) {
       for (const brokerId of replicas) {
         const key = deletionKey(topicId, brokerId)
-        const known = this.#awaitingDeletionRecord.get(key)
-        if (known === undefined) this.#awaitingDeletionRecord.set(key, [partition])
-        else known.push(partition)
+        const partitions = this.#awaitingDeletionRecord.get(key)
+        if (partitions === undefined) this.#awaitingDeletionRecord.set(key, [partition])
+        else partitions.push(partition)
       }
     }
-    const known = this.base.topicsById.get(topicId)
-    if (known !== undefined) this.#changes.removedTopics.set(topicId, known)
+    const baseTopic = this.base.topicsById.get(topicId)
+    if (baseTopic !== undefined) this.#changes.removedTopics.set(topicId, baseTopic)
     this.#builders.delete(topicId)
     this.#changes.topics.delete(topicId)
     this.#changes.partitions.delete(topicId)
-    this.#live.topicsById.delete(topicId)
-    this.#live.topicsByName.delete(topic.name)
+    this.#mutableImage.topicsById.delete(topicId)
+    this.#mutableImage.topicsByName.delete(topic.name)
     const overrides = configKey('topic', topic.name)
-    if (this.#live.configs.delete(overrides)) this.#changes.configs.add(overrides)
+    if (this.#mutableImage.configs.delete(overrides)) this.#changes.configs.add(overrides)
   }
 
   #setRemoteLog(log: RemoteLog): void {
     const key = partitionKey(log.topicId, log.partition)
-    must(partitionOf(this.#live, log.topicId, log.partition), `partition ${key} does not exist`)
-    this.#live.remoteLogs.set(key, log)
+    must(
+      partitionOf(this.#mutableImage, log.topicId, log.partition),
+      `partition ${key} does not exist`,
+    )
+    this.#mutableImage.remoteLogs.set(key, log)
     this.#changes.remoteLogs.add(key)
   }
 
@@ -332,22 +348,26 @@ export class Delta {
    * first upload may be in progress.
    */
   #resetRemoteLogs(topicId: TopicId): void {
-    const topic = must(this.#live.topicsById.get(topicId), `topic ${topicId} does not exist`)
+    const topic = must(
+      this.#mutableImage.topicsById.get(topicId),
+      `topic ${topicId} does not exist`,
+    )
     for (const { partition } of topic.partitions) {
-      const sequence = this.#live.remoteLogs.get(partitionKey(topicId, partition))?.sequence ?? 0
+      const sequence =
+        this.#mutableImage.remoteLogs.get(partitionKey(topicId, partition))?.sequence ?? 0
       this.#setRemoteLog({ ...emptyRemoteLog(topicId, partition), sequence: sequence + 1 })
     }
   }
 
   #removeRemoteLogs({ id, name, partitions }: TopicImage): void {
-    let mayHaveObjects = isTieredTopic(this.#live, name)
+    let mayHaveObjects = isTieredTopic(this.#mutableImage, name)
     for (const { partition } of partitions) {
       const key = partitionKey(id, partition)
-      if (!this.#live.remoteLogs.delete(key)) continue
+      if (!this.#mutableImage.remoteLogs.delete(key)) continue
       this.#changes.remoteLogs.add(key)
       mayHaveObjects = true
     }
-    if (mayHaveObjects) this.#live.deletedTieredTopics.set(id, name)
+    if (mayHaveObjects) this.#mutableImage.deletedTieredTopics.set(id, name)
   }
 
   #createPartition(topicId: TopicId, partition: PartitionImage): void {
@@ -356,10 +376,10 @@ export class Delta {
       partition.partition === topic.partitions.length,
       'partitions must be numbered without gaps',
     )
-    checkPartition(topic.name, partition, this.#live)
+    checkPartition(topic.name, partition, this.#mutableImage)
     topic.partitions.push(partition)
     addTo(this.#changes.partitions, topicId, partition.partition)
-    this.#log.partition(topic, undefined, partition, this.#live)
+    this.#stateChangeLog.partition(topic, undefined, partition, this.#mutableImage)
   }
 
   #changePartition(record: PartitionChangeRecord): void {
@@ -369,31 +389,31 @@ export class Delta {
       `partition ${topic.name}-${record.partition} does not exist`,
     )
     const after = changedPartition(before, record)
-    checkPartition(topic.name, after, this.#live)
+    checkPartition(topic.name, after, this.#mutableImage)
     topic.partitions[record.partition] = after
     addTo(this.#changes.partitions, topic.id, record.partition)
-    this.#log.partition(topic, before, after, this.#live)
+    this.#stateChangeLog.partition(topic, before, after, this.#mutableImage)
   }
 
   #changeConfig(record: Extract<MetadataRecord, { kind: 'config' }>): void {
     if (record.resourceType === 'topic') {
       assert(
-        this.#live.topicsByName.has(record.resourceName),
+        this.#mutableImage.topicsByName.has(record.resourceName),
         `topic ${record.resourceName} does not exist`,
       )
     }
     const key = configKey(record.resourceType, record.resourceName)
-    const overrides = new Map(this.#live.configs.get(key) ?? noConfigs)
+    const overrides = new Map(this.#mutableImage.configs.get(key) ?? noConfigs)
     if (record.value === null) overrides.delete(record.key)
     else overrides.set(record.key, record.value)
-    if (overrides.size === 0) this.#live.configs.delete(key)
-    else this.#live.configs.set(key, internOverrides(overrides))
+    if (overrides.size === 0) this.#mutableImage.configs.delete(key)
+    else this.#mutableImage.configs.set(key, internOverrides(overrides))
     this.#changes.configs.add(key)
   }
 
   #changeDeletion(record: ReplicaDeletionRecord): void {
     const key = deletionKey(record.topicId, record.brokerId)
-    const before = this.#live.deletions.get(key)
+    const before = this.#mutableImage.deletions.get(key)
     const partitions = before?.partitions ?? this.#awaitingDeletionRecord.get(key)
     assert(partitions !== undefined, `${key} does not belong to a removed topic`)
     const isSame =
@@ -404,12 +424,12 @@ export class Delta {
     const from = before === undefined ? 'offline' : replicaStateOfDeletion(before)
     const { kind: _kind, state, ...rest } = record
     if (state === 'nonExistent') {
-      this.#log.deletion(rest, from, state)
-      this.#live.deletions.delete(key)
+      this.#stateChangeLog.deletion(rest, from, state)
+      this.#mutableImage.deletions.delete(key)
     } else {
       const deletion: ReplicaDeletionImage = { ...rest, state }
-      this.#log.deletion(rest, from, replicaStateOfDeletion(deletion))
-      this.#live.deletions.set(key, deletion)
+      this.#stateChangeLog.deletion(rest, from, replicaStateOfDeletion(deletion))
+      this.#mutableImage.deletions.set(key, deletion)
     }
     this.#awaitingDeletionRecord.delete(key)
     this.#changes.deletions.add(key)

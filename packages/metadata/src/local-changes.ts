@@ -1,3 +1,7 @@
+/**
+ * Finds the changes in a metadata delta that affect one broker's replicas, like Kafka's
+ * LocalReplicaChanges.
+ */
 import type { BrokerId, Steps } from '@trimaran/common'
 import type { Changes, Image, LocalChanges, LocalPartition } from './image-types.ts'
 

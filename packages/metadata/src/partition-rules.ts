@@ -61,8 +61,8 @@ const isSubset = (subset: readonly BrokerId[], superset: readonly BrokerId[]): b
 export function checkPartition(topicName: string, partition: PartitionImage, view: Image): void {
   const { replicas, isr, leader, elr = [], lastKnownElr = [] } = partition
   // Build the message only on failure: a broker's death can check ten thousand partitions.
-  const check = (holds: boolean, before: string, after: string): void => {
-    if (!holds) assert(false, `${before}${topicName}-${partition.partition}${after}`)
+  const check = (condition: boolean, prefix: string, suffix: string): void => {
+    if (!condition) assert(false, `${prefix}${topicName}-${partition.partition}${suffix}`)
   }
   const isActive = (id: BrokerId): boolean => isBrokerActive(view.brokers.get(id))
   check(replicas.length > 0, '', ' has no replicas')

@@ -298,6 +298,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
       subject: enumValueAt(initialSubjects, value.subject, 'subject'),
     }),
   ),
+  // The cluster's tiered storage state.
   tier: codec<'tier', (typeof schemas.tier)['request']>(
     schemas.tier,
     ({ tier }) => ({ ...tier, state: tierStates.indexOf(tier.state) }),
@@ -321,6 +322,7 @@ const codecs: Readonly<Record<Kind, Codec>> = {
     record => record,
     value => ({ kind: 'deletedTieredTopic', ...value }),
   ),
+  // `stamp` is the entry's audit header: when and why the entry was written.
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(
     schemas.noOp,
     ({ stamp }) => (stamp === undefined ? {} : { stamp: encodeStamp(stamp) }),

@@ -38,6 +38,7 @@ const logDirState = tagged(
       version: int32,
       directories: array(struct({ path: string, isOnline: boolean })),
       offlineReplicas: array(struct({ topicId: uuid, partitions: array(int32) })),
+      /** `cordoned.log.dirs` in the broker's static configuration. */
       staticCordon: string,
     }),
   ),
@@ -132,6 +133,7 @@ export const replicaDeletion = record(100, 'ReplicaDeletion', {
   state: int8,
 })
 
+/** `stamp` is the entry's `AuditHeader` as JSON: when and why the entry was written. */
 export const noOp = record(20, 'NoOp', { stamp: tagged(0, '0+', bytes) })
 
 /** The key is that of Kafka's FeatureLevelRecord. */
@@ -197,7 +199,11 @@ export const initialized = record(101, 'Initialized', {
   subject: int8,
 })
 
-/** Kafka has no records for tiered storage, because it keeps that state in a topic. */
+/**
+ * The cluster's tiered storage state. `id` is its prefix in the bucket, and `inherited` lists the
+ * earlier prefixes that it still reads. Kafka has no records for tiered storage, because it keeps
+ * that state in a topic.
+ */
 export const tier = record(104, 'Tier', {
   id: string,
   /** Index in `tierStates`. */

@@ -36,7 +36,7 @@ export type MetadataRecord =
   | { readonly kind: 'formatVersion'; readonly version: number }
   /** An operator has set the level of a feature that can be turned off. */
   | { readonly kind: 'featureLevel'; readonly name: string; readonly level: number }
-  /** Changes no metadata. It carries the entry's audit header, if there is one. */
+  /** Changes no metadata. `stamp` is the entry's audit header, if there is one. */
   | { readonly kind: 'noOp'; readonly stamp?: Stamp }
 
 export interface Endpoint {

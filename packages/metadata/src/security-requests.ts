@@ -1,7 +1,7 @@
 /**
  * The controller calls that write security records. Each writes one log entry. A response with a
  * top-level error has no results and changed nothing. The broker authorizes the request before
- * forwarding it.
+ * forwarding it. The field `asker` is the client that requested the change.
  */
 import {
   bool,

@@ -10,10 +10,11 @@ import type {
 import type { ChangeOrigin } from './change-origin.ts'
 
 /**
- * The audit header ("stamp") that the controller prefixes to every metadata log entry: when the
- * entry was written, why, and for which client. Every node derives the same journal events from the
- * stamps and records. A stamp changes no metadata. It is stored as JSON in a tagged field of a
- * `noOp` record, which earlier releases skip, so its field names are part of the stored format.
+ * The audit header that the controller prefixes to every metadata log entry: when the entry was
+ * written, why, and for which client. Every node derives the same events for the cluster's event
+ * journal from the headers and records. A header changes no metadata. It is stored as JSON in the
+ * tagged field `stamp` of a `noOp` record, which earlier releases skip, so its field names are part
+ * of the stored format.
  */
 export interface Stamp {
   readonly time: number
@@ -36,7 +37,7 @@ export interface Stamp {
   readonly goesOn?: true
 }
 
-/** An event without the fields that its stamp provides. */
+/** An event without the fields that its audit header provides. */
 export type StampedEvent = {
   [Kind in keyof ReplicatedFacts]: Pick<EventOf<Kind>, 'kind' | 'about' | 'facts'> &
     Partial<Pick<EventOf<Kind>, 'time' | 'cause' | 'certainty' | 'by' | 'cost'>>
@@ -62,18 +63,20 @@ declare const TextDecoder: new () => { decode(bytes: Uint8Array): string }
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
-/** A stamp is JSON, so that a later release can add to it. */
-export const encodeStamp = (stamp: Stamp): Uint8Array => encoder.encode(JSON.stringify(stamp))
+/** The header is JSON, so that a later release can add to it. */
+export const encodeStamp = (header: Stamp): Uint8Array => encoder.encode(JSON.stringify(header))
 
 /**
- * Returns null for a malformed stamp. Metadata does not depend on stamps, so a bad one must not
+ * Returns null for a malformed header. Metadata does not depend on headers, so a bad one must not
  * stop a node.
  */
 export function decodeStamp(bytes: Uint8Array): Stamp | null {
   if (bytes.length === 0) return null
   try {
-    const stamp = JSON.parse(decoder.decode(bytes)) as Partial<Stamp> | null
-    return [stamp?.time, stamp?.node, stamp?.epoch].every(Number.isFinite) ? (stamp as Stamp) : null
+    const header = JSON.parse(decoder.decode(bytes)) as Partial<Stamp> | null
+    return [header?.time, header?.node, header?.epoch].every(Number.isFinite)
+      ? (header as Stamp)
+      : null
   } catch {
     return null
   }

@@ -72,7 +72,8 @@ export interface Tier {
   readonly state: (typeof tierStates)[number]
   /**
    * The earlier tier IDs whose objects this cluster still reads, oldest first. The cluster never
-   * deletes those objects unless an operator has run `trimaran tier take-over`.
+   * deletes those objects unless an operator has made it their owner with
+   * `trimaran tier take-over`.
    */
   readonly inherited: readonly { readonly id: string; readonly isTakenOver: boolean }[]
   /**

@@ -1,6 +1,8 @@
 /**
- * Determines why leaders and voters change, for the event journal. It only observes the Raft core
- * and never affects it.
+ * Determines why leaders and voters change, for the cluster's event journal. It only observes the
+ * Raft core and never affects it. The values are a stored format: `silent` means unresponsive,
+ * `challenged` that another voter started an election, and `asked` that an operator requested the
+ * change.
  */
 import type {
   NodeId,

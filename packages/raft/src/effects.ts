@@ -1,3 +1,7 @@
+/**
+ * The inputs of the Raft core, which does no I/O, and the effects that it returns for `RaftDriver`
+ * to perform.
+ */
 import { assert } from '@trimaran/common'
 import type { NodeId, Offset, QuorumEpoch, VoterChange } from '@trimaran/common'
 import type { Entry, Message } from './messages.ts'

@@ -9,7 +9,7 @@ import { parkedFetchMaxMs } from './limits.ts'
 
 /**
  * A peer is probed after this long without a message. An idle leader responds to each fetch within
- * `parkedFetchMaxMs`, so a healthy connection is never probed.
+ * `fetchWaitMaxMs`, so a healthy connection is never probed.
  */
 const probeAfterMs = 1.5 * parkedFetchMaxMs
 /**
@@ -35,7 +35,7 @@ const gapsMax = 8
 export interface Suspicion {
   /** When the last message from the peer arrived, in monotonic time. */
   readonly sinceMs: number
-  /** The timeout that the peer exceeded, named after the `broker.fenced` event field. */
+  /** The timeout that the peer exceeded. */
   readonly patienceMs: number
 }
 

@@ -9,7 +9,9 @@ import { becomeProspective, becomeUnattached } from './transitions.ts'
 
 /**
  * The follower's side of replication, which observers also use. A follower sends one fetch at a
- * time, and sends the next once the entries of the last response are durable.
+ * time, and sends the next once the entries of the last response are durable. If the leader lacks
+ * entries that the follower knows to be committed, the follower withdraws: it keeps its log and
+ * stops taking part in the quorum.
  */
 
 type FetchResponse = Extract<Message, { kind: 'fetchResponse' }>
@@ -168,16 +170,16 @@ function queryForLeader(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'unattached') return
   const { bootstrapNodeIds, bootstrapVoters } = q.config
-  const known = new Set([
+  const knownNodeIds = new Set([
     ...q.peers,
     ...bootstrapNodeIds,
     ...bootstrapVoters.map(voter => voter.nodeId),
   ])
-  known.delete(q.nodeId)
-  if (known.size === 0) for (const nodeId of q.connected) known.add(nodeId)
-  const to = [...known][role.leaderQueryCount % Math.max(1, known.size)]
+  knownNodeIds.delete(q.nodeId)
+  if (knownNodeIds.size === 0) for (const nodeId of q.connected) knownNodeIds.add(nodeId)
+  const to = [...knownNodeIds][role.leaderQueryCount % Math.max(1, knownNodeIds.size)]
   const baseMs = q.random.between(leaderQueryBackoffMs.min, leaderQueryBackoffMs.max)
-  const rounds = Math.floor(role.leaderQueryCount / Math.max(1, known.size))
+  const rounds = Math.floor(role.leaderQueryCount / Math.max(1, knownNodeIds.size))
   role.leaderQueryAtMs = q.nowMs + backoffMs(baseMs, rounds, q.config.electionBackoffMaxMs)
   role.leaderQueryCount++
   // A high watermark of −1 makes a leader respond immediately.

@@ -1,9 +1,9 @@
 import type { Offset, QuorumEpoch } from '@trimaran/common'
 
 /**
- * Identifies a history: one bootstrap of a quorum and everything committed since. The ID has one
- * part for the bootstrap, such as `20260301T091500250Z_x7Rk2mQa`, and one more after a dot for each
- * recovery from quorum loss. A recovery part ends with the last epoch and end offset of the
+ * Identifies a quorum history: one bootstrap of a quorum and everything committed since. The ID has
+ * one part for the bootstrap, such as `20260301T091500250Z_x7Rk2mQa`, and one more after a dot for
+ * each recovery from quorum loss. A recovery part ends with the last epoch and end offset of the
  * surviving log: `…_x7Rk2mQa.20260412T120000000Z_Lp0wE3sD+7+1520`. Parts start with a timestamp, so
  * they sort by age.
  */

@@ -13,6 +13,10 @@ import type { Quorum, Withdrawal } from './quorum.ts'
 import { becomeResigned, becomeUnattached } from './transitions.ts'
 
 /**
+ * A quorum history is one bootstrap of the quorum and everything committed since. A node that finds
+ * its history in conflict with the leader's withdraws: it stops taking part in the quorum until it
+ * is restarted.
+ *
  * Epochs and offsets are meaningful only within one history: two independently bootstrapped quorums
  * both have an epoch 1. The first leader therefore writes a history ID into its first entry, each
  * node adopts the ID permanently when that entry is committed, and every message carries it. Two

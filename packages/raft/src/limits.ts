@@ -60,8 +60,8 @@ export const snapshotBytesMax = 1024 * 1024 * 1024
 export const observerSessionMs = 300_000
 
 /**
- * How long the leader may park (delay) a fetch for which it has nothing new, as in Kafka. The wait
- * is also capped at a quarter of the fetch timeout.
+ * How long the leader may delay a fetch for which it has nothing new, as in Kafka. The wait is also
+ * capped at a quarter of the fetch timeout.
  */
 export const parkedFetchMaxMs = 500
 

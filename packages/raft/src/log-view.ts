@@ -59,8 +59,8 @@ export class LogView {
   }
 
   /**
-   * The history ID written by the first leader, committed or not. Null if no leader has written
-   * an entry.
+   * The quorum history ID, which identifies one bootstrap of the quorum, as written by the first
+   * leader, committed or not. Null if no leader has written an entry.
    */
   get proposedHistory(): HistoryName | null {
     if (this.lastEpoch === 0) return null

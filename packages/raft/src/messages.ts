@@ -29,8 +29,8 @@ export interface SnapshotId {
 
 export type Message = MessageBody & {
   /**
-   * The sender's quorum history ID (see history-name.ts), or empty if it has none yet. A node with
-   * metadata format 1 sends null.
+   * The ID of the sender's quorum history, which is one bootstrap of the quorum and everything
+   * committed since. Empty if it has none yet. A node with metadata format 1 sends null.
    */
   readonly history: HistoryName | null
   /**

@@ -1,3 +1,7 @@
+/**
+ * The interfaces between Raft and the rest of the node: storage, network, state machine and
+ * configuration.
+ */
 import type { NodeId, Offset, QuorumEpoch, QuorumFacts, Uuid, Voter } from '@trimaran/common'
 import type { HistoryName } from './history-name.ts'
 import type { Entry, Message, SnapshotId } from './messages.ts'
@@ -12,8 +16,8 @@ export interface DurableVote {
   /** True once this node led `epoch`: a restarted leader never leads again in the same epoch. */
   readonly led: boolean
   /**
-   * The node's quorum history ID (see history-name.ts), once it knows that the bootstrap is
-   * committed.
+   * The ID of the node's quorum history, which is one bootstrap of the quorum and everything
+   * committed since. Set once the node knows that the bootstrap is committed.
    */
   readonly history?: HistoryName
   /** The voter's directory ID, if it has replaced the configured one. */
@@ -99,8 +103,8 @@ export interface RaftListener {
   /** `RaftDriver.checkpoint` has changed. */
   checkpointChanged?(): void
   /**
-   * The node has encountered another history, withdrawn from the quorum, or changed its directory
-   * id. See `RaftStatus`.
+   * The node has encountered another history, stopped taking part in the quorum, or changed its
+   * directory id. See `RaftStatus`.
    */
   problemChanged?(): void
   /**

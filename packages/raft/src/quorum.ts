@@ -22,14 +22,14 @@ import {
   VoterHistory,
 } from './voters.ts'
 
-/** Why a node has withdrawn from the quorum. */
+/** Why a node has withdrawn from the quorum: it takes no part in it until it is restarted. */
 export interface Withdrawal {
   /**
    * The possible causes:
    *
    * - `otherHistory`: the peer's history takes precedence over this node's, and has a leader.
-   * - `aheadOfRecovery`: the quorum was recovered from a survivor with a shorter log than this
-   *   node's.
+   * - `aheadOfRecovery`: the quorum was recovered from a surviving node with a shorter log than
+   *   this node's.
    * - `committedEntriesLost`: the peer is the leader of this history, but lacks entries that this
    *   node knows to be committed.
    */
@@ -61,8 +61,8 @@ export class Quorum {
   /** Peers that belong to a different quorum history, with that history's ID. */
   readonly foreignPeers = new Map<NodeId, HistoryName>()
   /**
-   * The quorum history ID (see history-name.ts). Null until the node knows that the quorum's
-   * bootstrap is committed.
+   * The ID of the quorum history, which is one bootstrap of the quorum and everything committed
+   * since. Null until the node knows that the quorum's bootstrap is committed.
    */
   history: HistoryName | null
   /** The node's identity as a voter. */

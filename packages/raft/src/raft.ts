@@ -41,12 +41,16 @@ import { encodeVoters } from './voters.ts'
 /**
  * The Raft state machine as a pure core: `step` takes one input and returns its effects, with no
  * access to a clock, disk or network. This file only dispatches. The rules are in `election.ts`,
- * `replication.ts`, `following.ts`, `membership.ts`, `history.ts` and `snapshot.ts`.
+ * `replication.ts`, `follower.ts`, `membership.ts`, `history.ts` and `snapshot.ts`.
  *
  * The terminology is that of KRaft, Kafka's variant of Raft. An epoch is Raft's term, and the high
  * watermark is the offset after the last committed entry. Voters elect the leader and count toward
  * a majority, while observers only replicate the log. The leader never pushes entries: followers
  * fetch them, and a fetch offset acknowledges all entries below it.
+ *
+ * Two concepts are not in KRaft. A quorum history is one bootstrap of the quorum and everything
+ * committed since. A node that finds its history in conflict with the leader's withdraws: it stops
+ * taking part in the quorum until it is restarted.
  */
 export class Raft {
   readonly #q: Quorum
@@ -105,7 +109,7 @@ export class Raft {
         return role.roundEndsAtMs
       case 'leader': {
         const soonest = Math.min(role.checkQuorumAtMs, role.beginEpochResendAtMs)
-        // The first parked (delayed) fetch has the earliest deadline.
+        // The first delayed fetch has the earliest deadline.
         for (const parked of role.parked.values()) return Math.min(soonest, parked.deadlineMs)
         return soonest
       }
@@ -267,16 +271,16 @@ function onMessage(q: Quorum, from: NodeId, message: Message): void {
  */
 function adoptEpoch(q: Quorum, from: NodeId, message: Message): void {
   const leaderId = leaderNamedBy(from, message)
-  const known = leaderId === q.nodeId ? null : leaderId
+  const otherLeaderId = leaderId === q.nodeId ? null : leaderId
   if (message.epoch > q.epoch) {
     q.setEpoch(message.epoch)
-    if (known === null) becomeUnattached(q)
-    else becomeFollower(q, known)
-  } else if (message.epoch === q.epoch && known !== null && hasNoLeader(q)) {
+    if (otherLeaderId === null) becomeUnattached(q)
+    else becomeFollower(q, otherLeaderId)
+  } else if (message.epoch === q.epoch && otherLeaderId !== null && hasNoLeader(q)) {
     // An epoch can have a second leader only if voters were restored from backups that predate the
     // first.
-    if ((q.leaderOfEpoch ?? known) === known) becomeFollower(q, known)
-    else withdrawToKeepCommitted(q, known)
+    if ((q.leaderOfEpoch ?? otherLeaderId) === otherLeaderId) becomeFollower(q, otherLeaderId)
+    else withdrawToKeepCommitted(q, otherLeaderId)
   }
 }
 

@@ -10,8 +10,8 @@ import { becomeResigned } from './transitions.ts'
 
 /**
  * The leader's side of replication: it serves fetches, tracks the offsets they acknowledge, and
- * advances the high watermark. A fetch with nothing to return is parked (delayed, as in Kafka's
- * purgatory) until there are new entries or a new high watermark, or until its deadline.
+ * advances the high watermark. A fetch with nothing to return is delayed, as in Kafka's purgatory,
+ * until there are new entries or a new high watermark, or until its deadline.
  */
 
 type FetchRequest = Extract<Message, { kind: 'fetchRequest' }>
@@ -39,7 +39,7 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   const replica = recordContact(q, role, from, request.replicaDirectoryId)
   replica.formatVersion = request.formatVersion
   const { fetchId, fetchOffset } = request
-  // A replica has at most one parked fetch. The leader cannot know which of two the replica is
+  // A replica has at most one delayed fetch. The leader cannot know which of two the replica is
   // waiting for, so it responds to both.
   if (role.parked.get(from)?.fetchId === fetchId) role.parked.delete(from)
   else completeParkedFetch(q, role, from)
@@ -67,7 +67,7 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   if (fetchOffset < visibleEnd || request.highWatermark < q.highWatermark) {
     respondEntries(q, from, fetchId, fetchOffset)
   } else {
-    // Align the deadlines, so that an idle leader wakes only once for all parked fetches.
+    // Align the deadlines, so that an idle leader wakes only once for all delayed fetches.
     const periodMs = parkedFetchMs(q.config)
     const deadlineMs = (Math.floor(q.nowMs / periodMs) + 1) * periodMs
     role.parked.set(from, { fetchId, fetchOffset, deadlineMs })
@@ -188,7 +188,8 @@ function recordProgress(q: Quorum, replica: ReplicaProgress, fetchOffset: Offset
  */
 function divergenceAtEntryZero(q: Quorum, from: NodeId, request: FetchRequest): SnapshotId | null {
   const { fetchOffset, lastFetchedEpoch, highWatermark, replicaDirectoryId } = request
-  // A node with a history already dropped its own entry when it joined.
+  // A node with a quorum history ID has joined a bootstrapped quorum, and dropped its own entry
+  // then.
   if (request.history) return null
   if (fetchOffset !== 1 || lastFetchedEpoch !== 0 || highWatermark > 0) return null
   return q.voters.has(from, replicaDirectoryId) ? null : { epoch: 0, endOffset: 0 }

@@ -112,6 +112,7 @@ export function becomeLeader(q: Quorum): void {
   // Entries of older epochs commit only together with one of this epoch, so the leader appends one
   // immediately.
   const { nodeId: leaderId, incarnationId, newHistory } = q.config
+  // The history ID identifies one bootstrap of the quorum, so only the first leader chooses it.
   const history = q.history ?? q.log.proposedHistory ?? newHistory
   const payload = encodeLeaderChange({ leaderId, history, incarnationId })
   q.append({ epoch: q.epoch, kind: 'leaderChange', payload })

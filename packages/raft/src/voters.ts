@@ -118,6 +118,7 @@ const isVoters = (value: unknown): value is readonly Voter[] =>
 /** The first entry of an epoch. In metadata format 1 it has only the leader's id. */
 export interface LeaderChange {
   readonly leaderId: NodeId
+  /** The quorum history ID, which identifies one bootstrap of the quorum. */
   readonly history?: HistoryName
   readonly incarnationId?: Uuid
 }

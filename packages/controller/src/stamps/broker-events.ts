@@ -1,6 +1,6 @@
 /**
- * Broker lifecycle events. Each emitter returns a `RecordCause`: the reason and the causing event
- * for the metadata records that follow.
+ * Broker lifecycle events for the cluster's event journal. Each emitter returns a `RecordCause`:
+ * the reason and the causing event for the metadata records that follow.
  */
 import type { BrokerId, EventId, FenceReason } from '@trimaran/common'
 import {
@@ -36,6 +36,8 @@ export function emitFenced(
     ? (['online', 'offline'] as const)
     : (['offline'] as const)
   const about = aboutNode(broker.id)
+  // Event field names: `silentMs` is the time since the last contact, and `patienceMs` is the
+  // failure detector's timeout.
   const facts = { reason, silentMs, replicaStates, ...(patienceMs !== undefined && { patienceMs }) }
   return { reason: 'fenced', cause: collector.emit({ kind: 'broker.fenced', about, facts, cause }) }
 }

@@ -3,8 +3,8 @@ import { type ChangeOrigin, replicatedEventId, type StampedEvent } from '@trimar
 import type { RecentEvents } from './recent-events.ts'
 
 /**
- * Collects the journal events for one stamp, the audit header of a metadata log entry. Their IDs
- * are derived from the offset that the entry will have.
+ * Collects the events in the audit header of one metadata log entry, from which all nodes build the
+ * cluster's event journal. Their IDs are derived from the offset that the entry will have.
  */
 export class EventCollector {
   readonly events: StampedEvent[] = []

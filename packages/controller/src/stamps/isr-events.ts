@@ -1,4 +1,4 @@
-/** Events that explain the ISR changes requested by leaders. */
+/** Journal events that explain the ISR changes requested by leaders. */
 import { type BrokerId, type EventId, partitionKey } from '@trimaran/common'
 import type { ControllerRequests, Image, MetadataRecord, RecordCause } from '@trimaran/metadata'
 import { slowDiskEventIntervalMs } from './broker-events.ts'

@@ -1,4 +1,8 @@
-/** Events for the entries that Raft itself writes: elections and voter changes. */
+/**
+ * Journal events for the entries that Raft itself writes: elections and voter changes. The stored
+ * reason `founded` means the quorum's bootstrap, `silent` an unresponsive node, and `asked` an
+ * operator's request.
+ */
 import type {
   EventId,
   NodeId,

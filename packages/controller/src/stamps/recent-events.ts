@@ -1,3 +1,7 @@
+/**
+ * Remembers recent journal events, so that the controller can name one as the cause of a later
+ * event.
+ */
 import type { ClusterEvent, EventId, NodeId, ReplicatedFacts } from '@trimaran/common'
 
 type Kind = keyof ReplicatedFacts

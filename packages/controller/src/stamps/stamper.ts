@@ -34,7 +34,7 @@ export type WriteTrigger =
   | { readonly kind: 'nextStep'; readonly change: UnfinishedChange }
   | { readonly kind: 'takeOver' | 'rebalance' | 'maintenance' }
 
-/** The part of the metadata log that `Stamper` uses. */
+/** The part of the metadata log that `AuditHeaderBuilder` uses. */
 export interface StampedLog {
   readonly nodeId: NodeId
   readonly nextOffset: Offset
@@ -43,7 +43,7 @@ export interface StampedLog {
   readonly voterIds: readonly NodeId[]
 }
 
-/** Returns the stamp for the entry that holds records `start` to `end` of a step. */
+/** Returns the audit header for the entry that holds records `start` to `end` of a step. */
 export type StampForRange = (start: number, end: number) => Stamp
 
 /**
@@ -56,14 +56,14 @@ export class PeerObservations {
   readonly disconnectedAtMs = new Map<NodeId, number>()
   /**
    * Nodes suspected of being unresponsive, with the time of last contact and the timeout that
-   * expired (`patienceMs`).
+   * expired.
    */
   suspects: ReadonlyMap<NodeId, { readonly sinceMs: number; readonly patienceMs: number }> =
     new Map()
 }
 
 /** A change that is written in several steps. */
-interface OpenChange {
+interface MultiStepChange {
   readonly first: Offset
   readonly recordCause: RecordCause
 }
@@ -72,12 +72,14 @@ const toChangeKey = (change: UnfinishedChange): string =>
   change.kind === 'elect' ? change.kind : `${change.kind}/${change.brokerId}`
 
 /**
- * Builds the stamps for one controller term. A stamp precedes each metadata entry and records when
- * and why it was written, for the journal. Stamps never affect the controller's decisions.
- * Uncommitted events are discarded with the term.
+ * Builds the audit headers for one controller term. An audit header precedes each metadata entry
+ * and records when and why it was written, for the cluster's event journal. Headers never affect
+ * the controller's decisions. Uncommitted events are discarded with the term.
  *
- * Stored stamp fields: `motives` are the causes of the records, `asker` is the requesting client,
- * and `goesOn` means that the change continues in the next entry.
+ * The header's field names are a stored format: `motives` are the distinct causes of the records,
+ * `motiveOf` is each record's index in `motives`, `asker` is the requesting client, `first` is the
+ * offset of the first entry of a multi-entry change, and `goesOn` means that the change continues
+ * in the next entry.
  */
 export class Stamper {
   readonly #clock: Clock
@@ -89,7 +91,7 @@ export class Stamper {
   readonly #lastContactMs = new Map<BrokerId, number>()
   /** Nodes that were reported as lost and have not reconnected. */
   readonly #lostNodes = new Map<NodeId, NodeLostEvent>()
-  readonly #open = new Map<string, OpenChange>()
+  readonly #multiStepChanges = new Map<string, MultiStepChange>()
   /** A registration is written in two steps; only the first emits its event. */
   #lastRegistration: object | null = null
 
@@ -108,8 +110,8 @@ export class Stamper {
   }
 
   /**
-   * Stamps a non-empty step, whose entries must be appended next. `image` is the metadata before
-   * the step.
+   * Builds the headers of a non-empty step, whose entries must be appended next. `image` is the
+   * metadata before the step.
    */
   stampStep(
     image: Image,
@@ -117,38 +119,42 @@ export class Stamper {
     { records, unfinished }: ChangeStep,
   ): StampForRange {
     const { nextOffset } = this.#log
-    const { collector, base } = this.#startStamp(nextOffset, trigger)
+    const { collector, base } = this.#startHeader(nextOffset, trigger)
     const key = continuedChangeKey(image, trigger)
-    const open = this.#open.get(key)
-    const motives = open?.recordCause ?? this.#emitCauses(collector, image, trigger, records)
-    const first = open?.first ?? nextOffset
-    this.#open.delete(key)
+    const ongoing = this.#multiStepChanges.get(key)
+    const causes = ongoing?.recordCause ?? this.#emitCauses(collector, image, trigger, records)
+    const first = ongoing?.first ?? nextOffset
+    this.#multiStepChanges.delete(key)
     // Pending elections from two triggers merge into one change, which keeps the first one's cause.
-    const hasMoreSteps = unfinished !== undefined && !this.#open.has(toChangeKey(unfinished))
+    const hasMoreSteps =
+      unfinished !== undefined && !this.#multiStepChanges.has(toChangeKey(unfinished))
     if (hasMoreSteps)
-      this.#open.set(toChangeKey(unfinished), { first, recordCause: [motives].flat()[0] ?? {} })
+      this.#multiStepChanges.set(toChangeKey(unfinished), {
+        first,
+        recordCause: [causes].flat()[0] ?? {},
+      })
     return (start, end) => ({
       ...base,
       ...(start === 0 && collector.events.length > 0 && { events: collector.events }),
-      ...causeFields(Array.isArray(motives) ? motives.slice(start, end) : [motives]),
-      ...((start > 0 || open !== undefined) && { first }),
+      ...causeFields(Array.isArray(causes) ? causes.slice(start, end) : [causes]),
+      ...((start > 0 || ongoing !== undefined) && { first }),
       ...((hasMoreSteps || end < records.length) && { goesOn: true }),
     })
   }
 
-  /** Returns the stamp for an entry without records, or null if there are no events to write. */
+  /** Returns the header for an entry without records, or null if there are no events to write. */
   stampEmptyEntry(image: Image, trigger: WriteTrigger): Stamp | null {
     const key = trigger.kind === 'nextStep' ? toChangeKey(trigger.change) : ''
-    const open = this.#open.get(key)
+    const ongoing = this.#multiStepChanges.get(key)
     const disk = this.#newDiskReport(image, trigger)
     const changes = this.#log.unreportedChanges()
     // While a new controller waits for the first heartbeats, its election event is deferred to the
     // first entry with records, so that no extra entry delays the failover.
     const isNew = changes.some(({ kind }) => kind === 'leader')
     const isUnreported = changes.length > 0 && (!isNew || trigger.kind === 'takeOver')
-    if (open === undefined && disk === null && !isUnreported) return null
-    this.#open.delete(key)
-    const { collector, base } = this.#startStamp(this.#log.nextOffset, trigger)
+    if (ongoing === undefined && disk === null && !isUnreported) return null
+    this.#multiStepChanges.delete(key)
+    const { collector, base } = this.#startHeader(this.#log.nextOffset, trigger)
     if (disk !== null) {
       const { state, usableBytes, totalBytes, waitMs, logDirectory } = disk.report
       const facts = {
@@ -160,7 +166,11 @@ export class Stamper {
       }
       collector.emit({ kind: 'disk.reported', about: aboutNode(disk.brokerId), facts })
     }
-    return { ...base, events: collector.events, ...(open !== undefined && { first: open.first }) }
+    return {
+      ...base,
+      events: collector.events,
+      ...(ongoing !== undefined && { first: ongoing.first }),
+    }
   }
 
   #newDiskReport(
@@ -174,7 +184,7 @@ export class Stamper {
     return isReportable ? { brokerId, report } : null
   }
 
-  #startStamp(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: Stamp } {
+  #startHeader(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: Stamp } {
     const requester = requesterOf(trigger)
     const collector = new EventCollector(this.#clock, this.#recent, offset, requester)
     const changes = this.#log.unreportedChanges()
@@ -335,7 +345,7 @@ export class Stamper {
 const requesterOf = (trigger: WriteTrigger): ChangeOrigin | null =>
   ('request' in trigger && 'asker' in trigger.request ? trigger.request.asker : null) ?? null
 
-/** Returns the key of the open change that `trigger` continues, or ''. */
+/** Returns the key of the multi-step change that `trigger` continues, or ''. */
 function continuedChangeKey(image: Image, trigger: WriteTrigger): string {
   if (trigger.kind === 'nextStep') return toChangeKey(trigger.change)
   if ('brokerId' in trigger) return `fence/${trigger.brokerId}`
@@ -346,10 +356,10 @@ function continuedChangeKey(image: Image, trigger: WriteTrigger): string {
   return `${broker.inControlledShutdown || wantFence ? 'fence' : 'shutdown'}/${brokerId}`
 }
 
-function causeFields(ofRecords: readonly RecordCause[]): Pick<Stamp, 'motives' | 'motiveOf'> {
+function causeFields(causeByRecord: readonly RecordCause[]): Pick<Stamp, 'motives' | 'motiveOf'> {
   const indexes = new Map<string, number>()
   const motives: RecordCause[] = []
-  const motiveOf = ofRecords.map(recordCause => {
+  const motiveOf = causeByRecord.map(recordCause => {
     const key = `${recordCause.reason}/${recordCause.cause}`
     if (!indexes.has(key)) indexes.set(key, motives.push(recordCause) - 1)
     return indexes.get(key) ?? 0

@@ -10,8 +10,8 @@ import { memberFactsOf, emitConverted } from './events.ts'
 import { mergePartitions } from './member.ts'
 
 /**
- * Ends a draft that removed a member, and downgrades the group if only classic members remain. In
- * that case `asClassic` builds the response from the classic group's record.
+ * Builds a decision that removed a member, and downgrades the group if only classic members remain.
+ * In that case `asClassic` builds the response from the classic group's record.
  */
 export function finishOrDowngrade<Response>(
   draft: Draft,
@@ -58,8 +58,8 @@ function buildClassicMetadata(draft: Draft): GroupMetadata | null {
   const isReconciled = group.state === 'Stable' && !draft.isEpochBumped
   return {
     protocolType: 'consumer',
-    // If this draft bumped the group epoch, the members still have the previous one, and will send
-    // it as their generation.
+    // If this decision bumped the group epoch, the members still have the previous one, and will
+    // send it as their generation.
     generation: draft.isEpochBumped ? group.epoch - 1 : group.epoch,
     protocolName,
     // A null leader makes the group rebalance when it is loaded.

@@ -14,9 +14,9 @@ import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
 
 /**
  * Builds a decision (records plus a response). Each step must see the previous step's result, and
- * all records must go in one batch, so a draft applies its records to the group immediately and
- * rolls them back in `end`. The group changes permanently only when the log accepts them. A draft
- * must end within the operation that created it.
+ * all records must go in one batch, so the builder applies its records to the group immediately and
+ * rolls them back in `build`. The group changes permanently only when the log accepts them. `build`
+ * must be called within the operation that created the builder.
  */
 export class Draft {
   readonly context: ModernGroupContext
@@ -94,8 +94,8 @@ export class Draft {
   }
 
   /**
-   * Queues `start` in the group's mailbox, so that it runs right after the log has accepted or
-   * rejected this draft's records. It gets the stored group, and is skipped if there is none.
+   * Queues `start` in the group's operation queue, so that it runs right after the log has accepted
+   * or rejected this builder's records. It gets the stored group, and is skipped if there is none.
    */
   afterAppend(start: (group: ConsumerGroup) => void): void {
     const { context } = this
@@ -111,10 +111,10 @@ export class Draft {
   /** Queues a log line to be written once the records are committed. */
   log(
     level: 'debug' | 'info' | 'warn',
-    phrase: string,
+    message: string,
     fields: Readonly<Record<string, string | number | null>> = {},
   ): void {
-    this.#logLines.push([level, phrase, { groupId: this.group.groupId, ...fields }])
+    this.#logLines.push([level, message, { groupId: this.group.groupId, ...fields }])
   }
 
   writeLog(): void {

@@ -40,7 +40,7 @@ export function rebalanceEmitter(
   const { groupId, epoch, state, size: members } = group
   const about = { group: groupId }
   return () => {
-    // A group's first decision is drafted on a temporary instance, so look up the stored one.
+    // A group's first decision is built on a temporary instance, so look up the stored one.
     const { transient } = findConsumerGroup(context, groupId) ?? group
     for (const { reason, member, isRemoval, clientReason, eventId: cause = null } of causes) {
       const memberFacts = member === undefined ? null : memberFactsOf(member)

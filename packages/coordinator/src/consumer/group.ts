@@ -75,7 +75,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly transient: TransientState = new TransientState()
   /**
    * True if a member's target record was written after the last target epoch record, which
-   * completes ("seals") a target assignment. `Draft` restores this flag when it rolls back its
+   * completes a target assignment. `DecisionBuilder` restores this flag when it rolls back its
    * records.
    */
   hasUnsealedTargets = false
@@ -83,11 +83,11 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   #epoch: GroupEpoch | null = null
   #targetEpoch: TargetEpoch | null = null
   /** The partition metadata record that Kafka wrote before 4.1, kept only to delete it later. */
-  #legacy: Uint8Array | null = null
+  #legacyPartitionMetadata: Uint8Array | null = null
   readonly #members = new Map<string, MemberMetadata>()
   readonly #targets = new Map<string, Partitions>()
   readonly #currentAssignments = new Map<string, CurrentAssignment>()
-  readonly #matches = new Map<string, ResolvedPattern>()
+  readonly #resolvedPatterns = new Map<string, ResolvedPattern>()
 
   readonly #owners = new Map<TopicId, Map<number, string>>()
   readonly #memberIdByInstance = new Map<string, string>()
@@ -95,13 +95,13 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
    * Counts, for each topic, the members that subscribe to it by name and the patterns that match
    * it.
    */
-  readonly #topics = new Counts<string>()
+  readonly #subscriptionCounts = new Counts<string>()
   readonly #patterns = new Counts<string>()
   readonly #assignors = new Counts<string>()
   readonly #classicProtocols = new Counts<string>()
   readonly #stableByEpoch = new Counts<number>()
   #classicMemberCount = 0
-  #lastNames: readonly string[] = []
+  #internedTopicNames: readonly string[] = []
 
   constructor(groupId: string) {
     this.groupId = groupId
@@ -147,7 +147,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
 
   /** The topics that each resolved regex subscription matches, keyed by the pattern. */
   get matches(): ReadonlyMap<string, ResolvedPattern> {
-    return this.#matches
+    return this.#resolvedPatterns
   }
 
   memberIds(): Iterable<string> {
@@ -169,8 +169,10 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   /** True if the group has no records left, not even an epoch. */
   get isVacant(): boolean {
     const entries =
-      this.size + this.#targets.size + this.#currentAssignments.size + this.#matches.size
-    return entries === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#legacy) === null
+      this.size + this.#targets.size + this.#currentAssignments.size + this.#resolvedPatterns.size
+    return (
+      entries === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#legacyPartitionMetadata) === null
+    )
   }
 
   get state(): 'Empty' | 'Assigning' | 'Reconciling' | 'Stable' {
@@ -197,17 +199,20 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
 
   /** A pattern subscribes to nothing until it is resolved. */
   subscribes({ topicNames, pattern }: MemberMetadata, name: string): boolean {
-    return hasName(topicNames, name) || hasName(this.#matches.get(pattern)?.topicNames ?? [], name)
+    return (
+      hasName(topicNames, name) ||
+      hasName(this.#resolvedPatterns.get(pattern)?.topicNames ?? [], name)
+    )
   }
 
   /** The topics that are known to have subscribers. */
   topicNames(): Iterable<string> {
-    return this.#topics.keys()
+    return this.#subscriptionCounts.keys()
   }
 
   /** Returns null while a pattern is unresolved, because it may match any topic. */
   subscribedTopics(): TopicNames | null {
-    return this.#patterns.size > this.#matches.size ? null : this.#topics
+    return this.#patterns.size > this.#resolvedPatterns.size ? null : this.#subscriptionCounts
   }
 
   /** Returns the assignor that most members prefer. Ties go to the earlier one in `offered`. */
@@ -243,9 +248,9 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
       case 'consumerCurrentAssignment':
         return this.#currentAssignments.get(key)
       case 'consumerPattern':
-        return this.#matches.get(key)
+        return this.#resolvedPatterns.get(key)
       case 'consumerLegacy':
-        return this.#legacy
+        return this.#legacyPartitionMetadata
       default:
         return kind satisfies never
     }
@@ -260,8 +265,8 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
       ...tombstonesFor('consumerTarget', this.#targets.keys()),
       ...tombstonesFor('consumerTargetEpoch', this.#targetEpoch === null ? [] : ['']),
       ...tombstonesFor('consumerMember', this.#members.keys()),
-      ...tombstonesFor('consumerPattern', this.#matches.keys()),
-      ...tombstonesFor('consumerLegacy', this.#legacy === null ? [] : ['']),
+      ...tombstonesFor('consumerPattern', this.#resolvedPatterns.keys()),
+      ...tombstonesFor('consumerLegacy', this.#legacyPartitionMetadata === null ? [] : ['']),
       ...tombstonesFor('consumerEpoch', ['']),
     ]
   }
@@ -290,12 +295,13 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
         this.#indexAssignment(key, 1)
         break
       case 'consumerPattern':
-        for (const name of this.#matches.get(key)?.topicNames ?? []) this.#topics.add(name, -1)
-        put(this.#matches, key, value)
-        for (const name of value?.topicNames ?? []) this.#topics.add(name, 1)
+        for (const name of this.#resolvedPatterns.get(key)?.topicNames ?? [])
+          this.#subscriptionCounts.add(name, -1)
+        put(this.#resolvedPatterns, key, value)
+        for (const name of value?.topicNames ?? []) this.#subscriptionCounts.add(name, 1)
         break
       case 'consumerLegacy':
-        this.#legacy = value
+        this.#legacyPartitionMetadata = value
         break
       default:
         kind satisfies never
@@ -307,9 +313,9 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
    * assignor's comparisons.
    */
   #internTopicNames(memberMetadata: MemberMetadata): MemberMetadata {
-    if (!sameNames(memberMetadata.topicNames, this.#lastNames))
-      this.#lastNames = memberMetadata.topicNames
-    return { ...memberMetadata, topicNames: this.#lastNames }
+    if (!sameNames(memberMetadata.topicNames, this.#internedTopicNames))
+      this.#internedTopicNames = memberMetadata.topicNames
+    return { ...memberMetadata, topicNames: this.#internedTopicNames }
   }
 
   #indexMember(memberId: string, by: 1 | -1): void {
@@ -320,7 +326,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
     // tombstone (KAFKA-20747).
     if (instanceId !== null && (by === 1 || this.staticMemberId(instanceId) === memberId))
       put(this.#memberIdByInstance, instanceId, by === 1 ? memberId : null)
-    for (const name of topicNames) this.#topics.add(name, by)
+    for (const name of topicNames) this.#subscriptionCounts.add(name, by)
     if (pattern !== '') this.#patterns.add(pattern, by)
     if (assignor !== null) this.#assignors.add(assignor, by)
     if (classic === null) return

@@ -77,14 +77,14 @@ export function upsertMember(
   const hasNewPattern = pattern !== memberMetadata.pattern
   // If the member had no pattern and its new one is not resolved yet, the group epoch is bumped
   // later, when the pattern is resolved.
-  const isKnown = pattern !== '' || group.matches.has(memberMetadata.pattern)
+  const bumpsForPattern = pattern !== '' || group.matches.has(memberMetadata.pattern)
   const bump = (reason: RebalanceReason) =>
     draft.bumpGroupEpoch({
       reason: before === undefined ? 'joined' : reason,
       member: { memberId, memberMetadata },
       clientReason,
     })
-  if (hasNewNames || (hasNewPattern && isKnown)) bump('subscriptionChanged')
+  if (hasNewNames || (hasNewPattern && bumpsForPattern)) bump('subscriptionChanged')
   else if (group.preferredAssignor(settings.assignors) !== assignorBefore) bump('assignorChanged')
   return hasNewNames || hasNewPattern
 }
@@ -151,7 +151,9 @@ function releasePattern(draft: Draft, pattern: string): void {
   draft.group.transient.patternResolutions.delete(pattern)
 }
 
-/** Removes a member and frees its partitions. The decision must end with `finishOrDowngrade`. */
+/**
+ * Removes a member and frees its partitions. The decision must be built with `finishOrDowngrade`.
+ */
 export function removeMember(
   draft: Draft,
   memberId: string,
@@ -193,7 +195,7 @@ const reasons = {
 } as const satisfies Record<PendingAction | 'session', RebalanceReason>
 
 export const sessionName = (memberId: string): string => `session ${memberId}`
-const rebalanceName = (memberId: string): string => `rebalance ${memberId}`
+const rebalanceDeadlineName = (memberId: string): string => `rebalance ${memberId}`
 
 function fence(
   context: ModernGroupContext,
@@ -209,7 +211,7 @@ function fence(
   return finishOrDowngrade(draft, undefined)
 }
 
-function arm(
+function armDeadline(
   draft: Draft,
   memberId: string,
   deadlineKind: keyof typeof reasons,
@@ -219,7 +221,7 @@ function arm(
   const { groupId } = draft.group
   const expired = () => fence(context, groupId, memberId, deadlineKind)
   draft.deadlines.push({
-    name: (deadlineKind === 'session' ? sessionName : rebalanceName)(memberId),
+    name: (deadlineKind === 'session' ? sessionName : rebalanceDeadlineName)(memberId),
     afterMs,
     expired,
   })
@@ -227,7 +229,7 @@ function arm(
 
 export function armSession(draft: Draft, memberId: string): void {
   const classic = draft.group.members.get(memberId)?.classic
-  arm(draft, memberId, 'session', (classic ?? draft.settings).sessionTimeoutMs)
+  armDeadline(draft, memberId, 'session', (classic ?? draft.settings).sessionTimeoutMs)
 }
 
 /** A member has one pending action at a time, so this replaces any earlier rebalance deadline. */
@@ -236,14 +238,14 @@ export function armRebalanceDeadline(draft: Draft, memberId: string, action: Pen
     draft.group.members.get(memberId),
     'cannot set a rebalance deadline for an unknown member',
   )
-  arm(draft, memberId, action, rebalanceTimeoutMs)
+  armDeadline(draft, memberId, action, rebalanceTimeoutMs)
 }
 
 export const hasRebalanceDeadline = ({ context, group }: Draft, memberId: string): boolean =>
-  context.isArmed(group.groupId, rebalanceName(memberId))
+  context.isArmed(group.groupId, rebalanceDeadlineName(memberId))
 
 export function cancelRebalanceDeadline(draft: Draft, memberId: string): void {
-  draft.deadlines.push({ name: rebalanceName(memberId), afterMs: null })
+  draft.deadlines.push({ name: rebalanceDeadlineName(memberId), afterMs: null })
 }
 
 /** Starts all members' timers after a load or a conversion. */

@@ -1,4 +1,4 @@
-/** Resolves regex subscriptions against all topic names, outside the group's mailbox. */
+/** Resolves regex subscriptions against all topic names, outside the group's operation queue. */
 import { namesMatching, PatternError } from '@trimaran/common/patterns'
 import { StepCounter, type Work } from '@trimaran/common/work'
 import { errorCodes } from '@trimaran/protocol'
@@ -31,7 +31,11 @@ export interface Subscriber {
   readonly mayDescribe: (topic: string) => boolean
 }
 
-function isDue(context: ModernGroupContext, group: ConsumerGroup, pattern: string): boolean {
+function needsResolution(
+  context: ModernGroupContext,
+  group: ConsumerGroup,
+  pattern: string,
+): boolean {
   if (!group.usesPattern(pattern)) return false
   const last = group.transient.patternResolutions.get(pattern)
   if (last === undefined) return true
@@ -46,10 +50,10 @@ function isDue(context: ModernGroupContext, group: ConsumerGroup, pattern: strin
 export function refreshPattern(draft: Draft, subscriber: Subscriber): boolean {
   const { context, group } = draft
   const { pattern } = subscriber
-  if (!isDue(context, group, pattern))
+  if (!needsResolution(context, group, pattern))
     return group.transient.patternResolutions.get(pattern)?.endedMs === Infinity
   draft.afterAppend(stored => {
-    if (!isDue(context, stored, pattern)) return
+    if (!needsResolution(context, stored, pattern)) return
     const { transient } = stored
     const resolution: PatternResolution = {
       topicsVersion: -1,
@@ -92,7 +96,7 @@ async function resolve(
     })
     // As in Kafka, a new pattern without matches changes no assignment and keeps the group epoch.
     if (before !== undefined) draft.bumpGroupEpoch({ reason: 'topicsChanged' })
-    else if (topicNames.length > 0) draft.bumpGroupEpoch(firstCause(group, subscriber))
+    else if (topicNames.length > 0) draft.bumpGroupEpoch(firstResolutionCause(group, subscriber))
     draft.log('info', 'regex resolved', { topics: topicNames.length })
     return draft.end(errorCodes.NONE)
   }
@@ -120,7 +124,7 @@ async function resolve(
  * The rebalance cause for the first resolution of a pattern. A member that subscribes only by
  * pattern bumps the group epoch at this point, not when it joins, so the cause may be its join.
  */
-function firstCause(group: ConsumerGroup, { memberId }: Subscriber): EpochBumpCause {
+function firstResolutionCause(group: ConsumerGroup, { memberId }: Subscriber): EpochBumpCause {
   const memberMetadata = group.members.get(memberId)
   const isNew = group.currentAssignmentOf(memberId).previousEpoch === joinEpoch
   return {

@@ -135,11 +135,11 @@ export function decodeConsumerRecord(
   key: Uint8Array,
   bytes: Uint8Array | null,
 ): ConsumerRecord | null {
-  const ofGroup = (schema: { decodeKey(key: Uint8Array): { groupId: string } }) => ({
+  const decodeGroupKey = (schema: { decodeKey(key: Uint8Array): { groupId: string } }) => ({
     groupId: schema.decodeKey(key).groupId,
     key: '',
   })
-  const ofMember = (schema: {
+  const decodeMemberKey = (schema: {
     decodeKey(key: Uint8Array): { groupId: string; memberId: string }
   }) => {
     const { groupId, memberId } = schema.decodeKey(key)
@@ -149,7 +149,7 @@ export function decodeConsumerRecord(
     case epochSchema.type:
       return {
         kind: 'consumerEpoch',
-        ...ofGroup(epochSchema),
+        ...decodeGroupKey(epochSchema),
         value: bytes && epochSchema.decodeValue(bytes),
       }
     case targetEpochSchema.type: {
@@ -158,24 +158,24 @@ export function decodeConsumerRecord(
         epoch: stored.assignmentEpoch,
         timestampMs: stored.assignmentTimestamp,
       }
-      return { kind: 'consumerTargetEpoch', ...ofGroup(targetEpochSchema), value }
+      return { kind: 'consumerTargetEpoch', ...decodeGroupKey(targetEpochSchema), value }
     }
     case memberSchema.type:
       return {
         kind: 'consumerMember',
-        ...ofMember(memberSchema),
+        ...decodeMemberKey(memberSchema),
         value: bytes && decodeMemberMetadata(bytes),
       }
     case targetSchema.type:
       return {
         kind: 'consumerTarget',
-        ...ofMember(targetSchema),
+        ...decodeMemberKey(targetSchema),
         value: bytes && decodeTarget(bytes),
       }
     case currentAssignmentSchema.type:
       return {
         kind: 'consumerCurrentAssignment',
-        ...ofMember(currentAssignmentSchema),
+        ...decodeMemberKey(currentAssignmentSchema),
         value: bytes && decodeCurrentAssignment(bytes),
       }
     case patternSchema.type: {
@@ -189,7 +189,11 @@ export function decodeConsumerRecord(
       return { kind: 'consumerPattern', groupId, key: regularExpression, value }
     }
     case legacySchema.type:
-      return { kind: 'consumerLegacy', ...ofGroup(legacySchema), value: bytes && bytes.slice() }
+      return {
+        kind: 'consumerLegacy',
+        ...decodeGroupKey(legacySchema),
+        value: bytes && bytes.slice(),
+      }
     default:
       return null
   }
@@ -252,8 +256,8 @@ function encodeCurrentAssignment({
   assigned,
   revoking,
 }: CurrentAssignment): Uint8Array {
-  const toWire = (held: OwnedPartitions) =>
-    Array.from(held, ([topicId, epochs]) => ({
+  const toWire = (owned: OwnedPartitions) =>
+    Array.from(owned, ([topicId, epochs]) => ({
       topicId,
       partitions: [...epochs.keys()],
       assignmentEpochs: [...epochs.values()],

@@ -1,3 +1,6 @@
+/**
+ * Registers consumer groups (KIP-848) as a group type of the shard, and resumes them after a load.
+ */
 import {
   type Decision,
   type GroupType,

@@ -20,7 +20,7 @@ import {
 import { armAllDeadlines, type MemberRejection } from './membership.ts'
 
 /**
- * Writes the first records of the draft's group. Returns an error if the ID cannot become a
+ * Writes the first records of the builder's group. Returns an error if the ID cannot become a
  * consumer group.
  */
 export function createGroup(draft: Draft): MemberRejection | null {
@@ -95,7 +95,7 @@ function upgrade(draft: Draft, classic: ClassicGroup): string | null {
     for (const { topicId, partitions } of listed) {
       for (const partition of new Set(partitions)) {
         if (owned.get(topicId)?.has(partition) === true) hasConflict = true
-        else for (const held of [owned, claimed]) held.put(topicId, partition, epoch)
+        else for (const map of [owned, claimed]) map.put(topicId, partition, epoch)
       }
     }
     return { claimed, hasConflict }

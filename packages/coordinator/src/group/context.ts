@@ -6,7 +6,7 @@ import type { GroupRecord } from './records.ts'
 
 /**
  * The services that a classic group gets from its shard, which holds all groups of one
- * `__consumer_offsets` partition. A group's "mailbox" is the queue that serializes its operations.
+ * `__consumer_offsets` partition. Each group has a queue that runs its operations one at a time.
  */
 export interface ClassicGroupContext {
   readonly config: GroupConfig
@@ -19,15 +19,15 @@ export interface ClassicGroupContext {
   wallMs(): number
   monotonicMs(): number
   /**
-   * Creates a timer for this group. `expired` runs in the group's mailbox, unless the timer was
-   * re-armed meanwhile.
+   * Creates a timer for this group. `expired` runs in the group's operation queue, unless the timer
+   * was re-armed meanwhile.
    */
   timer(group: ClassicGroup, expired: () => void): Timer
   /**
-   * Appends group records and blocks the group's mailbox until the write settles. The records are
-   * replayed before `settled(NONE)`. With any other code they were not appended.
+   * Appends group records and blocks the group's operation queue until the write completes. The
+   * records are replayed before `onComplete(NONE)`. With any other code they were not appended.
    */
   write(groupId: string, records: readonly GroupRecord[], outcome: WriteOutcome): void
-  /** Calls `settled` once the current operation's write, if any, has settled. */
+  /** Calls `onComplete` once the current operation's write, if any, has completed. */
   afterWrite(groupId: string, settled: (errorCode: number) => void): void
 }

@@ -119,8 +119,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
 
   #timer(groupId: string, expired: () => void): Timer {
     const timer: Timer = new Timer(() => {
-      // An earlier operation in the mailbox may have re-armed the timer, in which case it has not
-      // expired.
+      // An earlier operation in the operation queue may have re-armed the timer, in which case it
+      // has not expired.
       const run = () => {
         if (!timer.isArmed) expired()
       }
@@ -159,7 +159,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   }
 
   /**
-   * Appends a transaction marker. It bypasses the per-group queues (mailboxes), because one
+   * Appends a transaction marker. It bypasses the per-group operation queues, because one
    * transaction may include offsets of many groups. If the write times out, no error is sent,
    * because the transaction coordinator would only append the marker again.
    */

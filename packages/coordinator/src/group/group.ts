@@ -10,10 +10,10 @@ import type { StoredGroup, StoredGroups } from './stored-groups.ts'
 import { subscribedTopics } from './subscription.ts'
 
 /**
- * The in-memory state of a classic group: its members, timers and parked requests (JoinGroup and
- * SyncGroup requests whose responses are delayed). State that must survive a coordinator failover
- * is in `stored`, which changes only when committed records are replayed. After a load the group is
- * rebuilt from it.
+ * The in-memory state of a classic group: its members, timers, and the JoinGroup and SyncGroup
+ * requests that await a response. State that must survive a coordinator failover is in `stored`,
+ * which changes only when committed records are replayed. After a load the group is rebuilt from
+ * it.
  *
  * The shard creates an instance for a group ID of any type. It has no members while the ID belongs
  * to a consumer or share group.

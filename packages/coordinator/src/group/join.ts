@@ -1,3 +1,4 @@
+/** Handles JoinGroup for a classic group. */
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {

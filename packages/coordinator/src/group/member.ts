@@ -1,3 +1,6 @@
+/**
+ * A member of a classic group, and its conversion from JoinGroup requests and to and from records.
+ */
 import { emptyBytes, equalBytes, type Timer } from '@trimaran/common'
 import type {
   GroupProtocol,

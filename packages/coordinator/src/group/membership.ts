@@ -1,3 +1,4 @@
+/** Handles SyncGroup, Heartbeat and LeaveGroup for a classic group. */
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type {

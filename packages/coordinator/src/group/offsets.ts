@@ -281,18 +281,18 @@ export function expiredRecords(
   const { stored, groupId } = group
   const isExpired = expiryPredicate(group, clock)
   const records: GroupRecord[] = []
-  let kept = 0
+  let retainedCount = 0
   for (const [topic, partitions] of stored.offsets) {
     for (const [partition, offset] of partitions) {
       if (isExpired(topic, offset) && !isPending(group, topic, partition))
         records.push(offsetTombstone(groupId, topic, partition))
-      else kept++
+      else retainedCount++
     }
   }
   const isUnused = group.summary.isEmpty && group.pendingMembers.size === 0
-  const isAbandoned = kept === 0 && group.pendingOffsets.size === 0 && isUnused
-  // Share groups, which have no `commitRules`, never expire: without committed offsets there is no
-  // sign of whether they are in use.
+  const isAbandoned = retainedCount === 0 && group.pendingOffsets.size === 0 && isUnused
+  // Share groups, which have no `offsetValidator`, never expire: without committed offsets there is
+  // no sign of whether they are in use.
   const expires = stored.modern?.commitRules !== null
   return isAbandoned && expires ? [...records, ...metadataTombstones(group)] : records
 }
@@ -302,7 +302,7 @@ function expiryPredicate(
   clock: { readonly nowMs: number; readonly retentionMs: number },
 ): (topic: string, offset: CommittedOffset) => boolean {
   const { metadata, modern, changedMs } = group.stored
-  const isDue = (offset: CommittedOffset, baseMs: number) =>
+  const isPastRetention = (offset: CommittedOffset, baseMs: number) =>
     offset.expireTimestampMs >= 0
       ? clock.nowMs >= offset.expireTimestampMs
       : clock.nowMs - baseMs >= clock.retentionMs
@@ -310,10 +310,12 @@ function expiryPredicate(
     // An offset commit to an empty group restarts that offset's retention, because it shows that
     // the group is in use.
     const emptySinceMs = modern === null ? (metadata?.currentStateTimestampMs ?? -1) : changedMs
-    return (_topic, offset) => isDue(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
+    return (_topic, offset) =>
+      isPastRetention(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
   }
   const subscribed =
     modern !== null || group.state === 'Stable' ? group.summary.subscribedTopics() : null
   if (subscribed === null) return () => false
-  return (topic, offset) => !subscribed.has(topic) && isDue(offset, offset.commitTimestampMs)
+  return (topic, offset) =>
+    !subscribed.has(topic) && isPastRetention(offset, offset.commitTimestampMs)
 }

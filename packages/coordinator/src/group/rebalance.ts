@@ -20,9 +20,6 @@ import type { GroupRecord } from './records.ts'
  * see it only once that record is committed. A new coordinator therefore never reuses a generation
  * number, and can detect that the members must rejoin. (Kafka writes only the record with the
  * assignments.)
- *
- * A JoinGroup or SyncGroup request is "parked" while its response is delayed until the other
- * members or the leader's assignment arrive.
  */
 
 /** The backoff before rewriting an empty group's record after the log rejected it. */
@@ -240,7 +237,7 @@ export function armSession(context: ClassicGroupContext, member: Member): void {
 }
 
 /**
- * Fails all parked JoinGroup requests. Members that never received their ID are removed, because
+ * Fails all waiting JoinGroup requests. Members that never received their ID are removed, because
  * they cannot rejoin with it.
  */
 function failJoins(context: ClassicGroupContext, group: ClassicGroup, errorCode: number): void {
@@ -253,7 +250,7 @@ function failJoins(context: ClassicGroupContext, group: ClassicGroup, errorCode:
   }
 }
 
-/** Fails all parked JoinGroup and SyncGroup requests, without changing the membership. */
+/** Fails all waiting JoinGroup and SyncGroup requests, without changing the membership. */
 export function failParked(group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
     group.takeParkedJoin(member)?.reply(joinError(errorCode, member.memberId))
@@ -276,7 +273,7 @@ export function failSyncs(
   }
 }
 
-/** Removes a member and fails its parked requests. The caller decides whether to rebalance. */
+/** Removes a member and fails its waiting requests. The caller decides whether to rebalance. */
 export function dropMember(
   context: ClassicGroupContext,
   group: ClassicGroup,
@@ -341,8 +338,8 @@ export function onSessionDeadline(
   if (member === undefined) return
   // A member cannot heartbeat while it waits for a JoinGroup or SyncGroup response, so it counts as
   // alive. The exception is a new member, whose timer was set to `newMemberJoinTimeoutMs`.
-  const isParked = member.parkedJoin !== null || member.parkedSync !== null
-  if (isParked && !member.isNew) return
+  const isAwaitingResponse = member.parkedJoin !== null || member.parkedSync !== null
+  if (isAwaitingResponse && !member.isNew) return
   removeMember(context, group, member, 'sessionExpired')
 }
 

@@ -15,7 +15,8 @@ export interface StoredGroup {
   /**
    * The replayed state of each consumer or share group that has records under this ID, most
    * recently written last. A load may find records of several types under one ID. The next write
-   * through `Decisions.apply` deletes all but one type, counting classic `metadata` as a type.
+   * through `DecisionExecutor.apply` deletes all but one type, counting classic `metadata` as a
+   * type.
    */
   readonly modernStates: readonly ModernGroup[]
   /** The time of the last consumer or share group record; −1 if there is none. */

@@ -12,7 +12,7 @@ interface Entry {
 
 interface DeadlinesOptions {
   readonly timers: TimerQueue
-  /** Runs the function in the group's mailbox, after the requests already queued. */
+  /** Runs the function in the group's operation queue, after the requests already queued. */
   readonly enqueue: (groupId: string, run: () => void) => void
   /** Returns false if the log rejected the decision. */
   readonly execute: (groupId: string, decision: Decision<void>) => boolean
@@ -83,7 +83,7 @@ export class Deadlines {
   }
 
   #expire(groupId: string, name: string, entry: Entry): void {
-    // An earlier operation in the mailbox may have renewed or cancelled the deadline.
+    // An earlier operation in the operation queue may have renewed or cancelled the deadline.
     if (entry.timer.isArmed || this.#byGroup.get(groupId)?.get(name) !== entry) return
     this.#remove(groupId, name)
     const { afterMs, expired } = entry

@@ -4,8 +4,8 @@
  * replayed from its records and functions that compute decisions from that state. The types are
  * registered in `group-types.ts`.
  *
- * A shard holds the groups of one `__consumer_offsets` partition. A group's mailbox is the queue
- * that runs its operations one at a time.
+ * A shard holds the groups of one `__consumer_offsets` partition. Each group has a queue that runs
+ * its operations one at a time.
  */
 import type {
   LeaderEpoch,
@@ -79,7 +79,10 @@ export interface GroupType<
   onTopicDeleted?(context: ModernGroupContext, group: Group, topic: DeletedTopic): Decision<void>
   /** Cleanup to run before an empty group's tombstones are written. */
   readonly deletion?: {
-    /** Deletes the group's state outside the shard. Runs outside the mailbox, and never rejects. */
+    /**
+     * Deletes the group's state outside the shard. Runs outside the group's operation queue, and
+     * never rejects.
+     */
     prepare(context: ModernGroupContext, groupId: string): Promise<number>
     /** True if nothing is left outside the shard. */
     isPrepared(group: Group): boolean
@@ -161,8 +164,8 @@ export type Deadline =
       readonly name: string
       readonly afterMs: number
       /**
-       * Runs in the mailbox unless the deadline was renewed meanwhile. Retried after a second if
-       * the log rejects its records.
+       * Runs in the operation queue unless the deadline was renewed meanwhile. Retried after a
+       * second if the log rejects its records.
        */
       readonly expired: () => Decision<void>
     }
@@ -178,8 +181,8 @@ export interface ModernGroupContext {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   /**
-   * Timers for work outside the mailbox, such as pauses between slices. They are cancelled when the
-   * shard closes.
+   * Timers for work outside the group's operation queue, such as pauses between slices. They are
+   * cancelled when the shard closes.
    */
   readonly timers: TimerQueue
   /** False once the shard has closed, so that background work can stop. */
@@ -198,8 +201,8 @@ export interface ModernGroupContext {
   /** The monotonic time of a deadline, or Infinity if there is none. */
   deadlineMs(groupId: string, deadlineName: string): number
   /**
-   * Runs `decide` in the group's mailbox. `errorResponse` builds the response for an error code.
-   * The promise never rejects.
+   * Runs `decide` in the group's operation queue. `errorResponse` builds the response for an error
+   * code. The promise never rejects.
    */
   run<Response>(
     groupId: string,

@@ -1,3 +1,4 @@
+/** Helpers for the target assignments of consumer groups (KIP-848) and share groups (KIP-932). */
 import type { Assignment } from '../assignors/assignor.ts'
 
 /** Sorted partition numbers by topic ID: a member's target, or the partitions that it owns. */

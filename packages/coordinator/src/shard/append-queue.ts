@@ -9,8 +9,8 @@ export interface WriteOutcome {
    */
   readonly settled: (errorCode: number) => void
   /**
-   * Called if the write times out, with the error for waiting requests. `settled` is still called
-   * later.
+   * Called if the write times out, with the error for waiting requests. `onComplete` is still
+   * called later.
    */
   readonly stalled?: (errorCode: number) => void
 }
@@ -24,7 +24,7 @@ export interface Append extends WriteOutcome {
 
 interface PendingAppend {
   readonly append: Append
-  readonly stallsAtMs: number
+  readonly timesOutAtMs: number
   isStalled: boolean
   outcome: AppendOutcome | null
 }
@@ -39,11 +39,11 @@ interface AppendQueueOptions {
   readonly beforeAdd: () => void
 }
 
-/** A shard's in-flight appends. They are replayed and settled in log order. */
+/** A shard's in-flight appends. They are replayed and completed in log order. */
 export class AppendQueue {
   readonly #options: AppendQueueOptions
   readonly #pending: PendingAppend[] = []
-  readonly #stallTimer = new Timer(() => this.#onStallDeadline())
+  readonly #timeoutTimer = new Timer(() => this.#failTimedOut())
   #isBroken = false
 
   constructor(options: AppendQueueOptions) {
@@ -65,15 +65,15 @@ export class AppendQueue {
   add(append: Append): void {
     const { clock, timers, timeoutMs, beforeAdd } = this.#options
     beforeAdd()
-    const stallsAtMs = clock.monotonicMs() + timeoutMs
-    const pending: PendingAppend = { append, stallsAtMs, isStalled: false, outcome: null }
+    const timesOutAtMs = clock.monotonicMs() + timeoutMs
+    const pending: PendingAppend = { append, timesOutAtMs, isStalled: false, outcome: null }
     this.#pending.push(pending)
-    if (!this.#stallTimer.isArmed) timers.arm(this.#stallTimer, timeoutMs)
-    const appending: Appending = this.#isBroken ? { kind: 'lost' } : append.start()
-    if ('kind' in appending && appending.kind === 'lost') this.#isBroken = true
-    void Promise.resolve(appending).then(outcome => {
+    if (!this.#timeoutTimer.isArmed) timers.arm(this.#timeoutTimer, timeoutMs)
+    const appendResult: Appending = this.#isBroken ? { kind: 'lost' } : append.start()
+    if ('kind' in appendResult && appendResult.kind === 'lost') this.#isBroken = true
+    void Promise.resolve(appendResult).then(outcome => {
       pending.outcome = outcome
-      this.#settleDecided()
+      this.#completeInOrder()
     })
   }
 
@@ -81,7 +81,7 @@ export class AppendQueue {
     for (const { append } of this.#pending.splice(0)) append.settled(errorCodes.NOT_COORDINATOR)
   }
 
-  #settleDecided(): void {
+  #completeInOrder(): void {
     for (let head = this.#pending[0]; head !== undefined; head = this.#pending[0]) {
       const { append, outcome } = head
       if (outcome === null) return
@@ -103,13 +103,13 @@ export class AppendQueue {
    * Fails the requests of appends that timed out, for example because too few replicas are in sync.
    * Their records stay in the log and take effect if they are committed later.
    */
-  #onStallDeadline(): void {
+  #failTimedOut(): void {
     const { clock, timers } = this.#options
     const nowMs = clock.monotonicMs()
     for (const pending of this.#pending) {
       if (pending.isStalled) continue
-      if (pending.stallsAtMs > nowMs) {
-        timers.arm(this.#stallTimer, pending.stallsAtMs - nowMs)
+      if (pending.timesOutAtMs > nowMs) {
+        timers.arm(this.#timeoutTimer, pending.timesOutAtMs - nowMs)
         return
       }
       pending.isStalled = true

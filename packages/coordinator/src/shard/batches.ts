@@ -1,3 +1,4 @@
+/** Packs a coordinator's records into record batches that fit within max.message.bytes. */
 import { encodeBatch } from '@trimaran/protocol'
 import type { EncodedRecord, RecordCodec } from './stored-state.ts'
 
@@ -35,19 +36,19 @@ export const emptyBatch = <Rec>(): Batch<Rec> => ({ records: [], encoded: [], by
 export const mayExceed = <Rec>(batch: Batch<Rec>, batchBytesMax: number): boolean =>
   batch.bytes + batchOverheadBytes > batchBytesMax
 
-/** Returns true if `more` can be added to `batch` within the limits. */
+/** Returns true if `addition` can be added to `batch` within the limits. */
 export const fitsInto = <Rec>(
   batch: Batch<Rec>,
-  more: Batch<Rec>,
+  addition: Batch<Rec>,
   batchBytesMax: number,
 ): boolean =>
-  batch.records.length + more.records.length <= recordsPerBatchMax &&
-  batch.bytes + more.bytes <= Math.min(bytesPerBatchMax, batchBytesMax - batchOverheadBytes)
+  batch.records.length + addition.records.length <= recordsPerBatchMax &&
+  batch.bytes + addition.bytes <= Math.min(bytesPerBatchMax, batchBytesMax - batchOverheadBytes)
 
-export function addTo<Rec>(batch: Batch<Rec>, more: Batch<Rec>): void {
-  for (const record of more.records) batch.records.push(record)
-  for (const encoded of more.encoded) batch.encoded.push(encoded)
-  batch.bytes += more.bytes
+export function addTo<Rec>(batch: Batch<Rec>, addition: Batch<Rec>): void {
+  for (const record of addition.records) batch.records.push(record)
+  for (const encoded of addition.encoded) batch.encoded.push(encoded)
+  batch.bytes += addition.bytes
 }
 
 /** Encodes the records and splits them into as few batches as the limits allow. */
@@ -56,18 +57,19 @@ export function splitIntoBatches<Rec>(
   splitting: SplitOptions<Rec>,
 ): Batch<Rec>[] {
   const batches: Batch<Rec>[] = []
-  let run = emptyBatch<Rec>()
+  let unsplittable = emptyBatch<Rec>()
   for (const [at, record] of records.entries()) {
     const encoded = splitting.codec.encode(record)
-    run.records.push(record)
-    run.encoded.push(encoded)
-    run.bytes += encoded.key.length + (encoded.value?.length ?? 0) + recordOverheadBytes
+    unsplittable.records.push(record)
+    unsplittable.encoded.push(encoded)
+    unsplittable.bytes += encoded.key.length + (encoded.value?.length ?? 0) + recordOverheadBytes
     const next = records[at + 1]
     if (next !== undefined && !splitting.maySplit(record, next)) continue
     const last = batches.at(-1)
-    if (last !== undefined && fitsInto(last, run, splitting.batchBytesMax)) addTo(last, run)
-    else batches.push(run)
-    run = emptyBatch()
+    if (last !== undefined && fitsInto(last, unsplittable, splitting.batchBytesMax))
+      addTo(last, unsplittable)
+    else batches.push(unsplittable)
+    unsplittable = emptyBatch()
   }
   return batches
 }

@@ -16,10 +16,11 @@ export interface CoordinatorLog {
    * is:
    *
    * - `committed` once the high watermark has passed the batch.
-   * - `refused`, with a Kafka error code, if it was definitely not appended (too few replicas, too
+   * - `rejected`, with a Kafka error code, if it was definitely not appended (too few replicas, too
    *   large). This is always returned synchronously, so a promise means that the log accepted the
    *   batch.
-   * - `lost` if leadership was lost meanwhile. Only the next load shows whether the batch survived.
+   * - `unknown` if leadership was lost meanwhile. Only the next load shows whether the batch
+   *   survived.
    *
    * The promise stays pending while the batch waits for replicas. A transactional batch needs its
    * verification guard.

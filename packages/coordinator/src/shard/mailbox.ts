@@ -19,22 +19,21 @@ export interface Operation<Subject> {
 
 /**
  * Runs the operations of one key (a group ID, transactional ID or share partition) one at a time
- * and in order. `subject` is the key's in-memory state.
+ * and in order. `keyState` is the key's in-memory state.
  *
- * An operation that waits for a write holds the mailbox, and no other runs until it is released. A
- * "concurrent write", such as an offset commit, does not hold it. A write is "stalled" once it has
- * timed out.
+ * An operation that waits for a write holds the operation queue, and no other runs until it is
+ * released. A "concurrent write", such as an offset commit, does not hold it.
  */
 export class Mailbox<Subject> {
   readonly subject: Subject
   readonly #onIdle: () => void
   readonly #queue: Operation<Subject>[] = []
   #isHeld = false
-  #isStalled = false
+  #isRejecting = false
   #isRunning = false
   #isStopped = false
   #concurrentWrites = 0
-  #stalledWrites = 0
+  #timedOutWrites = 0
 
   constructor(subject: Subject, onIdle: () => void) {
     this.subject = subject
@@ -51,7 +50,7 @@ export class Mailbox<Subject> {
   }
 
   enqueue(operation: Operation<Subject>, position: 'first' | 'last'): void {
-    if (this.#isStalled && operation.reject !== null) {
+    if (this.#isRejecting && operation.reject !== null) {
       operation.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
@@ -61,16 +60,17 @@ export class Mailbox<Subject> {
   }
 
   hold(): void {
-    assert(!this.#isHeld, 'cannot hold a mailbox that is already held')
+    assert(!this.#isHeld, 'cannot hold an operation queue that is already held')
     this.#isHeld = true
   }
 
   /**
-   * Releases the hold. `first` runs before all queued operations, and may hold the mailbox again.
+   * Releases the hold. `first` runs before all queued operations, and may hold the operation queue
+   * again.
    */
   release(first?: () => void): void {
     this.#isHeld = false
-    this.#isStalled = false
+    this.#isRejecting = false
     this.#isRunning = true
     first?.()
     this.#isRunning = false
@@ -82,7 +82,7 @@ export class Mailbox<Subject> {
    * stay queued.
    */
   stall(errorCode: number): void {
-    this.#isStalled = true
+    this.#isRejecting = true
     this.#rejectWaiting(errorCode)
   }
 
@@ -99,12 +99,12 @@ export class Mailbox<Subject> {
 
   /** Called when a concurrent write times out, so that requests stop waiting for it. */
   stallConcurrentWrite(): void {
-    this.#stalledWrites++
+    this.#timedOutWrites++
     this.#drain()
   }
 
-  endConcurrentWrite(wasStalled: boolean): void {
-    if (wasStalled) this.#stalledWrites--
+  endConcurrentWrite(hasTimedOut: boolean): void {
+    if (hasTimedOut) this.#timedOutWrites--
     this.#concurrentWrites--
     this.#drain()
   }
@@ -120,7 +120,7 @@ export class Mailbox<Subject> {
     for (let head = this.#queue[0]; head !== undefined; head = this.#queue[0]) {
       if (this.#isHeld || this.#isStopped) break
       if (head.waitsForWrites === true && this.#concurrentWrites > 0) {
-        if (this.#stalledWrites > 0) this.#rejectWaiting(errorCodes.COORDINATOR_NOT_AVAILABLE)
+        if (this.#timedOutWrites > 0) this.#rejectWaiting(errorCodes.COORDINATOR_NOT_AVAILABLE)
         if (this.#queue[0] === head) break
         continue
       }

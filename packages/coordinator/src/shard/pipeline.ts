@@ -45,7 +45,7 @@ export class Pipeline<Rec> {
   #shared: { readonly batch: Batch<Rec>; readonly inFlight: InFlightBatch } | null = null
   #isSharing = false
   #linger: Timer | null = null
-  #stalledCount = 0
+  #timedOutCount = 0
 
   constructor(options: PipelineOptions<Rec>) {
     this.#options = options
@@ -62,7 +62,7 @@ export class Pipeline<Rec> {
     lingerMs: number,
   ): number {
     const { appends, stored, clock } = this.#options
-    if (this.#stalledCount > 0 || appends.size >= pendingCommitsMax)
+    if (this.#timedOutCount > 0 || appends.size >= pendingCommitsMax)
       return errorCodes.COORDINATOR_NOT_AVAILABLE
     if (batches.length > 1 && batches.some(batch => mayExceed(batch, batchBytesMax)))
       return errorCodes.MESSAGE_TOO_LARGE
@@ -71,8 +71,8 @@ export class Pipeline<Rec> {
       const isFirst = batch === batches[0]
       if (this.#shared !== null && !fitsInto(this.#shared.batch, batch, batchBytesMax)) this.flush()
       if (isFirst && appends.isBroken) return errorCodes.NOT_COORDINATOR
-      const countsAsAccepted = !isFirst || (this.#isSharing && !mayExceed(batch, batchBytesMax))
-      const inFlight = countsAsAccepted ? this.#share(batch) : this.#appendNow(batch)
+      const isAssumedAccepted = !isFirst || (this.#isSharing && !mayExceed(batch, batchBytesMax))
+      const inFlight = isAssumedAccepted ? this.#share(batch) : this.#appendNow(batch)
       if (typeof inFlight === 'number') return inFlight
       this.#shareFor(lingerMs)
       inFlight.keys.add(key)
@@ -83,7 +83,7 @@ export class Pipeline<Rec> {
   }
 
   /**
-   * Settles the outcome once all writes for the key are committed, synchronously if they already
+   * Calls `onComplete` once all writes for the key are committed, synchronously if they already
    * are.
    */
   whenCommitted(key: string, outcome: WriteOutcome): void {
@@ -110,8 +110,10 @@ export class Pipeline<Rec> {
     if (shared === null) return
     this.#shared = null
     this.#track(shared.inFlight, () => {
-      const appending = this.#append(shared.batch)
-      return 'kind' in appending && appending.kind === 'refused' ? { kind: 'lost' } : appending
+      const appendResult = this.#append(shared.batch)
+      return 'kind' in appendResult && appendResult.kind === 'refused'
+        ? { kind: 'lost' }
+        : appendResult
     })
   }
 
@@ -119,7 +121,7 @@ export class Pipeline<Rec> {
     this.#endOfIteration.stop()
     const shared = this.#shared
     this.#shared = null
-    if (shared !== null) this.#settle(shared.inFlight, errorCodes.NOT_COORDINATOR)
+    if (shared !== null) this.#complete(shared.inFlight, errorCodes.NOT_COORDINATOR)
   }
 
   #shareFor(lingerMs: number): void {
@@ -144,10 +146,10 @@ export class Pipeline<Rec> {
 
   /** Returns an error code if the log has not accepted the batch. */
   #appendNow(batch: Batch<Rec>): InFlightBatch | number {
-    const appending = this.#append(batch)
-    if ('kind' in appending && appending.kind === 'refused') return appending.errorCode
+    const appendResult = this.#append(batch)
+    if ('kind' in appendResult && appendResult.kind === 'refused') return appendResult.errorCode
     const inFlight = newInFlightBatch()
-    this.#track(inFlight, () => appending)
+    this.#track(inFlight, () => appendResult)
     return this.#options.appends.isBroken ? errorCodes.NOT_COORDINATOR : inFlight
   }
 
@@ -161,15 +163,15 @@ export class Pipeline<Rec> {
       replay: () => {},
       stalled: errorCode => {
         inFlight.isStalled = true
-        this.#stalledCount++
+        this.#timedOutCount++
         for (const waiter of inFlight.waiters) waiter.stalled?.(errorCode)
       },
-      settled: errorCode => this.#settle(inFlight, errorCode),
+      settled: errorCode => this.#complete(inFlight, errorCode),
     })
   }
 
-  #settle(inFlight: InFlightBatch, errorCode: number): void {
-    if (inFlight.isStalled) this.#stalledCount--
+  #complete(inFlight: InFlightBatch, errorCode: number): void {
+    if (inFlight.isStalled) this.#timedOutCount--
     for (const key of inFlight.keys) {
       if (this.#lastInFlight.get(key) === inFlight) this.#lastInFlight.delete(key)
     }

@@ -2,12 +2,12 @@
  * A shard holds a coordinator's state for one partition of its internal topic, while this broker
  * leads that partition. Keys are group IDs, transactional IDs or share partition names.
  *
- * Writes. An operation runs in its key's mailbox, a queue that serializes the key's operations, and
+ * Writes. An operation runs in its key's operation queue, which runs one operation at a time, and
  * produces records, which the shard appends to the log. Once the high watermark has passed them,
  * the shard replays them into the stored state in log order and then responds, so reads see only
- * committed records. A write blocks its mailbox until then, unless it is a concurrent write. A
- * write that times out is "stalled": its requests fail, but its records still take effect if they
- * are committed later. Keys where every request may write use `writeAhead` instead, which replays
+ * committed records. A write blocks its operation queue until then, unless it is a concurrent
+ * write. If a write times out, its requests fail, but its records still take effect if they are
+ * committed later. Keys where every request may write use `writePipelined` instead, which replays
  * immediately and delays only the responses (pipeline.ts).
  *
  * Loads. A new leader has every acknowledged record, but its high watermark may be behind. The
@@ -32,12 +32,12 @@ export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardContext {
   /** The prefix of log messages, as in `group coordinator loaded`. */
   readonly name: string
   readonly logEvent: LogEvent
-  /** A write that is not committed within this time is stalled. */
+  /** A write times out if it is not committed within this time. */
   readonly writeTimeoutMs: number
 }
 
 /**
- * `Rec` is a decoded record. `Subject` is the in-memory state that a key's operations share, in
+ * `Rec` is a decoded record. `KeyState` is the in-memory state that a key's operations share, in
  * addition to the stored state.
  */
 export abstract class Shard<Rec, Subject> {
@@ -50,7 +50,7 @@ export abstract class Shard<Rec, Subject> {
   readonly #options: ShardOptions<Rec>
   readonly #loader: ShardLoader<Rec>
   readonly #pipeline: Pipeline<Rec>
-  readonly #mailboxes = new Map<string, Mailbox<Subject>>()
+  readonly #queues = new Map<string, Mailbox<Subject>>()
   #phase: 'loading' | 'active' | 'failed' | 'closed' = 'loading'
 
   constructor(options: ShardOptions<Rec>) {
@@ -81,21 +81,22 @@ export abstract class Shard<Rec, Subject> {
     })
   }
 
-  /** Creates the subject for a key that has no mailbox. */
+  /** Creates the in-memory state for a key that has no operation queue. */
   protected abstract newSubject(key: string): Subject
   /**
-   * True if `newSubject` could recreate this subject, so that its mailbox can be dropped when idle.
+   * True if `createKeyState` could recreate this state, so that its operation queue can be dropped
+   * when idle.
    */
   protected abstract isEvictable(subject: Subject): boolean
   /** Called when the load is complete and the shard starts serving requests. */
   protected abstract onLoaded(): void
   /**
-   * Called when a write for the subject times out. Must fail the subject's waiting requests with
-   * this error.
+   * Called when a write for the key times out. Must fail the key's waiting requests with this
+   * error.
    */
   protected abstract onStalled(subject: Subject, errorCode: number): void
   /**
-   * Called when the shard closes. Must fail the subject's waiting requests and cancel its work in
+   * Called when the shard closes. Must fail the key's waiting requests and cancel its work in
    * progress.
    */
   protected abstract onClosed(subject: Subject): void
@@ -148,31 +149,31 @@ export abstract class Shard<Rec, Subject> {
     this.#phase = 'closed'
     this.#loader.cancel()
     this.timers.stop()
-    for (const mailbox of this.#mailboxes.values()) mailbox.stop()
+    for (const mailbox of this.#queues.values()) mailbox.stop()
     this.appends.close()
     this.#pipeline.close()
-    for (const mailbox of this.#mailboxes.values()) {
+    for (const mailbox of this.#queues.values()) {
       this.onClosed(mailbox.subject)
       mailbox.stall(errorCodes.NOT_COORDINATOR)
     }
-    this.#mailboxes.clear()
+    this.#queues.clear()
   }
 
   wallMs(): number {
     return this.#options.clock.wallMs()
   }
 
-  // Mailboxes
+  // Operation queues
 
-  /** Queues the operation. It runs synchronously if the mailbox is idle. */
+  /** Queues the operation. It runs synchronously if the operation queue is idle. */
   enqueue(key: string, operation: Operation<Subject>, position: 'first' | 'last' = 'last'): void {
     if (this.#phase === 'active') this.#getOrCreateMailbox(key).enqueue(operation, position)
     else operation.reject?.(this.availability)
   }
 
   /**
-   * Blocks the key's mailbox while the current operation awaits `step`, which must not reject.
-   * `next` then runs with the result, or is rejected like any queued operation.
+   * Blocks the key's operation queue while the current operation awaits `step`, which must not
+   * reject. `next` then runs with the result, or is rejected like any queued operation.
    */
   holdDuring<T>(
     key: string,
@@ -189,28 +190,28 @@ export abstract class Shard<Rec, Subject> {
     })
   }
 
-  /** Returns undefined if the key has no mailbox at the moment. */
+  /** Returns undefined if the key has no operation queue at the moment. */
   subjectOf(key: string): Subject | undefined {
-    return this.#mailboxes.get(key)?.subject
+    return this.#queues.get(key)?.subject
   }
 
   *subjects(): Generator<Subject> {
-    for (const { subject } of this.#mailboxes.values()) yield subject
+    for (const { subject } of this.#queues.values()) yield subject
   }
 
   /** True if the key has no running or queued operation and no write in flight. */
   isIdle(key: string): boolean {
-    return this.#mailboxes.get(key)?.isIdle ?? true
+    return this.#queues.get(key)?.isIdle ?? true
   }
 
   #getOrCreateMailbox(key: string): Mailbox<Subject> {
-    let mailbox = this.#mailboxes.get(key)
+    let mailbox = this.#queues.get(key)
     if (mailbox === undefined) {
       const subject = this.newSubject(key)
       mailbox = new Mailbox(subject, () => {
-        if (this.isEvictable(subject)) this.#mailboxes.delete(key)
+        if (this.isEvictable(subject)) this.#queues.delete(key)
       })
-      this.#mailboxes.set(key, mailbox)
+      this.#queues.set(key, mailbox)
     }
     return mailbox
   }
@@ -226,13 +227,14 @@ export abstract class Shard<Rec, Subject> {
   // Writes
 
   /**
-   * Appends the current operation's records and blocks the key until `settled` has run, which may
-   * write again. A large write is split into batches, each of which can be rejected independently.
+   * Appends the current operation's records and blocks the key until `onComplete` has run, which
+   * may write again. A large write is split into batches, each of which can be rejected
+   * independently.
    */
   write(key: string, records: readonly Rec[], outcome: WriteOutcome): void {
     assert(records.length > 0, `a write for ${key} has no records`)
-    const held = this.#holdFor(key, outcome)
-    if (held !== undefined) this.#appendSplit(records, held)
+    const wrapped = this.#holdFor(key, outcome)
+    if (wrapped !== undefined) this.#appendSplit(records, wrapped)
   }
 
   /**
@@ -265,9 +267,9 @@ export abstract class Shard<Rec, Subject> {
   }
 
   /**
-   * Settles the outcome once all pipelined writes for the key are committed. If they have already
-   * timed out, the outcome is dropped unless `settlesAfterTimeout` is set, so that requests do not
-   * pile up while replicas are missing.
+   * Calls `onComplete` once all pipelined writes for the key are committed. If they have already
+   * timed out, the callbacks are dropped unless `completesAfterTimeout` is set, so that requests do
+   * not pile up while replicas are missing.
    */
   whenCommitted(key: string, outcome: WriteOutcome, settlesAfterTimeout = false): void {
     const isStalled = this.#pipeline.isStalled(key)
@@ -276,18 +278,18 @@ export abstract class Shard<Rec, Subject> {
   }
 
   /**
-   * Like `whenCommitted`, but also blocks the key's mailbox until then. The key must have
+   * Like `whenCommitted`, but also blocks the key's operation queue until then. The key must have
    * uncommitted writes.
    */
   holdUntilCommitted(key: string, outcome: WriteOutcome): void {
     assert(this.hasUncommittedWrites(key), `${key} has no uncommitted writes`)
-    const held = this.#holdFor(key, outcome)
-    if (held !== undefined) this.whenCommitted(key, held, true)
+    const wrapped = this.#holdFor(key, outcome)
+    if (wrapped !== undefined) this.whenCommitted(key, wrapped, true)
   }
 
   /**
    * Appends one record for each of many idle keys, such as their tombstones, and holds all their
-   * mailboxes.
+   * operation queues.
    */
   writeEach(records: ReadonlyMap<string, Rec>, settled: (errorCode: number) => void): void {
     if (this.#phase !== 'active' || records.size === 0) {
@@ -301,21 +303,21 @@ export abstract class Shard<Rec, Subject> {
         settled(errorCode)
       },
       stalled: errorCode => {
-        for (const mailbox of mailboxes) this.#stall(mailbox, errorCode)
+        for (const mailbox of mailboxes) this.#failOnTimeout(mailbox, errorCode)
       },
     })
   }
 
-  /** Calls `settled` once the current operation's write, if any, has settled. */
+  /** Calls `onComplete` once the current operation's write, if any, has completed. */
   afterWrite(key: string, settled: (errorCode: number) => void): void {
-    const mailbox = this.#mailboxes.get(key)
+    const mailbox = this.#queues.get(key)
     if (mailbox?.isHeld !== true) settled(errorCodes.NONE)
     else mailbox.enqueue({ run: () => settled(errorCodes.NONE), reject: settled }, 'first')
   }
 
   /**
-   * Appends one batch without holding the mailbox. Only operations with `waitsForWrites` wait for
-   * it.
+   * Appends one batch without holding the operation queue. Only operations with `waitsForWrites`
+   * wait for it.
    */
   protected writeConcurrently(key: string, append: Append): void {
     const mailbox = this.#getOrCreateMailbox(key)
@@ -336,8 +338,8 @@ export abstract class Shard<Rec, Subject> {
   }
 
   /**
-   * Holds the mailbox until the returned outcome is settled. Returns undefined if the shard has
-   * closed.
+   * Holds the operation queue until the returned `onComplete` is called. Returns undefined if the
+   * shard has closed.
    */
   #holdFor(key: string, outcome: WriteOutcome): Required<WriteOutcome> | undefined {
     const mailbox = this.#hold(key)
@@ -349,12 +351,12 @@ export abstract class Shard<Rec, Subject> {
       settled: errorCode => mailbox.release(() => outcome.settled(errorCode)),
       stalled: errorCode => {
         outcome.stalled?.(errorCode)
-        this.#stall(mailbox, errorCode)
+        this.#failOnTimeout(mailbox, errorCode)
       },
     }
   }
 
-  #stall(mailbox: Mailbox<Subject>, errorCode: number): void {
+  #failOnTimeout(mailbox: Mailbox<Subject>, errorCode: number): void {
     this.onStalled(mailbox.subject, errorCode)
     mailbox.stall(errorCode)
   }

@@ -1,4 +1,4 @@
-/** The state transitions of one share partition. */
+/** The share coordinator's state transitions for one share partition, as pure functions. */
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import {

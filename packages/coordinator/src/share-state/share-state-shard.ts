@@ -100,7 +100,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   }
 
   protected override onClosed(): void {
-    // Share partitions have no work outside their mailboxes.
+    // Share partitions have no work outside their operation queues.
   }
 
   #validate(operation: ShareStateOperation, state: StoredShareState | undefined): number {
@@ -140,8 +140,8 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   #onWritten({ kind, key }: ShareStateRecord, operation: ShareStateOperation): void {
     if (kind === 'snapshot' && operation.kind === 'write')
       this.logEvent('debug', 'state snapshot written', { ...key })
-    const dueAt = Math.max(recordsPerPruningMax, 4 * this.stored.byName.size)
-    if (++this.#writesSincePruning >= dueAt) void this.#prune()
+    const pruneThreshold = Math.max(recordsPerPruningMax, 4 * this.stored.byName.size)
+    if (++this.#writesSincePruning >= pruneThreshold) void this.#prune()
   }
 
   /**
@@ -206,7 +206,8 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   }
 
   /**
-   * Writes the record, if there is one, and settles when the share partition's state is committed.
+   * Writes the record, if there is one, and calls `onComplete` when the share partition's state is
+   * committed.
    */
   #commit(
     name: string,

@@ -50,9 +50,9 @@ export const hasUninitializedPartitions = (
 /** Returns the topic's state with every uninitialized partition marked as initializing. */
 export function withAllPartitions(group: ShareGroup, topic: TopicInfo): TopicState {
   const state = group.topics.get(topic.id) ?? emptyTopicState(topic.name)
-  const known = new Set(state.initialized)
+  const initialized = new Set(state.initialized)
   const all = Array.from({ length: topic.partitionCount }, (_, partition) => partition)
-  return { ...state, initializing: all.filter(partition => !known.has(partition)) }
+  return { ...state, initializing: all.filter(partition => !initialized.has(partition)) }
 }
 
 /**

@@ -52,23 +52,23 @@ export interface TopicState {
 export type TopicStates = ReadonlyMap<TopicId, TopicState>
 
 /** A record whose key is the group ID. */
-interface OfGroup<Kind, Value> {
+interface GroupKeyedRecord<Kind, Value> {
   readonly kind: Kind
   readonly groupId: string
   readonly value: Value | null
 }
 /** A record whose key is the group ID and a member ID. */
-interface OfMember<Kind, Value> extends OfGroup<Kind, Value> {
+interface MemberKeyedRecord<Kind, Value> extends GroupKeyedRecord<Kind, Value> {
   readonly memberId: string
 }
 
 export type ShareRecord =
-  | OfMember<'shareMember', ShareMember>
-  | OfGroup<'shareEpoch', GroupEpoch>
-  | OfGroup<'shareTargetEpoch', TargetEpoch>
-  | OfMember<'shareTarget', Partitions>
-  | OfMember<'shareCurrent', CurrentAssignment>
-  | OfGroup<'shareTopics', TopicStates>
+  | MemberKeyedRecord<'shareMember', ShareMember>
+  | GroupKeyedRecord<'shareEpoch', GroupEpoch>
+  | GroupKeyedRecord<'shareTargetEpoch', TargetEpoch>
+  | MemberKeyedRecord<'shareTarget', Partitions>
+  | MemberKeyedRecord<'shareCurrent', CurrentAssignment>
+  | GroupKeyedRecord<'shareTopics', TopicStates>
 
 const schemas: readonly RecordSchema[] = [
   memberSchema,

@@ -99,8 +99,8 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
 
   /** True if the group has no records left, not even an epoch. */
   get isVacant(): boolean {
-    const ofMembers = this.members.size + this.targets.size + this.currentAssignments.size
-    return ofMembers === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#topics) === null
+    const memberRecordCount = this.members.size + this.targets.size + this.currentAssignments.size
+    return memberRecordCount === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#topics) === null
   }
 
   memberIds(): Iterable<string> {

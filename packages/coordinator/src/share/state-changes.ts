@@ -47,8 +47,8 @@ export function runSerially<Result>(
 }
 
 /**
- * Runs one step in the group's mailbox. Resolves with its result once committed, or with an error
- * code.
+ * Runs one step in the group's operation queue. Resolves with its result once committed, or with an
+ * error code.
  */
 export function runStep<Response>(
   context: ModernGroupContext,

@@ -23,8 +23,8 @@ interface TransactionShardContext extends Shard<TransactionRecord, TransactionSt
 
 /**
  * The state machine of a transactional ID that has a request or transaction in progress. Requests,
- * timers and marker responses only schedule a step in the ID's queue (its mailbox). Each step acts
- * on the committed state at the time it runs, so it never uses stale state.
+ * timers and marker responses only schedule a step in the ID's operation queue. Each step acts on
+ * the committed state at the time it runs, so it never uses stale state.
  */
 export class TransactionStateMachine {
   readonly #id: string
@@ -66,11 +66,11 @@ export class TransactionStateMachine {
   }
 
   /** Resumes a transaction after a load. */
-  resume(found: Transaction): void {
-    this.#logEvent('debug', 'transaction resumed', { state: found.state })
+  resume(loaded: Transaction): void {
+    this.#logEvent('debug', 'transaction resumed', { state: loaded.state })
     // The last coordinator's wall clock may have been ahead, which must not prolong the transaction
     // (KAFKA-8803).
-    this.#enterState(found, Math.max(0, this.#shard.wallMs() - found.startedMs))
+    this.#enterState(loaded, Math.max(0, this.#shard.wallMs() - loaded.startedMs))
     this.#scheduleNext()
   }
 
@@ -199,7 +199,7 @@ export class TransactionStateMachine {
       )
       last = value
     }
-    let wasStalled = false
+    let hasTimedOut = false
     const rejectAll = (errorCode: number) => {
       for (const { request } of responses.splice(0)) request.reject(errorCode)
       this.rejectWaiting(errorCode)
@@ -207,7 +207,7 @@ export class TransactionStateMachine {
     const records = values.map(value => ({ transactionalId: this.#id, value }))
     this.#shard.write(this.#id, records, {
       stalled: errorCode => {
-        wasStalled = true
+        hasTimedOut = true
         rejectAll(errorCode)
       },
       settled: errorCode => {
@@ -216,7 +216,7 @@ export class TransactionStateMachine {
           if (this.#completion !== null) this.#shard.timers.arm(this.#stepTimer, retryBackoffMs)
           return
         }
-        if (wasStalled) this.#logEvent('debug', 'stalled transaction write committed')
+        if (hasTimedOut) this.#logEvent('debug', 'stalled transaction write committed')
         this.#onStateCommitted(before)
         committed()
         this.#scheduleNext()

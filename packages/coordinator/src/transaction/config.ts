@@ -31,8 +31,8 @@ export const completionWaitMs = 100
 
 /**
  * Once all markers are written, the completion record lingers this long for the producer's next
- * request, so that both share one replication round trip. This delays no client, because EndTxn has
- * already been answered.
+ * request, so that both share one replication round trip. This delays no client, because the EndTxn
+ * response has already been sent.
  */
 export const completionLingerMs = 5
 

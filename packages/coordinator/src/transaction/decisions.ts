@@ -96,7 +96,11 @@ export function decideInit(
   context: DecisionContext,
 ): Decision<IdentityResponse> {
   const { spareProducerId, config, wallMs } = context
-  const grant = (producerId: ProducerId, producerEpoch: number, previousProducerId: ProducerId) => {
+  const issueEpoch = (
+    producerId: ProducerId,
+    producerEpoch: number,
+    previousProducerId: ProducerId,
+  ) => {
     const next: Transaction = {
       state: 'Empty',
       producerId,
@@ -115,7 +119,7 @@ export function decideInit(
   if (current === null) {
     return spareProducerId === null
       ? needsProducerId
-      : grant(spareProducerId, config.firstEpoch, request.producerId)
+      : issueEpoch(spareProducerId, config.firstEpoch, request.producerId)
   }
   const { producerId, producerEpoch } = current
   const isNewProducer = request.producerId === -1
@@ -132,12 +136,12 @@ export function decideInit(
   }
   if (isRetry && producerEpoch <= clientEpochMax) {
     return {
-      ...grant(producerId, producerEpoch, current.previousProducerId),
+      ...issueEpoch(producerId, producerEpoch, current.previousProducerId),
       diagnostic: ['debug', 'producer initialization repeated'],
     }
   }
-  if (producerEpoch < clientEpochMax) return grant(producerId, producerEpoch + 1, -1)
-  return spareProducerId === null ? needsProducerId : grant(spareProducerId, 0, producerId)
+  if (producerEpoch < clientEpochMax) return issueEpoch(producerId, producerEpoch + 1, -1)
+  return spareProducerId === null ? needsProducerId : issueEpoch(spareProducerId, 0, producerId)
 }
 
 /**
@@ -169,14 +173,14 @@ export function decideAdd(
   const isOngoing = current.state === 'Ongoing'
   // Records written by other software may still list the partitions of a completed transaction
   // (KAFKA-5268).
-  const known = isOngoing ? current.partitions : noPartitions
+  const addedPartitions = isOngoing ? current.partitions : noPartitions
   if (request.verifyOnly) {
     const codes = request.partitions.map(partition =>
-      hasPartition(known, partition) ? errorCodes.NONE : errorCodes.TRANSACTION_ABORTABLE,
+      hasPartition(addedPartitions, partition) ? errorCodes.NONE : errorCodes.TRANSACTION_ABORTABLE,
     )
     return confirmByRewrite(current, codes)
   }
-  const partitions = withPartitions(known, request.partitions)
+  const partitions = withPartitions(addedPartitions, request.partitions)
   if (estimateStoredBytes(partitions) > partitionsBytesMax) {
     const diagnostic: Diagnostic = ['warn', 'transaction has too many partitions to add more']
     return { ...confirmByRewrite(current, forAll(errorCodes.INVALID_REQUEST)), diagnostic }
@@ -216,8 +220,8 @@ export function decideEnd(
   if (current === null || errorCode !== errorCodes.NONE)
     return confirmByRewrite(current, identityError(errorCode))
   if (!bumpsEpoch && current.state !== 'Ongoing') return decideRetriedEnd(current, request)
-  const decided = prepareEnd(current, request, context.wallMs)
-  const next = bumpsEpoch ? withBumpedEpoch(decided, context) : decided
+  const prepared = prepareEnd(current, request, context.wallMs)
+  const next = bumpsEpoch ? withBumpedEpoch(prepared, context) : prepared
   if (next === null) return needsProducerId
   const decision = {
     kind: 'write',
@@ -271,15 +275,15 @@ function prepareEnd(
 
 /** Returns null if the epoch is exhausted and no spare producer ID is available. */
 function withBumpedEpoch(
-  decided: Transaction,
+  prepared: Transaction,
   { spareProducerId }: DecisionContext,
 ): Transaction | null {
-  const nextProducerId = decided.producerEpoch < clientEpochMax ? -1 : spareProducerId
+  const nextProducerId = prepared.producerEpoch < clientEpochMax ? -1 : spareProducerId
   if (nextProducerId === null) return null
   return {
-    ...decided,
-    producerEpoch: Math.min(decided.producerEpoch, clientEpochMax) + 1,
-    lastProducerEpoch: decided.producerEpoch,
+    ...prepared,
+    producerEpoch: Math.min(prepared.producerEpoch, clientEpochMax) + 1,
+    lastProducerEpoch: prepared.producerEpoch,
     previousProducerId: -1,
     nextProducerId,
   }
@@ -296,8 +300,8 @@ function prepareAbort(
   { mayContinue }: { readonly mayContinue: boolean },
 ): Transaction | null {
   const { transactionVersion } = context.config
-  const decided = prepareEnd(current, { isCommit: false, transactionVersion }, context.wallMs)
-  const next = withBumpedEpoch(decided, context)
+  const prepared = prepareEnd(current, { isCommit: false, transactionVersion }, context.wallMs)
+  const next = withBumpedEpoch(prepared, context)
   return next === null || mayContinue ? next : { ...next, lastProducerEpoch: -1 }
 }
 
@@ -311,11 +315,11 @@ const producerAfterCompletion = ({
     : { producerId: nextProducerId, producerEpoch: 0 }
 
 /** The state that follows PrepareCommit or PrepareAbort when every partition has its marker. */
-export const completeTransaction = (decided: Transaction, wallMs: number): Transaction => ({
-  ...decided,
-  ...producerAfterCompletion(decided),
-  state: decided.state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
-  previousProducerId: decided.nextProducerId < 0 ? -1 : decided.producerId,
+export const completeTransaction = (prepared: Transaction, wallMs: number): Transaction => ({
+  ...prepared,
+  ...producerAfterCompletion(prepared),
+  state: prepared.state === 'PrepareCommit' ? 'CompleteCommit' : 'CompleteAbort',
+  previousProducerId: prepared.nextProducerId < 0 ? -1 : prepared.producerId,
   nextProducerId: -1,
   partitions: noPartitions,
   updatedMs: wallMs,

@@ -28,15 +28,15 @@ export interface ProducerIdSource {
 /** Sends transaction markers to partition leaders. */
 export interface MarkerSender {
   /**
-   * Sends the marker to each partition, retrying indefinitely. Calls `settled` once per partition,
-   * with the same partition object, and never before `send` has returned. The result's error code
-   * is:
+   * Sends the marker to each partition, retrying indefinitely. Calls `onComplete` once per
+   * partition, with the same partition object, and never before `send` has returned. The result's
+   * error code is:
    *
    * - NONE if the marker is below the high watermark, or the partition was deleted.
    * - INVALID_PRODUCER_EPOCH or TRANSACTION_COORDINATOR_FENCED if the partition rejected the
    *   marker.
    *
-   * Returns a function that cancels the retries and any further `settled` calls.
+   * Returns a function that cancels the retries and any further `onComplete` calls.
    */
   send(
     marker: TransactionMarker,

@@ -1,7 +1,7 @@
 /**
- * A round processes as many waiting requests for one ID as a single record can serve. Concurrent
- * AddPartitionsToTxn requests from several leaders thus share one replication round trip, as do the
- * rejections of a zombie producer.
+ * A request batch has as many waiting requests for one transactional ID as a single record can
+ * serve. Concurrent AddPartitionsToTxn requests from several leaders thus share one replication
+ * round trip, as do the rejections of a zombie producer.
  */
 import { errorCodes } from '@trimaran/protocol'
 import type { DecisionContext, Decision, Diagnostic } from './decisions.ts'

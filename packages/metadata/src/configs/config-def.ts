@@ -75,8 +75,9 @@ export function parseTable(text: string, kind: ConfigResourceType): ReadonlyMap<
 
 function parseRow(line: string, kind: ConfigResourceType): ConfigDef {
   const columns = line.split('|').map(column => column.trim())
-  const [name = '', type = '', defaultText = '', fourth = '', validText = '', doc = ''] = columns
-  const dynamic = kind === 'broker' ? updateModeByLetter[fourth] : 'clusterWide'
+  const [name = '', type = '', defaultText = '', modeOrSynonyms = '', validText = '', doc = ''] =
+    columns
+  const dynamic = kind === 'broker' ? updateModeByLetter[modeOrSynonyms] : 'clusterWide'
   if (columns.length !== 6 || !Object.hasOwn(configTypeIds, type) || dynamic === undefined) {
     throw new Error(`invalid row in the config table: ${line}`)
   }
@@ -88,7 +89,8 @@ function parseRow(line: string, kind: ConfigResourceType): ConfigDef {
     validator: validText === '' ? null : parseValidator(validText),
     validText,
     dynamic,
-    brokerSynonyms: kind === 'broker' ? [] : fourth.split(' ').filter(synonym => synonym !== ''),
+    brokerSynonyms:
+      kind === 'broker' ? [] : modeOrSynonyms.split(' ').filter(synonym => synonym !== ''),
     sensitive: type === 'password',
   }
 }

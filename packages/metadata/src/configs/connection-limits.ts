@@ -43,8 +43,8 @@ export function connectionLimitProblem(
       ? `${perIpKey} can be set to zero only if ${perIpOverridesKey} allows at least one host`
       : null
   }
-  const isOfListener = /^listener\.name\..+\.max\.connection/.test(key) && values.has(key)
-  return isOfListener && !isListenerConnectionLimit(key)
+  const isPerListener = /^listener\.name\..+\.max\.connection/.test(key) && values.has(key)
+  return isPerListener && !isListenerConnectionLimit(key)
     ? `${key} would have no effect: listener names must be lower case, and only max.connections and max.connection.creation.rate can be set per listener`
     : null
 }

@@ -8,30 +8,32 @@ import type { BrokerImage, Image } from '../image-types.ts'
  */
 export const cordonKey = 'cordoned.log.dirs'
 
-const parseCordon = (value: string): string[] =>
+const parseCordonedDirs = (value: string): string[] =>
   value.split(',').flatMap(entry => entry.trim().replace(/(?<=.)\/$/, '') || [])
 
-function cordonOf(image: Image, brokerId: BrokerId): string[] {
+/** The dynamic value of the config overrides the static one, which the broker reports. */
+function cordonedDirsOf(image: Image, brokerId: BrokerId): string[] {
   const dynamic = image.configs.get(configKey('broker', `${brokerId}`))?.get(cordonKey)
-  return parseCordon(dynamic ?? image.brokers.get(brokerId)?.logDirState?.staticCordon ?? '')
+  return parseCordonedDirs(dynamic ?? image.brokers.get(brokerId)?.logDirState?.staticCordon ?? '')
 }
 
 export const isLogDirCordoned = (image: Image, brokerId: BrokerId, path: string): boolean =>
-  cordonOf(image, brokerId).some(entry => entry === '*' || entry === path)
+  cordonedDirsOf(image, brokerId).some(entry => entry === '*' || entry === path)
 
 /** True if the broker has no directory left for new replicas. */
 export function isCordoned(image: Image, brokerId: BrokerId): boolean {
-  const cordon = cordonOf(image, brokerId)
+  const cordoned = cordonedDirsOf(image, brokerId)
   const { directories } = image.brokers.get(brokerId)?.logDirState ?? {}
-  if (cordon.includes('*')) return true
-  return directories?.every(({ path, isOnline }) => !isOnline || cordon.includes(path)) === true
+  if (cordoned.includes('*')) return true
+  return directories?.every(({ path, isOnline }) => !isOnline || cordoned.includes(path)) === true
 }
 
 export function cordonProblem(value: string, broker: BrokerImage | undefined): string | null {
-  const cordon = parseCordon(value)
-  if (cordon.includes('*')) return cordon.length === 1 ? null : '* cannot be combined with paths'
+  const cordoned = parseCordonedDirs(value)
+  if (cordoned.includes('*'))
+    return cordoned.length === 1 ? null : '* cannot be combined with paths'
   const paths = broker?.logDirState?.directories.map(({ path }) => path)
-  const unknown = cordon.find(entry => paths?.includes(entry) !== true)
+  const unknown = cordoned.find(entry => paths?.includes(entry) !== true)
   if (unknown === undefined) return null
   return paths === undefined
     ? 'the broker has not reported its log directories; cordon it with *'

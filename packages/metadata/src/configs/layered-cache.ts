@@ -42,12 +42,12 @@ export class LayeredCache<Config extends object> {
   }
 
   #defaultsFor(image: Image, staticConfig: Values, brokerId: BrokerId | null): Defaults<Config> {
-    let known = this.#defaults.get(staticConfig)
-    if (known === undefined) {
-      known = new Map()
-      this.#defaults.set(staticConfig, known)
+    let byBroker = this.#defaults.get(staticConfig)
+    if (byBroker === undefined) {
+      byBroker = new Map()
+      this.#defaults.set(staticConfig, byBroker)
     }
-    const last = known.get(brokerId)
+    const last = byBroker.get(brokerId)
     if (last?.configs === image.configs) return last
     const layers = brokerConfigLayers(image, staticConfig, brokerId)
     if (last?.layers.every((layer, at) => layer.values === layers[at]?.values) === true) {
@@ -55,7 +55,7 @@ export class LayeredCache<Config extends object> {
       return last
     }
     const defaults = { configs: image.configs, layers, config: this.#resolveDefaults(layers) }
-    known.set(brokerId, defaults)
+    byBroker.set(brokerId, defaults)
     return defaults
   }
 }
