@@ -188,7 +188,7 @@ export class AuthorizedView {
   /**
    * The unresponsive nodes that are also out of contact with the quorum. The other unresponsive
    * nodes still serve clients; only the console cannot query them, since older versions do not
-   * accept requests from a peer's console.
+   * accept requests that another node's console relays.
    */
   get downNodes(): readonly NodeId[] {
     const { nodes, unresponsive, quorum, timeMs } = this.#sample

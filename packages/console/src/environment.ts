@@ -1,3 +1,7 @@
+/**
+ * What the web console needs from the process that runs it, which is either a node's worker thread
+ * or the standalone `trimaran console`.
+ */
 import type { ClientOptions, ClientSecurity } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import type { RegistryTransport } from '@trimaran/registry/rest-client'
@@ -100,6 +104,7 @@ export interface ConsoleEnvironment {
   logIn(account: Account, address: string): Promise<Login | null>
   /** Reports an internal error, which indicates a bug in the console. */
   onInternalError(path: string, error: unknown): void
+  /** The routes and fault injection events that `trimaran lab` adds. */
   readonly moreRoutes?: RouteTable | undefined
   readonly moreEvents?: (() => readonly ClusterEvent[]) | undefined
   readonly isLab?: boolean | undefined

@@ -1,3 +1,4 @@
+/** Maps errors to the HTTP error responses of the console's API. */
 import { ResponseError } from '@trimaran/admin/client'
 import { detailsOf } from '@trimaran/client/error-details'
 import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'

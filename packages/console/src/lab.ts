@@ -1,6 +1,6 @@
 /**
- * The routes of `trimaran lab`. Nodes never serve them: the lab is a separate program with its own
- * cluster.
+ * The routes of `trimaran lab`, an interactive tutorial that injects faults into a temporary
+ * cluster under load. Nodes never serve them: the lab is a separate program.
  */
 import { type Fields, type Input, integer, oneOf } from './input.ts'
 import { action, get } from './route.ts'
@@ -54,6 +54,7 @@ export interface LabState {
     readonly faults: readonly string[]
     readonly can: readonly LabAction[]
   }[]
+  /** `pace` is the generated load, and `tally` the counts of the delivery check. */
   readonly pace: LoadSettings
   readonly tally: DeliveryCounts
   readonly lessons: readonly string[]

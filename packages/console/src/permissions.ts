@@ -1,3 +1,4 @@
+/** The ACL permissions that console routes require, and checks of whether a user has them. */
 import type { ClusterClient } from '@trimaran/client'
 import { aclCodeName, aclOperations, apis, type resourceTypes } from '@trimaran/protocol'
 

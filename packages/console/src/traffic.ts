@@ -1,3 +1,4 @@
+/** Builds the traffic charts and average rates on the pages of a topic or node. */
 import type { Traffic } from '@trimaran/admin/nodes'
 import { seriesStepMs } from './time-series.ts'
 import { sum } from './node-sample.ts'

@@ -1,7 +1,8 @@
 /**
  * Infers causes that no single node can know. For example, a leader sees that a follower lags, but
- * only the follower knows that its disk is slow. Each rule looks for a condition that was active at
- * the time. The journal package's `local-causes.ts` covers single-node causes.
+ * only the follower knows that its disk is slow. Each rule looks for a condition (an unhealthy
+ * state with a start and an end, such as a slow disk) that was active when the event occurred. The
+ * journal package's `local-causes.ts` covers single-node causes.
  */
 import type { About, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'

@@ -1,6 +1,6 @@
 /**
  * The cluster state that the health rules evaluate, derived from a live snapshot or from journal
- * events alone.
+ * events alone. A condition is an unhealthy state that one event starts and another ends.
  */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import type { Condition, ConditionKind } from './conditions.ts'

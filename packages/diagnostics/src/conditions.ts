@@ -1,4 +1,7 @@
-/** Pairs the events that start an unhealthy condition with the events that end it. */
+/**
+ * Tracks conditions: unhealthy states with a start and an end, such as a full disk or an offline
+ * partition. It pairs the journal event that starts each condition with the event that ends it.
+ */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import { diskOf, includesDisk } from './disk-names.ts'

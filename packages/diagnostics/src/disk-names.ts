@@ -1,3 +1,4 @@
+/** Identifies the disk or log directory that a journal event concerns, and names it in messages. */
 import type { NodeId } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import { abbreviatedList, capital, displayName, nodes } from './words.ts'

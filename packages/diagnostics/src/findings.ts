@@ -1,4 +1,7 @@
-/** The health rules. Each finding states the impact on clients and lists the events behind it. */
+/**
+ * Runs the health rules. A rule that detects a problem returns a finding, which states the impact
+ * on clients and lists the journal events behind it.
+ */
 import { recordsLost } from './findings/data-loss.ts'
 import { diskFull, diskHung, slowDisk, soonFull } from './findings/disks.ts'
 import type { HealthRule, Finding, Rule } from './findings/finding.ts'

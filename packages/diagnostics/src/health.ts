@@ -1,4 +1,7 @@
-/** The part of the health verdict that `cluster status` and `explain()` report. */
+/**
+ * Computes the health summary that `trimaran cluster status` and a test cluster's `explain()`
+ * report.
+ */
 import type { HealthSnapshot } from './health-snapshot.ts'
 import type { EventHistory } from './event-history.ts'
 import { evaluateRunningCluster, type HealthVerdict } from './verdict.ts'

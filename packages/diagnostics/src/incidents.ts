@@ -1,4 +1,7 @@
-/** An incident is a root cause together with the tree of its effects. */
+/**
+ * Groups journal events into incidents. An incident is a root cause together with the tree of its
+ * effects, and a step is one event in that tree.
+ */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import { describeEvent, type Severity, type EventDescription } from './sentences.ts'
@@ -20,7 +23,7 @@ export interface Step extends EventDescription {
 export interface Incident {
   /** The id of the root cause. */
   readonly id: EventId
-  /** The first step with severity `bad`, or else the first step. Its sentence is the title. */
+  /** The event ID of the first step with severity `bad`, or else of the first step. */
   readonly mainId: EventId
   readonly title: string
   /** The highest severity among its steps. */
@@ -28,7 +31,7 @@ export interface Incident {
   readonly startMs: number
   readonly lastMs: number
   readonly isOngoing: boolean
-  /** The nodes that reported its events. */
+  /** The nodes that reported its events. The name is part of the HTTP API. */
   readonly tellers: readonly NodeId[]
   readonly eventCount: number
   /** The tree in depth-first order: each step is followed by its effects. */

@@ -1,4 +1,7 @@
-/** Lays events out on a timeline, with one lane per node and one per kind of change. */
+/**
+ * Lays journal events out on a timeline, for the console and the HTML report. A lane is one
+ * horizontal row: there is one per node and one per kind of change.
+ */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { affectedNodeOf } from './node-outages.ts'
 import type { Condition } from './conditions.ts'

@@ -1,3 +1,8 @@
+/**
+ * Explains why a partition has no leader, and what an operator can do about it. Pure and
+ * independent of the server, because the CLI also uses it for other Kafka clusters. A replica is
+ * complete if it has every committed record.
+ */
 import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
 import {
   capitalize as capital,
@@ -7,10 +12,6 @@ import {
 import { formatNumber } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
 
-/**
- * Explains why a partition has no leader, and what an operator can do about it. Pure and
- * independent of the server, because the CLI also uses it for other Kafka clusters.
- */
 
 export interface LeaderlessPartition {
   readonly topic: string
@@ -19,7 +20,7 @@ export interface LeaderlessPartition {
   readonly isr: readonly BrokerId[]
   readonly elr?: readonly BrokerId[]
   readonly lastKnownElr?: readonly BrokerId[]
-  /** Optional, because the Kafka protocol does not report it. */
+  /** True if the last complete replica was lost. The Kafka protocol does not report this. */
   readonly recovering?: boolean
   /** The replicas in an offline log directory of a running broker. */
   readonly offlineReplicas?: readonly BrokerId[]
@@ -66,7 +67,7 @@ export interface LeaderlessReport {
   readonly state: LeaderlessState
   /** The explanation, as complete sentences. */
   readonly why: string
-  /** Null while no replica is up that could be elected. */
+  /** The unclean election that an operator can request. Null while no replica could be elected. */
   readonly choice: {
     /** What an unclean election would keep and lose. */
     readonly means: string

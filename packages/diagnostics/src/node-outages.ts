@@ -12,6 +12,7 @@ export interface NodeOutageFacts {
    * `silent` (unresponsive) is how a paused, partitioned or powered-off node looks to its peers.
    */
   readonly how: 'shutDown' | 'died' | 'killed' | 'paused' | 'cutOff' | 'silent'
+  /** The nodes that observed the outage. */
   readonly seenBy: readonly NodeId[]
   /** The fatal error, if the node exited with one. */
   readonly error: string | null
@@ -19,7 +20,10 @@ export interface NodeOutageFacts {
   readonly backTime: number | null
 }
 
-/** Created by readers and never stored. It reuses the id of the first event it replaces, if any. */
+/**
+ * A synthetic event, created when journals are read and never stored. It reuses the id of the first
+ * event that it replaces, if any.
+ */
 export interface NodeOutage extends Omit<EventOf<'node.paused'>, 'kind' | 'facts'> {
   readonly kind: 'node.away'
   readonly facts: NodeOutageFacts
@@ -331,7 +335,6 @@ function toOutageEvent(draft: OutageDraft, paused: readonly NodeId[]): NodeOutag
     by: null,
     facts: {
       how: how === 'silent' && endMs === null && paused.includes(node) ? 'paused' : how,
-      /** The nodes that observed the outage. */
       seenBy: observersOf(draft),
       error: fatalExit === undefined ? null : (fatalExit.facts.error ?? fatalExit.facts.code),
       backTime: endMs,

@@ -1,4 +1,6 @@
-/** The health of one partition, shared by the verdict and by every table of partitions. */
+/**
+ * The health of one partition, shared by the cluster health check and every table of partitions.
+ */
 import type { NodeId } from '@trimaran/common'
 import type { PartitionSnapshot } from './health-snapshot.ts'
 

@@ -1,5 +1,6 @@
 /**
- * Renders incidents as one self-contained HTML file without scripts, for a ticket or CI artifact.
+ * Renders incidents (root causes with their effects) and a timeline as one self-contained HTML file
+ * without scripts, for a ticket or CI artifact.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { printableLines } from '@trimaran/common/printable'

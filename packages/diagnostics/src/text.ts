@@ -1,4 +1,7 @@
-/** Formats incidents as text, for a terminal or the message of a failed test. */
+/**
+ * Formats incidents as text, for a terminal or the message of a failed test. An incident is a root
+ * cause with the tree of its effects, and a step is one journal event in that tree.
+ */
 import type { ClusterEvent } from '@trimaran/common'
 import { buildIncidents, type Incident, type Selection, type Step } from './incidents.ts'
 import type { Severity } from './sentences.ts'

@@ -1,5 +1,7 @@
 /**
- * The health verdict: the impact on clients, its cause, whether data is safe, and suggested fixes.
+ * Evaluates the cluster's health. The result, called the verdict, states the impact on clients, its
+ * cause, whether data is safe, and suggested fixes. It is built from findings: the problems that
+ * the individual health rules detect.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { affectedNodeOf, type NodeOutage } from './node-outages.ts'

@@ -1,6 +1,8 @@
 /**
- * Events under construction. Metadata records of one controller decision that differ only by
- * partition are merged into one event.
+ * Builds journal events from metadata records. A draft is an event under construction: the records
+ * of one controller decision that differ only by partition are merged into one draft. An event's
+ * `facts` are its kind-specific fields, and `about` lists the nodes, topics or group that it
+ * concerns.
  */
 import type {
   About,

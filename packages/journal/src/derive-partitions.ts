@@ -1,4 +1,7 @@
-/** Derives reassignment, leader and ISR events from a partition change record. */
+/**
+ * Derives the journal's reassignment, leader and ISR events from a partition change record. Each
+ * event is first collected in a draft, which merges the partitions of one controller decision.
+ */
 import { type NodeId, noLeader, type PartitionReason, type ReplicatedFacts } from '@trimaran/common'
 import {
   type Image,

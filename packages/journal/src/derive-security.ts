@@ -1,6 +1,6 @@
 /**
- * Derives events for ACLs, users, quotas, tokens and the metadata format. Facts are copied field by
- * field, so that credential keys can never leak into an event.
+ * Derives journal events for ACLs, users, quotas, tokens and the metadata format. An event's fields
+ * (`facts`) are copied one by one, so that credential keys can never leak into an event.
  */
 import type { AclFacts } from '@trimaran/common'
 import { type Image, type MetadataRecord, quotaEntityKey } from '@trimaran/metadata'

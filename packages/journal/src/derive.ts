@@ -1,3 +1,7 @@
+/**
+ * Derives the event journal's replicated events, such as elections and config changes, from the
+ * metadata log.
+ */
 import type { ClusterEvent, Offset } from '@trimaran/common'
 import {
   type EntryObserver,
@@ -13,7 +17,8 @@ import { TopicChanges } from './derive-topics.ts'
 
 /**
  * The records of one controller decision, which may span several metadata log entries. Each entry
- * starts with a stamp, a header record with the entry's time, epoch and causes.
+ * starts with an audit header (the `stamp` field of a no-op record), which holds the entry's time,
+ * epoch and causes.
  */
 interface Change {
   readonly stamp: Stamp
@@ -23,10 +28,10 @@ interface Change {
 
 /**
  * Turns committed metadata entries into events. Events depend only on the log, so their ids and
- * facts are the same on every node. Entries from older releases have no stamp, hence no time, and
+ * facts are the same on every node. Entries from older releases have no header, hence no time, and
  * produce no events.
  *
- * Events listed in a stamp are emitted immediately. Events derived from records are emitted with
+ * Events listed in a header are emitted immediately. Events derived from records are emitted with
  * the last entry of their change, so a fencing of any size yields one event of each kind. If the
  * controller fails mid-change, its successor's first entry ends the change.
  */

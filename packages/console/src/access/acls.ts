@@ -1,3 +1,4 @@
+/** The console's routes that list, evaluate, create and delete ACLs. */
 import { isIP } from 'node:net'
 import {
   aclJson,

@@ -1,3 +1,4 @@
+/** The console's routes that list, set and delete client quotas. */
 import {
   alterQuotas,
   clientQuotaKeys,

@@ -1,3 +1,4 @@
+/** The console's routes that list, set and delete SCRAM credentials. */
 import { describeAcls, hasAuthorizer } from '@trimaran/admin/acls'
 import {
   deleteCredential,

@@ -1,3 +1,4 @@
+/** The console's routes for connected clients, producers and transactions. */
 import { describeNodes, type NodeClient } from '@trimaran/admin/nodes'
 import { oneOf, optional, paginate, paging, text } from '../input.ts'
 import { permissionDenied } from '../http-error.ts'

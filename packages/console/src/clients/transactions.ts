@@ -1,3 +1,4 @@
+/** The console's routes that list producers and transactions, and abort transactions. */
 import { hasAuthorizer } from '@trimaran/admin/acls'
 import { NodeRound } from '@trimaran/admin/node-round'
 import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'

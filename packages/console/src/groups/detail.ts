@@ -1,3 +1,4 @@
+/** Builds the response for the page of one consumer group: its members, offsets and lag. */
 import {
   assignmentText,
   describeMemberships,

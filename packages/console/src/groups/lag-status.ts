@@ -1,3 +1,4 @@
+/** Classifies a consumer group's lag, for example as stalled, increasing or catching up. */
 import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
 import type { Lag } from '@trimaran/common'
@@ -49,7 +50,7 @@ export interface PartitionLag extends Lag {
   readonly topic: string
   readonly partition: number
   readonly age: Age
-  /** How long the partition has had unread records without a commit. */
+  /** The stall time: how long the partition has had unread records without a commit. */
   readonly stillMs: number
   /** True if an open transaction blocks a read_committed consumer at this offset. */
   readonly isHeld: boolean

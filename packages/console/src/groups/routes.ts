@@ -1,3 +1,4 @@
+/** The console's routes that list and describe groups, reset their offsets and delete them. */
 import { requireSuccess } from '@trimaran/admin/client'
 import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import { deleteGroup } from '@trimaran/admin/groups'

@@ -1,3 +1,4 @@
+/** Builds the rows of the console's consumer group list, with each group's lag and its trend. */
 import { nodeTimeoutMs } from '@trimaran/admin/every-node'
 import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-snapshot'
 import type { ClusterClient } from '@trimaran/client'

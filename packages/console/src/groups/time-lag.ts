@@ -1,3 +1,4 @@
+/** Fetches and caches time lag: the age of the first record that a group has not consumed. */
 import type { GroupPartition } from '@trimaran/admin/group-snapshot'
 import type { NodeRound } from '@trimaran/admin/node-round'
 import { queryLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/leader-queries'

@@ -1,3 +1,4 @@
+/** Polls consumer groups and their offsets for the console, and records their lag history. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeAllGroups, type GroupsSnapshot } from '@trimaran/admin/group-snapshot'
 import { NodeRound } from '@trimaran/admin/node-round'

@@ -1,3 +1,4 @@
+/** The console's routes for the node list, one node's details, and the metadata browser. */
 import { integer, optional, paging, text } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { get } from '../route.ts'

@@ -1,3 +1,4 @@
+/** Builds the rows of the console's node list: each node's health, replica counts and traffic. */
 import type { NodeFacts } from '@trimaran/admin/nodes'
 import type { NodeId } from '@trimaran/common'
 import { isLogDirFull } from '@trimaran/diagnostics/health-snapshot'

@@ -1,4 +1,8 @@
-/** Routes for the Overview screen, the status in the navigation bar, and the Ctrl-K search. */
+/**
+ * Routes for the Overview screen, the status in the navigation bar, and the Ctrl-K search. The
+ * verdict is the result of the cluster health check, and an incident is a root cause with its
+ * effects.
+ */
 import { NodeRound } from '@trimaran/admin/node-round'
 import { buildIncidents } from '@trimaran/diagnostics/incidents'
 import { apis } from '@trimaran/protocol'

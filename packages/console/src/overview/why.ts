@@ -1,7 +1,8 @@
 /**
  * Serves the event journal: to the Why screen, which shows cluster events with their causes, to
- * that screen's HTML report, and to scripts. Brokers have already filtered the events by the user's
- * ACLs.
+ * that screen's HTML report, and to scripts. An incident is a root cause with its effects, the
+ * verdict is the result of the cluster health check, and a lane is one row of the timeline. Brokers
+ * have already filtered the events by the user's ACLs.
  */
 import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
 import { describeEvents } from '@trimaran/admin/events'

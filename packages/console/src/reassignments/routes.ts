@@ -1,3 +1,4 @@
+/** The console's routes for partition reassignments, throttles and preferred leader elections. */
 import { requireSuccess } from '@trimaran/admin/client'
 import { electLeaders } from '@trimaran/admin/partitions'
 import {

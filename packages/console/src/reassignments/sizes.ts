@@ -1,3 +1,4 @@
+/** Fetches replica sizes and free disk space, to estimate how much a reassignment has to copy. */
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import type { NodeRound } from '@trimaran/admin/node-round'
 import { toPartitionName, type AssignedPartition } from '@trimaran/client/partition-name'

@@ -1,3 +1,4 @@
+/** Builds the response for the Reassignments screen: progress, throttles and leader balance. */
 import { brokerResource, describeConfigs } from '@trimaran/admin/configs'
 import { NodeRound } from '@trimaran/admin/node-round'
 import { byPartition } from '@trimaran/admin/partitions'

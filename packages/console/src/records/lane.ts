@@ -1,6 +1,6 @@
 /**
- * A lane is a reader for an offset range of one partition, forwards or backwards. Kafka fetches
- * only forwards, so a backward lane fetches one window at a time.
+ * Reads an offset range of one partition for the console's record browser, forwards or backwards.
+ * Kafka fetches only forwards, so reading backwards fetches one window of offsets at a time.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import {

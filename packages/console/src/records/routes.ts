@@ -1,3 +1,4 @@
+/** The routes of the console's record browser. */
 import type { Permission } from '../permissions.ts'
 import { get, stream } from '../route.ts'
 import { deleteRecords } from './delete-records.ts'

@@ -1,6 +1,6 @@
 /**
  * Reads the partitions of a topic and merges their records by timestamp, within a budget of rows,
- * bytes and time, and at a limited rate. Each partition has its own reader, called a lane.
+ * bytes and time, and at a limited rate. Each partition has its own `PartitionReader`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'

@@ -40,8 +40,8 @@ export interface SettingRow {
 }
 
 /**
- * The topic or node that the settings belong to. For a node, `name` is its ID, or `default` for all
- * nodes.
+ * The topic or node that the settings belong to. `of` is the resource type. For a node, `name` is
+ * its ID, or `default` for all nodes.
  */
 const owner = { of: oneOf('topic', 'node'), name: text() }
 type Owner = Input<typeof owner>

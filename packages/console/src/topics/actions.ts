@@ -1,3 +1,4 @@
+/** The console's actions that create topics, add partitions and delete topics. */
 import { errorMessageOf, requireSuccess } from '@trimaran/admin/client'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteTopics } from '@trimaran/client/delete-topics'

@@ -12,6 +12,7 @@ import { loadAuthorizedView } from '../authorized-view.ts'
 export interface Change {
   readonly eventId: string
   readonly timeMs: number
+  /** The summary of the change, such as `Leader elected`. */
   readonly what: string
   /**
    * A clause such as `because node 3 was fenced`. The Why screen shows the full chain of causes.
@@ -68,7 +69,6 @@ const causeClause = (
 
 function eventToChange(event: ClusterEvent): Change | null {
   const change = (
-    /** The summary of the change, such as `Leader elected`. */
     what: string,
     reason: keyof typeof partitionReasons,
     removedNodes: readonly NodeId[],

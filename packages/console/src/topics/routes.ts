@@ -1,3 +1,4 @@
+/** The console's routes for the topic list and the page of one topic. */
 import type { NodeId } from '@trimaran/common'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { flag, integer, oneOf, optional, paginate, paging, text } from '../input.ts'

@@ -1,3 +1,4 @@
+/** Builds the rows of the console's topic list: each topic's health, size, traffic and balance. */
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import type { Points } from '../time-series.ts'

@@ -1,3 +1,4 @@
+/** Types shared by the describers, which turn each kind of journal event into readable text. */
 import type { HistoryEvent } from '../node-outages.ts'
 import { displayName } from '../words.ts'
 

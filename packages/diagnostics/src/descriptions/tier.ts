@@ -1,4 +1,7 @@
-/** Describes failures of tiered storage. */
+/**
+ * Describes failures of tiered storage. A tier is a cluster's key prefix in the bucket. Two
+ * clusters share one by accident if one was cloned or restored from the other.
+ */
 import { capital, displayName, duration } from '../words.ts'
 import type { Describers } from './description.ts'
 

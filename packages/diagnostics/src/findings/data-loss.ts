@@ -1,4 +1,8 @@
-/** The rule for acknowledged records that were lost recently. */
+/**
+ * The health rule for acknowledged records that were lost recently. A replica that has to truncate
+ * such records first quarantines them: it copies them to a stray directory, from which `trimaran
+ * strays restore` can produce them again.
+ */
 import { dataLossReportWindowMs } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import { mergeEvents } from '../incidents.ts'

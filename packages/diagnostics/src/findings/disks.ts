@@ -1,4 +1,7 @@
-/** The rules for disks that are full, filling, slow or hung. */
+/**
+ * The health rules for disks that are full, filling, slow or hung. Each returns a description of
+ * the problem with suggested fixes (`remedies`), or null.
+ */
 import type { Condition, ConditionKind } from '../conditions.ts'
 import { diskName, diskOf, diskStateText, includesDisk, type NodeDisk } from '../disk-names.ts'
 import { isLogDirFull } from '../health-snapshot.ts'

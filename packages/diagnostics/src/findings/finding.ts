@@ -1,7 +1,8 @@
 /**
- * Types and helpers shared by the health rules. Rule names appear in JSON output and metric labels,
- * so they are stable: `cutOff` is an isolated node, `unanswered` an unresponsive one, `stuck` a
- * stalled group, `hanging` a hanging transaction, and `fragile` reduced redundancy.
+ * Types and helpers shared by the health rules. A finding is a problem that a rule has detected.
+ * Rule names appear in JSON output and metric labels, so they are stable: `cutOff` is an isolated
+ * node, `unanswered` an unresponsive one, `stuck` a stalled group, `hanging` a hanging transaction,
+ * and `fragile` reduced redundancy.
  */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'

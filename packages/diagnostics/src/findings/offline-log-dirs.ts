@@ -1,4 +1,7 @@
-/** The rule for offline log directories, and their part in the rules about partitions. */
+/**
+ * The health rule for offline log directories, and helpers with which the rules about partitions
+ * attribute a problem to such a directory.
+ */
 import type { TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import { activeConditions, type ClusterState, partitionsWhere } from '../cluster-state.ts'

@@ -1,4 +1,4 @@
-/** The rule for partitions without a leader. */
+/** The health rule for partitions without a leader. */
 import type { NodeId } from '@trimaran/common'
 import { affectedNodeOf } from '../node-outages.ts'
 import type { PartitionSnapshot } from '../health-snapshot.ts'

@@ -1,4 +1,7 @@
-/** The rules for records that do not reach consumers. */
+/**
+ * The health rules for records that do not reach consumers: hanging transactions, stalled groups,
+ * and deletions after a retention change.
+ */
 import { mergeEvents } from '../incidents.ts'
 import { activeConditions } from '../cluster-state.ts'
 import {

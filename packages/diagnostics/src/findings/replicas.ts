@@ -1,4 +1,7 @@
-/** The rules for corrupt replicas and quarantined records. */
+/**
+ * The health rules for corrupt replicas and quarantined records. Quarantined records are committed
+ * records that a replica saved to a stray directory before it truncated them.
+ */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { ReplicaProblem } from '../health-snapshot.ts'

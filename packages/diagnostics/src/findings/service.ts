@@ -1,4 +1,7 @@
-/** The rules for nodes that are down and partitions that are unavailable. */
+/**
+ * The health rules for nodes that are down and partitions that are unavailable. Each returns a
+ * description of the problem with suggested fixes (`remedies`), or null.
+ */
 import type { NodeId, TopicPartitions } from '@trimaran/common'
 import { sharesPartition } from '../causes.ts'
 import type { Remedies, Remedy } from '../remedies.ts'

@@ -1,4 +1,7 @@
-/** The rules for tiered storage. */
+/**
+ * The health rules for tiered storage. A tier is a cluster's key prefix in the bucket. A cluster is
+ * `adopting` while it rebuilds its tiered storage metadata from the bucket after a quorum recovery.
+ */
 import type { NodeId } from '@trimaran/common'
 import type { TierFailure, TierStatus } from '@trimaran/common/tier-status'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'

@@ -1,4 +1,7 @@
-/** Lists what could not be checked. The status is never healthy while this list has entries. */
+/**
+ * Lists what the health check could not verify. The cluster's status is never `healthy` while this
+ * list has entries.
+ */
 import { dataLossReportWindowMs, type NodeId } from '@trimaran/common'
 import { affectedNodeOf } from '../node-outages.ts'
 import { sharesPartition } from '../causes.ts'
@@ -44,6 +47,7 @@ export function listUnchecked(cluster: ClusterState): string[] {
   ]
 }
 
+/** True for an election in which no replica was known to be complete, so the longest log won. */
 const isRecoveryElection = (event: HistoryEvent): boolean =>
   event.kind === 'partition.leader' && event.facts.rule === 'compared'
 

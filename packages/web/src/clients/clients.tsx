@@ -1,3 +1,7 @@
+/**
+ * The Clients screen. In the API's response, `silent` lists the unresponsive nodes, and `unable`
+ * those that cannot list their connections.
+ */
 import type { ClientRow } from '@trimaran/console/clients/routes'
 import type { VNode } from 'preact'
 import { useApi } from '../api.ts'

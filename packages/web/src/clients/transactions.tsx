@@ -1,3 +1,8 @@
+/**
+ * The Transactions tab of the Clients screen, and the Producers tab of a topic. In the API's
+ * responses, `holds` are the open transactions that block a partition's last stable offset, and
+ * `silent` lists the unresponsive nodes.
+ */
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
 import { count, counted, duration, listed, roughly, unknown } from '../format.ts'

@@ -1,3 +1,8 @@
+/**
+ * The page of one consumer group. In the API's response, `outlook` is the lag status, `overtaken`
+ * means that records were deleted before the group consumed them, `held` that an open transaction
+ * blocks it, and `stillMs` is the time without a commit.
+ */
 import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'

@@ -1,3 +1,7 @@
+/**
+ * The list of consumer groups. In the API's response, `outlook` is a group's lag status, `curve`
+ * its lag history, and `silent` lists the unresponsive nodes.
+ */
 import type { GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'
 import { useApi } from '../api.ts'

@@ -1,3 +1,4 @@
+/** The dialog that resets a consumer group's offsets. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type PreviewOf } from '../api.ts'

@@ -1,3 +1,7 @@
+/**
+ * The page of one node. In the API's response, `facts` is the status that the node reports about
+ * itself, and `replicas.refuses` counts its leaders that reject writes.
+ */
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
 import { bytes, count, counted, duration, roughly } from '../format.ts'

@@ -1,3 +1,8 @@
+/**
+ * The Nodes screen: the node list, the links between nodes, and the quorum. In the API's response,
+ * `replicas.refuses` counts the leaders that reject writes, and a voter's `isWithLeader` is true if
+ * it is the quorum leader or is fetching from it.
+ */
 import type { QuorumSummary } from '@trimaran/console/nodes/quorum'
 import type { NodeRow } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'

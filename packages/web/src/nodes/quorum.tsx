@@ -1,4 +1,7 @@
-/** A diagram of the metadata quorum's voters and the connections between them. */
+/**
+ * A diagram of the metadata quorum's voters and the connections between them. A voter's
+ * `isWithLeader` is true if it is the quorum leader or is fetching from it.
+ */
 import type { QuorumSummary, Voter } from '@trimaran/console/nodes/quorum'
 import type { VNode } from 'preact'
 import { formatNodes } from '@trimaran/common/format'

@@ -1,3 +1,7 @@
+/**
+ * The Overview screen's short lists of topics, groups and recent incidents. In the API's response,
+ * `outlook` is a group's lag status, `curve` a time series, and `lately` the recent incidents.
+ */
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { bytes, count, rate, roughly } from '../format.ts'

@@ -1,3 +1,7 @@
+/**
+ * The Overview screen. It starts with the verdict, which is the result of the cluster health check,
+ * and the chain of events that led to it.
+ */
 import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'

@@ -1,3 +1,4 @@
+/** The Reassignments screen: reassignments in progress, replica distribution and leader balance. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf, type InputOf } from '../api.ts'

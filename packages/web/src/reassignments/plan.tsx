@@ -1,3 +1,4 @@
+/** The dialogs that start a partition reassignment or a preferred leader election. */
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useDebounced, type PreviewOf } from '../api.ts'

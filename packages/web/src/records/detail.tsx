@@ -1,3 +1,4 @@
+/** The record browser's detail pane, which shows one record's key, value and headers. */
 import type { RecordDetail, RecordPart } from '@trimaran/console/records/one-record'
 import type { Readers } from '@trimaran/console/records/readers'
 import type { Column, Excerpt } from '@trimaran/console/records/rows'

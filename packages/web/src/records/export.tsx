@@ -1,3 +1,4 @@
+/** The record browser's Export menu, which saves records as JSON Lines or CSV. */
 import type { SearchEnd } from '@trimaran/console/records/search'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'

@@ -1,3 +1,4 @@
+/** The record browser's table of records. */
 import type { Excerpt, RecordRow } from '@trimaran/console/records/rows'
 import type { ComponentChildren, VNode } from 'preact'
 import { bytes, clock, count } from '../format.ts'

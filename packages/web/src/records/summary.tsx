@@ -1,3 +1,4 @@
+/** The status line above the record list, which shows the progress of a search or a live tail. */
 import type { VNode } from 'preact'
 import { bytes, count, counted, duration } from '../format.ts'
 import { State } from '../kit/index.ts'

@@ -1,3 +1,4 @@
+/** The Settings tab, which lists and changes the configs of a topic, a node or all nodes. */
 import type { SettingRow, Source } from '@trimaran/console/settings/routes'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'

@@ -1,4 +1,7 @@
-/** Divides the log tails of a partition's replicas into the cells of the replica diagram. */
+/**
+ * Divides the log tails of a partition's replicas into the cells of the replica diagram. In the
+ * API's response, `copies` holds the state of each replica.
+ */
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 
 type ReplicaView = PartitionSnapshot['copies'][number]

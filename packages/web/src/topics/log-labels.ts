@@ -1,4 +1,8 @@
-/** The labels and summary text of the replica diagram. */
+/**
+ * The labels and summary text of the replica diagram. In the API's response, `copies` holds the
+ * state of each replica, `lacks` the lag of the out-of-sync replicas, and `isSilent` marks an
+ * unresponsive node.
+ */
 import { capitalize as capital, formatNodes as nodes } from '@trimaran/common/format'
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import { count, counted, roughly } from '../format.ts'

@@ -1,6 +1,7 @@
 /**
  * Draws the log tail of each of a partition's replicas as a row of cells, with markers for the high
- * watermark and other offsets.
+ * watermark and other offsets. In the API's response, `copies` holds the state of each replica, and
+ * `isSilent` marks an unresponsive node.
  */
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'

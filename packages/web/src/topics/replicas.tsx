@@ -1,3 +1,7 @@
+/**
+ * The Replicas tab of a topic page. In the API's responses, `copies` holds the state of each
+ * replica, `lacks` the lag of the out-of-sync replicas, and `isSilent` marks an unresponsive node.
+ */
 import type { PartitionRow, PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'

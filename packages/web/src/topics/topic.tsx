@@ -1,3 +1,7 @@
+/**
+ * The page of one topic. In the API's response, `whyNot` holds the reason why each action is
+ * disabled: `grow` is adding partitions, and `move` is reassigning them.
+ */
 import type { ComponentChildren, VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
