@@ -55,7 +55,7 @@ function partitionsByBroker(partitions: readonly PlacedPartition[], replicationF
 function buildTopicIdentity(
   topic: Metadata['topics'][number],
   numBrokers: number,
-  ends: ReadonlyMap<string, number>,
+  endOffsets: ReadonlyMap<string, number>,
 ) {
   const partitions = listPartitionPlacements([topic])
   const replicationFactor = partitions[0]?.replicas.length ?? 0
@@ -63,7 +63,7 @@ function buildTopicIdentity(
   const partitionsIdentity = partitions.map(each => ({
     partNum: each.partition,
     leader: each.leader,
-    latestOffset: ends.get(toPartitionName(each)),
+    latestOffset: endOffsets.get(toPartitionName(each)),
     isr: each.isr,
     replicas: each.replicas,
     isPreferredLeader: each.leader === each.replicas[0],
@@ -90,10 +90,10 @@ function buildTopicIdentity(
 async function topicIdentities(client: ClusterClient) {
   const round = new NodeRound(client)
   const { brokers, topics } = await round.metadata(null)
-  const ends = await logBounds(round, [...partitionsWithLeaders(topics).values()], 'end')
+  const endOffsets = await logBounds(round, [...partitionsWithLeaders(topics).values()], 'end')
   return topics
     .toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
-    .map(topic => buildTopicIdentity(topic, brokers.length, ends))
+    .map(topic => buildTopicIdentity(topic, brokers.length, endOffsets))
 }
 
 /**
@@ -104,7 +104,7 @@ function topicSummary(
   group: SurveyedGroup,
   topic: string,
   partitionCount: number,
-  ends?: ReadonlyMap<string, number>,
+  endOffsets?: ReadonlyMap<string, number>,
 ) {
   const groupPartitions = new Map(
     group.partitions?.filter(each => each.topic === topic).map(each => [each.partition, each]),
@@ -118,7 +118,8 @@ function topicSummary(
     percentageCovered: percentOf(all.filter(each => each?.member).length, partitionCount),
     partitionOffsets: all.map(each => each?.offset ?? -1),
     partitionLatestOffsets: all.map(
-      (each, partition) => each?.end ?? ends?.get(toPartitionName({ topic, partition })) ?? -1,
+      (each, partition) =>
+        each?.end ?? endOffsets?.get(toPartitionName({ topic, partition })) ?? -1,
     ),
     owners: all.map(each => (each?.member ? `${each.member.memberId}:${each.member.host}` : '')),
   }
@@ -130,11 +131,15 @@ async function buildSummaries(
   names: readonly string[],
 ) {
   const topics = snapshot.topics.filter(({ name }) => names.includes(name ?? ''))
-  const ends = await logBounds(snapshot.round, [...partitionsWithLeaders(topics).values()], 'end')
+  const endOffsets = await logBounds(
+    snapshot.round,
+    [...partitionsWithLeaders(topics).values()],
+    'end',
+  )
   return new Map(
     topics.map(({ name, partitions }) => [
       name ?? '',
-      topicSummary(group, name ?? '', partitions.length, ends),
+      topicSummary(group, name ?? '', partitions.length, endOffsets),
     ]),
   )
 }

@@ -63,12 +63,12 @@ export class HttpAdapter {
     const closed = new AbortController()
     const sizeBytes = Number(request.headers['content-length'] ?? 0)
     const rejection = this.#checkRequest(request, sizeBytes)
-    const admittedCount = rejection === null ? 1 : 0
-    this.#requests += admittedCount
-    this.#bodyBytes += admittedCount * sizeBytes
+    const acceptedCount = rejection === null ? 1 : 0
+    this.#requests += acceptedCount
+    this.#bodyBytes += acceptedCount * sizeBytes
     response.once('close', () => {
-      this.#requests -= admittedCount
-      this.#bodyBytes -= admittedCount * sizeBytes
+      this.#requests -= acceptedCount
+      this.#bodyBytes -= acceptedCount * sizeBytes
       closed.abort()
     })
     try {

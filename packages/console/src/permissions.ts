@@ -23,7 +23,7 @@ export const ceilings = {
   reader: ['describe', 'describeConfigs', 'read topic'],
 } as const satisfies Record<string, PermissionCeiling>
 
-/** True if the ceiling allows the permission. The cluster's ACLs may still deny it. */
+/** True if the limit allows the permission. The cluster's ACLs may still deny it. */
 export const isBelowCeiling = (
   ceiling: PermissionCeiling,
   [operation, type]: Permission,

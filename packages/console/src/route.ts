@@ -83,7 +83,7 @@ interface RouteDeclaration<F extends Fields> {
   readonly input: F
   /**
    * The required permissions. The router rejects the request if one exceeds the user's limit (see
-   * `PermissionCeiling`), and names the missing one if the cluster denies a request.
+   * `PermissionLimit`), and names the missing one if the cluster denies a request.
    */
   permissions?(input: Input<F>): readonly Permission[]
 }

@@ -39,7 +39,7 @@ const credential = optional(text({ bytesMax: 4096, mayBeEmpty: true }))
 const loginBody = shape({ code: credential, user: credential, password: credential })
 
 /** The state of one request in the router. */
-interface Call {
+interface RequestState {
   readonly path: string
   readonly request: HttpRequest
   readonly signal: AbortSignal
@@ -67,7 +67,7 @@ export class Router {
     request: HttpRequest,
     signal: AbortSignal,
   ): Promise<HttpResponse> => {
-    const call: Call = {
+    const call: RequestState = {
       path: request.url.split('?', 1)[0] ?? '',
       request,
       signal,
@@ -85,14 +85,14 @@ export class Router {
     return this.#scopes.close()
   }
 
-  #errorToFailure({ path, permissions, signal }: Call, error: unknown): Failure {
+  #errorToFailure({ path, permissions, signal }: RequestState, error: unknown): Failure {
     const httpError = toHttpError(error, permissions)
     if (httpError !== null) return toErrorBody(httpError)
     if (!signal.aborted) this.#environment.onInternalError(path, error)
     return { status: 500, error: 'Internal error in the console. See its log for details.' }
   }
 
-  async #dispatch(call: Call): Promise<HttpResponse> {
+  async #dispatch(call: RequestState): Promise<HttpResponse> {
     const { path, request } = call
     if (!path.startsWith('/api/'))
       return staticFileResponse(await this.#environment.assets(), path, request)
@@ -110,8 +110,8 @@ export class Router {
       return jsonResponse(200, await this.#runAction(call, identity, route))
     const input = shape(route.input).read(mergeRawInput(request, segments), '')
     call.permissions = route.permissions?.(input) ?? []
-    const ceilingError = this.#checkCeiling(identity, call.permissions)
-    if (ceilingError !== null) throw ceilingError
+    const limitError = this.#checkPermissionLimit(identity, call.permissions)
+    if (limitError !== null) throw limitError
     if (route.kind === 'get') {
       const context = this.#createRequestContext(
         identity,
@@ -169,11 +169,11 @@ export class Router {
   }
 
   /**
-   * Enforces the limit on what guests and users of a read-only console may do (their ceiling).
-   * Brokers that the console reaches over TCP do not know about this limit. A user with a ceiling
-   * can run no action (`isChange`), whatever permissions the action declares.
+   * Enforces the limit on what guests and users of a read-only console may do (`identity.ceiling`).
+   * Brokers that the console reaches over TCP do not know about this limit. A user with a limit can
+   * run no action (`isChange`), whatever permissions the action declares.
    */
-  #checkCeiling(
+  #checkPermissionLimit(
     identity: RequestUser,
     permissions: readonly Permission[],
     isChange = false,
@@ -207,8 +207,8 @@ export class Router {
       moreEvents: () => scope().moreEvents(),
       shared: create => scope().shared(create),
       denialReason: async permissions => {
-        const ceilingError = this.#checkCeiling(identity, permissions)
-        if (ceilingError !== null) return ceilingError.message
+        const limitError = this.#checkPermissionLimit(identity, permissions)
+        if (limitError !== null) return limitError.message
         const permission = await firstDenied(client, permissions)
         return permission && permissionDenied(permission).message
       },
@@ -216,15 +216,15 @@ export class Router {
   }
 
   async #runAction(
-    call: Call,
+    call: RequestState,
     identity: RequestUser,
     route: Route & { kind: 'action' },
   ): Promise<unknown> {
     const body = actionBody.read(parseBody(call.request), '')
     const input = shape(route.input).read(body.input, '')
     call.permissions = route.permissions(input)
-    const ceilingError = this.#checkCeiling(identity, call.permissions, true)
-    if (ceilingError !== null && !body.preview) throw ceilingError
+    const limitError = this.#checkPermissionLimit(identity, call.permissions, true)
+    if (limitError !== null && !body.preview) throw limitError
     const client = createClient(this.#environment, identity, !body.preview)
     // A started action continues after the client disconnects, to avoid a partial change.
     const signal = body.preview ? call.signal : new AbortController().signal
@@ -234,7 +234,7 @@ export class Router {
       if (body.preview)
         return {
           ...preview,
-          refusal: ceilingError?.message ?? (await context.denialReason(call.permissions)),
+          refusal: limitError?.message ?? (await context.denialReason(call.permissions)),
         }
       if (preview.confirm !== undefined && preview.confirm !== body.confirm)
         throw new HttpError(
@@ -262,7 +262,7 @@ export class Router {
   }
 
   async #stream(
-    call: Call,
+    call: RequestState,
     identity: RequestUser,
     lines: AsyncIterable<unknown>,
   ): Promise<HttpResponse> {
@@ -287,7 +287,7 @@ export class Router {
   }
 
   /** An error aborts the connection, so that a partial file is not mistaken for a complete one. */
-  async *#streamChunks(call: Call, chunks: AsyncIterable<string> | Iterable<string>) {
+  async *#streamChunks(call: RequestState, chunks: AsyncIterable<string> | Iterable<string>) {
     try {
       yield* chunks
     } catch (error) {

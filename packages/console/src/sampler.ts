@@ -33,7 +33,7 @@ const quorumTimeoutMs = 400
 /**
  * The maximum number of topics with traffic history. At three time series each, this uses 17 MB.
  */
-const topicCurvesMax = 2000
+const topicHistoriesMax = 2000
 
 export interface SampledNode extends NodeSample {
   /** True if the node did not respond. The other fields then hold its last response. */
@@ -64,8 +64,8 @@ export class Sampler {
   /** When sampling started. */
   readonly sinceMs = Date.now()
   readonly #scope: Scope
-  readonly #nodeCurves = new Map<NodeId, RateHistory>()
-  readonly #topicCurves = new Map<string, RateHistory>()
+  readonly #nodeHistories = new Map<NodeId, RateHistory>()
+  readonly #topicHistories = new Map<string, RateHistory>()
   readonly #recentSamples = new Map<NodeId, readonly NodeSample[]>()
   #lastSample: Sample | null = null
   #inFlight: Promise<Sample> | null = null
@@ -87,23 +87,23 @@ export class Sampler {
   }
 
   nodeHistory(nodeId: NodeId): RateHistory | undefined {
-    return this.#nodeCurves.get(nodeId)
+    return this.#nodeHistories.get(nodeId)
   }
 
   /** Returns undefined for a topic that has had no traffic. */
   topicHistory(topicId: string, name: string): RateHistory | undefined {
-    return this.#topicCurves.get(`${topicId} ${name}`)
+    return this.#topicHistories.get(`${topicId} ${name}`)
   }
 
   async #run(): Promise<void> {
     const { signal } = this.#scope
     while (!signal.aborted) {
       const isActive = performance.now() - this.#requestedMs < activeWindowMs
-      const isDue =
+      const shouldSample =
         performance.now() - this.#startedMs >= (isActive ? activeIntervalMs : seriesStepMs - 500)
-      // An unreachable cluster leaves a gap in the curves. A request that finds no fresh sample
+      // An unreachable cluster leaves a gap in the charts. A request that finds no fresh sample
       // reports the error.
-      if (isDue) await this.#sampleOnce().catch(() => {})
+      if (shouldSample) await this.#sampleOnce().catch(() => {})
       await sleep(250, undefined, { ref: false })
     }
   }
@@ -199,30 +199,35 @@ export class Sampler {
   ): void {
     const byTopic = new Map<string, Rates[]>()
     for (const [nodeId, { rates, topics }] of answers) {
-      addTo(this.#nodeCurves, nodeId, timeMs, rates.all)
+      appendRates(this.#nodeHistories, nodeId, timeMs, rates.all)
       for (const [name, each] of rates.topics) {
         const key = `${topics.get(name)?.topicId} ${name}`
         byTopic.set(key, [...(byTopic.get(key) ?? []), each])
       }
     }
     if (answers.size === 0) return
-    for (const key of this.#topicCurves.keys()) if (!byTopic.has(key)) this.#topicCurves.delete(key)
-    for (const byNode of [this.#nodeCurves, this.#recentSamples])
+    for (const key of this.#topicHistories.keys())
+      if (!byTopic.has(key)) this.#topicHistories.delete(key)
+    for (const byNode of [this.#nodeHistories, this.#recentSamples])
       for (const id of byNode.keys())
         if (!brokers.some(each => each.nodeId === id)) byNode.delete(id)
     for (const [key, parts] of byTopic) {
       const rates = sumRates(parts)
       const isBusy = Object.values(rates).some(rate => rate !== null && rate > 0)
-      if (isBusy && !this.#topicCurves.has(key) && this.#topicCurves.size < topicCurvesMax) {
+      if (
+        isBusy &&
+        !this.#topicHistories.has(key) &&
+        this.#topicHistories.size < topicHistoriesMax
+      ) {
         const createSeries = (rate: number | null): TimeSeries =>
           rate === null ? new TimeSeries() : new TimeSeries().backfillZeros(this.sinceMs, timeMs)
-        this.#topicCurves.set(key, {
+        this.#topicHistories.set(key, {
           records: createSeries(rates.records),
           bytesIn: createSeries(rates.bytesIn),
           bytesOut: createSeries(rates.bytesOut),
         })
       }
-      if (this.#topicCurves.has(key)) addTo(this.#topicCurves, key, timeMs, rates)
+      if (this.#topicHistories.has(key)) appendRates(this.#topicHistories, key, timeMs, rates)
     }
   }
 }
@@ -248,24 +253,24 @@ function staleNodes(answers: Sample['nodes'], before: Sample['nodes']): NodeId[]
  */
 export function preferHealthyNodes(
   client: ClusterClient,
-  { brokers, unresponsive: silent, stale }: Sample,
+  { brokers, unresponsive, stale }: Sample,
 ): void {
   client.learn(brokers.filter(({ isFenced }) => !isFenced))
-  for (const nodeId of [...stale, ...silent]) {
+  for (const nodeId of [...stale, ...unresponsive]) {
     const broker = brokers.find(each => each.nodeId === nodeId)
     if (broker !== undefined) client.doubt(broker)
   }
 }
 
-function addTo<K>(all: Map<K, RateHistory>, key: K, timeMs: number, rates: Rates): void {
-  const curves = all.get(key) ?? {
+function appendRates<K>(all: Map<K, RateHistory>, key: K, timeMs: number, rates: Rates): void {
+  const history = all.get(key) ?? {
     records: new TimeSeries(),
     bytesIn: new TimeSeries(),
     bytesOut: new TimeSeries(),
   }
-  all.set(key, curves)
+  all.set(key, history)
   for (const name of ['records', 'bytesIn', 'bytesOut'] as const) {
     const rate = rates[name]
-    if (rate !== null) curves[name].add(timeMs, rate)
+    if (rate !== null) history[name].add(timeMs, rate)
   }
 }

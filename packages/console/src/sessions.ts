@@ -85,7 +85,7 @@ export class Sessions {
       : 'Run "trimaran console" on the host of this node, or in its container, and open the link that it prints.'
   }
 
-  get #userCeiling(): PermissionCeiling {
+  get #userPermissionLimit(): PermissionCeiling {
     return this.#environment.settings.isReadOnly ? ceilings.reader : null
   }
 
@@ -97,7 +97,7 @@ export class Sessions {
     const [scheme, value] = parseAuthorization(authorization)
     const user = {
       address,
-      ceiling: this.#userCeiling,
+      ceiling: this.#userPermissionLimit,
       isLoggedIn: true,
     }
     if (scheme === 'bearer' && policy.key !== null && isEqual(value, policy.key))
@@ -121,8 +121,9 @@ export class Sessions {
     const { admits, principal, hasAnonymousWrite = false } = this.#environment.policy
     if (admits === 'nobody' || (admits === 'this machine' && !isLocal))
       throw new HttpError(401, this.howToLogIn)
-    const guestCeiling = isLocal ? ceilings.reader : ceilings.guest
-    const ceiling = hasAnonymousWrite && isAddressedToLocalhost ? this.#userCeiling : guestCeiling
+    const guestLimit = isLocal ? ceilings.reader : ceilings.guest
+    const ceiling =
+      hasAnonymousWrite && isAddressedToLocalhost ? this.#userPermissionLimit : guestLimit
     return { principal, address, ceiling, isLoggedIn: false, hasEnded: () => false }
   }
 
@@ -132,7 +133,7 @@ export class Sessions {
     const login =
       this.#basicLogins.get(id) ??
       this.#verifyAccount({ user, password }, request)
-        .then(checked => this.#add(id, checked, basicSessionMs))
+        .then(checked => this.#storeSession(id, checked, basicSessionMs))
         .finally(() => this.#basicLogins.delete(id))
     this.#basicLogins.set(id, login)
     return login
@@ -140,7 +141,7 @@ export class Sessions {
 
   /** Returns the token of a new session. */
   async logInByPassword(account: Account, request: HttpRequest): Promise<string> {
-    return this.#open(await this.#verifyAccount(account, request))
+    return this.#createSession(await this.#verifyAccount(account, request))
   }
 
   /** Returns the token of a new session. */
@@ -162,7 +163,7 @@ export class Sessions {
         `This login link has already been used or has expired. ${this.howToLogIn}`,
       )
     memory.usedCodes.set(code, createdMs + codeLifetimeMs)
-    return this.#open({ principal: policy.principal, endsMs: Infinity })
+    return this.#createSession({ principal: policy.principal, endsMs: Infinity })
   }
 
   logOut({ authorization }: HttpRequest): void {
@@ -199,13 +200,13 @@ export class Sessions {
     return login
   }
 
-  #open(login: Login): string {
+  #createSession(login: Login): string {
     const token = newSecret()
-    this.#add(hashText(`bearer ${token}`), login, sessionLifetimeMs)
+    this.#storeSession(hashText(`bearer ${token}`), login, sessionLifetimeMs)
     return token
   }
 
-  #add(id: string, login: Login, lifetimeMs: number): void {
+  #storeSession(id: string, login: Login, lifetimeMs: number): void {
     const { sessions } = this.#environment.memory
     const nowMs = this.#now()
     for (const [each, { endsMs }] of sessions) if (endsMs <= nowMs) sessions.delete(each)

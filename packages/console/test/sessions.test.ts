@@ -5,24 +5,24 @@ import { Sessions } from '../src/sessions.ts'
 
 const key = 'k'.repeat(43)
 const hourMs = 3_600_000
-const local = { authorization: '', address: '127.0.0.1', isLocal: true, isPrivate: true }
+const local = { authorization: '', address: '127.0.0.1', isLocal: true, isSecureTransport: true }
 const bearer = (token: string) => ({ ...local, authorization: `Bearer ${token}` })
 const basic = (pair: string) => ({ ...local, authorization: `Basic ${btoa(pair)}` })
-const sasl = { admits: 'nobody', key: null, hasSasl: true }
+const sasl = { anonymousAccess: 'nobody', key: null, hasSasl: true }
 
 function start(policy = {}, settings = {}) {
   const world = { nowMs: 100 * hourMs, logins: 0, lifetimeMs: Infinity }
   const host = {
     settings: { nodeId: 1, isReadOnly: false, ...settings },
     policy: {
-      admits: 'anybody',
+      anonymousAccess: 'anybody',
       principal: 'User:ANONYMOUS',
       key,
       account: null,
       hasSasl: false,
       ...policy,
     },
-    memory: newSessionStore(world.nowMs),
+    sessionStore: newSessionStore(world.nowMs),
     async logIn({ user, password }) {
       world.logins += 1
       return password === 'right'
@@ -49,8 +49,8 @@ test.each([
   ['nobody', 401, 401],
 ])(
   'a console that admits %s applies a ceiling to guests, but not to the key',
-  async (admits, near, far) => {
-    const { ceilingOf } = start({ admits })
+  async (anonymousAccess, near, far) => {
+    const { ceilingOf } = start({ anonymousAccess })
     expect(await ceilingOf(local)).toEqual(near)
     expect(await ceilingOf({ ...local, isLocal: false })).toEqual(far)
     expect(await ceilingOf(bearer(key))).toBeNull()
@@ -95,7 +95,7 @@ test('a session ends after 12 hours or with its SASL session, and no token is ke
   const long = await logIn('alice')
   world.lifetimeMs = hourMs
   const short = await logIn('alice')
-  expect(JSON.stringify([...host.memory.sessions])).not.toContain(long)
+  expect(JSON.stringify([...host.sessionStore.sessions])).not.toContain(long)
   world.nowMs += hourMs
   expect([await ceilingOf(bearer(long)), await ceilingOf(bearer(short))]).toEqual([null, 401])
   world.nowMs += 11 * hourMs
@@ -106,7 +106,7 @@ test('sessions are limited to 100, and a user who opens many evicts only their o
   const { host, logIn, ceilingOf } = start(sasl)
   const [ofAlice, first] = [await logIn('alice'), await logIn('bob')]
   for (let count = 0; count < 120; count++) await logIn('bob')
-  expect(host.memory.sessions.size).toBe(100)
+  expect(host.sessionStore.sessions.size).toBe(100)
   expect([await ceilingOf(bearer(ofAlice)), await ceilingOf(bearer(first))]).toEqual([null, 401])
 })
 
@@ -126,11 +126,14 @@ test('failed logins are throttled per user and address, and another user neither
 })
 
 test("a Kafka user's password needs HTTPS or loopback, and the console's own does not", async () => {
-  const open = { ...local, isPrivate: false }
+  const open = { ...local, isSecureTransport: false }
   await expect(start(sasl).logIn('alice', 'right', open)).rejects.toThrow(
     /requires HTTPS or loopback/,
   )
-  const { logIn, ceilingOf } = start({ admits: 'nobody', account: { user: 'a', password: 'b:c' } })
+  const { logIn, ceilingOf } = start({
+    anonymousAccess: 'nobody',
+    account: { user: 'a', password: 'b:c' },
+  })
   expect(await ceilingOf(bearer(await logIn('a', 'b:c', open)))).toBeNull()
   await expect(logIn('a:b', 'c')).rejects.toThrow('Incorrect username or password.')
   expect(await ceilingOf(basic('a:b:c'))).toBeNull()

@@ -125,7 +125,8 @@ export class Causes {
     if (event.kind !== 'quorum.lost') return false
     const { voters } = event.facts
     return (
-      voters.filter(id => this.#nodeConditionEvent('away', id, event) !== undefined).length * 2 >=
+      voters.filter(id => this.#nodeConditionEvent('nodeDown', id, event) !== undefined).length *
+        2 >=
       voters.length
     )
   }
@@ -160,8 +161,8 @@ export class Causes {
       case 'quorum.lost':
       case 'controller.resigned':
         if (event.kind === 'controller.resigned' && event.facts.reason === 'stopping')
-          return this.#nodeConditionEvent('away', event.node, event)
-        return this.#activeConditionEvent('away', event, each => each.node !== event.node)
+          return this.#nodeConditionEvent('nodeDown', event.node, event)
+        return this.#activeConditionEvent('nodeDown', event, each => each.node !== event.node)
       default:
         return undefined
     }
@@ -176,7 +177,7 @@ export class Causes {
         if (reason === 'damaged' || reason === 'lostLog')
           return this.#lastEventOfKind('replica.damaged', event, each => each.node === node)
         return (
-          this.#nodeConditionEvent('away', node, event) ??
+          this.#nodeConditionEvent('nodeDown', node, event) ??
           this.#nodeConditionEvent('diskFull', node, event) ??
           this.#nodeConditionEvent('diskSlow', node, event)
         )
@@ -206,7 +207,7 @@ export class Causes {
       }
       case 'group.stalled':
         return (
-          this.#activeConditionEvent('hanging', event, affectsSamePartition) ??
+          this.#activeConditionEvent('hangingTransaction', event, affectsSamePartition) ??
           this.#activeConditionEvent('offline', event, affectsSamePartition) ??
           this.#activeConditionEvent('noQuorum', event, () => true)
         )

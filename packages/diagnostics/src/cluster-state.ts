@@ -92,7 +92,7 @@ function findRejectingWrites(snapshot: HealthSnapshot): TopicPartitions[] {
 
 export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapshot): ClusterState {
   const { voters = [], hasLeader = true, missing = [] } = snapshot.quorum ?? {}
-  const nodesWithOutage = new Set(activeConditions(history, 'away').map(({ node }) => node))
+  const nodesWithOutage = new Set(activeConditions(history, 'nodeDown').map(({ node }) => node))
   const isDown = ({ id, answers }: NodeSnapshot): boolean =>
     answers !== true && (nodesWithOutage.has(id) || missing.includes(id))
   const downVoters = snapshot.nodes.filter(each => voters.includes(each.id) && isDown(each))
@@ -109,7 +109,7 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
   const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
   // The new replicas of a reassignment are expected to be out of sync.
-  const reassigning = history.conditions.partitionsIn(activeConditions(history, 'moving'))
+  const reassigning = history.conditions.partitionsIn(activeConditions(history, 'reassigning'))
   const reassigningByTopic = new Map(
     reassigning.map(({ name, partitions = [] }) => [name, partitions]),
   )
@@ -143,7 +143,7 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
 export function stateFromEvents(history: EventHistory, nowMs: number): ClusterState {
   const partitionsIn = (kind: ConditionKind): TopicPartitions[] =>
     history.conditions.partitionsIn(activeConditions(history, kind))
-  const downNodes = sortedUnique(activeConditions(history, 'away').map(({ node }) => node))
+  const downNodes = sortedUnique(activeConditions(history, 'nodeDown').map(({ node }) => node))
   const latest = history.events.findLast(
     each => each.kind === 'quorum.voters' || each.kind === 'quorum.lost',
   )
@@ -159,7 +159,7 @@ export function stateFromEvents(history: EventHistory, nowMs: number): ClusterSt
       voters.length > 0 && liveVoters.filter(id => !leaderless.has(id)).length * 2 <= voters.length,
     downNodes,
     offline: partitionsIn('offline'),
-    rejectingWrites: partitionsIn('refused'),
+    rejectingWrites: partitionsIn('writesRejected'),
     underReplicated: partitionsIn('outOfSync'),
     outOfSyncNodes: sortedUnique(activeConditions(history, 'outOfSync').map(({ node }) => node)),
   }

@@ -7,13 +7,9 @@ import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
 import { diskOf, includesDisk } from './disk-names.ts'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 
-/**
- * `away` is a node outage, `offline` a partition without a leader, `refused` rejected writes,
- * `stalled` a group that makes no progress, `hanging` a hanging transaction, and `moving` a
- * reassignment.
- */
+/** `offline` is a partition without a leader, and `outOfSync` a replica outside the ISR. */
 export type ConditionKind =
-  | 'away'
+  | 'nodeDown'
   | 'diskLow'
   | 'diskFull'
   | 'diskSlow'
@@ -22,10 +18,10 @@ export type ConditionKind =
   | 'noQuorum'
   | 'offline'
   | 'outOfSync'
-  | 'refused'
-  | 'stalled'
-  | 'hanging'
-  | 'moving'
+  | 'writesRejected'
+  | 'groupStalled'
+  | 'hangingTransaction'
+  | 'reassigning'
   | 'tierFailing'
 
 export interface Condition {
@@ -51,13 +47,17 @@ const endedByRestart: ReadonlySet<ConditionKind> = new Set([
   'diskHung',
   'diskOffline',
   'noQuorum',
-  'refused',
-  'stalled',
-  'hanging',
+  'writesRejected',
+  'groupStalled',
+  'hangingTransaction',
   'tierFailing',
 ])
 /** Conditions that end when the reporting node is fenced, because another leader takes over. */
-const endedByFencing: ReadonlySet<ConditionKind> = new Set(['refused', 'stalled', 'hanging'])
+const endedByFencing: ReadonlySet<ConditionKind> = new Set([
+  'writesRejected',
+  'groupStalled',
+  'hangingTransaction',
+])
 
 /** How long a slow-disk report to the controller counts as an active condition. */
 const slowReportValidMs = 30_000
@@ -72,7 +72,7 @@ export class Conditions {
   /** In event order. */
   readonly all: Condition[] = []
   /** Active conditions, keyed by kind and subject, then by topic, then by partition. */
-  readonly #open = new Map<string, Map<string, Map<number, Condition>>>()
+  readonly #activeByKey = new Map<string, Map<string, Map<number, Condition>>>()
   readonly #affectedCounts = new Map<Condition, number>()
 
   constructor(events: readonly HistoryEvent[]) {
@@ -90,19 +90,19 @@ export class Conditions {
 
   /** Returns the partitions that these conditions still affect. */
   partitionsIn(conditions: readonly Condition[]): TopicPartitions[] {
-    const wanted = new Set(conditions)
-    const found = new Map<string, number[]>()
-    for (const topics of this.#open.values()) {
+    const selected = new Set(conditions)
+    const partitionsByTopic = new Map<string, number[]>()
+    for (const topics of this.#activeByKey.values()) {
       for (const [name, byPartition] of topics) {
         for (const [partition, condition] of byPartition) {
-          if (name === '' || !wanted.has(condition)) continue
-          const numbers = found.get(name) ?? []
-          found.set(name, numbers)
+          if (name === '' || !selected.has(condition)) continue
+          const numbers = partitionsByTopic.get(name) ?? []
+          partitionsByTopic.set(name, numbers)
           if (partition !== noPartition) numbers.push(partition)
         }
       }
     }
-    return Array.from(found, ([name, numbers]) => ({
+    return Array.from(partitionsByTopic, ([name, numbers]) => ({
       name,
       partitions: toPartitionRanges(numbers),
     }))
@@ -113,7 +113,14 @@ export class Conditions {
     switch (event.kind) {
       case 'node.away': {
         const { backTime: endMs } = event.facts
-        const outage: Condition = { kind: 'away', node, event, latest: event, endMs, endedBy: null }
+        const outage: Condition = {
+          kind: 'nodeDown',
+          node,
+          event,
+          latest: event,
+          endMs,
+          endedBy: null,
+        }
         this.all.push(outage)
         if (endMs === null) this.#affectedCounts.set(outage, 1)
         return
@@ -191,13 +198,13 @@ export class Conditions {
       case 'isr.expanded':
         return endOutOfSync(event.facts.added)
       case 'reassign.started':
-        return this.#start('moving', '', event, topics)
+        return this.#start('reassigning', '', event, topics)
       case 'reassign.cancelled':
       case 'reassign.completed':
         endOutOfSync(event.facts.removed)
-        return this.#end('moving', '', event, topics)
+        return this.#end('reassigning', '', event, topics)
       case 'topic.deleted':
-        for (const key of this.#open.keys())
+        for (const key of this.#activeByKey.keys())
           for (const { name } of topics) this.#endForTopic(key, event, { name })
         return
       default:
@@ -208,17 +215,27 @@ export class Conditions {
     const { topics, group = '' } = event.about
     switch (event.kind) {
       case 'writes.refused':
-        return this.#start('refused', `by ${event.node}`, event, topics)
+        return this.#start('writesRejected', `by ${event.node}`, event, topics)
       case 'writes.resumed':
-        return this.#end('refused', `by ${event.node}`, event, topics)
+        return this.#end('writesRejected', `by ${event.node}`, event, topics)
       case 'group.stalled':
-        return this.#start('stalled', group, event, topics)
+        return this.#start('groupStalled', group, event, topics)
       case 'group.resumed':
-        return this.#end('stalled', group, event, topics)
+        return this.#end('groupStalled', group, event, topics)
       case 'transaction.hanging':
-        return this.#start('hanging', `${event.node} ${event.facts.producerId}`, event, topics)
+        return this.#start(
+          'hangingTransaction',
+          `${event.node} ${event.facts.producerId}`,
+          event,
+          topics,
+        )
       case 'transaction.released':
-        return this.#end('hanging', `${event.node} ${event.facts.producerId}`, event, topics)
+        return this.#end(
+          'hangingTransaction',
+          `${event.node} ${event.facts.producerId}`,
+          event,
+          topics,
+        )
       default:
     }
   }
@@ -240,8 +257,8 @@ export class Conditions {
     const node = typeof subject === 'number' ? subject : event.node
     const condition: Condition = { kind, node, event, latest: event, endMs: null, endedBy: null }
     const key = conditionKey(kind, subject, event)
-    const byTopic = this.#open.get(key) ?? new Map<string, Map<number, Condition>>()
-    this.#open.set(key, byTopic)
+    const byTopic = this.#activeByKey.get(key) ?? new Map<string, Map<number, Condition>>()
+    this.#activeByKey.set(key, byTopic)
     let count = 0
     for (const topic of topics ?? [{ name: '' }]) {
       const byPartition = byTopic.get(topic.name) ?? new Map<number, Condition>()
@@ -261,12 +278,12 @@ export class Conditions {
   #end(kind: ConditionKind, subject: NodeId | string, event: HistoryEvent, topics?: Topics): void {
     const key = conditionKey(kind, subject, event)
     const all = (): TopicPartitions[] =>
-      Array.from(this.#open.get(key)?.keys() ?? [], name => ({ name }))
+      Array.from(this.#activeByKey.get(key)?.keys() ?? [], name => ({ name }))
     for (const topic of topics ?? all()) this.#endForTopic(key, event, topic)
   }
 
   #endForTopic(key: string, event: HistoryEvent, topic: TopicPartitions): void {
-    const byPartition = this.#open.get(key)?.get(topic.name)
+    const byPartition = this.#activeByKey.get(key)?.get(topic.name)
     if (byPartition === undefined) return
     for (const partition of [...(partitionNumbersOf(topic) ?? byPartition.keys()), noPartition])
       this.#endForPartition(byPartition, partition, event)
@@ -274,7 +291,7 @@ export class Conditions {
 
   #endWhere(event: HistoryEvent, isEnded: (condition: Condition) => boolean): void {
     if (!this.open.some(isEnded)) return
-    for (const topics of this.#open.values())
+    for (const topics of this.#activeByKey.values())
       for (const byPartition of topics.values())
         for (const [partition, condition] of byPartition)
           if (isEnded(condition)) this.#endForPartition(byPartition, partition, event)

@@ -31,12 +31,12 @@ export class EventHistory {
     { paused = [], nowMs, untilMs = Infinity }: EventHistoryOptions = {},
   ) {
     const ordered = mergeJournals(reported)
-    const { outages, outageByEvent, ...folded } = detectNodeOutages(
+    const { outages, outageByEvent, ...outageDetection } = detectNodeOutages(
       ordered,
       paused,
       nowMs ?? ordered.at(-1)?.time ?? 0,
     )
-    const replacedBy = new Map([...redundantEvents(ordered), ...folded.replacedBy])
+    const replacedBy = new Map([...redundantEvents(ordered), ...outageDetection.replacedBy])
     const events = withNodeOutages(ordered, outages, replacedBy).flatMap(each =>
       clipToTime(each, untilMs),
     )
@@ -47,8 +47,8 @@ export class EventHistory {
     const linked = events.map((event): HistoryEvent => {
       // A completed rebalance inherits the cause of the event that started it.
       const first = replacedBy.get(event.cause ?? '') === event.id && byId.get(event.cause ?? '')
-      const { cause: named, certainty } = first || event
-      const cause = replacedBy.get(named ?? '') ?? named
+      const { cause: recordedCause, certainty } = first || event
+      const cause = replacedBy.get(recordedCause ?? '') ?? recordedCause
       if (cause !== null && cause !== event.id && ids.has(cause))
         return { ...event, cause, certainty }
       const nodeOutage = outageByEvent.get(event.id)
@@ -69,7 +69,8 @@ export class EventHistory {
   /** Returns the causal chain of an event, root cause first. */
   chainOf(id: EventId): HistoryEvent[] {
     const chain: HistoryEvent[] = []
-    for (let at = this.find(id); at !== undefined; at = this.find(at.cause)) chain.push(at)
+    for (let event = this.find(id); event !== undefined; event = this.find(event.cause))
+      chain.push(event)
     return chain.reverse()
   }
 }

@@ -69,31 +69,32 @@ const stepsMax = 200
 /** Returns the incidents, sorted by start time. */
 export function buildIncidents(
   events: EventHistory | Iterable<ClusterEvent>,
-  { about, sinceMs = -Infinity, event: wanted }: Selection = {},
+  { about, sinceMs = -Infinity, event: selectedEventId }: Selection = {},
 ): Incident[] {
   const history = toEventHistory(events)
   const selected = about === undefined ? history.events : withCauses(history, about)
   const rootByEvent = new Map<EventId, EventId>()
   for (const { id, cause } of selected) rootByEvent.set(id, rootByEvent.get(cause ?? '') ?? id)
   const ongoing = new Set(history.conditions.open.map(({ event }) => event.id))
-  const kept = new Set(history.chainOf(wanted ?? '').map(({ id }) => id))
+  const retainedIds = new Set(history.chainOf(selectedEventId ?? '').map(({ id }) => id))
   return [...Map.groupBy(selected, ({ id }) => rootByEvent.get(id) ?? id)]
     .filter(([id, members]) =>
-      wanted === undefined
+      selectedEventId === undefined
         ? members.some(each => (each.lastTime ?? each.time) >= sinceMs || ongoing.has(each.id))
-        : kept.has(id),
+        : retainedIds.has(id),
     )
-    .map(([, members]) => buildIncident(members, ongoing, kept))
+    .map(([, members]) => buildIncident(members, ongoing, retainedIds))
     .sort((a, b) => a.startMs - b.startMs)
 }
 
 function withCauses(history: EventHistory, subject: Subject): HistoryEvent[] {
-  const kept = new Set<EventId | null>()
+  const retainedIds = new Set<EventId | null>()
   for (const event of history.events.toReversed()) {
-    if (kept.has(event.id) || isAbout(event, subject)) kept.add(event.id).add(event.cause)
+    if (retainedIds.has(event.id) || isAbout(event, subject))
+      retainedIds.add(event.id).add(event.cause)
   }
   return history.events
-    .filter(({ id }) => kept.has(id))
+    .filter(({ id }) => retainedIds.has(id))
     .map(event => narrowToSubject(event, subject))
 }
 
@@ -112,7 +113,7 @@ function narrowToSubject(event: HistoryEvent, subject: Subject): HistoryEvent {
 function buildIncident(
   members: readonly HistoryEvent[],
   ongoing: ReadonlySet<EventId>,
-  kept: ReadonlySet<EventId>,
+  retainedIds: ReadonlySet<EventId>,
 ): Incident {
   const root = members[0] as HistoryEvent
   const effects = Map.groupBy(members.slice(1), ({ cause }) => cause)
@@ -120,12 +121,12 @@ function buildIncident(
   const stack = [{ events: [root], depth: 0, omitted: 0 }]
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { events, depth, omitted } = next
-    if (steps.length >= stepsMax && !events.some(({ id }) => kept.has(id))) continue
+    if (steps.length >= stepsMax && !events.some(({ id }) => retainedIds.has(id))) continue
     const isOngoing = events.some(({ id }) => ongoing.has(id))
     steps.push({ ...buildStep(mergeEvents(events), depth, isOngoing), omitted })
     const rows = groupIntoRows(
       events.flatMap(({ id }) => effects.get(id) ?? []),
-      kept,
+      retainedIds,
     )
     for (const row of rows.reverse()) stack.push({ ...row, depth: depth + 1 })
   }
@@ -181,22 +182,22 @@ function toRowKey(event: HistoryEvent): string {
 /** Effects that are further apart get separate rows. */
 const rowSpanMs = 60_000
 
-function groupIntoRows(effects: readonly HistoryEvent[], kept: ReadonlySet<EventId>) {
+function groupIntoRows(effects: readonly HistoryEvent[], retainedIds: ReadonlySet<EventId>) {
   const rows: { events: HistoryEvent[]; omitted: number }[] = []
   const byKey = new Map<string, HistoryEvent[]>()
   const byKind = new Map<string, typeof rows>()
   for (const event of effects) {
     const key = toRowKey(event)
-    const same = byKey.get(key)
-    if (same !== undefined && event.time - (same[0]?.time ?? 0) < rowSpanMs) {
-      if (kept.has(event.id)) same.unshift(event)
-      else same.push(event)
+    const rowEvents = byKey.get(key)
+    if (rowEvents !== undefined && event.time - (rowEvents[0]?.time ?? 0) < rowSpanMs) {
+      if (retainedIds.has(event.id)) rowEvents.unshift(event)
+      else rowEvents.push(event)
       continue
     }
     const row = { events: [event], omitted: 0 }
     const sameKind = byKind.get(event.kind) ?? []
     const last = sameKind.at(-1)
-    if (last !== undefined && sameKind.length >= sameKindMax && !kept.has(event.id)) {
+    if (last !== undefined && sameKind.length >= sameKindMax && !retainedIds.has(event.id)) {
       last.omitted++
       continue
     }

@@ -120,7 +120,7 @@ function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<Span> {
   const count = formatNumber(partitionCount(event.about.topics))
   const nodeLane = `node-${node}`
   const [lane, label] = {
-    away: [nodeLane, event.kind === 'node.away' ? outageLabels[event.facts.how] : 'down'],
+    nodeDown: [nodeLane, event.kind === 'node.away' ? outageLabels[event.facts.how] : 'down'],
     diskLow: [nodeLane, 'low disk space'],
     diskFull: [nodeLane, 'disk full'],
     diskSlow: [nodeLane, 'disk slow'],
@@ -130,10 +130,10 @@ function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<Span> {
     noQuorum: ['quorum', 'no leader'],
     offline: ['leaders', `${count} without a leader`],
     outOfSync: ['inSync', `${count} without node ${node}`],
-    refused: ['inSync', 'writes rejected'],
-    stalled: ['groups', `${displayName(event.about.group ?? '')} stalled`],
-    hanging: ['groups', 'open transaction'],
-    moving: ['changes', `${count} being reassigned`],
+    writesRejected: ['inSync', 'writes rejected'],
+    groupStalled: ['groups', `${displayName(event.about.group ?? '')} stalled`],
+    hangingTransaction: ['groups', 'open transaction'],
+    reassigning: ['changes', `${count} being reassigned`],
   }[kind] as [string, string]
   const { severity } = describeEvent(event)
   return [lane, { eventId: event.id, time: event.time, endMs, label, severity }]

@@ -4,14 +4,9 @@
  * complete if it has every committed record.
  */
 import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
-import {
-  capitalize as capital,
-  formatList as listed,
-  formatNodes as nodes,
-} from '@trimaran/common/format'
+import { capitalize, formatList, formatNodes } from '@trimaran/common/format'
 import { formatNumber } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
-
 
 export interface LeaderlessPartition {
   readonly topic: string
@@ -25,11 +20,11 @@ export interface LeaderlessPartition {
   /** The replicas in an offline log directory of a running broker. */
   readonly offlineReplicas?: readonly BrokerId[]
   /** The brokers that the controller considers alive, except those of `offlineReplicas`. */
-  readonly up: readonly BrokerId[]
+  readonly liveBrokers: readonly BrokerId[]
   /** False if there is no active controller, in which case no leader can be elected. */
   readonly hasController?: boolean
   /** The replicas that their nodes have reported. */
-  readonly copies: readonly KnownReplica[]
+  readonly replicaReports: readonly KnownReplica[]
 }
 
 /** A node's report of its own replica, available even without contact with the controller. */
@@ -84,7 +79,7 @@ export function explainLeaderless(
   const offlineText =
     offlineReplicas.length === 0
       ? ''
-      : ` Its log directory on ${nodes(offlineReplicas)} is offline; see "trimaran why".`
+      : ` Its log directory on ${formatNodes(offlineReplicas)} is offline; see "trimaran why".`
   const { state, why, loss } = diagnose(partition)
   const means = loss === null ? null : describeElectionEffect(partition, loss)
   return {
@@ -112,9 +107,9 @@ export function explainCorruptLeader(
     topic,
     partition,
     state: 'needsChoice',
-    why: `${topic}-${partition} has corrupt records on ${nodes([leader])}, and no other replica is in sync. Consumers cannot read past them.`,
+    why: `${topic}-${partition} has corrupt records on ${formatNodes([leader])}, and no other replica is in sync. Consumers cannot read past them.`,
     choice: {
-      means: `To keep the intact records on ${nodes([leader])} and lose the corrupt ones`,
+      means: `To keep the intact records on ${formatNodes([leader])} and lose the corrupt ones`,
       command: electCommand(topic, partition, bootstrapServers),
     },
   }
@@ -122,14 +117,16 @@ export function explainCorruptLeader(
 
 /** Explains a partition from what nodes report on /status; null if it has a leader. */
 export function explainStatus(options: {
-  readonly partition: Omit<LeaderlessPartition, 'up' | 'copies'> & { readonly leader: BrokerId }
+  readonly partition: Omit<LeaderlessPartition, 'liveBrokers' | 'replicaReports'> & {
+    readonly leader: BrokerId
+  }
   readonly brokers: readonly {
     readonly id: BrokerId
     readonly fenced: boolean
     readonly inControlledShutdown: boolean
   }[]
   readonly hasController: boolean
-  readonly copies: readonly KnownReplica[]
+  readonly replicaReports: readonly KnownReplica[]
   readonly bootstrapServers: string
 }): LeaderlessReport | null {
   const { partition, brokers, bootstrapServers, ...known } = options
@@ -138,8 +135,11 @@ export function explainStatus(options: {
     .filter(each => !each.fenced && !each.inControlledShutdown)
     .map(({ id }) => id)
   const offlineReplicas = alive.filter(id => partition.offlineReplicas?.includes(id))
-  const up = alive.filter(id => !offlineReplicas.includes(id))
-  return explainLeaderless({ ...partition, ...known, up, offlineReplicas }, bootstrapServers)
+  const liveBrokers = alive.filter(id => !offlineReplicas.includes(id))
+  return explainLeaderless(
+    { ...partition, ...known, liveBrokers, offlineReplicas },
+    bootstrapServers,
+  )
 }
 
 /** Above this many partitions, only the first are explained, and commands are given per topic. */
@@ -156,7 +156,9 @@ export function leaderlessLines(
     )
   }
   // Partitions that need an operator come first.
-  const explained = reports.toSorted((a, b) => rank(a) - rank(b)).slice(0, explainedMax)
+  const explained = reports
+    .toSorted((a, b) => urgencyRank(a) - urgencyRank(b))
+    .slice(0, explainedMax)
   const more = reports.length - explainedMax
   return [
     ...explained.map(({ why }) => why),
@@ -182,7 +184,7 @@ function commandsByTopic(
   ]
 }
 
-const rank = ({ state }: LeaderlessReport): number => (state === 'needsChoice' ? 0 : 1)
+const urgencyRank = ({ state }: LeaderlessReport): number => (state === 'needsChoice' ? 0 : 1)
 
 /**
  * Returns the command for an unclean election of one partition, or of all leaderless ones of a
@@ -223,11 +225,18 @@ function diagnose(partition: LeaderlessPartition): Diagnosis {
  * receive it up to a second apart, so a reason that contradicts which nodes are up is ignored as
  * stale.
  */
-function reportedBlocker({ copies, up }: LeaderlessPartition): ElectionBlocker | undefined {
+function reportedBlocker({
+  replicaReports,
+  liveBrokers,
+}: LeaderlessPartition): ElectionBlocker | undefined {
   const awaitsNodes = ['eligibleDown', 'inDoubtDown', 'recordsMayBeMissing']
-  const current = copies
-    .flatMap(({ nodeId, electionBlocker }) => (up.includes(nodeId) ? (electionBlocker ?? []) : []))
-    .filter(each => each.nodes.every(id => up.includes(id) !== awaitsNodes.includes(each.reason)))
+  const current = replicaReports
+    .flatMap(({ nodeId, electionBlocker }) =>
+      liveBrokers.includes(nodeId) ? (electionBlocker ?? []) : [],
+    )
+    .filter(each =>
+      each.nodes.every(id => liveBrokers.includes(id) !== awaitsNodes.includes(each.reason)),
+    )
   return current.find(({ reason }) => reason !== 'unreported') ?? current[0]
 }
 
@@ -238,7 +247,7 @@ function describeBlocker(
 ): Diagnosis | undefined {
   switch (reason) {
     case 'unreported': {
-      const why = `: the controller is waiting for the replica report of ${nodes(ids)}.`
+      const why = `: the controller is waiting for the replica report of ${formatNodes(ids)}.`
       return { state: 'electing', why, loss: null }
     }
     case 'eligibleDown':
@@ -254,7 +263,7 @@ function describeBlocker(
     case 'diverged':
       return {
         state: 'needsChoice',
-        why: `. The logs of ${nodes(ids)} diverge, and either may hold committed records.`,
+        why: `. The logs of ${formatNodes(ids)} diverge, and either may hold committed records.`,
         loss: 'the conflicting records of the other log',
       }
   }
@@ -266,15 +275,15 @@ function describeBlocker(
  * reason is unavailable: with Kafka, with older releases, or while every replica is down.
  */
 function describeMetadata(partition: LeaderlessPartition): Diagnosis {
-  const { replicas, isr, elr = [], up } = partition
-  const isDown = (id: BrokerId): boolean => !up.includes(id)
+  const { replicas, isr, elr = [], liveBrokers } = partition
+  const isDown = (id: BrokerId): boolean => !liveBrokers.includes(id)
   const unverified = lastKnownElrOf(partition)
   const complete = replicas.filter(
     id => elr.includes(id) || (isr.includes(id) && !unverified.includes(id)),
   )
   const ready = complete.filter(id => !isDown(id))
   if (ready.length > 0) {
-    const why = `: ${nodes(ready)} ${ready.length === 1 ? 'has' : 'have'} all of its records, and an election is in progress.`
+    const why = `: ${formatNodes(ready)} ${ready.length === 1 ? 'has' : 'have'} all of its records, and an election is in progress.`
     return { state: 'electing', why, loss: null }
   }
   if (complete.length > 0) return waitingForCompleteReplica(partition, complete)
@@ -296,16 +305,16 @@ function waitingForDownReplicas(
   down: readonly BrokerId[],
 ): Diagnosis {
   const unverified = lastKnownElrOf(partition)
-  const incomplete = partition.up.filter(id => missingCountOf(partition, id) > 0)
+  const incomplete = partition.liveBrokers.filter(id => missingCountOf(partition, id) > 0)
   const cause = partition.recovering === true ? 'in a disk failure' : 'in a crash or disk failure'
   const evidence =
     incomplete.length > 0
       ? describeLosses(partition, incomplete)
-      : `${capital(nodes(unverified))} may have lost records ${cause}.${otherReplicasText(partition, [])}`
+      : `${capitalize(formatNodes(unverified))} may have lost records ${cause}.${otherReplicasText(partition, [])}`
   return {
     state: 'waitsForAll',
-    why: `: it is waiting for ${nodes(down)}, which may have more records. ${evidence}`,
-    loss: `any records stored only on ${nodes(down)}`,
+    why: `: it is waiting for ${formatNodes(down)}, which may have more records. ${evidence}`,
+    loss: `any records stored only on ${formatNodes(down)}`,
   }
 }
 
@@ -326,15 +335,15 @@ function missingRecordsDiagnosis(
 function describeLosses(partition: LeaderlessPartition, incomplete: readonly BrokerId[]): string {
   const losses = incomplete.map(id => {
     const count = missingCountOf(partition, id)
-    return `${nodes([id])} has lost ${count > 0 ? offsets(count) : 'records'}`
+    return `${formatNodes([id])} has lost ${count > 0 ? missingOffsetsText(count) : 'records'}`
   })
-  return `${capital(listed(losses))} to missing or corrupt files.${otherReplicasText(partition, incomplete)}`
+  return `${capitalize(formatList(losses))} to missing or corrupt files.${otherReplicasText(partition, incomplete)}`
 }
 
 const missingCountOf = (partition: LeaderlessPartition, id: BrokerId): number =>
   findReplica(partition, id)?.missingCount ?? 0
 
-const offsets = (count: number): string =>
+const missingOffsetsText = (count: number): string =>
   `at least ${formatNumber(count)} ${count === 1 ? 'offset' : 'offsets'}`
 
 function waitingForCompleteReplica(
@@ -343,12 +352,12 @@ function waitingForCompleteReplica(
 ): Diagnosis {
   const awaitedText =
     complete.length === 1
-      ? `${nodes(complete)}, the only replica known to have all of its records`
-      : `one of ${nodes(complete)}, which have all of its records`
+      ? `${formatNodes(complete)}, the only replica known to have all of its records`
+      : `one of ${formatNodes(complete)}, which have all of its records`
   return {
     state: 'waitsForWhole',
     why: `: it is waiting for ${awaitedText}.${otherReplicasText(partition, complete)}`,
-    loss: `the records stored only on ${nodes(complete)}${knownLoss(partition)}`,
+    loss: `the records stored only on ${formatNodes(complete)}${knownLoss(partition)}`,
   }
 }
 
@@ -364,8 +373,8 @@ function waitingForUnverifiedReplicas(
       : `may have lost the latest ones. When ${unverified.length === 1 ? 'it is' : 'all of them are'} back, the replica with the longest log will be elected.`
   return {
     state: 'waitsForAll',
-    why: `: it is waiting for ${nodes(downReplicas)}. ${capital(nodes(unverified))} had all of its records, but ${lossText}${otherReplicasText(partition, unverified)}`,
-    loss: `any records stored only on ${nodes(downReplicas)}${knownLoss(partition)}`,
+    why: `: it is waiting for ${formatNodes(downReplicas)}. ${capitalize(formatNodes(unverified))} had all of its records, but ${lossText}${otherReplicasText(partition, unverified)}`,
+    loss: `any records stored only on ${formatNodes(downReplicas)}${knownLoss(partition)}`,
   }
 }
 
@@ -374,9 +383,9 @@ function uncleanElectionDiagnosis(
   partition: LeaderlessPartition,
   unverified: readonly BrokerId[],
 ): Diagnosis {
-  const { replicas, up, recovering } = partition
+  const { replicas, liveBrokers, recovering } = partition
   const isOne = unverified.length === 1
-  const downReplicas = replicas.filter(id => !up.includes(id))
+  const downReplicas = replicas.filter(id => !liveBrokers.includes(id))
   if (unverified.length === 0) {
     const why = `, and no node is known to have all of its records.${otherReplicasText(partition, [])}`
     return { state: 'needsChoice', why, loss: 'the records that only other replicas had' }
@@ -389,26 +398,29 @@ function uncleanElectionDiagnosis(
   const downReplicasText =
     downReplicas.length === 0
       ? ''
-      : ` ${capital(nodes(downReplicas))} ${downReplicas.length === 1 ? 'is' : 'are'} down and may have some of the records.`
+      : ` ${capitalize(formatNodes(downReplicas))} ${downReplicas.length === 1 ? 'is' : 'are'} down and may have some of the records.`
   const hasOtherCandidate = replicas.some(
-    id => up.includes(id) && !unverified.includes(id) && hasRecords(partition, id) !== false,
+    id =>
+      liveBrokers.includes(id) && !unverified.includes(id) && hasRecords(partition, id) !== false,
   )
   const lost =
     isEmpty || hasOtherCandidate
-      ? `the records that only ${nodes(unverified)} had`
+      ? `the records that only ${formatNodes(unverified)} had`
       : 'the missing records'
   return {
     state: 'needsChoice',
-    why: `. ${capital(nodes(unverified))}, which had all of its records, ${outcomeText}.${otherReplicasText(partition, unverified)}${downReplicasText}`,
+    why: `. ${capitalize(formatNodes(unverified))}, which had all of its records, ${outcomeText}.${otherReplicasText(partition, unverified)}${downReplicasText}`,
     loss:
-      downReplicas.length === 0 ? lost : `${lost} and any stored only on ${nodes(downReplicas)}`,
+      downReplicas.length === 0
+        ? lost
+        : `${lost} and any stored only on ${formatNodes(downReplicas)}`,
   }
 }
 
 /** Describes the effect of an unclean election. Null if there is no replica to elect. */
 function describeElectionEffect(partition: LeaderlessPartition, loss: string): string | null {
-  const { replicas, up } = partition
-  const electable = replicas.filter(id => up.includes(id))
+  const { replicas, liveBrokers } = partition
+  const electable = replicas.filter(id => liveBrokers.includes(id))
   if (electable.length === 0) return null
   const nonEmpty = electable.filter(id => hasRecords(partition, id) !== false)
   const electedText =
@@ -416,14 +428,16 @@ function describeElectionEffect(partition: LeaderlessPartition, loss: string): s
       ? 'an empty replica'
       : nonEmpty.length === 1
         ? nonEmpty.some(id => missingCountOf(partition, id) > 0)
-          ? `${nodes(nonEmpty)} with its intact records`
-          : nodes(nonEmpty)
-        : `the most complete replica among ${nodes(nonEmpty)}`
+          ? `${formatNodes(nonEmpty)} with its intact records`
+          : formatNodes(nonEmpty)
+        : `the most complete replica among ${formatNodes(nonEmpty)}`
   return `To elect ${electedText} and lose ${loss}`
 }
 
-const findReplica = ({ copies }: LeaderlessPartition, id: BrokerId): KnownReplica | undefined =>
-  copies.find(({ nodeId }) => nodeId === id)
+const findReplica = (
+  { replicaReports }: LeaderlessPartition,
+  id: BrokerId,
+): KnownReplica | undefined => replicaReports.find(({ nodeId }) => nodeId === id)
 
 /** Returns null if it is unknown whether the replica has records. */
 function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | null {
@@ -434,16 +448,18 @@ function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | nul
 /** Returns a sentence that describes the running replicas, as far as they are known. */
 function otherReplicasText(partition: LeaderlessPartition, except: readonly BrokerId[]): string {
   const descriptions = partition.replicas
-    .filter(id => partition.up.includes(id) && !except.includes(id))
+    .filter(id => partition.liveBrokers.includes(id) && !except.includes(id))
     .flatMap(id => {
       const replica = findReplica(partition, id)
-      return replica === undefined ? [] : [`${nodes([id])} has ${replicaContentText(replica)}`]
+      return replica === undefined
+        ? []
+        : [`${formatNodes([id])} has ${replicaContentText(replica)}`]
     })
-  return descriptions.length === 0 ? '' : ` ${capital(listed(descriptions))}.`
+  return descriptions.length === 0 ? '' : ` ${capitalize(formatList(descriptions))}.`
 }
 
 function replicaContentText({ logEndOffset, sizeBytes, missingCount = 0 }: KnownReplica): string {
-  if (missingCount > 0) return `a replica that is missing ${offsets(missingCount)}`
+  if (missingCount > 0) return `a replica that is missing ${missingOffsetsText(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined
     ? `${formatNumber(sizeBytes)} bytes of records`
@@ -456,9 +472,9 @@ function replicaContentText({ logEndOffset, sizeBytes, missingCount = 0 }: Known
  * exactly one replica can be elected.
  */
 function knownLoss(partition: LeaderlessPartition): string {
-  const { copies, up } = partition
-  const committed = Math.max(0, ...copies.map(({ highWatermark = 0 }) => highWatermark))
-  const [elected, ...others] = partition.replicas.filter(id => up.includes(id))
+  const { replicaReports, liveBrokers } = partition
+  const committed = Math.max(0, ...replicaReports.map(({ highWatermark = 0 }) => highWatermark))
+  const [elected, ...others] = partition.replicas.filter(id => liveBrokers.includes(id))
   const end = elected === undefined ? undefined : findReplica(partition, elected)?.logEndOffset
   if (others.length > 0 || end === undefined || end >= committed) return ''
   return ` (at least offsets ${end} to ${committed - 1})`

@@ -94,7 +94,7 @@ export class Remedies {
     }
     const { history, snapshot } = this.#cluster
     const nodeOutage = history.find(
-      activeConditions(history, 'away').find(each => each.node === node)?.event.id ?? null,
+      activeConditions(history, 'nodeDown').find(each => each.node === node)?.event.id ?? null,
     )
     const failureMode = nodeOutage?.kind === 'node.away' ? nodeOutage.facts.how : null
     const cause = history.find(nodeOutage?.cause ?? null)

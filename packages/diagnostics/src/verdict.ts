@@ -92,7 +92,7 @@ function finalShutdownTime(
   history: EventHistory,
   lastMs: number,
 ): number | null {
-  const outages = activeConditions(history, 'away').flatMap(({ event }) =>
+  const outages = activeConditions(history, 'nodeDown').flatMap(({ event }) =>
     event.kind === 'node.away' ? [event] : [],
   )
   const fenced = new Set(
@@ -156,7 +156,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
   const chain = causalChainTo(symptoms, history)
   const nodeOutage = chain.find(({ event }) => event.kind === 'node.away')?.event
   const firstEvent = finding.rule === 'writesRefused' ? symptoms[0] : (nodeOutage ?? symptoms[0])
-  const isKnown = finding.rule !== 'cutOff'
+  const isViewCurrent = finding.rule !== 'cutOff'
   // A recent data loss is reported before an outage, but the outage's remedies come first, because
   // the operator has to end it first.
   const outage =
@@ -176,7 +176,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
     label: finding.label,
     sentence: finding.sentence,
     why: explainWithLogDirs(finding, symptoms, cluster),
-    safe: isKnown ? dataSafetyText(cluster, finding, chain) : null,
+    safe: isViewCurrent ? dataSafetyText(cluster, finding, chain) : null,
     risk:
       [
         finding.note ?? [],
@@ -194,7 +194,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
       .filter(({ text }) => !seen.has(text) && seen.add(text))
       .slice(0, remediesMax),
     others: others
-      .filter(each => isKnown && !isImplied(each, finding, chain, cluster))
+      .filter(each => isViewCurrent && !isImplied(each, finding, chain, cluster))
       .map(({ rule, severity, sentence, why }) => ({
         rule,
         severity,
@@ -352,12 +352,14 @@ function rootCauseText(
     const chain = history.chainOf(symptom.id)
     // The latest storage fault is the cause, not an earlier warning or the restart that revealed
     // it.
-    const at = Math.max(
+    const rootIndex = Math.max(
       0,
       chain.findLastIndex(({ kind }) => kind.startsWith('disk.') || kind === 'replica.damaged'),
     )
-    const root = chain[at] as HistoryEvent
-    const outageIndex = chain.findIndex(({ kind }, index) => index >= at && kind === 'node.away')
+    const root = chain[rootIndex] as HistoryEvent
+    const outageIndex = chain.findIndex(
+      ({ kind }, index) => index >= rootIndex && kind === 'node.away',
+    )
     const isInferred = (from: number, to?: number): boolean =>
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
     const { sentence, detail } = describeEvent(root)
@@ -367,18 +369,18 @@ function rootCauseText(
       nodeOutage?.kind === 'node.away' && nodeOutage.facts.backTime !== null
         ? ` Node ${affectedNodeOf(nodeOutage)} has since returned.`
         : ''
-    if (nodeOutage !== undefined && outageIndex > at) {
+    if (nodeOutage !== undefined && outageIndex > rootIndex) {
       causes.set(
         root.id,
-        `${describeEvent(nodeOutage).sentence}, ${isInferred(at, outageIndex + 1) ? 'probably ' : ''}because ${toClause(text)}.${recoveryText}`,
+        `${describeEvent(nodeOutage).sentence}, ${isInferred(rootIndex, outageIndex + 1) ? 'probably ' : ''}because ${toClause(text)}.${recoveryText}`,
       )
     } else if (
-      !(causes.has(root.id) && isInferred(at)) &&
+      !(causes.has(root.id) && isInferred(rootIndex)) &&
       !repeatsFinding(finding, root, symptom)
     ) {
       causes.set(
         root.id,
-        `${isInferred(at) ? `Probably because ${toClause(text)}` : text}.${recoveryText}`,
+        `${isInferred(rootIndex) ? `Probably because ${toClause(text)}` : text}.${recoveryText}`,
       )
     }
   }

@@ -77,7 +77,7 @@ export const userTopicsFirst = <Topic extends { readonly name: string }>(
 ): Topic[] => topics.toSorted((a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)))
 
 export const partitionCount = (topics: readonly TopicPartitions[] = []): number =>
-  topics.reduce((sum, { partitions = [] }) => sum + countInRanges(partitions), 0)
+  topics.reduce((sum, { partitions: ranges = [] }) => sum + countInRanges(ranges), 0)
 
 export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): string =>
   topics.length === 0
@@ -104,7 +104,7 @@ export function partitions(topics: readonly TopicPartitions[] = []): string {
   return `${name}${count === 1 ? '-' : ' '}${listed(expandRanges(only.partitions ?? []))}`
 }
 
-/** Like `partitions`, followed by the singular or plural verb. */
+/** Like `formatPartitions`, followed by the singular or plural verb. */
 export function partitionsWithVerb(
   topics: readonly TopicPartitions[] | undefined,
   singular: string,

@@ -23,8 +23,8 @@ const orders = (what: Partial<LeaderlessPartition>): LeaderlessPartition => ({
   partition: 0,
   replicas: [1, 2, 3],
   isr: [1],
-  up: [],
-  copies: [],
+  liveBrokers: [],
+  replicaReports: [],
   ...what,
 })
 
@@ -42,8 +42,8 @@ const cases: readonly Case[] = [
     it: 'the only copy is damaged',
     replicas: [1],
     lastKnownElr: [1],
-    up: [1],
-    copies: [{ nodeId: 1, sizeBytes: 9000, missingCount: 1200 }],
+    liveBrokers: [1],
+    replicaReports: [{ nodeId: 1, sizeBytes: 9000, missingCount: 1200 }],
     state: 'needsChoice',
     why: '. Node 1 has lost at least 1,200 offsets to missing or corrupt files.',
     means: 'node 1 with its intact records and lose the missing records',
@@ -51,24 +51,24 @@ const cases: readonly Case[] = [
   {
     it: 'the last complete replica has lost its files, and another one is down',
     lastKnownElr: [1],
-    up: [1, 2],
-    copies: [{ nodeId: 1, sizeBytes: 0, missingCount: 1000 }, ...ends({ 2: 900 })],
+    liveBrokers: [1, 2],
+    replicaReports: [{ nodeId: 1, sizeBytes: 0, missingCount: 1000 }, ...ends({ 2: 900 })],
     state: 'waitsForAll',
     why: ': it is waiting for node 3, which may have more records. Node 1 has lost at least 1,000 offsets to missing or corrupt files. Node 2 has records up to offset 899.',
     means: 'node 2 and lose any records stored only on node 3',
   },
   {
     it: 'the last complete replica is down',
-    up: [2, 3],
-    copies: ends({ 2: 900, 3: 0 }),
+    liveBrokers: [2, 3],
+    replicaReports: ends({ 2: 900, 3: 0 }),
     state: 'waitsForWhole',
     why: ': it is waiting for node 1, the only replica known to have all of its records. Node 2 has records up to offset 899 and node 3 has no records.',
     means: 'node 2 and lose the records stored only on node 1',
   },
   {
     it: 'the last complete replica is isolated, and reports its high watermark',
-    up: [2],
-    copies: [...ends({ 2: 900 }), { ...ends({ 1: 1000 })[0]!, highWatermark: 990 }],
+    liveBrokers: [2],
+    replicaReports: [...ends({ 2: 900 }), { ...ends({ 1: 1000 })[0]!, highWatermark: 990 }],
     state: 'waitsForWhole',
     why: ': it is waiting for node 1, the only replica known to have all of its records. Node 2 has records up to offset 899.',
     means: 'node 2 and lose the records stored only on node 1 (at least offsets 900 to 989)',
@@ -77,7 +77,7 @@ const cases: readonly Case[] = [
     it: 'several whole replicas are down, and nothing is known of the last copy',
     isr: [1],
     elr: [3],
-    up: [2],
+    liveBrokers: [2],
     state: 'waitsForWhole',
     why: ': it is waiting for one of nodes 1 and 3, which have all of its records.',
     means: 'node 2 and lose the records stored only on nodes 1 and 3',
@@ -92,7 +92,7 @@ const cases: readonly Case[] = [
   {
     it: 'a complete replica has just come back',
     elr: [2],
-    up: [2, 3],
+    liveBrokers: [2, 3],
     state: 'electing',
     why: ': node 2 has all of its records, and an election is in progress.',
     means: null,
@@ -100,8 +100,8 @@ const cases: readonly Case[] = [
   {
     it: 'one of several copies in doubt is down',
     lastKnownElr: [1, 3],
-    up: [1, 2],
-    copies: ends({ 1: 950, 2: 700 }),
+    liveBrokers: [1, 2],
+    replicaReports: ends({ 1: 950, 2: 700 }),
     state: 'waitsForAll',
     why: ': it is waiting for node 3. Nodes 1 and 3 had all of its records, but may have lost the latest ones. When all of them are back, the replica with the longest log will be elected. Node 2 has records up to offset 699.',
     means:
@@ -110,7 +110,7 @@ const cases: readonly Case[] = [
   {
     it: 'the only copy in doubt is down',
     lastKnownElr: [1],
-    up: [2],
+    liveBrokers: [2],
     state: 'waitsForAll',
     why: ': it is waiting for node 1. Node 1 had all of its records, but may have lost the latest ones. When it is back, the replica with the longest log will be elected.',
     means: 'node 2 and lose any records stored only on node 1',
@@ -119,7 +119,7 @@ const cases: readonly Case[] = [
     it: 'the replica that lost its disk is down again',
     lastKnownElr: [1],
     recovering: true,
-    up: [2],
+    liveBrokers: [2],
     state: 'waitsForAll',
     why: ': it is waiting for node 1. Node 1 had all of its records, but may have lost them in a disk failure.',
     means: 'node 2 and lose any records stored only on node 1',
@@ -129,8 +129,8 @@ const cases: readonly Case[] = [
     replicas: [1, 2],
     lastKnownElr: [1],
     recovering: true,
-    up: [1, 2],
-    copies: ends({ 1: 0, 2: 1000 }),
+    liveBrokers: [1, 2],
+    replicaReports: ends({ 1: 0, 2: 1000 }),
     state: 'needsChoice',
     why: '. Node 1, which had all of its records, came back with an empty disk. Node 2 has records up to offset 999.',
     means: 'node 2 and lose the records that only node 1 had',
@@ -139,8 +139,8 @@ const cases: readonly Case[] = [
     it: 'the last complete replica has lost its disk, as seen through the protocol of Kafka',
     replicas: [1, 2],
     lastKnownElr: [1],
-    up: [1, 2],
-    copies: sizes({ 1: 0, 2: 15_230 }),
+    liveBrokers: [1, 2],
+    replicaReports: sizes({ 1: 0, 2: 15_230 }),
     state: 'needsChoice',
     why: '. Node 1, which had all of its records, came back without them. Node 2 has 15,230 bytes of records.',
     means: 'node 2 and lose the records that only node 1 had',
@@ -150,8 +150,8 @@ const cases: readonly Case[] = [
     replicas: [1, 2],
     lastKnownElr: [1],
     recovering: true,
-    up: [1],
-    copies: ends({ 1: 0 }),
+    liveBrokers: [1],
+    replicaReports: ends({ 1: 0 }),
     state: 'needsChoice',
     why: '. Node 1, which had all of its records, came back with an empty disk. Node 2 is down and may have some of the records.',
     means:
@@ -161,7 +161,7 @@ const cases: readonly Case[] = [
     it: 'all replicas are corrupt',
     replicas: [1, 2],
     lastKnownElr: [1, 2],
-    up: [1, 2],
+    liveBrokers: [1, 2],
     state: 'needsChoice',
     why: '. Nodes 1 and 2, which had all of its records, cannot be elected: a replica is empty, corrupt or still being checked.',
     means: 'the most complete replica among nodes 1 and 2 and lose the missing records',
@@ -169,14 +169,14 @@ const cases: readonly Case[] = [
   {
     it: 'an older Kafka has an empty ISR',
     isr: [],
-    up: [2],
+    liveBrokers: [2],
     state: 'needsChoice',
     why: ', and no node is known to have all of its records.',
     means: 'node 2 and lose the records that only other replicas had',
   },
   {
     it: 'there is no controller',
-    up: [1, 2],
+    liveBrokers: [1, 2],
     hasController: false,
     state: 'noController',
     why: ', and none can be elected while the cluster has no active controller.',
@@ -215,7 +215,7 @@ test('handles the smaller /status of 0.1.0, and does not explain a partition tha
       partition: partition as PartitionStatus,
       brokers: [],
       hasController: true,
-      copies: [],
+      replicaReports: [],
       bootstrapServers: 'a:1',
     })
   expect(explain(told)).toMatchObject({
@@ -228,19 +228,22 @@ test('handles the smaller /status of 0.1.0, and does not explain a partition tha
 
 test('the suggested command includes the bootstrap servers, quoted for the shell', () => {
   const commandWith = (servers: string): string | undefined =>
-    explainLeaderless(orders({ up: [2] }), servers).choice?.command
+    explainLeaderless(orders({ liveBrokers: [2] }), servers).choice?.command
   expect(commandWith('a:1,b:2')).toMatch(/ -b a:1,b:2$/)
   expect(commandWith('[::1]:9092, b:2')).toMatch(/ -b '\[::1\]:9092, b:2'$/)
 })
 
 const many = (topic: string, count: number, what: Partial<LeaderlessPartition> = {}) =>
   Array.from({ length: count }, (_, partition) =>
-    explainLeaderless(orders({ topic, partition, up: [2], ...what }), 'a:1'),
+    explainLeaderless(orders({ topic, partition, liveBrokers: [2], ...what }), 'a:1'),
   )
 
 test('a few partitions are explained one by one, each with its command', () => {
   expect(leaderlessLines([], null)).toEqual([])
-  const lines = leaderlessLines([...many('orders', 1), ...many('quiet', 1, { up: [] })], 'a:1')
+  const lines = leaderlessLines(
+    [...many('orders', 1), ...many('quiet', 1, { liveBrokers: [] })],
+    'a:1',
+  )
   expect(lines).toEqual([
     expect.stringMatching(/^orders-0 has no leader: /),
     '  To elect node 2 and lose the records stored only on node 1: trimaran elect --type unclean --topic orders --partition 0 -b a:1',
@@ -249,7 +252,11 @@ test('a few partitions are explained one by one, each with its command', () => {
 })
 
 test('of many partitions a few are explained, first those that need a choice, and there is a command for each topic', () => {
-  const lost = many('lost', 1, { lastKnownElr: [1], up: [1, 2], copies: ends({ 1: 0, 2: 5 }) })
+  const lost = many('lost', 1, {
+    lastKnownElr: [1],
+    liveBrokers: [1, 2],
+    replicaReports: ends({ 1: 0, 2: 5 }),
+  })
   const lines = leaderlessLines([...many('orders', 17), ...lost], 'a:1')
   expect(lines).toEqual([
     expect.stringMatching(/^lost-0 has no leader/),
@@ -262,7 +269,7 @@ test('of many partitions a few are explained, first those that need a choice, an
   ])
   const topics = ['a', 'b', 'c', 'd', 'e'].flatMap(topic => many(topic, 1))
   expect(leaderlessLines(topics, null).at(-1)).toBe('  and the same for 2 more topics')
-  expect(leaderlessLines(many('orders', 4, { up: [] }), null).at(-1)).toBe(
+  expect(leaderlessLines(many('orders', 4, { liveBrokers: [] }), null).at(-1)).toBe(
     '1 more partition has no leader.',
   )
 })
@@ -276,11 +283,14 @@ test.each([
 ])(
   "the controller's reason %s is explained, and a stale one ignored",
   (reason, nodes, state, text) => {
-    const copies = [
+    const replicaReports = [
       { nodeId: 1, sizeBytes: 0, electionBlocker: { reason: 'inDoubtDown', nodes: [2] } },
       { nodeId: 2, sizeBytes: 0, electionBlocker: { reason, nodes } },
     ]
-    const report = explainLeaderless(orders({ lastKnownElr: [1, 2], up: [1, 2], copies }), null)
+    const report = explainLeaderless(
+      orders({ lastKnownElr: [1, 2], liveBrokers: [1, 2], replicaReports }),
+      null,
+    )
     expect(report).toMatchObject({ state, why: expect.stringContaining(text) })
     expect(report.choice === null).toBe(state === 'electing')
   },

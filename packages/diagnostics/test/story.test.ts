@@ -66,13 +66,13 @@ function viewOf({
   silent = down,
   hasLeader = true,
   nowMs = hour,
-  via = null,
+  viaNodeId = null,
   ...partition
 } = {}) {
   const node = id => ({
     id,
     host: `kafka-${id}`,
-    answers: !silent.includes(id),
+    isResponsive: !silent.includes(id),
     isFenced: down.includes(id),
     hasFullDisk: false,
     diskWaitMs: 0,
@@ -89,7 +89,7 @@ function viewOf({
   const quorum = { voters: [1, 2, 3], hasLeader }
   return {
     nowMs,
-    via,
+    viaNodeId,
     nodes: [1, 2, 3].map(node),
     quorum,
     topics: [{ name: 'orders', minInSync: 2, partitions }],
@@ -327,7 +327,7 @@ describe('the verdict', () => {
       { silent: [2, 3], hasLeader: false },
       'No quorum leader can be elected: 1 of 3 voters is available.',
     ],
-    [{ silent: [2, 3], hasLeader: false, via: 1 }, 'Node 1 cannot reach any other node.'],
+    [{ silent: [2, 3], hasLeader: false, viaNodeId: 1 }, 'Node 1 cannot reach any other node.'],
     [
       { hasLeader: false },
       'The quorum has no leader, although a majority of its voters is running.',
@@ -342,7 +342,7 @@ describe('the verdict', () => {
   })
 
   test.each([
-    [{ answers: false }, 'node 2 (no response)'],
+    [{ isResponsive: false }, 'node 2 (no response)'],
     [{ hasController: false }, 'metadata on node 2'],
     [{ unchecked: 'unsupported' }, 'data loss on node 2'],
     [{ unchecked: 'unauthorized' }, 'needs DESCRIBE'],
@@ -475,9 +475,12 @@ describe('the verdict', () => {
   })
 
   test("the controller's reason for an outage wins over a node that happens to be down", () => {
-    const blockers = [{ reason: 'diverged', nodes: [1, 2] }]
+    const electionBlockers = [{ reason: 'diverged', nodes: [1, 2] }]
     expect(
-      evaluateRunningCluster(viewOf({ down: [3], leader: -1, blockers }), fencing(journal(), 3, 0)),
+      evaluateRunningCluster(
+        viewOf({ down: [3], leader: -1, electionBlockers }),
+        fencing(journal(), 3, 0),
+      ),
     ).toMatchObject({
       sentence: 'orders-0 has no leader.',
       why: expect.stringMatching(/^The logs of nodes 1 and 2 diverge/),

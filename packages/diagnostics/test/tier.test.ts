@@ -4,7 +4,7 @@ import { evaluateRunningCluster, evaluateStoppedCluster } from '../src/verdict.t
 const healthyNode = {
   host: null,
   rack: null,
-  answers: true,
+  isResponsive: true,
   unchecked: null,
   hasController: true,
   isFenced: false,
@@ -31,7 +31,7 @@ function verdictOf(tier, thirdNode = {}) {
   }))
   const quorum = { voters: [1, 2, 3], hasLeader: true, missing: [] }
   return evaluateRunningCluster(
-    { nowMs: 1e12, via: null, nodes, quorum, quorumRecoveredAtMs: -1, topics: [] },
+    { nowMs: 1e12, viaNodeId: null, nodes, quorum, quorumRecoveredAtMs: -1, topics: [] },
     [],
   )
 }
@@ -69,7 +69,7 @@ test('an outage of the store never suggests deleting records', () => {
 })
 
 test('a failing store does not hide a node that is down', () => {
-  const verdict = verdictOf(failing('upload', 'timeout'), { answers: false, isFenced: true })
+  const verdict = verdictOf(failing('upload', 'timeout'), { isResponsive: false, isFenced: true })
   expect(verdict).toMatchObject({ rule: 'tierFailing', others: [{ rule: 'fragile' }] })
 })
 

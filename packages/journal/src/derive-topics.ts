@@ -63,12 +63,13 @@ export class TopicChanges {
     const creations = new Map<string, EventDraft>()
     for (const [name, { from, to, replicationFactor }] of this.#partitions) {
       if (from > 0) {
-        const grown = drafts.getOrCreate('topic.grown', {}, `${from} ${to}`, () => ({
+        const expansion = drafts.getOrCreate('topic.grown', {}, `${from} ${to}`, () => ({
           ...drafts.clientFacts,
           from,
           to,
         }))
-        for (let partition = from; partition < to; partition++) grown.addPartition(name, partition)
+        for (let partition = from; partition < to; partition++)
+          expansion.addPartition(name, partition)
         continue
       }
       const created = drafts.getOrCreate('topic.created', {}, `${to} ${replicationFactor}`, () => ({
@@ -137,8 +138,8 @@ export class TopicChanges {
 
   #addDeletion(record: ReplicaDeletionRecord, before: Image, recordedCause: RecordCause): void {
     const { topicId, topicName, brokerId, state } = record
-    const known = before.deletions.get(deletionKey(topicId, brokerId))
-    const from = known === undefined ? 'offline' : replicaStateOfDeletion(known)
+    const deletion = before.deletions.get(deletionKey(topicId, brokerId))
+    const from = deletion === undefined ? 'offline' : replicaStateOfDeletion(deletion)
     const to = state === 'nonExistent' ? state : replicaStateOfDeletion({ ...record, state })
     const origin = this.#deleted.get(topicId) ?? recordedCause
     const draft = this.#drafts.getOrCreate('replica.deletion', origin, `${from} ${to}`, () => ({

@@ -41,7 +41,7 @@ export class EventDeriver implements EntryObserver {
    * Changes that continue in a later entry, keyed by their first offset. A controller has at most
    * two per broker.
    */
-  readonly #open = new Map<Offset, Change>()
+  readonly #unfinishedChanges = new Map<Offset, Change>()
   #entry: { readonly stamp: Stamp; readonly change: Change; index: number } | null = null
 
   constructor(emit: (event: ClusterEvent) => void) {
@@ -52,12 +52,12 @@ export class EventDeriver implements EntryObserver {
    * True between the entries of one change. A node that started reading here would miss part of it.
    */
   get isInChange(): boolean {
-    return this.#open.size > 0
+    return this.#unfinishedChanges.size > 0
   }
 
   /** Called when the next entry will not be contiguous with the last one. */
   reset(): void {
-    this.#open.clear()
+    this.#unfinishedChanges.clear()
     this.#entry = null
   }
 
@@ -82,16 +82,16 @@ export class EventDeriver implements EntryObserver {
     const entry = this.#entry
     this.#entry = null
     const ended: Change[] = []
-    for (const [first, change] of this.#open) {
+    for (const [first, change] of this.#unfinishedChanges) {
       if (change.stamp.epoch === entry?.stamp.epoch) continue
-      this.#open.delete(first)
+      this.#unfinishedChanges.delete(first)
       ended.push(change)
     }
-    const events = entry === null ? [] : eventsInStamp(entry.stamp, offset)
+    const events = entry === null ? [] : eventsInHeader(entry.stamp, offset)
     if (entry !== null) {
       const { first = offset, goesOn } = entry.stamp
-      this.#open.delete(first)
-      if (goesOn === true) this.#open.set(first, entry.change)
+      this.#unfinishedChanges.delete(first)
+      if (goesOn === true) this.#unfinishedChanges.set(first, entry.change)
       else ended.push(entry.change)
     }
     for (const { drafts, topics, stamp } of ended) {
@@ -102,7 +102,7 @@ export class EventDeriver implements EntryObserver {
   }
 
   #startEntry(stamp: Stamp): void {
-    let change = stamp.first === undefined ? undefined : this.#open.get(stamp.first)
+    let change = stamp.first === undefined ? undefined : this.#unfinishedChanges.get(stamp.first)
     if (change === undefined) {
       const drafts = new EventDrafts(stamp.asker ?? null)
       change = { stamp, drafts, topics: new TopicChanges(drafts) }
@@ -111,7 +111,7 @@ export class EventDeriver implements EntryObserver {
   }
 }
 
-const eventsInStamp = ({ events = [], time, node }: Stamp, offset: Offset): ClusterEvent[] =>
+const eventsInHeader = ({ events = [], time, node }: Stamp, offset: Offset): ClusterEvent[] =>
   events.map(
     (event, index) =>
       ({

@@ -57,8 +57,8 @@ export function latestEventVersions(events: Iterable<ClusterEvent>): ClusterEven
     // Include the time in the key. IDs contain a metadata log offset, which can be reused after a
     // quorum recovery.
     const key = `${event.id} ${event.time}`
-    const known = byKey.get(key)
-    if (known === undefined || lastTimeOf(event) >= lastTimeOf(known)) byKey.set(key, event)
+    const previous = byKey.get(key)
+    if (previous === undefined || lastTimeOf(event) >= lastTimeOf(previous)) byKey.set(key, event)
   }
   return [...byKey.values()]
 }
@@ -100,7 +100,7 @@ const isEvent = (value: unknown): value is ClusterEvent =>
   isAbsentOr(value['count'], Number.isSafeInteger) &&
   Number.isSafeInteger(value['node']) &&
   [value['cause'], value['by']].every(each => each === null || isText(each)) &&
-  (value['certainty'] === 'known' || value['certainty'] === 'probable') &&
+  (value['certainty'] === 'previous' || value['certainty'] === 'probable') &&
   isAbout(value['about']) &&
   isObject(value['facts']) &&
   isObject(value['cost'])

@@ -74,11 +74,11 @@ export function findCause(event: NewEvent, history: EventHistory): Cause {
         : retentionChangeCause(event.about, history)
     case 'group.moved': {
       const { partition } = event.facts
-      const shard: About = {
+      const offsetsPartition: About = {
         topics: [{ name: '__consumer_offsets', partitions: [[partition, partition]] }],
       }
       const isElection = (each: ClusterEvent): boolean =>
-        each.kind === 'partition.leader' && hasPartition(each, shard)
+        each.kind === 'partition.leader' && hasPartition(each, offsetsPartition)
       return knownCause(history.find('metadata', isElection))
     }
     case 'transaction.slow': {
@@ -100,7 +100,7 @@ const probableCause = (event: ClusterEvent | undefined): Cause =>
 const ifKind = (kind: EventKind, event: ClusterEvent | undefined): ClusterEvent | undefined =>
   event?.kind === kind ? event : undefined
 
-const hasNode = (about: About, wanted: About): boolean => about.nodes?.[0] === wanted.nodes?.[0]
+const hasNode = (about: About, subject: About): boolean => about.nodes?.[0] === subject.nodes?.[0]
 
 function fullDiskCause(nodeId: NodeId, history: EventHistory): Cause {
   if (nodeId === history.nodeId) {
@@ -177,10 +177,10 @@ function findTopic(event: ClusterEvent, name: string): TopicPartitions | undefin
 }
 
 /**
- * True if the event is about the first partition that `wanted` names, or about its entire topic.
+ * True if the event is about the first partition that `subject` names, or about its entire topic.
  */
-function hasPartition(event: ClusterEvent, wanted: About): boolean {
-  const { name = '', partitions } = wanted.topics?.[0] ?? {}
+function hasPartition(event: ClusterEvent, subject: About): boolean {
+  const { name = '', partitions } = subject.topics?.[0] ?? {}
   const partition = partitions?.[0]?.[0] ?? 0
   const topic = findTopic(event, name)
   if (topic === undefined) return false

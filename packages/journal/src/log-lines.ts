@@ -10,7 +10,7 @@ import type {
 } from '@trimaran/common'
 
 type Fields = Readonly<Record<string, unknown>>
-type LogTemplate = readonly [level: LogLevel, phrase: string, more?: Fields]
+type LogTemplate = readonly [level: LogLevel, phrase: string, extraFields?: Fields]
 
 export interface LogLine {
   readonly level: LogLevel
@@ -136,14 +136,18 @@ export function buildLogLine(event: LoggableEvent, details: Fields = {}): LogLin
   const entry = logTemplates[event.kind]
   const template = typeof entry === 'function' ? entry(event.facts as never, details) : entry
   if (template === undefined || template === null) return null
-  const [level, phrase, more] = template
+  const [level, phrase, extraFields] = template
   const { id: eventId, cause: causeId, by } = event
   const { member, ...facts } = event.facts as Fields
   const all = { ...subjectFields(event), ...facts, ...(member as Fields | null), ...event.cost, by }
-  const known = Object.entries({ ...all, ...more, ...details, eventId, causeId }).filter(
-    ([, value]) => value !== null && value !== undefined && !isNested(value),
-  )
-  return { level, phrase, fields: Object.fromEntries(known) }
+  const presentFields = Object.entries({
+    ...all,
+    ...extraFields,
+    ...details,
+    eventId,
+    causeId,
+  }).filter(([, value]) => value !== null && value !== undefined && !isNested(value))
+  return { level, phrase, fields: Object.fromEntries(presentFields) }
 }
 
 const isNested = (value: unknown): boolean => Array.isArray(value) && typeof value[0] === 'object'

@@ -99,8 +99,11 @@ function mergeSubjects(a: About, b: About): About {
   const byName = new Map(a.topics.map(topic => [topic.name, topic]))
   for (const topic of b.topics) {
     const { name, partitions = [] } = topic
-    const known = byName.get(name)?.partitions
-    byName.set(name, known === undefined ? topic : { name, partitions: union(known, partitions) })
+    const existing = byName.get(name)?.partitions
+    byName.set(
+      name,
+      existing === undefined ? topic : { name, partitions: union(existing, partitions) },
+    )
   }
   return { ...a, topics: [...byName.values()] }
 }

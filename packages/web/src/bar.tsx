@@ -87,7 +87,7 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
   const label = (
     <span>
       <UserText>{formatUserName(session)}</UserText>
-      <span class="roomy">
+      <span class="wide-only">
         {via} · {zone()}
       </span>
     </span>

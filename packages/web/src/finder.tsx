@@ -25,38 +25,39 @@ function useSearchResults(searchText: string) {
   let note = '↑ ↓ to select, Enter to open'
   if (more > 0) note = `${count(more)} more. Keep typing to narrow the results.`
   if (results.length === 0 && isCurrent) note = 'No matches among the resources visible to you.'
-  return { places: results, isCurrent, note: error?.message ?? note }
+  return { results, isCurrent, note: error?.message ?? note }
 }
 
 function Finder({ onClose }: { readonly onClose: () => void }): VNode {
   const [text, setText] = useState('')
   const [selectedIndex, setSelectedIndex] = useState(0)
-  const [isEntered, setEntered] = useState(false)
+  const [isEnterPressed, setEnterPressed] = useState(false)
   const searchText = text.trim().toLowerCase()
-  const { places, isCurrent, note } = useSearchResults(searchText)
-  const chosen = Math.min(selectedIndex, places.length - 1)
+  const { results, isCurrent, note } = useSearchResults(searchText)
+  const activeIndex = Math.min(selectedIndex, results.length - 1)
   const navigate = (index: number): void => {
-    const found = places[index]
+    const found = results[index]
     if (found === undefined) return
     onClose()
     navigateTo(found.to)
   }
   // Enter may be pressed before the results arrive, so navigate once they are current.
   useEffect(() => {
-    if (!isEntered || !(isCurrent || places[chosen]?.kind === 'screen')) return
-    setEntered(false)
-    navigate(chosen)
-  }, [isEntered, isCurrent])
+    if (!isEnterPressed || !(isCurrent || results[activeIndex]?.kind === 'screen')) return
+    setEnterPressed(false)
+    navigate(activeIndex)
+  }, [isEnterPressed, isCurrent])
   useEffect(
-    () => document.getElementById(`place-${chosen}`)?.scrollIntoView({ block: 'nearest' }),
-    [chosen],
+    () => document.getElementById(`place-${activeIndex}`)?.scrollIntoView({ block: 'nearest' }),
+    [activeIndex],
   )
   const onKeyDown = (event: KeyboardEvent): void => {
     const step = { ArrowDown: 1, ArrowUp: -1, Enter: 0 }[event.key]
     if (step === undefined || event.isComposing) return
     event.preventDefault()
-    if (step === 0) setEntered(true)
-    else if (places.length > 0) setSelectedIndex((chosen + step + places.length) % places.length)
+    if (step === 0) setEnterPressed(true)
+    else if (results.length > 0)
+      setSelectedIndex((activeIndex + step + results.length) % results.length)
   }
   return (
     <Dialog title="Go to anything" class="finder" hidesTitle onClose={onClose}>
@@ -64,9 +65,9 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
         role="combobox"
         aria-label="Topic, group, node or screen"
         placeholder="Topic, group, node or screen"
-        aria-expanded={places.length > 0}
+        aria-expanded={results.length > 0}
         aria-controls="places"
-        aria-activedescendant={chosen < 0 ? undefined : `place-${chosen}`}
+        aria-activedescendant={activeIndex < 0 ? undefined : `place-${activeIndex}`}
         autocomplete="off"
         spellcheck={false}
         maxLength={500}
@@ -77,12 +78,12 @@ function Finder({ onClose }: { readonly onClose: () => void }): VNode {
           setSelectedIndex(0)
         }}
       />
-      <ul id="places" role="listbox" aria-label="Results" hidden={places.length === 0}>
-        {places.map(({ label, kind }, index) => (
+      <ul id="places" role="listbox" aria-label="Results" hidden={results.length === 0}>
+        {results.map(({ label, kind }, index) => (
           <li
             id={`place-${index}`}
             role="option"
-            aria-selected={index === chosen}
+            aria-selected={index === activeIndex}
             onClick={() => navigate(index)}
             onPointerMove={() => setSelectedIndex(index)}
           >

@@ -68,7 +68,7 @@ const startedResult = (count: number) => ({
   sentence: `Started reassigning ${counted(count, 'partition')}.`,
 })
 
-const spreadFields = {
+const generatedPlanFields = {
   topics: listOf(text(), { min: 1, max: 5000 }),
   /** Defaults to all running nodes. */
   nodes: optional(nodeIds),
@@ -76,7 +76,7 @@ const spreadFields = {
   throttle: throttleField,
 }
 
-async function generatePlan(client: ClusterClient, input: Input<typeof spreadFields>) {
+async function generatePlan(client: ClusterClient, input: Input<typeof generatedPlanFields>) {
   const topics = [...new Set(input.topics)]
   const metadata = await requireTopics(client, topics)
   const nodes = [...new Set(input.nodes ?? nodeIdsOf(metadata))]
@@ -96,8 +96,8 @@ async function generatePlan(client: ClusterClient, input: Input<typeof spreadFie
   }
 }
 
-const spreadTopics = action({
-  input: spreadFields,
+const reassignTopics = action({
+  input: generatedPlanFields,
   permissions: reassignmentPermissions,
   async preview(context, input) {
     const { topics, nodes, metadata, moves } = await generatePlan(context.client, input)
@@ -301,7 +301,7 @@ export const reassignmentRoutes = {
       }
     },
   }),
-  'actions/spread-topics': spreadTopics,
+  'actions/spread-topics': reassignTopics,
   'actions/move-partitions': reassignPartitions,
   'actions/cancel-moves': cancelAction,
   'actions/throttle-moves': throttleAction,

@@ -93,8 +93,8 @@ export class Content {
   }
 
   /**
-   * Returns the parsed JSON, or undefined if the content has no fields. With `withDigits`, numbers
-   * keep their exact digits, which is slower (see digits.ts).
+   * Returns the parsed JSON, or undefined if the content has no fields. With `exactNumbers`,
+   * numbers keep their original digits, which is slower (see raw-numbers.ts).
    */
   tree(withDigits: boolean): unknown {
     const tree = this.#parseTree()

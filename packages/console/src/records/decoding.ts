@@ -81,8 +81,14 @@ export class RecordDecoder {
     builtInRegistry: RegistryTransport | null = null,
   ): Promise<RecordDecoder> {
     const load: SchemaLoader = name => schemas.get(name, builtInRegistry)
-    const of = (part: Part): Promise<Schema> => load({ by: 'subject', name: `${topic}-${part}` })
-    return new RecordDecoder(load, topic, await of('key'), await of('value'))
+    const loadTopicSchema = (part: Part): Promise<Schema> =>
+      load({ by: 'subject', name: `${topic}-${part}` })
+    return new RecordDecoder(
+      load,
+      topic,
+      await loadTopicSchema('key'),
+      await loadTopicSchema('value'),
+    )
   }
 
   /**
@@ -128,13 +134,13 @@ export class RecordDecoder {
     if (internalTopics.has(this.#topic))
       return new Content(bytes, () => decodeInternal(this.#topic, record, part))
     const fallback = this.#topicSchemas[part]
-    const named = frame && (this.#referencedSchemas.get(frame.name.name) ?? notLookedUp)
-    if (named !== null && frame !== null) {
+    const referenced = frame && (this.#referencedSchemas.get(frame.name.name) ?? notLookedUp)
+    if (referenced !== null && frame !== null) {
       // A 64-bit integer, which is a common key type, also starts with 0. So if the ID resolves to
       // no schema, do not treat an 8-byte value as having a schema ID prefix.
       const isLong = bytes.length === 8 && frame.indexes === null
-      const isFramed = named.format !== 'none' || (isAbsent(fallback) && !isLong)
-      if (isFramed) return new Content(bytes, () => decode(named, frame))
+      const isFramed = referenced.format !== 'none' || (isAbsent(fallback) && !isLong)
+      if (isFramed) return new Content(bytes, () => decode(referenced, frame))
     }
     if (isAbsent(fallback)) return new Content(bytes)
     const name = { by: 'subject', name: `${this.#topic}-${part}` } as const

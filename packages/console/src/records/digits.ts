@@ -23,7 +23,7 @@ const sourceJson = JSON as unknown as {
 
 export const isDigits = (value: unknown): value is Digits => sourceJson.isRawJSON(value)
 
-/** Parses JSON with each number as `Digits`. This is several times slower than `JSON.parse`. */
+/** Parses JSON with each number as `RawNumber`. This is several times slower than `JSON.parse`. */
 export const parseWithDigits = (text: string): unknown =>
   sourceJson.parse(text, (_key, value, at) =>
     typeof value === 'number' ? sourceJson.rawJSON(at.source) : value,

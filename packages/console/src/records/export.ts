@@ -103,8 +103,10 @@ export async function* exportRecords(
 function remainingRange(input: Input<typeof exportFields>): Input<typeof rangeFields> {
   if (input.found === undefined) return input
   const found = parseCursor(input.found)
-  const spans = found.spans.map(({ partition, from, at, to }) =>
-    found.isBackward ? { partition, from: at, at, to } : { partition, from, at: from, to: at },
+  const spans = found.spans.map(({ partition, from, position, to }) =>
+    found.isBackward
+      ? { partition, from: position, position, to }
+      : { partition, from, position: from, to: position },
   )
   if (spans.length === 0)
     throw new HttpError(400, 'There is nothing to export: the search has not read any partition.')

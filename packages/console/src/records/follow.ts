@@ -105,7 +105,7 @@ class Tail {
       const from =
         this.#positions.get(partition) ?? (this.#initialPartitions.has(partition) ? to : 0)
       this.#positions.set(partition, to)
-      if (from < to) spans.push([{ partition, from, at: from, to }, bounds])
+      if (from < to) spans.push([{ partition, from, position: from, to }, bounds])
     }
     const matcher = this.#matcher
     const bytes = availableTokens(this.#bytes, bytesPerSecond)
@@ -129,9 +129,9 @@ class Tail {
     // responds again.
     const failed = new Map(scan.unreadable)
     let skipped = 0
-    for (const { partition, at, to } of scan.spans) {
-      if (failed.has(partition)) this.#positions.set(partition, at)
-      else skipped += to - at
+    for (const { partition, position, to } of scan.spans) {
+      if (failed.has(partition)) this.#positions.set(partition, position)
+      else skipped += to - position
     }
     return {
       kind: 'rows',

@@ -12,13 +12,13 @@ import {
 import type { Bounds, TopicLog, ReadError } from './topic-log.ts'
 
 /**
- * The offsets from `from` (inclusive) to `to` (exclusive). `at` is the read position, in either
- * direction.
+ * The offsets from `from` (inclusive) to `to` (exclusive). `position` is the read position, in
+ * either direction.
  */
 export interface Span {
   readonly partition: number
   readonly from: number
-  readonly at: number
+  readonly position: number
   readonly to: number
 }
 
@@ -32,14 +32,14 @@ export interface ScannedRecord {
   readonly gap: number
 }
 
-/** The options and budget shared by all lanes of a scan. */
+/** The options and budget shared by all readers of a scan. */
 export interface ScanContext<Row> {
   /** The topic being read. */
   readonly log: TopicLog
   readonly isBackward: boolean
   readonly hidesAborted: boolean
   readonly fetchBytes: number
-  /** A lane stops reading while its buffered rows reach this total weight (see `weightOf`). */
+  /** A reader stops reading while its buffered rows reach this total weight (see `weightOf`). */
   readonly capacity: number
   /** A row's weight: 1, or its size in bytes if the scan limits buffered rows by size. */
   weightOf(row: Row): number
@@ -62,8 +62,8 @@ interface BufferedRow<Row> {
   readonly row: Row
   readonly timeMs: number
   /**
-   * The lane's `#boundary` and `#searched` just before this record. If the scan ends before the row
-   * is returned, the lane reports these, so that the next request resumes at this record.
+   * The reader's `#boundary` and `#searched` just before this record. If the scan ends before the
+   * row is returned, the reader reports these, so that the next request resumes at this record.
    */
   readonly boundary: number
   readonly searched: number
@@ -86,8 +86,7 @@ export class Lane<Row> {
   readonly partition: number
   readonly #scan: ScanContext<Row>
   readonly #span: Span
-  /** The last stable offset. */
-  #stable: number
+  #lastStableOffset: number
   /** `#low` (inclusive) to `#high` (exclusive) is the part of the span that is still in the log. */
   #low: number
   #high: number
@@ -116,17 +115,17 @@ export class Lane<Row> {
     this.#span = span
     this.#low = span.from
     this.#high = span.to
-    this.#position = this.#boundary = span.at
-    this.#stable = bounds.stable
+    this.#position = this.#boundary = span.position
+    this.#lastStableOffset = bounds.stable
     this.#narrowTo(bounds)
   }
 
   #narrowTo({ start, stable, end }: Bounds): void {
-    this.#stable = stable
+    this.#lastStableOffset = stable
     this.#high = Math.max(this.#span.from, Math.min(this.#high, end))
     this.#low = Math.min(Math.max(this.#low, start), this.#high)
-    const at = Math.min(Math.max(this.#position, this.#low), this.#high)
-    if (at !== this.#position) this.#position = this.#boundary = at
+    const position = Math.min(Math.max(this.#position, this.#low), this.#high)
+    if (position !== this.#position) this.#position = this.#boundary = position
   }
 
   get hasRow(): boolean {
@@ -146,12 +145,12 @@ export class Lane<Row> {
     return this.#buffered[0]?.timeMs ?? this.#reachedMs
   }
 
-  /** The span, with `at` advanced only past the rows that were consumed. */
+  /** The span, with `position` advanced only past the rows that were consumed. */
   get span(): Span {
     const end = this.#scan.isBackward ? this.#span.from : this.#span.to
     return {
       ...this.#span,
-      at: this.#buffered[0]?.boundary ?? (this.#isAtEnd ? end : this.#position),
+      position: this.#buffered[0]?.boundary ?? (this.#isAtEnd ? end : this.#position),
     }
   }
 
@@ -166,12 +165,12 @@ export class Lane<Row> {
     return row
   }
 
-  /** Fetches at most once, and reads until the lane has enough rows. */
+  /** Fetches at most once, and reads until the reader has enough rows. */
   async advance(): Promise<void> {
     if (this.#window.length === 0) await this.#fetch()
     for (let batch; (batch = this.#window.pop()) !== undefined;) {
       if (!(await this.#read(batch))) {
-        // Each of a thousand lanes can keep a normal window in memory, but not a 50 MB batch.
+        // Each of a thousand readers can keep a normal window in memory, but not a 50 MB batch.
         if (batch.bytes.length <= this.#scan.fetchBytes) this.#window.push(batch)
         return
       }
@@ -188,23 +187,26 @@ export class Lane<Row> {
 
   async #fetch(): Promise<void> {
     const { log, isBackward, fetchBytes: maxBytes } = this.#scan
-    const at = this.#position
-    const isStable = isBackward ? at <= this.#stable : at < this.#stable
-    const floor = isStable ? this.#low : Math.max(this.#low, this.#stable)
-    const offset = isBackward ? Math.max(floor, at - this.#windowOffsets) : at
+    const position = this.#position
+    const isStable = isBackward
+      ? position <= this.#lastStableOffset
+      : position < this.#lastStableOffset
+    const floor = isStable ? this.#low : Math.max(this.#low, this.#lastStableOffset)
+    const offset = isBackward ? Math.max(floor, position - this.#windowOffsets) : position
     const chunk = await log.fetch(this.partition, offset, { maxBytes, isStable })
     if ('why' in chunk) return this.#recover(chunk)
     this.#scan.charge({ fetched: chunk.bytes })
     const { batches } = chunk
     const end = (batches.at(-1) as Batch).header.lastOffset + 1
     if (isBackward) {
-      this.#window = end < at ? [] : batches.filter(({ header }) => header.baseOffset < at)
+      this.#window =
+        end < position ? [] : batches.filter(({ header }) => header.baseOffset < position)
       const estimate = estimateWindowOffsets(batches, maxBytes)
-      if (end < at) this.#windowOffsets = Math.min(estimate, at - end)
+      if (end < position) this.#windowOffsets = Math.min(estimate, position - end)
       else
         this.#windowOffsets =
           this.#window.length === 0 ? Math.max(estimate, 4 * this.#windowOffsets) : estimate
-      if (end < at) return
+      if (end < position) return
     } else {
       this.#window = batches.filter(({ header }) => header.baseOffset < this.#high).reverse()
     }
@@ -216,15 +218,15 @@ export class Lane<Row> {
    * Handles a failed fetch. Retention or truncation may have removed the next offsets, which
    * narrows the range.
    */
-  async #recover(unread: ReadError): Promise<void> {
+  async #recover(fetchError: ReadError): Promise<void> {
     const before = this.#high - this.#low
-    const bounds = unread.isOutOfRange ? await this.#scan.log.bounds([this.partition]) : null
-    const current = bounds?.get(this.partition) ?? unread
+    const bounds = fetchError.isOutOfRange ? await this.#scan.log.bounds([this.partition]) : null
+    const current = bounds?.get(this.partition) ?? fetchError
     if (!('why' in current)) this.#narrowTo(current)
-    if (this.#high - this.#low === before) this.readError = 'why' in current ? current : unread
+    if (this.#high - this.#low === before) this.readError = 'why' in current ? current : fetchError
   }
 
-  /** Returns false if the lane filled up or the time budget ran out before the end of the batch. */
+  /** Returns false if the reader filled up or the time budget ran out before the end of the batch. */
   async #read(batch: Batch): Promise<boolean> {
     const { isBackward, hidesAborted } = this.#scan
     const { baseOffset, lastOffset, isControl, maxTimestampMs } = batch.header
@@ -279,12 +281,12 @@ export class Lane<Row> {
     const row = this.#scan.toRow({ partition: this.partition, record, batch, gap: this.#gap })
     this.#gap = 0
     if (row === null) return undefined
-    const keep = (created: Row | null): undefined => {
+    const bufferRow = (created: Row | null): undefined => {
       if (created === null) return
       this.#buffered.push({ row: created, timeMs: record.timestampMs, boundary, searched })
       this.#weight += this.#scan.weightOf(created)
     }
-    return row instanceof Promise ? row.then(keep) : keep(row)
+    return row instanceof Promise ? row.then(bufferRow) : bufferRow(row)
   }
 }
 

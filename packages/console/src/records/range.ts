@@ -46,8 +46,8 @@ export interface Cursor {
  * partition, the first offset, and the offset counts below and above the read position.
  */
 export function cursorText({ topicId, isBackward, spans }: Cursor): string {
-  const texts = spans.map(({ partition, from, at, to }) =>
-    [partition, from, at - from, to - at].map(each => each.toString(36)).join('-'),
+  const texts = spans.map(({ partition, from, position, to }) =>
+    [partition, from, position - from, to - position].map(each => each.toString(36)).join('-'),
   )
   return [topicId, isBackward ? 'newest' : 'oldest', ...texts].join('.')
 }
@@ -62,13 +62,13 @@ export function parseCursor(cursor: string): Cursor {
       .split('-')
       .map(digits => parseInt(digits, 36))
     if (!Number.isSafeInteger(from + below + above)) throw invalidCursor
-    return { partition, from, at: from + below, to: from + below + above }
+    return { partition, from, position: from + below, to: from + below + above }
   })
   return { topicId, isBackward: order === 'newest', spans }
 }
 
-export const offsetsLeft = ({ from, at, to }: Span, isBackward: boolean): number =>
-  isBackward ? at - from : to - at
+export const offsetsLeft = ({ from, position, to }: Span, isBackward: boolean): number =>
+  isBackward ? position - from : to - position
 
 export interface ResolvedRange {
   readonly spans: (readonly [Span, Bounds])[]
@@ -97,21 +97,21 @@ export async function resolveRange(
   if (cursor !== null && cursor.topicId !== log.id) throw topicRecreated(log.name)
   if (cursor !== null && cursor.isBackward !== isBackward)
     throw new HttpError(400, 'This cursor belongs to a search in the opposite order.')
-  const known = new Map(cursor?.spans.map(span => [span.partition, span]))
+  const cursorSpans = new Map(cursor?.spans.map(span => [span.partition, span]))
   const partitions = log.partitions(input.partitions)
-  const isNew = partitions.some(each => !known.has(each))
+  const hasNewPartitions = partitions.some(each => !cursorSpans.has(each))
   const timesMs = [
     sinceMs,
     untilMs === undefined ? undefined : Math.min(untilMs + 1, Number.MAX_SAFE_INTEGER),
   ]
   const reported = await log.bounds(
     partitions,
-    isNew ? timesMs.filter(each => each !== undefined) : [],
+    hasNewPartitions ? timesMs.filter(each => each !== undefined) : [],
   )
   const range: ResolvedRange = { spans: [], unreadable: [], carriedOver: [] }
   for (const partition of partitions) {
     const bounds = reported.get(partition) as Bounds | ReadError
-    const span = known.get(partition)
+    const span = cursorSpans.get(partition)
     if ('why' in bounds) {
       range.unreadable.push([partition, bounds])
       if (span !== undefined) range.carriedOver.push(span)
@@ -129,7 +129,7 @@ export async function resolveRange(
       (untilMs === undefined ? end : bounds.atTimes.at(-1)) ?? end,
     )
     const to = Math.max(from, last)
-    range.spans.push([span ?? { partition, from, at: isBackward ? to : from, to }, bounds])
+    range.spans.push([span ?? { partition, from, position: isBackward ? to : from, to }, bounds])
   }
   return range
 }

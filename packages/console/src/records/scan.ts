@@ -37,12 +37,12 @@ export interface ScanOptions<Row> extends Pick<
 const fetchBytesMax = 256 * 1024
 const fetchBytesMin = 16 * 1024
 /**
- * Memory limits, divided among the lanes: fetched bytes, and rows of up to 4 KB each. Each lane
+ * Memory limits, divided among the readers: fetched bytes, and rows of up to 4 KB each. Each reader
  * gets a minimum, so a topic with more than 500 partitions exceeds these totals.
  */
 const bufferedBytesMax = 8 * 1024 * 1024
 const bufferedRowsMax = 2000
-const bufferedRowsPerLaneMin = 4
+const bufferedRowsPerReaderMin = 4
 const bufferedRowBytesMax = 4 * 1024 * 1024
 /** Lets the first page of a topic load without throttling. */
 const burstBytes = 2 * 1024 * 1024
@@ -50,7 +50,7 @@ const noticesMax = 20
 
 export class Scan<Row> {
   readonly #options: ScanOptions<Row>
-  readonly #lanes: Lane<Row>[]
+  readonly #readers: Lane<Row>[]
   readonly #startMs = performance.now()
   readonly #rate: TokenBucket
   readonly #notices = new Set<string>()
@@ -63,14 +63,16 @@ export class Scan<Row> {
     const { budget, bytesOf } = options
     this.#options = options
     this.#rate = new TokenBucket(budget.bytesPerSecond, burstBytes, this.#startMs)
-    const perLane = (total: number, min: number, max: number): number =>
+    const perReader = (total: number, min: number, max: number): number =>
       Math.min(max, Math.max(min, Math.floor(total / spans.length)))
     const context: ScanContext<Row> = {
       ...options,
-      fetchBytes: bytesOf ? fetchBytesMax : perLane(bufferedBytesMax, fetchBytesMin, fetchBytesMax),
+      fetchBytes: bytesOf
+        ? fetchBytesMax
+        : perReader(bufferedBytesMax, fetchBytesMin, fetchBytesMax),
       capacity: bytesOf
         ? bufferedRowBytesMax
-        : perLane(bufferedRowsMax, bufferedRowsPerLaneMin, budget.rows),
+        : perReader(bufferedRowsMax, bufferedRowsPerReaderMin, budget.rows),
       weightOf: bytesOf ?? (() => 1),
       charge: ({ fetched = 0, compressed = 0, decompressed = 0 }) => {
         const cost = fetched + Math.max(0, decompressed - compressed)
@@ -83,7 +85,7 @@ export class Scan<Row> {
       isPastDeadline: () => options.signal.aborted || this.tookMs >= budget.timeMs,
       notice: message => this.notice(message),
     }
-    this.#lanes = spans.map(([span, bounds]) => new Lane(context, span, bounds))
+    this.#readers = spans.map(([span, bounds]) => new Lane(context, span, bounds))
   }
 
   /** Yields after each step, even without rows, so that the caller can report progress. */
@@ -93,33 +95,37 @@ export class Scan<Row> {
     for (let mayRead = true; this.#rows < budget.rows; mayRead = this.#exhaustedLimit === null) {
       signal.throwIfAborted()
       const rows: Row[] = []
-      let lane = this.#next(mayRead)
-      for (; lane?.hasRow === true && this.#rows < budget.rows; lane = this.#next(mayRead)) {
-        rows.push(lane.take())
+      let reader = this.#nextReader(mayRead)
+      for (
+        ;
+        reader?.hasRow === true && this.#rows < budget.rows;
+        reader = this.#nextReader(mayRead)
+      ) {
+        rows.push(reader.take())
         this.#rows++
       }
       yield rows
-      if (lane === undefined || this.#rows === budget.rows) return
+      if (reader === undefined || this.#rows === budget.rows) return
       const waitMs = this.#rate.waitMs(performance.now())
       if (waitMs > 0) await sleep(waitMs, undefined, { signal })
-      await lane.advance()
+      await reader.advance()
     }
   }
 
   /**
-   * Returns the lane with the next row by timestamp, or one that must be read first because it may
+   * Returns the reader with the next row by timestamp, or one that must be read first because it may
    * have an earlier row.
    */
-  #next(mayRead: boolean): Lane<Row> | undefined {
+  #nextReader(mayRead: boolean): Lane<Row> | undefined {
     const { isBackward, bytesOf } = this.#options
     let best: Lane<Row> | undefined
     let bestRank = Infinity
-    for (const lane of this.#lanes) {
-      if (!lane.hasRow && !(mayRead && lane.canRead)) continue
-      if (bytesOf !== undefined || lane.timeMs === null) return lane
-      const rank = isBackward ? -lane.timeMs : lane.timeMs
-      if (rank < bestRank || (rank === bestRank && lane.hasRow && best?.hasRow === false))
-        [best, bestRank] = [lane, rank]
+    for (const reader of this.#readers) {
+      if (!reader.hasRow && !(mayRead && reader.canRead)) continue
+      if (bytesOf !== undefined || reader.timeMs === null) return reader
+      const rank = isBackward ? -reader.timeMs : reader.timeMs
+      if (rank < bestRank || (rank === bestRank && reader.hasRow && best?.hasRow === false))
+        [best, bestRank] = [reader, rank]
     }
     return best
   }
@@ -131,7 +137,7 @@ export class Scan<Row> {
 
   /** The budget limit that paused the scan; null if everything readable was read. */
   get pause(): PauseReason | null {
-    if (this.#next(true) === undefined) return null
+    if (this.#nextReader(true) === undefined) return null
     return this.#rows >= this.#options.budget.rows ? 'rows' : this.#exhaustedLimit
   }
 
@@ -144,7 +150,7 @@ export class Scan<Row> {
   }
 
   get searched(): number {
-    return this.#lanes.reduce((sum, lane) => sum + lane.searched, 0)
+    return this.#readers.reduce((sum, reader) => sum + reader.searched, 0)
   }
 
   /**
@@ -152,15 +158,15 @@ export class Scan<Row> {
    * complete.
    */
   get reachedMs(): number | null {
-    return this.#next(true)?.timeMs ?? null
+    return this.#nextReader(true)?.timeMs ?? null
   }
 
   get spans(): Span[] {
-    return this.#lanes.map(lane => lane.span)
+    return this.#readers.map(reader => reader.span)
   }
 
   get unreadable(): [partition: number, ReadError][] {
-    return this.#lanes.flatMap(({ partition, readError }) =>
+    return this.#readers.flatMap(({ partition, readError }) =>
       readError ? [[partition, readError] as [number, ReadError]] : [],
     )
   }

@@ -43,9 +43,9 @@ export interface SettingRow {
  * The topic or node that the settings belong to. `of` is the resource type. For a node, `name` is
  * its ID, or `default` for all nodes.
  */
-const owner = { of: oneOf('topic', 'node'), name: text() }
-type Owner = Input<typeof owner>
-const change = { ...owner, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
+const ownerFields = { of: oneOf('topic', 'node'), name: text() }
+type Owner = Input<typeof ownerFields>
+const changeFields = { ...ownerFields, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
 
 function toConfigResource({ of, name }: Owner): Resource {
   if (of === 'topic') return topicResource(name)
@@ -176,7 +176,7 @@ async function fetchReplicationFactor(
 }
 
 const changeSettings = action({
-  input: change,
+  input: changeFields,
   permissions: input => permissionsFor('alterConfigs')(input),
   async preview(context, input) {
     const changes = [...input.settings]
@@ -258,7 +258,7 @@ const changeSettings = action({
 
 export const settingRoutes = {
   settings: get({
-    input: owner,
+    input: ownerFields,
     permissions: permissionsFor('describeConfigs'),
     async handle(context, settingsOwner) {
       const rows = await fetchSettings(context, settingsOwner)

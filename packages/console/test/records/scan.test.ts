@@ -95,7 +95,7 @@ test('paging by cursor returns each matching record once and in order, for any b
         let spans = partitions.map(({ end }, partition) => {
           const from = Math.min(cut, end)
           const to = Math.max(from, end - cut)
-          return { partition, from, at: isBackward ? to : from, to }
+          return { partition, from, position: isBackward ? to : from, to }
         })
         const inRange = partitions.flatMap(({ records }, at) =>
           records.filter(({ offset }) => offset >= spans[at].from && offset < spans[at].to),
@@ -144,7 +144,12 @@ test('compacted offsets count as a gap, but a marker does not', async () => {
     0,
   )
   const gaps = async (isBackward: boolean) => {
-    const span = { partition: 0, from: 0, at: isBackward ? partition.end : 0, to: partition.end }
+    const span = {
+      partition: 0,
+      from: 0,
+      position: isBackward ? partition.end : 0,
+      to: partition.end,
+    }
     const rows = await rowsOf(scanOf(logOf([partition], 1), [span], { isBackward }))
     return rows.map(({ offset, gap }) => `${offset}:${gap}`).join(' ')
   }
@@ -169,7 +174,7 @@ function hugeLog() {
       return { batches: splitIntoBatches(bytes, []), bytes: bytes.length }
     },
   }
-  return { log, spans: [{ partition: 0, from: 0, at: 1_000_000, to: 1_000_000 }] }
+  return { log, spans: [{ partition: 0, from: 0, position: 1_000_000, to: 1_000_000 }] }
 }
 
 test('a search that finds nothing in 10 GB pauses after 256 MB, and has fetched little more', async () => {
@@ -182,7 +187,7 @@ test('a search that finds nothing in 10 GB pauses after 256 MB, and has fetched 
   expect(scan.pause).toBe('bytes')
   expect(scan.bytes).toBeGreaterThanOrEqual(256_000_000)
   expect(scan.bytes).toBeLessThan(256_200_000)
-  expect(scan.spans[0].at).toBe(1_000_000 - scan.searched)
+  expect(scan.spans[0].position).toBe(1_000_000 - scan.searched)
   expect(log.fetched).toBeLessThan(1.4 * scan.bytes)
 })
 
@@ -206,7 +211,7 @@ test('a corrupt batch is reported and skipped, and a search continues after rete
       offset < 2 ? { why: 'gone', isOutOfRange: true } : fetch(at, offset),
     bounds: () => new Map([[0, { start: 2, stable: 8, end: 8 }]]),
   }
-  const scan = scanOf(log, [{ partition: 0, from: 0, at: 8, to: 8 }], {})
+  const scan = scanOf(log, [{ partition: 0, from: 0, position: 8, to: 8 }], {})
   expect((await rowsOf(scan)).map(row => row.offset)).toEqual([7, 6, 3, 2])
   expect(scan.notices).toEqual([
     'Skipped the batch at offsets 4 to 5 of partition 0: checksum mismatch.',
@@ -220,13 +225,13 @@ test('a search pauses in the middle of a large batch at its time limit', async (
     valueBytes: 0,
     compression: 'none',
   }
-  const spans = [{ partition: 0, from: 0, at: 10_000, to: 10_000 }]
+  const spans = [{ partition: 0, from: 0, position: 10_000, to: 10_000 }]
   const scan = scanOf(logOf([partitionOf([plan], 0)], 1), spans, {
     toRow: () => null,
     budget: { timeMs: 0 },
   })
   await rowsOf(scan)
-  expect([scan.pause, scan.searched, scan.spans[0].at]).toEqual(['time', 4096, 10_000 - 4096])
+  expect([scan.pause, scan.searched, scan.spans[0].position]).toEqual(['time', 4096, 10_000 - 4096])
 })
 
 test('a record with more than 10,000 headers is reported and skipped', () => {
@@ -257,7 +262,7 @@ test('any text parses as a cursor or is rejected', () => {
   const outcomeOf = (cursor: string) => {
     try {
       return parseCursor(cursor).spans.every(
-        ({ from, at, to }) => from <= at && at <= to && Number.isSafeInteger(to),
+        ({ from, position, to }) => from <= position && position <= to && Number.isSafeInteger(to),
       )
     } catch (error) {
       return error.status === 400

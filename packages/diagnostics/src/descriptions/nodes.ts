@@ -21,8 +21,8 @@ import {
   type DescriptionDraft,
 } from './description.ts'
 
-const node = (event: HistoryEvent): string => `Node ${affectedNodeOf(event)}`
-const disk = (event: HistoryEvent): string => capital(diskName(diskOf(event)))
+const nodeSubject = (event: HistoryEvent): string => `Node ${affectedNodeOf(event)}`
+const diskSubject = (event: HistoryEvent): string => capital(diskName(diskOf(event)))
 const freeSpaceText = (bytes: number | null): string | null =>
   bytes === null ? null : `${sizeText(bytes)} free`
 
@@ -39,17 +39,17 @@ function describeOutage(event: EventOfKind<'node.away'>): DescriptionDraft {
   const is = backTime === null ? 'is' : 'was'
   switch (how) {
     case 'shutDown':
-      return { ...common, sentence: `${node(event)} was shut down`, severity: 'warn' }
+      return { ...common, sentence: `${nodeSubject(event)} was shut down`, severity: 'warn' }
     case 'died':
       return {
         ...common,
-        sentence: `${node(event)} exited with an error${error === null ? '' : `: ${displayName(error, errorLengthMax)}`}`,
+        sentence: `${nodeSubject(event)} exited with an error${error === null ? '' : `: ${displayName(error, errorLengthMax)}`}`,
         rule: 'A node exits when it cannot guarantee the integrity of its data.',
       }
     case 'killed':
       return {
         ...common,
-        sentence: `${node(event)} crashed or was killed`,
+        sentence: `${nodeSubject(event)} crashed or was killed`,
         rule: 'Its links broke and reconnecting failed, as happens when a process is killed or runs out of memory.',
       }
     case 'paused':
@@ -57,21 +57,21 @@ function describeOutage(event: EventOfKind<'node.away'>): DescriptionDraft {
         ...common,
         sentence:
           pauseMs === undefined
-            ? `${node(event)} is paused`
-            : `${node(event)} was paused for ${duration(pauseMs)}`,
+            ? `${nodeSubject(event)} is paused`
+            : `${nodeSubject(event)} was paused for ${duration(pauseMs)}`,
         severity: seenBy.length === 0 && backTime !== null ? 'warn' : 'bad',
         rule: 'Its process was not running. Typical causes are SIGSTOP, a suspended machine and swapping.',
       }
     case 'cutOff':
       return {
         ...common,
-        sentence: `${node(event)} ${is} isolated from the other nodes`,
+        sentence: `${nodeSubject(event)} ${is} isolated from the other nodes`,
         rule: 'It kept running, but it and the other nodes lost contact with each other at the same time.',
       }
     default:
       return {
         ...common,
-        sentence: `${node(event)} stopped responding`,
+        sentence: `${nodeSubject(event)} stopped responding`,
         rule: 'Connections to it time out: either the process hangs, or its machine, container or network is down.',
       }
   }
@@ -87,7 +87,7 @@ function describeStart(event: EventOfKind<'node.started'>): DescriptionDraft {
     ...(keys.length === 0 ? [] : [`a changed ${abbreviatedList(keys, 2)}`]),
   ]
   return {
-    sentence: `${node(event)} started${changes.length === 0 ? '' : ` with ${listed(changes)}`}`,
+    sentence: `${nodeSubject(event)} started${changes.length === 0 ? '' : ` with ${listed(changes)}`}`,
     detail: {
       stopped: null,
       unknown: null,
@@ -133,12 +133,12 @@ function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): De
 }
 
 const diskLow = (event: HistoryEvent, usableBytes: number | null): DescriptionDraft => ({
-  sentence: `${(diskOf(event).path === null ? node : disk)(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
+  sentence: `${(diskOf(event).path === null ? nodeSubject : diskSubject)(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
   severity: 'warn',
 })
 
 const diskFull = (event: HistoryEvent, usableBytes: number | null): DescriptionDraft => ({
-  sentence: `${disk(event)} is full`,
+  sentence: `${diskSubject(event)} is full`,
   detail: freeSpaceText(usableBytes),
   severity: 'bad',
   rule: `A ${diskOf(event).path === null ? 'node' : 'log directory'} rejects produce requests when only its reserve (disk.reserve.bytes) is left.`,
@@ -146,14 +146,14 @@ const diskFull = (event: HistoryEvent, usableBytes: number | null): DescriptionD
 })
 
 const diskSlow = (event: HistoryEvent, waitMs: number | null): DescriptionDraft => ({
-  sentence: `${disk(event)} is slow`,
+  sentence: `${diskSubject(event)} is slow`,
   detail: waitMs === null ? null : `a write waited ${duration(waitMs)}`,
   severity: 'warn',
   rule: 'A healthy disk finishes a write within a second.',
 })
 
 const diskHung = (event: HistoryEvent, waitMs: number | null): DescriptionDraft => ({
-  sentence: `${disk(event)} is hung`,
+  sentence: `${diskSubject(event)} is hung`,
   detail: waitMs === null ? null : `I/O has been pending for ${duration(waitMs)}`,
   severity: 'bad',
   next:
@@ -176,18 +176,18 @@ export const nodeDescribers: Describers<
 > = {
   'node.away': describeOutage,
   'node.started': describeStart,
-  'node.stopping': event => ({ sentence: `${node(event)} is shutting down` }),
-  'node.stopped': event => ({ sentence: `${node(event)} has shut down` }),
+  'node.stopping': event => ({ sentence: `${nodeSubject(event)} is shutting down` }),
+  'node.stopped': event => ({ sentence: `${nodeSubject(event)} has shut down` }),
   'node.died': event => ({
-    sentence: `${node(event)} exited with an error: ${displayName(event.facts.error ?? event.facts.code, errorLengthMax)}`,
+    sentence: `${nodeSubject(event)} exited with an error: ${displayName(event.facts.error ?? event.facts.code, errorLengthMax)}`,
     severity: 'bad',
   }),
   'node.paused': event => ({
-    sentence: `${node(event)} was paused for ${duration(event.cost.pauseMs ?? 0)}`,
+    sentence: `${nodeSubject(event)} was paused for ${duration(event.cost.pauseMs ?? 0)}`,
     severity: 'warn',
   }),
   'node.lost': event => ({
-    sentence: `${node(event)} ${event.facts.reason === 'silent' ? 'stopped responding' : 'lost its link'}`,
+    sentence: `${nodeSubject(event)} ${event.facts.reason === 'silent' ? 'stopped responding' : 'lost its link'}`,
     detail: `seen by ${event.node}`,
     severity: 'bad',
   }),
@@ -207,7 +207,7 @@ export const nodeDescribers: Describers<
   }),
 
   'broker.registered': event => ({
-    sentence: `${node(event)} ${event.facts.previous === 'none' ? 'joined the cluster' : 'registered again'}${event.facts.previous === 'newDisk' ? ', with an empty disk' : ''}`,
+    sentence: `${nodeSubject(event)} ${event.facts.previous === 'none' ? 'joined the cluster' : 'registered again'}${event.facts.previous === 'newDisk' ? ', with an empty disk' : ''}`,
     severity: event.facts.previous === 'newDisk' ? 'warn' : 'plain',
     rule:
       event.facts.previous === 'unclean'
@@ -215,13 +215,13 @@ export const nodeDescribers: Describers<
         : null,
   }),
   'broker.unfenced': event => ({
-    sentence: `${node(event)} ${event.facts.awayMs === null ? 'is serving clients' : 'is back'}`,
+    sentence: `${nodeSubject(event)} ${event.facts.awayMs === null ? 'is serving clients' : 'is back'}`,
     detail: event.facts.awayMs === null ? null : `after ${duration(event.facts.awayMs)}`,
     severity: 'good',
     rule: 'A broker is unfenced when it has read the metadata up to its own registration.',
     next: 'Its replicas join their ISRs as they catch up.',
   }),
-  'broker.stopping': event => ({ sentence: `${node(event)} began a controlled shutdown` }),
+  'broker.stopping': event => ({ sentence: `${nodeSubject(event)} began a controlled shutdown` }),
   'broker.fenced': event => {
     const { reason, silentMs, patienceMs } = event.facts
     const isUnresponsive = reason === 'sessionTimeout' || reason === 'silent'
@@ -230,7 +230,7 @@ export const nodeDescribers: Describers<
         ? 'A broker is fenced when its link breaks, or after broker.session.timeout.ms without a heartbeat.'
         : `Its failure detection timeout was ${duration(patienceMs)}, adapted to the history of its link. Set broker.session.timeout.ms to use a fixed timeout.`
     return {
-      sentence: `${node(event)} is fenced, because ${fenceReasonTexts[reason]}`,
+      sentence: `${nodeSubject(event)} is fenced, because ${fenceReasonTexts[reason]}`,
       detail:
         isUnresponsive && silentMs !== null
           ? `${reason === 'silent' ? 'no response' : 'no heartbeat'} for ${duration(silentMs)}`
@@ -239,7 +239,7 @@ export const nodeDescribers: Describers<
     }
   },
   'broker.unregistered': event => ({
-    sentence: `${node(event)} was removed from the cluster`,
+    sentence: `${nodeSubject(event)} was removed from the cluster`,
     detail: requesterText(event),
   }),
 
@@ -260,29 +260,29 @@ export const nodeDescribers: Describers<
     return (state === 'full' ? diskFull : diskLow)(event, usableBytes)
   },
   'disk.freed': event => ({
-    sentence: `${disk(event)} has free space again`,
+    sentence: `${diskSubject(event)} has free space again`,
     detail: freeSpaceText(event.facts.usableBytes),
     severity: 'good',
   }),
   'disk.hung': event => diskHung(event, event.facts.waitMs),
   'disk.resumed': event => ({
-    sentence: `${disk(event)} is no longer hung`,
+    sentence: `${diskSubject(event)} is no longer hung`,
     detail: `after ${duration(event.facts.hungMs)}`,
     severity: 'good',
   }),
   'disk.failed': event => ({
-    sentence: `${disk(event)} failed or is missing`,
+    sentence: `${diskSubject(event)} failed or is missing`,
     detail: displayName(event.facts.code),
     severity: 'bad',
     next: `It stays offline until the node restarts with the directory repaired, or with replaced.log.dir.ids=${displayName(event.facts.directoryId)}.`,
   }),
   'disk.offline': event => ({
-    sentence: `${disk(event)} is offline`,
+    sentence: `${diskSubject(event)} is offline`,
     severity: 'bad',
     rule: 'A replica in an offline directory cannot be a leader or an in-sync replica.',
   }),
   'disk.online': event => ({
-    sentence: `${disk(event)} is online again`,
+    sentence: `${diskSubject(event)} is online again`,
     severity: 'good',
     next: 'Its replicas join their ISRs as they catch up.',
   }),
@@ -292,7 +292,7 @@ export const nodeDescribers: Describers<
     severity: 'warn',
   }),
   'disk.recovered': event => ({
-    sentence: `${disk(event)} is no longer slow`,
+    sentence: `${diskSubject(event)} is no longer slow`,
     detail: `after ${duration(event.facts.slowMs)}`,
     severity: 'good',
   }),

@@ -83,7 +83,7 @@ export const offline: HealthRule = (cluster, remedies) => {
     symptoms: attributeToLogDirs(cluster, logDirs, [
       ...(corruption?.symptoms ?? []),
       ...current,
-      ...nodeConditionEvents(cluster, 'away', awaited),
+      ...nodeConditionEvents(cluster, 'nodeDown', awaited),
     ]),
     why:
       corruption?.sentence ??

@@ -16,7 +16,7 @@ import {
 import { type HealthRule, eventsOf } from './finding.ts'
 
 export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) => {
-  const symptoms = eventsOf(activeConditions(history, 'hanging'))
+  const symptoms = eventsOf(activeConditions(history, 'hangingTransaction'))
   const [first] = symptoms
   if (first?.kind !== 'transaction.hanging') return null
   const { topics = [] } = mergeEvents(symptoms).about
@@ -58,7 +58,7 @@ export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) =>
 }
 
 export const stalledGroups: HealthRule = ({ history, nowMs }, remedies) => {
-  const stalls = activeConditions(history, 'stalled')
+  const stalls = activeConditions(history, 'groupStalled')
   const first = stalls[0]?.event
   if (first?.kind !== 'group.stalled') return null
   const groups = [...new Set(stalls.map(({ event }) => event.about.group ?? ''))]

@@ -51,7 +51,7 @@ export const isolatedNode: HealthRule = (cluster, remedies) => {
   if (via === null || !lacksQuorum || others.length === 0 || others.some(each => each.answers))
     return null
   // Peers that are known to have stopped are a better explanation than a network partition.
-  const failureModes = eventsOf(activeConditions(history, 'away')).map(
+  const failureModes = eventsOf(activeConditions(history, 'nodeDown')).map(
     each => each.kind === 'node.away' && each.facts.how,
   )
   if (failureModes.some(failureMode => failureMode !== 'silent' && failureMode !== 'cutOff'))
@@ -87,7 +87,7 @@ export const noQuorum: HealthRule = (cluster, remedies) => {
   const writes = blockedCount
     ? `Writes with acks=all fail on ${counted(blockedCount, 'partition')}. `
     : ''
-  const symptoms = nodeConditionEvents(cluster, 'away', downVoters)
+  const symptoms = nodeConditionEvents(cluster, 'nodeDown', downVoters)
   return {
     rule: 'noQuorum',
     severity: 'bad',
@@ -134,7 +134,7 @@ function rejectedWritesText(
 export const writesRejected: HealthRule = (cluster, remedies) => {
   const { rejectingWrites, history, outOfSyncNodes, snapshot } = cluster
   if (rejectingWrites.length === 0) return null
-  const rejections = partitionConditionEvents(cluster, 'refused', rejectingWrites)
+  const rejections = partitionConditionEvents(cluster, 'writesRejected', rejectingWrites)
   const full = fullDisks(cluster)
   const logDirs = offlineLogDirsOf(cluster, rejectingWrites)
   const symptoms =
@@ -223,7 +223,7 @@ export const unresponsiveNodes: HealthRule = cluster => {
     severity: 'warn',
     label: 'No response',
     sentence: `${nodesWithVerb(ids, 'is', 'are')} not responding${leaderCount === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${counted(leaderCount, 'partition')}`}.`,
-    symptoms: nodeConditionEvents(cluster, 'away', ids),
+    symptoms: nodeConditionEvents(cluster, 'nodeDown', ids),
     why: 'The cluster has not fenced it. It has just failed, is overloaded, or is unreachable from this client.',
     remedies: [
       {
@@ -273,7 +273,7 @@ export const reducedRedundancy: HealthRule = (cluster, remedies) => {
         : `The cluster is available, but ${risk === null ? `${state.charAt(0).toLowerCase()}${state.slice(1)}` : 'cannot tolerate another node failure.'}`,
     symptoms: [
       ...nodeConditionEvents(cluster, 'outOfSync', ids),
-      ...nodeConditionEvents(cluster, 'away', downNodes),
+      ...nodeConditionEvents(cluster, 'nodeDown', downNodes),
     ],
     why: snapshot === null || risk === null ? null : (downNodesText(cluster) ?? state),
     remedies: ids.flatMap(node => outOfSyncRemedies(cluster, remedies, node)),

@@ -170,7 +170,7 @@ export const Filter = ({ label, value, onChange }: FilterProps): VNode => (
 interface MenuProps {
   readonly label: ComponentChildren
   readonly class?: string
-  /** Buttons and links, which close the menu, or `Check`s, which do not. */
+  /** Buttons and links, which close the menu, or `Checkbox`es, which do not. */
   readonly children: ComponentChildren
 }
 

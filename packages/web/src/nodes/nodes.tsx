@@ -76,7 +76,7 @@ export function DiskUsage({
       <svg class="meter" width="48" height="6" aria-hidden="true">
         <rect class="older" width="48" height="6" rx="3" />
         <rect
-          class={isFull ? 'refuses' : used > 0.9 ? 'fragile' : 'leads'}
+          class={isFull ? 'refuses' : used > 0.9 ? 'warning-fill' : 'leads'}
           width={48 * used}
           height="6"
           rx="3"

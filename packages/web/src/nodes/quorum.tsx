@@ -119,7 +119,7 @@ function Member({
   return (
     <>
       <circle
-        class={isLeader ? 'leads' : isWithLeader ? 'follows' : 'doomed'}
+        class={isLeader ? 'leads' : isWithLeader ? 'follows' : 'divergent'}
         cx={x}
         cy={y}
         r="21"
@@ -199,7 +199,7 @@ export function QuorumCard({
       foot={foot}
     >
       <div class="body">
-        <p class="says steady">
+        <p class="summary steady">
           <b>{fact}</b>
           {rest}
         </p>

@@ -35,7 +35,7 @@ const urgencies = {
 /** The cluster's health status, with its cause, whether data is safe, and the remaining risk. */
 function VerdictSummary({ verdict }: { readonly verdict: HealthVerdict }): VNode {
   const { severity, sinceMs, atMs, why, safe, risk, others } = verdict
-  const formatDuration = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
+  const formatElapsed = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
   return (
     <div>
       <p class="row">
@@ -45,7 +45,7 @@ function VerdictSummary({ verdict }: { readonly verdict: HealthVerdict }): VNode
         <small class="num">
           {sinceMs === null
             ? `at ${clock(atMs)}`
-            : `since ${clock(sinceMs)}, for ${formatDuration(atMs - sinceMs)}`}
+            : `since ${clock(sinceMs)}, for ${formatElapsed(atMs - sinceMs)}`}
         </small>
       </p>
       <h1 aria-live="polite">

@@ -54,8 +54,8 @@ export function parseSearchOptions(query: URLSearchParams): SearchOptions {
   }
 }
 
-export function buildSearch(topic: string, choices: SearchOptions, nowMs: number): Search {
-  const { filter, from, start, partitions, committed } = choices
+export function buildSearch(topic: string, options: SearchOptions, nowMs: number): Search {
+  const { filter, from, start, partitions, committed } = options
   const lengthMs = lengthsMs.get(from)
   return {
     topic,

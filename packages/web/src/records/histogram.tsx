@@ -11,8 +11,8 @@ const unsearchedShareMax = 0.4
 const labelPx = 130
 
 /**
- * Counts the rows in each bar. In the result, `left` is the number of bars reserved for the range
- * that has not been searched yet, which extends back to `startMs` if that is known.
+ * Counts the rows in each bar. `unsearchedBars` are reserved for the range that has not been
+ * searched yet, which extends back to `startMs` if that is known.
  */
 function countRowsPerBar(found: SearchResults, search: Search, bars: number) {
   const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}
@@ -28,13 +28,13 @@ function countRowsPerBar(found: SearchResults, search: Search, bars: number) {
       : byTime
         ? Math.min(0.8, (firstMs - startMs) / (lastMs - startMs))
         : Math.min(unsearchedShareMax, offsetsLeft / offsets)
-  const left = Math.ceil(share * bars)
-  const counts = Array.from({ length: Math.max(1, bars - left) }, () => 0)
+  const unsearchedBars = Math.ceil(share * bars)
+  const counts = Array.from({ length: Math.max(1, bars - unsearchedBars) }, () => 0)
   for (const timeMs of times) {
     const at = Math.floor(((timeMs - firstMs) / (lastMs - firstMs + 1)) * counts.length)
     counts[at] = (counts[at] ?? 0) + 1
   }
-  return { counts, left, firstMs, lastMs, startMs: byTime ? startMs : null }
+  return { counts, unsearchedBars, firstMs, lastMs, startMs: byTime ? startMs : null }
 }
 
 /** A histogram of matches over time, alongside the range that has not been searched yet. */
@@ -47,10 +47,11 @@ export function Histogram({
 }): VNode {
   const [frame, width] = useWidth()
   const bars = Math.max(2, Math.floor(width / barPx))
-  const { counts, left, firstMs, lastMs, startMs } = countRowsPerBar(found, search, bars)
+  const { counts, unsearchedBars, firstMs, lastMs, startMs } = countRowsPerBar(found, search, bars)
   const top = Math.max(1, ...counts)
   const step = width / bars
-  const [searchedAt, unsearchedAt] = search.order === 'newest' ? [left, 0] : [0, counts.length]
+  const [searchedAt, unsearchedAt] =
+    search.order === 'newest' ? [unsearchedBars, 0] : [0, counts.length]
   const bar = (at: number, className: string, height = 2): VNode => (
     <rect
       class={className}
@@ -72,18 +73,22 @@ export function Histogram({
         role="img"
         aria-label={`Records over time; most are near ${label(busiestMs)}`}
       >
-        {Array.from({ length: left }, (_, at) => bar(unsearchedAt + at, 'older'))}
+        {Array.from({ length: unsearchedBars }, (_, at) => bar(unsearchedAt + at, 'older'))}
         {counts.map((count, at) =>
           count === 0
             ? bar(searchedAt + at, 'follows')
             : bar(searchedAt + at, 'leads', 3 + (count / top) * (heightPx - 3)),
         )}
-        {left * step > labelPx && (
-          <text x={(unsearchedAt + left / 2) * step} y={heightPx - 12} text-anchor="middle">
+        {unsearchedBars * step > labelPx && (
+          <text
+            x={(unsearchedAt + unsearchedBars / 2) * step}
+            y={heightPx - 12}
+            text-anchor="middle"
+          >
             {search.filter === undefined ? 'not read yet' : 'not searched yet'}
           </text>
         )}
-        {startMs !== null && left * step > labelPx && (
+        {startMs !== null && unsearchedBars * step > labelPx && (
           <text y={heightPx + 16}>{label(startMs)}</text>
         )}
         {counts.length * step > 1.5 * labelPx && (

@@ -19,7 +19,7 @@ interface RecordsProps {
   readonly whyNotProduce?: string | null
 }
 
-type ModeProps = RecordsProps & { readonly choices: SearchOptions }
+type ModeProps = RecordsProps & { readonly searchOptions: SearchOptions }
 
 interface PanesProps {
   readonly topic: string
@@ -51,7 +51,7 @@ function NoRecords({
   topic,
   whyNotProduce,
   found,
-  choices,
+  searchOptions,
 }: ModeProps & { readonly found: SearchResults }): VNode | null {
   if (found.isRunning) return found.coverage === undefined ? <Loading /> : null
   if (found.whyEmpty !== null) {
@@ -62,7 +62,7 @@ function NoRecords({
     )
     return <Empty title={found.whyEmpty} action={action} />
   }
-  if (choices.filter.trim() === '') return <Empty title="No records were read." />
+  if (searchOptions.filter.trim() === '') return <Empty title="No records were read." />
   return (
     <Empty
       title={
@@ -75,18 +75,18 @@ function NoRecords({
 }
 
 function SearchView(props: ModeProps): VNode {
-  const { topic, partitionCount, choices } = props
+  const { topic, partitionCount, searchOptions } = props
   const [searchCount, setSearchCount] = useState(0)
   const search = useMemo(
-    () => buildSearch(topic, choices, Date.now()),
-    [topic, JSON.stringify(choices), searchCount, recordChanges.value],
+    () => buildSearch(topic, searchOptions, Date.now()),
+    [topic, JSON.stringify(searchOptions), searchCount, recordChanges.value],
   )
   const { found, resume, stop } = useSearch(search)
   const [first] = found.rows
   return (
     <>
       <Toolbar
-        choices={choices}
+        searchOptions={searchOptions}
         partitionCount={partitionCount}
         onRepeat={() => setSearchCount(searchCount + 1)}
       >
@@ -106,7 +106,7 @@ function SearchView(props: ModeProps): VNode {
   )
 }
 
-function TailView({ topic, choices: { filter, partitions, committed } }: ModeProps): VNode {
+function TailView({ topic, searchOptions: { filter, partitions, committed } }: ModeProps): VNode {
   const [isPaused, setPaused] = useState(false)
   const followed = useTail({ topic, filter, partitions, committed }, isPaused)
   const empty = (
@@ -126,20 +126,20 @@ function TailView({ topic, choices: { filter, partitions, committed } }: ModePro
 }
 
 export function Records(props: RecordsProps): VNode {
-  const choices = parseSearchOptions(currentLocation.value.query)
+  const searchOptions = parseSearchOptions(currentLocation.value.query)
   const [searchCount, setSearchCount] = useState(0)
-  if (!choices.isFollowing) return <SearchView {...props} choices={choices} />
+  if (!searchOptions.isFollowing) return <SearchView {...props} searchOptions={searchOptions} />
   return (
     <>
       <Toolbar
-        choices={choices}
+        searchOptions={searchOptions}
         partitionCount={props.partitionCount}
         onRepeat={() => setSearchCount(searchCount + 1)}
       />
       <TailView
-        key={JSON.stringify([props.topic, choices, searchCount])}
+        key={JSON.stringify([props.topic, searchOptions, searchCount])}
         {...props}
-        choices={choices}
+        searchOptions={searchOptions}
       />
     </>
   )

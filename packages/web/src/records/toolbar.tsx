@@ -148,24 +148,31 @@ function Start({ from, start }: SearchOptions): VNode {
 }
 
 interface ToolbarProps {
-  readonly choices: SearchOptions
+  readonly searchOptions: SearchOptions
   readonly partitionCount: number
   /** Repeats the search when Enter is pressed and the filter is unchanged. */
   readonly onRepeat: () => void
   readonly children?: ComponentChildren
 }
 
-export const Toolbar = ({ choices, partitionCount, onRepeat, children }: ToolbarProps): VNode => (
+export const Toolbar = ({
+  searchOptions,
+  partitionCount,
+  onRepeat,
+  children,
+}: ToolbarProps): VNode => (
   <div class="row">
     <FilterBox
-      filter={choices.filter}
-      onSubmit={filter => (filter === choices.filter ? onRepeat() : setQuery({ filter, at: null }))}
+      filter={searchOptions.filter}
+      onSubmit={filter =>
+        filter === searchOptions.filter ? onRepeat() : setQuery({ filter, at: null })
+      }
     />
-    {!choices.isFollowing && <Start {...choices} />}
-    {partitionCount > 1 && <Partitions count={partitionCount} chosen={choices.partitions} />}
+    {!searchOptions.isFollowing && <Start {...searchOptions} />}
+    {partitionCount > 1 && <Partitions count={partitionCount} chosen={searchOptions.partitions} />}
     <Select
       label="Aborted"
-      value={choices.committed}
+      value={searchOptions.committed}
       options={[
         [false, 'shown'],
         [true, 'hidden'],
@@ -174,13 +181,13 @@ export const Toolbar = ({ choices, partitionCount, onRepeat, children }: Toolbar
     />
     <Choice
       label="Mode"
-      value={choices.isFollowing}
+      value={searchOptions.isFollowing}
       options={[
         [false, 'Search'],
         [true, 'Follow'],
       ]}
       onChange={isOn =>
-        isOn || choices.isFollowing ? setQuery({ mode: isOn ? 'follow' : null }) : onRepeat()
+        isOn || searchOptions.isFollowing ? setQuery({ mode: isOn ? 'follow' : null }) : onRepeat()
       }
     />
     {children}

@@ -17,9 +17,9 @@ export interface Cell extends Span {
   readonly epoch: number | null
   /**
    * The CSS class: committed in an earlier epoch (`older`) or in this one (`leads`),
-   * not yet committed (`pending`), or divergent and about to be truncated (`doomed`).
+   * not yet committed (`pending`), or about to be truncated (`divergent`).
    */
-  readonly paint: 'older' | 'leads' | 'pending' | 'doomed'
+  readonly paint: 'older' | 'leads' | 'pending' | 'divergent'
 }
 
 /** The number of records shown before the first offset at which the replicas differ. */
@@ -101,7 +101,11 @@ export function buildCells(
       ...span,
       epoch,
       paint:
-        span.from >= divergentFrom ? 'doomed' : span.from >= highWatermark ? 'pending' : committed,
+        span.from >= divergentFrom
+          ? 'divergent'
+          : span.from >= highWatermark
+            ? 'pending'
+            : committed,
     }
   })
 }

@@ -3,7 +3,7 @@
  * state of each replica, `lacks` the lag of the out-of-sync replicas, and `isSilent` marks an
  * unresponsive node.
  */
-import { capitalize as capital, formatNodes as nodes } from '@trimaran/common/format'
+import { capitalize, formatNodes } from '@trimaran/common/format'
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import { count, counted, roughly } from '../format.ts'
 
@@ -101,8 +101,8 @@ export function partitionSummaryText(
   if (lacks.length > 0) {
     const ids = lacks.map(({ nodeId }) => nodeId)
     return [
-      `${capital(nodes(ids))} ${ids.length === 1 ? 'is' : 'are'} out of sync.`,
-      `A record is committed as soon as it is on ${nodes(isr)}. ${divergence}`,
+      `${capitalize(formatNodes(ids))} ${ids.length === 1 ? 'is' : 'are'} out of sync.`,
+      `A record is committed as soon as it is on ${formatNodes(isr)}. ${divergence}`,
     ]
   }
   if (replicas.length === 1)

@@ -142,7 +142,9 @@ function CellAt({
   readonly y: number
 }): VNode {
   const size = cell.to - cell.from
-  const textClass = { older: 'ink', leads: 'on-fill', pending: 'teal', doomed: 'amber' }[cell.paint]
+  const textClass = { older: 'ink', leads: 'on-fill', pending: 'teal', divergent: 'amber' }[
+    cell.paint
+  ]
   return (
     <g transform={`translate(${x} ${y})`} text-anchor="middle">
       <title>
@@ -176,7 +178,7 @@ function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
   const isOut = snapshot.leaderId === null || !snapshot.isr.includes(nodeId)
   const tone = isSilent || isOut ? 'amber' : nodeId === snapshot.leaderId ? 'teal' : ''
   const cells = buildCells(snapshot, replicaView, spans).map(cell =>
-    cell !== null && isSilent && cell.paint !== 'doomed'
+    cell !== null && isSilent && cell.paint !== 'divergent'
       ? { ...cell, paint: 'older' as const }
       : cell,
   )

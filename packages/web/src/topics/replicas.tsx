@@ -136,7 +136,7 @@ function Logs({
   return (
     <>
       <div class="body">
-        <p class="says steady">
+        <p class="summary steady">
           <b>{fact}</b> {rest}
         </p>
         {isDrawn && <ReplicaDiagram snapshot={snapshot} readers={readers} />}
@@ -149,7 +149,7 @@ function Logs({
               ['older', 'committed earlier'],
               ['leads', 'committed in this epoch'],
               ['pending', 'awaiting replication'],
-              ['doomed', 'will be truncated'],
+              ['divergent', 'will be truncated'],
             ]}
           />
         </div>

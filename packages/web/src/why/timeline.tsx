@@ -16,7 +16,12 @@ const topPx = 38
 const writesPx = 44
 
 /** The CSS classes for each severity (see style/6-drawings.css). */
-const backgroundClasses = { good: 'pale', plain: 'track', warn: 'thin', bad: 'hurt' }
+const backgroundClasses = {
+  good: 'pale',
+  plain: 'track',
+  warn: 'warning-background',
+  bad: 'error-background',
+}
 const textClasses = { good: 'teal', plain: 'ink', warn: 'amber', bad: 'red' }
 const ranks = { good: 0, plain: 1, warn: 2, bad: 3 }
 
@@ -113,7 +118,11 @@ function LaneRow({ lane, scale: { width, timeToX }, chosen }: LaneProps): VNode 
             )}
             {x > 0 && (
               <circle
-                class={classes('dot', isInIncident && 'of', item.eventId === chosen.id && 'on')}
+                class={classes(
+                  'dot',
+                  isInIncident && 'in-incident',
+                  item.eventId === chosen.id && 'selected',
+                )}
                 cx={x}
                 r="5"
               />

@@ -86,7 +86,7 @@ export function Tree({ incident, chosen, onSelect, foot }: TreeProps): VNode {
     <Card title={incident.title} tags={tags} end={steps.length > 1 && <Hints />} foot={foot}>
       <ol
         ref={list}
-        class="story"
+        class="cause-tree"
         role="tree"
         aria-label="Causes and effects"
         onKeyDown={onKeyDown}

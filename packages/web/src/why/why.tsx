@@ -44,14 +44,12 @@ const spans = new Map([
   ['30d', ['30 d', 30 * 24 * 60 * minuteMs]],
 ] as const)
 
-const nodesText = formatNodes
-
 function sourcesText({ incident, silent, unable, isCut }: WhyResponse): string {
   return [
-    `Reported by ${nodesText(incident?.tellers ?? [])}.`,
+    `Reported by ${formatNodes(incident?.tellers ?? [])}.`,
     silent.length > 0 &&
-      `The journal of ${nodesText(silent)} is unavailable; its events will appear once it can be read.`,
-    unable.length > 0 && `The version running on ${nodesText(unable)} has no event journal.`,
+      `The journal of ${formatNodes(silent)} is unavailable; its events will appear once it can be read.`,
+    unable.length > 0 && `The version running on ${formatNodes(unable)} has no event journal.`,
     isCut && 'Older events are omitted.',
   ]
     .filter(Boolean)
