@@ -1,3 +1,4 @@
+/** Formats control records as `kafka-dump-log.sh` does. */
 import { ProtocolError, Reader, type Message, type RecordCursor } from '@trimaran/protocol'
 import { messageText } from './message-text.ts'
 import {

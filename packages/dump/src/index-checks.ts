@@ -1,3 +1,4 @@
+/** Reads `.index` and `.timeindex` files, and compares their entries with the segment's batches. */
 import { dirname, join, resolve } from 'node:path'
 import { ProtocolError, readBatchHeader, recordCursor } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'

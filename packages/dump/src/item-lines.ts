@@ -1,3 +1,4 @@
+/** Formats the items of a dump as human-readable lines. */
 import { count } from '@trimaran/common/tool'
 import { printable, printableJson } from '@trimaran/common/printable'
 import { dim, red } from '@trimaran/terminal/output'

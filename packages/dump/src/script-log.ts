@@ -1,3 +1,4 @@
+/** Prints `.log` and `.checkpoint` files in the format of `kafka-dump-log.sh`. */
 import { basename } from 'node:path'
 import {
   compressions,

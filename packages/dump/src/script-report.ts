@@ -3,8 +3,8 @@ import type { OffsetPairs } from './offset-pairs.ts'
 import type { TextOutput } from './text-output.ts'
 
 /**
- * The findings that `kafka-dump-log.sh` prints to standard error after the last file, in this
- * order.
+ * The inconsistencies that `kafka-dump-log.sh` prints to standard error after the last file, in
+ * this order.
  */
 export class ScriptReport {
   readonly #indexMismatches = new Map<string, Map<number, number>>()

@@ -1,3 +1,4 @@
+/** Prints `.txnindex` and `.snapshot` files in the format of `kafka-dump-log.sh`. */
 import { abortedEntryBytes } from '@trimaran/log/formats'
 import { crc32c } from '@trimaran/protocol'
 import { ReadOnlyFile } from './read-only-file.ts'

@@ -1,3 +1,4 @@
+/** Decodes the records of Kafka's internal topics, in the format of `kafka-dump-log.sh`. */
 import {
   consumerProtocolAssignment,
   consumerProtocolSubscription,

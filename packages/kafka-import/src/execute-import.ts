@@ -50,8 +50,8 @@ export async function executeImport(
     if (fingerprintOf(source) !== plan.fingerprint)
       throw new CliError("Kafka's files changed during the import. Check that it is stopped.")
     formatDirectories(plan)
-    // The other directories' markers are removed first, so this one must list their folders too, in
-    // case the import is interrupted in between.
+    // The other directories' markers are removed first, so this one must list their partitions
+    // too, in case the import is interrupted in between.
     writeMarker(
       first,
       new Map(roots.map(root => [root === first ? ownDirectory : root, folderNames(plan, root)])),
@@ -109,8 +109,8 @@ async function copyFolders(
   placements: readonly Placement[],
   onProgress: (copiedBytes: number) => void,
 ): Promise<void> {
-  // Copy the largest folders first. They were assigned to directories in the same order, so
-  // consecutive folders are on different disks.
+  // Copy the largest partitions first. They were assigned to directories in the same order, so
+  // consecutive partitions are on different disks.
   const folders = placements
     .flatMap(target => target.folders.map(each => ({ ...each, to: join(target.path, each.name) })))
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
@@ -159,7 +159,7 @@ async function copyDurably(from: string, to: string): Promise<number> {
   return size
 }
 
-/** Each write also syncs the directory, and with it the entries of the partition folders. */
+/** Each write also syncs the directory, and with it the entries of the partition directories. */
 function writeCheckpoints({ path, folders }: Placement, cleanShutdown: Uint8Array | null): void {
   const disk = new NodeDisk(path)
   for (const file of checkpointFileNames) {

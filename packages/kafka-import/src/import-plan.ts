@@ -143,7 +143,7 @@ function checkDirectories({ nodeId, directories }: Source, translator: Translato
 }
 
 /**
- * Reports the assigned replicas that have no data here. Any finding makes the shutdown count as
+ * Reports the assigned replicas that have no data here. Any such issue makes the shutdown count as
  * unclean, so that the replica is not trusted to lead.
  */
 function checkReplicas(

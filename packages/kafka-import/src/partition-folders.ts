@@ -1,4 +1,4 @@
-/** Finds the partition folders of a Kafka node, and selects the files to copy. */
+/** Finds the partition directories of a Kafka node, and selects the files to copy. */
 import { closeSync, openSync, readSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Offset, TopicId } from '@trimaran/common'
@@ -22,7 +22,7 @@ export interface PartitionFolder {
   readonly topicName: string
   readonly partition: number
   readonly topicId: TopicId | null
-  /** The log never had a record, so it needs no folder. */
+  /** The log never had a record, so it needs no directory. */
   readonly isUnused: boolean
   readonly sizeBytes: number
   /** The partition's entry in each checkpoint file that has one. */
@@ -54,7 +54,7 @@ export const segmentPaths = (folder: string): string[] =>
     .filter(isSegment)
     .map(name => join(folder, name))
 
-/** Returns the folders by name, and adds to `findings`. */
+/** Returns the directories by name, and adds any problems to `issues`. */
 export function findPartitionFolders(
   { directories }: Source,
   findings: Finding[],
@@ -98,7 +98,7 @@ function skippedFolderFinding(
     : rejection(`${subject}, and ${moved} is missing. Start Kafka to finish the move.`)
 }
 
-/** Returns the offsets by folder name and then by checkpoint file. */
+/** Returns the offsets by directory name and then by checkpoint file. */
 function readCheckpoints(directory: string, findings: Finding[]): Map<string, Map<string, Offset>> {
   const byFolder = new Map<string, Map<string, Offset>>()
   for (const file of checkpointFileNames) {

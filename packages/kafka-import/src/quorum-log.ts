@@ -20,8 +20,9 @@ export const importedDirectoryId = (clusterId: string, nodeId: NodeId): Uuid =>
   deriveId(`${clusterId} ${nodeId}`)
 
 /**
- * The quorum history ID of an imported cluster. It has the earliest possible timestamp, so it takes
- * precedence over a quorum that empty nodes bootstrap by mistake.
+ * The quorum history ID of an imported cluster, which identifies one bootstrap of a metadata
+ * quorum. It has the earliest possible timestamp, so it takes precedence over a quorum that empty
+ * nodes bootstrap by mistake.
  */
 const importedHistory = (clusterId: string): string =>
   `19700101T000000000Z_${deriveId(clusterId).slice(0, 8)}`

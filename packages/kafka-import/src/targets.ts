@@ -113,6 +113,7 @@ interface Volume {
   freeBytes: number
 }
 
+/** A target log directory, and the partitions that are copied to it. */
 export interface Placement {
   readonly path: string
   readonly folders: PartitionFolder[]
@@ -121,7 +122,7 @@ export interface Placement {
 
 /** For the metadata (a snapshot and about 20 MiB of log) and the node's first start. */
 const headroomBytes = 64 * 2 ** 20
-/** Indexes take 20 bytes per 4 KiB of records, and a folder's small files about eight blocks. */
+/** Indexes take 20 bytes per 4 KiB of records, and a partition's small files about eight blocks. */
 const spaceFor = ({ sizeBytes }: PartitionFolder): number => sizeBytes * 1.005 + 32 * 1024
 
 function sizeOfTree(path: string): number {
@@ -148,7 +149,7 @@ export function measureVolumes(
   return new Map(logDirs.map(path => [path, volumeOf(path)]))
 }
 
-/** Places the largest folders first, each in the least used directory that has space for it. */
+/** Places the largest partitions first, each in the least used directory that has space for it. */
 export function placeFolders(
   folders: readonly PartitionFolder[],
   volumes: ReadonlyMap<string, Volume>,

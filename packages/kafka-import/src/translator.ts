@@ -40,7 +40,7 @@ export class Translator {
   readonly #describeNode: DescribeNode
   readonly #delta = new Delta(emptyImage)
   readonly #partitions = new Map<TopicId, KafkaPartition[]>()
-  /** By resource and key, so that a later record can resolve a finding. */
+  /** By resource and key, so that a later record can resolve an issue. */
   readonly #findings = new Map<string, Map<string, Finding>>()
   /**
    * Configs without a topic, which a migration from ZooKeeper can leave behind. Kafka applies them
@@ -66,7 +66,7 @@ export class Translator {
     return [...this.#findings.values()].flatMap(byKey => [...byKey.values()])
   }
 
-  /** Kafka's own partition states, by folder name. Those in `image` have a reduced ISR. */
+  /** Kafka's own partition states, by directory name. Those in `image` have a reduced ISR. */
   *kafkaPartitions(): Generator<[name: string, state: KafkaPartition]> {
     for (const { id, name } of this.image.topicsById.values())
       for (const state of this.#partitionsOf(id))

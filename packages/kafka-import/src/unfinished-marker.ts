@@ -16,7 +16,7 @@ const heading = 'An import into this directory has not finished. Run trimaran im
  */
 export const ownDirectory = '.'
 
-/** The names of the planned partition folders, by target directory. */
+/** The names of the planned partition directories, by target directory. */
 export type Marker = ReadonlyMap<string, readonly string[]>
 
 export function writeMarker(root: string, marker: Marker): void {

@@ -1,3 +1,4 @@
+/** Appends batches to a partition log: validation as leader, then the write itself. */
 import { assert, type LeaderEpoch, type Offset } from '@trimaran/common'
 import {
   type BatchHeader,

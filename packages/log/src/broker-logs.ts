@@ -1,3 +1,8 @@
+/**
+ * The interface through which a broker uses its logs. A stray directory (`…-stray`) holds records
+ * that were removed from a log but kept for an operator. A missing prefix is a range of a log's
+ * oldest offsets whose segments an operator deleted manually.
+ */
 import type { Offset, TopicId } from '@trimaran/common'
 import type { CheckpointEntry } from './directory/checkpoints.ts'
 import type { LogDirectory } from './directory/log-directory.ts'

@@ -1,3 +1,7 @@
+/**
+ * Reads the batches for a fetch request from a log. Generators yield their disk reads, so that they
+ * can run blocking or asynchronously.
+ */
 import { emptyBytes, type Offset, type ProducerId } from '@trimaran/common'
 import {
   batchBaseOffset,

@@ -50,6 +50,7 @@ export interface LogState extends LogContent {
   context: LogContext
   readonly log: LogOwner
   flusher: Flusher
+  /** The offset up to which appends have reached the files. */
   readonly written: WrittenEnd
   /** Null until the first append as leader. */
   tail: TailCache | null

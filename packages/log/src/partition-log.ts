@@ -107,7 +107,7 @@ export class PartitionLog {
     return this.#state.segments === null ? null : this.#state
   }
 
-  /** Only `LogDirectory.adopt` may call this. */
+  /** Only `LogDirectory.receiveMovedLog` may call this. */
   setContext(context: LogContext): void {
     this.#context = context
   }
@@ -356,8 +356,8 @@ export class PartitionLog {
   }
 
   /**
-   * Starts quarantining the records that a prepared truncation will remove. Returns null if it
-   * removes none.
+   * Starts to copy the records that a prepared truncation will remove into a stray directory
+   * (`…-stray`), from which an operator can restore them. Returns null if it removes none.
    */
   keepTail(options: TruncationOptions): QuarantinedTail | null {
     const state = this.#state

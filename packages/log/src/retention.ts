@@ -1,3 +1,4 @@
+/** Time-based and size-based retention: selects and deletes a log's oldest segments. */
 import type { Offset } from '@trimaran/common'
 import type { LogState } from './log-state.ts'
 import type { Reading } from './segment/reading.ts'

@@ -1,3 +1,4 @@
+/** Decides when a log's active segment is rolled. */
 import type { DiskCapacity, Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
 import type { Segment } from './segment/segment.ts'

@@ -68,7 +68,7 @@ export const isStableBelow = (log: PartitionLog, offset: Offset, highWatermark: 
 /**
  * Reads the first batches of [from, to). Resolves with null if they have been removed. A batch's
  * checksum does not cover its base offset, so the offsets are verified here: a wrong one would hide
- * records in the tier, and the other replicas would then delete their intact copies.
+ * records in the object store, and the other replicas would then delete their intact copies.
  * @throws ClusterError CORRUPT, after reporting it so that another replica takes over
  */
 export async function readForUpload(

@@ -1,3 +1,7 @@
+/**
+ * Truncates a log. The disk reads are done first, as a plan, so that the truncation itself does not
+ * block. Removed segments can be quarantined (moved aside) instead of deleted.
+ */
 import type { Offset } from '@trimaran/common'
 import { type LogState, prefetch } from './log-state.ts'
 import { ProducerStates } from './producers/producer-state.ts'

@@ -29,8 +29,8 @@ export class WrittenEnd {
   }
 
   /**
-   * `written` resolves when the new records are in the file. Writes complete in the order they
-   * started.
+   * Records an append. `written` resolves when the new records are in the file. Writes complete in
+   * the order they started.
    */
   onAppend(end: Offset, written: Promise<void> | null): void {
     const last = this.#last

@@ -38,6 +38,7 @@ function currentBootId(): string | null {
   }
 }
 
+/** The real file system, accessed through `node:fs`. Relative paths are below `root`. */
 export class NodeDisk implements AsyncDisk {
   readonly #root: string
   readonly #write: (write: Write) => void

@@ -80,7 +80,10 @@ interface Incident {
   readonly reasons: Set<TierProblem['reason']>
 }
 
-/** Tracks the operations that are failing on one broker, and journals those that persist. */
+/**
+ * Tracks the tiered storage operations that are failing on one broker, and emits an event for those
+ * that persist.
+ */
 export class TierMonitor {
   readonly #ports: MonitorPorts
   readonly #problems = new Map<string, TrackedProblem>()

@@ -26,7 +26,7 @@ export class BatchWork {
   /**
    * Visits the batches in order, passing the keys of those that `needsKeys` selects. Returns false
    * if `visit` stopped the iteration by returning false.
-   * @throws ClusterError CORRUPT on reaching a wanted batch that cannot be decompressed
+   * @throws ClusterError CORRUPT on reaching a selected batch that cannot be decompressed
    */
   *visitWithKeys(
     batches: readonly BatchWithHeader[],

@@ -1,3 +1,4 @@
+/** Decides which batches, records and transaction markers a compaction pass retains. */
 import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
 import { type BatchHeader, encodeBatch } from '@trimaran/protocol'
 import type { LeaderEpochs } from '../leader-epochs.ts'

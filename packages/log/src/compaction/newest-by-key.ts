@@ -42,8 +42,8 @@ interface Shard {
 }
 
 /**
- * Maps each key in the dirty section of a log to its newest offset, using bounded hash tables with
- * linear probing.
+ * Maps each key in the dirty section of a log to its newest offset (Kafka's offset map), using
+ * bounded hash tables with linear probing.
  *
  * Keys are identified by a 128-bit digest with a per-pass secret, so a producer cannot choose
  * colliding keys. With 10^9 records and 10^7 keys, an accidental collision occurs in fewer than one

@@ -78,11 +78,15 @@ export function parseEpochs(bytes: Uint8Array): EpochStart[] | null {
   return starts
 }
 
-/** What the clean shutdown marker or the incarnation marker records about the previous process. */
+/**
+ * What a marker file records about the previous process. The clean shutdown marker is written at
+ * shutdown, and the incarnation marker when the broker registers.
+ */
 export interface ProcessMarker {
   readonly brokerEpoch: number
   /**
-   * False for Kafka and for older Trimaran releases, which keep no log inventory (inventory.ts).
+   * False for Kafka and for older Trimaran releases, which do not write the log inventory (the file
+   * that lists each log of a data directory with its end offset).
    */
   readonly hasInventory: boolean
 }

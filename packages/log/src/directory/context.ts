@@ -114,6 +114,7 @@ export interface LogOwner extends NewLog {
   roll(): void
 }
 
+/** Callbacks from a log to the `LogDirectory` that contains it. */
 interface DirectoryEvents {
   /**
    * The log is about to create its first file, and needs its directory with `partition.metadata`.
@@ -179,13 +180,18 @@ export class LogContext {
    * Concurrent callers share one fsync.
    */
   readonly dataDirectorySync = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
+  /** Limits the concurrent checksum verifications for zero-copy fetches. */
   readonly verifications = new Slots(concurrentVerificationsMax)
   /** The number of running and queued readaheads. */
   readaheadCount = 0
+  /** The `…-stray` directories, which hold quarantined records. */
   readonly strays: StrayFolders
   readonly directory: string
   readonly names: DirectoryNames
-  /** The segments of each log that has files, for use by salvage. */
+  /**
+   * The segments of each log that has files, for salvage (rebuilding a corrupt log from its valid
+   * batches).
+   */
   readonly segmentsByLog = new WeakMap<LogOwner, Segments>()
   observer: DirectoryObserver | null = null
   readonly #timers = new Set<() => void>()

@@ -1,3 +1,8 @@
+/**
+ * Identifies, creates and removes the partition directories in a data directory. Quarantining one
+ * renames it to `…-stray` and keeps its records. The inventory is the file that lists each log with
+ * its topic id and end offset.
+ */
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { encodeText, decodeText } from './checkpoints.ts'

@@ -17,7 +17,7 @@ export const cleanShutdownFileName = '.kafka_cleanshutdown'
 export const incarnationFileName = '.trimaran_life'
 /** An empty file that exists in a log's directory during truncation. See truncation-marker.ts. */
 export const truncatingFileName = '.trimaran_truncating'
-/** Lists the logs and their end offsets. See inventory.ts. */
+/** The log inventory, which lists the logs and their end offsets. See inventory.ts. */
 export const inventoryFileName = '.trimaran_logs'
 /**
  * An empty file whose name ends with the base offset of a log's first segment. See start-marker.ts.
@@ -109,8 +109,9 @@ export function aliasDirectoryName(log: {
 export const isAliasDirectoryName = (name: string): boolean => name.endsWith('-alias')
 
 /**
- * Returns the name for a deleted or stray directory. File names are limited to 255 bytes, so long
- * topic names are truncated, as in Kafka.
+ * Returns `TOPIC-PARTITION.ID-SUFFIX`, the name of a deleted, stray (quarantined), aliased or
+ * future directory. File names are limited to 255 bytes, so long topic names are truncated, as in
+ * Kafka.
  */
 export function retiredDirectoryName(options: {
   readonly topicName: string

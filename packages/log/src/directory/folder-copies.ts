@@ -1,7 +1,7 @@
 /**
  * Distinguishes a partition's directory from copies that an operator made of it. A copy has the
- * same topic id, so the directory whose name is in the log inventory (inventory.ts) counts as the
- * original. Copies are never opened or modified.
+ * same topic id, so the directory whose name is in the log inventory (the list of logs that the
+ * previous process wrote) counts as the original. Copies are never opened or modified.
  */
 import { ClusterError, type TopicId } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
@@ -29,7 +29,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
   const listed = Map.groupBy(previous.listed(), log => log.topicId)
   const folders = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
   // Copies found earlier are listed in a file. After the topic is removed from this node, nothing
-  // else shows that a remaining folder is a copy.
+  // else shows that a remaining directory is a copy.
   const knownPath = `${directory}/${names.copiesFileName}`
   const knownText = disk.exists(knownPath) ? decodeText(disk.readFile(knownPath)) : ''
   const known = new Set(knownText.split('\n'))
@@ -65,7 +65,7 @@ function readFolder({ disk, directory, logEvent }: LogContext, name: string): Fo
     if (!disk.exists(path)) return null
     text = decodeText(disk.readFile(path))
   } catch (error) {
-    // A foreign folder, such as lost+found, must not keep the node from starting.
+    // A foreign directory, such as lost+found, must not keep the node from starting.
     if (parsed !== null || !(error instanceof ClusterError)) throw error
     logEvent('info', 'unreadable entry of the data directory ignored', { name, err: error })
     return null
@@ -86,7 +86,7 @@ function readFolder({ disk, directory, logEvent }: LogContext, name: string): Fo
 const standardName = (log: NonNullable<Folder['parsedName']>): string =>
   names.partitionDirectoryName(log.topicName, log.partition)
 
-/** All folders with the same topic id. Segments are read only if the names are ambiguous. */
+/** All directories with the same topic id. Segments are read only if the names are ambiguous. */
 class TopicFolders {
   readonly #context: LogContext
   readonly #previous: PreviousRun
@@ -100,7 +100,7 @@ class TopicFolders {
     this.#listed = listed
   }
 
-  /** Restores the names of renamed folders, and returns the folders that are copies. */
+  /** Restores the names of renamed directories, and returns the directories that are copies. */
   resolve(knownCopies: ReadonlySet<string>): Folder[] {
     const missing = new Map(this.#listed.map(log => [standardName(log), log]))
     const originals: Folder[] = []
@@ -143,12 +143,12 @@ class TopicFolders {
     return ranked[0]?.topicName ?? null
   }
 
-  /** Renames a folder back to the name of a missing log, if it has all of that log's records. */
+  /** Renames a directory back to the name of a missing log, if it has all of that log's records. */
   #restoreName(log: ListedLog, unlisted: Set<Folder>): void {
     const { disk, directory, logEvent } = this.#context
     const path = `${directory}/${standardName(log)}`
     if (disk.exists(path)) return
-    // No file records the partition number, so the folder name must include it if the topic has
+    // No file records the partition number, so the directory name must include it if the topic has
     // several partitions here.
     const partitionInName = ({ name, parsedName }: Folder): number | null => {
       const partitionNumber =

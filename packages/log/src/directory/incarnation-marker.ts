@@ -53,8 +53,8 @@ export function readIncarnationMarker(disk: ServingDisk, directory: string): Pro
 }
 
 /**
- * True if the marker was written by a release without an inventory, even if the machine has
- * rebooted since.
+ * True if the marker was written by a release that kept no log inventory (inventory.ts), even if
+ * the machine has rebooted since.
  */
 export function isMarkerOfEarlierRelease(disk: ServingDisk, directory: string): boolean {
   const path = `${directory}/${incarnationFileName}`

@@ -3,8 +3,8 @@ import { crc32c } from '@trimaran/protocol'
 import { encodeText, decodeText } from './checkpoints.ts'
 
 /**
- * The text of the inventory: blocks of lines, each closed by `= CHECKSUM`. A later line replaces an
- * earlier one.
+ * The format of the log inventory (the file that lists each log of a data directory with its end
+ * offset): blocks of lines, each closed by `= CHECKSUM`. A later line replaces an earlier one.
  *
  *     open BROKER_EPOCH | closed BROKER_EPOCH
  *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET [unsynced|lost FROM_OFFSET]

@@ -23,9 +23,9 @@ const recordDelayPerLogMs = 0.1
 const slackBytes = 1024 * 1024
 
 /**
- * Lists the logs that have a directory, with their end offsets, so that the next startup can detect
- * missing data. Checkpoints cannot serve this purpose: they are up to a minute old and have no
- * topic ids.
+ * The log inventory: a file that lists the logs that have a directory, with their end offsets, so
+ * that the next startup can detect missing data. Checkpoints cannot serve this purpose: they are up
+ * to a minute old and have no topic ids.
  *
  * Entries are appended without fsync, so the list is complete after a process kill but may be stale
  * after a power loss. A recorded end offset has always been written to the log's files. It

@@ -71,8 +71,8 @@ const concurrentClosesMax = 16
 const concurrentSalvagesMax = 4
 
 /**
- * A broker's data directory: its partition logs, their inventory and checkpoints, and the clean
- * shutdown marker.
+ * A broker's data directory: its partition logs, their checkpoints, the clean shutdown marker, and
+ * the inventory, a file that lists each log's end offset so that startup can detect data loss.
  */
 export class LogDirectory {
   readonly directory: string
@@ -101,7 +101,10 @@ export class LogDirectory {
   readonly #logs = new ByPartition<PartitionLog>()
   readonly #corrupt = new Map<string, CorruptLog>()
   readonly #losses = new Map<string, Loss>()
-  /** The folders of logs whose move to another directory is not committed yet, by path. */
+  /**
+   * The old partition directories of logs whose move to another data directory is not committed
+   * yet, by path.
+   */
   readonly #released = new Map<string, NewLog>()
   readonly #salvages = new Map<CorruptLog, Salvage>()
   readonly #salvageSlots = new Slots(concurrentSalvagesMax)
@@ -199,7 +202,7 @@ export class LogDirectory {
 
   /**
    * Frees disk space: removes deleted files without waiting for their delay and, if the disk is
-   * full, the stray folders that may expire early.
+   * full, the stray directories that may expire early.
    */
   reclaimSpace(): void {
     this.#context.reclaimSpace()
@@ -220,8 +223,8 @@ export class LogDirectory {
   }
 
   /**
-   * Removes the incarnation marker, so that the next startup assumes data loss. Call this after a
-   * failed write, because the page cache may then differ from the device.
+   * Removes the incarnation marker, which tells the next startup that the page cache has all
+   * writes. Call this after a failed write, because the page cache may then differ from the device.
    */
   distrustPageCache(): void {
     tryRemoveIncarnationMarker(this.#disk, this.directory)
@@ -336,7 +339,7 @@ export class LogDirectory {
     return corrupt
   }
 
-  /** Returns the stray folders that contain records. */
+  /** Returns the stray directories (`…-stray`), which hold quarantined records. */
   strayFolders(): Iterable<Stray> {
     return this.#context.strays.all()
   }
@@ -362,7 +365,7 @@ export class LogDirectory {
     return this.#add(log, null)
   }
 
-  /** Hands a log to another directory. Its folder stays valid until `removeReleased`. */
+  /** Hands a log to another data directory. Its files here stay valid until `removeReleased`. */
   release(log: PartitionLog, folder?: string): void {
     this.#logs.delete(log.topicId, log.partition)
     this.#inventory.stopRecording(log)
@@ -371,8 +374,8 @@ export class LogDirectory {
   }
 
   /**
-   * If an uncommitted move of an earlier replica has left a folder under this log's name,
-   * quarantines that folder to free the name.
+   * If an uncommitted move of an earlier replica has left a directory under this log's name,
+   * quarantines that directory to free the name.
    */
   quarantineReleased(log: LogIdentity): void {
     if (this.#released.size === 0) return
@@ -388,7 +391,10 @@ export class LogDirectory {
     this.#removeFolder(log, folder, reason)
   }
 
-  /** Takes over a log from another directory. Its files, if it has any, are already here. */
+  /**
+   * Receives a log that is moved from another directory. Its files, if it has any, are already
+   * here.
+   */
   adopt(log: PartitionLog, highWatermark: Offset): void {
     const { topicId, topicName, partition } = log
     log.setContext(this.#context)
@@ -428,8 +434,8 @@ export class LogDirectory {
   }
 
   /**
-   * Quarantines a log, open or not, in a stray folder, so that `create` can start an empty one to
-   * replicate from the leader.
+   * Quarantines a log, open or not, in a stray directory, so that `create` can start an empty one
+   * to replicate from the leader.
    */
   quarantine(topicId: TopicId, partition: number, reason: StrayReason = 'damaged'): void {
     this.#remove(topicId, partition, reason)
@@ -477,7 +483,7 @@ export class LogDirectory {
     try {
       while (logs.length > 0)
         await Promise.all(logs.splice(0, concurrentClosesMax).map(log => log.close()))
-      // A released folder has not been flushed, so it needs recovery.
+      // A released directory has not been flushed, so it needs recovery.
       if (this.failed === null && this.#released.size === 0) {
         this.checkpointRecoveryPoints()
         this.#inventory.replace({ brokerEpoch, isClosed: true }, [...inventoryEntries(this)])

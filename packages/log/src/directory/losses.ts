@@ -1,3 +1,7 @@
+/**
+ * Detects logs that have lost records, by comparing them with the inventory: the file in which the
+ * previous process listed each log's end offset.
+ */
 import { ClusterError, noEpoch } from '@trimaran/common'
 import type { BrokerEpoch, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import { closingBatch } from '../compaction/compaction-filter.ts'
@@ -50,8 +54,9 @@ const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
 })
 
 /**
- * A log that is corrupt before its end and therefore not open. `quarantine` quarantines it so that
- * it can be replicated again, and `salvage` repairs it.
+ * A log that is corrupt before its end and therefore not open. `LogDirectory.quarantine` moves it
+ * aside so that it can be replicated again, and `salvage` repairs it by dropping the corrupt
+ * records.
  */
 export interface CorruptLog extends NewLog {
   readonly directory: string

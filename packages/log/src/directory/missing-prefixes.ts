@@ -35,7 +35,7 @@ function readMarkers(disk: ServingDisk, directory: string): MissingPrefix[] {
 const extendsTo = ({ fromOffset, toOffset }: MissingPrefix, logStartOffset: Offset): boolean =>
   fromOffset < logStartOffset && logStartOffset <= toOffset
 
-/** Like `MissingPrefixes.of`, for a log that is still being opened. */
+/** Like `MissingPrefixes.get`, for a log that is still being opened. */
 export const hasMissingPrefix = (
   disk: ServingDisk,
   directory: string,

@@ -14,14 +14,14 @@ import type { PreviousRun } from './previous-run.ts'
 import type { ListedLog } from './inventory-file.ts'
 
 /**
- * Older releases served the first folder with a partition's topic id, even if it was a copy, and
- * quarantined the original. This restores the original if the copy has received no records since.
- * Otherwise clients and replicas depend on the copy's offsets, so the copy takes the partition's
- * name, and records that only the original has are reported as lost until `trimaran strays restore`
- * appends them.
+ * Older releases served the first directory with a partition's topic id, even if it was a copy, and
+ * quarantined the original (renamed it to `…-stray`). This restores the original if the copy has
+ * received no records since. Otherwise clients and replicas depend on the copy's offsets, so the
+ * copy takes the partition's name, and records that only the original has are reported as lost
+ * until `trimaran strays restore` appends them.
  *
- * In a directory affected by that bug, the inventory has only the copy's name, and the checkpoints
- * still have the correct name.
+ * In a directory affected by that bug, the inventory (the list of logs that the previous process
+ * wrote) has only the copy's name, and the checkpoints still have the correct name.
  */
 export function repairMistakenFolders(context: LogContext, previous: PreviousRun): void {
   const { disk } = context
@@ -33,7 +33,7 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
   const strays = findReplaced(context)
   for (const name of orphans) {
     const path = partitionPath(context, name)
-    // An operator or an interrupted startup may already have renamed a folder.
+    // An operator or an interrupted startup may already have renamed a directory.
     const stray = disk.exists(path) ? undefined : strays.get(path)
     const metadata = `${stray?.directory ?? path}/${metadataFileName}`
     const topicId =
@@ -68,7 +68,7 @@ const partitionPath = (
 ): string => `${directory}/${partitionDirectoryName(log.topicName, log.partition)}`
 
 /**
- * True if the folder at `path` is the original, already renamed back. False for an outdated copy
+ * True if the directory at `path` is the original, already renamed back. False for an outdated copy
  * that merely has the name of a topic that was just deleted.
  */
 const isOriginalRestored = ({ disk }: LogContext, path: string, served: LogFiles): boolean =>
@@ -105,7 +105,7 @@ function findReplaced(context: LogContext): Map<string, ReplacedLog> {
     try {
       note = parseStrayMetadata(disk.readFile(notePath), { ...named, sizeBytes: null })
     } catch (error) {
-      // `StrayFolders.open` logs a folder that cannot be read.
+      // `StrayFolders.open` logs a directory that cannot be read.
       if (!(error instanceof ClusterError)) throw error
       continue
     }

@@ -23,12 +23,13 @@ const toPartitionKey = ({ topicName, partition }: Omit<ListedName, 'topicId'>): 
   `${topicName} ${partition}`
 
 /**
- * The state of the logs as recorded by the previous process. Startup calls `claim` for each log
+ * The state of the logs as recorded by the previous process. Startup calls `markFound` for each log
  * that it finds, and any logs left over are missing.
  *
- * The inventory is complete if its broker epoch matches that of the clean shutdown marker or the
- * incarnation marker. Otherwise the machine crashed, an older release ran, or files were restored
- * from a backup, and the checkpoints are consulted too.
+ * The inventory is the file that lists each log's end offset. It is complete if its broker epoch
+ * matches that of the clean shutdown marker, or of the incarnation marker, which shows that the
+ * page cache outlived the process. Otherwise the machine crashed, an older release ran, or files
+ * were restored from a backup, and the checkpoints are consulted too.
  */
 export class PreviousRun {
   readonly wasCleanShutdown: boolean
@@ -42,7 +43,9 @@ export class PreviousRun {
   readonly isInventoryComplete: boolean
   /** True if the previous process was a release without an inventory or start markers. */
   readonly wasEarlierRelease: boolean
-  /** Logs whose folder was replaced during this startup, and which must therefore leave the ISR. */
+  /**
+   * Logs whose directory was replaced during this startup, and which must therefore leave the ISR.
+   */
   readonly distrusted: ListedName[] = []
   readonly #checkpoints: DirectoryCheckpoints
   readonly #listed: Map<string, ListedLog>
@@ -90,7 +93,7 @@ export class PreviousRun {
     }
   }
 
-  /** Returns the logs that have not been passed to `claim` yet. */
+  /** Returns the logs that have not been passed to `markFound` yet. */
   listed(): Iterable<ListedLog> {
     return this.#listed.values()
   }
@@ -118,8 +121,8 @@ export class PreviousRun {
   }
 
   /**
-   * Marks a log whose folder was replaced, and resets its high watermark, because the folder may
-   * hold records that were never committed.
+   * Marks a log whose directory was replaced, and resets its high watermark, because the directory
+   * may hold records that were never committed.
    */
   distrust(log: ListedName): void {
     this.#checkpoints.writeHighWatermarks([{ ...log, offset: 0 }])

@@ -38,7 +38,7 @@ type ReplicaId = Pick<LogIdentity, 'topicId' | 'partition'>
 /**
  * The logs of a broker with several log directories (docs/internals/log-directories.md). It routes
  * each call to the replica's directory. A replica in an offline directory has no log, and must not
- * be created again.
+ * be created again. A replica's placement is the record of which directory holds it.
  */
 export class LogDirs implements BrokerLogs {
   readonly dirs: readonly LogDir[]
@@ -261,7 +261,7 @@ export class LogDirs implements BrokerLogs {
     return this.#online.flatMap(logs => [...logs.losses()])
   }
 
-  /** The loss of a folder that was moved by hand is recorded in its former directory. */
+  /** The loss of a partition that was moved by hand is recorded in its former log directory. */
   lossOf(log: LogIdentity): Loss | undefined {
     return this.dirs.find(dir => dir.logs?.lossOf(log))?.logs?.lossOf(log)
   }
@@ -276,7 +276,8 @@ export class LogDirs implements BrokerLogs {
 
   /**
    * The log must be known to be empty in every directory, because it may have moved after losing
-   * its first write. Returns false while the replica is in doubt, as after its disk was replaced.
+   * its first write. Returns false while the replica may have lost records, as after its disk was
+   * replaced.
    */
   isKnownEmpty(log: PartitionLog): boolean {
     return (

@@ -53,7 +53,8 @@ interface Move {
 
 /**
  * Moves replicas between a node's directories, one at a time for each source and target. The steps
- * and the outcome of a crash in each are in docs/internals/log-directories.md.
+ * and the outcome of a crash in each are in docs/internals/log-directories.md. A move is committed
+ * once the replica's placement (the stored record of its directory) names the target.
  */
 export class LogMoves {
   /** Called when a move completes or fails, but not when it is cancelled or interrupted. */

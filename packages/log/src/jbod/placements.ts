@@ -7,6 +7,7 @@ import { formatPlacementFile, type PlacementFile, type StoredPlacement } from '.
 /** Delay before saving changes that no caller waits for, so that they share one write. */
 const saveDelayMs = 500
 
+/** Which log directory holds a replica, and where it is being moved. */
 export interface Placement extends StoredPlacement {
   directoryId: Uuid
   targetId: Uuid | null

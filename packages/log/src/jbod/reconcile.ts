@@ -1,6 +1,6 @@
 /**
- * Compares the recorded directory of each replica (its placement) with the partition folders found
- * at startup.
+ * Compares the recorded directory of each replica (its placement) with the partition directories
+ * found at startup.
  */
 import { type BrokerEpoch, ClusterError, must, partitionKey, type TopicId } from '@trimaran/common'
 import type { LogIdentity } from '../directory/context.ts'

@@ -6,8 +6,9 @@ import type { LogState } from '../log-state.ts'
 import { PooledFile } from '../segment/file-pool.ts'
 
 /**
- * Gives a complete copy the partition's folder name, and makes the open log use it. Reads in flight
- * restart on the copy. A disk error can occur only before the log has changed.
+ * The last step of a move between log directories. Gives the complete copy the partition's
+ * directory name, and makes the open log use it. Reads in flight restart on the copy. A disk error
+ * can occur only before the log has changed.
  */
 export function relocate(state: LogState, target: LogContext, copyPath: string): void {
   const { segments, log, epochs, logEndOffset, flusher } = state

@@ -31,8 +31,8 @@ import {
  * - per entry: older batch count int8 × (last sequence, last offset int64, offset delta, timestamp
  *   int64)
  * - completed transaction count int32 × (first offset int64, marker offset int64)
- * - flags int8: 1 if the summary of the segment that ends here follows, 2 if the CRC-32C of the
- *   leader epoch checkpoint at a clean shutdown follows
+ * - flags int8: 1 if the summary (size, largest timestamp and index checksums) of the segment that
+ *   ends here follows, 2 if the CRC-32C of the leader epoch checkpoint at a clean shutdown follows
  *
  * The extension lets a restarted broker deduplicate all five batches and verify the indexes and the
  * leader epoch checkpoint.

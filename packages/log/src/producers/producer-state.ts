@@ -48,7 +48,10 @@ export interface ProducerEntry {
   /** First offset of the open transaction, or −1 if none is open. */
   currentTransactionFirstOffset: Offset
   lastTimestampMs: number
-  /** Time of the first `expire` call after the producer's last batch; null until then. */
+  /**
+   * Since when the producer counts as idle: the first `expire` call after its last batch. Null
+   * until then.
+   */
   silentSinceWallMs: number | null
   /** The batches all belong to `producerEpoch`, and the oldest comes first. */
   batches: ProducedBatch[]

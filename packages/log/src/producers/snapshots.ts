@@ -1,3 +1,7 @@
+/**
+ * Reads and writes producer snapshot files. A segment summary is a segment's size and index
+ * checksums, stored in the producer snapshot at its end offset.
+ */
 import type { ServingDisk, Offset } from '@trimaran/common'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
 import { openTruncatedTo } from '../segment/file-pool.ts'

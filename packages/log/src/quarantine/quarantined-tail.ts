@@ -20,8 +20,9 @@ export interface TruncationOptions {
   readonly leaderLogStartOffset: Offset
   readonly highWatermark: Offset
   /**
-   * Why the records are quarantined; see `StrayReason`. `cut` and `uncleanElection` are stored as
-   * `tail` if none of the removed records is below the high watermark.
+   * Why the records are quarantined; see `StrayReason`. `cut` (the leader lacks committed records)
+   * and `uncleanElection` are stored as `tail` (uncommitted records) if none of the removed records
+   * is below the high watermark.
    */
   readonly reason: 'cut' | 'uncleanElection' | 'outdated'
   /**
@@ -35,7 +36,9 @@ const chunkBytes = 1024 * 1024
 /** A copy leaves this much free space for the other logs, even if disk space monitoring is off. */
 const spareBytes = 1024 * 1024
 
-/** See PartitionLog.keepTail. */
+/**
+ * Starts to quarantine the records that a truncation will remove. Returns null if there are none.
+ */
 export function keepTail(state: LogState, options: TruncationOptions): QuarantinedTail | null {
   const { toOffset, leaderLogStartOffset } = options
   if (toOffset !== null && toOffset >= state.logEndOffset) return null
@@ -48,9 +51,9 @@ export function keepTail(state: LogState, options: TruncationOptions): Quarantin
 
 /**
  * Quarantines the records that a truncation is about to remove. Off the event loop, it creates a
- * stray folder (`…-stray` in the data directory) with `stray.json` and a copy of the tail of the
+ * stray directory (`…-stray` in the data directory) with `stray.json` and a copy of the tail of the
  * segment being truncated. Once that is durable, the truncation moves the later segments into the
- * folder. After a crash, each record is therefore in the log, the folder, or both.
+ * directory. After a crash, each record is therefore in the log, the directory, or both.
  */
 export class QuarantinedTail {
   readonly path: string
@@ -124,7 +127,9 @@ export class QuarantinedTail {
     return isSame && this.#status !== 'finished' && this.#isLogUnchanged ? this.#status : 'outdated'
   }
 
-  /** Cancels the quarantine and removes its folder, unless the truncation has already happened. */
+  /**
+   * Cancels the quarantine and removes its directory, unless the truncation has already happened.
+   */
   abandon(): void {
     const wasCopying = this.#status === 'copying'
     if (this.#status === 'finished') return

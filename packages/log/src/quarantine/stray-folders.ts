@@ -13,7 +13,7 @@ import {
   strayMetadataFileName,
 } from './stray-metadata.ts'
 
-/** A stray folder (`…-stray`) in a data directory, holding quarantined records. */
+/** A stray directory (`…-stray`) in a data directory, holding quarantined records. */
 export interface Stray extends StrayNote {
   readonly path: string
 }
@@ -26,21 +26,21 @@ interface OpenLog {
 }
 
 /**
- * An expiring folder is kept for the default topic retention, which gives an operator a week to
+ * An expiring directory is kept for the default topic retention, which gives an operator a week to
  * notice missing records.
  */
 const expiringAgeMaxMs = 7 * 24 * 3_600_000
-/** Beyond either of these limits, the oldest expiring folders are removed early. */
+/** Beyond either of these limits, the oldest expiring directories are removed early. */
 const expiringBytesMax = 1024 * 1024 * 1024
 const expiringCountMax = 1000
 /**
  * Minimum age before removal, even beyond the limits: a truncated tail may contain acknowledged
- * records, and the restore of a folder may have failed.
+ * records, and the restore of a directory may have failed.
  */
 const expiringAgeMinMs = 24 * 3_600_000
 /**
- * Operators restore and remove folders while the node runs. The folders that may hold lost records
- * are polled at this interval, and all folders once a minute.
+ * Operators restore and remove directories while the node runs. The directories that may hold lost
+ * records are polled at this interval, and all directories once a minute.
  */
 const pollIntervalMs = 1000
 const foldersPerPoll = 200
@@ -52,7 +52,7 @@ const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
   restoredAtMs ?? setAsideAtMs ?? 0
 
 /**
- * The stray folders of one data directory. Only those for which `expires` is true are removed
+ * The stray directories of one data directory. Only those for which `expires` is true are removed
  * automatically.
  */
 export class StrayFolders {
@@ -62,7 +62,7 @@ export class StrayFolders {
   readonly #context: LogContext
   readonly #directory: string
   readonly #byPath = new Map<string, Stray>()
-  /** `stray.json` is re-read only if its folder has been modified. */
+  /** `stray.json` is re-read only if its directory has been modified. */
   readonly #modifiedAtMs = new WeakMap<Stray, number | null>()
   #pollCount = 0
   #isWatching = false
@@ -77,7 +77,7 @@ export class StrayFolders {
   }
 
   /**
-   * Registers an entry of the data directory at startup, if it is a stray folder. Blocks on the
+   * Registers an entry of the data directory at startup, if it is a stray directory. Blocks on the
    * disk.
    */
   open(name: string): void {
@@ -99,7 +99,7 @@ export class StrayFolders {
       if (names.includes(strayMetadataFileName))
         bytes = disk.readFile(`${path}/${strayMetadataFileName}`)
     } catch (error) {
-      // An unreadable stray folder must not prevent startup.
+      // An unreadable stray directory must not prevent startup.
       if (!(error instanceof ClusterError)) throw error
       this.#context.logEvent('warn', 'stray folder cannot be read', { path, err: error })
     }
@@ -114,8 +114,8 @@ export class StrayFolders {
   }
 
   /**
-   * Returns an unused stray folder path for part of a log. The timestamp prevents reuse of a
-   * removed folder's path.
+   * Returns an unused stray directory path for part of a log. The timestamp prevents reuse of a
+   * removed directory's path.
    */
   newPath({ topicName, topicId, partition }: LogIdentity): string {
     for (let timestampMs = this.#context.clock.wallMs(); ; timestampMs++) {
@@ -127,8 +127,8 @@ export class StrayFolders {
   }
 
   /**
-   * Quarantines an entire log by renaming its folder. `stray.json` is written first, so that a
-   * crash cannot leave a stray folder without it.
+   * Quarantines an entire log by renaming its directory. `stray.json` is written first, so that a
+   * crash cannot leave a stray directory without it.
    */
   quarantineLog(
     { from, to }: { readonly from: string; readonly to: string },
@@ -149,7 +149,7 @@ export class StrayFolders {
       sizeBytes: log.sizeBytes ?? null,
       restoredAtMs: null,
     }
-    // The path that blocks a new log may be a file instead of a folder.
+    // The path that blocks a new log may be a file instead of a directory.
     const hasFiles = disk.list(from).length > 0
     if (hasFiles)
       disk.replaceFile(`${from}/${strayMetadataFileName}`, formatStrayMetadata(metadata))

@@ -1,10 +1,14 @@
+/**
+ * A stray directory (`…-stray`) holds records that were removed from a log but kept for an
+ * operator. This is the format of its `stray.json`.
+ */
 import type { Offset, TopicId } from '@trimaran/common'
 import { encodeText, decodeText } from '../directory/checkpoints.ts'
 
 export const strayMetadataFileName = 'stray.json'
 /**
  * The name of `stray.json` until the copied records are durable. Nothing has been truncated at that
- * point, so such a folder can be deleted.
+ * point, so such a directory can be deleted.
  */
 export const draftMetadataFileName = 'stray.json.copying'
 
@@ -19,10 +23,10 @@ export const draftMetadataFileName = 'stray.json.copying'
  * - `outdated`: the replica was rebuilt, because it had missed deletions by compaction.
  * - `moved`: the partition was reassigned to other brokers.
  * - `damaged`: the log is corrupt.
- * - `unidentified`: the folder had no readable `partition.metadata`.
- * - `replaced`: another log needed the folder's name.
+ * - `unidentified`: the directory had no readable `partition.metadata`.
+ * - `replaced`: another log needed the directory's name.
  * - `leftover`: the log had removed these segments, and a file copy brought them back.
- * - `unknown`: the folder has no readable `stray.json`.
+ * - `unknown`: the directory has no readable `stray.json`.
  */
 export type StrayReason = (typeof reasons)[number]
 const reasons = [
@@ -40,7 +44,7 @@ const reasons = [
 ] as const
 
 /**
- * The content of `stray.json`: metadata that describes the records in a stray folder. Null means
+ * The content of `stray.json`: metadata that describes the records in a stray directory. Null means
  * unknown. The field names are a stored format.
  */
 export interface StrayNote {
@@ -74,20 +78,20 @@ export interface StrayNote {
   readonly restoredAtMs: number | null
 }
 
-/** Returns true if the folder has committed records that the cluster has lost. */
+/** Returns true if the directory has committed records that the cluster has lost. */
 export const isLoss = ({ reason, sizeBytes, restoredAtMs }: StrayNote): boolean =>
   restoredAtMs === null &&
   sizeBytes !== 0 &&
   (reason === 'cut' || reason === 'uncleanElection' || reason === 'unknownTopic')
 
-/** Returns true if the node eventually removes the folder automatically. */
+/** Returns true if the node eventually removes the directory automatically. */
 export const expires = ({ reason, restoredAtMs }: StrayNote): boolean =>
   restoredAtMs !== null || reason === 'tail' || reason === 'outdated'
 
 export const formatStrayMetadata = (note: StrayNote): Uint8Array =>
   encodeText(`${JSON.stringify(note, null, 2)}\n`)
 
-/** Returns null if the name is not that of a stray folder. */
+/** Returns null if the name is not that of a stray directory. */
 export function parseStrayName(
   name: string,
 ): Pick<StrayNote, 'topic' | 'topicId' | 'partition'> | null {
@@ -116,7 +120,7 @@ export function parseStrayMetadata(
     partition: found.partition,
     sizeBytes: found.sizeBytes,
     reason: reasons.find(reason => reason === fields['reason']) ?? 'unknown',
-    // The folder name truncates a very long topic name.
+    // The directory name truncates a very long topic name.
     topic: typeof topic === 'string' && topic.startsWith(found.topic) ? topic : found.topic,
     setAsideAtMs: numberField('setAsideAtMs'),
     firstOffset: numberField('firstOffset'),

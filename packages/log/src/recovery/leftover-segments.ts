@@ -1,7 +1,8 @@
 /**
  * Copying a data directory over an earlier copy without deleting, as plain rsync does, keeps
  * segments that retention, compaction or truncation had removed in between. They are moved into a
- * stray folder that never expires, because nothing proves that they are redundant.
+ * stray directory (`…-stray`) that is never removed automatically, because nothing proves that they
+ * are redundant.
  */
 import type { Offset } from '@trimaran/common'
 import type { LogContext, LogIdentity } from '../directory/context.ts'
@@ -18,7 +19,10 @@ interface ClosedLog {
   readonly directory: string
 }
 
-/** Handles segments below the start marker, and returns the log start offset to open with. */
+/**
+ * Handles segments below the start marker (the file that records the log's first base offset), and
+ * returns the log start offset to open with.
+ */
 export function resolveSegmentsBelowStart(
   closed: ClosedLog,
   { logStartOffset, isClean }: LogCheckpoints,

@@ -38,8 +38,9 @@ export function* copyRange(
 }
 
 /**
- * Copies bytes that are about to be removed from a log into a new stray folder, and returns its
- * path. The folder is durable before any later change to the log.
+ * Copies bytes that are about to be removed from a log into a new stray directory (`…-stray`),
+ * where an operator can inspect them, and returns its path. The directory is durable before any
+ * later change to the log.
  */
 export function* quarantineRanges(
   { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },

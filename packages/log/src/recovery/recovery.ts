@@ -1,3 +1,9 @@
+/**
+ * Loads a log at startup, and recovers it after an unclean shutdown. The inventory is the file in
+ * which the previous process listed each log's end offset. A segment summary is a segment's size
+ * and index checksums, stored in the producer snapshot at its end offset. Quarantined bytes are
+ * moved to a `…-stray` directory.
+ */
 import { ClusterError, type ServingDisk, type Offset } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import type { LogContext, LogOwner } from '../directory/context.ts'

@@ -29,8 +29,8 @@ interface ReplayState {
 /**
  * Repairs a corrupt log by dropping what cannot be read. It scans every batch off the event loop,
  * without relying on indexes. A corrupt segment is replaced by a copy of its valid batches, and the
- * other bytes are quarantined. Offsets are preserved, so the log looks as if compaction had removed
- * the records.
+ * other bytes are quarantined in a `…-stray` directory. Offsets are preserved, so the log looks as
+ * if compaction had removed the records.
  *
  * Each segment is replaced by one atomic rename. After a crash, the next startup detects the
  * remaining corruption.

@@ -11,7 +11,9 @@ import type { LogCheckpoints } from './recovery.ts'
 
 /**
  * Uses file names, sizes and segment summaries to check that no sealed segment is missing or
- * truncated.
+ * truncated. A segment summary is a segment's size and index checksums, stored in the producer
+ * snapshot at its end offset. The start marker is an empty file whose name records the first
+ * segment's base offset.
  */
 
 /** Returns the offset at which the log's first segment is expected to start. */
@@ -36,8 +38,8 @@ export function expectedStartOffset(
 }
 
 /**
- * Records a missing prefix if the oldest segments are gone. Operators delete them to free space, so
- * this does not count as corruption, and the rest of the log stays valid.
+ * If the oldest segments are missing, records their offset range in a marker file. Operators delete
+ * them to free space, so this does not count as corruption, and the rest of the log stays valid.
  */
 export function checkFirstSegment(segments: Segments, checkpoints: LogCheckpoints): void {
   const fromOffset = expectedStartOffset(segments, checkpoints)

@@ -15,8 +15,9 @@ export interface Gaps {
   readonly firstOffset: Offset
   readonly offsetCount: number
   /**
-   * True if fsynced records are missing, so that this log may be salvaged and lead only after an
-   * unclean election. Missing oldest segments or unsynced bytes do not indicate a disk failure.
+   * True if fsynced records are missing, so that this log may drop its corrupt records and lead
+   * only after an unclean election. Missing oldest segments or unsynced bytes do not indicate a
+   * disk failure.
    */
   readonly needsUncleanElection: boolean
 }

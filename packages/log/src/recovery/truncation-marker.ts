@@ -1,9 +1,10 @@
 /**
- * A process killed during a truncation leaves a log that appears truncated, while the device may
+ * The truncation marker is an empty file that exists in a log's directory during a truncation. A
+ * process killed during a truncation leaves a log that appears truncated, while the device may
  * still hold the old tail. A power loss would bring that tail back, mixed with later appends. The
  * marker identifies the logs that the next process must sync, so startup need not sync them all. It
- * also distinguishes intentional truncation from data loss until the inventory and checkpoints have
- * the new end offset.
+ * also distinguishes intentional truncation from data loss until the checkpoints and the log
+ * inventory (inventory.ts) have the new end offset.
  */
 import { truncatingFileName } from '../directory/file-names.ts'
 import type { Segments } from '../segment/segments.ts'

@@ -1,7 +1,7 @@
 import { ClusterError, type ServingDisk } from '@trimaran/common'
 import { type FileContent, ReadError } from './read-error.ts'
 
-/** A disk operation in blocking (`now`) and asynchronous (`later`) form. */
+/** A disk operation in blocking and asynchronous form. */
 export interface DiskRead<T = unknown> {
   /**
    * If this file is closed before the result is used, its segment was removed from the log and the
@@ -53,7 +53,10 @@ export function recordsRead(
   }
 }
 
-/** Reads a derived file. Returns null if it is missing or unreadable, so that it is rebuilt. */
+/**
+ * Reads an index or snapshot file. Returns null if it is missing or unreadable, so that it is
+ * rebuilt.
+ */
 export function* readWholeFile(disk: ServingDisk, path: string): Reading<Uint8Array | null> {
   if (!disk.exists(path)) return null
   try {

@@ -104,7 +104,10 @@ export class Segment {
   indexes: SegmentIndexes | null = null
   /** The in-flight index load, shared by concurrent readers. */
   loading: Promise<void> | null = null
-  /** What the index files must match; null if that is not known or out of date. */
+  /**
+   * The size and index checksums recorded when the segment was sealed or closed; null if unknown or
+   * out of date.
+   */
   summary: SegmentSummary | null = null
   /**
    * Every transaction that began below this offset has its marker in an earlier segment; null if
@@ -227,7 +230,7 @@ export class Segment {
     this.offsetOfMaxTimestamp = summary.offsetOfMaxTimestamp
   }
 
-  /** Adopts the indexes and metadata that a scan of the same file built in `scanned`. */
+  /** Copies the indexes and metadata that a scan of the same file built in `scanned`. */
   adoptMetadata(scanned: Segment): void {
     this.resetMetadata()
     this.summary = null

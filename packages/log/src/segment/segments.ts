@@ -34,9 +34,7 @@ import { StartMarker } from './start-marker.ts'
 /** Clients retry reads of corrupt records constantly, so log at most once a minute. */
 const corruptionReportIntervalMs = 60_000
 
-/**
- * Segments that start at or after `fromOffset` are moved into `directory` instead of being deleted.
- */
+/** Segments from `fromOffset` onward are moved into `directory` instead of being deleted. */
 export interface QuarantineTarget {
   readonly directory: string
   readonly fromOffset: Offset
@@ -44,7 +42,7 @@ export interface QuarantineTarget {
 
 /**
  * The segments of one log, oldest first. Invariant: never empty once opened; the last one is the
- * active one.
+ * active one. A segment's summary is its size and index checksums, stored in a producer snapshot.
  */
 export class Segments implements SegmentOwner {
   directory: string
@@ -183,10 +181,7 @@ export class Segments implements SegmentOwner {
     return segment
   }
 
-  /**
-   * Returns the index of the last segment whose base offset is at most `offset`, or −1 if there is
-   * none.
-   */
+  /** Returns the index of the last segment that starts at or below `offset`, or −1. */
   floor(offset: Offset): number {
     let low = -1
     let high = this.#list.length - 1
@@ -344,9 +339,7 @@ export class Segments implements SegmentOwner {
     }
   }
 
-  /**
-   * Writes a sealed segment's summary, including its index checksums, to the snapshot at its end.
-   */
+  /** Writes a sealed segment's summary to the producer snapshot at its end offset. */
   writeSummary(segment: Segment, preserved: PreservedSnapshot): void {
     const extras = { summary: this.finalizeIndexes(segment), epochsCrc: preserved.epochsCrc }
     writeSnapshot(this.context.disk, preserved, preserved.states, extras)
@@ -359,10 +352,7 @@ export class Segments implements SegmentOwner {
     return segment.indexes
   }
 
-  /**
-   * Returns the largest timestamp of a segment. Its indexes are loaded only if no summary is
-   * available.
-   */
+  /** Returns a segment's largest timestamp. Loads its indexes only if it has no summary. */
   *largestTimestampMs(segment: Segment): Reading<number> {
     yield* this.#loadMetadata(segment)
     return segment.maxTimestampMs
@@ -380,10 +370,7 @@ export class Segments implements SegmentOwner {
     return segment.summary?.abortedCrc !== 0 || this.context.disk.exists(path)
   }
 
-  /**
-   * Returns the segment's modification time, which retention uses if its records have no
-   * timestamps.
-   */
+  /** Returns the modification time, which retention uses for records without timestamps. */
   *writtenAtMs(segment: Segment): Reading<number> {
     const { disk } = this.context
     const { file } = segment
@@ -544,9 +531,7 @@ export class Segments implements SegmentOwner {
     segment.file.close()
   }
 
-  /**
-   * See PartitionLog.read. Corruption is reported here, because the client gets only an error code.
-   */
+  /** See PartitionLog.read. Reports corruption, because the client gets only an error code. */
   *read(offset: Offset, limits: ReadLimits): Reading<Uint8Array> {
     try {
       for (const segment of this.from(offset)) {

@@ -1,3 +1,4 @@
+/** Decodes the records of batches that are already in a log. */
 import { ClusterError, type Offset } from '@trimaran/common'
 import {
   type BatchHeader,

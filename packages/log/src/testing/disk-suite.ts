@@ -27,7 +27,7 @@ export interface DiskUnderTest<D> {
 export const diskSuite = (createDisk: () => DiskUnderTest<Disk>): DiskCheck[] =>
   suite(createDisk, blockingGuarantees)
 
-/** The conformance checks for a ServingDisk whose log directory is its root. */
+/** The conformance checks for a non-blocking disk whose log directory is its root. */
 export const servingDiskSuite = (createDisk: () => DiskUnderTest<ServingDisk>): DiskCheck[] =>
   suite(createDisk, servingGuarantees)
 

@@ -24,9 +24,7 @@ export type DiskOperation =
 
 export interface SimDiskOptions {
   readonly random: Random
-  /**
-   * Schedules the completion of a sync. The default is a microtask, and the simulator adds a delay.
-   */
+  /** Schedules the completion of a sync. The default is a microtask. */
   readonly afterSync?: (complete: () => void) => void
   /** Schedules the completion of a read. The default is `afterSync`. */
   readonly afterRead?: (complete: () => void) => void
@@ -73,10 +71,7 @@ export class SimDisk implements AsyncDisk {
    * throwing simulates a process crash.
    */
   fault: (operation: DiskOperation, path: string) => ClusterErrorCode | null = () => null
-  /**
-   * Incarnation number of the process using the disk. File handles of earlier incarnations are
-   * invalid.
-   */
+  /** Counts the processes that have used the disk. Handles of earlier ones are invalid. */
   #incarnation = 0
   /**
    * Set by the first asynchronous call. From then on the process is serving clients and must not

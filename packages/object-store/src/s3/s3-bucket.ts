@@ -190,7 +190,7 @@ export class S3Bucket {
     // An incomplete listing must not pass for a complete one, or a restore would miss manifests.
     if (IsTruncated === undefined || (IsTruncated && (nextPage === '' || nextPage === page)))
       throw invalidResponse()
-    // Storage consoles create folders as empty objects whose keys end with a slash.
+    // Storage consoles create directories as empty objects whose keys end with a slash.
     const objects = Contents.map(({ Key = '' }) => Key).filter(key => !key.endsWith('/'))
     const keys = [...objects, ...CommonPrefixes.map(entry => entry.Prefix ?? '')]
     if (!keys.every(key => key.startsWith(Prefix))) throw invalidResponse()
@@ -251,7 +251,8 @@ export class S3Bucket {
       (await upload(crc32c(bytes))) === 'stored' &&
       bytes.equals((await this.#get(key, signal))?.bytes ?? new Uint8Array())
     await this.#delete(key, signal).catch((error: unknown) => {
-      // Uploads must work without the permission to delete. The sweeper reports that it is missing.
+      // Uploads must work without the permission to delete. Garbage collection of the bucket
+      // reports the missing permission.
       if (classifyFailure(error, this.#config).reason !== 'denied') throw error
     })
     return isVerified

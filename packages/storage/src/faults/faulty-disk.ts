@@ -236,7 +236,7 @@ export class FaultyDisk implements AsyncDisk {
 
   /**
    * The ID need not change after a simulated power loss. The simulation removes at least the last
-   * byte of every unsynced file, and so corrupts the marker that contains this ID
+   * byte of every unsynced file, and so corrupts the marker file in which the node stored this ID
    * (`incarnation-marker.ts`).
    */
   pageCacheId(path: string): string | null {

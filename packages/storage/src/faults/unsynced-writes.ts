@@ -99,8 +99,8 @@ export class UnsyncedWrites {
   }
 
   /**
-   * Returns a directory's name changes so far. Pass them to `directorySynced` when an fsync that
-   * starts now completes.
+   * Returns the unsynced creates and renames in a directory. Pass them to `directorySynced` when an
+   * fsync that starts now completes.
    */
   namesIn(directory: string): ReadonlySet<NameChange> {
     return new Set(this.#names.filter(({ path }) => dirname(path) === directory))

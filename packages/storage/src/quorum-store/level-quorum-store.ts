@@ -43,7 +43,10 @@ const retryEveryMs = 250
 export type Database = Level<string, Buffer>
 type Operation = { type: 'put'; key: string; value: Buffer } | { type: 'del'; key: string }
 
-/** What the store uses when the disk is full: reserved space to release, and a logger. */
+/**
+ * What the store uses when the disk is full: a ballast file, which reserves space that can be
+ * released, and a logger.
+ */
 export interface WhenFull {
   readonly ballast: Ballast
   readonly logEvent: LogEvent

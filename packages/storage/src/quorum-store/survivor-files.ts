@@ -15,7 +15,7 @@ import { LevelQuorumStore } from './level-quorum-store.ts'
 import { emptyStoredState } from './quorum-log-codec.ts'
 import { readQuorum } from './quorum-reader.ts'
 
-/** A partition folder on the surviving node. */
+/** A partition directory on the node from which the quorum is recovered. */
 export interface StoredPartition {
   readonly topicName: string
   readonly topicId: TopicId
@@ -59,7 +59,7 @@ export async function readStore(directory: string): Promise<ReadableStoreContent
   return { durable: { vote, snapshot, logStartOffset, entries }, problem }
 }
 
-/** Returns the partitions whose folders contain a topic ID. */
+/** Returns the partitions whose directories contain a topic ID. */
 export function storedPartitions(dataDirectory: string): StoredPartition[] {
   const read = (...names: string[]): Buffer => {
     const path = join(dataDirectory, ...names)
@@ -78,9 +78,9 @@ export function storedPartitions(dataDirectory: string): StoredPartition[] {
 export const storeNames = ['level', 'last-durable']
 
 /**
- * Replaces the store with one that contains only this write, and moves the old one to a subfolder.
- * Returns that folder, or null if there was no store. The directory itself stays, because it may be
- * a mount point.
+ * Replaces the store with one that contains only this write, and moves the old one to a
+ * subdirectory. Returns that directory, or null if there was no store. The directory itself stays,
+ * because it may be a mount point.
  * @throws ClusterError WRONG_DIRECTORY if a node has the store open
  */
 export async function replaceStore(

@@ -3,8 +3,8 @@ import { isBelow, parentOf, PathMap } from './path-map.ts'
 const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
 
 /**
- * The entries of each directory, including pending changes. Listing the directory itself would
- * block behind a change in flight, which can take seconds.
+ * Caches the entries of each directory, including pending changes. Listing the directory itself
+ * would block behind a change in flight, which can take seconds.
  */
 export class KnownNames {
   readonly #inDirectory = new PathMap<Set<string>>()

@@ -173,7 +173,7 @@ export class WriteBehindDisk implements ServingDisk {
         try {
           await (to.endsWith(deletedSuffix) ? renamed.catch(this.#tolerateMissing) : renamed)
         } catch (error) {
-          // The log's markers are empty files. Recreate one that an operator has deleted, for
+          // The log's marker files are empty. Recreate one that an operator has deleted, for
           // example while deleting old files by age.
           if (!isMarkerPath(to)) throw error
           this.#tolerateMissing(error)

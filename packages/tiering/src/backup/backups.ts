@@ -22,7 +22,8 @@ interface BackupPorts {
 /**
  * Backs up what a restore needs besides the tiered topics: the cluster metadata, compacted topics
  * and group state. A backup starts within three quarters of the recovery point objective
- * (`remote.log.recovery.point.ms`), which leaves a quarter for the upload.
+ * (`remote.log.recovery.point.ms`), which leaves a quarter for the upload. Backups are stored in
+ * the cluster's tier, its key prefix in the bucket.
  */
 export class Backups {
   readonly #context: TierContext

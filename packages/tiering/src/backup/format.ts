@@ -1,4 +1,8 @@
-/** The objects under `TIER_ID/backups/`. See docs/internals/tiered-storage.md. */
+/**
+ * The backup objects under `TIER_ID/backups/`. A tier is one cluster's key prefix in the bucket; an
+ * inherited tier is an earlier one that it still reads after a restore, fork or quorum recovery.
+ * See docs/internals/tiered-storage.md.
+ */
 import type { BrokerId, LeaderEpoch, Offset, Random, TopicId } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
@@ -31,7 +35,7 @@ export const backupSuffix = '.backup'
 
 /**
  * Returns a unique name that sorts by epoch and then by sequence number, so that a late write of a
- * deposed leader or coordinator is never the newest backup.
+ * deposed leader or lease holder is never the newest backup.
  */
 export function newBackupName(epoch: number, sequence: number, random: Random): string {
   const numbers = [epoch, sequence].map(value => String(value).padStart(12, '0'))
@@ -91,10 +95,9 @@ export interface MetadataBackup {
   readonly hasAuthorizer: boolean
   readonly retentionDefaults: Readonly<Record<string, string>>
   /**
-   * The tiers (sets of objects under one ID) that this cluster inherited through a restore, fork or
-   * quorum recovery, each with the lease token in its owner object at this tier's first backup. If
-   * that token has changed since, the earlier cluster is still in use, and this one is only a copy
-   * of it.
+   * The inherited tiers, each with the lease token in its owner object at this tier's first backup.
+   * If that token has changed since, the earlier cluster is still in use, and this one is only a
+   * copy of it.
    */
   readonly inherited: readonly { readonly id: string; readonly token: string | null }[]
 }

@@ -1,3 +1,8 @@
+/**
+ * Writes backups of the cluster metadata to the cluster's tier. A tier is one cluster's key prefix
+ * in the bucket; an inherited tier is an earlier one that it still reads after a restore, fork or
+ * quorum recovery.
+ */
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import { encodeSnapshotInSlices, type Image, type Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'

@@ -1,3 +1,8 @@
+/**
+ * Writes backups of a compacted or internal partition to the cluster's tier. A tier is one
+ * cluster's key prefix in the bucket; an inherited tier is an earlier one that it still reads after
+ * a restore, fork or quorum recovery.
+ */
 import type { LeaderEpoch, Offset } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import { offsetAfter, type PartitionLog } from '@trimaran/log'

@@ -1,3 +1,8 @@
+/**
+ * Deletes obsolete backups. A tier is one cluster's key prefix in the bucket; an inherited tier is
+ * an earlier one that it still reads after a restore, fork or quorum recovery. The cluster may
+ * delete from an inherited tier only after `trimaran tier take-over`.
+ */
 import type { TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { type Image, partitionOf, type Tier } from '@trimaran/metadata'

@@ -1,4 +1,8 @@
-/** Deletes the unreferenced objects of one partition or one deleted topic. */
+/**
+ * Deletes the unreferenced objects of one partition or one deleted topic. A tier is one cluster's
+ * key prefix in the bucket; an inherited tier is an earlier one that it still reads after a
+ * restore, fork or quorum recovery.
+ */
 import type { LeaderEpoch } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RemoteLog } from '@trimaran/metadata'

@@ -2,7 +2,8 @@
  * Garbage-collects the bucket in rounds. A round takes the metadata image, waits until deletion is
  * safe (deletion-permit.ts), and then deletes what that image did not reference. Such an object is
  * never referenced again, so a round is safe even if the broker has since lost its partition
- * leadership or the ownership lease.
+ * leadership or the lease that proves ownership of the tier (the cluster's key prefix in the
+ * bucket).
  */
 import { partitionKey, pause, TokenBucket, type TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
@@ -165,7 +166,8 @@ export class Sweeper {
     for (const tierId of permit.tierIds.toReversed())
       count += await sweepTopic(ports, prefixIn(tierId))
     if (count > 0) return
-    // A later takeover must still know that these objects can be deleted.
+    // Keep the topic while another cluster's tier has its objects, so that they are deleted after a
+    // later `trimaran tier take-over`.
     for (const { id, isTakenOver } of permit.tier.inherited)
       if (!isTakenOver && (await hasObjects(ports.store, prefixIn(id)))) return
     const response = await context.controller.request('forgetTieredTopic', {

@@ -1,4 +1,7 @@
-/** Finds a partition's state in the bucket when the metadata are stale or lost. */
+/**
+ * Finds a partition's state in the bucket when the metadata are stale or lost. A tier is one
+ * cluster's key prefix in the bucket.
+ */
 import type { TopicId } from '@trimaran/common'
 import {
   isMissingOrCorrupt,
@@ -38,8 +41,7 @@ export async function listPartitionNumbers(store: ObjectStore, prefix: string): 
 }
 
 /**
- * Returns the last of the tiers that has any object. A tier is the set of objects under one ID, and
- * is empty until it becomes active.
+ * Returns the last of the tiers that has any object. A tier is empty until it becomes active.
  */
 export async function findLastWrittenTier(
   store: ObjectStore,

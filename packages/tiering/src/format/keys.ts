@@ -1,6 +1,6 @@
 /**
- * The keys of a partition's objects. All keys start with the cluster's random tier ID. See
- * docs/internals/tiered-storage.md.
+ * The keys of a partition's objects. All keys start with a tier ID: the random key prefix that
+ * separates one cluster's objects from another's. See docs/internals/tiered-storage.md.
  */
 import type { LeaderEpoch, Random, TopicId } from '@trimaran/common'
 

@@ -26,7 +26,10 @@ export interface ChunkEntry extends Extent {
 
 /** The result of one upload. It need not match a local segment. */
 export interface SegmentEntry extends Extent {
-  /** The common prefix of its objects' keys. It may belong to an inherited tier. */
+  /**
+   * The common prefix of its objects' keys. After a restore or fork, it may be under the tier ID
+   * (key prefix) of an earlier cluster.
+   */
   readonly key: string
   /** The largest timestamp, or the time of the upload if there is none. */
   readonly retentionTimestampMs: number

@@ -1,7 +1,9 @@
 /**
  * After `quorum recover`, the metadata may not list the latest uploads, whose records the replicas
  * have already deleted locally. Adoption finds each partition's newest manifest in the bucket and
- * records it in the metadata. It writes no objects, and any broker can repeat it after a failure.
+ * records it in the metadata. It writes no objects, and any broker can repeat it after a failure. A
+ * tier is one cluster's key prefix in the bucket; an inherited tier is an earlier one that it still
+ * reads after a restore, fork or quorum recovery.
  */
 import { partitionKey, Slots } from '@trimaran/common'
 import {

@@ -23,7 +23,10 @@ interface Marker {
   readonly lifetimeMs: number
 }
 
-/** The tiers in which the cluster may delete objects. */
+/**
+ * The tiers in which the cluster may delete objects: its own, and those that `trimaran tier
+ * take-over` gave it.
+ */
 export const ownedTierIds = ({ id, inherited }: Tier): string[] => [
   ...inherited.filter(each => each.isTakenOver).map(each => each.id),
   id,

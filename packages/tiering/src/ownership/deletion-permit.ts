@@ -1,3 +1,8 @@
+/**
+ * Delays deletions from the bucket until no reader and no other cluster can need the objects. A
+ * tier is one cluster's key prefix in the bucket. A cluster owns its own tier, and the earlier ones
+ * that it got through `trimaran tier take-over`.
+ */
 import { pause } from '@trimaran/common'
 import type { Image, Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'

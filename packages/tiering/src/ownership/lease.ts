@@ -1,6 +1,6 @@
 /**
- * Detects a cluster that was cloned from the same disks, and so has the same tier ID and writes to
- * the same keys in the bucket.
+ * Detects a cluster that was cloned from the same disks, and so has the same tier ID (key prefix in
+ * the bucket) and writes to the same keys.
  *
  * The object `TIER_ID/owner` always holds the lease's `token` or `nextToken`. A renewal writes
  * `nextToken` by conditional PUT, and then commits it as `token` together with a new random

@@ -1,6 +1,7 @@
 /**
- * Decides which tier (the objects under one ID in the bucket) a cluster continues after
- * `quorum recover`.
+ * Decides which tier a cluster continues after `quorum recover`. A tier is one cluster's key prefix
+ * in the bucket. A restore, fork or quorum recovery starts a new tier, which inherits (keeps
+ * reading) its ancestors.
  */
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
@@ -97,7 +98,7 @@ function continues(later: Candidate, { id, owner }: Candidate, clockSkewMs: numb
 }
 
 /**
- * Logs the tiers that inherit from `sourceId`. They are not adopted: each may be a fork that the
+ * Logs the tiers that inherit from `sourceId`. Their data is not used: each may be a fork that the
  * recovered metadata lack, but may also belong to another cluster.
  */
 export async function warnAboutSuccessors(context: TierContext, sourceId: string): Promise<void> {

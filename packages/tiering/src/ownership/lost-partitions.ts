@@ -12,7 +12,7 @@ import { requireAccepted, sender } from './tier-updates.ts'
 
 /**
  * Extends a topic so that it has a partition for each of the logs. Otherwise an operator would add
- * them again as empty ones, and a takeover would then delete their records.
+ * them again as empty ones, and `trimaran tier take-over` would then delete their records.
  */
 export async function addLostPartitions(
   context: TierContext,

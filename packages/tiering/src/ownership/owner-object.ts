@@ -1,7 +1,7 @@
 /**
- * The only objects under a tier's ID that are overwritten: `owner` holds the ownership lease
- * (lease.ts), `conflict` shows that another cluster uses the tier (conflict-markers.ts), and
- * `probe` tests conditional writes.
+ * The only objects in a tier (one cluster's key prefix in the bucket) that are overwritten: `owner`
+ * holds the ownership lease (lease.ts), `conflict` shows that another cluster uses the tier
+ * (conflict-markers.ts), and `probe` tests conditional writes.
  */
 import { randomUuid } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
@@ -18,9 +18,9 @@ export interface Owner {
    * conditional PUT always fails.
    */
   readonly token: string
-  /** The writer's tier. It differs from the tier in the key after a takeover. */
+  /** The writer's tier. It differs from the tier in the key after `trimaran tier take-over`. */
   readonly tierId: string
-  /** The tiers that the writer had inherited. */
+  /** The earlier tiers that the writer still reads, after a restore, fork or quorum recovery. */
   readonly inheritedIds: readonly string[]
   /** The first log directory of each broker. A restored copy of the cluster has other ones. */
   readonly directoryIds: readonly string[]

@@ -17,8 +17,9 @@ const failoverIntervals = 3
 const startupPollMs = 100
 
 /**
- * Creates the cluster's tier (its key prefix in the bucket), or adopts the existing data after a
- * quorum recovery. It then keeps renewing a lease, which proves that no other cluster writes there.
+ * Creates the cluster's tier (its key prefix in the bucket), or, after a quorum recovery, adopts
+ * the existing uploads by recording them in the metadata. It then keeps renewing a lease, which
+ * proves that no other cluster writes there.
  */
 export class Ownership {
   readonly #context: TierContext

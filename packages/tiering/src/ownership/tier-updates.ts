@@ -1,4 +1,7 @@
-/** Changes the cluster's `Tier` through the controller. */
+/**
+ * Updates the cluster's `Tier` through the controller. That is the metadata record of its key
+ * prefix in the bucket, and of the lease that proves that it owns the prefix.
+ */
 import { backoffMs, type BrokerEpoch, type BrokerId, pause } from '@trimaran/common'
 import type { CallOutcome, Image, Tier } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'

@@ -1,4 +1,4 @@
-/** Selects batches from a verified chunk by their headers. */
+/** Selects batches from a chunk (a downloaded data object) by their headers. */
 import { emptyBytes, lend, type Offset } from '@trimaran/common'
 import { type Fetched, type FetchLimits, nothingFetched } from '@trimaran/log'
 import { batchBaseOffset, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'

@@ -10,7 +10,7 @@ import type { ReadContext, RemoteSource } from './source.ts'
  * than the cache has chunks would evict each other's downloads before reading them.
  */
 const pinMs = 2000
-/** A chunk that no fetch has wanted for this long may be evicted for a prefetch. */
+/** A chunk that no fetch has requested for this long may be evicted for a prefetch. */
 export const abandonedMs = 10_000
 /** Unused chunks are dropped after one to two such periods, to release their memory. */
 const expiryMs = 60_000
@@ -40,8 +40,9 @@ interface CachedChunk {
 }
 
 /**
- * Holds downloaded chunks. A download starts only when its memory is reserved and the fetch quota
- * allows it. A chunk that is larger than the cache is admitted alone.
+ * Caches downloaded chunks (the data objects of tiered storage). A download starts only when its
+ * memory is reserved and the fetch quota allows it. A chunk that is larger than the cache is
+ * downloaded only when the cache is empty.
  *
  * Eviction frees a chunk's buffer, because garbage chunks would trigger frequent full collections.
  * Callers must use a chunk synchronously, and `lend` any view that they keep.

@@ -17,8 +17,9 @@ export interface TimeQuery {
 }
 
 /**
- * Descends through pages, segments, chunks and batches by their largest timestamps. Those are only
- * upper bounds, because the record may have been deleted, so the search can backtrack.
+ * Looks up an offset by timestamp in the remote log. It descends through pages, segments, chunks
+ * and batches by their largest timestamps. Those are only upper bounds, because the record may have
+ * been deleted, so the search can backtrack.
  */
 export class TimeSearch {
   readonly #catalog: Catalog

@@ -1,3 +1,7 @@
+/**
+ * Sends the backed-up metadata to the controller during a restore. `tierId`, the restored cluster's
+ * new key prefix in the bucket, identifies the restore.
+ */
 import type { Steps } from '@trimaran/common'
 import {
   type ControllerRequests,

@@ -38,7 +38,8 @@ const loadedKey = (tierId: string, id: BrokerId, epoch: BrokerEpoch): string =>
 
 /**
  * One broker's part of a restore. Every broker runs all steps, and each step can be repeated, so no
- * coordinator is needed. No partition serves until the last broker activates the tier.
+ * coordinator is needed. No partition serves until the last broker activates the cluster's new tier
+ * (its key prefix in the bucket).
  */
 export class RestoreExecutor {
   readonly tierId: string

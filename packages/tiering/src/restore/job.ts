@@ -1,4 +1,7 @@
-/** Turns a restore plan into a job for the target cluster, checking its brokers and configs. */
+/**
+ * Turns a restore plan into a job for the target cluster, checking its brokers and configs. A tier
+ * ID is a cluster's key prefix in the bucket.
+ */
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RestoreReport } from '@trimaran/common/restore-report'
 import {

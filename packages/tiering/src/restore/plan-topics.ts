@@ -1,4 +1,9 @@
-/** Combines the metadata backup with the manifests and partition backups, which may be newer. */
+/**
+ * Decides which topics and offsets a restore brings back. It combines the metadata backup with the
+ * manifests and partition backups, which may be newer. A tier is one cluster's key prefix in the
+ * bucket; an inherited tier is an earlier one that it still reads after a restore, fork or quorum
+ * recovery.
+ */
 import { type LeaderEpoch, partitionKey, Slots, type TopicId, uuidPattern } from '@trimaran/common'
 import {
   isMissingOrCorrupt,
@@ -181,8 +186,9 @@ class TopicPlanner {
   }
 
   /**
-   * True if the objects of all these manifests are gone. A deposed leader can write a manifest
-   * after its topic was deleted and garbage-collected, and that must not bring the topic back.
+   * True if the objects of all these manifests have been deleted. A deposed leader can write a
+   * manifest after its topic was deleted and garbage-collected, and that must not bring the topic
+   * back.
    */
   async #areAllSwept(found: readonly Found[]): Promise<boolean> {
     const { store } = this.#search

@@ -1,4 +1,8 @@
-/** Determines from the bucket alone what a restore would bring back. It writes nothing. */
+/**
+ * Determines from the bucket alone what a restore would bring back. It writes nothing. A tier is
+ * one cluster's key prefix in the bucket; an inherited tier is an earlier one that it still reads
+ * after a restore, fork or quorum recovery.
+ */
 import { type Clock, must, runToCompletion } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { decodeSnapshotInSteps, type Image } from '@trimaran/metadata'

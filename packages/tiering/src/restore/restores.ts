@@ -50,7 +50,10 @@ export class Restores {
     return { state: tier.state === 'restoring' ? 'restoring' : 'restored', ...progress }
   }
 
-  /** Returns the restore in progress, or plans one. `tierId` is the ID that the cluster gets. */
+  /**
+   * Returns the restore in progress, or plans one. `tierId` becomes the cluster's new key prefix in
+   * the bucket.
+   */
   plan(options: PlanOptions & JobOptions): Promise<{ tierId: string; report: RestoreReport }> {
     const context = this.#context
     const { store, clock } = context

@@ -8,7 +8,7 @@ export interface Leadership {
   readonly log: PartitionLog
   readonly leaderEpoch: LeaderEpoch
   readonly isCurrent: () => boolean
-  /** Rejects unless this cluster owns the tier. */
+  /** Rejects unless this cluster owns its key prefix in the bucket. */
   readonly verifyOwnership: () => Promise<void>
 }
 

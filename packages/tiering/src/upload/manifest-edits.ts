@@ -78,8 +78,8 @@ export async function dropSegmentsBelow(
 }
 
 /**
- * Copies the pages that belong to an inherited tier into this cluster's own tier. The cluster that
- * owns them may still be running, and may replace them.
+ * Copies the pages that are in another cluster's tier (key prefix), as after a restore, into this
+ * cluster's own. The cluster that owns them may still be running, and may replace them.
  */
 export async function copyInheritedPages(
   writer: PageWriter,

@@ -29,7 +29,8 @@ const controllerTimeoutMs = 5_000
  * Writes a partition's next manifest and commits it to the cluster metadata through the controller.
  * The manifest drops the segments below the start offset, and appends `range` if there is one.
  * After a failure, `run` resumes where it stopped. A commit with an unknown outcome is repeated
- * unchanged, so a leader proposes only one manifest per sequence number.
+ * unchanged, so a leader proposes only one manifest per sequence number. `tierId` is the cluster's
+ * key prefix in the bucket.
  */
 export class ManifestUpdate {
   readonly #context: TierContext
