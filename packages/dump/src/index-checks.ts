@@ -84,9 +84,13 @@ export function* checkedTimeEntries(path: string): Generator<CheckedTimeEntry> {
   const times = new ReadOnlyFile(path)
   try {
     const search = new BatchSearch(log, new OffsetEntries(index, baseOffset))
-    for (let at = 0; at + timeEntryBytes <= times.sizeBytes; at += timeEntryBytes) {
-      const { timestampMs, offset } = timeEntryAt(times, baseOffset, at)
-      if (offset === baseOffset && at > 0) return
+    for (
+      let entryPosition = 0;
+      entryPosition + timeEntryBytes <= times.sizeBytes;
+      entryPosition += timeEntryBytes
+    ) {
+      const { timestampMs, offset } = timeEntryAt(times, baseOffset, entryPosition)
+      if (offset === baseOffset && entryPosition > 0) return
       const batch = search.firstEndingAtOrAfter(offset)
       const lastOffset = batch === null ? null : Number(readLastOffset(batch))
       const isFound = batch !== null && lastOffset === offset
@@ -100,8 +104,8 @@ export function* checkedTimeEntries(path: string): Generator<CheckedTimeEntry> {
   }
 }
 
-function timeEntryAt(file: ReadOnlyFile, baseOffset: number, at: number): TimeEntry {
-  const entry = file.view(at, timeEntryBytes)
+function timeEntryAt(file: ReadOnlyFile, baseOffset: number, entryPosition: number): TimeEntry {
+  const entry = file.view(entryPosition, timeEntryBytes)
   return { timestampMs: entry.readBigInt64BE(0), offset: baseOffset + entry.readInt32BE(8) }
 }
 

@@ -14,14 +14,14 @@ import type {
 /** Columns have fixed widths, because lines are streamed while the file is read. */
 const widths = { position: 11, offsets: 22, records: 8, size: 10 }
 
-const head = dim(
+const columnHeader = dim(
   `${'byte'.padStart(widths.position)}  ${'offsets'.padEnd(widths.offsets)}${'records'.padStart(widths.records)}${'bytes'.padStart(widths.size)}  newest record`,
 )
 
 export function itemLine(item: DumpItem): string {
   switch (item.kind) {
     case 'file':
-      return `${item.path}  ${item.sizeBytes.toLocaleString('en-US')} bytes${/\.log\b/.test(item.path) ? `\n${head}` : ''}`
+      return `${item.path}  ${item.sizeBytes.toLocaleString('en-US')} bytes${/\.log\b/.test(item.path) ? `\n${columnHeader}` : ''}`
     case 'batch':
       return batchLine(item)
     case 'record':
@@ -45,8 +45,8 @@ export function itemLine(item: DumpItem): string {
     case 'metadata':
       return metadataLine(item)
     case 'problem': {
-      const where = item.position === null ? item.path : `${item.path} at byte ${item.position}`
-      return `${red('corrupt:')} ${where}: ${item.problem}`
+      const location = item.position === null ? item.path : `${item.path} at byte ${item.position}`
+      return `${red('corrupt:')} ${location}: ${item.problem}`
     }
   }
 }
@@ -110,13 +110,13 @@ function partitionLine(partition: PartitionItem): string {
   const { firstOffset, endOffset, segmentCount, batchCount, recordCount, sizeBytes } = partition
   const offsets = firstOffset === null ? 'empty' : `offsets ${firstOffset} to ${endOffset! - 1}`
   const { problemCount } = partition
-  const verdict = problemCount === 0 ? 'good' : red(count(problemCount, 'corrupt location'))
-  return `${partition.directory}  ${offsets}, ${count(recordCount, 'record')} in ${count(batchCount, 'batch', 'batches')}, ${count(segmentCount, 'segment')}, ${count(sizeBytes, 'byte')}: ${verdict}`
+  const status = problemCount === 0 ? 'good' : red(count(problemCount, 'corrupt location'))
+  return `${partition.directory}  ${offsets}, ${count(recordCount, 'record')} in ${count(batchCount, 'batch', 'batches')}, ${count(segmentCount, 'segment')}, ${count(sizeBytes, 'byte')}: ${status}`
 }
 
 function metadataLine({ offset, epoch, record }: MetadataItem): string {
   const { kind, ...rest } = record
-  const where = offset === null ? 'snapshot' : String(offset)
+  const location = offset === null ? 'snapshot' : String(offset)
   const content = Object.keys(rest).length === 0 ? '' : ` ${printableJson(JSON.stringify(rest))}`
-  return `${where.padStart(widths.position)}  epoch ${epoch}  ${kind}${content}`
+  return `${location.padStart(widths.position)}  epoch ${epoch}  ${kind}${content}`
 }

@@ -5,7 +5,7 @@
  */
 export class OffsetPairs {
   readonly #numbers: number[] = []
-  #isRising = true
+  #isAscending = true
 
   get isEmpty(): boolean {
     return this.#numbers.length === 0
@@ -13,7 +13,7 @@ export class OffsetPairs {
 
   add(offset: number, next: number): void {
     const previousOffset = this.#numbers.at(-2) ?? -Infinity
-    if (offset <= previousOffset) this.#isRising = false
+    if (offset <= previousOffset) this.#isAscending = false
     this.#numbers.push(offset, next)
   }
 
@@ -22,13 +22,14 @@ export class OffsetPairs {
    */
   *sorted(): Iterable<readonly [number, number]> {
     const numbers = this.#numbers
-    if (!this.#isRising) {
+    if (!this.#isAscending) {
       const nextByOffset = new Map<number, number>()
-      for (let at = 0; at < numbers.length; at += 2)
-        nextByOffset.set(numbers[at]!, numbers[at + 1]!)
+      for (let index = 0; index < numbers.length; index += 2)
+        nextByOffset.set(numbers[index]!, numbers[index + 1]!)
       yield* [...nextByOffset].toSorted(([a], [b]) => a - b)
       return
     }
-    for (let at = 0; at < numbers.length; at += 2) yield [numbers[at]!, numbers[at + 1]!]
+    for (let index = 0; index < numbers.length; index += 2)
+      yield [numbers[index]!, numbers[index + 1]!]
   }
 }

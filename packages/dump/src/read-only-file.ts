@@ -32,11 +32,12 @@ export class ReadOnlyFile {
    * overwrites them.
    */
   view(position: number, lengthBytes: number): Buffer {
-    const wantedBytes = Math.max(0, Math.min(lengthBytes, this.sizeBytes - position))
-    const at = position - this.#windowStart
-    if (at < 0 || at + wantedBytes > this.#windowLength) this.#load(position, wantedBytes)
+    const availableBytes = Math.max(0, Math.min(lengthBytes, this.sizeBytes - position))
+    const windowOffset = position - this.#windowStart
+    if (windowOffset < 0 || windowOffset + availableBytes > this.#windowLength)
+      this.#load(position, availableBytes)
     const start = position - this.#windowStart
-    return this.#window.subarray(start, Math.min(start + wantedBytes, this.#windowLength))
+    return this.#window.subarray(start, Math.min(start + availableBytes, this.#windowLength))
   }
 
   /** Works like `view`, but returns a copy. */
@@ -56,12 +57,12 @@ export class ReadOnlyFile {
     closeSync(this.#descriptor)
   }
 
-  #load(position: number, wantedBytes: number): void {
-    const sizeBytes = Math.max(windowBytes, wantedBytes)
+  #load(position: number, availableBytes: number): void {
+    const sizeBytes = Math.max(windowBytes, availableBytes)
     if (this.#window.length < sizeBytes) this.#window = Buffer.allocUnsafeSlow(sizeBytes)
     this.#windowStart = position
     this.#windowLength = 0
-    while (this.#windowLength < wantedBytes) {
+    while (this.#windowLength < availableBytes) {
       const from = position + this.#windowLength
       const freeBytes = Math.min(this.#window.length - this.#windowLength, this.sizeBytes - from)
       const count = attempt(this.path, () =>

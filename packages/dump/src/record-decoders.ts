@@ -37,13 +37,13 @@ export function classDecoder(keyClass?: string, valueClass?: string): RecordDeco
 }
 
 /** Returns a byte range as a Buffer, without copying it. */
-export const bufferView = (bytes: Uint8Array, at: number, length: number): Buffer =>
-  Buffer.from(bytes.buffer, bytes.byteOffset + at, length)
+export const bufferView = (bytes: Uint8Array, position: number, length: number): Buffer =>
+  Buffer.from(bytes.buffer, bytes.byteOffset + position, length)
 
 function resolveDecoder(name: string | undefined): BytesDecoder {
   if (name === undefined) return asText
   const decoder = decodersByClass.get(name)
   if (decoder !== undefined) return decoder
-  const known = [...decodersByClass.keys()].join(', ')
-  throw new UsageError(`Unknown decoder ${name}. Supported decoders: ${known}.`)
+  const supported = [...decodersByClass.keys()].join(', ')
+  throw new UsageError(`Unknown decoder ${name}. Supported decoders: ${supported}.`)
 }

@@ -8,8 +8,12 @@ import type { TextOutput } from './text-output.ts'
 export async function dumpAbortedAsKafka(path: string, output: TextOutput): Promise<void> {
   const file = new ReadOnlyFile(path)
   try {
-    for (let at = 0; at + abortedEntryBytes <= file.sizeBytes; at += abortedEntryBytes) {
-      const entry = file.view(at, abortedEntryBytes)
+    for (
+      let position = 0;
+      position + abortedEntryBytes <= file.sizeBytes;
+      position += abortedEntryBytes
+    ) {
+      const entry = file.view(position, abortedEntryBytes)
       output.line(
         `version: 0 producerId: ${entry.readBigInt64BE(2)} firstOffset: ${entry.readBigInt64BE(10)}` +
           ` lastOffset: ${entry.readBigInt64BE(18)} lastStableOffset: ${entry.readBigInt64BE(26)}`,
@@ -24,7 +28,7 @@ export async function dumpAbortedAsKafka(path: string, output: TextOutput): Prom
 const producerEntriesAt = 10
 const producerEntryBytes = 46
 /** The start of the bytes that the CRC covers. The entry count is the first of them. */
-const checkedFrom = 6
+const crcStart = 6
 
 /**
  * Prints the producers in a `.snapshot` file. Corruption is reported to `errors` without failing
@@ -40,10 +44,10 @@ export async function dumpProducersAsKafka(
     const bytes = file.view(0, file.sizeBytes)
     const problem = snapshotProblem(bytes)
     if (problem !== null) return errors.line(problem)
-    for (let left = bytes.readInt32BE(checkedFrom), at = producerEntriesAt; left > 0; left--) {
-      output.line(producerLine(bytes.subarray(at, at + producerEntryBytes)))
+    for (let left = bytes.readInt32BE(crcStart), position = producerEntriesAt; left > 0; left--) {
+      output.line(producerLine(bytes.subarray(position, position + producerEntryBytes)))
       if (output.isFull) await output.flush()
-      at += producerEntryBytes
+      position += producerEntryBytes
     }
   } finally {
     file.close()
@@ -56,11 +60,11 @@ function snapshotProblem(bytes: Buffer): string | null {
   const version = bytes.readInt16BE(0)
   if (version !== 1) return `${invalid} Snapshot contained an unknown file version ${version}`
   const stored = bytes.readUInt32BE(2)
-  const computed = crc32c(bytes, checkedFrom, bytes.length)
+  const computed = crc32c(bytes, crcStart, bytes.length)
   if (stored !== computed) {
     return `Snapshot is corrupt (CRC is no longer valid). Stored crc: ${stored}. Computed crc: ${computed}`
   }
-  const endAt = producerEntriesAt + bytes.readInt32BE(checkedFrom) * producerEntryBytes
+  const endAt = producerEntriesAt + bytes.readInt32BE(crcStart) * producerEntryBytes
   return endAt > bytes.length ? `${invalid} the file ends within its entries` : null
 }
 

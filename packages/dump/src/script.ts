@@ -143,9 +143,9 @@ async function logOptions(options: DumpLogScriptOptions): Promise<LogScriptOptio
 async function loadTopicDecoder(options: DumpLogScriptOptions): Promise<RecordDecoder | null> {
   const { offsetsDecoder, transactionLogDecoder, clusterMetadataDecoder, shareGroupStateDecoder } =
     options
-  const isWanted =
+  const hasTopicDecoder =
     offsetsDecoder || transactionLogDecoder || clusterMetadataDecoder || shareGroupStateDecoder
-  if (!isWanted) return null
+  if (!hasTopicDecoder) return null
   const decoders = await import('./topic-decoders.ts')
   if (offsetsDecoder) return decoders.offsetsDecoder
   if (transactionLogDecoder) return decoders.transactionLogDecoder

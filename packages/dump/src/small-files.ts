@@ -38,13 +38,13 @@ export function dumpSmallFile(path: string, run: DumpRun): boolean {
 function abortedTransactions(bytes: Uint8Array): DumpItem[] | null {
   if (bytes.length % abortedEntryBytes !== 0) return null
   return Array.from({ length: bytes.length / abortedEntryBytes }, (_, index) => {
-    const at = index * abortedEntryBytes
+    const position = index * abortedEntryBytes
     return {
       kind: 'abortedTransaction',
-      producerId: int64At(bytes, at + 2),
-      firstOffset: int64At(bytes, at + 10),
-      lastOffset: int64At(bytes, at + 18),
-      lastStableOffset: int64At(bytes, at + 26),
+      producerId: int64At(bytes, position + 2),
+      firstOffset: int64At(bytes, position + 10),
+      lastOffset: int64At(bytes, position + 18),
+      lastStableOffset: int64At(bytes, position + 26),
     }
   })
 }

@@ -178,18 +178,18 @@ function writeCheckpoints({ path, folders }: Placement, cleanShutdown: Uint8Arra
  */
 function formatDirectories({ source, placements, configuredLogDirs }: ImportPlan): void {
   const primary = { ...source, directoryId: importedDirectoryId(source.clusterId, source.nodeId) }
-  const all = placements.map((placement, at) => ({
+  const all = placements.map((placement, index) => ({
     ...placement,
-    id: at === 0 ? primary.directoryId : uuidFromBytes(randomBytes(16)),
+    id: index === 0 ? primary.directoryId : uuidFromBytes(randomBytes(16)),
   }))
   const [first, secondaries] = [must(all[0], 'there is no log directory').path, all.slice(1)]
   if (secondaries.length === 0) return writeIdentity(first, primary, [])
   for (const { path, id } of secondaries)
     writeIdentity(path, { ...primary, directoryId: id }, [`${primaryKey}=${primary.directoryId}`])
   const content = formatPlacementFile({
-    directories: all.map(({ id, path }, at) => ({
+    directories: all.map(({ id, path }, index) => ({
       id,
-      path: configuredLogDirs[at] ?? path,
+      path: configuredLogDirs[index] ?? path,
       hasFailed: false,
     })),
     replicas: all.flatMap(({ id, folders }) =>

@@ -36,8 +36,8 @@ const isSegment = (name: string): boolean => names.parseSegmentFileName(name)?.k
  * segment is the result of an interrupted compaction. As in Kafka, it replaces its sources only if
  * no `.cleaned` file is left.
  */
-export function filesToCopy(folder: string): string[] {
-  const all = listNames(folder)
+export function filesToCopy(partitionPath: string): string[] {
+  const all = listNames(partitionPath)
   const isSwapComplete = !all.some(name => name.endsWith(names.cleanedSuffix))
   return all.filter(
     name =>
@@ -49,57 +49,57 @@ export function filesToCopy(folder: string): string[] {
   )
 }
 
-export const segmentPaths = (folder: string): string[] =>
-  listNames(folder)
+export const segmentPaths = (partitionPath: string): string[] =>
+  listNames(partitionPath)
     .filter(isSegment)
-    .map(name => join(folder, name))
+    .map(name => join(partitionPath, name))
 
 /** Returns the directories by name, and adds any problems to `issues`. */
 export function findPartitionFolders(
   { directories }: Source,
-  findings: Finding[],
+  issues: Finding[],
 ): Map<string, PartitionFolder> {
-  const folders = new Map<string, PartitionFolder>()
+  const partitions = new Map<string, PartitionFolder>()
   const others: { path: string; name: string }[] = []
   for (const directory of directories) {
-    const checkpoints = readCheckpoints(directory.path, findings)
+    const checkpoints = readCheckpoints(directory.path, issues)
     for (const name of listNames(directory.path)) {
       const path = join(directory.path, name)
       if (name === metadataFolderName || statOf(path)?.isDirectory() !== true) continue
       const parsed = names.parsePartitionDirectoryName(name)
-      const duplicate = folders.get(name)
+      const duplicate = partitions.get(name)
       if (parsed === null) others.push({ path, name })
       else if (duplicate === undefined) {
         const offsets = { checkpoints: checkpoints.get(name) ?? new Map() }
-        folders.set(name, { path, name, ...parsed, ...offsets, ...inspectFolder(path, findings) })
+        partitions.set(name, { path, name, ...parsed, ...offsets, ...inspectFolder(path, issues) })
       } else {
         const message = `Partition ${name} is in both ${duplicate.path} and ${path}. Move the outdated copy out of Kafka's directories.`
-        findings.push(rejection(message))
+        issues.push(rejection(message))
       }
     }
   }
   for (const { path, name } of others) {
     if (name === 'lost+found' || names.isMarkedForDeletion(name)) continue
-    findings.push(skippedFolderFinding(path, name, folders))
+    issues.push(skippedFolderFinding(path, name, partitions))
   }
-  return folders
+  return partitions
 }
 
 function skippedFolderFinding(
   path: string,
   name: string,
-  folders: ReadonlyMap<string, PartitionFolder>,
+  partitions: ReadonlyMap<string, PartitionFolder>,
 ): Finding {
   const moved = /^(.+-\d+)\.[^.]+-future$/.exec(name)?.[1]
   if (moved === undefined) return warning(`${path} is not an active partition and is not imported.`)
   const subject = `${path} belongs to an unfinished move between log directories`
-  return folders.has(moved)
+  return partitions.has(moved)
     ? warning(`${subject}. The current replica is imported instead.`)
     : rejection(`${subject}, and ${moved} is missing. Start Kafka to finish the move.`)
 }
 
 /** Returns the offsets by directory name and then by checkpoint file. */
-function readCheckpoints(directory: string, findings: Finding[]): Map<string, Map<string, Offset>> {
+function readCheckpoints(directory: string, issues: Finding[]): Map<string, Map<string, Offset>> {
   const byFolder = new Map<string, Map<string, Offset>>()
   for (const file of checkpointFileNames) {
     const path = join(directory, file)
@@ -107,7 +107,7 @@ function readCheckpoints(directory: string, findings: Finding[]): Map<string, Ma
     // Kafka creates the files empty.
     const entries = content === null || content.length === 0 ? [] : parseOffsets(content)
     if (entries === null)
-      findings.push(rejection(`${path} is corrupt. Remove it, and let Kafka write it again.`))
+      issues.push(rejection(`${path} is corrupt. Remove it, and let Kafka write it again.`))
     for (const { topicName, partition, offset } of entries ?? []) {
       const name = names.partitionDirectoryName(topicName, partition)
       byFolder.set(name, (byFolder.get(name) ?? new Map()).set(file, offset))
@@ -117,27 +117,27 @@ function readCheckpoints(directory: string, findings: Finding[]): Map<string, Ma
 }
 
 function inspectFolder(
-  folder: string,
-  findings: Finding[],
+  partitionPath: string,
+  issues: Finding[],
 ): Pick<PartitionFolder, 'topicId' | 'isUnused' | 'sizeBytes'> {
   let sizeBytes = 0
   let isUnused = true
-  for (const name of filesToCopy(folder)) {
-    const size = statOf(join(folder, name))?.size ?? 0
+  for (const name of filesToCopy(partitionPath)) {
+    const size = statOf(join(partitionPath, name))?.size ?? 0
     sizeBytes += size
     const isInitialSegment = size === 0 && name === names.segmentFileName(0, 'log')
     isUnused &&= isInitialSegment || [names.epochsFileName, names.metadataFileName].includes(name)
   }
-  const legacy = segmentPaths(folder).find(hasLegacyFormat)
+  const legacy = segmentPaths(partitionPath).find(hasLegacyFormat)
   if (legacy !== undefined) {
     const message = `${legacy} has message format v0 or v1, from before Kafka 0.11. Delete those records, or copy the topic with MirrorMaker 2.`
-    findings.push(rejection(message))
+    issues.push(rejection(message))
   }
-  const metadataFile = join(folder, names.metadataFileName)
+  const metadataFile = join(partitionPath, names.metadataFileName)
   const topicId = names.parsePartitionMetadata(readIfPresent(metadataFile)?.toString() ?? '')
   if (topicId === null && !isUnused) {
     const message = `${metadataFile} is missing or corrupt. Copy it from another replica of the topic.`
-    findings.push(rejection(message))
+    issues.push(rejection(message))
   }
   return { topicId, isUnused, sizeBytes }
 }

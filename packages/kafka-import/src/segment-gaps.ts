@@ -16,8 +16,8 @@ export function checkSegmentGaps({ path, checkpoints }: PartitionFolder): Findin
     const parsed = names.parseSegmentFileName(name)
     return parsed?.kind === 'log' ? [parsed.baseOffset] : []
   })
-  for (const [at, baseOffset] of baseOffsets.entries()) {
-    const next = baseOffsets[at + 1]
+  for (const [index, baseOffset] of baseOffsets.entries()) {
+    const next = baseOffsets[index + 1]
     if (next === undefined || next <= logStartOffset) continue
     const endOffset = readEndOffset(path, baseOffset)
     if (endOffset === null || endOffset >= next) continue
@@ -31,11 +31,11 @@ export function checkSegmentGaps({ path, checkpoints }: PartitionFolder): Findin
 const indexEntryBytes = 8
 
 /** Starts at the last index entry if it is valid, to avoid reading the whole segment. */
-function readEndOffset(folder: string, baseOffset: Offset): Offset | null {
-  const index = readIfPresent(join(folder, names.segmentFileName(baseOffset, 'index')))
+function readEndOffset(directory: string, baseOffset: Offset): Offset | null {
+  const index = readIfPresent(join(directory, names.segmentFileName(baseOffset, 'index')))
   const hasEntry = index !== null && index.length >= indexEntryBytes
   const position = hasEntry ? index.readUInt32BE(index.length - 4) : 0
-  const file = new ReadOnlyFile(join(folder, names.segmentFileName(baseOffset, 'log')))
+  const file = new ReadOnlyFile(join(directory, names.segmentFileName(baseOffset, 'log')))
   try {
     const fromIndex = position < file.sizeBytes ? scanHeaders(file, position, baseOffset) : null
     return fromIndex ?? scanHeaders(file, 0, baseOffset)

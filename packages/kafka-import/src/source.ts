@@ -108,10 +108,10 @@ function lockIdOf(path: string): string {
   return [...device.map(deviceNumber => deviceNumber.toString(16).padStart(2, '0')), ino].join(':')
 }
 
-const describeFiles = (folder: string): string =>
-  listNames(folder)
+const describeFiles = (directory: string): string =>
+  listNames(directory)
     .map(name => {
-      const stats = statOf(join(folder, name))
+      const stats = statOf(join(directory, name))
       return `${name} ${stats?.size} ${stats?.mtimeMs}`
     })
     .join('\n')
@@ -122,9 +122,9 @@ export function fingerprintOf({ directories }: Source): string {
   for (const { path } of directories) {
     hash.update(describeFiles(path))
     for (const name of listNames(path)) {
-      const folder = join(path, name)
-      if (parsePartitionDirectoryName(name) !== null && statOf(folder)?.isDirectory() === true)
-        hash.update(describeFiles(folder))
+      const directory = join(path, name)
+      if (parsePartitionDirectoryName(name) !== null && statOf(directory)?.isDirectory() === true)
+        hash.update(describeFiles(directory))
     }
   }
   return hash.digest('hex')

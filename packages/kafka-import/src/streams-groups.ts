@@ -6,9 +6,9 @@ import { segmentPaths } from './partition-folders.ts'
 const streamsGroupMetadataType = 17
 
 /** Returns the IDs of the streams groups (KIP-1071) in a partition of `__consumer_offsets`. */
-export function findStreamsGroups(folder: string): string[] {
+export function findStreamsGroups(directory: string): string[] {
   const groups = new Set<string>()
-  for (const path of segmentPaths(folder)) {
+  for (const path of segmentPaths(directory)) {
     const file = new ReadOnlyFile(path)
     try {
       for (const step of walkBatches(file, 0)) {

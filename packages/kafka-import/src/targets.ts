@@ -41,16 +41,16 @@ export function resolveTargets(given: Targets, source: Source): Targets {
     metadataDirectory: canonicalPath(resolve(given.metadataDirectory)),
   }
   const roots = rootsOf(targets)
-  for (const [at, path] of roots.entries()) {
+  for (const [index, path] of roots.entries()) {
     const overlaps = (other: string): boolean => contains(other, path) || contains(path, other)
-    const key = at < targets.logDirs.length ? 'log.dirs' : 'metadata.log.dir'
+    const key = index < targets.logDirs.length ? 'log.dirs' : 'metadata.log.dir'
     const overlappedSource = source.directories.find(directory => overlaps(directory.path))
     if (overlappedSource !== undefined) {
       throw new CliError(
         `The target ${path} overlaps Kafka's directory ${overlappedSource.path}, which must stay unchanged. Set ${key} to a new directory, in the file or with -o ${key}=PATH.`,
       )
     }
-    const earlier = roots.slice(0, at).find(overlaps)
+    const earlier = roots.slice(0, index).find(overlaps)
     if (earlier !== undefined)
       throw new CliError(`The targets ${earlier} and ${path} overlap. Change ${key}.`)
     requireWritable(path, key)
@@ -153,7 +153,7 @@ export function measureVolumes(
 export function placeFolders(
   folders: readonly PartitionFolder[],
   volumes: ReadonlyMap<string, Volume>,
-  findings: Finding[],
+  issues: Finding[],
 ): Placement[] {
   const placements = Array.from(volumes.keys(), (path): Placement => ({
     path,
@@ -161,19 +161,19 @@ export function placeFolders(
     sizeBytes: 0,
   }))
   const volumeOf = ({ path }: Placement): Volume => must(volumes.get(path), 'unknown directory')
-  for (const folder of folders.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) {
+  for (const partition of folders.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) {
     const ranked = placements.toSorted((a, b) => a.sizeBytes - b.sizeBytes)
-    const fitting = ranked.find(each => volumeOf(each).freeBytes >= spaceFor(folder))
+    const fitting = ranked.find(each => volumeOf(each).freeBytes >= spaceFor(partition))
     const target = must(fitting ?? ranked[0], 'there is no log directory')
-    target.folders.push(folder)
-    target.sizeBytes += folder.sizeBytes
-    volumeOf(target).freeBytes -= spaceFor(folder)
+    target.folders.push(partition)
+    target.sizeBytes += partition.sizeBytes
+    volumeOf(target).freeBytes -= spaceFor(partition)
   }
   for (const [{ freeBytes }, sharing] of Map.groupBy(placements, volumeOf)) {
     if (freeBytes >= 0) continue
     const paths = sharing.map(({ path }) => path).join(', ')
     const message = `Not enough space in ${paths}. Free another ${formatBytes(-freeBytes, 'prose')}, or use a larger volume.`
-    findings.push(rejection(message))
+    issues.push(rejection(message))
   }
   return placements
 }

@@ -41,7 +41,7 @@ export class Translator {
   readonly #delta = new Delta(emptyImage)
   readonly #partitions = new Map<TopicId, KafkaPartition[]>()
   /** By resource and key, so that a later record can resolve an issue. */
-  readonly #findings = new Map<string, Map<string, Finding>>()
+  readonly #issues = new Map<string, Map<string, Finding>>()
   /**
    * Configs without a topic, which a migration from ZooKeeper can leave behind. Kafka applies them
    * to the next topic of that name, and its later snapshots show them as that topic's configs.
@@ -63,7 +63,7 @@ export class Translator {
   }
 
   get findings(): Finding[] {
-    return [...this.#findings.values()].flatMap(byKey => [...byKey.values()])
+    return [...this.#issues.values()].flatMap(byKey => [...byKey.values()])
   }
 
   /** Kafka's own partition states, by directory name. Those in `image` have a reduced ISR. */
@@ -94,10 +94,10 @@ export class Translator {
     this.#output.push(record)
   }
 
-  #report(resource: string, key: string, finding: Finding | null): void {
-    const byKey = this.#findings.get(resource) ?? new Map<string, Finding>()
-    if (finding === null) byKey.delete(key)
-    else this.#findings.set(resource, byKey.set(key, finding))
+  #report(resource: string, key: string, issue: Finding | null): void {
+    const byKey = this.#issues.get(resource) ?? new Map<string, Finding>()
+    if (issue === null) byKey.delete(key)
+    else this.#issues.set(resource, byKey.set(key, issue))
   }
 
   #replay(record: KafkaRecord): void {
@@ -210,7 +210,7 @@ export class Translator {
         this.#emit({ kind: 'replicaDeletion', ...deletion, state })
     }
     this.#partitions.delete(topicId)
-    this.#findings.delete(`topic:${topic.name}`)
+    this.#issues.delete(`topic:${topic.name}`)
   }
 
   #partitionsOf(topicId: TopicId): KafkaPartition[] {
@@ -253,10 +253,10 @@ export class Translator {
       this.#orphanedConfigs.set(resourceName, value === null ? others : [...others, record])
       return
     }
-    const finding = value === null ? null : configFinding(resourceType, resourceName, key, value)
-    this.#report(`${resourceType ?? record.resourceType}:${resourceName}`, key, finding)
+    const issue = value === null ? null : configFinding(resourceType, resourceName, key, value)
+    this.#report(`${resourceType ?? record.resourceType}:${resourceName}`, key, issue)
     if (resourceType === undefined) return
-    this.#emit({ kind: 'config', resourceType, resourceName, key, value: finding ? null : value })
+    this.#emit({ kind: 'config', resourceType, resourceName, key, value: issue ? null : value })
   }
 
   #addAcl(record: KafkaRecordOf<'AccessControlEntryRecord'>): void {

@@ -41,8 +41,11 @@ export function appendAsLeader(
   leaderEpoch: LeaderEpoch,
   options?: AppendOptions,
 ): AppendResult {
-  const unstamped = readBatchHeader(batch, 0)
-  assert(unstamped.sizeBytes === batch.length, 'a leader must append exactly one batch at a time')
+  const incomingHeader = readBatchHeader(batch, 0)
+  assert(
+    incomingHeader.sizeBytes === batch.length,
+    'a leader must append exactly one batch at a time',
+  )
   // In an empty log, the latest epoch comes only from the checkpoint file and no batch confirms it.
   // If it is ahead of the leader epoch, treat it as corrupt and discard it.
   if (state.sizeBytes === 0 && leaderEpoch < state.epochs.latestEpoch) state.epochs.clear()
@@ -52,13 +55,13 @@ export function appendAsLeader(
   )
   // Transaction markers are exempt from the size limit, because nothing else can end their
   // transaction.
-  if (batch.length > state.log.config.segmentBytes && !unstamped.isControl) {
+  if (batch.length > state.log.config.segmentBytes && !incomingHeader.isControl) {
     const errorMessage = `the batch has ${batch.length} bytes, but segment.bytes is ${state.log.config.segmentBytes}`
     return { kind: 'rejected', errorCode: errorCodes.RECORD_LIST_TOO_LARGE, errorMessage }
   }
-  const marker = unstamped.isControl ? decodeMarkerBatch(batch) : null
-  if (unstamped.producerId >= 0) {
-    const check = state.producers.check(unstamped, marker, leaderEpoch, options)
+  const marker = incomingHeader.isControl ? decodeMarkerBatch(batch) : null
+  if (incomingHeader.producerId >= 0) {
+    const check = state.producers.check(incomingHeader, marker, leaderEpoch, options)
     if (check.kind === 'rejected') {
       const { event, errorMessage } = check
       if (event)
@@ -74,12 +77,12 @@ export function appendAsLeader(
       const baseOffset = lastOffset - offsetDelta
       return { kind: 'duplicate', baseOffset, lastOffset, logAppendTimeMs }
     }
-    if (!mayAppendAt(unstamped, state.logEndOffset)) {
+    if (!mayAppendAt(incomingHeader, state.logEndOffset)) {
       const errorMessage = `conditional append failed: the log end offset is ${state.logEndOffset}`
       return { kind: 'rejected', errorCode: errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER, errorMessage }
     }
-    if (unstamped.isTransactional && marker === null)
-      abortOlderTransaction(state, unstamped, leaderEpoch)
+    if (incomingHeader.isTransactional && marker === null)
+      abortOlderTransaction(state, incomingHeader, leaderEpoch)
   }
   stampBatch(batch, 0, state.logEndOffset, leaderEpoch)
   let logAppendTimeMs = -1

@@ -67,8 +67,10 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
   const { segments } = state
   const region = limits.allowsRegion === true ? yield* findRegion(state, offset, limits) : null
   if (region !== null) {
-    const isCommitted = limits.reader === 'readCommitted'
-    const aborted = isCommitted ? yield* abortedBetween(segments, offset, region.nextOffset) : null
+    const isReadCommitted = limits.reader === 'readCommitted'
+    const aborted = isReadCommitted
+      ? yield* abortedBetween(segments, offset, region.nextOffset)
+      : null
     return { records: emptyBytes, region, abortedTransactions: aborted }
   }
   let records = state.tail?.read(offset, limits) ?? (yield* segments.read(offset, limits))
@@ -102,11 +104,11 @@ function* findRegion(
 
 /** Returns the base offset of the last transactional batch, or −1 if there is none. */
 function lastTransactionalOffset(batches: Uint8Array): Offset {
-  let lastAt = -1
-  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
-    if (isTransactionalBatch(batches, at)) lastAt = at
+  let lastPosition = -1
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) {
+    if (isTransactionalBatch(batches, position)) lastPosition = position
   }
-  return lastAt < 0 ? -1 : batchBaseOffset(batches, lastAt)
+  return lastPosition < 0 ? -1 : batchBaseOffset(batches, lastPosition)
 }
 
 /**
@@ -115,11 +117,11 @@ function lastTransactionalOffset(batches: Uint8Array): Offset {
  */
 export function endOffsetIfAllEmpty(batches: Uint8Array): Offset | null {
   let endOffset: Offset | null = null
-  for (let at = 0; at < batches.length;) {
-    const { recordCount, sizeBytes, lastOffset } = readBatchHeader(batches, at)
+  for (let position = 0; position < batches.length;) {
+    const { recordCount, sizeBytes, lastOffset } = readBatchHeader(batches, position)
     if (recordCount > 0) return null
     endOffset = lastOffset + 1
-    at += sizeBytes
+    position += sizeBytes
   }
   return endOffset
 }
@@ -127,7 +129,8 @@ export function endOffsetIfAllEmpty(batches: Uint8Array): Offset | null {
 /** Returns the next fetch offset after these batches, which were read from `offset`. */
 export function offsetAfter(batches: Uint8Array, offset: Offset): Offset {
   let last = -1
-  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) last = at
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position))
+    last = position
   return last < 0 ? offset : readBatchHeader(batches, last).lastOffset + 1
 }
 

@@ -14,7 +14,7 @@ export interface Durability {
   readonly isNew: boolean
 }
 
-const noFlushes: readonly { end: Offset }[] = []
+const noInFlightFlushes: readonly { end: Offset }[] = []
 
 /**
  * Flushes one log with group commit: a flush covers everything appended before it started, and
@@ -40,7 +40,7 @@ export class Flusher {
    * The offset that each in-flight flush will make durable: its target, lowered by any truncation
    * since it started.
    */
-  #inFlightFlushes: readonly { end: Offset }[] = noFlushes
+  #inFlightFlushes: readonly { end: Offset }[] = noInFlightFlushes
   /** The in-flight directory fsync. Every flush waits for it, not only the one that started it. */
   #directorySyncInFlight: Promise<void> | null = null
   /** Null until the first flush. */

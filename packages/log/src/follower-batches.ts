@@ -13,7 +13,7 @@ export interface FollowerBatch {
   readonly marker: StoredMarker | null
 }
 
-interface Expected {
+interface ExpectedBatch {
   readonly path: string
   readonly nextOffset: Offset
   readonly latestEpoch: LeaderEpoch
@@ -28,7 +28,7 @@ interface Expected {
  * the past.
  * @throws ClusterError CORRUPT
  */
-export function readFollowerBatches(records: Uint8Array, expected: Expected): FollowerBatch[] {
+export function readFollowerBatches(records: Uint8Array, expected: ExpectedBatch): FollowerBatch[] {
   const batches: FollowerBatch[] = []
   let { nextOffset, latestEpoch } = expected
   let at = 0
@@ -50,7 +50,7 @@ export function readFollowerBatches(records: Uint8Array, expected: Expected): Fo
 }
 
 /** Returns the header of the next batch, or a description of the problem. */
-function nextBatch(records: Uint8Array, at: number, expected: Expected): BatchHeader | string {
+function nextBatch(records: Uint8Array, at: number, expected: ExpectedBatch): BatchHeader | string {
   const { nextOffset, latestEpoch } = expected
   const header = plausibleHeader(records, at, {
     nextOffset: at === 0 && expected.allowsEarlierBaseOffset ? 0 : nextOffset,

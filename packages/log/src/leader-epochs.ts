@@ -74,18 +74,18 @@ export class LeaderEpochs {
     if (latest === undefined || epoch < 0) return { epoch: noEpoch, endOffset: -1 }
     if (epoch === latest.epoch) return { epoch, endOffset: logEndOffset }
     if (epoch > latest.epoch) return { epoch: noEpoch, endOffset: -1 }
-    const at = this.#floor(epoch)
-    if (at < 0) return { epoch, endOffset: (this.#starts[0] as EpochStart).startOffset }
+    const index = this.#floor(epoch)
+    if (index < 0) return { epoch, endOffset: (this.#starts[0] as EpochStart).startOffset }
     return {
-      epoch: (this.#starts[at] as EpochStart).epoch,
-      endOffset: (this.#starts[at + 1] as EpochStart).startOffset,
+      epoch: (this.#starts[index] as EpochStart).epoch,
+      endOffset: (this.#starts[index + 1] as EpochStart).startOffset,
     }
   }
 
   /** Returns the epoch of the record at `offset`, or −1 if it is unknown. */
   epochAt(offset: Offset): LeaderEpoch {
-    for (let at = this.#starts.length - 1; at >= 0; at--) {
-      const start = this.#starts[at] as EpochStart
+    for (let index = this.#starts.length - 1; index >= 0; index--) {
+      const start = this.#starts[index] as EpochStart
       if (start.startOffset <= offset) return start.epoch
     }
     return noEpoch
@@ -104,8 +104,8 @@ export class LeaderEpochs {
 
   /** Removes the epochs that start at or after the new log end offset. */
   truncateFromEnd(endOffset: Offset): void {
-    const kept = this.#starts.filter(start => start.startOffset < endOffset)
-    this.#replace(kept)
+    const retained = this.#starts.filter(start => start.startOffset < endOffset)
+    this.#replace(retained)
   }
 
   /**

@@ -96,8 +96,8 @@ export function newLogState(context: LogContext, log: LogOwner): LogState {
   const epochs = new LeaderEpochs([], false)
   const content = { ...noFiles, segments, epochs, producers: new ProducerStates() }
   const state = createLogState(content, { recoveryPoint: 0, isNew: true })
-  const placed = context.observer?.beforeFirstAppend(log)
-  if (placed) state.written.holdUntil(placed)
+  const placementSaved = context.observer?.beforeFirstAppend(log)
+  if (placementSaved) state.written.holdUntil(placementSaved)
   return state
 }
 

@@ -33,9 +33,13 @@ export function* removableCount(
     const endOffset = segments.endOffset(count, state.logEndOffset)
     if (segment.isEmpty && segment === segments.active) break
     if (endOffset > highWatermark) break
-    const isExcess = excessBytes > 0 && excessBytes >= segment.sizeBytes
+    const exceedsRetentionBytes = excessBytes > 0 && excessBytes >= segment.sizeBytes
     const isBelowStart = endOffset <= state.logStartOffset && segment !== segments.active
-    if (!isExcess && !isBelowStart && !(yield* isExpired(segments, segment, nowWallMs, limits)))
+    if (
+      !exceedsRetentionBytes &&
+      !isBelowStart &&
+      !(yield* isExpired(segments, segment, nowWallMs, limits))
+    )
       break
     excessBytes -= segment.sizeBytes
     count++

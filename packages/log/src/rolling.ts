@@ -3,7 +3,7 @@ import type { DiskCapacity, Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
 import type { Segment } from './segment/segment.ts'
 
-interface Incoming {
+interface PendingAppend {
   readonly sizeBytes: number
   readonly lastOffset: Offset
   readonly maxTimestampMs: number
@@ -14,13 +14,13 @@ interface Incoming {
 export function needsRoll(
   segment: Segment,
   config: LogConfig,
-  incoming: Incoming,
+  append: PendingAppend,
   capacity: DiskCapacity,
 ): boolean {
   if (segment.isEmpty) return false
   if (segment.sizeBytes >= capacity.segmentBytesMax) return true
-  if (isTooOld(segment, config, incoming)) return true
-  return segment.isFullFor(incoming.lastOffset, incoming.sizeBytes, config)
+  if (exceedsMaxAge(segment, config, append)) return true
+  return segment.isFullFor(append.lastOffset, append.sizeBytes, config)
 }
 
 /**
@@ -32,23 +32,23 @@ export function isRollDue(segment: Segment, config: LogConfig, nowWallMs: number
   const isYoung =
     nowWallMs - segment.openedAtWallMs <= maxSegmentAgeMs(config) - jitterMs(segment, config)
   if (isYoung && !segment.existedAtStartup) return false
-  return isTooOld(segment, config, { maxTimestampMs: nowWallMs, nowWallMs })
+  return exceedsMaxAge(segment, config, { maxTimestampMs: nowWallMs, nowWallMs })
 }
 
 /**
  * Age is measured by record timestamps, so that a replica catching up on old data rolls as its
  * leader did. Without timestamps, the wall clock is used.
  */
-function isTooOld(
+function exceedsMaxAge(
   segment: Segment,
   config: LogConfig,
-  incoming: Pick<Incoming, 'maxTimestampMs' | 'nowWallMs'>,
+  append: Pick<PendingAppend, 'maxTimestampMs' | 'nowWallMs'>,
 ): boolean {
   const firstMs = segment.firstTimestampMs()
   const ageMs =
     firstMs !== null && firstMs >= 0
-      ? incoming.maxTimestampMs - firstMs
-      : incoming.nowWallMs - segment.openedAtWallMs
+      ? append.maxTimestampMs - firstMs
+      : append.nowWallMs - segment.openedAtWallMs
   return ageMs > maxSegmentAgeMs(config) - jitterMs(segment, config)
 }
 

@@ -102,9 +102,9 @@ export async function readForUpload(
 /** True if each batch starts at the offset after its predecessor. */
 function isContiguous(batches: Uint8Array, from: Offset): boolean {
   let nextOffset = from
-  for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
-    if (batchBaseOffset(batches, at) !== nextOffset) return false
-    nextOffset = readBatchHeader(batches, at).lastOffset + 1
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) {
+    if (batchBaseOffset(batches, position) !== nextOffset) return false
+    nextOffset = readBatchHeader(batches, position).lastOffset + 1
   }
   return true
 }

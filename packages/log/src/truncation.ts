@@ -119,7 +119,7 @@ export function truncateFully(
     removeSnapshots(
       context.disk,
       segments.directory,
-      at => at !== offset || producers === undefined,
+      snapshotOffset => snapshotOffset !== offset || producers === undefined,
     )
     state.producers = producers ?? new ProducerStates()
     truncateDerivedState(state, offset)

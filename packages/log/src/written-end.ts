@@ -14,7 +14,7 @@ export class WrittenEnd {
   #end: Offset
   readonly #inFlight = new Set<WriteGroup>()
   #last: WriteGroup | null = null
-  #hold: Promise<void> | null = null
+  #writeBarrier: Promise<void> | null = null
 
   constructor(end: Offset) {
     this.#end = end
@@ -34,11 +34,14 @@ export class WrittenEnd {
    */
   onAppend(end: Offset, written: Promise<void> | null): void {
     const last = this.#last
-    if (this.#hold !== null)
-      this.#await({ written: Promise.all([this.#hold, written]).then(() => undefined), end })
+    if (this.#writeBarrier !== null)
+      this.#trackWrite({
+        written: Promise.all([this.#writeBarrier, written]).then(() => undefined),
+        end,
+      })
     else if (written === null && last === null) this.#end = end
     else if (last !== null && (written === null || written === last.written)) last.end = end
-    else if (written !== null) this.#await({ written, end })
+    else if (written !== null) this.#trackWrite({ written, end })
   }
 
   /**
@@ -46,13 +49,13 @@ export class WrittenEnd {
    * yet look for the log in its current directory.
    */
   holdUntil(done: Promise<void>): void {
-    this.#hold = done
+    this.#writeBarrier = done
     void done.then(() => {
-      if (this.#hold === done) this.#hold = null
+      if (this.#writeBarrier === done) this.#writeBarrier = null
     })
   }
 
-  #await(group: WriteGroup): void {
+  #trackWrite(group: WriteGroup): void {
     this.#inFlight.add(group)
     this.#last = group
     group.written.then(

@@ -61,16 +61,16 @@ export class BallastFile implements Ballast {
   async #grow(): Promise<void> {
     const restoreAtMs = this.#restoreAtMs
     const { bsize, blocks, bavail } = await fs.promises.statfs(this.#directory)
-    const wantedBytes = Math.min(ballastBytesMax, Math.floor(bsize * blocks * volumeFraction))
-    if (bsize * bavail < 4 * wantedBytes) return
+    const targetBytes = Math.min(ballastBytesMax, Math.floor(bsize * blocks * volumeFraction))
+    if (bsize * bavail < 4 * targetBytes) return
     const file = await fs.promises.open(this.#path, 'a')
     try {
       let { size } = await file.stat()
       // Reused, because malloc would keep the memory of many short-lived buffers.
       const buffer = Buffer.allocUnsafeSlow(chunkBytes)
-      while (size < wantedBytes && restoreAtMs === this.#restoreAtMs) {
+      while (size < targetBytes && restoreAtMs === this.#restoreAtMs) {
         // Random bytes, because zeros would take no space on a compressing file system.
-        const chunk = buffer.subarray(0, wantedBytes - size)
+        const chunk = buffer.subarray(0, targetBytes - size)
         await promisify(randomFill)(chunk)
         size += (await file.write(chunk)).bytesWritten
       }

@@ -18,7 +18,7 @@ export class GuardedDisk implements ServingDisk {
   readonly #disk: ServingDisk
   readonly #onFailure: (error: ClusterError) => void
   readonly #onAppend: (sizeBytes: number) => void
-  readonly #open = new Set<ServingFile>()
+  readonly #openFiles = new Set<ServingFile>()
   readonly #calls: PendingCalls | null
   #failure: ClusterError | null = null
   #halted = false
@@ -49,26 +49,26 @@ export class GuardedDisk implements ServingDisk {
 
   halt(): void {
     this.#halted = true
-    for (const file of this.#open) {
+    for (const file of this.#openFiles) {
       try {
         file.close()
       } catch {
         // The file is already closed, or the disk has failed.
       }
     }
-    this.#open.clear()
+    this.#openFiles.clear()
   }
 
   open(path: string, options?: OpenOptions): ServingFile {
     const file = this.#checkedDisk.open(path, options)
-    this.#open.add(file)
+    this.#openFiles.add(file)
     return new GuardedFile(file, {
       check: () => this.#throwIfHalted(),
       write: action => this.#write(action),
-      failed: error => this.#failed(error),
+      failed: error => this.#reportWriteFailure(error),
       appended: this.#onAppend,
       track: this.#track,
-      closed: () => this.#open.delete(file),
+      closed: () => this.#openFiles.delete(file),
     })
   }
 
@@ -118,7 +118,7 @@ export class GuardedDisk implements ServingDisk {
     try {
       await this.#track(this.#checkedDisk.syncDirectoryAsync(directory))
     } catch (error) {
-      this.#failed(error)
+      this.#reportWriteFailure(error)
       throw error
     }
   }
@@ -158,12 +158,12 @@ export class GuardedDisk implements ServingDisk {
     try {
       return action()
     } catch (error) {
-      this.#failed(error)
+      this.#reportWriteFailure(error)
       throw error
     }
   }
 
-  #failed(error: unknown): void {
+  #reportWriteFailure(error: unknown): void {
     const isFailure = error instanceof ClusterError && writeFailures.has(error.code)
     if (isFailure && !this.#halted) this.#onFailure(error)
   }

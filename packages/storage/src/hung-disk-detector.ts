@@ -39,7 +39,7 @@ export class HungDiskDetector {
   readonly #completedMs = new Map<IoKind, number>()
   /** Advances by one interval per check, so that a process pause does not count as disk time. */
   #observedMs = 0
-  #isArmed = false
+  #isCheckScheduled = false
   #areReadsStalled = false
   #hung: { readonly eventId: EventId; readonly sinceMs: number } | null = null
 
@@ -77,7 +77,7 @@ export class HungDiskDetector {
   begin(kind: IoKind, path: string): Operation {
     const operation = { kind, path, startedMs: this.#observedMs + checkIntervalMs }
     this.#pending.add(operation)
-    this.#arm()
+    this.#scheduleCheck()
     return operation
   }
 
@@ -86,15 +86,15 @@ export class HungDiskDetector {
     this.#completedMs.set(operation.kind, this.#observedMs + checkIntervalMs)
   }
 
-  #arm(): void {
-    if (this.#isArmed || this.#pending.size === 0) return
-    this.#isArmed = true
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled || this.#pending.size === 0) return
+    this.#isCheckScheduled = true
     const { clock, isOutOfSpace } = this.#options
     clock.wakeAt(clock.monotonicMs() + checkIntervalMs, () => {
-      this.#isArmed = false
+      this.#isCheckScheduled = false
       if (!isOutOfSpace()) this.#observedMs += checkIntervalMs
       this.#check()
-      this.#arm()
+      this.#scheduleCheck()
     })
   }
 

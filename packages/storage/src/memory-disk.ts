@@ -133,29 +133,29 @@ class MemoryContent {
   sizeBytes = 0
 
   append(part: Uint8Array): void {
-    let taken = 0
-    while (taken < part.length) {
+    let copiedBytes = 0
+    while (copiedBytes < part.length) {
       const { block, at } = this.#writableBlock()
-      const count = Math.min(block.length - at, part.length - taken)
-      block.set(part.subarray(taken, taken + count), at)
-      taken += count
+      const count = Math.min(block.length - at, part.length - copiedBytes)
+      block.set(part.subarray(copiedBytes, copiedBytes + count), at)
+      copiedBytes += count
       this.sizeBytes += count
     }
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
-    const wanted = Math.max(0, Math.min(lengthBytes, this.sizeBytes - position))
-    const into = new Uint8Array(wanted)
+    const sizeToRead = Math.max(0, Math.min(lengthBytes, this.sizeBytes - position))
+    const buffer = new Uint8Array(sizeToRead)
     let readBytes = 0
     let index = this.#blockAt(position)
-    while (readBytes < wanted) {
+    while (readBytes < sizeToRead) {
       const { start, bytes } = this.#blocks[index++] as { start: number; bytes: Uint8Array }
       const from = position + readBytes - start
-      const count = Math.min(bytes.length - from, wanted - readBytes)
-      into.set(bytes.subarray(from, from + count), readBytes)
+      const count = Math.min(bytes.length - from, sizeToRead - readBytes)
+      buffer.set(bytes.subarray(from, from + count), readBytes)
       readBytes += count
     }
-    return into
+    return buffer
   }
 
   truncate(sizeBytes: number): void {

@@ -255,53 +255,55 @@ class NodeDiskFile implements AsyncFile {
       this.#sizeBytes += writeAll(this.#fd, parts, this.#sizeBytes)
     } catch (error) {
       // What was written remains as a torn tail, and the size must include it.
-      this.#sizeBytes = sizeOr(this.#fd, this.#sizeBytes)
+      this.#sizeBytes = fileSizeOrDefault(this.#fd, this.#sizeBytes)
       throw diskError('append to', this.#absolutePath, error)
     }
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
     this.#assertOpen()
-    const wanted = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
-    const into =
-      wanted < pooledReadBytes ? Buffer.allocUnsafe(wanted) : Buffer.allocUnsafeSlow(wanted)
+    const sizeToRead = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
+    const buffer =
+      sizeToRead < pooledReadBytes
+        ? Buffer.allocUnsafe(sizeToRead)
+        : Buffer.allocUnsafeSlow(sizeToRead)
     return withDiskErrors('read', this.#absolutePath, () => {
       let readBytes = 0
-      while (readBytes < wanted) {
+      while (readBytes < sizeToRead) {
         const count = fs.readSync(
           this.#fd,
-          into,
+          buffer,
           readBytes,
-          wanted - readBytes,
+          sizeToRead - readBytes,
           position + readBytes,
         )
         if (count === 0) break
         readBytes += count
       }
-      return markOwned(readBytes === wanted ? into : into.subarray(0, readBytes))
+      return markOwned(readBytes === sizeToRead ? buffer : buffer.subarray(0, readBytes))
     })
   }
 
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array> {
     this.#assertOpen()
-    const wanted = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
-    const into = Buffer.allocUnsafeSlow(wanted)
+    const sizeToRead = Math.max(0, Math.min(lengthBytes, this.#sizeBytes - position))
+    const buffer = Buffer.allocUnsafeSlow(sizeToRead)
     this.#operationsInFlight++
     return new Promise((resolve, reject) => {
       const readRemaining = (readBytes: number): void => {
         fs.read(
           this.#fd,
-          into,
+          buffer,
           readBytes,
-          wanted - readBytes,
+          sizeToRead - readBytes,
           position + readBytes,
           (error, count) => {
-            if (error === null && count > 0 && readBytes + count < wanted) {
+            if (error === null && count > 0 && readBytes + count < sizeToRead) {
               readRemaining(readBytes + count)
               return
             }
             this.#operationEnded()
-            if (error === null) resolve(markOwned(into.subarray(0, readBytes + count)))
+            if (error === null) resolve(markOwned(buffer.subarray(0, readBytes + count)))
             else reject(diskError('read', this.#absolutePath, error))
           },
         )
@@ -347,7 +349,7 @@ class NodeDiskFile implements AsyncFile {
           }
           // What was written remains as a torn tail, and the size must include it. The node is
           // about to stop.
-          else this.#sizeBytes = sizeOr(this.#fd, this.#sizeBytes)
+          else this.#sizeBytes = fileSizeOrDefault(this.#fd, this.#sizeBytes)
           this.#operationEnded()
           if (error === null) resolve()
           else reject(diskError('append to', this.#absolutePath, error))
@@ -448,11 +450,11 @@ function remainingParts(parts: readonly Uint8Array[], written: number): readonly
   return [(parts[done] as Uint8Array).subarray(count), ...parts.slice(done + 1)]
 }
 
-function sizeOr(fd: number, otherwise: number): number {
+function fileSizeOrDefault(fd: number, defaultSize: number): number {
   try {
     return fs.fstatSync(fd).size
   } catch {
-    return otherwise
+    return defaultSize
   }
 }
 

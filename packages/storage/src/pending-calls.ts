@@ -12,8 +12,8 @@ export class PendingCalls {
   #failure: Error | null = null
 
   track<T>(call: Promise<T>): Promise<T> {
-    const known = this.#tracked.get(call)
-    if (known !== undefined) return known as Promise<T>
+    const existing = this.#tracked.get(call)
+    if (existing !== undefined) return existing as Promise<T>
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const forget = (): void => void this.#rejecters.delete(reject)
     this.#rejecters.add(reject)

@@ -104,18 +104,18 @@ export class TierMonitor {
     const { reason, message } = classify(error)
     const { clock } = this.#ports
     const key = keyOf(operation, subject)
-    const known = this.#problems.get(key)
+    const previous = this.#problems.get(key)
     const lastMs = clock.monotonicMs()
-    const firstMs = known?.firstMs ?? lastMs
+    const firstMs = previous?.firstMs ?? lastMs
     const problem = {
       operation,
       // The subject may be a replica, which must not be retained after its removal.
       subject: subject && { topicName: subject.topicName, partition: subject.partition },
       reason,
       message,
-      sinceWallMs: known?.sinceWallMs ?? clock.wallMs(),
+      sinceWallMs: previous?.sinceWallMs ?? clock.wallMs(),
       isPersistent:
-        known?.isPersistent === true ||
+        previous?.isPersistent === true ||
         needsOperator(operation, reason) ||
         // Waiting for a second timeout would hide an unresponsive store for twice as long.
         reason === 'timeout' ||

@@ -64,7 +64,7 @@ export class ResponseSender {
     const writer = new TimedWriter(socket, this.#options.timeoutMs ?? defaultTimeoutMs)
     const unsent: Uint8Array[] = []
     try {
-      for (const [at, part] of parts.entries()) {
+      for (const [index, part] of parts.entries()) {
         if (isBytes(part)) {
           unsent.push(part)
           continue
@@ -75,7 +75,7 @@ export class ResponseSender {
         if (socket.destroyed) return []
         if (sentBytes === part.length) continue
         const rest = await part.read(sentBytes, part.length - sentBytes)
-        return [rest, ...(await readRegions(parts.slice(at + 1)))]
+        return [rest, ...(await readRegions(parts.slice(index + 1)))]
       }
       return unsent
     } finally {

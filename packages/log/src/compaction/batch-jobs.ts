@@ -75,17 +75,17 @@ class KeyWriter {
   add(batch: Uint8Array): void {
     forEachStoredRecord(batch, decompressedBytesMax, record => {
       if (this.length === this.words.length) this.#grow()
-      const { words, length: at } = this
+      const { words, length: index } = this
       this.length += keyWords
-      words[at + offsetDeltaWord] = record.offsetDelta
+      words[index + offsetDeltaWord] = record.offsetDelta
       if (record.keyLength < 0) {
-        words[at + kindWord] = recordKinds.keyless
+        words[index + kindWord] = recordKinds.keyless
         return
       }
-      words[at + kindWord] = record.valueLength < 0 ? recordKinds.tombstone : recordKinds.value
+      words[index + kindWord] = record.valueLength < 0 ? recordKinds.tombstone : recordKinds.value
       this.#hash.hash(record.bytes, record.keyAt, record.keyLength)
       const { digest } = this.#hash
-      for (let word = 0; word < 4; word++) words[at + word] = digest[word] as number
+      for (let word = 0; word < 4; word++) words[index + word] = digest[word] as number
     })
   }
 
@@ -112,8 +112,8 @@ export const rewriteBatches: Job<readonly Rewrite[], null> = {
     data: null,
     bytes: bytes.map((batch, batchIndex) => {
       const { retained, horizonMs } = data[batchIndex] as Rewrite
-      const kept = decodeRecords(batch).filter((_, at) => retained[at] === 1)
-      return reencodeBatch(readBatchHeader(batch, 0), kept, horizonMs)
+      const retainedRecords = decodeRecords(batch).filter((_, index) => retained[index] === 1)
+      return reencodeBatch(readBatchHeader(batch, 0), retainedRecords, horizonMs)
     }),
   }),
 }

@@ -37,7 +37,7 @@ export class BatchWork {
     let words: Int32Array = new Int32Array(0)
     let digestedCount = 0
     let next = 0
-    let at = 0
+    let wordIndex = 0
     for (const batch of batches) {
       if (batch !== selected[next]) {
         if (visit(batch, null)) continue
@@ -48,11 +48,11 @@ export class BatchWork {
         const { data } = yield* this.#run(digestKeys, { data: { secret: this.#secret }, bytes })
         digestedCount += data.batchCount
         words = data.words
-        at = 0
+        wordIndex = 0
       }
-      const from = at
-      at += Math.max(batch.header.recordCount, 0) * keyWords
-      if (!visit(batch, words.subarray(from, at))) return false
+      const from = wordIndex
+      wordIndex += Math.max(batch.header.recordCount, 0) * keyWords
+      if (!visit(batch, words.subarray(from, wordIndex))) return false
     }
     return true
   }

@@ -116,10 +116,10 @@ export function filterBatch(
 ): Uint8Array | Rewrite | null {
   if (header.isControl) return filterMarker(bytes, header, rules)
   if (rules.aborted.has(header)) return replaceEmptiedBatch(header, rules)
-  const change = keys === null ? 'none' : planRewrite(header, keys, rules)
-  if (change === 'emptied') return replaceEmptiedBatch(header, rules)
+  const rewrite = keys === null ? 'none' : planRewrite(header, keys, rules)
+  if (rewrite === 'emptied') return replaceEmptiedBatch(header, rules)
   if (header.isTransactional) rules.producersWithData.add(header.producerId)
-  return change === 'none' ? bytes : change
+  return rewrite === 'none' ? bytes : rewrite
 }
 
 function planRewrite(
@@ -133,21 +133,25 @@ function planRewrite(
   // not expire. The delete horizon applies to the entire batch, so all of it must be scanned.
   const isScanned = header.lastOffset < endOffset
   const retained = new Uint8Array(keys.length / keyWords)
-  let keptCount = 0
+  let retainedCount = 0
   let needsHorizon = false
-  for (let recordIndex = 0, at = 0; at < keys.length; recordIndex++, at += keyWords) {
-    const kind = keys[at + kindWord]
-    const offset = header.baseOffset + (keys[at + offsetDeltaWord] as number)
-    if (kind === recordKinds.keyless || newest.isSuperseded(keys, at, offset)) continue
+  for (
+    let recordIndex = 0, wordIndex = 0;
+    wordIndex < keys.length;
+    recordIndex++, wordIndex += keyWords
+  ) {
+    const kind = keys[wordIndex + kindWord]
+    const offset = header.baseOffset + (keys[wordIndex + offsetDeltaWord] as number)
+    if (kind === recordKinds.keyless || newest.isSuperseded(keys, wordIndex, offset)) continue
     if (kind === recordKinds.tombstone && isScanned) {
       if (isPastHorizon) continue
       needsHorizon ||= !header.hasDeleteHorizon
     }
     retained[recordIndex] = 1
-    keptCount++
+    retainedCount++
   }
-  if (keptCount === 0) return 'emptied'
-  if (keptCount === retained.length && !needsHorizon) return 'none'
+  if (retainedCount === 0) return 'emptied'
+  if (retainedCount === retained.length && !needsHorizon) return 'none'
   return { retained, horizonMs: needsHorizon ? rules.nowWallMs + rules.deleteRetentionMs : null }
 }
 

@@ -110,11 +110,11 @@ export function* planCompaction(
     const segment = segments.at(count)
     const end = segments.endOffset(count, Infinity)
     if (end > limits.stableOffset) break
-    if (yield* isTooYoung(segments, segment, limits)) break
+    if (yield* isWithinMinCompactionLag(segments, segment, limits)) break
     if (end <= dirtyFrom) cleanBytes += segment.sizeBytes
     else {
       dirtyBytes += segment.sizeBytes
-      isOverdue ||= yield* isTooOld(segment, limits)
+      isOverdue ||= yield* exceedsMaxCompactionLag(segment, limits)
     }
     count++
   }
@@ -124,7 +124,7 @@ export function* planCompaction(
   return { count, dirtyFrom }
 }
 
-function* isTooYoung(
+function* isWithinMinCompactionLag(
   segments: Segments,
   segment: Segment,
   { config, nowWallMs }: CompactionLimits,
@@ -133,7 +133,10 @@ function* isTooYoung(
   return (yield* segments.largestTimestampMs(segment)) > nowWallMs - config.minCompactionLagMs
 }
 
-function* isTooOld(segment: Segment, { config, nowWallMs }: CompactionLimits): Reading<boolean> {
+function* exceedsMaxCompactionLag(
+  segment: Segment,
+  { config, nowWallMs }: CompactionLimits,
+): Reading<boolean> {
   if (config.maxCompactionLagMs >= nowWallMs || segment.isEmpty) return false
   const firstMs = yield* segment.readFirstTimestampMs()
   return firstMs !== null && firstMs > 0 && nowWallMs - firstMs > config.maxCompactionLagMs
@@ -205,7 +208,7 @@ export class Compaction implements CompactionPass {
     const aborted = new AbortedTransactions()
     for (const segment of segments.all.slice()) {
       const index = (yield* segments.readIndexes(segment)).aborted
-      for (let at = 0; at < index.count; at++) aborted.add(abortedAt(index, at))
+      for (let entry = 0; entry < index.count; entry++) aborted.add(abortedAt(index, entry))
       yield
     }
     const ends = sources.map((_, segmentIndex) => segments.endOffset(segmentIndex, Infinity))
@@ -220,22 +223,25 @@ export class Compaction implements CompactionPass {
       deleteRetentionMs: config.deleteRetentionMs,
       producersWithData: new Set(),
     }
-    const reached = { sources: sources.filter(each => each.baseOffset < scanned.endOffset), ends }
+    const scannedSources = {
+      sources: sources.filter(each => each.baseOffset < scanned.endOffset),
+      ends,
+    }
     const segmentBytes = Math.min(config.segmentBytes, state.context.room.segmentBytesMax)
-    for (let done = 0; done < reached.sources.length; yield) {
-      const group = groupFrom(done, reached, segmentBytes)
+    for (let compactedCount = 0; compactedCount < scannedSources.sources.length; yield) {
+      const group = nextSegmentGroup(compactedCount, scannedSources, segmentBytes)
       const first = group[0] as Segment
       // If the first segment is larger than the rest of the group together, do not copy it merely
       // to merge the others into it.
       const canSkipCopy = 2 * first.sizeBytes > group.reduce((sum, each) => sum + each.sizeBytes, 0)
-      if (canSkipCopy && (yield* this.#isUnchanged(first, ends[done] as Offset, rules))) {
+      if (canSkipCopy && (yield* this.#isUnchanged(first, ends[compactedCount] as Offset, rules))) {
         // Recovery assumes that segments below the cleaner checkpoint are durable.
-        if ((ends[done] as Offset) > state.flusher.recoveryPoint) first.file.queueSync()
-        done++
+        if ((ends[compactedCount] as Offset) > state.flusher.recoveryPoint) first.file.queueSync()
+        compactedCount++
         continue
       }
-      done += group.length
-      const endOffset = ends[done - 1] as Offset
+      compactedCount += group.length
+      const endOffset = ends[compactedCount - 1] as Offset
       const endSnapshot = yield* segments.preservedSnapshotAt(endOffset)
       this.#replace(group, yield* this.#copy(group, endOffset, rules), endSnapshot)
     }
@@ -305,24 +311,24 @@ export class Compaction implements CompactionPass {
   ): Steps<ScannedKeys> {
     let endOffset = ends.at(-1) as Offset
     let firstDeletion = Infinity
-    const addKey = (keys: BatchKeys, at: number, offset: Offset): boolean => {
-      const kind = keys[at + kindWord]
+    const addKey = (keys: BatchKeys, index: number, offset: Offset): boolean => {
+      const kind = keys[index + kindWord]
       if (offset < fromOffset) {
-        if (kind !== recordKinds.keyless) newest.markSeen(keys, at)
+        if (kind !== recordKinds.keyless) newest.markSeen(keys, index)
         return true
       }
       if (kind !== recordKinds.value) firstDeletion = Math.min(firstDeletion, offset)
-      if (kind === recordKinds.keyless || newest.set(keys, at, offset)) return true
+      if (kind === recordKinds.keyless || newest.set(keys, index, offset)) return true
       // Guarantee progress, even if all records of a batch have the same offset.
       endOffset = Math.max(offset, fromOffset + 1)
       return false
     }
-    const isWanted = (header: BatchHeader): boolean =>
+    const shouldScan = (header: BatchHeader): boolean =>
       header.lastOffset >= readFrom && !header.isControl && !aborted.has(header)
-    const fits = ({ header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
+    const addBatchKeys = ({ header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
       if (keys === null) return true
-      for (let at = 0; at < keys.length; at += keyWords)
-        if (!addKey(keys, at, header.baseOffset + (keys[at + offsetDeltaWord] as number)))
+      for (let index = 0; index < keys.length; index += keyWords)
+        if (!addKey(keys, index, header.baseOffset + (keys[index + offsetDeltaWord] as number)))
           return false
       return true
     }
@@ -331,7 +337,7 @@ export class Compaction implements CompactionPass {
       if ((ends[segmentIndex] as Offset) <= readFrom) continue
       for (let position = 0; hasCapacity && position < segment.sizeBytes; yield) {
         const step = yield* this.#read(segment, position)
-        hasCapacity = yield* this.#work.visitWithKeys(step.batches, isWanted, fits)
+        hasCapacity = yield* this.#work.visitWithKeys(step.batches, shouldScan, addBatchKeys)
         position = step.endPosition
         const readEnd = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
         if (!hasCapacity || !stopsForBloomFilter || readEnd <= fromOffset) continue
@@ -361,12 +367,16 @@ export class Compaction implements CompactionPass {
         header.isControl &&
         !producersWithData.has(header.producerId) &&
         rules.aborted.find(header) !== null
-      const kept = filterBatch(bytes, header, keys, rules)
-      if (dropsAbortedEntry || isRewrite(kept)) return false
+      const filtered = filterBatch(bytes, header, keys, rules)
+      if (dropsAbortedEntry || isRewrite(filtered)) return false
       nextOffset = header.lastOffset + 1
-      const isClosing =
+      const isPadding =
         header.recordCount === 0 && header.producerId < 0 && nextOffset === endOffset
-      return kept === bytes || (kept !== null && Buffer.compare(kept, bytes) === 0) || isClosing
+      return (
+        filtered === bytes ||
+        (filtered !== null && Buffer.compare(filtered, bytes) === 0) ||
+        isPadding
+      )
     }
     for (let position = 0; position < segment.sizeBytes; yield) {
       const step = yield* this.#read(segment, position)
@@ -471,15 +481,16 @@ export class Compaction implements CompactionPass {
     const filter = ({ bytes, header }: BatchWithHeader, keys: BatchKeys | null): boolean => {
       // An index entry is removed with the last batch of its transaction. If it outlived the
       // marker, consumers would skip the producer's later records.
-      const endsData = header.isControl && rules.producersWithData.has(header.producerId)
-      const entry = endsData ? rules.aborted.find(header) : null
+      const endsRetainedTransaction =
+        header.isControl && rules.producersWithData.has(header.producerId)
+      const entry = endsRetainedTransaction ? rules.aborted.find(header) : null
       if (entry !== null) appendAborted(aborted, entry)
-      const kept = filterBatch(bytes, header, keys, rules)
-      if (kept !== null) parts.push(kept)
+      const filtered = filterBatch(bytes, header, keys, rules)
+      if (filtered !== null) parts.push(filtered)
       else if (header.isControl) this.#removedMarkerCount++
-      if (isRewrite(kept)) {
+      if (isRewrite(filtered)) {
         changed.push(bytes)
-        rewrites.push(kept)
+        rewrites.push(filtered)
       }
       return true
     }
@@ -490,8 +501,8 @@ export class Compaction implements CompactionPass {
   }
 }
 
-const isRewrite = (kept: Uint8Array | Rewrite | null): kept is Rewrite =>
-  kept !== null && !ArrayBuffer.isView(kept)
+const isRewrite = (filtered: Uint8Array | Rewrite | null): filtered is Rewrite =>
+  filtered !== null && !ArrayBuffer.isView(filtered)
 
 /**
  * Keys from `readFrom` up to `fromOffset` go into the Bloom filter only. Later keys also go into
@@ -551,7 +562,11 @@ interface Sources {
  * Returns the segment at index `first` and the following segments that fit into one segment with
  * it.
  */
-function groupFrom(first: number, { sources, ends }: Sources, segmentBytes: number): Segment[] {
+function nextSegmentGroup(
+  first: number,
+  { sources, ends }: Sources,
+  segmentBytes: number,
+): Segment[] {
   const { baseOffset } = sources[first] as Segment
   let sizeBytes = 0
   let end = first

@@ -127,25 +127,25 @@ export class NewestByKey {
     }
     const hasCapacity = hasCapacityIn(shard) || this.#grow(shard)
     const { slots } = shard
-    const at = find(slots, words, from)
-    const previous = slots[at + 4] as number
+    const wordIndex = findSlot(slots, words, from)
+    const previous = slots[wordIndex + 4] as number
     const stored = offset - baseOffset + 1
     if (previous === 0) {
       if (!hasCapacity) return false
-      for (let word = 0; word < 4; word++) slots[at + word] = words[from + word] as number
+      for (let word = 0; word < 4; word++) slots[wordIndex + word] = words[from + word] as number
       shard.keyCount++
     } else {
       const older = baseOffset + Math.min(previous, stored) - 1
       this.firstSuperseded = Math.min(this.firstSuperseded, older)
     }
-    slots[at + 4] = Math.max(previous, stored)
+    slots[wordIndex + 4] = Math.max(previous, stored)
     return true
   }
 
   isSuperseded(words: Int32Array, from: number, offset: Offset): boolean {
     const { slots, keyCount } = this.#shardOf(words, from)
     if (keyCount === 0) return false
-    const stored = slots[find(slots, words, from) + 4] as number
+    const stored = slots[findSlot(slots, words, from) + 4] as number
     return stored !== 0 && (this.#baseOffset as Offset) + stored - 1 > offset
   }
 
@@ -160,13 +160,14 @@ export class NewestByKey {
   #grow(shard: Shard): boolean {
     const old = shard.slots
     if (old.length === this.#slotCountMax * slotWords) return false
-    const least = Math.max(firstSlotCountMin, (2 * old.length) / slotWords)
+    const slotCountMin = Math.max(firstSlotCountMin, (2 * old.length) / slotWords)
     let slotCount = this.#slotCountMax
-    while (slotCount / growthFactor >= least) slotCount = Math.floor(slotCount / growthFactor)
+    while (slotCount / growthFactor >= slotCountMin)
+      slotCount = Math.floor(slotCount / growthFactor)
     const slots = new Int32Array(slotCount * slotWords)
     for (let from = 0; from < old.length; from += slotWords) {
       if (old[from + 4] === 0) continue
-      const to = find(slots, old, from)
+      const to = findSlot(slots, old, from)
       for (let word = 0; word < slotWords; word++) slots[to + word] = old[from + word] as number
     }
     shard.slots = slots
@@ -182,11 +183,15 @@ const hasCapacityIn = ({ slots, keyCount }: Shard): boolean =>
  * costs one cache miss.
  */
 function addToFilter(filter: Int32Array, words: Int32Array, from: number): boolean {
-  const at = ((words[from + 2] as number) >>> 1) % filter.length
-  const pick = words[from + 3] as number
-  const bits = (1 << pick) | (1 << (pick >>> 5)) | (1 << (pick >>> 10)) | (1 << (pick >>> 15))
-  const previous = filter[at] as number
-  filter[at] = previous | bits
+  const wordIndex = ((words[from + 2] as number) >>> 1) % filter.length
+  const bitSelector = words[from + 3] as number
+  const bits =
+    (1 << bitSelector) |
+    (1 << (bitSelector >>> 5)) |
+    (1 << (bitSelector >>> 10)) |
+    (1 << (bitSelector >>> 15))
+  const previous = filter[wordIndex] as number
+  filter[wordIndex] = previous | bits
   return (previous & bits) !== bits
 }
 
@@ -194,18 +199,18 @@ function addToFilter(filter: Int32Array, words: Int32Array, from: number): boole
  * Returns the slot that holds the digest at `from` in `words`, or else the free slot where it
  * belongs.
  */
-function find(slots: Int32Array, words: Int32Array, from: number): number {
+function findSlot(slots: Int32Array, words: Int32Array, from: number): number {
   const first = words[from] as number
-  let at = ((first >>> 1) % (slots.length / slotWords)) * slotWords
-  while (slots[at + 4] !== 0) {
+  let wordIndex = ((first >>> 1) % (slots.length / slotWords)) * slotWords
+  while (slots[wordIndex + 4] !== 0) {
     const isSame =
-      slots[at] === first &&
-      slots[at + 1] === words[from + 1] &&
-      slots[at + 2] === words[from + 2] &&
-      slots[at + 3] === words[from + 3]
+      slots[wordIndex] === first &&
+      slots[wordIndex + 1] === words[from + 1] &&
+      slots[wordIndex + 2] === words[from + 2] &&
+      slots[wordIndex + 3] === words[from + 3]
     if (isSame) break
-    at += slotWords
-    if (at === slots.length) at = 0
+    wordIndex += slotWords
+    if (wordIndex === slots.length) wordIndex = 0
   }
-  return at
+  return wordIndex
 }

@@ -6,7 +6,7 @@ export class SipHash {
 
   /** `secret` is 16 bytes. */
   constructor(secret: Uint8Array) {
-    this.#secret = Int32Array.from([0, 4, 8, 12], at => wordAt(secret, at, 16))
+    this.#secret = Int32Array.from([0, 4, 8, 12], position => wordAt(secret, position, 16))
   }
 
   /**
@@ -63,9 +63,9 @@ export class SipHash {
       low0 ^= low
       high0 ^= high
       if (round === blockCount + 2 || round === blockCount + 5) {
-        const at = round === blockCount + 2 ? 0 : 2
-        this.digest[at] = low0 ^ low1 ^ low2 ^ low3
-        this.digest[at + 1] = high0 ^ high1 ^ high2 ^ high3
+        const position = round === blockCount + 2 ? 0 : 2
+        this.digest[position] = low0 ^ low1 ^ low2 ^ low3
+        this.digest[position + 1] = high0 ^ high1 ^ high2 ^ high3
       }
     }
   }
@@ -78,9 +78,9 @@ const rotateHalf = (half: number, other: number, bits: number): number =>
   (half << bits) | (other >>> (32 - bits))
 
 /** Reads a little-endian word. Bytes at or after `end` are read as zero. */
-function wordAt(bytes: Uint8Array, at: number, end: number): number {
+function wordAt(bytes: Uint8Array, position: number, end: number): number {
   let word = 0
-  for (let next = Math.min(at + 4, end) - 1; next >= at; next--)
+  for (let next = Math.min(position + 4, end) - 1; next >= position; next--)
     word = (word << 8) | (bytes[next] as number)
   return word
 }

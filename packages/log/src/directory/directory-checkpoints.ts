@@ -109,7 +109,7 @@ export class DirectoryCheckpoints {
   readonly #highWatermarks: OffsetsFile
   readonly #logStartOffsets: OffsetsFile
   readonly #firstDirtyOffsets: OffsetsFile
-  #isStartCheckpointDue = false
+  #isStartCheckpointScheduled = false
 
   constructor(disk: ServingDisk, directory: string, logEvent: LogEvent) {
     const file = (name: string): OffsetsFile =>
@@ -158,18 +158,18 @@ export class DirectoryCheckpoints {
 
   /**
    * Clamps each high watermark to its log's offset range, and writes the file if any decreased. A
-   * log for which `mayBeOlder` is true may have been restored from a backup and contain records
+   * log for which `mayBeRestored` is true may have been restored from a backup and contain records
    * that were later truncated, so none of its records count as committed.
    */
   clampHighWatermarks(
     logs: Iterable<PartitionLog>,
-    mayBeOlder: (log: PartitionLog) => boolean,
+    mayBeRestored: (log: PartitionLog) => boolean,
   ): void {
     let hasDecreased = false
     for (const log of logs) {
       const { topicName, partition, logStartOffset } = log
       const stored = this.highWatermark(topicName, partition)
-      const offsetMax = mayBeOlder(log) ? logStartOffset : log.logEndOffset
+      const offsetMax = mayBeRestored(log) ? logStartOffset : log.logEndOffset
       hasDecreased ||= stored > offsetMax
       const clamped = Math.min(Math.max(stored, logStartOffset), offsetMax)
       this.#highWatermarks.set(topicName, partition, clamped)
@@ -201,10 +201,10 @@ export class DirectoryCheckpoints {
   }
 
   scheduleLogStarts(context: LogContext, logs: { values(): Iterable<PartitionLog> }): void {
-    if (this.#isStartCheckpointDue) return
-    this.#isStartCheckpointDue = true
+    if (this.#isStartCheckpointScheduled) return
+    this.#isStartCheckpointScheduled = true
     context.schedule(startCheckpointDelayMs, () => {
-      this.#isStartCheckpointDue = false
+      this.#isStartCheckpointScheduled = false
       if (context.failed !== null) return
       try {
         for (const log of logs.values()) if (log.isOnDisk) this.#recordStartOffset(log)
@@ -231,8 +231,9 @@ export class DirectoryCheckpoints {
    */
   lowerRecoveryPoint(log: LogOwner, logs: Iterable<PartitionLog>): void {
     const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log)
-    const isAhead = recoveryPoint > log.recoveryPoint || firstDirtyOffset > log.firstDirtyOffset
-    if (isAhead) this.writeOffsets(logs)
+    const isCheckpointAhead =
+      recoveryPoint > log.recoveryPoint || firstDirtyOffset > log.firstDirtyOffset
+    if (isCheckpointAhead) this.writeOffsets(logs)
   }
 
   /**

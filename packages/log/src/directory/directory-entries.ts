@@ -85,13 +85,13 @@ export function removeUnidentified(
   { topicName, partition }: Omit<LogIdentity, 'topicId'>,
 ): void {
   const reason = hasRecords(context.disk, path) ? 'unidentified' : 'delete'
-  const retired = renameForRemoval(
+  const renamedPath = renameForRemoval(
     context,
     path,
     { topicName, partition, topicId: 'unknown' },
     reason,
   )
-  if (reason === 'delete') context.removeDirectory(retired)
+  if (reason === 'delete') context.removeDirectory(renamedPath)
 }
 
 export function createPartitionDirectory(
@@ -113,9 +113,11 @@ export function removePartitionDirectory(
   log: NewLog,
   reason: 'delete' | StrayReason,
 ): void {
-  const retired = renameForRemoval(context, path, log, reason)
+  const renamedPath = renameForRemoval(context, path, log, reason)
   if (reason === 'delete')
-    context.afterDeleteDelay(log.config.fileDeleteDelayMs, () => context.removeDirectory(retired))
+    context.afterDeleteDelay(log.config.fileDeleteDelayMs, () =>
+      context.removeDirectory(renamedPath),
+    )
 }
 
 /** Renames a partition directory for deletion or quarantine, and returns its new path. */
@@ -126,19 +128,19 @@ export function renameForRemoval(
   reason: 'delete' | StrayReason,
 ): string {
   const suffix = reason === 'delete' ? reason : 'stray'
-  let retired: string
+  let renamedPath: string
   let attempt = 0
   do {
     const unique = attempt === 0 ? log.topicId : `${log.topicId}.${attempt}`
-    retired = `${context.directory}/${names.retiredDirectoryName({ ...log, unique, suffix })}`
+    renamedPath = `${context.directory}/${names.retiredDirectoryName({ ...log, unique, suffix })}`
     attempt++
-  } while (context.disk.exists(retired))
+  } while (context.disk.exists(renamedPath))
   // The inventory update must be written first, or a startup after a kill would report the
   // directory as lost.
   context.disk.inOrder(path)
-  if (reason === 'delete') context.disk.rename(path, retired)
-  else context.strays.quarantineLog({ from: path, to: retired }, log, reason)
-  return retired
+  if (reason === 'delete') context.disk.rename(path, renamedPath)
+  else context.strays.quarantineLog({ from: path, to: renamedPath }, log, reason)
+  return renamedPath
 }
 
 /**

@@ -13,7 +13,7 @@ import type { PreviousRun } from './previous-run.ts'
 import type { ListedLog } from './inventory-file.ts'
 import { repairMistakenFolders } from './mistaken-folder.ts'
 
-interface Folder {
+interface PartitionDirectory {
   readonly name: string
   readonly topicId: TopicId
   /** Null if the name is not that of a partition, such as `orders-0.bak`. */
@@ -27,18 +27,18 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
   const { disk, directory } = context
   repairMistakenFolders(context, previous)
   const listed = Map.groupBy(previous.listed(), log => log.topicId)
-  const folders = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
+  const candidates = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
   // Copies found earlier are listed in a file. After the topic is removed from this node, nothing
   // else shows that a remaining directory is a copy.
-  const knownPath = `${directory}/${names.copiesFileName}`
-  const knownText = disk.exists(knownPath) ? decodeText(disk.readFile(knownPath)) : ''
-  const known = new Set(knownText.split('\n'))
+  const copiesPath = `${directory}/${names.copiesFileName}`
+  const copiesText = disk.exists(copiesPath) ? decodeText(disk.readFile(copiesPath)) : ''
+  const knownCopies = new Set(copiesText.split('\n'))
   const copies = new Map<string, string>()
-  for (const [topicId, topicFolders] of Map.groupBy(folders, folder => folder.topicId)) {
+  for (const [topicId, topicFolders] of Map.groupBy(candidates, candidate => candidate.topicId)) {
     const topic = new TopicFolders(context, previous, topicFolders, listed.get(topicId) ?? [])
-    for (const folder of topic.resolve(known)) {
-      const { name } = folder
-      copies.set(name, copiesFileLine(folder))
+    for (const candidate of topic.resolve(knownCopies)) {
+      const { name } = candidate
+      copies.set(name, copiesFileLine(candidate))
       context.logEvent('warn', 'copy of a partition folder ignored', {
         path: `${directory}/${name}`,
         topicId,
@@ -49,13 +49,16 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
     }
   }
   const text = [...copies.values()].join('\n')
-  if (text !== knownText) disk.replaceFile(knownPath, encodeText(text))
+  if (text !== copiesText) disk.replaceFile(copiesPath, encodeText(text))
   return disk.list(directory).filter(name => !copies.has(name))
 }
 
-const copiesFileLine = ({ topicId, name }: Folder): string => `${topicId} ${name}`
+const copiesFileLine = ({ topicId, name }: PartitionDirectory): string => `${topicId} ${name}`
 
-function readFolder({ disk, directory, logEvent }: LogContext, name: string): Folder | null {
+function readFolder(
+  { disk, directory, logEvent }: LogContext,
+  name: string,
+): PartitionDirectory | null {
   if (names.isMarkedForDeletion(name) || parseStrayName(name) !== null) return null
   if (names.parseFutureDirectoryName(name) !== null) return null
   const parsed = names.parsePartitionDirectoryName(name)
@@ -83,47 +86,52 @@ function readFolder({ disk, directory, logEvent }: LogContext, name: string): Fo
     : null
 }
 
-const standardName = (log: NonNullable<Folder['parsedName']>): string =>
+const standardName = (log: NonNullable<PartitionDirectory['parsedName']>): string =>
   names.partitionDirectoryName(log.topicName, log.partition)
 
 /** All directories with the same topic id. Segments are read only if the names are ambiguous. */
 class TopicFolders {
   readonly #context: LogContext
   readonly #previous: PreviousRun
-  readonly #folders: readonly Folder[]
-  readonly #listed: readonly ListedLog[]
+  readonly #candidates: readonly PartitionDirectory[]
+  readonly #inventoryEntries: readonly ListedLog[]
 
-  constructor(context: LogContext, previous: PreviousRun, folders: Folder[], listed: ListedLog[]) {
+  constructor(
+    context: LogContext,
+    previous: PreviousRun,
+    candidates: PartitionDirectory[],
+    listed: ListedLog[],
+  ) {
     this.#context = context
     this.#previous = previous
-    this.#folders = folders
-    this.#listed = listed
+    this.#candidates = candidates
+    this.#inventoryEntries = listed
   }
 
   /** Restores the names of renamed directories, and returns the directories that are copies. */
-  resolve(knownCopies: ReadonlySet<string>): Folder[] {
-    const missing = new Map(this.#listed.map(log => [standardName(log), log]))
-    const originals: Folder[] = []
-    const unlisted = new Set<Folder>()
-    for (const folder of this.#folders) {
-      if (folder.parsedName !== null && missing.delete(standardName(folder.parsedName)))
-        originals.push(folder)
-      else unlisted.add(folder)
+  resolve(knownCopies: ReadonlySet<string>): PartitionDirectory[] {
+    const missing = new Map(this.#inventoryEntries.map(log => [standardName(log), log]))
+    const originals: PartitionDirectory[] = []
+    const unlisted = new Set<PartitionDirectory>()
+    for (const candidate of this.#candidates) {
+      if (candidate.parsedName !== null && missing.delete(standardName(candidate.parsedName)))
+        originals.push(candidate)
+      else unlisted.add(candidate)
     }
     if (unlisted.size === 0) return []
-    const topicNames = new Set<string | null>(this.#listed.map(log => log.topicName))
+    const topicNames = new Set<string | null>(this.#inventoryEntries.map(log => log.topicName))
     if (topicNames.size === 0) topicNames.add(this.#likeliestTopicName(knownCopies))
     for (const log of missing.values()) this.#restoreName(log, unlisted)
     // An unlisted partition of the right topic may have been moved here from another node. It is a
     // copy only if its records match those of a listed partition.
-    const isCopyOfListedPartition = (folder: Folder): boolean =>
+    const isCopyOfListedPartition = (candidate: PartitionDirectory): boolean =>
       this.#previous.isInventoryComplete &&
-      originals.some(original => this.#files(original).containsLastBatchOf(this.#files(folder)))
+      originals.some(original => this.#files(original).containsLastBatchOf(this.#files(candidate)))
     return [...unlisted].filter(
-      folder =>
-        folder.parsedName === null ||
-        !topicNames.has(folder.parsedName.topicName) ||
-        isCopyOfListedPartition(folder),
+      candidate =>
+        candidate.parsedName === null ||
+        !topicNames.has(candidate.parsedName.topicName) ||
+        isCopyOfListedPartition(candidate),
     )
   }
 
@@ -132,60 +140,60 @@ class TopicFolders {
    * the checkpoints, then the longest log, then the shortest name.
    */
   #likeliestTopicName(knownCopies: ReadonlySet<string>): string | null {
-    const all = this.#folders
-      .filter(folder => !knownCopies.has(copiesFileLine(folder)))
-      .flatMap(folder => (folder.parsedName ? { ...folder.parsedName, folder } : []))
+    const all = this.#candidates
+      .filter(candidate => !knownCopies.has(copiesFileLine(candidate)))
+      .flatMap(candidate => (candidate.parsedName ? { ...candidate.parsedName, candidate } : []))
     if (all.every(each => each.topicName === all[0]?.topicName)) return all[0]?.topicName ?? null
     const checkpointed = all.filter(each => this.#previous.isCheckpointed(each))
     const ranked = (checkpointed.length > 0 ? checkpointed : all)
-      .map(each => ({ ...each, endOffset: this.#files(each.folder).endOffset() }))
+      .map(each => ({ ...each, endOffset: this.#files(each.candidate).endOffset() }))
       .sort((a, b) => b.endOffset - a.endOffset || a.topicName.length - b.topicName.length)
     return ranked[0]?.topicName ?? null
   }
 
   /** Renames a directory back to the name of a missing log, if it has all of that log's records. */
-  #restoreName(log: ListedLog, unlisted: Set<Folder>): void {
+  #restoreName(log: ListedLog, unlisted: Set<PartitionDirectory>): void {
     const { disk, directory, logEvent } = this.#context
     const path = `${directory}/${standardName(log)}`
     if (disk.exists(path)) return
     // No file records the partition number, so the directory name must include it if the topic has
     // several partitions here.
-    const partitionInName = ({ name, parsedName }: Folder): number | null => {
+    const partitionInName = ({ name, parsedName }: PartitionDirectory): number | null => {
       const partitionNumber =
         /^\d+/.exec(name.split(`${log.topicName}-`)[1] ?? '')?.[0] ?? parsedName?.partition
       return partitionNumber === undefined ? null : Number(partitionNumber)
     }
-    const matchesPartition = (folder: Folder): boolean => {
-      if (folder.parsedName?.topicName === log.topicName && !this.#previous.isInventoryComplete)
+    const matchesPartition = (candidate: PartitionDirectory): boolean => {
+      if (candidate.parsedName?.topicName === log.topicName && !this.#previous.isInventoryComplete)
         return false
-      const partitionNumber = partitionInName(folder)
+      const partitionNumber = partitionInName(candidate)
       return partitionNumber === null
-        ? this.#listed.length === 1
+        ? this.#inventoryEntries.length === 1
         : partitionNumber === log.partition
     }
     const [longest] = [...unlisted]
       .filter(matchesPartition)
-      .map(folder => ({ folder, endOffset: this.#files(folder).endOffset() }))
+      .map(candidate => ({ candidate, endOffset: this.#files(candidate).endOffset() }))
       .sort((a, b) => b.endOffset - a.endOffset)
     if (longest === undefined || longest.endOffset < log.endOffset) return
-    const { folder, endOffset } = longest
+    const { candidate, endOffset } = longest
     // A longer log may be another partition, or a copy from before a truncation.
     const isEndExact = this.#previous.wasCleanShutdown && this.#previous.isInventoryComplete
-    if ((isEndExact || partitionInName(folder) === null) && endOffset > log.endOffset) return
-    unlisted.delete(folder)
-    disk.rename(`${directory}/${folder.name}`, path)
+    if ((isEndExact || partitionInName(candidate) === null) && endOffset > log.endOffset) return
+    unlisted.delete(candidate)
+    disk.rename(`${directory}/${candidate.name}`, path)
     disk.queueDirectorySync(directory)
     // An up-to-date copy is indistinguishable from the original, but may be missing the last
     // writes.
     this.#previous.distrust(log)
     logEvent('warn', 'renamed partition folder restored', {
-      from: `${directory}/${folder.name}`,
+      from: `${directory}/${candidate.name}`,
       path,
       hint: 'to discard a replica, move its partition directory out of the data directory',
     })
   }
 
-  #files({ name }: Folder): LogFiles {
+  #files({ name }: PartitionDirectory): LogFiles {
     return new LogFiles(this.#context.disk, `${this.#context.directory}/${name}`)
   }
 }

@@ -20,7 +20,7 @@ const recordDelayMinMs = 100
  */
 const recordDelayPerLogMs = 0.1
 /** The file is rewritten when it exceeds four times its initial size plus this many bytes. */
-const slackBytes = 1024 * 1024
+const rewriteSlackBytes = 1024 * 1024
 
 /**
  * The log inventory: a file that lists the logs that have a directory, with their end offsets, so
@@ -97,10 +97,10 @@ export class Inventory {
     if (!this.#tracksFirstWrites) return
     const { disk, pendingFiles } = this.#context
     if (!this.#logs.has(toInventoryKey(log))) {
-      const waiting = [...this.#appendedLogs].filter(
+      const otherNewLogs = [...this.#appendedLogs].filter(
         each => !each.isClosed && each.writtenEndOffset === 0,
       )
-      const lines = [log, ...waiting].flatMap(each => this.#advanceEndOffset(each, 0) ?? [])
+      const lines = [log, ...otherNewLogs].flatMap(each => this.#advanceEndOffset(each, 0) ?? [])
       this.#append(lines, { isSynced: true })
       pendingFiles.pauseUntil(disk.settled(this.#path))
     }
@@ -122,18 +122,18 @@ export class Inventory {
     { topicId, topicName, partition }: LogIdentity,
     endOffset: Offset,
   ): string | null {
-    const listed = { topicId, topicName, partition, startOffset: 0, endOffset }
-    const key = toInventoryKey(listed)
+    const entry = { topicId, topicName, partition, startOffset: 0, endOffset }
+    const key = toInventoryKey(entry)
     if (endOffset <= (this.#logs.get(key)?.endOffset ?? -1)) return null
-    this.#logs.set(key, listed)
-    return logLine(listed)
+    this.#logs.set(key, entry)
+    return logLine(entry)
   }
 
   /** Records that the log was intentionally shortened to `endOffset`. */
   lowerEndOffset(log: LogIdentity, endOffset: Offset, { isSynced = false } = {}): void {
-    const listed = this.#logs.get(toInventoryKey(log))
-    if (listed === undefined || (listed.endOffset <= endOffset && listed.loss === undefined)) return
-    const lowered = { ...listed, endOffset: Math.min(endOffset, listed.endOffset), loss: undefined }
+    const entry = this.#logs.get(toInventoryKey(log))
+    if (entry === undefined || (entry.endOffset <= endOffset && entry.loss === undefined)) return
+    const lowered = { ...entry, endOffset: Math.min(endOffset, entry.endOffset), loss: undefined }
     this.#logs.set(toInventoryKey(log), lowered)
     this.#append([logLine(lowered)], { isSynced })
   }
@@ -198,6 +198,6 @@ export class Inventory {
     const block = formatBlock([...header, ...Array.from(this.#logs.values(), logLine)])
     this.#context.disk.replaceFile(this.#path, block)
     this.#sizeBytes = block.length
-    this.#sizeBytesMax = 4 * block.length + slackBytes
+    this.#sizeBytesMax = 4 * block.length + rewriteSlackBytes
   }
 }

@@ -99,13 +99,13 @@ export class LogDirectory {
   readonly #checkpoints: DirectoryCheckpoints
   readonly #inventory: Inventory
   readonly #logs = new ByPartition<PartitionLog>()
-  readonly #corrupt = new Map<string, CorruptLog>()
+  readonly #corruptLogs = new Map<string, CorruptLog>()
   readonly #losses = new Map<string, Loss>()
   /**
    * The old partition directories of logs whose move to another data directory is not committed
    * yet, by path.
    */
-  readonly #released = new Map<string, NewLog>()
+  readonly #movedOutLogs = new Map<string, NewLog>()
   readonly #salvages = new Map<CorruptLog, Salvage>()
   readonly #salvageSlots = new Slots(concurrentSalvagesMax)
   #hasTornTail = false
@@ -143,10 +143,10 @@ export class LogDirectory {
     const previous = new PreviousRun(disk, directory, this.#checkpoints)
     this.wasCleanShutdown = previous.wasCleanShutdown
     for (const name of entriesWithoutCopies(this.#context, previous))
-      this.#openEntry(name, previous, options)
+      this.#openDirectoryEntry(name, previous, options)
     for (const log of previous.missing()) this.#recordLoss(log, null, previous)
     const changed = [...this.missingPrefixes.unreported(), ...previous.distrusted]
-    const incomplete = [...this.#losses.values(), ...this.#corrupt.values(), ...changed]
+    const incomplete = [...this.#losses.values(), ...this.#corruptLogs.values(), ...changed]
     const brokerEpoch =
       this.#hasTornTail && !previous.wasCleanShutdown ? noEpoch : previous.brokerEpoch
     this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
@@ -157,7 +157,7 @@ export class LogDirectory {
     // marker and ignore the inventory.
     if (incomplete.length > 0 && !previous.isInventoryComplete) this.distrustPageCache()
     if (previous.possiblyWritten !== null) this.#inventory.resumeTracking(previous.possiblyWritten)
-    this.#recordOpening(brokerEpoch)
+    this.#saveStartupState(brokerEpoch)
   }
 
   /**
@@ -174,7 +174,7 @@ export class LogDirectory {
    * Records known data loss in the inventory first, because clamping the checkpoints to the logs
    * erases the evidence.
    */
-  #recordOpening(brokerEpoch: BrokerEpoch): void {
+  #saveStartupState(brokerEpoch: BrokerEpoch): void {
     const listed = [...inventoryEntries(this)]
     if (listed.length > 0 || this.#disk.exists(this.#path(names.inventoryFileName)))
       this.#inventory.replace({ brokerEpoch, isClosed: false }, listed)
@@ -239,13 +239,13 @@ export class LogDirectory {
   }
 
   corruptLogs(): Iterable<CorruptLog> {
-    return this.#corrupt.values()
+    return this.#corruptLogs.values()
   }
 
   corruptLog(topicId: TopicId, partition: number): CorruptLog | undefined {
-    return this.#corrupt.size === 0
+    return this.#corruptLogs.size === 0
       ? undefined
-      : this.#corrupt.get(partitionKey(topicId, partition))
+      : this.#corruptLogs.get(partitionKey(topicId, partition))
   }
 
   /**
@@ -309,14 +309,14 @@ export class LogDirectory {
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
-    const corrupt = this.corruptLog(topicId, partition) ?? this.#closeCorrupt(topicId, partition)
+    const corrupt = this.corruptLog(topicId, partition) ?? this.#closeCorruptLog(topicId, partition)
     if (corrupt === undefined || this.#salvages.has(corrupt)) return false
     const salvage = new Salvage(this.#context, corrupt, corrupt.survivingData, leaderEpoch)
     this.#salvages.set(corrupt, salvage)
     try {
       const open = await this.#salvageSlots.run(() => salvage.run())
       if (!this.#salvages.delete(corrupt)) return false
-      this.#corrupt.delete(partitionKey(topicId, partition))
+      this.#corruptLogs.delete(partitionKey(topicId, partition))
       const log = this.#add(corrupt, open)
       this.#checkpoints.lowerRecoveryPoint(log, this.#logs.values())
       this.#recordLoss({ ...corrupt, endOffset: corrupt.previousEndOffset }, log, null)
@@ -327,7 +327,7 @@ export class LogDirectory {
     }
   }
 
-  #closeCorrupt(topicId: TopicId, partition: number): CorruptLog | undefined {
+  #closeCorruptLog(topicId: TopicId, partition: number): CorruptLog | undefined {
     const log = this.log(topicId, partition)
     const segments = log && this.#context.segmentsByLog.get(log)
     if (log === undefined || segments?.isOnDisk !== true) return undefined
@@ -335,7 +335,7 @@ export class LogDirectory {
     this.#logs.delete(topicId, partition)
     log.abandon()
     this.missingPrefixes.forget(log)
-    this.#corrupt.set(partitionKey(topicId, partition), corrupt)
+    this.#corruptLogs.set(partitionKey(topicId, partition), corrupt)
     return corrupt
   }
 
@@ -357,7 +357,7 @@ export class LogDirectory {
     const { topicId, topicName, partition } = log
     const exists = this.#logs.get(topicId, partition) !== undefined
     assert(!exists, `the log of ${topicName}-${partition} already exists`)
-    const corrupt = this.#corrupt.get(partitionKey(topicId, partition))
+    const corrupt = this.#corruptLogs.get(partitionKey(topicId, partition))
     if (corrupt !== undefined) throw corrupt.error
     if (this.#context.failed !== null) throw this.#context.failed
     this.quarantineReleased(log)
@@ -366,11 +366,11 @@ export class LogDirectory {
   }
 
   /** Hands a log to another data directory. Its files here stay valid until `removeReleased`. */
-  release(log: PartitionLog, folder?: string): void {
+  release(log: PartitionLog, partitionPath?: string): void {
     this.#logs.delete(log.topicId, log.partition)
     this.#inventory.stopRecording(log)
     this.missingPrefixes.forget(log)
-    if (folder !== undefined) this.#released.set(folder, log)
+    if (partitionPath !== undefined) this.#movedOutLogs.set(partitionPath, log)
   }
 
   /**
@@ -378,17 +378,17 @@ export class LogDirectory {
    * quarantines that directory to free the name.
    */
   quarantineReleased(log: LogIdentity): void {
-    if (this.#released.size === 0) return
-    const folder = this.#context.names.pathOf(log)
-    const earlier = this.#released.get(folder)
-    if (earlier !== undefined) this.removeReleased(earlier, folder, 'replaced')
+    if (this.#movedOutLogs.size === 0) return
+    const partitionPath = this.#context.names.pathOf(log)
+    const earlier = this.#movedOutLogs.get(partitionPath)
+    if (earlier !== undefined) this.removeReleased(earlier, partitionPath, 'replaced')
   }
 
-  removeReleased(log: NewLog, folder: string, reason: 'delete' | StrayReason): void {
-    if (this.#released.get(folder) !== log) return
-    this.#released.delete(folder)
+  removeReleased(log: NewLog, partitionPath: string, reason: 'delete' | StrayReason): void {
+    if (this.#movedOutLogs.get(partitionPath) !== log) return
+    this.#movedOutLogs.delete(partitionPath)
     this.#checkpoints.removeDurably(log.topicName, log.partition)
-    this.#removeFolder(log, folder, reason)
+    this.#removeFolder(log, partitionPath, reason)
   }
 
   /**
@@ -445,12 +445,12 @@ export class LogDirectory {
     const open = this.log(topicId, partition)
     if (open !== undefined) return this.#removeLog(open, reason)
     const key = partitionKey(topicId, partition)
-    const corrupt = this.#corrupt.get(key)
+    const corrupt = this.#corruptLogs.get(key)
     if (corrupt === undefined) return
     this.#salvages.get(corrupt)?.cancel()
     this.#salvages.delete(corrupt)
     this.#removeFolder(corrupt, corrupt.directory, reason)
-    this.#corrupt.delete(key)
+    this.#corruptLogs.delete(key)
     this.#checkpoints.forget(corrupt.topicName, corrupt.partition)
   }
 
@@ -484,7 +484,7 @@ export class LogDirectory {
       while (logs.length > 0)
         await Promise.all(logs.splice(0, concurrentClosesMax).map(log => log.close()))
       // A released directory has not been flushed, so it needs recovery.
-      if (this.failed === null && this.#released.size === 0) {
+      if (this.failed === null && this.#movedOutLogs.size === 0) {
         this.checkpointRecoveryPoints()
         this.#inventory.replace({ brokerEpoch, isClosed: true }, [...inventoryEntries(this)])
         // The marker asserts that everything is durable, so all queued writes must finish first.
@@ -507,7 +507,7 @@ export class LogDirectory {
     this.#context.stop()
   }
 
-  #openEntry(name: string, previous: PreviousRun, options: LogDirectoryOptions): void {
+  #openDirectoryEntry(name: string, previous: PreviousRun, options: LogDirectoryOptions): void {
     const path = this.#path(name)
     if (names.isMarkedForDeletion(name)) return this.#context.removeDirectory(path)
     const found = identifyLogDirectory(this.#context, name, previous)
@@ -541,7 +541,7 @@ export class LogDirectory {
       const { survivingData } = error
       const previousEndOffset = Math.max(endOffset, survivingData.logEndOffset)
       const corrupt = { ...log, directory: path, error, previousEndOffset, survivingData }
-      this.#corrupt.set(partitionKey(topicId, partition), corrupt)
+      this.#corruptLogs.set(partitionKey(topicId, partition), corrupt)
       this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
     }
   }
@@ -565,10 +565,11 @@ export class LogDirectory {
     this.#removeFolder(log, log.isOnDisk ? log.directory : null, reason)
   }
 
-  #removeFolder(log: NewLog, folder: string | null, reason: 'delete' | StrayReason): void {
-    this.#failOnError(folder ?? this.directory, () => {
+  #removeFolder(log: NewLog, partitionPath: string | null, reason: 'delete' | StrayReason): void {
+    this.#failOnError(partitionPath ?? this.directory, () => {
       this.#inventory.remove(log)
-      if (folder !== null) removePartitionDirectory(this.#context, folder, log, reason)
+      if (partitionPath !== null)
+        removePartitionDirectory(this.#context, partitionPath, log, reason)
     })
     this.#context.names.release(log)
   }

@@ -37,12 +37,12 @@ export function detectLoss(
   const { topicId, topicName, partition, endOffset: previousEndOffset } = listed
   const endOffset = log?.logEndOffset ?? 0
   if (endOffset >= previousEndOffset) return null
-  const known = previous?.lossOf(listed)
+  const recordedLoss = previous?.lossOf(listed)
   const mayBeUnwritten =
-    known === undefined
+    recordedLoss === undefined
       ? previous?.brokerEpoch === noEpoch || previousEndOffset === firstRecordEndOffset
-      : known.isOfUnsyncedTail &&
-        (endOffset >= known.fromOffset || previous?.brokerEpoch === noEpoch)
+      : recordedLoss.isOfUnsyncedTail &&
+        (endOffset >= recordedLoss.fromOffset || previous?.brokerEpoch === noEpoch)
   const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
   const logEndOffset = log === null ? null : endOffset
   return { topicId, topicName, partition, previousEndOffset, logEndOffset, isOfUnsyncedTail }
@@ -97,13 +97,13 @@ export interface LostPartitions {
  * A broker registration lists at most this many partitions, of up to 300 bytes each. Beyond that,
  * all partitions are treated as possibly incomplete.
  */
-const namedLossesMax = 10_000
+const lostPartitionsMax = 10_000
 
 export function listLostPartitions(
   brokerEpoch: BrokerEpoch,
   logs: readonly (ListedName | LogIdentity)[],
 ): LostPartitions | null {
-  if (brokerEpoch < 0 || logs.length === 0 || logs.length > namedLossesMax) return null
+  if (brokerEpoch < 0 || logs.length === 0 || logs.length > lostPartitionsMax) return null
   const partitions = logs.map(({ topicName: topic, topicId, partition }) => ({
     topic,
     topicId,

@@ -48,10 +48,10 @@ export class PreviousRun {
    */
   readonly distrusted: ListedName[] = []
   readonly #checkpoints: DirectoryCheckpoints
-  readonly #listed: Map<string, ListedLog>
+  readonly #inventoryEntries: Map<string, ListedLog>
   readonly #idsByName = new Map<string, TopicId | null>()
   readonly #losses = new Map<string, KnownLoss>()
-  readonly #claimedNames = new Set<string>()
+  readonly #foundNames = new Set<string>()
 
   /**
    * Durably removes the clean shutdown marker, so that any later crash counts as an unclean
@@ -86,7 +86,7 @@ export class PreviousRun {
         ? [...logs.values()].filter(log => log.endOffset === 0)
         : null
     this.#checkpoints = checkpoints
-    this.#listed = logs
+    this.#inventoryEntries = logs
     for (const [key, log] of logs) {
       this.#idsByName.set(toPartitionKey(log), log.topicId)
       if (log.loss !== undefined) this.#losses.set(key, log.loss)
@@ -95,7 +95,7 @@ export class PreviousRun {
 
   /** Returns the logs that have not been passed to `markFound` yet. */
   listed(): Iterable<ListedLog> {
-    return this.#listed.values()
+    return this.#inventoryEntries.values()
   }
 
   /** Returns the names that have checkpoints, but are not in the inventory. */
@@ -117,7 +117,7 @@ export class PreviousRun {
   /** Replaces everything recorded under the name of `log`. */
   replace(log: ListedLog): void {
     this.forget(log)
-    this.#listed.set(toInventoryKey(log), log)
+    this.#inventoryEntries.set(toInventoryKey(log), log)
   }
 
   /**
@@ -145,7 +145,7 @@ export class PreviousRun {
   /** Returns the recorded offsets of a log whose directory exists, and marks the log as found. */
   claim(log: LogIdentity): LogCheckpoints {
     const listed = this.#remove(log) ?? this.#remove({ ...log, topicId: null })
-    this.#claimedNames.add(toPartitionKey(log))
+    this.#foundNames.add(toPartitionKey(log))
     const offsets = this.#checkpoints.offsetsOf(log)
     const isExact = this.wasCleanShutdown && this.isInventoryComplete
     return {
@@ -160,13 +160,13 @@ export class PreviousRun {
 
   /** Returns the logs that had records but were not found. */
   *missing(): Generator<ListedLog> {
-    for (const log of this.#listed.values()) {
-      const isNameFree = !this.#claimedNames.has(toPartitionKey(log))
+    for (const log of this.#inventoryEntries.values()) {
+      const isNameFree = !this.#foundNames.has(toPartitionKey(log))
       const endOffset = Math.max(log.endOffset, isNameFree ? this.#checkpointedEnd(log) : 0)
       if (endOffset > 0) yield { ...log, endOffset }
     }
     for (const log of this.isInventoryComplete ? [] : this.#checkpoints.partitions()) {
-      if (this.#claimedNames.has(toPartitionKey(log)) || this.#idsByName.has(toPartitionKey(log)))
+      if (this.#foundNames.has(toPartitionKey(log)) || this.#idsByName.has(toPartitionKey(log)))
         continue
       // A deleted topic's recovery point stays checkpointed for up to a minute, during which a new
       // topic may reuse the name.
@@ -184,8 +184,8 @@ export class PreviousRun {
 
   #remove({ topicId, topicName, partition }: ListedName): ListedLog | undefined {
     const key = toInventoryKey({ topicId, topicName, partition })
-    const listed = this.#listed.get(key)
-    this.#listed.delete(key)
+    const listed = this.#inventoryEntries.get(key)
+    this.#inventoryEntries.delete(key)
     return listed
   }
 }

@@ -42,7 +42,7 @@ export class FutureLog {
   readonly #control: CopyControl
   readonly #segments = new Map<Segment, SegmentCopy>()
   /** The names of the indexes and snapshots that were copied since the last truncation. */
-  readonly #derived = new Set<string>()
+  readonly #copiedAuxiliaryFiles = new Set<string>()
   /** The files to sync, with their sizes. Opening a file without its size would block. */
   readonly #unsynced = new Map<string, number>()
   #version: number
@@ -115,12 +115,12 @@ export class FutureLog {
     if (!isSameLog || bufferedBytes > bufferedBytesMax || this.#remainingBytes !== bufferedBytes)
       return false
     this.#append(logFileName(active), this.#copiedBytes(active), buffered)
-    this.#finish()
+    this.#writeRemainingFiles()
     switchOver()
     return true
   }
 
-  #finish(): void {
+  #writeRemainingFiles(): void {
     const { context, segments, epochs, log } = this.#state
     this.#removeOutdated()
     for (const name of context.disk.list(segments.directory))
@@ -149,17 +149,19 @@ export class FutureLog {
   async #copyRound({ isThrottled }: { readonly isThrottled: boolean }): Promise<void> {
     this.#control.check()
     this.#removeOutdated()
-    const derived = this.#derivedNames().filter(name => !this.#derived.has(name))
+    const auxiliaryFiles = this.#auxiliaryFileNames().filter(
+      name => !this.#copiedAuxiliaryFiles.has(name),
+    )
     const ends = this.#state.segments.all.map(segment => [segment, segment.sizeBytes] as const)
     for (const [segment, end] of ends) await this.#copySegment(segment, end, isThrottled)
-    for (const name of derived) await this.#copyDerived(name)
+    for (const name of auxiliaryFiles) await this.#copyAuxiliaryFile(name)
   }
 
   /**
    * Returns the names of the index and snapshot files to copy. The active segment's indexes are
    * left out, because they are in memory until it is sealed.
    */
-  #derivedNames(): string[] {
+  #auxiliaryFileNames(): string[] {
     const { context, segments } = this.#state
     return context.disk.list(segments.directory).filter(name => {
       const parsed = names.parseSegmentFileName(name)
@@ -175,14 +177,14 @@ export class FutureLog {
       this.#remove(logFileName(segment))
     }
     const { version } = this.#state.segments
-    const current = new Set(version === this.#version ? this.#derivedNames() : [])
+    const current = new Set(version === this.#version ? this.#auxiliaryFileNames() : [])
     this.#version = version
-    for (const name of this.#derived) if (!current.has(name)) this.#remove(name)
+    for (const name of this.#copiedAuxiliaryFiles) if (!current.has(name)) this.#remove(name)
   }
 
   #remove(name: string): void {
     const { disk } = this.#target
-    this.#derived.delete(name)
+    this.#copiedAuxiliaryFiles.delete(name)
     this.#unsynced.delete(name)
     if (disk.exists(`${this.path}/${name}`)) disk.removeFile(`${this.path}/${name}`)
   }
@@ -202,7 +204,7 @@ export class FutureLog {
       if (!isCurrent(segment, copy)) return
       const read = recordsRead(file, copy.sizeBytes, lengthBytes)
       const outcome = await tryReadAsync(read, this.#state.segments)
-      await this.#awaitCapacity()
+      await this.#applyBackpressure()
       if (!isCurrent(segment, copy)) return
       if ('error' in outcome) throw outcome.error
       if (outcome.value.length < lengthBytes)
@@ -212,10 +214,10 @@ export class FutureLog {
     }
   }
 
-  async #copyDerived(name: string): Promise<void> {
+  async #copyAuxiliaryFile(name: string): Promise<void> {
     const { context, segments } = this.#state
     const path = `${segments.directory}/${name}`
-    this.#derived.add(name)
+    this.#copiedAuxiliaryFiles.add(name)
     if (!context.disk.exists(path)) return
     const bytes = await context.disk.readFileAsync(path).catch((error: unknown) => {
       // The log rebuilds a missing index or snapshot.
@@ -223,12 +225,12 @@ export class FutureLog {
       if (isMissing || !context.disk.exists(path)) return null
       throw error
     })
-    await this.#awaitCapacity()
+    await this.#applyBackpressure()
     if (bytes !== null) this.#append(name, 0, [bytes])
   }
 
   /** Applies backpressure: at most one write and one round of syncs overlap with the next read. */
-  async #awaitCapacity(): Promise<void> {
+  async #applyBackpressure(): Promise<void> {
     await this.#lastWrite
     if (this.#unsyncedBytes >= syncEveryBytes) {
       await this.#lastSync

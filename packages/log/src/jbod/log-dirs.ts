@@ -79,7 +79,7 @@ export class LogDirs implements BrokerLogs {
     this.previousBrokerEpoch = incomplete.length === 0 ? brokerEpoch : noEpoch
     this.lostPartitions = listLostPartitions(brokerEpoch, incomplete)
     this.moves = new LogMoves(primary.logs, this.dirs, this.#placements)
-    for (const dir of this.dirs) this.#observe(dir)
+    for (const dir of this.dirs) this.#attachObserver(dir)
   }
 
   #findIncomplete(): Parameters<typeof listLostPartitions>[1] {
@@ -98,7 +98,7 @@ export class LogDirs implements BrokerLogs {
     ]
   }
 
-  #observe(dir: LogDir): void {
+  #attachObserver(dir: LogDir): void {
     if (dir.logs === null) return
     dir.logs.context.observer = {
       failed: () => {
@@ -188,7 +188,7 @@ export class LogDirs implements BrokerLogs {
    * does. A cordoned or full one is the last resort, because the controller has already assigned
    * the replica to this broker.
    */
-  #choose({ topicId, partition }: ReplicaId): LogDir {
+  #chooseDir({ topicId, partition }: ReplicaId): LogDir {
     const key = partitionKey(topicId, partition)
     const preferred = this.#preferredDirs.get(key)
     this.#preferredDirs.delete(key)
@@ -219,12 +219,12 @@ export class LogDirs implements BrokerLogs {
     return this.dirOf(topicId, partition)?.logs ?? null
   }
 
-  #changeAll(change: (logs: LogDirectory) => void): void {
+  #updateOnlineDirs(change: (logs: LogDirectory) => void): void {
     for (const dir of this.dirs) dir.change(change)
   }
 
   /** Periodic writes skip a hung directory, where they would pile up in memory. */
-  #changeAvailable(change: (logs: LogDirectory) => void): void {
+  #updateResponsiveDirs(change: (logs: LogDirectory) => void): void {
     for (const dir of this.dirs) if (!dir.isHung()) dir.change(change)
   }
 
@@ -232,8 +232,8 @@ export class LogDirs implements BrokerLogs {
     const { topicId, partition } = log
     const placement =
       this.#placements.get(topicId, partition) ??
-      this.#placements.add(topicId, partition, this.#choose(log))
-    const dir = placement.dir ?? this.#choose(log)
+      this.#placements.add(topicId, partition, this.#chooseDir(log))
+    const dir = placement.dir ?? this.#chooseDir(log)
     this.#placements.serveFrom(placement, dir)
     if (dir.logs === null) throw dir.failure
     return dir.logs.create(log)
@@ -267,7 +267,7 @@ export class LogDirs implements BrokerLogs {
   }
 
   acceptLoss(loss: Loss): void {
-    this.#changeAll(logs => logs.lossOf(loss) === loss && logs.acceptLoss(loss))
+    this.#updateOnlineDirs(logs => logs.lossOf(loss) === loss && logs.acceptLoss(loss))
   }
 
   resumeAfterLoss(log: PartitionLog, options: ResumeOptions): void {
@@ -300,7 +300,7 @@ export class LogDirs implements BrokerLogs {
    */
   quarantine(topicId: TopicId, partition: number, reason?: StrayReason): void {
     const served = this.#logsOf({ topicId, partition })
-    this.#changeAll(logs =>
+    this.#updateOnlineDirs(logs =>
       logs.quarantine(topicId, partition, logs === served ? reason : 'replaced'),
     )
   }
@@ -322,24 +322,24 @@ export class LogDirs implements BrokerLogs {
 
   checkpointHighWatermarks(entries: Iterable<HighWatermarkEntry>): void {
     const byDirectory = Map.groupBy(entries, entry => this.#logsOf(entry))
-    this.#changeAll(logs => logs.checkpointHighWatermarks(byDirectory.get(logs) ?? []))
+    this.#updateOnlineDirs(logs => logs.checkpointHighWatermarks(byDirectory.get(logs) ?? []))
   }
 
   checkpointRecoveryPoints(): void {
-    this.#changeAvailable(logs => logs.checkpointRecoveryPoints())
+    this.#updateResponsiveDirs(logs => logs.checkpointRecoveryPoints())
   }
 
   reclaimSpace(): void {
-    this.#changeAvailable(logs => logs.room.isLow && logs.reclaimSpace())
+    this.#updateResponsiveDirs(logs => logs.room.isLow && logs.reclaimSpace())
   }
 
   trackFirstWrites(): void {
-    this.#changeAll(logs => logs.trackFirstWrites())
+    this.#updateOnlineDirs(logs => logs.trackFirstWrites())
   }
 
   beginIncarnation(brokerEpoch: BrokerEpoch): void {
     this.#placements.enableWrites()
-    this.#changeAll(logs => logs.beginIncarnation(brokerEpoch))
+    this.#updateOnlineDirs(logs => logs.beginIncarnation(brokerEpoch))
   }
 
   /** The primary directory has failed, and the node stops. */

@@ -95,8 +95,8 @@ export class LogMoves {
 
   /** Replaces an earlier request. The replica's current directory as `target` cancels the move. */
   request(placement: Placement, target: LogDir): void {
-    const isThere = target === placement.dir && target.id === placement.directoryId
-    placement.targetId = isThere ? null : target.id
+    const isAlreadyInTarget = target === placement.dir && target.id === placement.directoryId
+    placement.targetId = isAlreadyInTarget ? null : target.id
     this.#placements.markChanged()
     this.#requested.add(placement)
     this.#scheduleStart(0)
@@ -142,7 +142,7 @@ export class LogMoves {
     const [source, target] = [placement.dir, this.#targetOf(placement)]
     if (!source?.logs || !target?.logs || source === target) {
       this.#requested.delete(placement)
-      return this.#withdraw(placement)
+      return this.#cancelRequest(placement)
     }
     for (const other of this.#running.values())
       if (other.source === source && other.target === target) return
@@ -161,7 +161,7 @@ export class LogMoves {
     })
   }
 
-  #withdraw(placement: Placement): void {
+  #cancelRequest(placement: Placement): void {
     if (placement.targetId !== null) this.#placements.markChanged()
     placement.targetId = null
   }
@@ -208,7 +208,7 @@ export class LogMoves {
       if (err.code === 'STOPPING') return logEvent('info', 'replica move interrupted', fields)
       logEvent('error', 'replica move failed', { ...fields, err })
       this.onEnd(move, err)
-      if (placement.targetId === target.id) this.#withdraw(placement)
+      if (placement.targetId === target.id) this.#cancelRequest(placement)
     } finally {
       state.segments.isMoving = false
     }
@@ -232,9 +232,9 @@ export class LogMoves {
     placement.copyId = target.id
     this.#placements.markChanged()
     await this.#placements.save()
-    this.#check(move)
+    this.#throwIfInterrupted(move)
     const future = (move.future = new FutureLog(state, to.context, {
-      check: () => this.#check(move),
+      check: () => this.#throwIfInterrupted(move),
       throttle: sizeBytes => this.#throttleSlot.run(() => this.#throttle(move, sizeBytes)),
     }))
     const committed = Promise.withResolvers<void>()
@@ -268,11 +268,12 @@ export class LogMoves {
     committed.resolve()
   }
 
-  #check({ placement, log, source, target, to, hooks }: Move): void {
+  #throwIfInterrupted({ placement, log, source, target, to, hooks }: Move): void {
     const failure = source.failure ?? target.failure
     if (failure !== null) throw failure
-    const isWanted = this.#hooks !== null && placement.targetId === target.id && !log.isClosed
-    if (!isWanted || hooks.highWatermarkOf(log) === null)
+    const isStillRequested =
+      this.#hooks !== null && placement.targetId === target.id && !log.isClosed
+    if (!isStillRequested || hooks.highWatermarkOf(log) === null)
       throw new ClusterError('STOPPING', 'the move was interrupted')
     if (!hasSpaceForMove(to, 0))
       throw new ClusterError('DISK_FULL', `${target.path} has too little free space`)
@@ -281,10 +282,10 @@ export class LogMoves {
   async #throttle(move: Move, sizeBytes: number): Promise<void> {
     const { clock } = this.#ports
     let untilMs = Math.max(this.#throttledUntilMs, clock.monotonicMs() - throttleCreditMaxMs)
-    for (let owedBytes = sizeBytes; owedBytes > 0; this.#check(move)) {
+    for (let remainingBytes = sizeBytes; remainingBytes > 0; this.#throwIfInterrupted(move)) {
       const bytesPerMs = move.hooks.bytesPerSecond() / 1000
-      untilMs += Math.min(checkIntervalMs, owedBytes / bytesPerMs)
-      owedBytes -= bytesPerMs * checkIntervalMs
+      untilMs += Math.min(checkIntervalMs, remainingBytes / bytesPerMs)
+      remainingBytes -= bytesPerMs * checkIntervalMs
       this.#throttledUntilMs = untilMs
       if (untilMs > clock.monotonicMs()) await pause(clock, untilMs - clock.monotonicMs())
     }

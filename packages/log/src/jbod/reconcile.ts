@@ -65,8 +65,8 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
     for (const copy of copies) if (copy.dir !== placement.dir) removeDuplicate(copy, placement)
     return
   }
-  const wasCovered = ({ dir }: Copy): boolean => placements.storedDirectoryIds.has(dir.id)
-  if (copies.length > 1 && placement === undefined && copies.every(wasCovered)) {
+  const isInPlacementFile = ({ dir }: Copy): boolean => placements.storedDirectoryIds.has(dir.id)
+  if (copies.length > 1 && placement === undefined && copies.every(isInPlacementFile)) {
     // The replica was removed during a move, or while one of these directories was offline.
     const unlisted = placements.add(topicId, partition, first.dir)
     unlisted.isInDoubt = true

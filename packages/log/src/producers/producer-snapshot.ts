@@ -83,64 +83,64 @@ export function encodeProducerSnapshot(
   )
   setInt16(bytes, 0, snapshotVersion)
   setInt32(bytes, entriesAt, entries.length)
-  let at = headBytes
-  for (const entry of entries) at = writeEntry(bytes, at, entry)
-  setInt32(bytes, at, extensionMagic)
-  at += 4
-  for (const entry of entries) at = writeOlderBatches(bytes, at, entry)
-  setInt32(bytes, at, states.unreplicated.length)
-  at += 4
+  let position = headBytes
+  for (const entry of entries) position = writeEntry(bytes, position, entry)
+  setInt32(bytes, position, extensionMagic)
+  position += 4
+  for (const entry of entries) position = writeOlderBatches(bytes, position, entry)
+  setInt32(bytes, position, states.unreplicated.length)
+  position += 4
   for (const completed of states.unreplicated) {
-    setInt64(bytes, at, completed.firstOffset)
-    setInt64(bytes, at + 8, completed.lastOffset)
-    at += completedTransactionBytes
+    setInt64(bytes, position, completed.firstOffset)
+    setInt64(bytes, position + 8, completed.lastOffset)
+    position += completedTransactionBytes
   }
-  bytes[at++] = (summary === null ? 0 : summaryFlag) | (epochsCrc === null ? 0 : epochsFlag)
+  bytes[position++] = (summary === null ? 0 : summaryFlag) | (epochsCrc === null ? 0 : epochsFlag)
   if (summary !== null) {
-    writeSummary(bytes, at, summary)
-    at += summaryBytes
+    writeSummary(bytes, position, summary)
+    position += summaryBytes
   }
-  if (epochsCrc !== null) setInt32(bytes, at, epochsCrc)
+  if (epochsCrc !== null) setInt32(bytes, position, epochsCrc)
   setInt32(bytes, 2, crc32c(bytes, entriesAt, bytes.length))
   return bytes
 }
 
-function writeEntry(bytes: Uint8Array, at: number, entry: ProducerEntry): number {
+function writeEntry(bytes: Uint8Array, position: number, entry: ProducerEntry): number {
   const last = entry.batches.at(-1)
-  setInt64(bytes, at, entry.producerId)
-  setInt16(bytes, at + 8, entry.producerEpoch)
-  setInt32(bytes, at + 10, last?.lastSequence ?? -1)
-  setInt64(bytes, at + 14, last?.lastOffset ?? -1)
-  setInt32(bytes, at + 22, last?.offsetDelta ?? 0)
-  setInt64(bytes, at + 26, entry.lastTimestampMs)
-  setInt32(bytes, at + 34, entry.coordinatorEpoch)
-  setInt64(bytes, at + 38, entry.currentTransactionFirstOffset)
-  return at + entryBytes
+  setInt64(bytes, position, entry.producerId)
+  setInt16(bytes, position + 8, entry.producerEpoch)
+  setInt32(bytes, position + 10, last?.lastSequence ?? -1)
+  setInt64(bytes, position + 14, last?.lastOffset ?? -1)
+  setInt32(bytes, position + 22, last?.offsetDelta ?? 0)
+  setInt64(bytes, position + 26, entry.lastTimestampMs)
+  setInt32(bytes, position + 34, entry.coordinatorEpoch)
+  setInt64(bytes, position + 38, entry.currentTransactionFirstOffset)
+  return position + entryBytes
 }
 
-function writeOlderBatches(bytes: Uint8Array, at: number, entry: ProducerEntry): number {
+function writeOlderBatches(bytes: Uint8Array, position: number, entry: ProducerEntry): number {
   const olderCount = Math.max(0, entry.batches.length - 1)
-  bytes[at++] = olderCount
+  bytes[position++] = olderCount
   for (const batch of entry.batches.slice(0, olderCount)) {
-    setInt32(bytes, at, batch.lastSequence)
-    setInt64(bytes, at + 4, batch.lastOffset)
-    setInt32(bytes, at + 12, batch.offsetDelta)
-    setInt64(bytes, at + 16, batch.timestampMs)
-    at += olderBatchBytes
+    setInt32(bytes, position, batch.lastSequence)
+    setInt64(bytes, position + 4, batch.lastOffset)
+    setInt32(bytes, position + 12, batch.offsetDelta)
+    setInt64(bytes, position + 16, batch.timestampMs)
+    position += olderBatchBytes
   }
-  return at
+  return position
 }
 
-function writeSummary(bytes: Uint8Array, at: number, summary: SegmentSummary): void {
-  setInt64(bytes, at, summary.baseOffset)
-  setInt64(bytes, at + 8, summary.sizeBytes)
-  setInt64(bytes, at + 16, summary.maxTimestampMs)
-  setInt64(bytes, at + 24, summary.offsetOfMaxTimestamp)
-  setInt64(bytes, at + 32, summary.bytesSinceIndexEntry)
-  setInt32(bytes, at + 40, summary.indexIntervalBytes)
-  setInt32(bytes, at + 44, summary.offsetsCrc)
-  setInt32(bytes, at + 48, summary.timesCrc)
-  setInt32(bytes, at + 52, summary.abortedCrc)
+function writeSummary(bytes: Uint8Array, position: number, summary: SegmentSummary): void {
+  setInt64(bytes, position, summary.baseOffset)
+  setInt64(bytes, position + 8, summary.sizeBytes)
+  setInt64(bytes, position + 16, summary.maxTimestampMs)
+  setInt64(bytes, position + 24, summary.offsetOfMaxTimestamp)
+  setInt64(bytes, position + 32, summary.bytesSinceIndexEntry)
+  setInt32(bytes, position + 40, summary.indexIntervalBytes)
+  setInt32(bytes, position + 44, summary.offsetsCrc)
+  setInt32(bytes, position + 48, summary.timesCrc)
+  setInt32(bytes, position + 52, summary.abortedCrc)
 }
 
 /** Returns null if the snapshot is corrupt. The checksum is verified before any length is used. */
@@ -150,33 +150,33 @@ export function decodeProducerSnapshot(bytes: Uint8Array): ProducerSnapshot | nu
   if (uint32At(bytes, 2) !== crc32c(bytes, entriesAt, bytes.length)) return null
   const count = int32At(bytes, entriesAt)
   if (count < 0) return null
-  let at = headBytes
-  if (at + count * entryBytes > bytes.length) return null
+  let position = headBytes
+  if (position + count * entryBytes > bytes.length) return null
   const entries: ProducerEntry[] = []
   for (let index = 0; index < count; index++) {
-    entries.push(readEntry(bytes, at))
-    at += entryBytes
+    entries.push(readEntry(bytes, position))
+    position += entryBytes
   }
-  const hasExtension = at + 4 <= bytes.length && int32At(bytes, at) === extensionMagic
+  const hasExtension = position + 4 <= bytes.length && int32At(bytes, position) === extensionMagic
   return hasExtension
-    ? readExtension(bytes, at + 4, entries)
+    ? readExtension(bytes, position + 4, entries)
     : { entries, unreplicated: [], summary: null, epochsCrc: null }
 }
 
-function readEntry(bytes: Uint8Array, at: number): ProducerEntry {
-  const lastSequence = int32At(bytes, at + 10)
-  const timestampMs = int64At(bytes, at + 26)
+function readEntry(bytes: Uint8Array, position: number): ProducerEntry {
+  const lastSequence = int32At(bytes, position + 10)
+  const timestampMs = int64At(bytes, position + 26)
   const last: ProducedBatch = {
     lastSequence,
-    lastOffset: int64At(bytes, at + 14),
-    offsetDelta: int32At(bytes, at + 22),
+    lastOffset: int64At(bytes, position + 14),
+    offsetDelta: int32At(bytes, position + 22),
     timestampMs,
   }
   return {
-    producerId: int64At(bytes, at),
-    producerEpoch: int16At(bytes, at + 8),
-    coordinatorEpoch: int32At(bytes, at + 34),
-    currentTransactionFirstOffset: int64At(bytes, at + 38),
+    producerId: int64At(bytes, position),
+    producerEpoch: int16At(bytes, position + 8),
+    coordinatorEpoch: int32At(bytes, position + 34),
+    currentTransactionFirstOffset: int64At(bytes, position + 38),
     lastTimestampMs: timestampMs,
     silentSinceWallMs: null,
     batches: lastSequence < 0 ? [] : [last],
@@ -191,52 +191,55 @@ function readExtension(
   start: number,
   entries: ProducerEntry[],
 ): ProducerSnapshot | null {
-  let at = start
-  const hasBytes = (neededBytes: number): boolean => at + neededBytes <= bytes.length
+  let position = start
+  const hasBytes = (neededBytes: number): boolean => position + neededBytes <= bytes.length
   for (const entry of entries) {
     if (!hasBytes(1)) return null
-    const olderCount = bytes[at++]!
+    const olderCount = bytes[position++]!
     if (olderCount >= batchesKeptMax || !hasBytes(olderCount * olderBatchBytes)) {
       return null
     }
     const older: ProducedBatch[] = []
-    for (let index = 0; index < olderCount; index++, at += olderBatchBytes) {
+    for (let index = 0; index < olderCount; index++, position += olderBatchBytes) {
       older.push({
-        lastSequence: int32At(bytes, at),
-        lastOffset: int64At(bytes, at + 4),
-        offsetDelta: int32At(bytes, at + 12),
-        timestampMs: int64At(bytes, at + 16),
+        lastSequence: int32At(bytes, position),
+        lastOffset: int64At(bytes, position + 4),
+        offsetDelta: int32At(bytes, position + 12),
+        timestampMs: int64At(bytes, position + 16),
       })
     }
     entry.batches.unshift(...older)
   }
   if (!hasBytes(4)) return null
-  const completedCount = int32At(bytes, at)
-  at += 4
+  const completedCount = int32At(bytes, position)
+  position += 4
   if (completedCount < 0 || !hasBytes(completedCount * completedTransactionBytes + 1)) return null
   const unreplicated: { firstOffset: Offset; lastOffset: Offset }[] = []
-  for (let index = 0; index < completedCount; index++, at += completedTransactionBytes) {
-    unreplicated.push({ firstOffset: int64At(bytes, at), lastOffset: int64At(bytes, at + 8) })
+  for (let index = 0; index < completedCount; index++, position += completedTransactionBytes) {
+    unreplicated.push({
+      firstOffset: int64At(bytes, position),
+      lastOffset: int64At(bytes, position + 8),
+    })
   }
-  const flags = bytes[at++]!
+  const flags = bytes[position++]!
   const hasSummary = (flags & summaryFlag) !== 0
   const hasEpochs = (flags & epochsFlag) !== 0
   if (!hasBytes((hasSummary ? summaryBytes : 0) + (hasEpochs ? 4 : 0))) return null
-  const summary = hasSummary ? readSummary(bytes, at) : null
-  const epochsCrc = hasEpochs ? uint32At(bytes, at + (hasSummary ? summaryBytes : 0)) : null
+  const summary = hasSummary ? readSummary(bytes, position) : null
+  const epochsCrc = hasEpochs ? uint32At(bytes, position + (hasSummary ? summaryBytes : 0)) : null
   return { entries, unreplicated, summary, epochsCrc }
 }
 
-function readSummary(bytes: Uint8Array, at: number): SegmentSummary {
+function readSummary(bytes: Uint8Array, position: number): SegmentSummary {
   return {
-    baseOffset: int64At(bytes, at),
-    sizeBytes: int64At(bytes, at + 8),
-    maxTimestampMs: int64At(bytes, at + 16),
-    offsetOfMaxTimestamp: int64At(bytes, at + 24),
-    bytesSinceIndexEntry: int64At(bytes, at + 32),
-    indexIntervalBytes: uint32At(bytes, at + 40),
-    offsetsCrc: uint32At(bytes, at + 44),
-    timesCrc: uint32At(bytes, at + 48),
-    abortedCrc: uint32At(bytes, at + 52),
+    baseOffset: int64At(bytes, position),
+    sizeBytes: int64At(bytes, position + 8),
+    maxTimestampMs: int64At(bytes, position + 16),
+    offsetOfMaxTimestamp: int64At(bytes, position + 24),
+    bytesSinceIndexEntry: int64At(bytes, position + 32),
+    indexIntervalBytes: uint32At(bytes, position + 40),
+    offsetsCrc: uint32At(bytes, position + 44),
+    timesCrc: uint32At(bytes, position + 48),
+    abortedCrc: uint32At(bytes, position + 52),
   }
 }

@@ -102,7 +102,7 @@ export type ProducerCheckResult =
 
 /** Shared by all partitions without producers. Must not be modified. */
 const noEntries = new Map<ProducerId, ProducerEntry>()
-const noneOpen = new Map<ProducerId, Offset>()
+const noOpenTransactions = new Map<ProducerId, Offset>()
 const noneUnreplicated: OffsetSpan[] = []
 
 const accepted: ProducerCheckResult = { kind: 'next' }
@@ -116,7 +116,7 @@ export class ProducerStates {
   /** Ordered by last append, so the least recently active producer is first. */
   #entries: Map<ProducerId, ProducerEntry> = noEntries
   /** First offsets of open transactions, in ascending order. */
-  #open: Map<ProducerId, Offset> = noneOpen
+  #openTransactions: Map<ProducerId, Offset> = noOpenTransactions
   #firstOpenOffset: Offset | null = null
   /**
    * Completed transactions whose marker is not known to be replicated. A transaction nested within
@@ -125,7 +125,7 @@ export class ProducerStates {
    */
   #unreplicated: OffsetSpan[] = noneUnreplicated
   /** End offset of the last batch that changed this state. */
-  #changedAt: Offset = 0
+  #lastChangeEndOffset: Offset = 0
   /** Offset of the newest marker whose producer has been expired or evicted. */
   #evictedMarkerOffset: Offset = -1
 
@@ -134,7 +134,7 @@ export class ProducerStates {
   }
 
   get changedAt(): Offset {
-    return this.#changedAt
+    return this.#lastChangeEndOffset
   }
 
   get(producerId: ProducerId): ProducerEntry | undefined {
@@ -147,7 +147,8 @@ export class ProducerStates {
 
   /** Returns the producers with an open transaction, the oldest transaction first. */
   *openTransactions(): Iterable<ProducerEntry> {
-    for (const producerId of this.#open.keys()) yield this.#entries.get(producerId) as ProducerEntry
+    for (const producerId of this.#openTransactions.keys())
+      yield this.#entries.get(producerId) as ProducerEntry
   }
 
   get unreplicated(): readonly OffsetSpan[] {
@@ -167,15 +168,15 @@ export class ProducerStates {
   ): ProducerCheckResult {
     const entry = this.#entries.get(header.producerId)
     if (marker !== null) return checkMarker(entry, header, marker, options?.markerVersion ?? 0)
-    const opening = header.isTransactional
+    const startRejection = header.isTransactional
       ? this.#checkTransactionStart(entry, header, leaderEpoch, options?.guard)
       : null
-    if (entry === undefined) return opening ?? accepted
+    if (entry === undefined) return startRejection ?? accepted
     const duplicate = findDuplicate(entry, header)
     if (duplicate !== undefined) return { kind: 'duplicate', batch: duplicate }
     return (
       checkEpoch(entry, header) ??
-      opening ??
+      startRejection ??
       checkSequence(entry, header, options?.guard) ??
       checkTransaction(entry, header)
     )
@@ -192,7 +193,10 @@ export class ProducerStates {
     guard: TransactionGuard | undefined,
   ): ProducerCheckResult | null {
     if (entry !== undefined && isInOpenTransaction(entry, header)) return null
-    if (this.#open.size >= openTransactionCountMax && !this.#open.has(header.producerId)) {
+    if (
+      this.#openTransactions.size >= openTransactionCountMax &&
+      !this.#openTransactions.has(header.producerId)
+    ) {
       return rejected(
         errorCodes.NOT_ENOUGH_REPLICAS,
         `the partition has reached the limit of ${openTransactionCountMax} open transactions: retry after one completes`,
@@ -239,7 +243,7 @@ export class ProducerStates {
    */
   apply(header: BatchHeader, marker: StoredMarker | null): CompletedTransaction | null {
     const entry = this.#touch(header.producerId)
-    this.#changedAt = header.lastOffset + 1
+    this.#lastChangeEndOffset = header.lastOffset + 1
     if (entry.producerEpoch !== header.producerEpoch) {
       entry.producerEpoch = header.producerEpoch
       entry.batches = []
@@ -258,7 +262,7 @@ export class ProducerStates {
     }
     if (header.isTransactional && entry.currentTransactionFirstOffset < 0) {
       entry.currentTransactionFirstOffset = header.baseOffset
-      this.#open.set(header.producerId, header.baseOffset)
+      this.#openTransactions.set(header.producerId, header.baseOffset)
       this.#firstOpenOffset ??= header.baseOffset
     }
     return null
@@ -268,7 +272,7 @@ export class ProducerStates {
   #allocateCollections(): void {
     if (this.#entries !== noEntries) return
     this.#entries = new Map()
-    this.#open = new Map()
+    this.#openTransactions = new Map()
     if (this.#unreplicated === noneUnreplicated) this.#unreplicated = []
   }
 
@@ -302,9 +306,9 @@ export class ProducerStates {
     const firstOffset = entry.currentTransactionFirstOffset
     if (firstOffset < 0) return null
     entry.currentTransactionFirstOffset = -1
-    this.#open.delete(header.producerId)
+    this.#openTransactions.delete(header.producerId)
     if (firstOffset === this.#firstOpenOffset)
-      this.#firstOpenOffset = this.#open.values().next().value ?? null
+      this.#firstOpenOffset = this.#openTransactions.values().next().value ?? null
     const completed = { firstOffset, lastOffset: header.lastOffset }
     this.#addUnreplicated(completed)
     return { ...completed, producerId: header.producerId, committed: marker.isCommit }
@@ -377,14 +381,15 @@ export class ProducerStates {
     unreplicated: readonly OffsetSpan[],
     offset: Offset,
   ): void {
-    this.#changedAt = offset
+    this.#lastChangeEndOffset = offset
     if (entries.length > 0) this.#allocateCollections()
     for (const entry of entries) {
       this.#entries.set(entry.producerId, entry)
     }
     const open = entries.filter(entry => entry.currentTransactionFirstOffset >= 0)
     open.sort((a, b) => a.currentTransactionFirstOffset - b.currentTransactionFirstOffset)
-    for (const entry of open) this.#open.set(entry.producerId, entry.currentTransactionFirstOffset)
+    for (const entry of open)
+      this.#openTransactions.set(entry.producerId, entry.currentTransactionFirstOffset)
     this.#firstOpenOffset = open[0]?.currentTransactionFirstOffset ?? null
     this.#unreplicated = []
     for (const completed of unreplicated) this.#addUnreplicated(completed)

@@ -191,12 +191,12 @@ export class QuarantinedTail {
     if (!this.#shouldContinue) return
     const { disk } = this.#context
     const draftPath = `${this.path}/${draftMetadataFileName}`
-    const draft = disk.open(draftPath, { create: true })
+    const draftFile = disk.open(draftPath, { create: true })
     try {
-      draft.append([formatStrayMetadata(this.note)])
-      await Promise.all([draft.sync(), this.#plan && this.#copy(this.#plan)])
+      draftFile.append([formatStrayMetadata(this.note)])
+      await Promise.all([draftFile.sync(), this.#plan && this.#copy(this.#plan)])
     } finally {
-      draft.close()
+      draftFile.close()
     }
     if (!this.#shouldContinue) return
     disk.rename(draftPath, `${this.path}/${strayMetadataFileName}`)
@@ -208,11 +208,11 @@ export class QuarantinedTail {
     const { disk } = this.#context
     const copy = disk.open(segmentFilePath(this.path, endOffset, 'log'), { create: true })
     try {
-      for (let at = 0; at < this.#copyBytes; at += chunkBytes) {
-        const lengthBytes = Math.min(chunkBytes, this.#copyBytes - at)
+      for (let position = 0; position < this.#copyBytes; position += chunkBytes) {
+        const lengthBytes = Math.min(chunkBytes, this.#copyBytes - position)
         // If the file was truncated externally, the read is short and only the remaining bytes are
         // kept.
-        const read = recordsRead(segment.file, segmentTruncation.position + at, lengthBytes)
+        const read = recordsRead(segment.file, segmentTruncation.position + position, lengthBytes)
         const outcome = await tryReadAsync(read, this.#state.segments)
         if ('error' in outcome) throw outcome.error
         if (!this.#shouldContinue) return

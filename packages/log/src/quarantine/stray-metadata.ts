@@ -88,8 +88,8 @@ export const isLoss = ({ reason, sizeBytes, restoredAtMs }: StrayNote): boolean 
 export const expires = ({ reason, restoredAtMs }: StrayNote): boolean =>
   restoredAtMs !== null || reason === 'tail' || reason === 'outdated'
 
-export const formatStrayMetadata = (note: StrayNote): Uint8Array =>
-  encodeText(`${JSON.stringify(note, null, 2)}\n`)
+export const formatStrayMetadata = (metadata: StrayNote): Uint8Array =>
+  encodeText(`${JSON.stringify(metadata, null, 2)}\n`)
 
 /** Returns null if the name is not that of a stray directory. */
 export function parseStrayName(
@@ -102,12 +102,12 @@ export function parseStrayName(
 }
 
 /**
- * Parses `stray.json`. Missing fields come from `found`, because older releases wrote no such file
- * and it may be corrupt.
+ * Parses `stray.json`. Missing fields come from `fallback`, because older releases wrote no such
+ * file and it may be corrupt.
  */
 export function parseStrayMetadata(
   bytes: Uint8Array | null,
-  found: Pick<StrayNote, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
+  fallback: Pick<StrayNote, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
 ): StrayNote {
   const fields = parseFields(bytes)
   const numberField = (key: string): number | null => {
@@ -116,12 +116,12 @@ export function parseStrayMetadata(
   }
   const { topic } = fields
   return {
-    topicId: found.topicId,
-    partition: found.partition,
-    sizeBytes: found.sizeBytes,
+    topicId: fallback.topicId,
+    partition: fallback.partition,
+    sizeBytes: fallback.sizeBytes,
     reason: reasons.find(reason => reason === fields['reason']) ?? 'unknown',
     // The directory name truncates a very long topic name.
-    topic: typeof topic === 'string' && topic.startsWith(found.topic) ? topic : found.topic,
+    topic: typeof topic === 'string' && topic.startsWith(fallback.topic) ? topic : fallback.topic,
     setAsideAtMs: numberField('setAsideAtMs'),
     firstOffset: numberField('firstOffset'),
     endOffset: numberField('endOffset'),

@@ -24,44 +24,45 @@ interface ClosedLog {
  * returns the log start offset to open with.
  */
 export function resolveSegmentsBelowStart(
-  closed: ClosedLog,
+  closedLog: ClosedLog,
   { logStartOffset, isClean }: LogCheckpoints,
 ): Offset {
-  const { context, directory } = closed
+  const { context, directory } = closedLog
   const markers = startMarkerOffsets(context.disk, directory)
-  const marked = markers.at(-1) ?? 0
-  if (marked === 0) return logStartOffset
+  const markedOffset = markers.at(-1) ?? 0
+  if (markedOffset === 0) return logStartOffset
   const files = new LogFiles(context.disk, directory)
-  const below = files.baseOffsets.slice(0, Math.max(0, files.baseOffsets.indexOf(marked)))
-  const isContiguous = below.every((base, at) => {
-    const nextBase = below[at + 1] ?? marked
+  const below = files.baseOffsets.slice(0, Math.max(0, files.baseOffsets.indexOf(markedOffset)))
+  const isContiguous = below.every((base, index) => {
+    const nextBase = below[index + 1] ?? markedOffset
     return files.segmentEndOffset(base, nextBase) === nextBase
   })
-  if (!isContiguous) quarantine(closed, files, below)
+  if (!isContiguous) quarantine(closedLog, files, below)
   // If an operator has put older segments back, lower the log start offset to include them.
   // Otherwise retention would delete them again.
-  const isRestored = isContiguous && isClean && markers.length === 1 && logStartOffset === marked
-  return isRestored ? (below[0] ?? marked) : logStartOffset
+  const isRestored =
+    isContiguous && isClean && markers.length === 1 && logStartOffset === markedOffset
+  return isRestored ? (below[0] ?? markedOffset) : logStartOffset
 }
 
 /** Quarantines segments that later ones have replaced. Returns false if there are none. */
-export function quarantineSuperseded(closed: ClosedLog): boolean {
-  const files = new LogFiles(closed.context.disk, closed.directory)
+export function quarantineSuperseded(closedLog: ClosedLog): boolean {
+  const files = new LogFiles(closedLog.context.disk, closedLog.directory)
   const superseded: Offset[] = []
-  for (let at = 0; at < files.baseOffsets.length - 1; at++) {
-    const following = supersededAfter(files, at)
+  for (let index = 0; index < files.baseOffsets.length - 1; index++) {
+    const following = supersededAfter(files, index)
     superseded.push(...following)
-    at += following.length
+    index += following.length
   }
-  if (superseded.length > 0) quarantine(closed, files, superseded)
+  if (superseded.length > 0) quarantine(closedLog, files, superseded)
   return superseded.length > 0
 }
 
-function supersededAfter(files: LogFiles, at: number): readonly Offset[] {
-  const [base, nextBase] = files.baseOffsets.slice(at, at + 2) as [Offset, Offset]
+function supersededAfter(files: LogFiles, index: number): readonly Offset[] {
+  const [base, nextBase] = files.baseOffsets.slice(index, index + 2) as [Offset, Offset]
   const endOffset = files.segmentEndOffset(base, nextBase)
   if (endOffset === nextBase) return []
-  const later = files.baseOffsets.slice(at + 1)
+  const later = files.baseOffsets.slice(index + 1)
   const firstBatch = (each: Offset) => files.findBatch(each, each)
   if (later.includes(endOffset)) {
     const covered = later.filter(each => each < endOffset)
@@ -75,19 +76,19 @@ function supersededAfter(files: LogFiles, at: number): readonly Offset[] {
   return nonEmpty.length > 0 && nonEmpty.every(isOlder) ? later : []
 }
 
-function quarantine(closed: ClosedLog, files: LogFiles, bases: readonly Offset[]): void {
-  const { context, directory } = closed
+function quarantine(closedLog: ClosedLog, files: LogFiles, bases: readonly Offset[]): void {
+  const { context, directory } = closedLog
   const { disk } = context
   const sizeBytes = bases.reduce((sum, base) => sum + files.sizeOf(base), 0)
   const keptIn = readSync(
-    quarantineRanges(closed, [], { reason: 'leftover', endOffset: null, sizeBytes }),
+    quarantineRanges(closedLog, [], { reason: 'leftover', endOffset: null, sizeBytes }),
   )
-  const kept = new Set(files.baseOffsets)
-  for (const base of bases) kept.delete(base)
+  const remaining = new Set(files.baseOffsets)
+  for (const base of bases) remaining.delete(base)
   // Other snapshots may describe a truncated history, and their names would suggest a longer log.
   for (const name of disk.list(directory)) {
     const parsed = parseSegmentFileName(name)
-    if (parsed !== null && parsed.kind !== 'log' && !kept.has(parsed.baseOffset))
+    if (parsed !== null && parsed.kind !== 'log' && !remaining.has(parsed.baseOffset))
       disk.removeFile(`${directory}/${name}`)
   }
   for (const base of bases)

@@ -27,8 +27,8 @@ export function* copyRange(
   { file, from, to }: Omit<FileRange, 'offset'>,
   target: Pick<ServingFile, 'append' | 'written'>,
 ): Reading<void> {
-  for (let at = from; at < to; at += chunkBytes) {
-    target.append([yield* readBytes(file, at, Math.min(chunkBytes, to - at))])
+  for (let position = from; position < to; position += chunkBytes) {
+    target.append([yield* readBytes(file, position, Math.min(chunkBytes, to - position))])
     // Apply backpressure: on a slow disk the chunks would accumulate in memory.
     yield* fromDisk({
       now: () => undefined,

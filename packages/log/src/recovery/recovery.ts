@@ -253,8 +253,8 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
   })
   // The snapshot at the next segment's base offset may have the summary of a removed source.
   if (following.length === 0) return
-  const kept = readSync(readPreservedSnapshot(disk, directory, Math.min(...following)))
-  if (kept !== null) clearSegmentSummary(disk, kept)
+  const snapshot = readSync(readPreservedSnapshot(disk, directory, Math.min(...following)))
+  if (snapshot !== null) clearSegmentSummary(disk, snapshot)
 }
 
 /**
@@ -316,21 +316,21 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
     segmentIndex++
   ) {
     const segment = segments.at(segmentIndex)
-    const order = orderProblem(segments, segmentIndex, nextOffset, options)
-    if (order !== null) {
+    const gapProblem = orderProblem(segments, segmentIndex, nextOffset, options)
+    if (gapProblem !== null) {
       corruption = {
         segmentIndex: segmentIndex - 1,
         position: segments.at(segmentIndex - 1).sizeBytes,
         offset: nextOffset,
-        problem: order,
+        problem: gapProblem,
       }
       break
     }
     // A crash during a roll or compaction leaves no summary. Write one, or later data loss would be
     // mistaken for compaction.
     if (segmentIndex > from && !hasMatchingSummary(segments, segmentIndex - 1)) {
-      const kept = readSync(segments.preservedSnapshotAt(segment.baseOffset, producers))
-      segments.writeSummary(segments.at(segmentIndex - 1), kept)
+      const snapshot = readSync(segments.preservedSnapshotAt(segment.baseOffset, producers))
+      segments.writeSummary(segments.at(segmentIndex - 1), snapshot)
     }
     const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
     scannedBytes += segment.sizeBytes

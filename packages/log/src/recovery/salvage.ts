@@ -144,19 +144,19 @@ export class Salvage {
     })
     for (const { offset, nextOffset } of corruptRanges)
       this.#recordGap(offset, nextOffset ?? offset)
-    let closing: Uint8Array | null = null
+    let padding: Uint8Array | null = null
     if (replayed.nextOffset < endOffset && endOffset < Infinity) {
       this.#recordGap(replayed.nextOffset, endOffset)
       const epoch = Math.max(0, epochs.latestEpoch)
-      closing = closingBatch(endOffset - 1, epoch, scanned.maxTimestampMs)
+      padding = closingBatch(endOffset - 1, epoch, scanned.maxTimestampMs)
       epochs.assign(epoch, replayed.nextOffset)
-      scanned.indexBatch(readBatchHeader(closing, 0), indexIntervalBytes)
+      scanned.indexBatch(readBatchHeader(padding, 0), indexIntervalBytes)
       replayed.nextOffset = endOffset
     }
-    const isIntact = corruptRanges.length === 0 && closing === null
+    const isIntact = corruptRanges.length === 0 && padding === null
     const sizeBytes = isIntact
       ? file.sizeBytes
-      : yield* this.#replace(source, corruptRanges, closing)
+      : yield* this.#replace(source, corruptRanges, padding)
     file.releaseHandle()
     return { scanned, sizeBytes }
   }
@@ -165,7 +165,7 @@ export class Salvage {
   *#replace(
     source: Segment,
     corruptRanges: readonly CorruptRange[],
-    closing: Uint8Array | null,
+    padding: Uint8Array | null,
   ): Reading<number> {
     const segments = this.#segments
     const { context, directory } = segments
@@ -174,9 +174,9 @@ export class Salvage {
       now: () => {},
       later: () => context.waitForFreeSpace(file.sizeBytes, file.path, () => !this.#isCancelled),
     })
-    const badBytes = corruptRanges.reduce((sum, { from, to }) => sum + to - from, 0)
-    if (badBytes > 0) {
-      const details = { reason: 'damaged', endOffset: null, sizeBytes: badBytes } as const
+    const corruptBytes = corruptRanges.reduce((sum, { from, to }) => sum + to - from, 0)
+    if (corruptBytes > 0) {
+      const details = { reason: 'damaged', endOffset: null, sizeBytes: corruptBytes } as const
       yield* quarantineRanges(
         segments,
         corruptRanges.map(each => ({ ...each, file })),
@@ -192,7 +192,7 @@ export class Salvage {
         from = skipped.to
       }
       yield* copyRange({ file, from, to: file.sizeBytes }, copy)
-      if (closing !== null) copy.append([closing])
+      if (padding !== null) copy.append([padding])
       copy.queueSync()
     } finally {
       copy.close()
@@ -200,7 +200,7 @@ export class Salvage {
     file.releaseHandle()
     context.disk.rename(`${path}${cleanedSuffix}`, path)
     context.disk.queueDirectorySync(directory)
-    return file.sizeBytes - badBytes + (closing?.length ?? 0)
+    return file.sizeBytes - corruptBytes + (padding?.length ?? 0)
   }
 
   #recordGap(from: Offset, to: Offset): void {

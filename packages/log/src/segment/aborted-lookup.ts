@@ -34,8 +34,12 @@ export function* abortedInMarkerOrder(
     if (segment.baseOffset >= to && (yield* stableOffsetAtStart(segments, segment)) >= to) break
     if (!(yield* segments.mayHaveAborted(segment))) continue
     const { aborted } = yield* segments.readIndexes(segment)
-    for (let at = abortedCountBelow(aborted, from); at < aborted.count; at++) {
-      const entry = abortedAt(aborted, at)
+    for (
+      let entryIndex = abortedCountBelow(aborted, from);
+      entryIndex < aborted.count;
+      entryIndex++
+    ) {
+      const entry = abortedAt(aborted, entryIndex)
       if (entry.firstOffset < to) found.push(entry)
       // Every transaction that starts below `to` had completed by then, so later entries cannot
       // overlap.

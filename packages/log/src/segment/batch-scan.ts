@@ -79,20 +79,24 @@ export function* scanBatches(
     const header = plausibleHeader(chunk, position - chunkStart, expected)
     if (typeof header === 'string') return { position, problem: header }
     const { sizeBytes } = header
-    const isWanted = range.verify || header.isControl || range.wantsBytes?.(header) === true
-    if (isWanted && chunkStart + chunk.length - position < sizeBytes) yield* load(sizeBytes)
-    if (!isWanted && sizeBytes >= skippedBytesMin) chunkBytes = firstChunkBytes
+    const needsBytes = range.verify || header.isControl || range.wantsBytes?.(header) === true
+    if (needsBytes && chunkStart + chunk.length - position < sizeBytes) yield* load(sizeBytes)
+    if (!needsBytes && sizeBytes >= skippedBytesMin) chunkBytes = firstChunkBytes
     const currentChunk = chunk
-    const at = position - chunkStart
-    if (range.verify && !verifyBatchCrc(currentChunk, at, sizeBytes))
+    const chunkPosition = position - chunkStart
+    if (range.verify && !verifyBatchCrc(currentChunk, chunkPosition, sizeBytes))
       return { position, problem: 'checksum mismatch' }
     const batchPosition = position
     const bytes = (): Uint8Array => {
-      assert(isWanted, 'bytes() requires wantsBytes to select the batch')
+      assert(needsBytes, 'bytes() requires wantsBytes to select the batch')
       // Always verify markers, because a single bit distinguishes an abort from a commit.
-      if (header.isControl && !range.verify && !verifyBatchCrc(currentChunk, at, sizeBytes))
+      if (
+        header.isControl &&
+        !range.verify &&
+        !verifyBatchCrc(currentChunk, chunkPosition, sizeBytes)
+      )
         throw corrupt(file.path, 'checksum mismatch', batchPosition)
-      return currentChunk.subarray(at, at + sizeBytes)
+      return currentChunk.subarray(chunkPosition, chunkPosition + sizeBytes)
     }
     if (!visit({ header, position, bytes })) return { position, problem: null }
     nextOffset = header.lastOffset + 1
@@ -102,20 +106,20 @@ export function* scanBatches(
 }
 
 /**
- * Returns the header at `at` if it is plausible for the next batch, or else a description of the
- * problem.
+ * Returns the header at `chunkPosition` if it is plausible for the next batch, or else a
+ * description of the problem.
  */
 export function plausibleHeader(
   bytes: Uint8Array,
-  at: number,
+  chunkPosition: number,
   expected: { readonly nextOffset: Offset; readonly remainingBytes: number },
 ): BatchHeader | string {
-  if (bytes.length - at < BATCH_OVERHEAD) return 'incomplete batch header'
-  const sizeBytes = batchSizeBytes(bytes, at)
+  if (bytes.length - chunkPosition < BATCH_OVERHEAD) return 'incomplete batch header'
+  const sizeBytes = batchSizeBytes(bytes, chunkPosition)
   if (sizeBytes < BATCH_OVERHEAD) return 'invalid batch length'
-  if (bytes[at + MAGIC_AT] !== MAGIC) return 'magic byte is not 2'
+  if (bytes[chunkPosition + MAGIC_AT] !== MAGIC) return 'magic byte is not 2'
   if (sizeBytes > expected.remainingBytes) return 'incomplete batch'
-  const header = readBatchHeader(bytes, at)
+  const header = readBatchHeader(bytes, chunkPosition)
   if (header.baseOffset < expected.nextOffset) return 'offset out of order'
   if (header.lastOffsetDelta < 0) return 'negative offset delta'
   if (!Number.isSafeInteger(header.lastOffset)) return 'invalid offset'
@@ -136,14 +140,18 @@ export function* findBatchAfter(
     const chunk = yield* readBytes(file, position, Math.min(chunkBytesMax, range.to - position))
     // The file has shrunk since it was opened.
     if (chunk.length < BATCH_OVERHEAD) return null
-    for (let at = 0; at + BATCH_OVERHEAD <= chunk.length; at++) {
-      if (chunk[at + MAGIC_AT] !== MAGIC) continue
-      const remainingBytes = range.to - position - at
-      const header = plausibleHeader(chunk, at, { nextOffset: range.minOffset, remainingBytes })
+    for (let chunkPosition = 0; chunkPosition + BATCH_OVERHEAD <= chunk.length; chunkPosition++) {
+      if (chunk[chunkPosition + MAGIC_AT] !== MAGIC) continue
+      const remainingBytes = range.to - position - chunkPosition
+      const header = plausibleHeader(chunk, chunkPosition, {
+        nextOffset: range.minOffset,
+        remainingBytes,
+      })
       if (typeof header === 'string') continue
       const { sizeBytes } = header
-      const batch = yield* readBytes(file, position + at, sizeBytes)
-      if (batch.length === sizeBytes && verifyBatchCrc(batch, 0, sizeBytes)) return position + at
+      const batch = yield* readBytes(file, position + chunkPosition, sizeBytes)
+      if (batch.length === sizeBytes && verifyBatchCrc(batch, 0, sizeBytes))
+        return position + chunkPosition
     }
     position += chunk.length - BATCH_OVERHEAD + 1
   }

@@ -74,14 +74,14 @@ export class IndexEntries {
 
   /** Allocates one entry and returns its position in `bytes`. */
   push(): number {
-    const at = this.#count * this.entryBytes
-    if (at === this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(firstCapacity * this.entryBytes, at * 2))
+    const position = this.#count * this.entryBytes
+    if (position === this.#bytes.length) {
+      const grown = new Uint8Array(Math.max(firstCapacity * this.entryBytes, position * 2))
       grown.set(this.#bytes)
       this.#bytes = grown
     }
     this.#count++
-    return at
+    return position
   }
 
   truncateTo(count: number): void {
@@ -97,7 +97,7 @@ export class IndexEntries {
    * Binary search for the number of leading entries for which `predicate` is true. It must be false
    * for all later entries.
    */
-  countWhile(predicate: (at: number) => boolean): number {
+  countWhile(predicate: (position: number) => boolean): number {
     let low = 0
     let high = this.#count
     while (low < high) {
@@ -123,13 +123,13 @@ export class IndexEntries {
       this.#hasStaleFileEntries = false
       return
     }
-    const keptBytes = this.#writtenCount * this.entryBytes
-    const file = openTruncatedTo(disk, this.path, keptBytes)
+    const unchangedBytes = this.#writtenCount * this.entryBytes
+    const file = openTruncatedTo(disk, this.path, unchangedBytes)
     try {
       if (this.#count > this.#writtenCount) {
         // Pass a copy, because the write may be deferred and the buffer is reused after a
         // truncation.
-        file.append([this.#bytes.slice(keptBytes, this.#count * this.entryBytes)])
+        file.append([this.#bytes.slice(unchangedBytes, this.#count * this.entryBytes)])
       }
     } finally {
       file.close()

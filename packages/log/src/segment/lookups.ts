@@ -15,17 +15,17 @@ export interface RecordPosition {
 /** Returns the first record at or after offset `from` whose timestamp is at least `timestampMs`. */
 export function* findTimestamp(
   segments: Segments,
-  wanted: { readonly timestampMs: number; readonly from: Offset },
+  query: { readonly timestampMs: number; readonly from: Offset },
 ): Reading<RecordPosition | null> {
   const wantsBytes = (header: BatchHeader): boolean =>
-    header.maxTimestampMs >= wanted.timestampMs && header.lastOffset >= wanted.from
-  for (const segment of segments.from(wanted.from)) {
-    if (segment.isEmpty || (yield* segments.largestTimestampMs(segment)) < wanted.timestampMs)
+    header.maxTimestampMs >= query.timestampMs && header.lastOffset >= query.from
+  for (const segment of segments.from(query.from)) {
+    if (segment.isEmpty || (yield* segments.largestTimestampMs(segment)) < query.timestampMs)
       continue
-    const from = yield* segment.positionBefore(wanted.timestampMs)
+    const from = yield* segment.positionBefore(query.timestampMs)
     let found: RecordPosition | null = null
     yield* segment.scan({ from, wantsBytes }, batch => {
-      if (wantsBytes(batch.header)) found = findRecordInBatch(batch, wanted)
+      if (wantsBytes(batch.header)) found = findRecordInBatch(batch, query)
       return found === null
     })
     if (found !== null) return found
@@ -76,10 +76,10 @@ function largestTimestampIn(batch: ScannedBatch, from: Offset): number {
 
 function findRecordInBatch(
   batch: ScannedBatch,
-  wanted: { readonly timestampMs: number; readonly from: Offset },
+  query: { readonly timestampMs: number; readonly from: Offset },
 ): RecordPosition | null {
   for (const record of recordTimestamps(batch)) {
-    if (record.timestampMs < wanted.timestampMs || record.offset < wanted.from) continue
+    if (record.timestampMs < query.timestampMs || record.offset < query.from) continue
     const { offset, timestampMs } = record
     return { offset, timestampMs, leaderEpoch: batch.header.partitionLeaderEpoch }
   }
@@ -104,8 +104,12 @@ function recordTimestamps(batch: ScannedBatch): readonly { offset: Offset; times
 export function isCold(segments: Segments, offset: Offset): boolean {
   const segmentIndex = Math.max(0, segments.floor(offset))
   const { warmBytes } = segments.context
-  let behindBytes = -segments.at(segmentIndex).estimatePosition(offset)
-  for (let at = segmentIndex; at < segments.all.length && behindBytes < warmBytes; at++)
-    behindBytes += segments.at(at).sizeBytes
-  return behindBytes >= warmBytes
+  let bytesAfterOffset = -segments.at(segmentIndex).estimatePosition(offset)
+  for (
+    let index = segmentIndex;
+    index < segments.all.length && bytesAfterOffset < warmBytes;
+    index++
+  )
+    bytesAfterOffset += segments.at(index).sizeBytes
+  return bytesAfterOffset >= warmBytes
 }

@@ -15,7 +15,7 @@ export const offsetEntryBytes = 8
 export function floorPosition(index: IndexEntries, baseOffset: Offset, offset: Offset): number {
   const relative = offset - baseOffset
   const { bytes } = index
-  const count = index.countWhile(at => int32At(bytes, at) <= relative)
+  const count = index.countWhile(entryPosition => int32At(bytes, entryPosition) <= relative)
   return count === 0 ? 0 : int32At(bytes, (count - 1) * offsetEntryBytes + 4)
 }
 
@@ -28,11 +28,16 @@ export function lastEntryWithin(
 ): { readonly position: number; readonly lastOffset: Offset } | null {
   const { bytes } = index
   const count = index.countWhile(
-    at => int32At(bytes, at + 4) <= positionMax && baseOffset + int32At(bytes, at) < endOffset,
+    entryPosition =>
+      int32At(bytes, entryPosition + 4) <= positionMax &&
+      baseOffset + int32At(bytes, entryPosition) < endOffset,
   )
   if (count === 0) return null
-  const at = (count - 1) * offsetEntryBytes
-  return { position: int32At(bytes, at + 4), lastOffset: baseOffset + int32At(bytes, at) }
+  const entryPosition = (count - 1) * offsetEntryBytes
+  return {
+    position: int32At(bytes, entryPosition + 4),
+    lastOffset: baseOffset + int32At(bytes, entryPosition),
+  }
 }
 
 /**
@@ -43,12 +48,12 @@ export function appendOffsetEntry(
   relativeLastOffset: number,
   position: number,
 ): void {
-  const at = index.push()
-  setInt32(index.bytes, at, relativeLastOffset)
-  setInt32(index.bytes, at + 4, position)
+  const entryPosition = index.push()
+  setInt32(index.bytes, entryPosition, relativeLastOffset)
+  setInt32(index.bytes, entryPosition + 4, position)
 }
 
 export function truncateOffsetIndex(index: IndexEntries, position: number): void {
   const { bytes } = index
-  index.truncateTo(index.countWhile(at => int32At(bytes, at + 4) < position))
+  index.truncateTo(index.countWhile(entryPosition => int32At(bytes, entryPosition + 4) < position))
 }

@@ -8,7 +8,7 @@ export const newLogsPerIteration = 16
  */
 const timeBudgetMs = 5
 /** Maximum appended bytes buffered for files not yet created: 8 KiB each for 2,000 logs. */
-const waitingBytesMax = 16 * 1024 * 1024
+const queuedBytesMax = 16 * 1024 * 1024
 
 /**
  * Spreads file creation over event loop iterations, because thousands of partitions may receive
@@ -18,8 +18,8 @@ const waitingBytesMax = 16 * 1024 * 1024
 export class PendingFiles {
   readonly #clock: Clock
   readonly #perIteration: number
-  readonly #waiting = new Set<PendingFile>()
-  #waitingBytes = 0
+  readonly #queued = new Set<PendingFile>()
+  #queuedBytes = 0
   #remainingCount: number
   #spentMs = 0
   #pause: Promise<void> | null = null
@@ -35,8 +35,8 @@ export class PendingFiles {
    * A new file is deferred if this iteration's budget is used up and its bytes fit in the buffer.
    */
   mustWait(sizeBytes: number): boolean {
-    const isFull = this.#waiting.size > 0 || this.#isBudgetExhausted
-    return isFull && this.#waitingBytes + sizeBytes <= waitingBytesMax
+    const isFull = this.#queued.size > 0 || this.#isBudgetExhausted
+    return isFull && this.#queuedBytes + sizeBytes <= queuedBytesMax
   }
 
   get #isBudgetExhausted(): boolean {
@@ -45,14 +45,14 @@ export class PendingFiles {
 
   /** Queues a file for a later iteration, or adds `sizeBytes` to one that is already queued. */
   enqueue(file: PendingFile, sizeBytes: number): void {
-    this.#waiting.add(file)
-    this.#waitingBytes += sizeBytes
+    this.#queued.add(file)
+    this.#queuedBytes += sizeBytes
     this.#scheduleCreation()
   }
 
   /** Dequeues a file that was created or canceled. `sizeBytes` is the total buffered for it. */
   forget(file: PendingFile, sizeBytes: number): void {
-    if (this.#waiting.delete(file)) this.#waitingBytes -= sizeBytes
+    if (this.#queued.delete(file)) this.#queuedBytes -= sizeBytes
   }
 
   /** Creates a file immediately, and charges it to this iteration's budget. */
@@ -73,7 +73,7 @@ export class PendingFiles {
     void done.then(() => {
       if (this.#pause !== done) return
       this.#pause = null
-      if (this.#waiting.size > 0) this.#scheduleCreation()
+      if (this.#queued.size > 0) this.#scheduleCreation()
     })
   }
 
@@ -91,7 +91,7 @@ export class PendingFiles {
     this.#cancel = null
     this.#remainingCount = this.#perIteration
     this.#spentMs = 0
-    for (const file of this.#waiting) {
+    for (const file of this.#queued) {
       if (this.#isBudgetExhausted) break
       try {
         file.create()

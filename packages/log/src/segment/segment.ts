@@ -318,10 +318,10 @@ export class Segment {
 
   *#sliceBatches(
     chunk: Uint8Array,
-    where: { readonly at: number; readonly start: number },
+    location: { readonly at: number; readonly start: number },
     limits: ReadLimits,
   ): Reading<Uint8Array> {
-    const { at, start } = where
+    const { at, start } = location
     if (lastOffsetAt(chunk, at) >= limits.endOffset) {
       // `endOffset` normally falls between batches, so this is rare and may indicate a corrupt
       // header.
@@ -340,22 +340,22 @@ export class Segment {
       return batch
     }
     const end = Math.min(chunk.length, at + limits.maxBytes)
-    let taken = at
+    let sliceEnd = at
     let nextOffset = 0
-    while (end - taken >= BATCH_OVERHEAD) {
-      this.#checkHeader(chunk, taken, start)
-      const lastOffset = lastOffsetAt(chunk, taken)
-      const batchBytes = batchSizeBytes(chunk, taken)
-      if (lastOffset >= limits.endOffset || batchBytes > end - taken) break
+    while (end - sliceEnd >= BATCH_OVERHEAD) {
+      this.#checkHeader(chunk, sliceEnd, start)
+      const lastOffset = lastOffsetAt(chunk, sliceEnd)
+      const batchBytes = batchSizeBytes(chunk, sliceEnd)
+      if (lastOffset >= limits.endOffset || batchBytes > end - sliceEnd) break
       // Return the valid batches before a corrupt one. The next read starts at the corrupt batch
       // and reports it.
-      if (taken > at && !verifyBatchCrc(chunk, taken, batchBytes)) break
-      if (taken === at) this.#verify(chunk, at, start + at)
+      if (sliceEnd > at && !verifyBatchCrc(chunk, sliceEnd, batchBytes)) break
+      if (sliceEnd === at) this.#verify(chunk, at, start + at)
       nextOffset = lastOffset + 1
-      taken += batchBytes
+      sliceEnd += batchBytes
     }
-    this.#addHint(nextOffset, start + taken)
-    return chunk.subarray(at, taken)
+    this.#addHint(nextOffset, start + sliceEnd)
+    return chunk.subarray(at, sliceEnd)
   }
 
   /** Guards against bit rot: `read` never returns a batch with an invalid checksum. */

@@ -392,8 +392,8 @@ export class Segments implements SegmentOwner {
 
   /** Brings the index files up to date and returns the summary that they match. */
   finalizeIndexes(segment: Segment): SegmentSummary {
-    const known = segment.summary
-    if (known !== null && (segment.indexes === null || !isDirty(segment.indexes))) return known
+    const cached = segment.summary
+    if (cached !== null && (segment.indexes === null || !isDirty(segment.indexes))) return cached
     const indexes = segment.indexes ?? this.indexesOf(segment)
     segment.file.ensureCreated()
     segment.indexMaxTimestamp()
@@ -521,12 +521,12 @@ export class Segments implements SegmentOwner {
       if (kind === 'snapshot' && keepSnapshot) continue
       const isQuarantined =
         kind === 'log' && quarantine !== undefined && segment.baseOffset >= quarantine.fromOffset
-      const retired = isQuarantined
+      const newPath = isQuarantined
         ? segmentFilePath(quarantine.directory, segment.baseOffset, kind)
         : `${path}${deletedSuffix}`
-      disk.rename(path, retired)
-      if (kind === 'log') segment.file.path = retired
-      if (!isQuarantined) paths.push(retired)
+      disk.rename(path, newPath)
+      if (kind === 'log') segment.file.path = newPath
+      if (!isQuarantined) paths.push(newPath)
     }
     segment.file.close()
   }

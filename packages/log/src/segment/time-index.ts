@@ -18,7 +18,7 @@ export function lastOffsetOlderThan(
   timestampMs: number,
 ): Offset {
   const { bytes } = index
-  const count = index.countWhile(at => int64At(bytes, at) < timestampMs)
+  const count = index.countWhile(entryPosition => int64At(bytes, entryPosition) < timestampMs)
   return count === 0
     ? baseOffset - 1
     : baseOffset + int32At(bytes, (count - 1) * timeEntryBytes + 8)
@@ -35,12 +35,12 @@ export function appendTimeEntry(
     const last = (index.count - 1) * timeEntryBytes
     if (int64At(index.bytes, last) >= timestampMs) return
   }
-  const at = index.push()
-  setInt64(index.bytes, at, timestampMs)
-  setInt32(index.bytes, at + 8, relativeOffset)
+  const entryPosition = index.push()
+  setInt64(index.bytes, entryPosition, timestampMs)
+  setInt32(index.bytes, entryPosition + 8, relativeOffset)
 }
 
 export function timeEntriesBelow(index: IndexEntries, relativeOffset: number): number {
   const { bytes } = index
-  return index.countWhile(at => int32At(bytes, at + 8) < relativeOffset)
+  return index.countWhile(entryPosition => int32At(bytes, entryPosition + 8) < relativeOffset)
 }

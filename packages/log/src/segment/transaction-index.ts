@@ -18,30 +18,30 @@ export interface AbortedTransaction {
 }
 
 export function appendAborted(index: IndexEntries, aborted: AbortedTransaction): void {
-  const at = index.push()
+  const entryPosition = index.push()
   const { bytes } = index
-  setInt16(bytes, at, 0)
-  setInt64(bytes, at + 2, aborted.producerId)
-  setInt64(bytes, at + 10, aborted.firstOffset)
-  setInt64(bytes, at + 18, aborted.lastOffset)
-  setInt64(bytes, at + 26, aborted.lastStableOffset)
+  setInt16(bytes, entryPosition, 0)
+  setInt64(bytes, entryPosition + 2, aborted.producerId)
+  setInt64(bytes, entryPosition + 10, aborted.firstOffset)
+  setInt64(bytes, entryPosition + 18, aborted.lastOffset)
+  setInt64(bytes, entryPosition + 26, aborted.lastStableOffset)
 }
 
 export function abortedAt(index: IndexEntries, entryNumber: number): AbortedTransaction {
-  const at = entryNumber * abortedEntryBytes
+  const entryPosition = entryNumber * abortedEntryBytes
   const { bytes } = index
   return {
-    producerId: int64At(bytes, at + 2),
-    firstOffset: int64At(bytes, at + 10),
-    lastOffset: int64At(bytes, at + 18),
-    lastStableOffset: int64At(bytes, at + 26),
+    producerId: int64At(bytes, entryPosition + 2),
+    firstOffset: int64At(bytes, entryPosition + 10),
+    lastOffset: int64At(bytes, entryPosition + 18),
+    lastStableOffset: int64At(bytes, entryPosition + 26),
   }
 }
 
 /** Counts the entries whose marker is below `offset`. Entries are ordered by marker offset. */
 export function abortedCountBelow(index: IndexEntries, offset: Offset): number {
   const { bytes } = index
-  return index.countWhile(at => int64At(bytes, at + 18) < offset)
+  return index.countWhile(entryPosition => int64At(bytes, entryPosition + 18) < offset)
 }
 
 /** Drops the entries of markers at or after `endOffset`. */

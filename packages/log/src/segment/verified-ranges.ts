@@ -24,8 +24,8 @@ export class VerifiedRanges {
 
   add(from: number, to: number, nowMs: number): void {
     const ranges = this.#ranges
-    for (let at = ranges.length - 1; at >= 0; at--) {
-      const range = ranges[at] as Range
+    for (let index = ranges.length - 1; index >= 0; index--) {
+      const range = ranges[index] as Range
       if (nowMs - range.verifiedMs >= this.#windowMs * growthFraction) break
       if (range.from <= from && from <= range.to) {
         range.to = Math.max(range.to, to)

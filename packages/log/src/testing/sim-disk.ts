@@ -101,8 +101,8 @@ export class SimDisk implements AsyncDisk {
     this.check('open', path)
     const found = this.#find(path)
     if (found instanceof SimInode) return new SimFile(this, path, found)
-    if (found !== undefined) throw failed('open', path, 'is a directory')
-    if (options.create !== true) throw failed('open', path, 'not there', 'ENOENT')
+    if (found !== undefined) throw diskFailure('open', path, 'is a directory')
+    if (options.create !== true) throw diskFailure('open', path, 'not there', 'ENOENT')
     const inode = new SimInode()
     this.#put(path, inode)
     return new SimFile(this, path, inode)
@@ -168,15 +168,16 @@ export class SimDisk implements AsyncDisk {
 
   makeDirectory(directory: string): void {
     this.check('makeDirectory', directory)
-    let at = this.#root
+    let current = this.#root
     for (const name of splitPath(directory)) {
-      let next = at.entries.get(this.#storedName(at, name))
+      let next = current.entries.get(this.#storedName(current, name))
       if (next === undefined) {
         next = new SimDirectory()
-        this.#link(at, name, next)
+        this.#link(current, name, next)
       }
-      if (next instanceof SimInode) throw failed('makeDirectory', directory, 'a file is in the way')
-      at = next
+      if (next instanceof SimInode)
+        throw diskFailure('makeDirectory', directory, 'a file is in the way')
+      current = next
     }
   }
 
@@ -187,7 +188,7 @@ export class SimDisk implements AsyncDisk {
     const fromName = this.#storedName(source, baseName(from))
     const toName = this.#storedName(target, baseName(to))
     const node = source.entries.get(fromName)
-    if (node === undefined) throw failed('rename', from, 'not there', 'ENOENT')
+    if (node === undefined) throw diskFailure('rename', from, 'not there', 'ENOENT')
     const change = (side: 'entries' | 'durable'): void => {
       source[side].delete(fromName)
       target[side].set(toName, node)
@@ -200,7 +201,7 @@ export class SimDisk implements AsyncDisk {
     this.check('remove', path)
     const parent = this.#parent(path)
     if (!(this.#find(path) instanceof SimInode)) {
-      throw failed('remove', path, 'no file', 'ENOENT')
+      throw diskFailure('remove', path, 'no file', 'ENOENT')
     }
     this.#unlink(parent, baseName(path))
   }
@@ -233,13 +234,15 @@ export class SimDisk implements AsyncDisk {
   syncDirectory(directory: string): void {
     this.check('syncDirectory', directory)
     const found = this.#find(directory)
-    if (!(found instanceof SimDirectory)) throw failed('syncDirectory', directory, 'no directory')
+    if (!(found instanceof SimDirectory))
+      throw diskFailure('syncDirectory', directory, 'no directory')
     this.#persistNameOperations(found)
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
     const found = this.#find(directory)
-    if (!(found instanceof SimDirectory)) throw failed('syncDirectory', directory, 'no directory')
+    if (!(found instanceof SimDirectory))
+      throw diskFailure('syncDirectory', directory, 'no directory')
     const incarnation = this.#incarnation
     const covered = new Set(this.#nameOperations)
     await new Promise<void>(resolve => this.#afterSync(resolve))
@@ -258,7 +261,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   async modifiedAtMsAsync(path: string): Promise<number | null> {
-    if (!this.exists(path)) throw failed('stat', path, 'no file', 'ENOENT')
+    if (!this.exists(path)) throw diskFailure('stat', path, 'no file', 'ENOENT')
     return this.modifiedAtMs(path)
   }
 
@@ -283,8 +286,8 @@ export class SimDisk implements AsyncDisk {
     if (mode === 'process') return
     this.#dataLossCount++
     const { length } = this.#nameOperations
-    const kept = mode === 'lose-all' ? 0 : this.#random.between(0, length)
-    for (const operation of this.#nameOperations.slice(0, kept)) operation.apply()
+    const survivingCount = mode === 'lose-all' ? 0 : this.#random.between(0, length)
+    for (const operation of this.#nameOperations.slice(0, survivingCount)) operation.apply()
     this.#nameOperations = []
     this.#root.crash(mode, this.#random, new Set())
   }
@@ -338,7 +341,7 @@ export class SimDisk implements AsyncDisk {
   /** @internal */
   checkReadable(inode: SimInode, path: string): void {
     const code = this.#readErrors.get(inode)
-    if (code !== undefined) throw failed('read', path, code, code)
+    if (code !== undefined) throw diskFailure('read', path, code, code)
   }
 
   content(path: string, side: 'cache' | 'durable' = 'cache'): Uint8Array {
@@ -460,23 +463,23 @@ export class SimDisk implements AsyncDisk {
   }
 
   #walk(parts: readonly string[], depth: number): SimDirectory | SimInode | undefined {
-    let at: SimDirectory | SimInode | undefined = this.#root
+    let current: SimDirectory | SimInode | undefined = this.#root
     for (let step = 0; step < depth; step++) {
-      if (!(at instanceof SimDirectory)) return undefined
-      at = at.entries.get(this.#storedName(at, parts[step] as string))
+      if (!(current instanceof SimDirectory)) return undefined
+      current = current.entries.get(this.#storedName(current, parts[step] as string))
     }
-    return at
+    return current
   }
 
   #file(path: string): SimInode {
     const found = this.#find(path)
-    if (!(found instanceof SimInode)) throw failed('read', path, 'no file')
+    if (!(found instanceof SimInode)) throw diskFailure('read', path, 'no file')
     return found
   }
 
   #parent(path: string): SimDirectory {
     const found = this.#walk(splitPath(path), splitPath(path).length - 1)
-    if (!(found instanceof SimDirectory)) throw failed('open', path, 'no such directory')
+    if (!(found instanceof SimDirectory)) throw diskFailure('open', path, 'no such directory')
     return found
   }
 }
@@ -566,15 +569,15 @@ class SimFile implements AsyncFile {
 }
 
 /** Caches split paths, because simulated nodes use the same few repeatedly. */
-const knownParts = new Map<string, readonly string[]>()
-const knownPartsMax = 10_000
+const pathCache = new Map<string, readonly string[]>()
+const pathCacheMax = 10_000
 
 function splitPath(path: string): readonly string[] {
-  let parts = knownParts.get(path)
+  let parts = pathCache.get(path)
   if (parts === undefined) {
-    if (knownParts.size >= knownPartsMax) knownParts.clear()
+    if (pathCache.size >= pathCacheMax) pathCache.clear()
     parts = path.split('/').filter(part => part !== '' && part !== '.')
-    knownParts.set(path, parts)
+    pathCache.set(path, parts)
   }
   return parts
 }
@@ -583,7 +586,7 @@ function baseName(path: string): string {
   return splitPath(path).at(-1) ?? ''
 }
 
-function failed(operation: string, path: string, reason: string, code?: string): ClusterError {
+function diskFailure(operation: string, path: string, reason: string, code?: string): ClusterError {
   return new ClusterError('DISK_FAILED', `${operation} ${path}: ${reason}`, { cause: { code } })
 }
 

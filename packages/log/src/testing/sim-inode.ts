@@ -21,7 +21,7 @@ const firstBytes = 1024
 const slabBytes = 64 * 1024
 const pieceBytesMax = 4096
 
-type Pending =
+type UnsyncedOperation =
   | { readonly kind: 'write'; readonly at: number; readonly data: Uint8Array }
   | { readonly kind: 'truncate'; readonly sizeBytes: number }
 
@@ -34,12 +34,12 @@ export class SimInode {
   /** The content on the device. Bytes after `#durableBytes` are zeroed spare capacity. */
   #durable = new Uint8Array(0)
   #durableBytes = 0
-  #pending: Pending[] = []
+  #pending: UnsyncedOperation[] = []
   /**
    * Pending operations dropped from the front by syncs, so that an older sync does not count them
    * twice.
    */
-  #settledCount = 0
+  #syncedCount = 0
 
   get sizeBytes(): number {
     return this.#sizeBytes
@@ -94,32 +94,32 @@ export class SimInode {
   }
 
   startSync(): number {
-    return this.#settledCount + this.#pending.length
+    return this.#syncedCount + this.#pending.length
   }
 
   finishSync(count: number): void {
-    const settled = this.#pending.splice(0, Math.max(0, count - this.#settledCount))
-    this.#settledCount += settled.length
-    for (const operation of settled) this.#persist(operation)
+    const synced = this.#pending.splice(0, Math.max(0, count - this.#syncedCount))
+    this.#syncedCount += synced.length
+    for (const operation of synced) this.#persist(operation)
   }
 
   forgetPending(): void {
-    this.#settledCount += this.#pending.length
+    this.#syncedCount += this.#pending.length
     this.#pending = []
   }
 
   crash(mode: CrashMode, random: Random): void {
     const pending = this.#pending
-    let kept: Pending[] = []
+    let surviving: UnsyncedOperation[] = []
     if (mode === 'prefix' || mode === 'torn')
-      kept = pending.slice(0, random.between(0, pending.length))
-    if (mode === 'subset') kept = pending.filter(() => random.between(0, 1) === 1)
-    for (const operation of kept) this.#persist(operation)
-    if (mode === 'torn') this.#tear(pending[kept.length], random)
+      surviving = pending.slice(0, random.between(0, pending.length))
+    if (mode === 'subset') surviving = pending.filter(() => random.between(0, 1) === 1)
+    for (const operation of surviving) this.#persist(operation)
+    if (mode === 'torn') this.#tear(pending[surviving.length], random)
     this.replace(this.#durable.subarray(0, this.#durableBytes))
   }
 
-  #persist(operation: Pending): void {
+  #persist(operation: UnsyncedOperation): void {
     if (operation.kind === 'truncate') {
       this.#durable = resized(this.#durable.subarray(0, this.#durableBytes), operation.sizeBytes)
       this.#durableBytes = operation.sizeBytes
@@ -137,7 +137,7 @@ export class SimInode {
     this.#durableBytes = Math.max(this.#durableBytes, end)
   }
 
-  #tear(operation: Pending | undefined, random: Random): void {
+  #tear(operation: UnsyncedOperation | undefined, random: Random): void {
     if (operation === undefined || operation.kind !== 'write') return
     const { at, data } = operation
     const sectors = random.between(0, Math.floor(data.length / sectorBytes))

@@ -7,7 +7,7 @@ export const keysPerPage = 1000
 /** One more than a page, so that one scan also shows whether another page follows. */
 const entriesPerScan = keysPerPage + 1
 
-interface Walk {
+interface ListingOptions {
   readonly root: string
   readonly prefix: string
   readonly startAfter: string
@@ -17,7 +17,7 @@ interface Walk {
 }
 
 /** Yields the entries of a listing in ascending order. */
-export async function* walkKeys(walk: Walk): AsyncGenerator<string> {
+export async function* walkKeys(walk: ListingOptions): AsyncGenerator<string> {
   for (let previous = ''; ;) {
     const entries = await scanDirectory(walk, previous)
     for (const entry of entries) {
@@ -36,7 +36,7 @@ export async function* walkKeys(walk: Walk): AsyncGenerator<string> {
  * Returns the lowest matching entries above `previous`; subdirectories end with `/`. It streams the
  * directory, because sorting a million names would block the event loop.
  */
-async function scanDirectory(walk: Walk, previous: string): Promise<string[]> {
+async function scanDirectory(walk: ListingOptions, previous: string): Promise<string[]> {
   const { root, prefix, page, startAfter } = walk
   const after = page > startAfter ? page : startAfter
   const parent = prefix.slice(0, prefix.lastIndexOf('/') + 1)

@@ -14,33 +14,33 @@ const idleMs = 1000
  */
 export class DownloadBuffers {
   /** At most one per concurrent download. */
-  readonly #spare: Buffer<ArrayBuffer>[] = []
+  readonly #freeBuffers: Buffer<ArrayBuffer>[] = []
   readonly #release = setTimeout(() => {
-    for (const { buffer } of this.#spare.splice(0)) buffer.transfer(0)
+    for (const { buffer } of this.#freeBuffers.splice(0)) buffer.transfer(0)
   }, idleMs).unref()
 
   /** Resolves with null if the body is shorter than `sizeBytes`. */
   async receive(body: Readable, sizeBytes: number): Promise<Payload | null> {
     const isReused = sizeBytes >= mebibyte && sizeBytes <= reusedBytesMax
     const target = isReused ? this.#take(sizeBytes) : Buffer.allocUnsafeSlow(sizeBytes)
-    let at = 0
+    let receivedBytes = 0
     body.on('data', (piece: Buffer<ArrayBuffer>) => {
-      at += piece.copy(target, at)
+      receivedBytes += piece.copy(target, receivedBytes)
       // The HTTP parser gives each piece its own buffer. Freeing it now saves garbage collections.
       if (piece.length === piece.buffer.byteLength) piece.buffer.transfer(0)
     })
     await finished(body)
-    if (at !== sizeBytes) return null
+    if (receivedBytes !== sizeBytes) return null
     if (!isReused) return target
     const bytes = Buffer.allocUnsafeSlow(sizeBytes)
     target.copy(bytes)
-    this.#spare.push(target)
+    this.#freeBuffers.push(target)
     this.#release.refresh()
     return bytes
   }
 
   #take(sizeBytes: number): Buffer<ArrayBuffer> {
-    const spare = this.#spare.pop()
+    const spare = this.#freeBuffers.pop()
     if (spare !== undefined && spare.length >= sizeBytes) return spare
     // Chunks differ slightly in size, so rounding up lets the next one fit.
     return Buffer.allocUnsafeSlow(Math.ceil(sizeBytes / mebibyte) * mebibyte)

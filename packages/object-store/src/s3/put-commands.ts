@@ -46,8 +46,8 @@ export function putWithCrc32c(
   const checksum = Buffer.alloc(4)
   checksum.writeUInt32BE(crc >>> 0)
   const pieces: (Uint8Array | string)[] = []
-  for (let at = 0; at < bytes.length; at += frameBytes) {
-    const frame = bytes.subarray(at, at + frameBytes)
+  for (let position = 0; position < bytes.length; position += frameBytes) {
+    const frame = bytes.subarray(position, position + frameBytes)
     pieces.push(`${frame.length.toString(16)}\r\n`, frame, '\r\n')
   }
   pieces.push(`0\r\nx-amz-checksum-crc32c:${checksum.toString('base64')}\r\n\r\n`)

@@ -117,18 +117,18 @@ export class S3Store implements ObjectStore {
   #concatenate(parts: readonly Uint8Array[]): Payload {
     const sizeBytes = totalBytes(parts)
     const bytes = new Uint8Array(this.#takeBuffer(sizeBytes), 0, sizeBytes)
-    let at = 0
+    let index = 0
     for (const part of parts) {
-      bytes.set(part, at)
-      at += part.length
+      bytes.set(part, index)
+      index += part.length
     }
     return bytes
   }
 
   #takeBuffer(sizeBytes: number): ArrayBuffer {
     if (sizeBytes < mebibyte) return new ArrayBuffer(sizeBytes)
-    const at = this.#spareBuffers.findIndex(buffer => buffer.byteLength >= sizeBytes)
-    const [spare] = at === -1 ? [] : this.#spareBuffers.splice(at, 1)
+    const index = this.#spareBuffers.findIndex(buffer => buffer.byteLength >= sizeBytes)
+    const [spare] = index === -1 ? [] : this.#spareBuffers.splice(index, 1)
     // Chunks differ slightly in size, so rounding up lets the next one fit.
     return spare ?? new ArrayBuffer(Math.ceil(sizeBytes / mebibyte) * mebibyte)
   }

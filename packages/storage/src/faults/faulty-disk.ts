@@ -84,7 +84,7 @@ export class FaultyDisk implements AsyncDisk {
   readonly unsynced = new UnsyncedWrites()
   readonly #disk: AsyncDisk
   readonly #root: string
-  readonly #nameChanges = new Set<Promise<void>>()
+  readonly #entryChanges = new Set<Promise<void>>()
   readonly #faults: DiskFaults
 
   constructor(disk: AsyncDisk, root: string, faults: DiskFaults) {
@@ -120,11 +120,15 @@ export class FaultyDisk implements AsyncDisk {
   async makeDirectoryAsync(directory: string): Promise<void> {
     await this.#faults.delay()
     const created: string[] = []
-    for (let at = this.#absolutePath(directory); !(await this.#existsAsync(at)); at = dirname(at))
-      created.unshift(at)
+    for (
+      let ancestor = this.#absolutePath(directory);
+      !(await this.#existsAsync(ancestor));
+      ancestor = dirname(ancestor)
+    )
+      created.unshift(ancestor)
     if (created.length === 0) return
     this.#faults.requireSpace('make directory', directory)
-    await this.#changeName(this.#disk.makeDirectoryAsync(directory), () => {
+    await this.#trackEntryChange(this.#disk.makeDirectoryAsync(directory), () => {
       for (const path of created) this.unsynced.directoryCreated(path)
     })
   }
@@ -132,23 +136,23 @@ export class FaultyDisk implements AsyncDisk {
   async renameAsync(from: string, to: string): Promise<void> {
     await this.#faults.delay()
     const replaces = await this.#existsAsync(to)
-    await this.#changeName(this.#disk.renameAsync(from, to), () =>
+    await this.#trackEntryChange(this.#disk.renameAsync(from, to), () =>
       this.unsynced.renamed(this.#absolutePath(from), this.#absolutePath(to), replaces),
     )
   }
 
   async removeFileAsync(path: string): Promise<void> {
     await this.#faults.delay()
-    await this.#changeName(this.#disk.removeFileAsync(path), () =>
+    await this.#trackEntryChange(this.#disk.removeFileAsync(path), () =>
       this.unsynced.removed(this.#absolutePath(path)),
     )
   }
 
-  async #changeName(change: Promise<void>, record: () => void): Promise<void> {
+  async #trackEntryChange(change: Promise<void>, record: () => void): Promise<void> {
     const recorded: Promise<void> = change
       .then(record)
-      .finally(() => this.#nameChanges.delete(recorded))
-    this.#nameChanges.add(recorded)
+      .finally(() => this.#entryChanges.delete(recorded))
+    this.#entryChanges.add(recorded)
     await recorded
   }
 
@@ -157,17 +161,17 @@ export class FaultyDisk implements AsyncDisk {
    * `unsynced` knows every file's path.
    */
   static betweenNameChanges(disks: readonly FaultyDisk[], use: () => void): void {
-    const changes = disks.flatMap(disk => [...disk.#nameChanges])
+    const changes = disks.flatMap(disk => [...disk.#entryChanges])
     if (changes.length === 0) use()
     else void Promise.allSettled(changes).then(() => FaultyDisk.betweenNameChanges(disks, use))
   }
 
   async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
     this.#faults.requireSpace('write', path)
-    const names = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
+    const entryChanges = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
     await this.#faults.delay()
     await this.#disk.writeFileAtomicAsync(path, content)
-    this.unsynced.directorySynced(names)
+    this.unsynced.directorySynced(entryChanges)
   }
 
   exists(path: string): boolean {
@@ -182,8 +186,12 @@ export class FaultyDisk implements AsyncDisk {
     if (this.#disk.exists(directory)) return
     this.#faults.requireSpace('make directory', directory)
     const created: string[] = []
-    for (let at = this.#absolutePath(directory); !this.#disk.exists(at); at = dirname(at))
-      created.push(at)
+    for (
+      let ancestor = this.#absolutePath(directory);
+      !this.#disk.exists(ancestor);
+      ancestor = dirname(ancestor)
+    )
+      created.push(ancestor)
     this.#disk.makeDirectory(directory)
     for (const path of created.toReversed()) this.unsynced.directoryCreated(path)
   }
@@ -215,23 +223,23 @@ export class FaultyDisk implements AsyncDisk {
   writeFileAtomic(path: string, content: Uint8Array): void {
     this.#faults.requireSpace('write', path)
     this.#faults.stall()
-    const names = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
+    const entryChanges = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
     this.#disk.writeFileAtomic(path, content)
-    this.unsynced.directorySynced(names)
+    this.unsynced.directorySynced(entryChanges)
   }
 
   syncDirectory(directory: string): void {
     this.#faults.stall()
-    const names = this.unsynced.namesIn(this.#absolutePath(directory))
+    const entryChanges = this.unsynced.namesIn(this.#absolutePath(directory))
     this.#disk.syncDirectory(directory)
-    this.unsynced.directorySynced(names)
+    this.unsynced.directorySynced(entryChanges)
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
-    const names = this.unsynced.namesIn(this.#absolutePath(directory))
+    const entryChanges = this.unsynced.namesIn(this.#absolutePath(directory))
     await this.#disk.syncDirectoryAsync(directory)
     await this.#faults.delay()
-    this.unsynced.directorySynced(names)
+    this.unsynced.directorySynced(entryChanges)
   }
 
   /**

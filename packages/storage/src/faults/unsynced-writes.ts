@@ -33,7 +33,7 @@ export class FileState {
 }
 
 /** A create or rename that a power loss undoes, unless the directory has been fsynced since. */
-interface NameChange {
+interface EntryChange {
   readonly kind: 'created' | 'renamed'
   readonly path: string
   /** The path before the rename. */
@@ -63,19 +63,19 @@ const zeroTailBytesMax = 4096
  */
 export class UnsyncedWrites {
   readonly #files = new PathMap<FileState>()
-  #names: NameChange[] = []
+  #entryChanges: EntryChange[] = []
 
   opened(path: string, isNew: boolean, sizeBytes: number): FileState {
-    const known = this.#files.get(path)
-    if (known !== undefined) return known
+    const existing = this.#files.get(path)
+    if (existing !== undefined) return existing
     const state = new FileState(isNew ? 0 : sizeBytes)
     this.#files.set(path, state)
-    if (isNew) this.#names.push({ kind: 'created', path, from: '' })
+    if (isNew) this.#entryChanges.push({ kind: 'created', path, from: '' })
     return state
   }
 
   directoryCreated(path: string): void {
-    this.#names.push({ kind: 'created', path, from: '' })
+    this.#entryChanges.push({ kind: 'created', path, from: '' })
   }
 
   /**
@@ -85,29 +85,31 @@ export class UnsyncedWrites {
   renamed(from: string, to: string, replaces: boolean): void {
     for (const [path, state] of this.#files.take(from))
       this.#files.set(to + path.slice(from.length), state)
-    this.#names = this.#names.map(change =>
+    this.#entryChanges = this.#entryChanges.map(change =>
       isBelow(change.path, from)
         ? { ...change, path: to + change.path.slice(from.length) }
         : change,
     )
-    if (!replaces) this.#names.push({ kind: 'renamed', path: to, from })
+    if (!replaces) this.#entryChanges.push({ kind: 'renamed', path: to, from })
   }
 
   removed(path: string): void {
     this.#files.take(path)
-    this.#names = this.#names.filter(change => change.path !== path && !isBelow(change.path, path))
+    this.#entryChanges = this.#entryChanges.filter(
+      change => change.path !== path && !isBelow(change.path, path),
+    )
   }
 
   /**
    * Returns the unsynced creates and renames in a directory. Pass them to `directorySynced` when an
    * fsync that starts now completes.
    */
-  namesIn(directory: string): ReadonlySet<NameChange> {
-    return new Set(this.#names.filter(({ path }) => dirname(path) === directory))
+  namesIn(directory: string): ReadonlySet<EntryChange> {
+    return new Set(this.#entryChanges.filter(({ path }) => dirname(path) === directory))
   }
 
-  directorySynced(changes: ReadonlySet<NameChange>): void {
-    this.#names = this.#names.filter(change => !changes.has(change))
+  directorySynced(changes: ReadonlySet<EntryChange>): void {
+    this.#entryChanges = this.#entryChanges.filter(change => !changes.has(change))
   }
 
   /**
@@ -121,8 +123,8 @@ export class UnsyncedWrites {
       bytes += lost
       files += lost > 0 ? 1 : 0
     }
-    const kept = random.between(0, this.#names.length)
-    const undone = this.#names.slice(kept).toReversed()
+    const survivingCount = random.between(0, this.#entryChanges.length)
+    const undone = this.#entryChanges.slice(survivingCount).toReversed()
     for (const change of undone) undo(change)
     return { bytes, files, names: undone.length }
   }
@@ -145,7 +147,7 @@ function discardUnsyncedTail(path: string, durableBytes: number, random: Random)
   return sizeBytes - keptBytes
 }
 
-function undo({ kind, path, from }: NameChange): void {
+function undo({ kind, path, from }: EntryChange): void {
   if (kind === 'created') fs.rmSync(path, { recursive: true, force: true })
   else if (fs.existsSync(path) && !fs.existsSync(from)) fs.renameSync(path, from)
 }

@@ -34,9 +34,9 @@ export class DurableMarker {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
       throw diskError('read', path, error)
     }
-    const slots = [0, slotBytes].flatMap(at => {
+    const slots = [0, slotBytes].flatMap(position => {
       try {
-        const content = verifyCrc(bytes.subarray(at, at + slotContentBytes), 'marker')
+        const content = verifyCrc(bytes.subarray(position, position + slotContentBytes), 'marker')
         return [content.readUInt32BE(0) * 2 ** 32 + content.readUInt32BE(4)]
       } catch {
         return []
@@ -93,13 +93,13 @@ export class DurableMarker {
       const position = this.#nextSlot * slotBytes
       this.#nextSlot = this.#nextSlot === 0 ? 1 : 0
       await new Promise<void>((resolve, reject) => {
-        const settle = (error: NodeJS.ErrnoException | null): void => {
+        const onComplete = (error: NodeJS.ErrnoException | null): void => {
           if (error === null) resolve()
           else reject(diskError('write', this.#path, error))
         }
         fs.write(this.#fd, slot, 0, slot.length, position, error => {
-          if (error === null) fs.fdatasync(this.#fd, settle)
-          else settle(error)
+          if (error === null) fs.fdatasync(this.#fd, onComplete)
+          else onComplete(error)
         })
       })
       this.#writtenSequence = sequence

@@ -119,7 +119,7 @@ export class LevelQuorumStore implements QuorumStore {
 
   write(write: QuorumWrite, done: () => void): void {
     if (this.#isStopped) return
-    this.#queue.push({ operations: this.#plan(write), done })
+    this.#queue.push({ operations: this.#toOperations(write), done })
     this.#writing ??= this.#drain()
   }
 
@@ -147,7 +147,7 @@ export class LevelQuorumStore implements QuorumStore {
    * Converts a write to database operations. Writes are applied in order, so the next one can build
    * on this state immediately.
    */
-  #plan({ vote, truncateTo, append, snapshot }: QuorumWrite): Operation[] {
+  #toOperations({ vote, truncateTo, append, snapshot }: QuorumWrite): Operation[] {
     const operations: Operation[] = []
     if (vote !== undefined) this.#state = { ...this.#state, vote }
     if (truncateTo !== undefined) this.#truncate(truncateTo, operations)
@@ -282,8 +282,8 @@ function planSnapshot(
   const generation = (before?.generation ?? 0) + 1
   const content = Buffer.concat([voters, state])
   let chunkCount = 0
-  for (let at = 0; at < content.length; at += snapshotChunkBytes) {
-    const value = content.subarray(at, at + snapshotChunkBytes)
+  for (let position = 0; position < content.length; position += snapshotChunkBytes) {
+    const value = content.subarray(position, position + snapshotChunkBytes)
     operations.push({ type: 'put', key: chunkKey(generation, chunkCount++), value })
   }
   return {

@@ -34,7 +34,7 @@ export class WriteThread {
   readonly #worker: Worker
   #waiting: Write[] = []
   #inFlight: readonly Write[] = []
-  #isSendingSoon = false
+  #isSendScheduled = false
   #state: 'starting' | 'ready' | 'ended' = 'starting'
 
   /** Returns null if the thread cannot be created. */
@@ -72,7 +72,7 @@ export class WriteThread {
 
   write(write: Write): void {
     this.#waiting.push(write)
-    this.#sendSoon()
+    this.#scheduleSend()
   }
 
   /** Writes that the thread has not completed when it exits are retried in the pool. */
@@ -81,25 +81,25 @@ export class WriteThread {
     void this.#worker.terminate()
   }
 
-  #sendSoon(): void {
-    if (this.#isSendingSoon || this.#inFlight.length > 0 || this.#waiting.length === 0) return
-    this.#isSendingSoon = true
+  #scheduleSend(): void {
+    if (this.#isSendScheduled || this.#inFlight.length > 0 || this.#waiting.length === 0) return
+    this.#isSendScheduled = true
     setImmediate(this.#send)
   }
 
   readonly #send = (): void => {
-    this.#isSendingSoon = false
+    this.#isSendScheduled = false
     const { control, descriptors, positions, sizes, bytes } = this.#batch
     let count = 0
-    let at = 0
+    let byteOffset = 0
     for (const { fd, parts, sizeBytes, position } of this.#waiting) {
-      if (count === writesMax || at + sizeBytes > batchBytesMax) break
+      if (count === writesMax || byteOffset + sizeBytes > batchBytesMax) break
       descriptors[count] = fd
       positions[count] = position
       sizes[count++] = sizeBytes
       for (const part of parts) {
-        bytes.set(part, at)
-        at += part.length
+        bytes.set(part, byteOffset)
+        byteOffset += part.length
       }
     }
     if (count === 0) return
@@ -127,7 +127,7 @@ export class WriteThread {
       if (result >= 0) write.done(null, result)
       else write.done(writeError(result), 0)
     }
-    this.#sendSoon()
+    this.#scheduleSend()
   }
 
   /** Repeating a completed write is harmless: it writes the same bytes at the same position. */

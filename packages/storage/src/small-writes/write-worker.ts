@@ -5,9 +5,9 @@ import { countAt, ownerAt, owners, type WriteBatch } from './write-batch.ts'
 
 const { control, descriptors, positions, sizes, bytes } = workerData as WriteBatch
 
-function write(index: number, at: number, sizeBytes: number): number {
+function write(index: number, byteOffset: number, sizeBytes: number): number {
   try {
-    return writeSync(descriptors[index] as number, bytes, at, sizeBytes, positions[index])
+    return writeSync(descriptors[index] as number, bytes, byteOffset, sizeBytes, positions[index])
   } catch (error) {
     const { errno } = error as NodeJS.ErrnoException
     if (errno === undefined) throw error
@@ -18,10 +18,10 @@ function write(index: number, at: number, sizeBytes: number): number {
 parentPort?.postMessage('ready')
 for (;;) {
   while (Atomics.load(control, ownerAt) === owners.loop) Atomics.wait(control, ownerAt, owners.loop)
-  for (let index = 0, at = 0; index < (control[countAt] as number); index++) {
+  for (let index = 0, byteOffset = 0; index < (control[countAt] as number); index++) {
     const sizeBytes = sizes[index] as number
-    sizes[index] = write(index, at, sizeBytes)
-    at += sizeBytes
+    sizes[index] = write(index, byteOffset, sizeBytes)
+    byteOffset += sizeBytes
   }
   Atomics.store(control, ownerAt, owners.loop)
   Atomics.notify(control, ownerAt)

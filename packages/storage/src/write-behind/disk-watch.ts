@@ -27,7 +27,7 @@ export class DiskWatch {
   readonly #about: { readonly nodes: readonly NodeId[] }
   readonly #time: Histogram
   readonly #inFlight = new Set<Operation>()
-  #isArmed = false
+  #isCheckScheduled = false
   #reportedMs = -Infinity
   #slow: { readonly eventId: EventId; readonly sinceMs: number; lastMs: number } | null = null
   #lastSlow = { atMs: -Infinity, waitMs: 0 }
@@ -75,7 +75,7 @@ export class DiskWatch {
   begin(doing: string, path: string): Operation {
     const operation: Operation = { doing, path, startedMs: this.#clock.monotonicMs() }
     this.#inFlight.add(operation)
-    this.#arm()
+    this.#scheduleCheck()
     return operation
   }
 
@@ -92,13 +92,13 @@ export class DiskWatch {
    * Checks once a second while an operation is in flight, because on a hung disk it never
    * completes.
    */
-  #arm(): void {
-    if (this.#isArmed || (this.#inFlight.size === 0 && this.#slow === null)) return
-    this.#isArmed = true
+  #scheduleCheck(): void {
+    if (this.#isCheckScheduled || (this.#inFlight.size === 0 && this.#slow === null)) return
+    this.#isCheckScheduled = true
     this.#clock.wakeAt(this.#clock.monotonicMs() + slowMs, () => {
-      this.#isArmed = false
+      this.#isCheckScheduled = false
       this.#check()
-      this.#arm()
+      this.#scheduleCheck()
     })
   }
 

@@ -6,7 +6,7 @@
 export class KeyedQueue {
   readonly #lastTaskByKey = new Map<string, Promise<void>>()
   /** Unfinished work since the last `waitForAll`, whose barrier covers all earlier work. */
-  readonly #recent = new Set<Promise<void>>()
+  readonly #tasksSinceBarrier = new Set<Promise<void>>()
   readonly #failed: (error: unknown) => void
   /**
    * Callers of `settled`, woken on failure. Racing against a shared failure promise would leak
@@ -24,25 +24,25 @@ export class KeyedQueue {
   }
 
   run(keys: readonly string[], work: () => Promise<void>): Promise<void> {
-    const before: Promise<void>[] = []
+    const dependencies: Promise<void>[] = []
     for (const key of keys) {
       const last = this.#lastTaskByKey.get(key)
-      if (last !== undefined) before.push(last)
+      if (last !== undefined) dependencies.push(last)
     }
-    return this.#add(keys, before, work)
+    return this.#add(keys, dependencies, work)
   }
 
   /** Makes later work under a key wait for all earlier work under every key. */
   waitForAll(key: string): void {
-    const before = [...this.#recent]
-    this.#recent.clear()
-    if (before.length > 0) void this.#add([key], before, async () => {})
+    const dependencies = [...this.#tasksSinceBarrier]
+    this.#tasksSinceBarrier.clear()
+    if (dependencies.length > 0) void this.#add([key], dependencies, async () => {})
   }
 
   /** Makes later work under `key` wait for the earlier work under `other`. */
   waitFor(key: string, other: string): void {
-    const before = [key, other].flatMap(each => this.#lastTaskByKey.get(each) ?? [])
-    if (this.#lastTaskByKey.has(other)) void this.#add([key], before, async () => {})
+    const dependencies = [key, other].flatMap(each => this.#lastTaskByKey.get(each) ?? [])
+    if (this.#lastTaskByKey.has(other)) void this.#add([key], dependencies, async () => {})
   }
 
   /**
@@ -65,25 +65,26 @@ export class KeyedQueue {
 
   #add(
     keys: readonly string[],
-    before: readonly Promise<void>[],
+    dependencies: readonly Promise<void>[],
     work: () => Promise<void>,
   ): Promise<void> {
-    const ended: Promise<void> = this.#perform(before, work, () => {
-      this.#recent.delete(ended)
+    const ended: Promise<void> = this.#runAfter(dependencies, work, () => {
+      this.#tasksSinceBarrier.delete(ended)
       for (const key of keys)
         if (this.#lastTaskByKey.get(key) === ended) this.#lastTaskByKey.delete(key)
     })
     for (const key of keys) this.#lastTaskByKey.set(key, ended)
-    this.#recent.add(ended)
+    this.#tasksSinceBarrier.add(ended)
     return ended
   }
 
-  async #perform(
-    before: readonly Promise<void>[],
+  async #runAfter(
+    dependencies: readonly Promise<void>[],
     work: () => Promise<void>,
     forget: () => void,
   ): Promise<void> {
-    if (before.length > 0) await (before.length === 1 ? before[0] : Promise.all(before))
+    if (dependencies.length > 0)
+      await (dependencies.length === 1 ? dependencies[0] : Promise.all(dependencies))
     if (!this.#hasFailed) {
       try {
         await work()

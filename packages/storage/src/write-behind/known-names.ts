@@ -7,7 +7,7 @@ const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
  * would block behind a change in flight, which can take seconds.
  */
 export class KnownNames {
-  readonly #inDirectory = new PathMap<Set<string>>()
+  readonly #entriesByDirectory = new PathMap<Set<string>>()
   readonly #root: string
   readonly #readDirectory: (directory: string) => readonly string[]
 
@@ -36,31 +36,31 @@ export class KnownNames {
     if (directory === '' || directory === this.#root || this.has(directory)) return
     this.directoryCreated(parentOf(directory))
     this.created(directory)
-    this.#inDirectory.set(directory, new Set())
+    this.#entriesByDirectory.set(directory, new Set())
   }
 
   removed(path: string): void {
     this.#entriesIn(parentOf(path)).delete(baseName(path))
-    this.#inDirectory.take(path)
+    this.#entriesByDirectory.take(path)
   }
 
   moved(from: string, to: string): void {
     // The cached subdirectories move with their parent.
-    const below = this.#inDirectory.take(from)
+    const below = this.#entriesByDirectory.take(from)
     this.removed(from)
     this.removed(to)
     this.created(to)
     for (const [directory, names] of below)
-      this.#inDirectory.set(to + directory.slice(from.length), names)
+      this.#entriesByDirectory.set(to + directory.slice(from.length), names)
   }
 
   #entriesIn(directory: string): Set<string> {
-    const known = this.#inDirectory.get(directory)
-    if (known !== undefined) return known
+    const cached = this.#entriesByDirectory.get(directory)
+    if (cached !== undefined) return cached
     // Do not read the disk, which may still have a directory whose rename or removal is pending.
     if (isBelow(directory, this.#root) && !this.has(directory)) return new Set()
     const names = new Set(this.#readDirectory(directory))
-    this.#inDirectory.set(directory, names)
+    this.#entriesByDirectory.set(directory, names)
     return names
   }
 }

@@ -3,7 +3,7 @@ import { isBelow, parentOf } from './path-map.ts'
 /**
  * A null `from` creates a new, empty entry. A null `to` removes the entry and everything below it.
  */
-interface NameChange {
+interface EntryChange {
   /** Sequence number, in call order. */
   readonly sequence: number
   readonly from: string | null
@@ -15,7 +15,7 @@ interface NameChange {
  */
 export class PendingNames {
   /** The changes from or to each path, oldest first. */
-  readonly #byPath = new Map<string, NameChange[]>()
+  readonly #byPath = new Map<string, EntryChange[]>()
   #count = 0
 
   /** Call the returned function when the change has reached the disk. */
@@ -49,23 +49,23 @@ export class PendingNames {
    * have the old or the new name.
    */
   possiblePaths(path: string): readonly string[] {
-    let at = path
+    let current = path
     const candidates = [path]
-    let change = this.#lastBefore(Infinity, at)
-    for (; change !== null; change = this.#lastBefore(change.sequence, at)) {
+    let change = this.#lastBefore(Infinity, current)
+    for (; change !== null; change = this.#lastBefore(change.sequence, current)) {
       const { from, to } = change
-      if (from === null || to === null || !(at === to || isBelow(at, to))) return [path]
-      at = from + at.slice(to.length)
-      candidates.unshift(at)
+      if (from === null || to === null || !(current === to || isBelow(current, to))) return [path]
+      current = from + current.slice(to.length)
+      candidates.unshift(current)
     }
     return candidates
   }
 
   /** Returns the last change before `sequence` that affects the path or one of its ancestors. */
-  #lastBefore(sequence: number, path: string): NameChange | null {
-    let last: NameChange | null = null
-    for (let at = path; at !== ''; at = parentOf(at)) {
-      const change = this.#byPath.get(at)?.findLast(each => each.sequence < sequence)
+  #lastBefore(sequence: number, path: string): EntryChange | null {
+    let last: EntryChange | null = null
+    for (let current = path; current !== ''; current = parentOf(current)) {
+      const change = this.#byPath.get(current)?.findLast(each => each.sequence < sequence)
       if (change !== undefined && (last === null || change.sequence > last.sequence)) last = change
     }
     return last

@@ -52,9 +52,10 @@ export class PrefixCopier {
 async function copyPrefix(source: AsyncFile, copy: AsyncFile, sizeBytes: number): Promise<void> {
   await copy.truncateAsync(0)
   while (copy.sizeBytes < sizeBytes) {
-    const at = copy.sizeBytes
-    const chunk = await source.readAsync(at, Math.min(chunkBytes, sizeBytes - at))
-    if (chunk.length === 0) throw new ClusterError('CORRUPT', `${source.path} ends at byte ${at}`)
+    const position = copy.sizeBytes
+    const chunk = await source.readAsync(position, Math.min(chunkBytes, sizeBytes - position))
+    if (chunk.length === 0)
+      throw new ClusterError('CORRUPT', `${source.path} ends at byte ${position}`)
     await copy.appendAsync([chunk])
     free(chunk)
   }

@@ -34,7 +34,7 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #disk: AsyncDisk
   readonly #root: string
   readonly #queue: KeyedQueue
-  readonly #watch: DiskWatch | null
+  readonly #slowDisk: DiskWatch | null
   readonly #hungDisk: HungDiskDetector | undefined
   readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
   readonly #copier: PrefixCopier | undefined
@@ -63,16 +63,16 @@ export class WriteBehindDisk implements ServingDisk {
   }) {
     this.#descriptors = new Descriptors(
       options.openFileCountMax ?? Infinity,
-      file => this.#hasName(file),
+      file => this.#isLinked(file),
       options.sharesPool,
     )
-    this.#watch = options.watch ?? null
+    this.#slowDisk = options.watch ?? null
     this.#hungDisk = options.hungDisk
     this.#alreadyDeleted = options.alreadyDeleted
     this.#copier = options.copier
     this.#disk = options.disk
     this.#root = options.root
-    this.#knownNames = new KnownNames(options.root, directory => this.#listNow(directory))
+    this.#knownNames = new KnownNames(options.root, directory => this.#listOnDisk(directory))
     this.#queue = new KeyedQueue(error => {
       // The only remaining write records the failure on disk, and it must be synchronous.
       this.#isWriteBehind = false
@@ -89,7 +89,7 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   get waitMs(): number {
-    return this.#watch?.waitMs ?? 0
+    return this.#slowDisk?.waitMs ?? 0
   }
 
   settled(directory?: string): Promise<void> {
@@ -144,7 +144,7 @@ export class WriteBehindDisk implements ServingDisk {
     return path === this.#root || isBelow(this.#root, path)
   }
 
-  #listNow(directory: string): readonly string[] {
+  #listOnDisk(directory: string): readonly string[] {
     return this.#pendingNames
       .possiblePaths(directory)
       .flatMap(diskPath => this.#disk.list(diskPath))
@@ -458,16 +458,16 @@ export class WriteBehindDisk implements ServingDisk {
     file.useCount--
     if (file.useCount > 0) return
     this.#descriptors.close(file)
-    if (this.#hasName(file)) this.#files.delete(file.path)
+    if (this.#isLinked(file)) this.#files.delete(file.path)
   }
 
   /** Returns false if the file was removed, or another one has taken its name. */
-  #hasName(file: WriteBehindFile): boolean {
+  #isLinked(file: WriteBehindFile): boolean {
     return this.#files.get(file.path) === file
   }
 
   #isDeleted(file: WriteBehindFile): boolean {
-    return file.underlying === null && !this.#hasName(file)
+    return file.underlying === null && !this.#isLinked(file)
   }
 
   /** Queues work on a file in the order of its directory. */
@@ -516,7 +516,7 @@ export class WriteBehindDisk implements ServingDisk {
     // Removing a directory or copying a file takes many system calls, even on a healthy disk.
     const isCopy = slots === this.#descriptors.copies
     const isLong = isCopy || slots === this.#descriptors.removals
-    const watched = isCopy ? undefined : this.#watch?.begin(action, path)
+    const watched = isCopy ? undefined : this.#slowDisk?.begin(action, path)
     const operation = isLong ? undefined : this.#hungDisk?.begin('write', path)
     if (file !== null) this.#descriptors.callStarted(file)
     try {
@@ -529,7 +529,7 @@ export class WriteBehindDisk implements ServingDisk {
       if (operation !== undefined) this.#hungDisk?.end(operation)
       slots.release()
     }
-    if (watched !== undefined) this.#watch?.end(watched)
+    if (watched !== undefined) this.#slowDisk?.end(watched)
     if (file !== null) this.release(file)
   }
 

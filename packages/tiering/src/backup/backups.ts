@@ -85,9 +85,9 @@ export class Backups {
     this.#partitions = new Map()
     for (const source of sources()) {
       const { log } = source
-      const known = previous.get(log)
-      const isCurrent = known?.tier.id === tier.id && known.source.isLeader()
-      const writer = isCurrent ? known : new PartitionBackupWriter(this.#context, tier, source)
+      const existing = previous.get(log)
+      const isCurrent = existing?.tier.id === tier.id && existing.source.isLeader()
+      const writer = isCurrent ? existing : new PartitionBackupWriter(this.#context, tier, source)
       previous.delete(log)
       this.#partitions.set(log, writer)
       if (!writer.isDue()) continue

@@ -21,30 +21,32 @@ export function* committedBatches(
   { records, abortedTransactions }: Fetched,
   logName: string,
 ): Steps<Uint8Array> {
-  const upcoming = (abortedTransactions ?? []).toSorted((a, b) => b.firstOffset - a.firstOffset)
-  const aborting = new Set<ProducerId>()
+  const upcomingAborts = (abortedTransactions ?? []).toSorted(
+    (a, b) => b.firstOffset - a.firstOffset,
+  )
+  const abortedProducers = new Set<ProducerId>()
   const output = new Uint8Array(records.length)
   let length = 0
-  for (let at = 0; at < records.length;) {
+  for (let position = 0; position < records.length;) {
     yield
-    const header = readBatchHeader(records, at)
-    const batch = records.subarray(at, at + header.sizeBytes)
-    at += header.sizeBytes
+    const header = readBatchHeader(records, position)
+    const batch = records.subarray(position, position + header.sizeBytes)
+    position += header.sizeBytes
     if (!verifyBatchCrc(batch, 0, header.sizeBytes))
       throw new ClusterError(
         'CORRUPT',
         `The batch at offset ${header.baseOffset} of ${logName} fails its checksum.`,
       )
     for (
-      let next = upcoming.at(-1);
+      let next = upcomingAborts.at(-1);
       next && next.firstOffset <= header.lastOffset;
-      next = upcoming.at(-1)
+      next = upcomingAborts.at(-1)
     ) {
-      aborting.add(next.producerId)
-      upcoming.pop()
+      abortedProducers.add(next.producerId)
+      upcomingAborts.pop()
     }
-    if (header.isControl) aborting.delete(header.producerId)
-    const isAborted = header.isTransactional && aborting.has(header.producerId)
+    if (header.isControl) abortedProducers.delete(header.producerId)
+    const isAborted = header.isTransactional && abortedProducers.has(header.producerId)
     if (header.isControl || isAborted || header.recordCount === 0) continue
     output.set(batch, length)
     if (header.producerId >= 0) removeProducer(output.subarray(length, length + batch.length))

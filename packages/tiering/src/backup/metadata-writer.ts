@@ -52,7 +52,7 @@ function hasAdminChange(before: Image, after: Image): boolean {
 export class MetadataBackupWriter {
   readonly #context: TierContext
   readonly #staticConfig: StaticConfig
-  #written: Image | null = null
+  #backedUpImage: Image | null = null
   #upToDateAtMs: number
 
   constructor(context: TierContext, staticConfig: StaticConfig) {
@@ -62,19 +62,20 @@ export class MetadataBackupWriter {
   }
 
   pendingAgeMs(): number {
-    const [written, image] = [this.#written, this.#context.image()]
+    const [backedUp, image] = [this.#backedUpImage, this.#context.image()]
     const nowMs = this.#context.clock.monotonicMs()
     if (
-      written !== null &&
-      routineFields.every(field => written[field] === image[field]) &&
-      !hasAdminChange(written, image)
+      backedUp !== null &&
+      routineFields.every(field => backedUp[field] === image[field]) &&
+      !hasAdminChange(backedUp, image)
     )
       this.#upToDateAtMs = nowMs
     return nowMs - this.#upToDateAtMs
   }
 
   isDue(): boolean {
-    if (this.#written === null || hasAdminChange(this.#written, this.#context.image())) return true
+    if (this.#backedUpImage === null || hasAdminChange(this.#backedUpImage, this.#context.image()))
+      return true
     return this.pendingAgeMs() >= this.#context.config().recoveryPointMs / 2
   }
 
@@ -106,7 +107,7 @@ export class MetadataBackupWriter {
       if (context.image().tier?.id !== tier.id) return
       await store.put(name + backupSuffix, [encodeJson('metadata-backup', backup)])
     }
-    this.#written = image
+    this.#backedUpImage = image
     this.#upToDateAtMs = startedMs
   }
 

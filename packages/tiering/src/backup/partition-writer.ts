@@ -44,7 +44,7 @@ export interface BackupSource {
 
 type Position = Pick<PartitionBackup, 'startOffset' | 'nextOffset' | 'lastEpoch' | 'writtenWallMs'>
 /** A backup, or the part of one that was uploaded before a failure. */
-type Base = Omit<Position, 'lastEpoch'> & Pick<PartitionBackup, 'chunks' | 'fullCopyWallMs'>
+type BaseBackup = Omit<Position, 'lastEpoch'> & Pick<PartitionBackup, 'chunks' | 'fullCopyWallMs'>
 
 /** Backs up one partition during one leader epoch, incrementally where that is safe. */
 export class PartitionBackupWriter {
@@ -53,9 +53,9 @@ export class PartitionBackupWriter {
   readonly #context: TierContext
   readonly #prefix: string
   /** What the next backup may extend. Undefined until the bucket has been listed. */
-  #base: Base | null | undefined
+  #base: BaseBackup | null | undefined
   #written: Position | null = null
-  #hold: PartitionBackup['hold'] = null
+  #pruneHold: PartitionBackup['hold'] = null
   #sequence = 0
   #upToDateAtMs: number
 
@@ -115,7 +115,7 @@ export class PartitionBackupWriter {
       partitionCount: topic.partitions.length,
       metadataOffset: image.endOffset,
       leaderEpoch,
-      hold: this.#hold,
+      hold: this.#pruneHold,
       fullCopyWallMs: this.#base?.fullCopyWallMs ?? copied.writtenWallMs,
     }
     await store.put(name + backupSuffix, [encodeJson('partition-backup', backup)])
@@ -124,7 +124,7 @@ export class PartitionBackupWriter {
     this.#upToDateAtMs = startedMs
   }
 
-  async #findBase(): Promise<Base | null> {
+  async #findBase(): Promise<BaseBackup | null> {
     const { store, clock, logEvent } = this.#context
     const ownKey = await findNewestBackup(store, this.#prefix)
     const key = ownKey ?? (await this.#findInheritedBackup())
@@ -133,11 +133,11 @@ export class PartitionBackupWriter {
     if (isOwn) this.#sequence = parseBackupKey(key)?.sequence ?? 0
     try {
       const base = await readPartitionBackup(store, key)
-      this.#hold = base.hold
+      this.#pruneHold = base.hold
       if (!this.source.isLeader()) return null
       // An inherited backup is never extended, because its owner may prune it.
       if (!this.#hasLostRecordsOf(base, isOwn)) return isOwn ? base : null
-      this.#hold = { key, untilWallMs: clock.wallMs() + holdMs }
+      this.#pruneHold = { key, untilWallMs: clock.wallMs() + holdMs }
       const { topicName: topic, partition } = this.source.log
       logEvent('warn', 'log lacks records of its backup, which is kept for 7 days', {
         topic,
@@ -172,7 +172,7 @@ export class PartitionBackupWriter {
     return isOwn ? epoch !== lastEpoch : epoch > lastEpoch
   }
 
-  #canExtend(base: Base): boolean {
+  #canExtend(base: BaseBackup): boolean {
     const { log } = this.source
     const { nextOffset } = base
     const nowWallMs = this.#context.clock.wallMs()
@@ -217,7 +217,7 @@ export class PartitionBackupWriter {
    */
   async #copy(
     name: string,
-    base: Base | null,
+    base: BaseBackup | null,
   ): Promise<(Position & Pick<PartitionBackup, 'chunks'>) | null> {
     const context = this.#context
     const { log } = this.source

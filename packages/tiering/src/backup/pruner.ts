@@ -130,12 +130,12 @@ export class BackupPruner {
   async *#findGarbage(tier: Tier): AsyncGenerator<Garbage> {
     const { store } = this.#context
     const metadataKeys = await listMetadataKeys(store, tier.id)
-    const kept = metadataKeys.filter(isBackupKey).slice(-metadataBackupsKept)
-    const newest = kept.at(-1)
+    const retained = metadataKeys.filter(isBackupKey).slice(-metadataBackupsKept)
+    const newest = retained.at(-1)
     if (newest === undefined) return
     // The newest backup must be readable before anything that it replaces is deleted.
     await readMetadataBackup(store, newest)
-    yield { keys: olderThan(metadataKeys, kept[0]) }
+    yield { keys: olderThan(metadataKeys, retained[0]) }
     yield { keys: await collect(listKeys(store, restorePrefix(tier.id))) }
     const pruned = new Map<string, number>()
     for await (const stored of listPartitions(store, tier.id))

@@ -107,12 +107,12 @@ async function* listGarbage(
   tailSequence: number,
   options: { readonly startAfter?: string } = {},
 ): AsyncGenerator<string> {
-  let keptCount = 0
+  let liveCount = 0
   for await (const key of listKeys(ports.store, prefix, options)) {
     const parsed = key.includes('/', prefix.length) ? null : parseKey(key)
     if (parsed === null) ports.reportUnknown(key)
     else if (await isGarbage(parsed)) yield key
-    else if (++keptCount >= headKeysMax && parsed.sequence < tailSequence) {
+    else if (++liveCount >= headKeysMax && parsed.sequence < tailSequence) {
       const startAfter = prefix + sequencePrefix(tailSequence)
       return yield* listGarbage(ports, prefix, isGarbage, 0, { startAfter })
     }

@@ -32,14 +32,14 @@ export function encodeChunk(
   const trailer = new Uint8Array(aborted.length * abortedEntryBytes)
   const view = new DataView(trailer.buffer)
   for (const [index, { producerId, firstOffset, lastOffset }] of aborted.entries()) {
-    const at = index * abortedEntryBytes
-    view.setBigInt64(at, BigInt(producerId))
-    view.setBigInt64(at + 8, BigInt(firstOffset))
-    view.setBigInt64(at + 16, BigInt(lastOffset))
+    const position = index * abortedEntryBytes
+    view.setBigInt64(position, BigInt(producerId))
+    view.setBigInt64(position + 8, BigInt(firstOffset))
+    view.setBigInt64(position + 16, BigInt(lastOffset))
   }
   let maxTimestampMs = -1
-  for (let at = 0; at < records.length; at += batchSizeBytes(records, at))
-    maxTimestampMs = Math.max(maxTimestampMs, readBatchHeader(records, at).maxTimestampMs)
+  for (let position = 0; position < records.length; position += batchSizeBytes(records, position))
+    maxTimestampMs = Math.max(maxTimestampMs, readBatchHeader(records, position).maxTimestampMs)
   const checksums = { recordsCrc: crc32c(records), abortedCrc: crc32c(trailer) }
   return {
     entry: { baseOffset, endOffset, sizeBytes: records.length, maxTimestampMs, ...checksums },
@@ -56,10 +56,14 @@ export function decodeChunk(bytes: Uint8Array, entry: ChunkEntry, location: stri
   if (crc32c(records) !== entry.recordsCrc || crc32c(trailer) !== entry.abortedCrc)
     throw corruptObject(location, 'fails its checksum')
   const view = new DataView(trailer.buffer, trailer.byteOffset, trailer.length)
-  const int64 = (at: number): number => Number(view.getBigInt64(at))
+  const int64 = (position: number): number => Number(view.getBigInt64(position))
   const aborted: AbortedRange[] = []
-  for (let at = 0; at < trailer.length; at += abortedEntryBytes)
-    aborted.push({ producerId: int64(at), firstOffset: int64(at + 8), lastOffset: int64(at + 16) })
+  for (let position = 0; position < trailer.length; position += abortedEntryBytes)
+    aborted.push({
+      producerId: int64(position),
+      firstOffset: int64(position + 8),
+      lastOffset: int64(position + 16),
+    })
   return { records, aborted }
 }
 

@@ -76,7 +76,7 @@ export async function findNewestManifest(
   let best: { manifest: Manifest; isComplete: boolean } | null = null
   for (const key of keys) {
     const manifest = await readManifest(store, key)
-    const isLonger = best === null || reachesFurther(manifest, best.manifest)
+    const isLonger = best === null || hasLaterOffsets(manifest, best.manifest)
     if (best?.isComplete === true && !isLonger) continue
     const isComplete = await hasOwnObjects(store, manifest)
     if (isComplete || (isLonger && best?.isComplete !== true)) best = { manifest, isComplete }
@@ -84,7 +84,7 @@ export async function findNewestManifest(
   return best?.manifest ?? null
 }
 
-const reachesFurther = ({ log }: Manifest, { log: other }: Manifest): boolean =>
+const hasLaterOffsets = ({ log }: Manifest, { log: other }: Manifest): boolean =>
   (log.endOffset - other.endOffset || log.startOffset - other.startOffset) > 0
 
 /**

@@ -35,18 +35,18 @@ interface Partition {
 export async function adopt(context: TierContext, tier: Tier): Promise<void> {
   const isAdopting = (current: Tier | null): boolean =>
     current?.id === tier.id && current.state === 'adopting'
-  const lineage = await findLineage(context, tier)
-  const sourceId = lineage.at(-1)
+  const ancestry = await findLineage(context, tier)
+  const sourceId = ancestry.at(-1)
   if (sourceId !== undefined) {
     await changeTier(context, current => {
       if (!isAdopting(current) || current.inherited.some(({ id }) => id === sourceId)) return null
       // The tiers that this replaces have no objects.
-      return { ...current, inherited: lineage.map(id => ({ id, isTakenOver: false })) }
+      return { ...current, inherited: ancestry.map(id => ({ id, isTakenOver: false })) }
     })
     await warnAboutSuccessors(context, sourceId)
     const partitions = await listPartitions(context, sourceId)
-    for (let at = 0; at < partitions.length; at += partitionsPerBatch) {
-      const batch = partitions.slice(at, at + partitionsPerBatch)
+    for (let index = 0; index < partitions.length; index += partitionsPerBatch) {
+      const batch = partitions.slice(index, index + partitionsPerBatch)
       const found = await Promise.all(batch.map(each => findNewerLog(context, sourceId, each)))
       if (!isAdopting(context.image().tier)) return
       await commit(
@@ -85,17 +85,17 @@ async function findNewerLog(
   { topic, partition }: Partition,
 ): Promise<RemoteLog | null> {
   const empty = emptyRemoteLog(topic.id, partition)
-  const known = context.image().remoteLogs.get(partitionKey(topic.id, partition)) ?? empty
+  const recorded = context.image().remoteLogs.get(partitionKey(topic.id, partition)) ?? empty
   const newest = await findNewestManifest(context.store, [sourceId], topic.id, partition)
-  if (newest !== null && newest.log.sequence >= known.sequence)
-    return newest.log.sequence > known.sequence ? newest.log : null
-  const { manifestKey } = known
+  if (newest !== null && newest.log.sequence >= recorded.sequence)
+    return newest.log.sequence > recorded.sequence ? newest.log : null
+  const { manifestKey } = recorded
   if (manifestKey === null || !manifestKey.startsWith(`${sourceId}/`)) return null
   if ((await context.store.get(manifestKey)) !== null) return null
   // The lost metadata disabled tiering or deleted the topic, and its objects have been swept.
   const fields = { topic: topic.name, partition, manifest: manifestKey }
   context.logEvent('warn', 'the tiered data was deleted before the quorum was recovered', fields)
-  return { ...empty, sequence: known.sequence + 1 }
+  return { ...empty, sequence: recorded.sequence + 1 }
 }
 
 async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Promise<void> {
@@ -118,7 +118,7 @@ async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Prom
  * becomes the local retention, and the total retention becomes unlimited.
  */
 async function enableTiering(context: TierContext, topicName: string): Promise<void> {
-  const former = effectiveTopicConfig(
+  const previousConfig = effectiveTopicConfig(
     context.image(),
     context.properties,
     topicName,
@@ -132,8 +132,8 @@ async function enableTiering(context: TierContext, topicName: string): Promise<v
     'cleanup.policy': 'delete',
     'retention.ms': '-1',
     'retention.bytes': '-1',
-    'local.retention.ms': limit(former.retentionMs),
-    'local.retention.bytes': limit(former.retentionBytes),
+    'local.retention.ms': limit(previousConfig.retentionMs),
+    'local.retention.bytes': limit(previousConfig.retentionBytes),
   }).map(([name, value]) => ({ name, operation: 'set' as const, value }))
   const { resources } = await context.controller.request('alterConfigs', {
     validateOnly: false,

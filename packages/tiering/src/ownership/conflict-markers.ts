@@ -58,9 +58,10 @@ export class ConflictMarkers {
 
   /** Deletes expired markers, and throws if one remains. */
   async check(tier: Tier): Promise<void> {
-    const contested: string[] = []
-    for (const id of ownedTierIds(tier)) if (await this.#isContested(id)) contested.push(id)
-    if (contested[0] !== undefined) throw deletionsSuspended(this.#context.store, contested[0])
+    const conflictingIds: string[] = []
+    for (const id of ownedTierIds(tier)) if (await this.#hasLiveMarker(id)) conflictingIds.push(id)
+    if (conflictingIds[0] !== undefined)
+      throw deletionsSuspended(this.#context.store, conflictingIds[0])
   }
 
   /** Restarts the expiry: during a store outage, the other cluster cannot refresh its marker. */
@@ -68,7 +69,7 @@ export class ConflictMarkers {
     this.#seen.clear()
   }
 
-  async #isContested(tierId: string): Promise<boolean> {
+  async #hasLiveMarker(tierId: string): Promise<boolean> {
     const { store, clock } = this.#context
     const key = conflictKey(tierId)
     const object = await store.get(key)

@@ -92,8 +92,9 @@ export async function waitForPermit(context: TierContext, lease: Lease): Promise
       if (tier?.state !== 'active' || current?.id !== tier.id) break
       if (current.lease.token !== token) renewals++
       token = current.lease.token
-      const isDue = clock.monotonicMs() - sinceMs >= context.config().deleteDelayMs
-      if (isDue && renewals >= renewalsMin) return new DeletionPermit(context, lease, image, tier)
+      const hasDelayElapsed = clock.monotonicMs() - sinceMs >= context.config().deleteDelayMs
+      if (hasDelayElapsed && renewals >= renewalsMin)
+        return new DeletionPermit(context, lease, image, tier)
     }
   }
 }

@@ -69,7 +69,7 @@ export class Lease {
    * The tier state in which the lease was found to be lost. It is cached so that a lasting conflict
    * does not cause a metadata update at every check.
    */
-  #lost: Tier | null = null
+  #lostInTier: Tier | null = null
 
   constructor(context: TierContext) {
     this.#context = context
@@ -84,13 +84,14 @@ export class Lease {
       const owner = await readOwner(context.store, tier.id)
       if (owner === null && token !== null) throw missingOwner(context, tier.id)
       if (owner === null || owner.token === token || owner.token === nextToken) {
-        this.#lost = null
+        this.#lostInTier = null
         return { tier, owner }
       }
       // This broker's image may just be stale. An empty update succeeds only if it was current.
-      const isKnown = this.#lost?.id === tier.id && this.#lost.lease.nextToken === nextToken
-      if (isKnown || (await replaceTier(context, tier, tier))) {
-        this.#lost = tier
+      const isAlreadyLost =
+        this.#lostInTier?.id === tier.id && this.#lostInTier.lease.nextToken === nextToken
+      if (isAlreadyLost || (await replaceTier(context, tier, tier))) {
+        this.#lostInTier = tier
         throw new OwnershipConflict(context.store.location, tier.id, owner)
       }
     }

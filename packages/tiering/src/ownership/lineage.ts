@@ -48,7 +48,7 @@ async function findForgottenLineage(context: TierContext): Promise<string[]> {
   const candidates = sameDisks.length > 0 ? sameDisks : all
   const { taskIntervalMs } = context.config()
   const latest = candidates.filter(
-    each => !candidates.some(other => continues(other, each, taskIntervalMs)),
+    each => !candidates.some(other => isSuccessor(other, each, taskIntervalMs)),
   )
   if (latest.length > 1) {
     throw new TierError(
@@ -92,7 +92,7 @@ function ancestorsOf({ id, owner }: Candidate): readonly string[] {
  * True if `later` is the successor of the other tier in the same cluster. If the other tier's lease
  * was still renewed after `later` was created, they belong to two clusters.
  */
-function continues(later: Candidate, { id, owner }: Candidate, clockSkewMs: number): boolean {
+function isSuccessor(later: Candidate, { id, owner }: Candidate, clockSkewMs: number): boolean {
   if (later.owner === null || !ancestorsOf(later).includes(id)) return false
   return owner?.tierId !== id || owner.writtenWallMs <= later.owner.createdWallMs + clockSkewMs
 }

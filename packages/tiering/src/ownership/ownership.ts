@@ -74,7 +74,7 @@ export class Ownership {
         continue
       }
       try {
-        await this.#step()
+        await this.#maintainOwnership()
         monitor.clear('ownership', null)
       } catch (error) {
         if (error instanceof ObjectStoreError) {
@@ -86,13 +86,13 @@ export class Ownership {
       const { tier } = context.image()
       const nowMs = clock.monotonicMs()
       const delayMs = nextRunMs(nowMs, context.config().taskIntervalMs) - nowMs
-      const isClaimed = tier?.state === 'active' && tier.lease.token !== null
-      if (isClaimed) polls = 0
-      await pause(clock, isClaimed ? delayMs : backoffMs(startupPollMs, polls++, delayMs))
+      const hasLease = tier?.state === 'active' && tier.lease.token !== null
+      if (hasLease) polls = 0
+      await pause(clock, hasLease ? delayMs : backoffMs(startupPollMs, polls++, delayMs))
     }
   }
 
-  async #step(): Promise<void> {
+  async #maintainOwnership(): Promise<void> {
     const context = this.#context
     if (context.image().tier === null) {
       requireAccepted(
@@ -102,11 +102,11 @@ export class Ownership {
       await waitForImage(context, image => image.tier !== null)
     }
     const tier = currentTier(context)
-    const isDue = this.#isDue(tier)
-    if (tier.state === 'adopting' && isDue) await adopt(context, tier)
+    const shouldAct = this.#shouldActAsHolder(tier)
+    if (tier.state === 'adopting' && shouldAct) await adopt(context, tier)
     if (tier.state !== 'active') return
     try {
-      await (isDue ? this.#lease.renew(tier.lease.token) : this.#lease.check())
+      await (shouldAct ? this.#lease.renew(tier.lease.token) : this.#lease.check())
     } catch (error) {
       if (error instanceof OwnershipConflict) await writeConflictMarker(context, error.tierId)
       throw error
@@ -119,7 +119,7 @@ export class Ownership {
    * True if this broker should renew the lease or run the adoption. The lease holder always should.
    * If it makes no progress, the other brokers follow in order of their IDs, one per task interval.
    */
-  #isDue(tier: Tier): boolean {
+  #shouldActAsHolder(tier: Tier): boolean {
     const { brokerId, clock } = this.#context
     const key = `${tier.id}/${tier.state}/${tier.lease.token}`
     if (this.#progress.key !== key) this.#progress = { key, sinceMs: clock.monotonicMs() }

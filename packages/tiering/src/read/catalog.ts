@@ -131,8 +131,8 @@ export class Catalog {
 
   #findSegment(source: RemoteSource, offset: Offset): SegmentEntry | null {
     for (const block of this.#blocks.get(sourceKey(source)) ?? []) {
-      const at = findExtent(block, offset)
-      if (at >= 0) return block[at] as SegmentEntry
+      const entryIndex = findExtent(block, offset)
+      if (entryIndex >= 0) return block[entryIndex] as SegmentEntry
     }
     return null
   }
@@ -154,8 +154,8 @@ export class Catalog {
     const entries = await this.manifest(source)
     const entry = entries[findExtent(entries, offset)]
     const segments = entry && isPage(entry) ? await this.page(source, entry) : entries
-    const at = findExtent(segments, offset)
-    if (at < 0) {
+    const entryIndex = findExtent(segments, offset)
+    if (entryIndex < 0) {
       const key = String(source.log.manifestKey)
       const problem = `lists no segment for offset ${offset}`
       const error = corruptObject(this.#context.store.location + key, problem)
@@ -163,7 +163,7 @@ export class Catalog {
       throw error
     }
     const older = this.#blocks.get(sourceKey(source))?.slice(0, blocksPerPartitionMax - 1) ?? []
-    const blocks = [segments.slice(at, at + segmentsPerBlock), ...older]
+    const blocks = [segments.slice(entryIndex, entryIndex + segmentsPerBlock), ...older]
     const count = blocks.reduce((sum, block) => sum + block.length, 1)
     this.#blocks.set(sourceKey(source), blocks, count * (keyBytes + entryBytes))
   }

@@ -13,9 +13,13 @@ export function seekBatch(
   offset: Offset,
 ): { readonly position: number; readonly emptyBatch: Uint8Array } {
   let position = 0
-  for (let at = 0; at < records.length; at += batchSizeBytes(records, at)) {
-    if (batchBaseOffset(records, at) > offset) break
-    position = at
+  for (
+    let batchPosition = 0;
+    batchPosition < records.length;
+    batchPosition += batchSizeBytes(records, batchPosition)
+  ) {
+    if (batchBaseOffset(records, batchPosition) > offset) break
+    position = batchPosition
   }
   let emptyBatch: Uint8Array = emptyBytes
   while (position < records.length) {

@@ -87,7 +87,7 @@ export class ChunkCache {
   setConsumed(key: string, isConsumed: boolean): void {
     const cached = this.#chunks.get(key)
     if (cached !== undefined) cached.state = isConsumed ? 'consumed' : 'partlyRead'
-    if (isConsumed) this.#admit()
+    if (isConsumed) this.#startQueued()
   }
 
   /** Queues the download of a chunk that is not cached. */
@@ -136,7 +136,7 @@ export class ChunkCache {
       decodeChunk(share(await readObject(store, key)), entry, store.location + key)
     const reservedBytes = await new Promise<number>(admit => {
       this.#queue.push({ location, admit })
-      this.#admit()
+      this.#startQueued()
     })
     try {
       const chunk = await this.#downloads.request(key, source, () =>
@@ -150,11 +150,11 @@ export class ChunkCache {
       return chunk
     } finally {
       this.#sizeBytes -= reservedBytes
-      this.#admit()
+      this.#startQueued()
     }
   }
 
-  #admit(): void {
+  #startQueued(): void {
     for (let next; (next = this.#queue[0]);) {
       const { sizeBytes } = next.location.entry
       const chargedBytes = this.#chargeFor(sizeBytes)
@@ -201,7 +201,7 @@ export class ChunkCache {
     this.#isAdmissionScheduled = true
     clock.wakeAt(clock.monotonicMs() + admissionIntervalMs, () => {
       this.#isAdmissionScheduled = false
-      this.#admit()
+      this.#startQueued()
     })
   }
 

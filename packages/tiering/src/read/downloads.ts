@@ -35,7 +35,7 @@ interface Download {
   error: ObjectStoreError | null
 }
 
-interface Problem {
+interface ReadFailure {
   readonly key: string
   readonly error: ObjectStoreError
   readonly startOffset: Offset
@@ -50,7 +50,7 @@ const problemKey = ({ topicName, log }: RemoteSource): string => `${topicName}/$
 export class Downloads {
   readonly #context: ReadContext
   readonly #downloads = new Map<string, Download>()
-  readonly #problems = new BoundedMap<Problem>(() => allProblemsBytesMax)
+  readonly #problems = new BoundedMap<ReadFailure>(() => allProblemsBytesMax)
   /**
    * The requests that wait for a free slot. The `Slots` semaphore is not used, because its size is
    * fixed and `remote.log.reader.threads` is dynamic.

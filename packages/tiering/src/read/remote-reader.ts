@@ -183,8 +183,8 @@ export class RemoteReader {
       if (distanceBytes >= 2 * sizeBytes || offset >= remoteEndOffsetOf(position)) break
       const target = this.#catalog.locate(source, offset)
       if ('entry' in target) {
-        const isWanted = distanceBytes < sizeBytes && target.entry.sizeBytes > 0
-        if (isWanted && this.#stateOf(source, target) === null) missingChunks.push(target)
+        const isWithinReadAhead = distanceBytes < sizeBytes && target.entry.sizeBytes > 0
+        if (isWithinReadAhead && this.#stateOf(source, target) === null) missingChunks.push(target)
       } else if (this.#downloads.hasIdleSlot) this.#download(source, target)
       const extent = 'entry' in target ? target.entry : target.segment
       if (extent === null) break

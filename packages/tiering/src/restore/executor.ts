@@ -68,7 +68,7 @@ export class RestoreExecutor {
     logEvent('info', 'restore started', { tierId: this.tierId })
     for (let attempts = 0; this.#isRestoring(); attempts++) {
       try {
-        await this.#attempt()
+        await this.#runSteps()
         this.#clearProblem()
       } catch (error) {
         if (!isOperational(error)) throw error
@@ -93,7 +93,7 @@ export class RestoreExecutor {
     return tier?.id === this.tierId && tier.state === 'restoring' && !this.#context.isStopped()
   }
 
-  async #attempt(): Promise<void> {
+  async #runSteps(): Promise<void> {
     const context = this.#context
     const { store, brokerId } = context
     const brokerEpoch = context.brokerEpoch()
@@ -119,11 +119,11 @@ export class RestoreExecutor {
     const pending = [...context.image().brokers.values()].filter(
       ({ id, epoch }) => !keys.has(loadedKey(this.tierId, id, epoch)),
     )
-    const down = pending.filter(({ fenced }) => fenced).map(({ id }) => id)
-    if (down.length > 0)
+    const fencedIds = pending.filter(({ fenced }) => fenced).map(({ id }) => id)
+    if (fencedIds.length > 0)
       throw new TierError(
         'controller',
-        `The restore needs every broker. Start ${formatNodes(down)}.`,
+        `The restore needs every broker. Start ${formatNodes(fencedIds)}.`,
       )
     if (pending.length === 0)
       await changeTier(context, tier => (this.#isRestoring() ? { ...tier, state: 'active' } : null))

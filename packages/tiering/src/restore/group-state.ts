@@ -63,8 +63,12 @@ export class GroupStateRewriter {
   *rewrite(topicName: string, batches: Uint8Array): Steps<Uint8Array> {
     if (topicName !== groupOffsetsTopic && topicName !== shareStateTopic) return batches
     const output: Uint8Array[] = []
-    for (let at = 0; at < batches.length; at += batchSizeBytes(batches, at)) {
-      const { header, records: originals } = decodeBatch(batches, at)
+    for (
+      let position = 0;
+      position < batches.length;
+      position += batchSizeBytes(batches, position)
+    ) {
+      const { header, records: originals } = decodeBatch(batches, position)
       const { baseOffset, lastOffsetDelta, partitionLeaderEpoch } = header
       const records = []
       for (const { key, value: original, offset } of originals) {

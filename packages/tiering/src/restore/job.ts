@@ -56,13 +56,13 @@ export function createJob(
     defaults.map(each => each[key]).find(value => value !== backup.retentionDefaults[key])
   // Where this cluster's retention defaults differ, keep the old ones as topic overrides. Otherwise
   // restored records could be deleted immediately.
-  const pinned = Object.entries(backup.retentionDefaults).filter(
+  const overriddenDefaults = Object.entries(backup.retentionDefaults).filter(
     ([key]) => otherDefault(key) !== undefined,
   )
   const topics = plan.topics.map(topic => ({
     ...topic,
     replicationFactor: Math.min(topic.replicationFactor, options.replicationFactorMax ?? Infinity),
-    configs: { ...Object.fromEntries(pinned), ...topic.configs },
+    configs: { ...Object.fromEntries(overriddenDefaults), ...topic.configs },
   }))
   const blockers = replicationBlockers(context.image(), topics)
   if (backup.hasAuthorizer && !staticConfig.hasAuthorizer && !options.allowsNoAuthorizer) {
@@ -81,7 +81,7 @@ export function createJob(
     topics,
     warnings: [
       ...plan.warnings,
-      ...pinned.map(
+      ...overriddenDefaults.map(
         ([key, value]) =>
           `The default of ${key} was ${value}, but is ${otherDefault(key)} here. Restored topics keep the old value as an override.`,
       ),

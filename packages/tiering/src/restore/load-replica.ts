@@ -17,10 +17,10 @@ export interface IdleReplica {
 }
 
 function batchesFrom(batches: Uint8Array, offset: Offset): Uint8Array {
-  let at = 0
-  while (at < batches.length && readBatchHeader(batches, at).lastOffset < offset)
-    at += batchSizeBytes(batches, at)
-  return batches.subarray(at)
+  let position = 0
+  while (position < batches.length && readBatchHeader(batches, position).lastOffset < offset)
+    position += batchSizeBytes(batches, position)
+  return batches.subarray(position)
 }
 
 function requireWritable(replica: IdleReplica): void {

@@ -56,7 +56,7 @@ export interface PlannedTopic extends RestoredTopic {
   readonly partitions: readonly PlannedPartition[]
 }
 
-interface Search extends Source {
+interface PlanContext extends Source {
   readonly store: ObjectStore
   readonly image: Image
   readonly tierIds: readonly string[]
@@ -65,7 +65,7 @@ interface Search extends Source {
 }
 
 /** The newest manifest or backup that was found for one partition. */
-interface Found {
+interface PartitionSource {
   readonly planned: PlannedPartition
   readonly topicName: string
   readonly partitionCount: number
@@ -74,16 +74,16 @@ interface Found {
   readonly isNewer: boolean
 }
 
-const keepForever = { 'retention.ms': '-1', 'retention.bytes': '-1' }
+const unlimitedRetention = { 'retention.ms': '-1', 'retention.bytes': '-1' }
 const tieredConfigs = {
-  ...keepForever,
+  ...unlimitedRetention,
   'cleanup.policy': 'delete',
   'remote.storage.enable': 'true',
 }
 
 const highest = (values: readonly number[]): number => values.reduce((a, b) => Math.max(a, b), 0)
 
-export async function planTopics(search: Search): Promise<PlannedTopic[]> {
+export async function planTopics(search: PlanContext): Promise<PlannedTopic[]> {
   const { store, image, tierId, warnings } = search
   const ids = new Set(image.topicsById.keys())
   for (const prefix of [topicsPrefix(tierId), topicBackupsPrefix(tierId)])
@@ -110,11 +110,11 @@ export async function planTopics(search: Search): Promise<PlannedTopic[]> {
 }
 
 class TopicPlanner {
-  readonly #search: Search
+  readonly #search: PlanContext
   readonly #slots = new Slots(concurrentLookupsMax)
   #hasFailed = false
 
-  constructor(search: Search) {
+  constructor(search: PlanContext) {
     this.#search = search
   }
 
@@ -180,7 +180,8 @@ class TopicPlanner {
         'retention. Check its configs, ACLs and partition count.',
     )
     const policy = name === shareStateTopic ? 'delete' : 'compact'
-    const configs = tiered.length > 0 ? tieredConfigs : { ...keepForever, 'cleanup.policy': policy }
+    const configs =
+      tiered.length > 0 ? tieredConfigs : { ...unlimitedRetention, 'cleanup.policy': policy }
     const coverage = excluded.has(name) ? 'excluded' : tiered.length > 0 ? 'tiered' : 'backup'
     return this.#assemble({ id, name, configs, coverage }, found)
   }
@@ -190,24 +191,26 @@ class TopicPlanner {
    * manifest after its topic was deleted and garbage-collected, and that must not bring the topic
    * back.
    */
-  async #areAllSwept(found: readonly Found[]): Promise<boolean> {
+  async #areAllSwept(found: readonly PartitionSource[]): Promise<boolean> {
     const { store } = this.#search
     for (const { planned } of found) {
       const key = planned.remoteLog?.manifestKey ?? null
       if (key === null) continue
-      const isGone = await this.#lookUp(async () => isSwept(store, await readManifest(store, key)))
-      if (isGone === false) return false
+      const isCollected = await this.#lookUp(async () =>
+        isSwept(store, await readManifest(store, key)),
+      )
+      if (isCollected === false) return false
     }
     return true
   }
 
   #assemble(
     topic: Pick<PlannedTopic, 'id' | 'name' | 'configs' | 'coverage'>,
-    found: readonly Found[],
+    found: readonly PartitionSource[],
   ): PlannedTopic {
     const { image } = this.#search
-    const known = image.topicsById.get(topic.id)?.partitions ?? []
-    const length = highest([known.length, ...found.map(each => each.partitionCount)])
+    const recorded = image.topicsById.get(topic.id)?.partitions ?? []
+    const length = highest([recorded.length, ...found.map(each => each.partitionCount)])
     const partitions = Array.from({ length }, (_, partition): PlannedPartition => ({
       partition,
       startOffset: 0,
@@ -219,13 +222,13 @@ class TopicPlanner {
       for (const { planned } of found) partitions[planned.partition] = planned
     // A topic without metadata gets the highest replication factor of the other topics.
     const referencePartitions =
-      known.length > 0
-        ? known
+      recorded.length > 0
+        ? recorded
         : [...image.topicsById.values()].flatMap(each => each.partitions[0] ?? [])
     return {
       ...topic,
       replicationFactor: Math.max(1, highest(referencePartitions.map(targetReplicationFactor))),
-      leaderEpoch: highest([...known, ...found].map(each => each.leaderEpoch)) + epochMargin,
+      leaderEpoch: highest([...recorded, ...found].map(each => each.leaderEpoch)) + epochMargin,
       partitions,
     }
   }
@@ -239,7 +242,7 @@ class TopicPlanner {
     return (await this.#lookUp(() => listPartitionNumbers(this.#search.store, prefix))) ?? []
   }
 
-  async #findRemoteLogs(id: TopicId): Promise<Found[]> {
+  async #findRemoteLogs(id: TopicId): Promise<PartitionSource[]> {
     const { image, tierId } = this.#search
     const numbers = new Set(await this.#listPartitions(`${topicsPrefix(tierId)}${id}/`))
     for (const { partition } of image.topicsById.get(id)?.partitions ?? [])
@@ -251,8 +254,8 @@ class TopicPlanner {
   }
 
   /** A restored cluster relies on inherited backups until it has written its own. */
-  async #findBackups(id: TopicId): Promise<Found[]> {
-    const found = new Map<number, Found>()
+  async #findBackups(id: TopicId): Promise<PartitionSource[]> {
+    const found = new Map<number, PartitionSource>()
     for (const tierId of this.#search.tierIds.toReversed()) {
       const numbers = await this.#listPartitions(`${topicBackupsPrefix(tierId)}${id}/`)
       const lookups = numbers
@@ -268,18 +271,18 @@ class TopicPlanner {
 }
 
 async function findRemoteLog(
-  { store, image, tierId }: Search,
+  { store, image, tierId }: PlanContext,
   topicId: TopicId,
   partition: number,
-): Promise<Found | null> {
-  const known = image.remoteLogs.get(partitionKey(topicId, partition))
+): Promise<PartitionSource | null> {
+  const recorded = image.remoteLogs.get(partitionKey(topicId, partition))
   let manifest = await findNewestManifest(store, [tierId], topicId, partition)
-  const isNewer = (manifest?.log.sequence ?? 0) > (known?.sequence ?? 0)
-  const log = isNewer ? manifest?.log : known
+  const isNewer = (manifest?.log.sequence ?? 0) > (recorded?.sequence ?? 0)
+  const log = isNewer ? manifest?.log : recorded
   if (log === undefined) return null
   if (manifest?.log.manifestKey !== log.manifestKey)
     manifest = log.manifestKey === null ? null : await readManifest(store, log.manifestKey)
-  const startOffset = Math.max(log.startOffset, known?.startOffset ?? 0)
+  const startOffset = Math.max(log.startOffset, recorded?.startOffset ?? 0)
   // The controller accepts only sequence numbers above 0, but a partition that has a start offset
   // and no upload yet is still at 0.
   const remoteLog = { ...log, startOffset, sequence: Math.max(1, log.sequence) }
@@ -301,11 +304,11 @@ async function findRemoteLog(
 }
 
 async function findBackup(
-  search: Search,
+  search: PlanContext,
   tierId: string,
   topicId: TopicId,
   partition: number,
-): Promise<Found | null> {
+): Promise<PartitionSource | null> {
   const { store } = search
   const prefix = partitionBackupsPrefix(tierId, topicId, partition)
   const backupKey = await findNewestBackup(store, prefix)

@@ -67,17 +67,17 @@ export class Restores {
       const plan = await planRestore(store, { ...options, clock })
       const job = createJob(context, this.#staticConfig, plan, options)
       const tierId = randomUuid(context.random)
-      this.#remember({ tierId, job })
+      this.#setPlan({ tierId, job })
       return { tierId, report: reportOf(job) }
     })
   }
 
-  #remember(planned: { readonly tierId: string; readonly job: RestoreJob } | null): void {
+  #setPlan(planned: { readonly tierId: string; readonly job: RestoreJob } | null): void {
     const { clock } = this.#context
     this.#planned = planned
     this.#cancelExpiry?.()
     this.#cancelExpiry =
-      planned && clock.wakeAt(clock.monotonicMs() + planLifetimeMs, () => this.#remember(null))
+      planned && clock.wakeAt(clock.monotonicMs() + planLifetimeMs, () => this.#setPlan(null))
   }
 
   /**
@@ -92,7 +92,7 @@ export class Restores {
       )
     const { job } = this.#planned
     if (job.blockers.length > 0) throw new RestoreError(job.blockers.join(' '))
-    this.#remember(null)
+    this.#setPlan(null)
     await context.store.put(jobKey(tierId), [encodeJson('restore-job', job)])
     const { errorCode, errorMessage } = await context.controller.request('beginRestore', {
       ...sender(context),

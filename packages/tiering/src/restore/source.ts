@@ -62,13 +62,13 @@ function describeChoices(sources: readonly Source[]): string {
 /** @throws RestoreError unless exactly one tier qualifies */
 export async function chooseSource(
   store: ObjectStore,
-  wantedId: string | null,
+  requestedId: string | null,
   warnings: string[],
 ): Promise<Source> {
   const sources: Source[] = []
   const withRecords = new Set<Source>()
   for await (const tierId of listDirectories(store, '')) {
-    if (wantedId !== null && tierId !== wantedId) continue
+    if (requestedId !== null && tierId !== requestedId) continue
     const source = await readSource(store, tierId)
     const isUsed = await hasRecords(store, tierId)
     if (source !== null) {
@@ -89,8 +89,8 @@ export async function chooseSource(
     )
   if (candidates[0] !== undefined) return candidates[0]
   const problem =
-    wantedId === null
+    requestedId === null
       ? `${store.location} has no backup. Check that this cluster has the bucket and key prefix of the lost one.`
-      : `${store.location} has no backup of tier ${wantedId}. Omit --tier to search the bucket.`
+      : `${store.location} has no backup of tier ${requestedId}. Omit --tier to search the bucket.`
   throw new RestoreError([problem, ...warnings].join(' '))
 }

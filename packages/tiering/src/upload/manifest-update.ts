@@ -73,21 +73,21 @@ export class ManifestUpdate {
   async run(): Promise<boolean> {
     const { store, controller } = this.#context
     const { isCurrent, leaderEpoch, verifyOwnership } = this.#leadership
-    const isWanted = (): boolean => isCurrent() && this.isPending
+    const shouldContinue = (): boolean => isCurrent() && this.isPending
     await verifyOwnership()
-    if (!isWanted()) return false
+    if (!shouldContinue()) return false
     if (this.#upload !== null) {
-      this.#uploaded ??= await this.#upload.run(isWanted)
+      this.#uploaded ??= await this.#upload.run(shouldContinue)
       if (this.#uploaded === null) return false
     }
     const manifest = (this.#manifest ??= await this.#buildManifest())
-    if (!isWanted()) return false
+    if (!shouldContinue()) return false
     const { log } = manifest
     if (!this.#isManifestStored)
       await store.put(log.manifestKey as string, [encodeJson('manifest', manifest)])
     this.#isManifestStored = true
     await verifyOwnership()
-    if (!isWanted()) return false
+    if (!shouldContinue()) return false
     const request = { ...sender(this.#context), tierId: this.#tierId, leaderEpoch, log }
     requireAccepted(
       await controller.request('commitRemoteLog', request, controllerTimeoutMs),

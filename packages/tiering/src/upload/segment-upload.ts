@@ -93,9 +93,9 @@ export class SegmentUpload {
       chunks.push(chunk)
     }
     await allSettled(
-      chunks.map(async ({ entry, parts }, at) => {
+      chunks.map(async ({ entry, parts }, index) => {
         await throttleCopy(entry.sizeBytes)
-        await store.put(chunkKey(this.#key, this.#storedCount + at), parts)
+        await store.put(chunkKey(this.#key, this.#storedCount + index), parts)
         free(parts[0] as Uint8Array)
       }),
     )
