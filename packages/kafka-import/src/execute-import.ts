@@ -194,7 +194,7 @@ function formatDirectories({ source, placements, configuredLogDirs }: ImportPlan
     })),
     replicas: all.flatMap(({ id, folders }) =>
       folders.map(({ topicId, partition }) => ({
-        topicId: must(topicId, 'an imported folder has no topic ID'),
+        topicId: must(topicId, 'an imported partition has no topic ID'),
         partition,
         directoryId: id,
         targetId: null,

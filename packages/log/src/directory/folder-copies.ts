@@ -186,7 +186,7 @@ class TopicFolders {
     // An up-to-date copy is indistinguishable from the original, but may be missing the last
     // writes.
     this.#previous.distrust(log)
-    logEvent('warn', 'renamed partition folder restored', {
+    logEvent('warn', 'renamed partition directory restored to its original name', {
       from: `${directory}/${candidate.name}`,
       path,
       hint: 'to discard a replica, move its partition directory out of the data directory',

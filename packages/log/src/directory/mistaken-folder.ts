@@ -47,7 +47,7 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
     previous.forget(served)
     previous.replace(original)
     previous.distrust(original)
-    context.logEvent('warn', 'partition was served from a folder with another name', {
+    context.logEvent('warn', 'partition was served from a directory with another name', {
       served: copy.directory,
       path,
       hint:

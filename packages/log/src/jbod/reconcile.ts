@@ -84,7 +84,7 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
   // complete.
   if (placement.isDiskLost && placement.copyId === first.dir.id)
     return removeDuplicate(first, placement)
-  first.dir.logs?.context.logEvent('warn', 'partition folder found in another log directory', {
+  first.dir.logs?.context.logEvent('warn', 'partition directory found in another log directory', {
     path: first.log.directory,
     expectedIn: placement.dir?.path ?? `the replaced directory ${placement.directoryId}`,
   })

@@ -101,7 +101,10 @@ export class StrayFolders {
     } catch (error) {
       // An unreadable stray directory must not prevent startup.
       if (!(error instanceof ClusterError)) throw error
-      this.#context.logEvent('warn', 'stray folder cannot be read', { path, err: error })
+      this.#context.logEvent('warn', 'cannot read a stray directory of quarantined records', {
+        path,
+        err: error,
+      })
     }
     const metadata = parseStrayMetadata(bytes, { ...parsedName, sizeBytes })
     if (sizeBytes === 0 && !expires(metadata)) return
@@ -228,7 +231,9 @@ export class StrayFolders {
       if (ageMs < expiringAgeMaxMs && !(isOverLimit && canExpireEarly)) continue
       this.#byPath.delete(stray.path)
       this.#context.removeDirectory(stray.path)
-      this.#context.logEvent('info', 'stray folder expired', { path: stray.path })
+      this.#context.logEvent('info', 'expired stray directory of quarantined records deleted', {
+        path: stray.path,
+      })
     }
   }
 }

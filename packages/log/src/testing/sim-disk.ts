@@ -175,8 +175,7 @@ export class SimDisk implements AsyncDisk {
         next = new SimDirectory()
         this.#link(current, name, next)
       }
-      if (next instanceof SimInode)
-        throw diskFailure('makeDirectory', directory, 'a file is in the way')
+      if (next instanceof SimInode) throw diskFailure('makeDirectory', directory, 'not a directory')
       current = next
     }
   }

@@ -127,7 +127,11 @@ export class MetadataBackupWriter {
       )
     } catch (err) {
       if (!(err instanceof ObjectStoreError) || err.reason !== 'corrupt') throw err
-      logEvent('warn', 'backup lineage is unreadable, so a restore may need --tier', { err })
+      logEvent(
+        'warn',
+        'cannot read which earlier clusters this backup continues, so a restore may need --tier ID to select it',
+        { err },
+      )
       return tier.inherited.map(({ id }) => ({ id, token: null }))
     }
   }

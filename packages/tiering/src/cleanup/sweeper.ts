@@ -198,7 +198,7 @@ export class Sweeper {
     if (this.#unknownKeys.has(key) || this.#unknownKeys.size === unknownKeysLoggedMax) return
     this.#unknownKeys.add(key)
     const { logEvent, store } = this.#context
-    logEvent('warn', 'unknown objects in the tier are kept; delete them manually if unneeded', {
+    logEvent('warn', 'unknown objects in the bucket are kept; delete them manually if unneeded', {
       location: store.location + key,
     })
   }

@@ -59,7 +59,10 @@ export async function adopt(context: TierContext, tier: Tier): Promise<void> {
   await changeTier(context, current =>
     isAdopting(current) ? { ...current, state: 'active' } : null,
   )
-  context.logEvent('info', 'adopted the tiered data', { tier: tier.id, inheritedTier: sourceId })
+  context.logEvent('info', 'recorded the uploads found in the bucket in the recovered metadata', {
+    tier: tier.id,
+    inheritedTier: sourceId,
+  })
 }
 
 /** Includes the partitions that only the bucket has, in ascending order within each topic. */

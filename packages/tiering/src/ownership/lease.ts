@@ -33,7 +33,7 @@ export class OwnershipConflict extends TierError {
     const cause =
       owner.tierId === tierId
         ? `Another cluster, probably with a copy of the same disks, owns ${location}${tierId}/.`
-        : `The cluster with tier ${owner.tierId} has taken over ${location}${tierId}/.`
+        : `The cluster with tier ID ${owner.tierId} has taken over ${location}${tierId}/.`
     super(
       'notOwner',
       `${cause} Uploads and deletions are stopped. After a rollback to a disk snapshot, run ` +

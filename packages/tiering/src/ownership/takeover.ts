@@ -30,7 +30,7 @@ export interface TakeoverTarget {
  */
 function requireTier({ id }: Tier, expectedId: string): void {
   if (id === expectedId) return
-  const message = `The cluster's tier is now ${id}, not ${expectedId}. See: trimaran tier status`
+  const message = `The cluster's tier ID is now ${id}, not ${expectedId}. See: trimaran tier status`
   throw new TierError('controller', message)
 }
 

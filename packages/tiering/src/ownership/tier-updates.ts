@@ -82,7 +82,10 @@ export async function replaceTier(
 }
 
 export const contendedTier = (): TierError =>
-  new TierError('controller', 'Other brokers kept updating the tier concurrently. Try again.')
+  new TierError(
+    'controller',
+    'Other brokers kept updating the tiered storage metadata concurrently. Try again.',
+  )
 
 /** Repeats an update that lost a race with a lease renewal. `change` returns null to do nothing. */
 export async function changeTier(

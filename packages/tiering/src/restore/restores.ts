@@ -122,7 +122,7 @@ function requireSameOptions(
   )
   if (!conflicts && (options.tierId ?? sourceTierId) === sourceTierId) return
   throw new RestoreError(
-    `A restore of tier ${sourceTierId} is in progress with other options. Omit the options to ` +
+    `A restore from tier ID ${sourceTierId} is in progress with other options. Omit the options to ` +
       'wait for it, or start again with a new cluster.',
   )
 }

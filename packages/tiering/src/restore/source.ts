@@ -75,7 +75,9 @@ export async function chooseSource(
       sources.push(source)
       if (isUsed || source.backup.inherited.length > 0) withRecords.add(source)
     } else if (isUsed && (await readOwner(store, tierId))?.tierId === tierId) {
-      warnings.push(`Tier ${tierId} has records, but cannot be restored without a metadata backup.`)
+      warnings.push(
+        `The bucket has records under tier ID ${tierId}, but they cannot be restored without a metadata backup.`,
+      )
     }
   }
   // Prefer tiers with records, because the new cluster also has a metadata backup as soon as a
@@ -91,6 +93,6 @@ export async function chooseSource(
   const problem =
     requestedId === null
       ? `${store.location} has no backup. Check that this cluster has the bucket and key prefix of the lost one.`
-      : `${store.location} has no backup of tier ${requestedId}. Omit --tier to search the bucket.`
+      : `${store.location} has no backup under tier ID ${requestedId}. Omit --tier to search the bucket.`
   throw new RestoreError([problem, ...warnings].join(' '))
 }

@@ -56,7 +56,7 @@ export async function appendSegment(
   segmentsPerPage: number,
 ): Promise<SegmentList> {
   const endOffset = segments.at(-1)?.endOffset ?? segment.baseOffset
-  assert(segment.baseOffset === endOffset, 'remote segments must have no gap or overlap (S4)')
+  assert(segment.baseOffset === endOffset, 'remote segments must have no gap or overlap')
   if (segments.length < segmentsPerPage) return { pages, segments: [...segments, segment] }
   return { pages: [...pages, await writePage(writer, segments)], segments: [segment] }
 }
