@@ -18,11 +18,11 @@ export interface LogConfig {
   readonly cleanupDelete: boolean
   readonly cleanupCompact: boolean
   /**
-   * `flush.messages`: number of unflushed offsets at which `flushDue` becomes true. 1 means fsync
-   * before each acknowledgement.
+   * `flush.messages`: number of unflushed offsets at which `isFlushRequired` becomes true. 1 means
+   * fsync before each acknowledgement.
    */
   readonly flushMessages: number
-  /** `flush.ms`: age of the oldest unflushed append at which `flushDue` becomes true. */
+  /** `flush.ms`: age of the oldest unflushed append at which `isFlushRequired` becomes true. */
   readonly flushMs: number
   readonly timestampType: 'CreateTime' | 'LogAppendTime'
   /**

@@ -416,7 +416,7 @@ export class PartitionLog {
 
   /**
    * Advances the log start offset, for DeleteRecords or to follow the leader. `to` must not exceed
-   * the high watermark. With `keepsPreviousEpoch`, `leaderEpochAt(to - 1)` remains known.
+   * the high watermark. With `retainsPreviousEpoch`, `leaderEpochAt(to - 1)` remains known.
    */
   incrementLogStartOffset(to: Offset, { keepsPreviousEpoch = false } = {}): void {
     const state = this.#state
@@ -481,7 +481,7 @@ export class PartitionLog {
    *   of age, because a replica that has not fetched them would keep the deleted records or an open
    *   transaction forever.
    * - `config` overrides the log's config for this pass.
-   * - `evenIfClean` also compacts a log without new records, to remove expired tombstones.
+   * - `includeCleanLog` also compacts a log without new records, to remove expired tombstones.
    */
   startCompaction(
     highWatermark: Offset,

@@ -27,7 +27,7 @@ export const startMarkerPrefix = '.trimaran_start_'
  * An empty file that marks a log whose sealed segments may have been compacted by an older release.
  */
 export const upgradedFileName = '.trimaran_upgraded'
-/** Lists the copies of partition directories found at startup. See folder-copies.ts. */
+/** Lists the copies of partition directories found at startup. See directory-copies.ts. */
 export const copiesFileName = '.trimaran_copies'
 /** Lists the log directory of each replica, if there are several. See jbod/placement-file.ts. */
 export const placementFileName = 'replica-placement'

@@ -248,10 +248,7 @@ export class LogDirectory {
       : this.#corruptLogs.get(partitionKey(topicId, partition))
   }
 
-  /**
-   * Returns the logs that were missing or too short at startup, and whose loss has not been
-   * accepted.
-   */
+  /** Returns the logs that were missing or too short at startup, until their loss is accepted. */
   losses(): Iterable<Loss> {
     return this.#losses.values()
   }
@@ -290,10 +287,7 @@ export class LogDirectory {
       this.#checkpoints.forget(loss.topicName, loss.partition)
   }
 
-  /**
-   * Accepts the loss of a log that is about to become the leader, and advances it to its previous
-   * end offset.
-   */
+  /** Accepts the loss of a log that is about to lead, and skips to its previous end offset. */
   resumeAfterLoss(log: PartitionLog, resumeOptions: ResumeOptions): void {
     const loss = this.lossOf(log)
     if (loss === undefined) return
@@ -365,7 +359,7 @@ export class LogDirectory {
     return this.#add(log, null)
   }
 
-  /** Hands a log to another data directory. Its files here stay valid until `removeReleased`. */
+  /** Hands a log to another data directory. Its files here stay valid until `removeMovedOutLog`. */
   release(log: PartitionLog, partitionPath?: string): void {
     this.#logs.delete(log.topicId, log.partition)
     this.#inventory.stopRecording(log)
@@ -373,10 +367,7 @@ export class LogDirectory {
     if (partitionPath !== undefined) this.#movedOutLogs.set(partitionPath, log)
   }
 
-  /**
-   * If an uncommitted move of an earlier replica has left a directory under this log's name,
-   * quarantines that directory to free the name.
-   */
+  /** Quarantines a directory that an earlier replica's uncommitted move left under this name. */
   quarantineReleased(log: LogIdentity): void {
     if (this.#movedOutLogs.size === 0) return
     const partitionPath = this.#context.names.pathOf(log)
@@ -425,10 +416,7 @@ export class LogDirectory {
     createPartitionDirectory(this.#context, path, log)
   }
 
-  /**
-   * Frees the name immediately. The files are removed off the event loop after
-   * `file.delete.delay.ms`.
-   */
+  /** Frees the name immediately, and removes the files after `file.delete.delay.ms`. */
   delete(topicId: TopicId, partition: number): void {
     this.#remove(topicId, partition, 'delete')
   }

@@ -127,7 +127,8 @@ export class MissingPrefixes {
   }
 
   /**
-   * Removes the segments that `findDeleted` has found, which must be below the high watermark.
+   * Removes the segments that `findManuallyDeleted` has found, which must be below the high
+   * watermark.
    * @throws ClusterError if the disk has failed
    */
   dropDeleted(log: PartitionLog, toOffset: Offset): void {

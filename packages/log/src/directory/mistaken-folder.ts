@@ -105,7 +105,7 @@ function findReplaced(context: LogContext): Map<string, ReplacedLog> {
     try {
       note = parseStrayMetadata(disk.readFile(notePath), { ...named, sizeBytes: null })
     } catch (error) {
-      // `StrayFolders.open` logs a directory that cannot be read.
+      // `StrayDirectories.open` logs a directory that cannot be read.
       if (!(error instanceof ClusterError)) throw error
       continue
     }

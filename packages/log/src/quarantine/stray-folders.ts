@@ -52,8 +52,8 @@ const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
   restoredAtMs ?? setAsideAtMs ?? 0
 
 /**
- * The stray directories of one data directory. Only those for which `expires` is true are removed
- * automatically.
+ * The stray directories of one data directory. Only those for which `isExpirable` is true are
+ * removed automatically.
  */
 export class StrayFolders {
   readonly copies = new Slots(concurrentCopiesMax)

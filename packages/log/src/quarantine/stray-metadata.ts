@@ -13,7 +13,7 @@ export const strayMetadataFileName = 'stray.json'
 export const draftMetadataFileName = 'stray.json.copying'
 
 /**
- * Why records were quarantined. The first three indicate data loss: see `isLoss`.
+ * Why records were quarantined. The first three indicate data loss: see `containsLostRecords`.
  *
  * - `cut`: the leader was missing committed records.
  * - `uncleanElection`: the same, after an unclean leader election.

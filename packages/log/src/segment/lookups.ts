@@ -100,7 +100,7 @@ function recordTimestamps(batch: ScannedBatch): readonly { offset: Offset; times
   }
 }
 
-/** Returns true if more than `warmBytes` of the log follow `offset`. */
+/** Returns true if more than `pageCacheBytes` of the log follow `offset`. */
 export function isCold(segments: Segments, offset: Offset): boolean {
   const segmentIndex = Math.max(0, segments.floor(offset))
   const { warmBytes } = segments.context

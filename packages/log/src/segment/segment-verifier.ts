@@ -45,8 +45,8 @@ export class SegmentVerifier {
   *verify(range: ByteRange): Reading<boolean> {
     if (this.#firstUnverified(range.from) >= range.to) return true
     const { file } = this.#segment
-    const later = () => this.#verifyAsync(range)
-    return yield* fromDisk({ file, content: 'records', now: () => false, later })
+    const verifyAsync = () => this.#verifyAsync(range)
+    return yield* fromDisk({ file, content: 'records', now: () => false, later: verifyAsync })
   }
 
   /** Waits for a readahead that overlaps the range, so that nothing is read twice. */

@@ -375,9 +375,9 @@ export class Segments implements SegmentOwner {
     const { disk } = this.context
     const { file } = segment
     if (segment.writtenAtWallMs !== null) return segment.writtenAtWallMs
-    const now = (): number | null => disk.modifiedAtMs(file.path)
-    const later = (): Promise<number | null> => disk.modifiedAtMsAsync(file.path)
-    const modifiedAtMs = yield* fromDisk({ file, now, later })
+    const stat = (): number | null => disk.modifiedAtMs(file.path)
+    const statAsync = (): Promise<number | null> => disk.modifiedAtMsAsync(file.path)
+    const modifiedAtMs = yield* fromDisk({ file, now: stat, later: statAsync })
     segment.writtenAtWallMs ??= modifiedAtMs ?? segment.openedAtWallMs
     return segment.writtenAtWallMs
   }

@@ -30,9 +30,9 @@ export function storedRecords(
 }
 
 /**
- * Like `storedRecords().forEach`, without allocating an object per record. `visit` must not retain
- * the bytes or decompress another batch, because the buffer is reused.
- * @throws ClusterError CORRUPT as `storedRecords` does
+ * Like `decodeStoredRecords().forEach`, without allocating an object per record. `visit` must not
+ * retain the bytes or decompress another batch, because the buffer is reused.
+ * @throws ClusterError CORRUPT as `decodeStoredRecords` does
  */
 export function forEachStoredRecord(
   batch: Uint8Array,

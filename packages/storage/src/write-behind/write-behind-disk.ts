@@ -12,7 +12,7 @@ import type {
 import { deletedSuffix, isMarkerPath, systemCodeOf } from '@trimaran/log'
 import type { HungDiskDetector, IoKind } from '../hung-disk-detector.ts'
 import { Descriptors } from './descriptors.ts'
-import type { DiskWatch } from './disk-watch.ts'
+import type { DiskWatch } from './slow-disk-detector.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
 import { WriteBehindHandle } from './write-behind-handle.ts'

@@ -108,13 +108,20 @@ export async function warnAboutSuccessors(context: TierContext, sourceId: string
     const location = `${store.location}${tierId}/`
     try {
       if ((await readOwner(store, tierId))?.inheritedIds.includes(sourceId) === true)
-        logEvent('warn', 'the bucket has a fork or restore of this cluster under another tier ID, which is not used; to read its records, run trimaran restore --tier ID on a new cluster', {
-          location,
-        })
+        logEvent(
+          'warn',
+          'the bucket has a fork or restore of this cluster under another tier ID, which is not used; to read its records, run trimaran restore --tier ID on a new cluster',
+          {
+            location,
+          },
+        )
     } catch (err) {
       // Another cluster's tier must not keep this cluster's partitions offline.
       if (!(err instanceof ObjectStoreError)) throw err
-      logEvent('warn', 'cannot read the owner object under another cluster's tier ID', { location, err })
+      logEvent('warn', "cannot read the owner object under another cluster's tier ID", {
+        location,
+        err,
+      })
     }
   }
 }
