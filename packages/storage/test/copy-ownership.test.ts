@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
-import { copyOwnership, requireOwnedLinkTarget } from '../src/quorum-store/survivor-files.ts'
+import { copyOwnership, requireOwnedLinkTarget } from '../src/quorum-store/recovery-files.ts'
 
 const nodeUid = 1234
 
