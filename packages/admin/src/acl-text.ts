@@ -36,20 +36,25 @@ export function toUserPrincipal(user: string): string {
 export function parseOperation(operationText: string): number {
   const operation = operationNamed(operationText)
   if (operation !== undefined) return operation
-  const known = Object.values(aclOperations).filter(code => code !== aclOperations.any)
+  const validOperations = Object.values(aclOperations).filter(code => code !== aclOperations.any)
   throw new UsageError(
-    `"${operationText}" is not a valid operation. Valid operations: ${known.map(operationWord).join(', ')}.`,
+    `"${operationText}" is not a valid operation. Valid operations: ${validOperations.map(operationWord).join(', ')}.`,
   )
 }
 
-/** If `hasPrefixes` is set, a trailing `*` marks a prefix. `*` alone always matches every name. */
-export function parseAclResources(options: ResourceOptions, hasPrefixes: boolean): AclResource[] {
+/**
+ * If `allowsPrefixes` is set, a trailing `*` marks a prefix. `*` alone always matches every name.
+ */
+export function parseAclResources(
+  options: ResourceOptions,
+  allowsPrefixes: boolean,
+): AclResource[] {
   const names = { ...options, cluster: options.cluster === true ? [clusterResourceName] : [] }
   return (['topic', 'group', 'transactionalId', 'cluster'] as const).flatMap(type =>
     names[type].map(name => {
       const resourceType = resourceTypes[type]
       if (name === '') throw new UsageError(`--${codeName(resourceTypes, resourceType)} is empty.`)
-      return hasPrefixes && name.length > 1 && name.endsWith('*')
+      return allowsPrefixes && name.length > 1 && name.endsWith('*')
         ? { resourceType, resourceName: name.slice(0, -1), patternType: patternTypes.prefixed }
         : { resourceType, resourceName: name, patternType: patternTypes.literal }
     }),
@@ -69,9 +74,10 @@ export function pairOperations(
       isOperationOf(resource.resourceType, operation),
     )
     if (supported.length > 0) return supported.map(operation => ({ ...resource, operation }))
-    const known = operationsByResourceType[resource.resourceType]?.map(operationWord) ?? []
+    const validOperations =
+      operationsByResourceType[resource.resourceType]?.map(operationWord) ?? []
     throw new UsageError(
-      `A ${codeName(resourceTypes, resource.resourceType)} supports the operations ${known.join(', ')}, but not ${operationList}.`,
+      `A ${codeName(resourceTypes, resource.resourceType)} supports the operations ${validOperations.join(', ')}, but not ${operationList}.`,
     )
   })
   const unused = operations.find(operation => !pairs.some(pair => pair.operation === operation))

@@ -320,8 +320,8 @@ function topicSnapshots(
       .flatMap(({ name, electionBlockers }) => electionBlockers.map(each => ({ ...each, name }))),
     ({ name, partition }) => `${partition} ${name}`,
   )
-  return topics.map(({ name: given, partitions }) => {
-    const name = given ?? ''
+  return topics.map(({ name: nullableName, partitions }) => {
+    const name = nullableName ?? ''
     const minInSync = minIsrByTopic.get(name) ?? null
     return {
       name,

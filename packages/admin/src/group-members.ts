@@ -171,11 +171,11 @@ export function pendingAssignmentChanges({
   assignment,
   target,
 }: DescribedMember): Record<'givesUp' | 'waitsFor', AssignedPartition[]> {
-  const [owned, wanted] = [assignment, target ?? assignment].map(
+  const [owned, targeted] = [assignment, target ?? assignment].map(
     each => new Set(each.map(toPartitionName)),
   )
   return {
-    givesUp: assignment.filter(each => !wanted?.has(toPartitionName(each))),
+    givesUp: assignment.filter(each => !targeted?.has(toPartitionName(each))),
     waitsFor: (target ?? []).filter(each => !owned?.has(toPartitionName(each))),
   }
 }

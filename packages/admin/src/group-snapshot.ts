@@ -85,10 +85,10 @@ export async function describeAllGroups(
   )
   // During a coordinator failover, two nodes may list the same group.
   const reported = new Map(lists.flatMap(list => list ?? []).map(each => [each.groupId, each]))
-  const known = partitionsWithLeaders(topics)
+  const existingPartitions = partitionsWithLeaders(topics)
   const withPartitions = Array.from(reported.values(), group => ({
     group,
-    groupPositions: groupPartitions(group, known),
+    groupPositions: groupPartitions(group, existingPartitions),
   }))
   const groupOffsets = withPartitions.flatMap(each => each.groupPositions ?? [])
   const ends = await logBounds(round, distinct(groupOffsets), 'end')
@@ -116,11 +116,11 @@ export async function describeAllGroups(
 
 /**
  * Returns the partitions that a group has offsets for or is assigned. Omits topics that were
- * deleted or that the user may not describe, since they are not in `known`.
+ * deleted or that the user may not describe, since they are not in `existingPartitions`.
  */
 function groupPartitions(
   { offsets, members }: CoordinatorGroup,
-  known: ReadonlyMap<string, PartitionWithLeader>,
+  existingPartitions: ReadonlyMap<string, PartitionWithLeader>,
 ) {
   if (offsets === null) return null
   const owners = new Map(
@@ -130,7 +130,7 @@ function groupPartitions(
   )
   return [...new Set([...offsets.keys(), ...owners.keys()])]
     .flatMap(name => {
-      const position = known.get(name)
+      const position = existingPartitions.get(name)
       const member = owners.get(name) ?? null
       return position === undefined
         ? []
@@ -148,15 +148,15 @@ async function describeCoordinatorGroups(
   const listed = await round.request(nodeId, node => requestGroups(node, nodeId))
   if (listed === null) return []
   if (listed.errorCode !== errorCodes.NONE) return null
-  const wanted = listed.groups.filter(
+  const selectedGroups = listed.groups.filter(
     ({ groupId }) => onlyGroupId === undefined || groupId === onlyGroupId,
   )
   const reported: CoordinatorGroup[] = []
-  for (const chunk of splitIntoChunks(wanted, groupsPerRequest)) {
+  for (const chunk of splitIntoChunks(selectedGroups, groupsPerRequest)) {
     const byType = Map.groupBy(chunk, ({ type }) => normalizeGroupType(type))
     const toGroupIds = (groups: typeof chunk = []): string[] => groups.map(each => each.groupId)
     const [described, fetched, shared] = await Promise.all([
-      describe(round, nodeId, byType),
+      describeActiveGroups(round, nodeId, byType),
       fetchOffsets(
         round,
         nodeId,
@@ -190,7 +190,7 @@ async function describeCoordinatorGroups(
 /** Brokers before Kafka 3.8 do not report the type. */
 const normalizeGroupType = (groupType: string): string => groupType.toLowerCase() || 'classic'
 
-async function describe(
+async function describeActiveGroups(
   round: NodeRound,
   nodeId: number,
   byType: ReadonlyMap<string, readonly ListedGroup[]>,

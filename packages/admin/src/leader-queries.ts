@@ -47,7 +47,7 @@ export async function queryLeaders<P extends PartitionWithLeader>(
   )
 }
 
-const bounds = {
+const listOffsetsQueries = {
   start: { timestamp: earliest, readCommitted: false },
   end: { timestamp: latest, readCommitted: false },
   stable: { timestamp: latest, readCommitted: true },
@@ -60,9 +60,9 @@ const bounds = {
 export async function logBounds(
   round: NodeRound,
   partitions: readonly PartitionWithLeader[],
-  bound: keyof typeof bounds,
+  bound: keyof typeof listOffsetsQueries,
 ): Promise<Map<string, number>> {
-  const { timestamp, readCommitted } = bounds[bound]
+  const { timestamp, readCommitted } = listOffsetsQueries[bound]
   const found = new Map<string, number>()
   await queryLeaders(partitions, async (leaderId, leaderPartitions) => {
     const results = await round.request(leaderId, node =>

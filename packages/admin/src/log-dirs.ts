@@ -24,13 +24,17 @@ export interface LogDir {
 
 const nullIfNegative = (bytes: number): number | null => (bytes < 0 ? null : bytes)
 
-/** Returns a broker's log directories with the `wanted` replicas, or with all if that is null. */
+/**
+ * Returns a broker's log directories with the `selectedPartitions` replicas, or with all if that is
+ * null.
+ */
 export async function describeLogDirs(
   broker: KafkaConnection,
-  wanted: readonly AssignedPartition[] | null,
+  selectedPartitions: readonly AssignedPartition[] | null,
   timeoutMs?: number,
 ): Promise<LogDir[]> {
-  const requested = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
+  const requested =
+    selectedPartitions === null ? null : byTopic(selectedPartitions, ({ partition }) => partition)
   const topics = requested?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
   const response = await broker.request(apis.describeLogDirs, { topics }, timeoutMs)
   requireSuccess(response)
@@ -81,12 +85,12 @@ export const logDirsTimeoutMs = 5000
 export async function queryLogDirs(
   client: ClusterClient,
   ids: readonly number[] | null,
-  wanted: readonly AssignedPartition[] | null,
+  selectedPartitions: readonly AssignedPartition[] | null,
 ): Promise<{ readonly answers: LogDirsByNode; readonly silent: readonly number[] }> {
   if (ids?.length === 0) return { answers: new Map(), silent: [] }
   const nodes = (await client.metadata([])).brokers
     .filter(({ nodeId }) => ids?.includes(nodeId) ?? true)
     .toSorted((a, b) => a.nodeId - b.nodeId)
   const options = { nodes, timeoutMs: logDirsTimeoutMs }
-  return queryAllNodes(client, node => describeLogDirs(node, wanted), options)
+  return queryAllNodes(client, node => describeLogDirs(node, selectedPartitions), options)
 }

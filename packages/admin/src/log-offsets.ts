@@ -16,11 +16,11 @@ const concurrentTopicsMax = 32
  */
 export async function logOffsets(
   client: ClusterClient,
-  wanted: readonly AssignedPartition[],
+  requested: readonly AssignedPartition[],
   timestamp: number,
 ): Promise<ReadonlyMap<string, number>> {
   const found = new Map<string, number>()
-  const topics = byTopic(wanted, ({ partition }) => partition)
+  const topics = byTopic(requested, ({ partition }) => partition)
   for (let index = 0; index < topics.length; index += concurrentTopicsMax) {
     await Promise.all(
       topics.slice(index, index + concurrentTopicsMax).map(async ({ name, partitions }) => {
@@ -35,10 +35,10 @@ export async function logOffsets(
 /** Like `logOffsets`, but skips partitions that currently have no leader. */
 export async function logOffsetsSkippingOffline(
   client: ClusterClient,
-  wanted: readonly AssignedPartition[],
+  requested: readonly AssignedPartition[],
   timestamp: number,
 ): Promise<ReadonlyMap<string, number>> {
-  const leaders = await fetchLeaders(client, wanted)
-  const online = wanted.filter(each => (leaders.get(toPartitionName(each)) ?? -1) >= 0)
+  const leaders = await fetchLeaders(client, requested)
+  const online = requested.filter(each => (leaders.get(toPartitionName(each)) ?? -1) >= 0)
   return logOffsets(client, online, timestamp)
 }

@@ -66,15 +66,15 @@ export async function planReset(client: ClusterClient, reset: Reset): Promise<Ne
     const name = toPartitionName({ topic, partition })
     const current = committed.get(name) ?? null
     const byTime = atTime?.get(name) ?? 0
-    const wanted = wantedOffset(target, { name, current, byTime })
-    if (wanted === null) return []
-    const clamped = Math.min(ends.get(name) ?? 0, Math.max(starts.get(name) ?? 0, wanted))
+    const unclamped = unclampedOffset(target, { name, current, byTime })
+    if (unclamped === null) return []
+    const clamped = Math.min(ends.get(name) ?? 0, Math.max(starts.get(name) ?? 0, unclamped))
     const offset = target.kind === 'current' ? (current ?? clamped) : clamped
     return [{ topic, partition, current, offset, isAfterLastRecord: byTime < 0 }]
   })
 }
 
-function wantedOffset(
+function unclampedOffset(
   target: ResetTarget,
   { name, current, byTime }: { name: string; current: number | null; byTime: number },
 ): number | null {
@@ -99,8 +99,8 @@ async function checkExistence(
   client: ClusterClient,
   partitions: readonly AssignedPartition[],
 ): Promise<void> {
-  const known = await fetchLeaders(client, partitions)
-  const absent = partitions.map(toPartitionName).filter(name => !known.has(name))
+  const leaders = await fetchLeaders(client, partitions)
+  const absent = partitions.map(toPartitionName).filter(name => !leaders.has(name))
   if (absent.length > 0) throw new CliError(`The partitions "${absent.join(',')}" do not exist`)
 }
 

@@ -51,15 +51,15 @@ async function partitionsByBroker(
   const { length } = partitionsOfTopics(topics)
   if (partition !== undefined && (partition < 0 || partition >= length))
     throw new CliError(`${topic} has partitions 0 to ${length - 1}, not ${partition}.`)
-  const wanted = topics
+  const selected = topics
     .flatMap(({ name, partitions }) =>
       partitions.map(each => ({ ...each, topic: name ?? '', partition: each.partitionIndex })),
     )
     .filter(each => partition === undefined || each.partition === partition)
     .filter(each => brokerId === undefined || each.replicaNodes.includes(brokerId))
-  if (partition !== undefined && wanted.length === 0)
+  if (partition !== undefined && selected.length === 0)
     throw new CliError(`Broker ${brokerId} has no replica of ${topic}-${partition}.`)
-  const groups = Map.groupBy(wanted, ({ leaderId }) => brokerId ?? leaderId)
+  const groups = Map.groupBy(selected, ({ leaderId }) => brokerId ?? leaderId)
   const leaderless = groups.get(-1)?.[0]
   if (leaderless !== undefined)
     throw new ConnectionError(`${toPartitionName(leaderless)} has no leader.`)
@@ -68,15 +68,15 @@ async function partitionsByBroker(
 
 export function describeProducers(
   client: ClusterClient,
-  scope: Scope,
+  filter: Scope,
 ): Promise<PartitionProducer[]> {
   return client.retry(async () => {
     const found: PartitionProducer[] = []
-    for (const [brokerId, wanted] of await partitionsByBroker(client, scope)) {
+    for (const [brokerId, selected] of await partitionsByBroker(client, filter)) {
       const broker = await client.broker(brokerId)
       requireVersion(broker, apis.describeProducers)
       const response = await broker.request(apis.describeProducers, {
-        topics: toRequestTopics(wanted),
+        topics: toRequestTopics(selected),
       })
       const outcomes = response.topics.flatMap(({ name, partitions }) =>
         partitions.map(each => ({ ...each, topic: name })),
@@ -104,8 +104,8 @@ export function toPartitionProducer(
   return { topic, partition, ...producer, lastTimestampMs: lastTimestamp, startOffset }
 }
 
-const toRequestTopics = (wanted: readonly AssignedPartition[]) =>
-  byTopic(wanted, ({ partition }) => partition).map(({ name, partitions }) => ({
+const toRequestTopics = (selected: readonly AssignedPartition[]) =>
+  byTopic(selected, ({ partition }) => partition).map(({ name, partitions }) => ({
     name,
     partitionIndexes: partitions,
   }))
@@ -117,13 +117,13 @@ const toRequestTopics = (wanted: readonly AssignedPartition[]) =>
  */
 export async function openTransactions(
   client: ClusterClient,
-  scope: Scope,
+  filter: Scope,
 ): Promise<OpenTransaction[]> {
-  const open = (await describeProducers(client, scope)).filter(each => each.startOffset !== null)
+  const open = (await describeProducers(client, filter)).filter(each => each.startOffset !== null)
   if (open.length === 0) return []
   const ids = await fetchTransactionalIds(client, [...new Set(open.map(each => each.producerId))])
   const starts = new Map(
-    (await describeProducers(client, scope)).map(each => [
+    (await describeProducers(client, filter)).map(each => [
       producerPartitionKey(each),
       each.startOffset,
     ]),

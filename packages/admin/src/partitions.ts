@@ -37,14 +37,14 @@ export const partitionsOfTopics = (topics: readonly TopicMetadata[]): AssignedPa
   )
 
 /**
- * Returns the leader of every partition in the topics of `wanted`, keyed by `topic-partition`. The
- * id is −1 for a partition without a leader.
+ * Returns the leader of every partition in the topics of `requested`, keyed by `topic-partition`.
+ * The id is −1 for a partition without a leader.
  */
 export async function fetchLeaders(
   client: ClusterClient,
-  wanted: readonly AssignedPartition[],
+  requested: readonly AssignedPartition[],
 ): Promise<ReadonlyMap<string, number>> {
-  const { topics } = await client.metadata([...new Set(wanted.map(({ topic }) => topic))])
+  const { topics } = await client.metadata([...new Set(requested.map(({ topic }) => topic))])
   return new Map(
     topics.flatMap(({ name, partitions }) =>
       partitions.map(each => [partitionName(name ?? '', each.partitionIndex), each.leaderId]),
@@ -53,15 +53,15 @@ export async function fetchLeaders(
 }
 
 /**
- * Elects leaders for the given partitions, or for all partitions that need an election if `wanted`
- * is null.
+ * Elects leaders for the given partitions, or for all partitions that need an election if
+ * `requested` is null.
  */
 export async function electLeaders(
   client: ClusterClient,
   isUnclean: boolean,
-  wanted: readonly AssignedPartition[] | null,
+  requested: readonly AssignedPartition[] | null,
 ): Promise<ResponseStatus & { readonly outcomes: PartitionOutcome[] }> {
-  const topics = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
+  const topics = requested === null ? null : byTopic(requested, ({ partition }) => partition)
   const topicPartitions =
     topics?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
   const request = { electionType: isUnclean ? 1 : 0, topicPartitions, timeoutMs: adminTimeoutMs }

@@ -97,7 +97,7 @@ export async function reassignmentProgress(
   // between the two requests would appear to have kept its old replicas.
   const inProgress = await listReassignments(client, plan)
   const topics = await Promise.all(distinctTopics(plan).map(name => client.topic(name)))
-  const known = new Map(
+  const partitionsByName = new Map(
     topics.flatMap(({ name, partitions }) =>
       partitions.map(each => [partitionName(name ?? '', each.partitionIndex), each]),
     ),
@@ -107,7 +107,7 @@ export async function reassignmentProgress(
     ({ target }) => toPartitionName(target),
   )
   return plan.map(move => {
-    const partition = known.get(toPartitionName(move))
+    const partition = partitionsByName.get(toPartitionName(move))
     if (partition === undefined) {
       const error = `There is no partition ${toPartitionName(move)}.`
       return { ...move, state: 'failed', current: [], missing: [], down: [], error }

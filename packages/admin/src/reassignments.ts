@@ -21,15 +21,15 @@ export const targetReplicas = ({ replicas, removing }: ActiveReassignment): numb
   replicas.filter(id => !removing.includes(id))
 
 /**
- * Lists the reassignments in progress, keyed by `topic-partition`. If `wanted` is null, all topics
- * are included.
+ * Lists the reassignments in progress, keyed by `topic-partition`. If `requested` is null, all
+ * topics are included.
  */
 export async function listReassignments(
   client: ClusterClient,
-  wanted: readonly AssignedPartition[] | null,
+  requested: readonly AssignedPartition[] | null,
   check = retryUnlessSuccess,
 ): Promise<ReadonlyMap<string, ActiveReassignment>> {
-  const groups = wanted === null ? null : byTopic(wanted, ({ partition }) => partition)
+  const groups = requested === null ? null : byTopic(requested, ({ partition }) => partition)
   const topics = groups?.map(({ name, partitions }) => ({ name, partitionIndexes: partitions }))
   const request = { timeoutMs: adminTimeoutMs, topics: topics ?? null }
   const listed = await client.retry(async () => {

@@ -211,8 +211,8 @@ const topicExists = ({ errorCode }: ResponseStatus): boolean =>
 function requireThrottleChange(verb: string, responses: readonly ResponseStatus[]): void {
   const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) return
-  const why = outcomeText(failed.errorCode, failed.errorMessage ?? null)
-  throw withDetails(new CliError(`The throttle cannot be ${verb}: ${why}`), {
+  const reason = outcomeText(failed.errorCode, failed.errorMessage ?? null)
+  throw withDetails(new CliError(`The throttle cannot be ${verb}: ${reason}`), {
     errorCode: failed.errorCode,
   })
 }

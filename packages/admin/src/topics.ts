@@ -20,10 +20,10 @@ const toErrorCodes = (items: readonly ResponseStatus[]): number[] =>
 
 export async function createTopics(
   client: ClusterClient,
-  wanted: readonly NewTopic[],
+  newTopics: readonly NewTopic[],
   { validateOnly = false } = {},
 ) {
-  const topics = wanted.map(topic => ({
+  const topics = newTopics.map(topic => ({
     name: topic.name,
     numPartitions: topic.partitions ?? -1,
     replicationFactor: topic.replicationFactor ?? -1,

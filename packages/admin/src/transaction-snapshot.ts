@@ -175,7 +175,7 @@ export async function findBlockingTransactions(
     const heldOffsets = Math.max(0, (ends.get(partitionName(topic, partition)) ?? 0) - startOffset)
     return { topic, partition, startOffset, heldOffsets }
   }
-  const known = before.producers.flatMap((producer): BlockingTransaction[] => {
+  const withProducer = before.producers.flatMap((producer): BlockingTransaction[] => {
     const { topic, partition, startOffset } = producer
     if (startOffset === null || !stillOpen.has(`${producerPartitionKey(producer)} ${startOffset}`))
       return []
@@ -183,11 +183,11 @@ export async function findBlockingTransactions(
     const hangs = transactionalId === null && hasAllIds
     return [{ ...blockedRange(topic, partition, startOffset), producer, transactionalId, hangs }]
   })
-  const unknown = blocked
+  const withoutProducer = blocked
     .filter(({ topic }) => before.deniedTopics.has(topic))
     .map(each =>
       blockedRange(each.topic, each.partition, stableOffsets.get(toPartitionName(each)) ?? 0),
     )
     .map(each => ({ ...each, producer: null, transactionalId: null, hangs: false }))
-  return { ...snapshot, holds: [...known, ...unknown] }
+  return { ...snapshot, holds: [...withProducer, ...withoutProducer] }
 }

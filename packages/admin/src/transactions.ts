@@ -123,10 +123,14 @@ export async function findTransaction(
     requireVersion(broker, apis.describeTransactions)
     const request = { transactionalIds: [transactionalId] }
     const { transactionStates } = await broker.request(apis.describeTransactions, request)
-    const known = transactionStates.find(
+    const existing = transactionStates.find(
       each => each.errorCode !== errorCodes.TRANSACTIONAL_ID_NOT_FOUND,
     )
-    return { errorCode: known?.errorCode ?? errorCodes.NONE, found: known, coordinator: nodeId }
+    return {
+      errorCode: existing?.errorCode ?? errorCodes.NONE,
+      found: existing,
+      coordinator: nodeId,
+    }
   })
   return found === undefined ? null : toDescribedTransaction(found, coordinator)
 }

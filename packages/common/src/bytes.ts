@@ -14,17 +14,17 @@ export function totalLength(parts: readonly Uint8Array[]): number {
 export function concatBytes(parts: readonly Uint8Array[]): Uint8Array {
   if (parts.length === 1) return parts[0] as Uint8Array
   const joined = new Uint8Array(totalLength(parts))
-  let at = 0
+  let offset = 0
   for (const part of parts) {
-    joined.set(part, at)
-    at += part.length
+    joined.set(part, offset)
+    offset += part.length
   }
   return joined
 }
 
 export function equalBytes(a: Uint8Array, b: Uint8Array): boolean {
   if (a.length !== b.length) return false
-  for (let at = 0; at < a.length; at++) if (a[at] !== b[at]) return false
+  for (let offset = 0; offset < a.length; offset++) if (a[offset] !== b[offset]) return false
   return true
 }
 

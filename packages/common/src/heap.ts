@@ -58,9 +58,9 @@ export class Heap<Item extends HeapItem> {
 
   #siftDown(item: Item): void {
     for (;;) {
-      const at = item.place * 2 + 1
-      const left = this.#items[at]
-      const right = this.#items[at + 1]
+      const leftIndex = item.place * 2 + 1
+      const left = this.#items[leftIndex]
+      const right = this.#items[leftIndex + 1]
       if (left === undefined) return
       const child = right !== undefined && this.#isBefore(right, left) ? right : left
       if (!this.#isBefore(child, item)) return

@@ -33,8 +33,9 @@ const alphabet = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789
 
 export function uuidFromBytes(bytes: Uint8Array): Uuid {
   let text = ''
-  for (let at = 0; at < 15; at += 3) {
-    const group = ((bytes[at] ?? 0) << 16) | ((bytes[at + 1] ?? 0) << 8) | (bytes[at + 2] ?? 0)
+  for (let index = 0; index < 15; index += 3) {
+    const group =
+      ((bytes[index] ?? 0) << 16) | ((bytes[index + 1] ?? 0) << 8) | (bytes[index + 2] ?? 0)
     text +=
       alphabet.charAt(group >>> 18) +
       alphabet.charAt((group >>> 12) & 63) +

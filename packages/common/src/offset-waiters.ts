@@ -2,16 +2,16 @@ import type { Offset } from './ids.ts'
 
 /**
  * Delays responses until the high watermark of a log reaches their offset, like a purgatory in
- * Kafka. `settle` is called once for each: with `passed` when its offset is reached, or with
+ * Kafka. `complete` is called once for each: with `passed` when its offset is reached, or with
  * `failed` by `failAll`.
  */
 export class OffsetWaiters<T> {
-  readonly #settle: (value: T, outcome: 'passed' | 'failed') => void
+  readonly #complete: (value: T, outcome: 'passed' | 'failed') => void
   /** Sorted by offset, then by arrival. */
   readonly #waiters: { readonly offset: Offset; readonly value: T }[] = []
 
-  constructor(settle: (value: T, outcome: 'passed' | 'failed') => void) {
-    this.#settle = settle
+  constructor(complete: (value: T, outcome: 'passed' | 'failed') => void) {
+    this.#complete = complete
   }
 
   get count(): number {
@@ -20,21 +20,22 @@ export class OffsetWaiters<T> {
 
   /** Delays `value` until the high watermark is at least `offset`. */
   park(offset: Offset, value: T): void {
-    let at = this.#waiters.length
-    while (at > 0 && (this.#waiters[at - 1] as { offset: Offset }).offset > offset) at--
-    this.#waiters.splice(at, 0, { offset, value })
+    let index = this.#waiters.length
+    while (index > 0 && (this.#waiters[index - 1] as { offset: Offset }).offset > offset) index--
+    this.#waiters.splice(index, 0, { offset, value })
   }
 
   advance(highWatermark: Offset): void {
-    let passed = 0
+    let reachedCount = 0
     while (
-      passed < this.#waiters.length &&
-      (this.#waiters[passed] as { offset: Offset }).offset <= highWatermark
+      reachedCount < this.#waiters.length &&
+      (this.#waiters[reachedCount] as { offset: Offset }).offset <= highWatermark
     ) {
-      passed++
+      reachedCount++
     }
-    if (passed === 0) return
-    for (const waiter of this.#waiters.splice(0, passed)) this.#settle(waiter.value, 'passed')
+    if (reachedCount === 0) return
+    for (const waiter of this.#waiters.splice(0, reachedCount))
+      this.#complete(waiter.value, 'passed')
   }
 
   /**
@@ -42,6 +43,6 @@ export class OffsetWaiters<T> {
    * it cannot know whether their records will be committed.
    */
   failAll(): void {
-    for (const waiter of this.#waiters.splice(0)) this.#settle(waiter.value, 'failed')
+    for (const waiter of this.#waiters.splice(0)) this.#complete(waiter.value, 'failed')
   }
 }

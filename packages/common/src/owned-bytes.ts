@@ -4,7 +4,7 @@
  * at a time, the last owner frees it explicitly, so that its memory is reused. A buffer that is
  * never freed is collected as usual.
  */
-const owned = new WeakSet<ArrayBufferLike>()
+const ownedBuffers = new WeakSet<ArrayBufferLike>()
 
 /** Freeing smaller buffers costs more than it saves. */
 const ownedBytesMin = 4 * 1024
@@ -21,19 +21,20 @@ const framingBytesMax = 64
 export function markOwned<T extends Uint8Array>(bytes: T): T {
   const { buffer } = bytes
   if (bytes.length >= ownedBytesMin && buffer.byteLength - bytes.length <= framingBytesMax)
-    owned.add(buffer)
+    ownedBuffers.add(buffer)
   return bytes
 }
 
 /** Returns whether `free` would free anything. */
-export const isOwned = (bytes: Uint8Array): boolean => bytes.length > 0 && owned.has(bytes.buffer)
+export const isOwned = (bytes: Uint8Array): boolean =>
+  bytes.length > 0 && ownedBuffers.has(bytes.buffer)
 
 /** Reference counts of buffers that are still being read, for example by a pending disk write. */
 const referenceCounts = new WeakMap<ArrayBufferLike, { count: number; isFreed: boolean }>()
 /**
  * The views returned by `lend`. Each holds a reference to its buffer until it is passed to `free`.
  */
-const lent = new WeakSet<Uint8Array>()
+const lentViews = new WeakSet<Uint8Array>()
 
 /**
  * Frees an owned buffer. Called by its last owner. All views of it become empty immediately, or
@@ -43,14 +44,14 @@ export function free(bytes: Uint8Array): void {
   const { buffer } = bytes
   const references = referenceCounts.get(buffer)
   if (references === undefined) {
-    if (owned.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
-  } else if (lent.delete(bytes)) release(bytes)
+    if (ownedBuffers.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
+  } else if (lentViews.delete(bytes)) release(bytes)
   else references.isFreed = true
 }
 
 /** Keeps the bytes valid until `release`, even if their owner frees them first. */
 export function retain({ buffer }: Uint8Array): void {
-  if (!owned.has(buffer)) return
+  if (!ownedBuffers.has(buffer)) return
   const references = referenceCounts.get(buffer)
   if (references === undefined) referenceCounts.set(buffer, { count: 1, isFreed: false })
   else references.count++
@@ -78,8 +79,8 @@ export function share<T extends Uint8Array>(bytes: T): T {
  * usual.
  */
 export function lend(view: Uint8Array): Uint8Array {
-  if (!owned.has(view.buffer)) return view
+  if (!ownedBuffers.has(view.buffer)) return view
   retain(view)
-  lent.add(view)
+  lentViews.add(view)
   return view
 }

@@ -25,7 +25,7 @@ export const testedNodeMajors: readonly number[] = [22, 24, 26]
  * The environment variable that disables private APIs: `all`, or a comma-separated list of names.
  * Threads and child processes inherit it.
  */
-const variable = 'TRIMARAN_DISABLE_PRIVATE_APIS'
+const disableVariable = 'TRIMARAN_DISABLE_PRIVATE_APIS'
 
 interface Runtime {
   readonly versions: Readonly<Record<string, string | undefined>>
@@ -49,7 +49,7 @@ export function canUsePrivateApi(api: PrivateApi, runtime: Runtime = process): b
 }
 
 function isDisabled(api: PrivateApi, runtime: Runtime): boolean {
-  const value = runtime.env[variable]
+  const value = runtime.env[disableVariable]
   const names: readonly string[] = value?.match(/[^\s,]+/g) ?? []
   const validNames = ['all', ...privateApis]
   const unknown = names.find(name => !validNames.includes(name))
@@ -58,7 +58,7 @@ function isDisabled(api: PrivateApi, runtime: Runtime): boolean {
   // fallbacks are always safe.
   if (value !== lastInvalidValue)
     runtime.emitWarning(
-      `${variable} has the unknown name ${JSON.stringify(unknown)}, so all private APIs are ` +
+      `${disableVariable} has the unknown name ${JSON.stringify(unknown)}, so all private APIs are ` +
         `disabled. Valid names: ${validNames.join(', ')}.`,
     )
   lastInvalidValue = value

@@ -33,7 +33,7 @@ export class Prng implements Random {
 
   bytes(count: number): Uint8Array {
     const bytes = new Uint8Array(count)
-    for (let at = 0; at < count; at++) bytes[at] = this.uint32() & 0xff
+    for (let index = 0; index < count; index++) bytes[index] = this.uint32() & 0xff
     return bytes
   }
 

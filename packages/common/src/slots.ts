@@ -1,12 +1,12 @@
 /** A FIFO semaphore that limits the number of concurrent tasks. */
 export class Slots {
-  #free: number
+  #availablePermits: number
   /** A queue built from two stacks, because `shift` is O(n) on a long array. */
-  #inbox: (() => void)[] = []
-  #outbox: (() => void)[] = []
+  #newWaiters: (() => void)[] = []
+  #oldestWaiters: (() => void)[] = []
 
   constructor(count: number) {
-    this.#free = count
+    this.#availablePermits = count
   }
 
   async run<T>(work: () => Promise<T>): Promise<T> {
@@ -21,18 +21,18 @@ export class Slots {
 
   /** Acquires a slot. Returns null if one was free, and otherwise a promise to wait on. */
   take(): Promise<void> | null {
-    if (this.#free === 0) return new Promise(resolve => this.#inbox.push(resolve))
-    this.#free--
+    if (this.#availablePermits === 0) return new Promise(resolve => this.#newWaiters.push(resolve))
+    this.#availablePermits--
     return null
   }
 
   release(): void {
-    if (this.#outbox.length === 0 && this.#inbox.length > 0) {
-      this.#outbox = this.#inbox.reverse()
-      this.#inbox = []
+    if (this.#oldestWaiters.length === 0 && this.#newWaiters.length > 0) {
+      this.#oldestWaiters = this.#newWaiters.reverse()
+      this.#newWaiters = []
     }
-    const next = this.#outbox.pop()
-    if (next === undefined) this.#free++
+    const next = this.#oldestWaiters.pop()
+    if (next === undefined) this.#availablePermits++
     else next()
   }
 }

@@ -1,4 +1,4 @@
-const staticAccessKeys: readonly RegExp[] = [
+const keyPatterns: readonly RegExp[] = [
   /^(?:super\.users|allow\.everyone\.if\.no\.acl\.found|config\.providers)$/,
   /^initial\.(?:acls|scram\.credentials)$/,
   /^console\.(?:anonymous\.write|enable|listener\.name|password|read\.only|user)$/,
@@ -11,4 +11,4 @@ const staticAccessKeys: readonly RegExp[] = [
  * configuration. Dynamic updates are accepted, as in Kafka, but have no effect.
  */
 export const isStaticAccessKey = (key: string): boolean =>
-  staticAccessKeys.some(pattern => pattern.test(key))
+  keyPatterns.some(pattern => pattern.test(key))

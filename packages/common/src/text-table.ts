@@ -21,21 +21,22 @@ const toPrintableCell = (cell: Cell): Exclude<Cell, string | number> =>
     : { text: printable(String(cell)), paint: plain }
 
 export function textTable(
-  head: readonly string[],
+  header: readonly string[],
   rows: readonly (readonly Cell[])[],
   { rightAligned = /^-?[\d.,]*$/, paintTitle = plain }: TextTableOptions = {},
 ): string[] {
   const cells = rows.map(row => row.map(toPrintableCell))
-  const isRightAligned = head.map(
-    (_, at) => cells.length > 0 && cells.every(row => rightAligned.test(row[at]?.text ?? '')),
+  const isRightAligned = header.map(
+    (_, column) =>
+      cells.length > 0 && cells.every(row => rightAligned.test(row[column]?.text ?? '')),
   )
-  const widths = head.map((title, at) =>
-    cells.reduce((widest, row) => Math.max(widest, row[at]?.text.length ?? 0), title.length),
+  const widths = header.map((title, column) =>
+    cells.reduce((widest, row) => Math.max(widest, row[column]?.text.length ?? 0), title.length),
   )
-  const pad = ({ text, paint }: ReturnType<typeof toPrintableCell>, at: number): string => {
-    const gap = ' '.repeat((widths[at] ?? 0) - text.length)
-    return isRightAligned[at] === true ? gap + paint(text) : paint(text) + gap
+  const pad = ({ text, paint }: ReturnType<typeof toPrintableCell>, column: number): string => {
+    const gap = ' '.repeat((widths[column] ?? 0) - text.length)
+    return isRightAligned[column] === true ? gap + paint(text) : paint(text) + gap
   }
-  const titles = head.map((text, at) => pad({ text, paint: paintTitle }, at))
+  const titles = header.map((text, column) => pad({ text, paint: paintTitle }, column))
   return [titles, ...cells.map(row => row.map(pad))].map(row => row.join('  ').trimEnd())
 }

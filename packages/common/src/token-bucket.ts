@@ -75,32 +75,32 @@ const sweepIntervalMs = 1_000
  */
 export class TokenBuckets<B extends TokenBucket = TokenBucket> {
   readonly #buckets = new Map<string, B>()
-  readonly #shared = new Map<string, B>()
-  #sweptMs = -Infinity
+  readonly #overflowBuckets = new Map<string, B>()
+  #lastSweepMs = -Infinity
 
   get size(): number {
-    return this.#buckets.size + this.#shared.size
+    return this.#buckets.size + this.#overflowBuckets.size
   }
 
   values(): B[] {
-    return [...this.#buckets.values(), ...this.#shared.values()]
+    return [...this.#buckets.values(), ...this.#overflowBuckets.values()]
   }
 
   get(key: string, sharedKey: string, nowMs: number, create: (isShared: boolean) => B): B {
     const existing = this.#buckets.get(key)
     if (existing !== undefined) return existing
-    if (this.#buckets.size >= bucketsMax && nowMs - this.#sweptMs >= sweepIntervalMs)
+    if (this.#buckets.size >= bucketsMax && nowMs - this.#lastSweepMs >= sweepIntervalMs)
       this.#sweep(nowMs)
     const isShared = this.#buckets.size >= bucketsMax
-    const bucket = (isShared ? this.#shared.get(sharedKey) : undefined) ?? create(isShared)
-    if (isShared) this.#shared.set(sharedKey, bucket)
+    const bucket = (isShared ? this.#overflowBuckets.get(sharedKey) : undefined) ?? create(isShared)
+    if (isShared) this.#overflowBuckets.set(sharedKey, bucket)
     else this.#buckets.set(key, bucket)
     return bucket
   }
 
   #sweep(nowMs: number): void {
-    this.#sweptMs = nowMs
-    for (const buckets of [this.#buckets, this.#shared])
+    this.#lastSweepMs = nowMs
+    for (const buckets of [this.#buckets, this.#overflowBuckets])
       for (const [key, bucket] of buckets) if (bucket.isFull(nowMs)) buckets.delete(key)
   }
 }

@@ -34,9 +34,9 @@ export class UsageError extends CliError {
 }
 
 export function parseSetting(option: string, text: string): [key: string, value: string] {
-  const at = text.indexOf('=')
-  if (at <= 0) throw new UsageError(`${option} expects key=value, not "${text}".`)
-  return [text.slice(0, at), text.slice(at + 1)]
+  const separator = text.indexOf('=')
+  if (separator <= 0) throw new UsageError(`${option} expects key=value, not "${text}".`)
+  return [text.slice(0, separator), text.slice(separator + 1)]
 }
 
 export const parseOverrides = (settings: readonly string[]): ReadonlyMap<string, string> =>

@@ -76,7 +76,11 @@ export class Authorizer {
     let allowing: Acl | undefined
     for (const acls of patterns) {
       for (const acl of acls) {
-        if (!isFor(acl, request.principal, host) || !covers(acl, request.operation)) continue
+        if (
+          !matchesPrincipalAndHost(acl, request.principal, host) ||
+          !matchesOperation(acl, request.operation)
+        )
+          continue
         if (isDeny(acl)) return { isAllowed: false, rule: 'acl', acl }
         allowing ??= acl
       }
@@ -97,13 +101,14 @@ export class Authorizer {
     const patterns = this.#byType.get(resourceType)
     if (patterns === undefined) return false
     const host = canonicalHost(request.host)
-    const applies = (acl: Acl): boolean => isFor(acl, principal, host) && covers(acl, operation)
-    const isCancelled = (allow: Acl): boolean =>
+    const applies = (acl: Acl): boolean =>
+      matchesPrincipalAndHost(acl, principal, host) && matchesOperation(acl, operation)
+    const isOverriddenByDeny = (allow: Acl): boolean =>
       this.#aclsOn(resourceType, allow.resourceName).some(acls =>
         acls.some(acl => isDeny(acl) && applies(acl) && !isNarrower(acl, allow)),
       )
     return [patterns.literals, patterns.prefixes].some(byName =>
-      [...byName.values()].some(acls => acls.some(acl => applies(acl) && !isCancelled(acl))),
+      [...byName.values()].some(acls => acls.some(acl => applies(acl) && !isOverriddenByDeny(acl))),
     )
   }
 
@@ -140,11 +145,11 @@ const isPrefixed = (acl: Acl): boolean => acl.patternType === patternTypes.prefi
 const isNarrower = (deny: Acl, allow: Acl): boolean =>
   isPrefixed(allow) && !isPrefixed(deny) && deny.resourceName !== wildcard
 
-const isFor = (acl: Acl, principal: string, host: string): boolean =>
+const matchesPrincipalAndHost = (acl: Acl, principal: string, host: string): boolean =>
   (acl.principal === principal || acl.principal === wildcardPrincipal) &&
   (acl.host === wildcard || canonicalHost(acl.host) === host)
 
-const covers = (acl: Acl, operation: number): boolean =>
+const matchesOperation = (acl: Acl, operation: number): boolean =>
   acl.operation === operation ||
   acl.operation === all ||
   (!isDeny(acl) && (impliedBy.get(operation)?.includes(acl.operation) ?? false))

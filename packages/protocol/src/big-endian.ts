@@ -3,33 +3,37 @@
  * Callers must check the bounds.
  */
 
-export const int16At = (bytes: Uint8Array, at: number): number =>
-  (((bytes[at]! << 8) | bytes[at + 1]!) << 16) >> 16
+export const int16At = (bytes: Uint8Array, position: number): number =>
+  (((bytes[position]! << 8) | bytes[position + 1]!) << 16) >> 16
 
-export const int32At = (bytes: Uint8Array, at: number): number =>
-  (bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!
+export const int32At = (bytes: Uint8Array, position: number): number =>
+  (bytes[position]! << 24) |
+  (bytes[position + 1]! << 16) |
+  (bytes[position + 2]! << 8) |
+  bytes[position + 3]!
 
-export const uint32At = (bytes: Uint8Array, at: number): number => int32At(bytes, at) >>> 0
+export const uint32At = (bytes: Uint8Array, position: number): number =>
+  int32At(bytes, position) >>> 0
 
 /** The result is exact within ±2^53. Beyond that it is rounded and may only be compared. */
-export const int64At = (bytes: Uint8Array, at: number): number =>
-  int32At(bytes, at) * 4294967296 + uint32At(bytes, at + 4)
+export const int64At = (bytes: Uint8Array, position: number): number =>
+  int32At(bytes, position) * 4294967296 + uint32At(bytes, position + 4)
 
-export function setInt16(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value >> 8
-  bytes[at + 1] = value
+export function setInt16(bytes: Uint8Array, position: number, value: number): void {
+  bytes[position] = value >> 8
+  bytes[position + 1] = value
 }
 
-export function setInt32(bytes: Uint8Array, at: number, value: number): void {
-  bytes[at] = value >> 24
-  bytes[at + 1] = value >> 16
-  bytes[at + 2] = value >> 8
-  bytes[at + 3] = value
+export function setInt32(bytes: Uint8Array, position: number, value: number): void {
+  bytes[position] = value >> 24
+  bytes[position + 1] = value >> 16
+  bytes[position + 2] = value >> 8
+  bytes[position + 3] = value
 }
 
 /** `value` must be an integer within ±2^53. */
-export function setInt64(bytes: Uint8Array, at: number, value: number): void {
+export function setInt64(bytes: Uint8Array, position: number, value: number): void {
   const high = Math.floor(value / 4294967296)
-  setInt32(bytes, at, high)
-  setInt32(bytes, at + 4, value - high * 4294967296)
+  setInt32(bytes, position, high)
+  setInt32(bytes, position + 4, value - high * 4294967296)
 }

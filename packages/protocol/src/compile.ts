@@ -56,29 +56,29 @@ interface Context {
   nextVariableId: number
 }
 
-const onWire = (context: Context, field: Field): boolean =>
+const isInVersion = (context: Context, field: Field): boolean =>
   field.facts.since === undefined || inVersions(field.facts.since, context.version)
 
-const mayBeNull = (context: Context, field: Field): boolean =>
+const isNullable = (context: Context, field: Field): boolean =>
   field.facts.nullable !== undefined && inVersions(field.facts.nullable, context.version)
 
 function untaggedFields(context: Context, fields: Struct): [string, Field][] {
   return Object.entries(fields).filter(
-    ([, field]) => field.facts.tag === undefined && onWire(context, field),
+    ([, field]) => field.facts.tag === undefined && isInVersion(context, field),
   )
 }
 
 /** Returns the tagged fields in ascending tag order, as the wire format requires. */
 function taggedFields(context: Context, fields: Struct): [string, Field][] {
   return Object.entries(fields)
-    .filter(([, field]) => field.facts.tag !== undefined && onWire(context, field))
+    .filter(([, field]) => field.facts.tag !== undefined && isInVersion(context, field))
     .toSorted(([, a], [, b]) => a.facts.tag! - b.facts.tag!)
 }
 
 /** Returns the name of the Reader's and Writer's method: `int32`, `compactNullableString`, … */
 function scalarMethod(context: Context, field: Field, wire: Scalar): string {
   if (!variableLength.has(wire)) return wire
-  const words = [context.flexible ? 'Compact' : '', mayBeNull(context, field) ? 'Nullable' : '']
+  const words = [context.flexible ? 'Compact' : '', isNullable(context, field) ? 'Nullable' : '']
   const joined = `${words.join('')}${wire === 'string' ? 'String' : 'Bytes'}`
   return joined.charAt(0).toLowerCase() + joined.slice(1)
 }
@@ -94,7 +94,7 @@ function minEncodedBytes(context: Context, field: Field): number {
   if (typeof wire === 'string')
     return context.flexible && variableLength.has(wire) ? 1 : fixedBytes[wire]
   if ('array' in wire) return context.flexible ? 1 : 4
-  if (mayBeNull(context, field)) return 1
+  if (isNullable(context, field)) return 1
   let sum = context.flexible ? 1 : 0
   for (const [, member] of untaggedFields(context, wire.struct))
     sum += minEncodedBytes(context, member)
@@ -117,7 +117,7 @@ function fallbackSource(field: Field): string {
 function decodeValue(context: Context, field: Field): string {
   const { wire } = field
   const id = context.nextVariableId++
-  const nullable = mayBeNull(context, field)
+  const nullable = isNullable(context, field)
   if (typeof wire === 'string') {
     context.lines.push(`const v${id} = r.${scalarMethod(context, field, wire)}()`)
   } else if ('array' in wire) {
@@ -183,7 +183,7 @@ function decodeTagged(
 function encodeValue(context: Context, field: Field, value: string, w: string): void {
   const { wire, facts } = field
   const { lines } = context
-  const nullable = mayBeNull(context, field)
+  const nullable = isNullable(context, field)
   const id = context.nextVariableId++
   // In a version where the field is not nullable, null is encoded as the empty value.
   const encodesNullAsEmpty = facts.nullable !== undefined && !nullable

@@ -90,11 +90,11 @@ export class FrameReader {
   #fillFrame(input: Buffer): Buffer | null {
     const bytes = this.#frame === null ? this.#preallocate(input) : input
     const frame = this.#frame
-    const at = this.#bufferedBytes
+    const position = this.#bufferedBytes
     this.#bufferedBytes += bytes.length
-    if (frame === null || at >= frame.length) return bytes
+    if (frame === null || position >= frame.length) return bytes
     if (bytes.buffer === frame.buffer) return null
-    const copiedBytes = bytes.copy(frame, at)
+    const copiedBytes = bytes.copy(frame, position)
     return copiedBytes === bytes.length ? null : bytes.subarray(copiedBytes)
   }
 
@@ -112,9 +112,9 @@ export class FrameReader {
     if (this.#reserve?.(size - arrivedBytes) !== true) return input
     this.#frameBytes = size
     this.#frame = Buffer.allocUnsafeSlow(size)
-    let at = 0
+    let position = 0
     for (const chunk of this.#chunks.splice(0)) {
-      at += chunk.copy(this.#frame, at)
+      position += chunk.copy(this.#frame, position)
       release(chunk)
     }
     return startsFrame ? input.subarray(sizeBytes) : input

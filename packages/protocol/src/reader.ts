@@ -54,14 +54,14 @@ export class Reader {
   }
 
   int8(): number {
-    const at = this.#take(1)
-    return (this.#buffer[at]! << 24) >> 24
+    const position = this.#consume(1)
+    return (this.#buffer[position]! << 24) >> 24
   }
 
   int16(): number {
-    const at = this.#take(2)
+    const position = this.#consume(2)
     const b = this.#buffer
-    return (((b[at]! << 8) | b[at + 1]!) << 16) >> 16
+    return (((b[position]! << 8) | b[position + 1]!) << 16) >> 16
   }
 
   uint16(): number {
@@ -69,9 +69,11 @@ export class Reader {
   }
 
   int32(): number {
-    const at = this.#take(4)
+    const position = this.#consume(4)
     const b = this.#buffer
-    return (b[at]! << 24) | (b[at + 1]! << 16) | (b[at + 2]! << 8) | b[at + 3]!
+    return (
+      (b[position]! << 24) | (b[position + 1]! << 16) | (b[position + 2]! << 8) | b[position + 3]!
+    )
   }
 
   uint32(): number {
@@ -82,10 +84,16 @@ export class Reader {
    * Reads an integer within ±(2^53 - 1), which is enough for offsets, epochs, ids and timestamps.
    */
   int64(): number {
-    const at = this.#take(8)
+    const position = this.#consume(8)
     const b = this.#buffer
-    const high = (b[at]! << 24) | (b[at + 1]! << 16) | (b[at + 2]! << 8) | b[at + 3]!
-    const low = ((b[at + 4]! << 24) | (b[at + 5]! << 16) | (b[at + 6]! << 8) | b[at + 7]!) >>> 0
+    const high =
+      (b[position]! << 24) | (b[position + 1]! << 16) | (b[position + 2]! << 8) | b[position + 3]!
+    const low =
+      ((b[position + 4]! << 24) |
+        (b[position + 5]! << 16) |
+        (b[position + 6]! << 8) |
+        b[position + 7]!) >>>
+      0
     const value = high * 4294967296 + low
     if (high >= int64HighMax || high < int64HighMin || value < -safeMax) {
       throw new ProtocolError(`int64 ${high}·2^32 + ${low} is out of the range of ±2^53`)
@@ -101,17 +109,17 @@ export class Reader {
   }
 
   float64(): number {
-    return this.#buffer.readDoubleBE(this.#take(8))
+    return this.#buffer.readDoubleBE(this.#consume(8))
   }
 
   /** Reads up to five bytes. Overlong encodings are accepted, as in Kafka. */
   uvarint(): number {
     const b = this.#buffer
-    const first = b[this.#take(1)]!
+    const first = b[this.#consume(1)]!
     if (first < 0x80) return first
     let value = first & 0x7f
     for (let shift = 7; shift <= 28; shift += 7) {
-      const byte = b[this.#take(1)]!
+      const byte = b[this.#consume(1)]!
       value |= (byte & 0x7f) << shift
       if (byte < 0x80) return value >>> 0
     }
@@ -132,7 +140,7 @@ export class Reader {
     let raw = 0
     let scale = 1
     for (let byteCount = 1; byteCount <= 10; byteCount++) {
-      const byte = this.#buffer[this.#take(1)]!
+      const byte = this.#buffer[this.#consume(1)]!
       raw += (byte & 0x7f) * scale
       scale *= 128
       if (byte >= 0x80) continue
@@ -143,10 +151,10 @@ export class Reader {
   }
 
   uuid(): Uuid {
-    const at = this.#take(16)
+    const position = this.#consume(16)
     const b = this.#buffer
-    for (let index = at; index < at + 16; index++) {
-      if (b[index] !== 0) return b.toString('base64url', at, at + 16)
+    for (let index = position; index < position + 16; index++) {
+      if (b[index] !== 0) return b.toString('base64url', position, position + 16)
     }
     return zeroUuid
   }
@@ -189,8 +197,8 @@ export class Reader {
 
   /** Returns a view of the next `lengthBytes` of the input, without copying. */
   view(lengthBytes: number): Uint8Array {
-    const at = this.#take(lengthBytes)
-    return new Uint8Array(this.#buffer.buffer, this.#buffer.byteOffset + at, lengthBytes)
+    const position = this.#consume(lengthBytes)
+    return new Uint8Array(this.#buffer.buffer, this.#buffer.byteOffset + position, lengthBytes)
   }
 
   /**
@@ -220,7 +228,7 @@ export class Reader {
   skipTags(): void {
     for (let count = this.uvarint(); count > 0; count--) {
       this.uvarint()
-      this.#take(this.uvarint())
+      this.#consume(this.uvarint())
     }
   }
 
@@ -240,8 +248,8 @@ export class Reader {
   }
 
   #text(lengthBytes: number): string {
-    const at = this.#take(lengthBytes)
-    return lengthBytes === 0 ? '' : this.#buffer.toString('utf8', at, at + lengthBytes)
+    const position = this.#consume(lengthBytes)
+    return lengthBytes === 0 ? '' : this.#buffer.toString('utf8', position, position + lengthBytes)
   }
 
   #notNull(length: number): number {
@@ -261,11 +269,11 @@ export class Reader {
   }
 
   /** Moves past the next `count` bytes and returns their position. Throws if there are fewer. */
-  #take(count: number): number {
-    const at = this.position
-    if (count > this.#end - at) this.#throwTruncated(count)
-    this.position = at + count
-    return at
+  #consume(count: number): number {
+    const position = this.position
+    if (count > this.#end - position) this.#throwTruncated(count)
+    this.position = position + count
+    return position
   }
 
   #throwTruncated(count: number): never {

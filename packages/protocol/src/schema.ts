@@ -102,8 +102,8 @@ export const records: Field<Uint8Array | null, Uint8Array | null, false> = {
 }
 
 export const array = <In, Out, O extends boolean>(
-  of: Field<In, Out, O>,
-): Field<In[], readonly Out[], false> => ({ wire: { array: of }, facts: {} })
+  element: Field<In, Out, O>,
+): Field<In[], readonly Out[], false> => ({ wire: { array: element }, facts: {} })
 
 export const struct = <const S extends Struct>(
   fields: S,

@@ -33,16 +33,16 @@ export class Writer {
   #chunks: Uint8Array[] = []
   #chunksBytes = 0
   #buffer: Buffer
-  /** `#buffer[#start, #at)` is written and not yet in `#chunks`. */
+  /** `#buffer[#start, #position)` is written and not yet in `#chunks`. */
   #start = 0
-  #at = 0
+  #position = 0
 
   constructor(firstChunkBytes: number = firstChunkBytesDefault) {
     this.#buffer = Buffer.allocUnsafe(firstChunkBytes)
   }
 
   get sizeBytes(): number {
-    return this.#chunksBytes + this.#at - this.#start
+    return this.#chunksBytes + this.#position - this.#start
   }
 
   boolean(value: boolean): void {
@@ -50,13 +50,13 @@ export class Writer {
   }
 
   int8(value: number): void {
-    const at = this.#take(1)
-    this.#buffer[at] = value
+    const position = this.#reserve(1)
+    this.#buffer[position] = value
   }
 
   int16(value: number): void {
-    const at = this.#take(2)
-    setInt16(this.#buffer, at, value)
+    const position = this.#reserve(2)
+    setInt16(this.#buffer, position, value)
   }
 
   uint16(value: number): void {
@@ -64,8 +64,8 @@ export class Writer {
   }
 
   int32(value: number): void {
-    const at = this.#take(4)
-    setInt32(this.#buffer, at, value)
+    const position = this.#reserve(4)
+    setInt32(this.#buffer, position, value)
   }
 
   uint32(value: number): void {
@@ -74,8 +74,8 @@ export class Writer {
 
   /** Writes an integer within ±2^53. */
   int64(value: number): void {
-    const at = this.#take(8)
-    setInt64(this.#buffer, at, value)
+    const position = this.#reserve(8)
+    setInt64(this.#buffer, position, value)
   }
 
   /** Writes ±2^53 as the maximum or minimum int64. */
@@ -86,20 +86,20 @@ export class Writer {
   }
 
   float64(value: number): void {
-    const at = this.#take(8)
-    this.#buffer.writeDoubleBE(value, at)
+    const position = this.#reserve(8)
+    this.#buffer.writeDoubleBE(value, position)
   }
 
   uvarint(value: number): void {
-    let at = this.#take(5)
+    let position = this.#reserve(5)
     const b = this.#buffer
     let rest = value >>> 0
     while (rest >= 0x80) {
-      b[at++] = (rest & 0x7f) | 0x80
+      b[position++] = (rest & 0x7f) | 0x80
       rest >>>= 7
     }
-    b[at++] = rest
-    this.#at = at
+    b[position++] = rest
+    this.#position = position
   }
 
   varint(value: number): void {
@@ -120,8 +120,8 @@ export class Writer {
   }
 
   uuid(value: string): void {
-    const at = this.#take(16)
-    const written = value.length === 22 ? this.#buffer.write(value, at, 16, 'base64url') : 0
+    const position = this.#reserve(16)
+    const written = value.length === 22 ? this.#buffer.write(value, position, 16, 'base64url') : 0
     assert(written === 16, `a uuid must be 22 characters of base64url, not "${value}"`)
   }
 
@@ -187,8 +187,8 @@ export class Writer {
       this.#chunks.push(value)
       this.#chunksBytes += value.length
     } else {
-      const at = this.#take(value.length)
-      this.#buffer.set(value, at)
+      const position = this.#reserve(value.length)
+      this.#buffer.set(value, position)
     }
   }
 
@@ -223,40 +223,40 @@ export class Writer {
    */
   finishOne(): Uint8Array {
     const result = new Uint8Array(this.sizeBytes)
-    let at = 0
+    let position = 0
     for (const chunk of this.finish()) {
-      result.set(chunk, at)
-      at += chunk.length
+      result.set(chunk, position)
+      position += chunk.length
     }
     return result
   }
 
   #text(value: string, sizeBytes: number): void {
     if (sizeBytes === 0) return
-    const at = this.#take(sizeBytes)
-    if (sizeBytes === value.length) this.#buffer.write(value, at, sizeBytes, 'latin1')
-    else this.#buffer.write(value, at, sizeBytes, 'utf8')
+    const position = this.#reserve(sizeBytes)
+    if (sizeBytes === value.length) this.#buffer.write(value, position, sizeBytes, 'latin1')
+    else this.#buffer.write(value, position, sizeBytes, 'utf8')
   }
 
   #flush(): void {
-    if (this.#at === this.#start) return
-    this.#chunks.push(this.#buffer.subarray(this.#start, this.#at))
-    this.#chunksBytes += this.#at - this.#start
-    this.#start = this.#at
+    if (this.#position === this.#start) return
+    this.#chunks.push(this.#buffer.subarray(this.#start, this.#position))
+    this.#chunksBytes += this.#position - this.#start
+    this.#start = this.#position
   }
 
   /** Returns the position of `count` free bytes in `#buffer`. */
-  #take(count: number): number {
-    let at = this.#at
-    if (at + count > this.#buffer.length) {
+  #reserve(count: number): number {
+    let position = this.#position
+    if (position + count > this.#buffer.length) {
       this.#flush()
       const size = Math.max(count, Math.min(this.#buffer.length * 2, chunkBytesMax))
       this.#buffer = Buffer.allocUnsafe(size)
       this.#start = 0
-      at = 0
+      position = 0
     }
-    this.#at = at + count
-    return at
+    this.#position = position + count
+    return position
   }
 }
 

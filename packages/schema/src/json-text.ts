@@ -154,10 +154,10 @@ class JsonParser {
     return text
   }
 
-  #expected(what: string): SchemaError {
+  #expected(expectation: string): SchemaError {
     const next = this.#text[this.#position]
     const found = next === undefined ? 'the end of the text' : JSON.stringify(next)
-    return this.#error(`expected ${what} but found ${found}`)
+    return this.#error(`expected ${expectation} but found ${found}`)
   }
 
   #error(problem: string): SchemaError {

@@ -8,7 +8,7 @@ export type ClientAuth = (typeof clientAuthModes)[number]
 export function parseClientAuth(settings: Settings): ClientAuth {
   const setting = filled(settings('ssl.client.auth'))
   if (setting === undefined) return 'none'
-  const mode = clientAuthModes.find(known => known === setting.value.toLowerCase())
+  const mode = clientAuthModes.find(candidate => candidate === setting.value.toLowerCase())
   if (mode !== undefined) return mode
   throw badSetting(setting, `'${setting.value}' is not one of ${clientAuthModes.join(', ')}`)
 }

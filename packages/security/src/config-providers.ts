@@ -6,7 +6,7 @@ import {
 } from './config-provider-classes.ts'
 import { badSetting } from './settings.ts'
 
-const listKey = 'config.providers'
+const providersKey = 'config.providers'
 const referencePattern = /\$\{([^{}:]*):(?:([^}:]*):)?([^}]*)\}/g
 /**
  * Keys of credentials that must not resolve to an empty value, which would disable them. Key store
@@ -15,7 +15,7 @@ const referencePattern = /\$\{([^{}:]*):(?:([^}:]*):)?([^}]*)\}/g
 const credentialKey =
   /(?:jaas\.config|(?:sasl|console)\.password|secret(?:\.key)?|token|credentials)$/
 
-export const isProviderKey = (key: string): boolean => `${key}.`.startsWith(`${listKey}.`)
+export const isProviderKey = (key: string): boolean => `${key}.`.startsWith(`${providersKey}.`)
 
 /**
  * Matches `${provider:…}` only with a plausible provider name, so that random passwords rarely
@@ -64,7 +64,7 @@ export class ConfigProviders {
   constructor(properties: ReadonlyMap<string, string>, environment: Environment) {
     this.#properties = properties
     this.#environment = environment
-    this.#names = (properties.get(listKey) ?? '').split(/[\s,]+/).filter(name => name !== '')
+    this.#names = (properties.get(providersKey) ?? '').split(/[\s,]+/).filter(name => name !== '')
     this.#isConfigured = [...properties].some(([key, value]) => isProviderKey(key) && value !== '')
   }
 
@@ -75,7 +75,7 @@ export class ConfigProviders {
       return provider === undefined ? [] : [classKey, allowlistKey]
     })
     return [...this.#properties.keys()].filter(
-      key => isProviderKey(key) && key !== listKey && !used.includes(key),
+      key => isProviderKey(key) && key !== providersKey && !used.includes(key),
     )
   }
 
@@ -85,13 +85,14 @@ export class ConfigProviders {
    */
   resolve(key: string, text: string, options: ResolveOptions): string {
     const { isStrict, hasNames = false, isRemote = false } = options
-    const isIntended = hasNames || this.#isConfigured || hasPlaceholder(text)
+    const isMeantAsReference = hasNames || this.#isConfigured || hasPlaceholder(text)
     const resolved = text.replaceAll(
       referencePattern,
       (reference, ...groups: (string | undefined)[]) => {
         const [name = '', path = '', entry = ''] = groups
         if (!this.#names.includes(name)) {
-          if (isStrict && isIntended && hasReference(reference)) throw undeclaredProvider(key)
+          if (isStrict && isMeantAsReference && hasReference(reference))
+            throw undeclaredProvider(key)
           return reference
         }
         try {
@@ -110,12 +111,12 @@ export class ConfigProviders {
   }
 
   #definitionOf(name: string) {
-    const classKey = `${listKey}.${name}.class`
+    const classKey = `${providersKey}.${name}.class`
     const provider = providerClasses.get(this.#properties.get(classKey)?.trim() ?? '')
     return {
       classKey,
       provider,
-      allowlistKey: `${listKey}.${name}.param.${provider?.allowlistParam}`,
+      allowlistKey: `${providersKey}.${name}.param.${provider?.allowlistParam}`,
     }
   }
 
@@ -134,9 +135,9 @@ export class ConfigProviders {
 const undeclaredProvider = (key: string): Error =>
   badSetting(
     { key },
-    `the value contains a \${provider:key} reference, but ${listKey} does not list its provider; ` +
-      `declare it, for example with ${listKey}=env and ` +
-      `${listKey}.env.class=${kafkaProviderPackage}.EnvVarConfigProvider`,
+    `the value contains a \${provider:key} reference, but ${providersKey} does not list its provider; ` +
+      `declare it, for example with ${providersKey}=env and ` +
+      `${providersKey}.env.class=${kafkaProviderPackage}.EnvVarConfigProvider`,
   )
 
 /**

@@ -24,15 +24,17 @@ export function readSubject(certificate: Uint8Array): DerElement {
 
 export function readElements(bytes: Buffer): readonly DerElement[] {
   const elements: DerElement[] = []
-  for (let at = 0; at < bytes.length;) {
-    const short = bytes.readUInt8(at + 1)
-    const lengthBytes = short < 0x80 ? 0 : short - 0x80
-    const start = at + 2 + lengthBytes
-    const end = start + (short < 0x80 ? short : bytes.readUIntBE(at + 2, lengthBytes))
+  for (let position = 0; position < bytes.length;) {
+    const firstLengthByte = bytes.readUInt8(position + 1)
+    const lengthBytes = firstLengthByte < 0x80 ? 0 : firstLengthByte - 0x80
+    const start = position + 2 + lengthBytes
+    const end =
+      start +
+      (firstLengthByte < 0x80 ? firstLengthByte : bytes.readUIntBE(position + 2, lengthBytes))
     if (end > bytes.length) throw new RangeError('the certificate is truncated')
-    const [content, encoded] = [bytes.subarray(start, end), bytes.subarray(at, end)]
-    elements.push({ tag: bytes.readUInt8(at), content, encoded })
-    at = end
+    const [content, encoded] = [bytes.subarray(start, end), bytes.subarray(position, end)]
+    elements.push({ tag: bytes.readUInt8(position), content, encoded })
+    position = end
   }
   return elements
 }

@@ -46,7 +46,7 @@ function decodeString({ tag, content }: DerElement): string | null {
 
 function escapeValue(text: string): string {
   const inner = text.replaceAll(/[,=+<>#;"\\]/g, '\\$&').replaceAll('\0', '\\00')
-  const isBlank = (at: number): boolean => inner[at] === ' ' || inner[at] === '\r'
+  const isBlank = (index: number): boolean => inner[index] === ' ' || inner[index] === '\r'
   let [start, end] = [0, inner.length]
   while (isBlank(start)) start++
   while (end > start && isBlank(end - 1)) end--

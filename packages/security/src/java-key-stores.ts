@@ -73,8 +73,8 @@ async function openInWorker(request: JavaStoreRequest): Promise<JavaStoreResult>
   const id = computeDigest(
     Buffer.from(JSON.stringify({ ...request, bytes: computeDigest(request.bytes) })),
   )
-  const known = cache.get(id)
-  if (known !== undefined) return known
+  const cached = cache.get(id)
+  if (cached !== undefined) return cached
   const thread = new Worker(new URL(siblingModuleUrl(import.meta, 'key-store-thread')), {
     workerData: request,
     execArgv: [],

@@ -19,10 +19,11 @@ export function parsePemBlocks(text: string): readonly PemBlock[] | null {
     if (label === undefined || end < 0) return null
     const inner = piece.slice(label.length + '-----'.length, end)
     // Keys in OpenSSL's legacy encrypted format have two headers.
-    const [old = '', cipher] = /^\s*Proc-Type: 4,ENCRYPTED\s+DEK-Info: (\S+)/.exec(inner) ?? []
+    const [legacyHeaders = '', cipher] =
+      /^\s*Proc-Type: 4,ENCRYPTED\s+DEK-Info: (\S+)/.exec(inner) ?? []
     const headers = cipher === undefined ? '' : `Proc-Type: 4,ENCRYPTED\nDEK-Info: ${cipher}\n\n`
     const lines = inner
-      .slice(old.length)
+      .slice(legacyHeaders.length)
       .replaceAll(/\s/g, '')
       .replaceAll(/.{1,64}/g, '$&\n')
     blocks.push({

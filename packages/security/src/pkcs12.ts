@@ -57,7 +57,7 @@ const parse = (bytes: string): Asn1 => asn1.fromDer(bytes, { parseAllBytes: fals
 const readOctets = ({ value }: Asn1): string =>
   typeof value === 'string' ? value : value.map(readOctets).join('')
 /** Returns the OID with which a bag, attribute, content or algorithm begins. */
-const readOid = (node: Asn1): string => forge.asn1.derToOid(readOctets(at(node, 0)))
+const readOid = (node: Asn1): string => forge.asn1.derToOid(readOctets(descendantAt(node, 0)))
 
 function childrenOf({ value }: Asn1): readonly Asn1[] {
   if (typeof value === 'string') throw new Error('malformed PKCS12')
@@ -65,11 +65,11 @@ function childrenOf({ value }: Asn1): readonly Asn1[] {
 }
 
 /** Returns the descendant of an ASN.1 node at a path of child indexes. */
-function at(node: Asn1, ...[index, ...rest]: readonly number[]): Asn1 {
+function descendantAt(node: Asn1, ...[index, ...rest]: readonly number[]): Asn1 {
   if (index === undefined) return node
   const child = childrenOf(node)[index]
   if (child === undefined) throw new Error('malformed PKCS12')
-  return at(child, ...rest)
+  return descendantAt(child, ...rest)
 }
 
 function readInteger(node: Asn1, min: number, max: number): number {
@@ -86,24 +86,24 @@ function resolveDigest(algorithm: Asn1): (typeof digests)[number] {
 }
 
 function createStoreHmac(macData: Asn1, password: string): ReturnType<typeof createHmac> {
-  const algorithm = at(macData, 0, 0)
+  const algorithm = descendantAt(macData, 0, 0)
   if (readOid(algorithm) === oids.pbmac1) {
     // RFC 9579. With a very short key, the MAC could be forged without the password.
-    const derivation = at(algorithm, 1, 0, 1)
+    const derivation = descendantAt(algorithm, 1, 0, 1)
     const prf = childrenOf(derivation)[3]
     const key = pbkdf2Sync(
       password,
-      toBuffer(readOctets(at(derivation, 0))),
-      readInteger(at(derivation, 1), 1, iterationsMax),
-      readInteger(at(derivation, 2), 20, 512),
+      toBuffer(readOctets(descendantAt(derivation, 0))),
+      readInteger(descendantAt(derivation, 1), 1, iterationsMax),
+      readInteger(descendantAt(derivation, 2), 20, 512),
       prf === undefined ? 'sha1' : resolveDigest(prf),
     )
-    return createHmac(resolveDigest(at(algorithm, 1, 1)), key)
+    return createHmac(resolveDigest(descendantAt(algorithm, 1, 1)), key)
   }
   const name = resolveDigest(algorithm)
   const { md } = forge
   const digest = md[name].create()
-  const salt = forge.util.createBuffer(readOctets(at(macData, 1)))
+  const salt = forge.util.createBuffer(readOctets(descendantAt(macData, 1)))
   const iterations = childrenOf(macData)[2]
   const count = iterations === undefined ? 1 : readInteger(iterations, 1, iterationsMax)
   const key = forge.pkcs12.generateKey(password, salt, macKeyId, count, digest.digestLength, digest)
@@ -112,10 +112,13 @@ function createStoreHmac(macData: Asn1, password: string): ReturnType<typeof cre
 
 /** Returns null for a wrong password. */
 function decrypt(algorithm: Asn1, ciphertext: Asn1, password: string): Asn1 | null {
-  const derivation = readOid(algorithm) === oids.pbes2 ? at(algorithm, 1, 0, 1) : at(algorithm, 1)
+  const derivation =
+    readOid(algorithm) === oids.pbes2
+      ? descendantAt(algorithm, 1, 0, 1)
+      : descendantAt(algorithm, 1)
   // Forge does not limit the iteration count, and a store need not have a MAC that covers it.
-  readInteger(at(derivation, 1), 1, iterationsMax)
-  const cipher = pbe.getCipher(readOid(algorithm), at(algorithm, 1), password)
+  readInteger(descendantAt(derivation, 1), 1, iterationsMax)
+  const cipher = pbe.getCipher(readOid(algorithm), descendantAt(algorithm, 1), password)
   cipher.update(forge.util.createBuffer(readOctets(ciphertext)))
   try {
     const plaintext = cipher.finish() ? forge.asn1.fromDer(cipher.output) : null
@@ -127,10 +130,10 @@ function decrypt(algorithm: Asn1, ciphertext: Asn1, password: string): Asn1 | nu
 }
 
 function readSafeBags(content: Asn1, password: string): readonly Asn1[] {
-  if (readOid(content) === oids.data) return childrenOf(parse(readOctets(at(content, 1))))
+  if (readOid(content) === oids.data) return childrenOf(parse(readOctets(descendantAt(content, 1))))
   if (readOid(content) !== oids.encryptedData) throw new Error('unsupported content type')
-  const encrypted = at(content, 1, 0, 1)
-  const bags = decrypt(at(encrypted, 1), at(encrypted, 2), password)
+  const encrypted = descendantAt(content, 1, 0, 1)
+  const bags = decrypt(descendantAt(encrypted, 1), descendantAt(encrypted, 2), password)
   if (bags === null) throw new Error('wrong password')
   return childrenOf(bags)
 }
@@ -149,24 +152,26 @@ export function openPkcs12({
   keyPassword,
 }: JavaStoreRequest): JavaStoreResult {
   const file = parse(Buffer.from(bytes).toString('latin1'))
-  if (readOid(at(file, 1)) !== oids.data) return { problem: 'algorithm' }
-  const contents = readOctets(at(file, 1, 1))
+  if (readOid(descendantAt(file, 1)) !== oids.data) return { problem: 'algorithm' }
+  const contents = readOctets(descendantAt(file, 1, 1))
   const macData = childrenOf(file)[2]
   if (macData !== undefined) {
     const mac = createStoreHmac(macData, storePassword).update(toBuffer(contents)).digest()
-    if (!mac.equals(toBuffer(readOctets(at(macData, 0, 1))))) return { problem: 'store password' }
+    if (!mac.equals(toBuffer(readOctets(descendantAt(macData, 0, 1)))))
+      return { problem: 'store password' }
   }
   const bags = childrenOf(parse(contents)).flatMap(content => readSafeBags(content, storePassword))
   const keyBags = bags.filter(bag => [oids.keyBag, oids.encryptedKeyBag].includes(readOid(bag)))
   const certificates = bags
     .filter(bag => readOid(bag) === oids.certificateBag)
     .filter(bag => keyPassword !== null || keyBags.length === 0 || isTrusted(bag))
-    .map(bag => toBuffer(readOctets(at(bag, 1, 0, 1))))
+    .map(bag => toBuffer(readOctets(descendantAt(bag, 1, 0, 1))))
   const keys: Buffer[] = []
   if (keyPassword === null) return { keys, certificates }
   for (const bag of keyBags) {
-    const value = at(bag, 1, 0)
-    const open = (password: string): Asn1 | null => decrypt(at(value, 0), at(value, 1), password)
+    const value = descendantAt(bag, 1, 0)
+    const open = (password: string): Asn1 | null =>
+      decrypt(descendantAt(value, 0), descendantAt(value, 1), password)
     // keytool ignores -keypass for PKCS12, but Java's KeyStore API honors a separate password.
     const key = readOid(bag) === oids.keyBag ? value : (open(storePassword) ?? open(keyPassword))
     if (key === null) return { problem: 'key password' }

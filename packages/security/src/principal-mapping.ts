@@ -16,13 +16,16 @@ export function parseMappingRules(settings: Settings): MappingRules {
   const setting = settings('ssl.principal.mapping.rules')
   if (setting === undefined) return [keepName]
   const rules: MappingRule[] = []
-  for (let at = 0; at < setting.value.length; at = rulePattern.lastIndex) {
-    rulePattern.lastIndex = at
+  for (let position = 0; position < setting.value.length; position = rulePattern.lastIndex) {
+    rulePattern.lastIndex = position
     const parts = rulePattern.exec(setting.value)?.groups
     if (parts === undefined) {
       const syntaxHint =
         'write DEFAULT or RULE:pattern/replacement/ with an optional L or U, and separate rules with commas'
-      throw badSetting(setting, `'${setting.value.slice(at).trim()}' is not a rule; ${syntaxHint}`)
+      throw badSetting(
+        setting,
+        `'${setting.value.slice(position).trim()}' is not a rule; ${syntaxHint}`,
+      )
     }
     if (parts['isDefault'] !== undefined) rules.push(keepName)
     else if (parts['pattern'] !== undefined) rules.push(compileRule(setting, parts))

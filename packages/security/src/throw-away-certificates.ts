@@ -196,7 +196,8 @@ function oid(text: string): Buffer {
   const [first = 0n, second = 0n, ...rest] = text.split('.').map(BigInt)
   const bytes = [first * 40n + second, ...rest].flatMap(arc => {
     const digits = [Number(arc & 0x7fn)]
-    for (let left = arc >> 7n; left > 0n; left >>= 7n) digits.unshift(Number(left & 0x7fn) | 0x80)
+    for (let remaining = arc >> 7n; remaining > 0n; remaining >>= 7n)
+      digits.unshift(Number(remaining & 0x7fn) | 0x80)
     return digits
   })
   return der(0x06, Buffer.from(bytes))
@@ -209,7 +210,8 @@ function sequence(...elements: readonly Buffer[]): Buffer {
 function der(tag: number, ...parts: readonly Buffer[]): Buffer {
   const content = Buffer.concat(parts)
   const digits: number[] = []
-  for (let left = content.length; left > 0; left >>>= 8) digits.unshift(left & 0xff)
+  for (let remaining = content.length; remaining > 0; remaining >>>= 8)
+    digits.unshift(remaining & 0xff)
   const length = content.length < 0x80 ? [content.length] : [0x80 | digits.length, ...digits]
   return Buffer.concat([Buffer.of(tag, ...length), content])
 }

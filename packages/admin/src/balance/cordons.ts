@@ -26,9 +26,9 @@ async function readCordon(client: ClusterClient, id: number) {
   })
   for (const result of results) requireSuccess(result)
   const synonyms = results.flatMap(({ configs }) => configs.flatMap(each => each.synonyms))
-  const entriesOf = (wanted: number): string[] | null =>
+  const entriesOf = (configSource: number): string[] | null =>
     synonyms
-      .find(({ source }) => source === wanted)
+      .find(({ source }) => source === configSource)
       ?.value?.split(',')
       .flatMap(entry => entry.trim() || []) ?? null
   return { dynamic: entriesOf(configSources.broker), inFile: entriesOf(configSources.file) ?? [] }

@@ -43,11 +43,11 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
     const live = brokers.filter(({ isFenced }) => !isFenced).map(({ nodeId }) => nodeId)
     return { registered: brokers, directories: await describeBrokerLogDirs(client, live, null) }
   })
-  const stored = [...directories.values()]
+  const storedReplicas = [...directories.values()]
     .flat()
     .flatMap(({ replicas }) => replicas.filter(({ isFuture }) => !isFuture))
   const sizes = new Map<string, number>()
-  for (const each of stored)
+  for (const each of storedReplicas)
     sizes.set(
       toPartitionName(each),
       Math.max(each.sizeBytes, sizes.get(toPartitionName(each)) ?? 0),
@@ -57,7 +57,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
   // would appear empty. Requesting them by name throws an authorization error instead.
   const visibleTopics = new Set(partitions.map(({ topic }) => topic))
   const hiddenTopics = new Set(
-    stored.map(({ topic }) => topic).filter(topic => !visibleTopics.has(topic)),
+    storedReplicas.map(({ topic }) => topic).filter(topic => !visibleTopics.has(topic)),
   )
   if (hiddenTopics.size > 0) await permittedTopics(client, [...hiddenTopics])
   const racks = new Map(registered.map(({ nodeId, rack }) => [nodeId, rack]))
@@ -121,11 +121,11 @@ export function requireOnlineReplicas(
 export async function describeBrokerLogDirs(
   client: ClusterClient,
   ids: readonly number[],
-  wanted: readonly AssignedPartition[] | null,
+  partitions: readonly AssignedPartition[] | null,
   timeoutMs?: number,
 ): Promise<ReadonlyMap<number, LogDir[]>> {
   const describe = async (id: number) =>
-    [id, await describeLogDirs(await client.broker(id), wanted, timeoutMs)] as const
+    [id, await describeLogDirs(await client.broker(id), partitions, timeoutMs)] as const
   return new Map(await Promise.all(ids.map(describe)))
 }
 

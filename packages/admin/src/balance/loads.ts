@@ -39,12 +39,12 @@ const tolerance = 0.1
  */
 const meanBytesMin = 1_000_000
 /** Each transfer picks the best of this many items, so its cost is independent of cluster size. */
-const choicesMax = 48
+const comparedItemsMax = 48
 /**
  * A pair of brokers is skipped once the rules have rejected this many items, which is typical for
  * brokers in different racks.
  */
-const candidatesMax = 128
+const sampledItemsMax = 128
 /**
  * The step with which candidate items are sampled. Because it is prime, stepping modulo the length
  * of a range visits each item once, and spreads the first visits over all sizes.
@@ -118,7 +118,7 @@ export class Loads<T extends Item> {
    */
   #transferViaThirdBroker(rules: TransferRules<T>): boolean {
     const transfersFrom = (load: Load<T>): (readonly [T, Load<T>])[] =>
-      (load.items.length > choicesMax ? [] : load.items).flatMap(item =>
+      (load.items.length > comparedItemsMax ? [] : load.items).flatMap(item =>
         (rules.candidateBrokers?.(item) ?? []).flatMap(id => {
           const destination = this.#loads.get(id)
           return destination === undefined || destination === load
@@ -190,12 +190,12 @@ export class Loads<T extends Item> {
     const end = firstWhere(from.items, item => item.sizeBytes >= vertexBytes && !hasGain(item))
     if (start === end) return null
     const idealBytes = excessBytes / Math.max(2, excessItems)
-    const sampleCount = Math.min(candidatesMax, end - start)
+    const sampleCount = Math.min(sampledItemsMax, end - start)
     let best: T | null = null
     let bestScore = -Infinity
     let index = (from.items.length * stride) % (end - start)
     const hop = stride % (end - start)
-    for (let step = 0; step < sampleCount && (step < choicesMax || best === null); step++) {
+    for (let step = 0; step < sampleCount && (step < comparedItemsMax || best === null); step++) {
       index = (index + hop) % (end - start)
       const item = from.items[start + index] as T
       const fit = 1 / (2 + Math.abs(item.sizeBytes - idealBytes) / this.#itemBytes)

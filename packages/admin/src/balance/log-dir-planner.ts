@@ -14,7 +14,7 @@ const replicaWeightBytes = 1024 * 1024
 /** Sizes fluctuate with retention, so a smaller relative difference is not worth a copy. */
 const tolerance = 0.1
 
-interface Disk {
+interface LogDirModel {
   readonly path: string
   readonly isUsable: boolean
   readonly capacity: number
@@ -24,15 +24,15 @@ interface Disk {
 }
 
 const weightOf = ({ sizeBytes }: LogDirMove): number => sizeBytes + replicaWeightBytes
-const loadOf = (disk: Disk, added = 0): number => (disk.weight + added) / disk.capacity
+const loadOf = (disk: LogDirModel, added = 0): number => (disk.weight + added) / disk.capacity
 
 /** Moves run concurrently, so the space that one frees is not available to another. */
-const bytesNeeded = ({ path }: Disk, { from, sizeBytes }: LogDirMove): number =>
+const bytesNeeded = ({ path }: LogDirModel, { from, sizeBytes }: LogDirMove): number =>
   from === path ? 0 : sizeBytes
-const fits = (disk: Disk, replica: LogDirMove): boolean =>
+const fits = (disk: LogDirModel, replica: LogDirMove): boolean =>
   bytesNeeded(disk, replica) <= disk.availableBytes
 
-function transfer(replica: LogDirMove, source: Disk, target: Disk): void {
+function transfer(replica: LogDirMove, source: LogDirModel, target: LogDirModel): void {
   source.replicas.delete(replica)
   source.weight -= weightOf(replica)
   source.availableBytes += bytesNeeded(source, replica)
@@ -45,7 +45,7 @@ function transfer(replica: LogDirMove, source: Disk, target: Disk): void {
  * Builds the planner's model of each log directory. A replica that is being moved counts toward its
  * destination.
  */
-function toDisks({ id, logDirs }: Node): Disk[] {
+function toLogDirModels({ id, logDirs }: Node): LogDirModel[] {
   const byPath = Map.groupBy(locateReplicas(new Map([[id, logDirs]])).values(), ({ to }) => to)
   const hasCapacities = logDirs.filter(acceptsReplicas).every(({ totalBytes }) => totalBytes)
   return logDirs.map(directory => {
@@ -66,7 +66,7 @@ function toDisks({ id, logDirs }: Node): Disk[] {
  * Returns the moves that put each replica in its planned directory, including the moves already in
  * progress. A move whose `to` equals its `from` cancels one in progress.
  */
-const toMoves = (disks: readonly Disk[]): LogDirMove[] =>
+const toMoves = (disks: readonly LogDirModel[]): LogDirMove[] =>
   disks.flatMap(({ path, replicas }) =>
     [...replicas].flatMap(({ topic, partition, nodeId, from, to, sizeBytes }) =>
       from === path && to === path ? [] : { topic, partition, nodeId, from, to: path, sizeBytes },
@@ -75,14 +75,14 @@ const toMoves = (disks: readonly Disk[]): LogDirMove[] =>
 
 /** Fills the online, uncordoned directories in proportion to the sizes of their volumes. */
 export function planLogDirBalance(node: Node): LogDirMove[] {
-  const disks = toDisks(node)
+  const disks = toLogDirModels(node)
   const usable = disks.filter(({ isUsable }) => isUsable)
   // Each step lowers the variance of the loads, so the loop terminates.
   for (let step = nextStep(usable); step !== null; step = nextStep(usable)) transfer(...step)
   return toMoves(disks)
 }
 
-function nextStep(disks: readonly Disk[]): Parameters<typeof transfer> | null {
+function nextStep(disks: readonly LogDirModel[]): Parameters<typeof transfer> | null {
   const ascending = disks.toSorted((a, b) => loadOf(a) - loadOf(b))
   for (const source of ascending.toReversed()) {
     for (const target of ascending) {
@@ -104,7 +104,7 @@ function nextStep(disks: readonly Disk[]): Parameters<typeof transfer> | null {
 
 /** Empties one directory into the node's others. Throws if they cannot take its replicas. */
 export function planLogDirDrain(node: Node, path: string): LogDirMove[] {
-  const disks = toDisks(node)
+  const disks = toLogDirModels(node)
   const source = disks.find(each => each.path === path)
   const targets = disks.filter(each => each.isUsable && each !== source)
   if (source === undefined || targets.length === 0) {

@@ -115,10 +115,14 @@ export async function electPreferred(
   client: ClusterClient,
   partitions: readonly PartitionLayout[],
 ): Promise<number> {
-  const wanted = partitions.filter(({ leader, replicas }) => leader !== replicas[0])
+  const needingElection = partitions.filter(({ leader, replicas }) => leader !== replicas[0])
   let elected = 0
-  for (let index = 0; index < wanted.length; index += movesMax) {
-    const { outcomes } = await electLeaders(client, false, wanted.slice(index, index + movesMax))
+  for (let index = 0; index < needingElection.length; index += movesMax) {
+    const { outcomes } = await electLeaders(
+      client,
+      false,
+      needingElection.slice(index, index + movesMax),
+    )
     elected += outcomes.filter(({ errorCode }) => errorCode === errorCodes.NONE).length
   }
   return elected

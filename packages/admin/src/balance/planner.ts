@@ -47,16 +47,16 @@ export function planRebalance(input: PlanInput): PlannedMove[] {
 
 /**
  * Moves only the replicas of the leaving brokers. If every target already hosts a partition, its
- * replication factor is reduced when `mayShrink` is true, and the plan fails otherwise. The plan
- * also fails if no target has space for a replica.
+ * replication factor is reduced when `mayReduceReplicationFactor` is true, and the plan fails
+ * otherwise. The plan also fails if no target has space for a replica.
  */
 export function planDrain(
   input: PlanInput,
   leaving: readonly number[],
-  mayShrink: boolean,
+  mayReduceReplicationFactor: boolean,
 ): PlannedMove[] {
   const plan = new Plan(input, leaving)
-  plan.drain(mayShrink)
+  plan.drain(mayReduceReplicationFactor)
   plan.balanceLeaders(({ from }) => from.some(id => leaving.includes(id)))
   return plan.moves()
 }
@@ -114,17 +114,17 @@ class Plan {
   }
 
   /** Places the largest replicas first, so that small ones can fill the gaps. */
-  drain(mayShrink: boolean): void {
+  drain(mayReduceReplicationFactor: boolean): void {
     for (const entry of this.#entries.toReversed()) {
       for (const from of entry.from.filter(id => this.#leaving.includes(id))) {
         const to = this.#bestTarget(entry, from)
-        if (to !== null) this.#relocate(entry, from, to)
-        else this.#dropReplica(entry, from, mayShrink)
+        if (to !== null) this.#moveReplica(entry, from, to)
+        else this.#dropReplica(entry, from, mayReduceReplicationFactor)
       }
     }
   }
 
-  #dropReplica(entry: PlanEntry, from: number, mayShrink: boolean): void {
+  #dropReplica(entry: PlanEntry, from: number, mayReduceReplicationFactor: boolean): void {
     const name = toPartitionName(entry)
     const full = this.#targets.filter(id => !entry.replicas.includes(id))
     if (full.length > 0) {
@@ -134,7 +134,7 @@ class Plan {
     }
     if (this.#targets.length === 0)
       throw new CliError(`No other node can host ${name}: all of them are down or cordoned.`)
-    if (!mayShrink) {
+    if (!mayReduceReplicationFactor) {
       throw new CliError(
         `${name} has ${entry.from.length} replicas, but only ${count(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --reduce-replication-factor.`,
       )
@@ -160,7 +160,7 @@ class Plan {
     for (const from of movable) {
       const to = this.#bestTarget(entry, from)
       if (to === null || this.#rackOverlapChange(entry, from, to) >= 0) continue
-      this.#relocate(entry, from, to)
+      this.#moveReplica(entry, from, to)
       return true
     }
     return false
@@ -232,14 +232,15 @@ class Plan {
    * Returns the change in how many other replicas of the partition share the moved replica's rack.
    */
   #rackOverlapChange(entry: PlanEntry, from: number, to: number): number {
-    const [left, entered] = [this.#rackOf(from), this.#rackOf(to)]
-    if (left === entered) return 0
+    const [sourceRack, targetRack] = [this.#rackOf(from), this.#rackOf(to)]
+    if (sourceRack === targetRack) return 0
     return (
-      this.#countReplicasInRack(entered, entry, from) - this.#countReplicasInRack(left, entry, from)
+      this.#countReplicasInRack(targetRack, entry, from) -
+      this.#countReplicasInRack(sourceRack, entry, from)
     )
   }
 
-  #relocate(entry: PlanEntry, from: number, to: number): void {
+  #moveReplica(entry: PlanEntry, from: number, to: number): void {
     this.#loads.remove(from, entry)
     this.#loads.add(to, entry)
     this.#replace(entry, from, to)

@@ -27,7 +27,7 @@ const suggestedPartitionsMax = 50
 export function planDecommission(
   layout: Layout,
   ids: readonly number[],
-  mayShrink: boolean,
+  mayReduceReplicationFactor: boolean,
   connectionFlags: string,
 ): PlannedMove[] {
   const partitions = layout.partitions.filter(({ currentReplicas }) =>
@@ -56,7 +56,7 @@ export function planDecommission(
       `Node ${id} is down, and ${toPartitionName(blocked)} cannot be reassigned without its replica there. Start node ${id}, or remove it too.`,
     )
   }
-  const planned = planDrain(toPlanInput(layout), ids, mayShrink)
+  const planned = planDrain(toPlanInput(layout), ids, mayReduceReplicationFactor)
   requireOnlineReplicas(layout, planned)
   return withActiveReassignments({ ...layout, partitions }, planned)
 }

@@ -36,8 +36,8 @@ export class Meter {
     this.#lastCount = count
     if (rate === 0 && this.fifteenMinuteRate === 0) return
     const nextAverage = (average: number, windowSeconds: number): number => {
-      const share = this.#isFirst ? 1 : 1 - Math.exp(-elapsedSeconds / windowSeconds)
-      const next = average + share * (rate - average)
+      const alpha = this.#isFirst ? 1 : 1 - Math.exp(-elapsedSeconds / windowSeconds)
+      const next = average + alpha * (rate - average)
       return next < smallestRate ? 0 : next
     }
     this.oneMinuteRate = nextAverage(this.oneMinuteRate, 60)
@@ -60,27 +60,27 @@ const decayPerSecond = 0.015
 export class RecentValues {
   readonly #histogram: Histogram
   readonly #weights: number[]
-  readonly #seen: number[]
-  #seenCount = 0
+  readonly #sampledCounts: number[]
+  #sampledTotal = 0
   #lastMs: number
 
   constructor(histogram: Histogram, startMs: number) {
     this.#histogram = histogram
     this.#weights = histogram.counts.map(() => 0)
-    this.#seen = histogram.counts.map(() => 0)
+    this.#sampledCounts = histogram.counts.map(() => 0)
     this.#lastMs = startMs
   }
 
   sample(nowMs: number): void {
     const { count, counts } = this.#histogram
-    if (count === this.#seenCount) return
+    if (count === this.#sampledTotal) return
     const decayFactor = Math.exp((-decayPerSecond * (nowMs - this.#lastMs)) / msPerSecond)
     for (const [bucket, value] of counts.entries()) {
-      const newCount = value - (this.#seen[bucket] as number)
+      const newCount = value - (this.#sampledCounts[bucket] as number)
       this.#weights[bucket] = (this.#weights[bucket] as number) * decayFactor + newCount
-      this.#seen[bucket] = value
+      this.#sampledCounts[bucket] = value
     }
-    this.#seenCount = count
+    this.#sampledTotal = count
     this.#lastMs = nowMs
   }
 
@@ -88,11 +88,11 @@ export class RecentValues {
    * Interpolates within the bucket, as PromQL's histogram_quantile does. Returns 0 if there is no
    * value yet.
    */
-  quantile(share: number): number {
+  quantile(fraction: number): number {
     const { bounds } = this.#histogram
     const total = this.#weights.reduce((sum, weight) => sum + weight, 0)
     if (total === 0) return 0
-    const targetWeight = total * share
+    const targetWeight = total * fraction
     let cumulativeWeight = 0
     for (let bucket = 0; bucket < bounds.count; bucket++) {
       const weight = this.#weights[bucket] as number

@@ -72,7 +72,7 @@ export class Pattern {
   #round = 0
   readonly #steps = new StepCounter()
   /** Steps not yet added to `#steps`. */
-  #uncounted = 0
+  #uncountedSteps = 0
 
   /** @throws PatternError */
   constructor(text: string, stepLimit = stepsMax, dialect: Dialect = 're2') {
@@ -87,7 +87,7 @@ export class Pattern {
 
   /** The steps used by all calls so far. */
   get steps(): number {
-    return this.#steps.total + this.#uncounted
+    return this.#steps.total + this.#uncountedSteps
   }
 
   /**
@@ -96,18 +96,18 @@ export class Pattern {
    * @throws PatternError
    */
   *matches(text: string): Work<boolean> {
-    let at = 0
+    let position = 0
     this.#end.round = 0
-    let states = this.#epsilonClosure([this.#start], text, at)
+    let states = this.#epsilonClosure([this.#start], text, position)
     for (const character of text) {
-      if (this.#steps.shouldYield(this.#uncounted)) yield
-      this.#uncounted = 0
+      if (this.#steps.shouldYield(this.#uncountedSteps)) yield
+      this.#uncountedSteps = 0
       this.#checkSteps()
       const reached = advance(states, character)
       if (reached.length === 0) return false
-      at += character.length
+      position += character.length
       this.#end.round = 0
-      states = this.#epsilonClosure(reached, text, at)
+      states = this.#epsilonClosure(reached, text, position)
     }
     return this.#end.round !== 0
   }
@@ -128,17 +128,17 @@ export class Pattern {
     from: number | null,
     to: number | null,
   ): boolean {
-    let at = from ?? 0
+    let position = from ?? 0
     let reached = [start]
     while (reached.length > 0) {
       this.#checkSteps()
       end.round = 0
-      const states = this.#epsilonClosure(reached, text, at)
-      if (end.round !== 0 && (to === null || at === to)) return true
-      const codePoint = text.codePointAt(at)
-      if (codePoint === undefined || at === to) break
+      const states = this.#epsilonClosure(reached, text, position)
+      if (end.round !== 0 && (to === null || position === to)) return true
+      const codePoint = text.codePointAt(position)
+      if (codePoint === undefined || position === to) break
       const character = String.fromCodePoint(codePoint)
-      at += character.length
+      position += character.length
       reached = advance(states, character)
       if (from === null) reached.push(start)
     }
@@ -149,29 +149,29 @@ export class Pattern {
     if (this.steps > this.#stepsMax) throw new PatternError('matching it takes too long')
   }
 
-  #holdsAt(assertion: Assertion, text: string, at: number): boolean {
+  #assertionMatchesAt(assertion: Assertion, text: string, position: number): boolean {
     if (assertion.kind === 'assertion') {
-      assertion.regex.lastIndex = at
+      assertion.regex.lastIndex = position
       return assertion.regex.test(text)
     }
-    const [from, to] = assertion.isBehind ? [null, at] : [at, null]
+    const [from, to] = assertion.isBehind ? [null, position] : [position, null]
     return this.#search(assertion, text, from, to) !== assertion.isNegated
   }
 
   /** Computes the epsilon closure, and returns the states that consume a character. */
-  #epsilonClosure(worklist: State[], text: string, at: number): State[] {
+  #epsilonClosure(worklist: State[], text: string, position: number): State[] {
     const round = ++this.#round
-    const waiting: State[] = []
+    const consumingStates: State[] = []
     for (let state = worklist.pop(); state !== undefined; state = worklist.pop()) {
-      this.#uncounted++
+      this.#uncountedSteps++
       if (state.round === round) continue
       state.round = round
       const { condition } = state
-      if (condition?.kind === 'character') waiting.push(state)
-      else if (condition === null || this.#holdsAt(condition, text, at))
+      if (condition?.kind === 'character') consumingStates.push(state)
+      else if (condition === null || this.#assertionMatchesAt(condition, text, position))
         worklist.push(...state.successors)
     }
-    return waiting
+    return consumingStates
   }
 
   /**

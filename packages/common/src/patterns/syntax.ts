@@ -49,7 +49,7 @@ const assertions = new Map(
   Object.entries({ '^': /^/y, $: /$/y, '\\A': /^/y, '\\z': /$/y, '\\b': /\b/y, '\\B': /\B/y }),
 )
 const lineAssertions = new Map(Object.entries({ '^': /(?<![^\n])/y, $: /(?![^\n])/y }))
-const controls = new Map(Object.entries({ a: 7, t: 9, n: 10, v: 11, f: 12, r: 13 }))
+const controlEscapes = new Map(Object.entries({ a: 7, t: 9, n: 10, v: 11, f: 12, r: 13 }))
 const posixClasses = new Map(
   Object.entries({
     alnum: '0-9A-Za-z',
@@ -83,7 +83,7 @@ export function parsePattern(text: string, dialect: Dialect): Expression {
 class Parser {
   readonly #text: string
   readonly #isEcmaScript: boolean
-  #at = 0
+  #position = 0
   #flags: readonly string[] = []
   #depth = 0
   #unicodeClasses = 0
@@ -96,18 +96,18 @@ class Parser {
 
   parse(): Expression {
     const expression = this.#choice()
-    if (this.#at < this.#text.length) this.#fail('unmatched closing parenthesis')
+    if (this.#position < this.#text.length) this.#fail('unmatched closing parenthesis')
     return expression
   }
 
   #fail(problem: string): never {
-    throw new PatternError(`${problem} at position ${this.#at}`)
+    throw new PatternError(`${problem} at position ${this.#position}`)
   }
 
   #consume(token: RegExp): RegExpExecArray | null {
-    token.lastIndex = this.#at
+    token.lastIndex = this.#position
     const match = token.exec(this.#text)
-    if (match !== null) this.#at = token.lastIndex
+    if (match !== null) this.#position = token.lastIndex
     return match
   }
 
@@ -244,7 +244,7 @@ class Parser {
     if (octal !== undefined) return Number.parseInt(octal, 8)
     const letter = this.#consume(/\\([\da-zA-Z])/y)?.[1]
     if (letter !== undefined)
-      return controls.get(letter) ?? this.#unsupported(`the escape \\${letter}`)
+      return controlEscapes.get(letter) ?? this.#unsupported(`the escape \\${letter}`)
     const [, plain, character = plain] = this.#consume(/([^\\])|\\(.)/suy) ?? []
     return character?.codePointAt(0) ?? this.#fail('unexpected end of pattern')
   }

@@ -39,6 +39,6 @@ function runBlock(block: string, handle: (directive: Directive) => string): stri
 }
 
 function splitWord(word: string): readonly [string, string] {
-  const at = word.indexOf('=')
-  return at < 0 ? [word, ''] : [word.slice(0, at), word.slice(at + 1)]
+  const separator = word.indexOf('=')
+  return separator < 0 ? [word, ''] : [word.slice(0, separator), word.slice(separator + 1)]
 }

@@ -22,10 +22,10 @@ export function runOnClones<Input, Output>(
 export class HeldThreads implements Threads {
   /** While false, jobs run immediately. */
   isHolding = true
-  readonly #held: ((elapsedMs: number) => void)[] = []
+  readonly #pending: ((elapsedMs: number) => void)[] = []
 
   get heldCount(): number {
-    return this.#held.length
+    return this.#pending.length
   }
 
   run<Input, Output>(
@@ -33,14 +33,14 @@ export class HeldThreads implements Threads {
     input: JobPayload<Input>,
   ): JobPayload<Output> | Promise<OffloadedResult<Output>> {
     if (!this.isHolding) return job.run(input)
-    return new Promise<number>(resolve => this.#held.push(resolve)).then(elapsedMs =>
+    return new Promise<number>(resolve => this.#pending.push(resolve)).then(elapsedMs =>
       runOnClones(job, input, elapsedMs),
     )
   }
 
   /** Completes the held job at this index. */
   finish(index = 0, elapsedMs = 0): void {
-    const [finish] = this.#held.splice(index, 1)
+    const [finish] = this.#pending.splice(index, 1)
     if (finish === undefined) throw new Error(`no job is held at ${index}`)
     finish(elapsedMs)
   }

@@ -33,6 +33,6 @@ export interface Measure {
   /** The minimum required speedup over the naive implementation. */
   readonly must: number
   readonly prepare: (
-    lab: BenchmarkEnvironment,
+    environment: BenchmarkEnvironment,
   ) => BenchmarkComparison | Promise<BenchmarkComparison>
 }

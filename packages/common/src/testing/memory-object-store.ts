@@ -3,7 +3,8 @@ import type { ListOptions, ObjectPage, ObjectStore, StoredObject } from '../obje
 /** Like an S3 ETag, the version depends only on the content. The hash is FNV-1a. */
 function versionOf(bytes: Uint8Array): string {
   let hash = 0x811c9dc5
-  for (let at = 0; at < bytes.length; at++) hash = Math.imul(hash ^ (bytes[at] ?? 0), 0x01000193)
+  for (let offset = 0; offset < bytes.length; offset++)
+    hash = Math.imul(hash ^ (bytes[offset] ?? 0), 0x01000193)
   return `${bytes.length}-${hash >>> 0}`
 }
 
@@ -21,10 +22,10 @@ export class MemoryObjectStore implements ObjectStore {
 
   async put(key: string, parts: readonly Uint8Array[]): Promise<void> {
     const bytes = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0))
-    let at = 0
+    let offset = 0
     for (const part of parts) {
-      bytes.set(part, at)
-      at += part.length
+      bytes.set(part, offset)
+      offset += part.length
     }
     this.objects.set(key, bytes)
   }

@@ -1,7 +1,7 @@
 import { Heap, type HeapItem } from '../heap.ts'
 import type { Clock } from '../ports.ts'
 
-interface Wake extends HeapItem {
+interface ScheduledTimer extends HeapItem {
   readonly deadlineMs: number
   readonly order: number
   readonly wake: () => void
@@ -14,10 +14,10 @@ export const simStartWallMs = 1_700_000_000_000
  */
 export class SimClock implements Clock {
   nowMs = 0
-  readonly #wakes = new Heap<Wake>((a, b) =>
+  readonly #timers = new Heap<ScheduledTimer>((a, b) =>
     a.deadlineMs === b.deadlineMs ? a.order < b.order : a.deadlineMs < b.deadlineMs,
   )
-  #order = 0
+  #nextOrder = 0
 
   monotonicMs(): number {
     return this.nowMs
@@ -30,12 +30,12 @@ export class SimClock implements Clock {
   wakeAt(deadlineMs: number, wake: () => void): () => void {
     const entry = {
       deadlineMs: Math.max(deadlineMs, this.nowMs),
-      order: this.#order++,
+      order: this.#nextOrder++,
       wake,
       place: -1,
     }
-    this.#wakes.put(entry)
-    return () => this.#wakes.remove(entry)
+    this.#timers.put(entry)
+    return () => this.#timers.remove(entry)
   }
 
   after(delayMs: number, wake: () => void): () => void {
@@ -44,9 +44,9 @@ export class SimClock implements Clock {
 
   /** Advances to the next timer and fires it. Returns false if none is due by `untilMs`. */
   step(untilMs = Infinity): boolean {
-    const next = this.#wakes.first
+    const next = this.#timers.first
     if (next === undefined || next.deadlineMs > untilMs) return false
-    this.#wakes.remove(next)
+    this.#timers.remove(next)
     this.nowMs = Math.max(this.nowMs, next.deadlineMs)
     next.wake()
     return true
@@ -71,19 +71,19 @@ export class SimClock implements Clock {
    * if none was due.
    */
   turn(): boolean {
-    const end = this.#order
-    const isDue = (): boolean => {
-      const { first } = this.#wakes
+    const end = this.#nextOrder
+    const hasExpiredTimer = (): boolean => {
+      const { first } = this.#timers
       return first !== undefined && first.deadlineMs <= this.nowMs && first.order < end
     }
-    if (!isDue()) return false
-    while (isDue()) this.step()
+    if (!hasExpiredTimer()) return false
+    while (hasExpiredTimer()) this.step()
     return true
   }
 
   /** Drops all timers, as when their process is killed. */
   clearTimers(): void {
-    this.#wakes.clear()
+    this.#timers.clear()
   }
 }
 

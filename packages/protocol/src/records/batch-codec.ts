@@ -95,10 +95,10 @@ export function encodeBatch(batch: BatchToEncode): Uint8Array {
   const bodyBytes = sizes.reduce((sum, size) => sum + varintBytes(size) + size, 0)
   const headBytes = codec === 'none' ? BATCH_OVERHEAD : 0
   let bytes = Buffer.allocUnsafeSlow(headBytes + bodyBytes)
-  let at = headBytes
+  let position = headBytes
   records.forEach((record, index) => {
-    at = writeVarint(bytes, at, sizes[index]!)
-    at = writeRecord(bytes, at, record, index, baseTimestampMs)
+    position = writeVarint(bytes, position, sizes[index]!)
+    position = writeRecord(bytes, position, record, index, baseTimestampMs)
   })
   if (codec !== 'none') {
     const compressed = compress(codec, bytes, batch.compressionLevel)
@@ -167,18 +167,18 @@ function writeRecord(
   baseTimestampMs: number,
 ): number {
   bytes[start] = 0
-  let at = writeVarlong(bytes, start + 1, record.timestampMs - baseTimestampMs)
-  at = writeVarint(bytes, at, record.offsetDelta ?? index)
-  at = writeNullableBytes(bytes, at, record.key)
-  at = writeNullableBytes(bytes, at, record.value)
+  let position = writeVarlong(bytes, start + 1, record.timestampMs - baseTimestampMs)
+  position = writeVarint(bytes, position, record.offsetDelta ?? index)
+  position = writeNullableBytes(bytes, position, record.key)
+  position = writeNullableBytes(bytes, position, record.value)
   const headers = record.headers ?? []
-  at = writeVarint(bytes, at, headers.length)
+  position = writeVarint(bytes, position, headers.length)
   for (const header of headers) {
-    at = writeVarint(bytes, at, Buffer.byteLength(header.key))
-    at += bytes.write(header.key, at)
-    at = writeNullableBytes(bytes, at, header.value)
+    position = writeVarint(bytes, position, Buffer.byteLength(header.key))
+    position += bytes.write(header.key, position)
+    position = writeNullableBytes(bytes, position, header.value)
   }
-  return at
+  return position
 }
 
 function writeNullableBytes(
@@ -187,48 +187,48 @@ function writeNullableBytes(
   field: Uint8Array | null | undefined,
 ): number {
   if (field === null || field === undefined) return writeVarint(bytes, start, -1)
-  const at = writeVarint(bytes, start, field.length)
-  bytes.set(field, at)
-  return at + field.length
+  const position = writeVarint(bytes, start, field.length)
+  bytes.set(field, position)
+  return position + field.length
 }
 
 function writeVarint(bytes: Uint8Array, start: number, value: number): number {
-  let at = start
+  let position = start
   let raw = ((value << 1) ^ (value >> 31)) >>> 0
-  for (; raw >= 0x80; raw >>>= 7) bytes[at++] = raw | 0x80
-  bytes[at++] = raw
-  return at
+  for (; raw >= 0x80; raw >>>= 7) bytes[position++] = raw | 0x80
+  bytes[position++] = raw
+  return position
 }
 
 function writeVarlong(bytes: Uint8Array, start: number, value: number): number {
-  let at = start
+  let position = start
   let raw = value >= 0 ? value * 2 : -value * 2 - 1
-  for (; raw >= 0x80; raw = Math.floor(raw / 128)) bytes[at++] = (raw % 128) | 0x80
-  bytes[at++] = raw
-  return at
+  for (; raw >= 0x80; raw = Math.floor(raw / 128)) bytes[position++] = (raw % 128) | 0x80
+  bytes[position++] = raw
+  return position
 }
 
 /**
- * Decodes the batch at `at`, decompressing its records. It does not verify the checksum: see
+ * Decodes the batch at `position`, decompressing its records. It does not verify the checksum: see
  * `verifyBatchCrc`.
  * @throws OutputTooLargeError if the decompressed size exceeds `maxDecompressedBytes`
  * @throws ProtocolError if the batch is truncated or malformed
  */
 export function decodeBatch(
   bytes: Uint8Array,
-  at: number = 0,
+  position: number = 0,
   options: { readonly maxDecompressedBytes?: number } = {},
 ): DecodedBatch {
-  const header = readBatchHeader(bytes, at)
+  const header = readBatchHeader(bytes, position)
   const cursor = recordCursor(
     bytes,
-    at,
+    position,
     header,
     options.maxDecompressedBytes ?? DECOMPRESSED_BYTES_MAX,
   )
   const records: DecodedRecord[] = []
   // Do not preallocate, because the record count in the header is untrusted.
-  for (let left = header.recordCount; left > 0; left--) {
+  for (let remaining = header.recordCount; remaining > 0; remaining--) {
     cursor.next()
     records.push({
       offset: header.baseOffset + cursor.offsetDelta,
@@ -247,19 +247,19 @@ export function decodeBatch(
 }
 
 /**
- * Returns a cursor positioned before the first record of the batch at `at`, decompressing it if
- * needed. With `isTransient` the buffer is reused, so the caller must not retain its bytes or
+ * Returns a cursor positioned before the first record of the batch at `position`, decompressing it
+ * if needed. With `isTransient` the buffer is reused, so the caller must not retain its bytes or
  * decompress another batch while using it.
  */
 export function recordCursor(
   bytes: Uint8Array,
-  at: number,
+  position: number,
   header: BatchHeader,
   maxDecompressedBytes: number,
   isTransient = false,
 ): RecordCursor {
-  const start = at + BATCH_OVERHEAD
-  const end = at + header.sizeBytes
+  const start = position + BATCH_OVERHEAD
+  const end = position + header.sizeBytes
   if (end > bytes.length) throw new ProtocolError('the record batch is truncated')
   switch (header.compression) {
     case 'none':
@@ -293,5 +293,5 @@ function readHeaders(cursor: RecordCursor): RecordHeader[] {
   return headers
 }
 
-const viewOrNull = (bytes: Uint8Array, at: number, length: number): Uint8Array | null =>
-  length < 0 ? null : new Uint8Array(bytes.buffer, bytes.byteOffset + at, length)
+const viewOrNull = (bytes: Uint8Array, position: number, length: number): Uint8Array | null =>
+  length < 0 ? null : new Uint8Array(bytes.buffer, bytes.byteOffset + position, length)

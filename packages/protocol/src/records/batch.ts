@@ -22,9 +22,9 @@ export const LOG_OVERHEAD = 12
 export const MAGIC = 2
 export const MAGIC_AT = 16
 export const attributesAt = 21
-const leaderEpochAt = 12
+const leaderEpochPosition = 12
 export const crcAt = 17
-const maxTimestampAt = 35
+const maxTimestampPosition = 35
 
 /** Attribute bits 0–2 hold the codec's index in this list. Indexes 5 to 7 are undefined. */
 export const compressions = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const
@@ -76,49 +76,50 @@ export interface BatchHeader {
   readonly recordCount: number
 }
 
-export const batchBaseOffset = (bytes: Uint8Array, at: number): number => int64At(bytes, at)
+export const batchBaseOffset = (bytes: Uint8Array, position: number): number =>
+  int64At(bytes, position)
 
 /** Returns the size of the whole batch; reads only its first twelve bytes. */
-export const batchSizeBytes = (bytes: Uint8Array, at: number): number =>
-  int32At(bytes, at + 8) + LOG_OVERHEAD
+export const batchSizeBytes = (bytes: Uint8Array, position: number): number =>
+  int32At(bytes, position + 8) + LOG_OVERHEAD
 
-export const isTransactionalBatch = (bytes: Uint8Array, at: number): boolean =>
-  (int16At(bytes, at + attributesAt) & transactionalBit) !== 0
+export const isTransactionalBatch = (bytes: Uint8Array, position: number): boolean =>
+  (int16At(bytes, position + attributesAt) & transactionalBit) !== 0
 
 export function sequenceAfter(sequence: number, delta: number): number {
   return (sequence + delta) % sequenceCount
 }
 
 /**
- * Returns the header of the batch at `at`. The records may be incomplete, so compare `sizeBytes`
- * with the available bytes. 64-bit values are exact within ±2^53 and rounded beyond.
+ * Returns the header of the batch at `position`. The records may be incomplete, so compare
+ * `sizeBytes` with the available bytes. 64-bit values are exact within ±2^53 and rounded beyond.
  * @throws ProtocolError if the header is truncated, is not in format 2, or declares a length
  * smaller than itself
  */
-export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
-  if (at < 0 || at + BATCH_OVERHEAD > bytes.length) {
+export function readBatchHeader(bytes: Uint8Array, position: number): BatchHeader {
+  if (position < 0 || position + BATCH_OVERHEAD > bytes.length) {
     throw new ProtocolError(
-      `${bytes.length - at} bytes are too few for the header of a record batch`,
+      `${bytes.length - position} bytes are too few for the header of a record batch`,
     )
   }
-  const batchLength = int32At(bytes, at + 8)
+  const batchLength = int32At(bytes, position + 8)
   if (batchLength < BATCH_OVERHEAD - LOG_OVERHEAD) {
     throw new ProtocolError(`a record batch cannot be ${batchLength} bytes long`)
   }
-  const magic = bytes[at + MAGIC_AT]!
+  const magic = bytes[position + MAGIC_AT]!
   if (magic !== MAGIC)
     throw new ProtocolError(`the record batch has unsupported format ${magic} (its magic byte)`)
-  const attributes = int16At(bytes, at + attributesAt)
-  const baseOffset = int64At(bytes, at)
-  const lastOffsetDelta = int32At(bytes, at + 23)
-  const baseSequence = int32At(bytes, at + 53)
+  const attributes = int16At(bytes, position + attributesAt)
+  const baseOffset = int64At(bytes, position)
+  const lastOffsetDelta = int32At(bytes, position + 23)
+  const baseSequence = int32At(bytes, position + 53)
   return {
     baseOffset,
     batchLength,
     sizeBytes: batchLength + LOG_OVERHEAD,
-    partitionLeaderEpoch: int32At(bytes, at + leaderEpochAt),
+    partitionLeaderEpoch: int32At(bytes, position + leaderEpochPosition),
     magic,
-    crc: uint32At(bytes, at + crcAt),
+    crc: uint32At(bytes, position + crcAt),
     attributes,
     compression: compressions[attributes & compressionMask] ?? 'unknown',
     timestampType: attributes & timestampTypeBit ? 'logAppendTime' : 'createTime',
@@ -127,13 +128,13 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
     hasDeleteHorizon: (attributes & deleteHorizonBit) !== 0,
     lastOffsetDelta,
     lastOffset: baseOffset + lastOffsetDelta,
-    baseTimestampMs: int64At(bytes, at + 27),
-    maxTimestampMs: int64At(bytes, at + maxTimestampAt),
-    producerId: int64At(bytes, at + 43),
-    producerEpoch: int16At(bytes, at + 51),
+    baseTimestampMs: int64At(bytes, position + 27),
+    maxTimestampMs: int64At(bytes, position + maxTimestampPosition),
+    producerId: int64At(bytes, position + 43),
+    producerEpoch: int16At(bytes, position + 51),
     baseSequence,
     lastSequence: baseSequence < 0 ? -1 : sequenceAfter(baseSequence, lastOffsetDelta),
-    recordCount: int32At(bytes, at + 57),
+    recordCount: int32At(bytes, position + 57),
   }
 }
 
@@ -144,49 +145,53 @@ export function readBatchHeader(bytes: Uint8Array, at: number): BatchHeader {
  */
 export function forEachBatch(
   bytes: Uint8Array,
-  visit: (header: BatchHeader, at: number) => void,
+  visit: (header: BatchHeader, position: number) => void,
 ): number {
-  let at = 0
-  while (at + BATCH_OVERHEAD <= bytes.length) {
-    const header = readBatchHeader(bytes, at)
-    if (at + header.sizeBytes > bytes.length) break
-    visit(header, at)
-    at += header.sizeBytes
+  let position = 0
+  while (position + BATCH_OVERHEAD <= bytes.length) {
+    const header = readBatchHeader(bytes, position)
+    if (position + header.sizeBytes > bytes.length) break
+    visit(header, position)
+    position += header.sizeBytes
   }
-  return at
+  return position
 }
 
-/** Returns the checksum of the batch's bytes; `at + sizeBytes` must be within `bytes`. */
-export const batchCrc = (bytes: Uint8Array, at: number, sizeBytes: number): number =>
-  crc32c(bytes, at + attributesAt, at + sizeBytes)
+/** Returns the checksum of the batch's bytes; `position + sizeBytes` must be within `bytes`. */
+export const batchCrc = (bytes: Uint8Array, position: number, sizeBytes: number): number =>
+  crc32c(bytes, position + attributesAt, position + sizeBytes)
 
 /** Also returns false if the batch is truncated or smaller than a header. */
-export function verifyBatchCrc(bytes: Uint8Array, at: number, sizeBytes: number): boolean {
-  if (sizeBytes < BATCH_OVERHEAD || at + sizeBytes > bytes.length) return false
-  return uint32At(bytes, at + crcAt) === batchCrc(bytes, at, sizeBytes)
+export function verifyBatchCrc(bytes: Uint8Array, position: number, sizeBytes: number): boolean {
+  if (sizeBytes < BATCH_OVERHEAD || position + sizeBytes > bytes.length) return false
+  return uint32At(bytes, position + crcAt) === batchCrc(bytes, position, sizeBytes)
 }
 
 /** Writes the base offset and the leader epoch into a batch. The checksum covers neither. */
 export function stampBatch(
   bytes: Uint8Array,
-  at: number,
+  position: number,
   baseOffset: number,
   leaderEpoch: number,
 ): void {
-  setInt64(bytes, at, baseOffset)
-  setInt32(bytes, at + leaderEpochAt, leaderEpoch)
+  setInt64(bytes, position, baseOffset)
+  setInt32(bytes, position + leaderEpochPosition, leaderEpoch)
 }
 
 /**
  * Sets the append time on the batch (message.timestamp.type=LogAppendTime) and recomputes the
  * checksum.
  */
-export function stampAppendTime(bytes: Uint8Array, at: number, timestampMs: number): void {
-  setInt16(bytes, at + attributesAt, int16At(bytes, at + attributesAt) | timestampTypeBit)
-  setInt64(bytes, at + maxTimestampAt, timestampMs)
-  updateCrc(bytes, at, batchSizeBytes(bytes, at))
+export function stampAppendTime(bytes: Uint8Array, position: number, timestampMs: number): void {
+  setInt16(
+    bytes,
+    position + attributesAt,
+    int16At(bytes, position + attributesAt) | timestampTypeBit,
+  )
+  setInt64(bytes, position + maxTimestampPosition, timestampMs)
+  updateCrc(bytes, position, batchSizeBytes(bytes, position))
 }
 
-export function updateCrc(bytes: Uint8Array, at: number, sizeBytes: number): void {
-  setInt32(bytes, at + crcAt, batchCrc(bytes, at, sizeBytes))
+export function updateCrc(bytes: Uint8Array, position: number, sizeBytes: number): void {
+  setInt32(bytes, position + crcAt, batchCrc(bytes, position, sizeBytes))
 }

@@ -75,8 +75,8 @@ function checkAll(
   budget: DecompressionBudget,
 ): JobPayload<readonly BatchCheckResult[]> {
   const changed: Uint8Array[] = []
-  const results = bytes.map((batch, at): BatchCheckResult => {
-    const checked = check(batch, { ...(data[at] as BatchRules), decompressionBudget: budget })
+  const results = bytes.map((batch, index): BatchCheckResult => {
+    const checked = check(batch, { ...(data[index] as BatchRules), decompressionBudget: budget })
     if (checked === 'same' || 'ok' in checked) return checked
     changed.push(checked)
     return 'changed'

@@ -149,16 +149,16 @@ function runZlib(
 function decompressZstd(compressed: Uint8Array, maxBytes: number): Uint8Array {
   const params = zstdParams()
   const parts: Uint8Array[] = []
-  let left = maxBytes
+  let remainingBytes = maxBytes
   for (const frame of zstdFrames(compressed)) {
-    const part = runZlib('zstd', left, maxOutputLength =>
+    const part = runZlib('zstd', remainingBytes, maxOutputLength =>
       zlib.zstdDecompressSync(compressed.subarray(frame.start, frame.end), {
         maxOutputLength,
         params,
       }),
     )
     checkContentSize(frame, part.length)
-    left -= part.length
+    remainingBytes -= part.length
     // A small result is a view of a 16 KiB buffer, which thousands of frames must not each retain.
     parts.push(frame.end === compressed.length ? part : part.slice())
   }
@@ -171,8 +171,8 @@ function compressSnappy(content: Uint8Array): Uint8Array {
   setInt32(header, 8, 1)
   setInt32(header, 12, 1)
   const parts: Uint8Array[] = [header]
-  for (let at = 0; at < content.length; at += xerialBlockBytes) {
-    const block = snappy().compressSync(content.subarray(at, at + xerialBlockBytes))
+  for (let position = 0; position < content.length; position += xerialBlockBytes) {
+    const block = snappy().compressSync(content.subarray(position, position + xerialBlockBytes))
     const size = new Uint8Array(4)
     setInt32(size, 0, block.length)
     parts.push(size, block)
@@ -183,25 +183,29 @@ function compressSnappy(content: Uint8Array): Uint8Array {
 function decompressSnappy(compressed: Uint8Array, maxBytes: number): Uint8Array {
   if (!isXerial(compressed)) return decompressSnappyBlock(compressed, maxBytes)
   const parts: Uint8Array[] = []
-  let left = maxBytes
-  let at = xerialHeaderBytes
-  while (at < compressed.length) {
-    if (at + 4 > compressed.length) throw new ProtocolError('snappy: the block is truncated')
-    const size = int32At(compressed, at)
-    at += 4
-    if (size < snappyBlockBytesMin || at + size > compressed.length) {
+  let remainingBytes = maxBytes
+  let position = xerialHeaderBytes
+  while (position < compressed.length) {
+    if (position + 4 > compressed.length) throw new ProtocolError('snappy: the block is truncated')
+    const size = int32At(compressed, position)
+    position += 4
+    if (size < snappyBlockBytesMin || position + size > compressed.length) {
       throw new ProtocolError('snappy: the block is truncated')
     }
-    const part = decompressSnappyBlock(compressed.subarray(at, at + size), left)
-    left -= part.length
-    at += size
+    const part = decompressSnappyBlock(
+      compressed.subarray(position, position + size),
+      remainingBytes,
+    )
+    remainingBytes -= part.length
+    position += size
     parts.push(part)
   }
   return concatBytes(parts)
 }
 
 const isXerial = (compressed: Uint8Array): boolean =>
-  compressed.length >= xerialHeaderBytes && xerialMagic.every((byte, at) => compressed[at] === byte)
+  compressed.length >= xerialHeaderBytes &&
+  xerialMagic.every((byte, position) => compressed[position] === byte)
 
 /**
  * A raw snappy block starts with its decompressed size. The native code allocates that much, so it
@@ -209,10 +213,11 @@ const isXerial = (compressed: Uint8Array): boolean =>
  */
 function decompressSnappyBlock(block: Uint8Array, maxBytes: number): Uint8Array {
   let size = 0
-  let at = 0
+  let position = 0
   for (let shift = 0; ; shift += 7) {
-    if (at >= block.length || shift > 28) throw new ProtocolError('snappy: the size is truncated')
-    const byte = block[at++]!
+    if (position >= block.length || shift > 28)
+      throw new ProtocolError('snappy: the size is truncated')
+    const byte = block[position++]!
     size += (byte & 0x7f) * 2 ** shift
     if (byte < 0x80) break
   }

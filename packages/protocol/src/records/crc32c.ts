@@ -19,9 +19,9 @@ function buildTables(): Int32Array {
     for (let bit = 0; bit < 8; bit++) crc = crc & 1 ? (crc >>> 1) ^ polynomial : crc >>> 1
     built[byte] = crc
   }
-  for (let at = 256; at < built.length; at++) {
-    const previous = built[at - 256]!
-    built[at] = (previous >>> 8) ^ built[previous & 0xff]!
+  for (let position = 256; position < built.length; position++) {
+    const previous = built[position - 256]!
+    built[position] = (previous >>> 8) ^ built[previous & 0xff]!
   }
   return built
 }
@@ -38,20 +38,24 @@ export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes
  */
 export function crc32cByTable(bytes: Uint8Array, start: number, end: number): number {
   let crc = -1
-  let at = start
-  for (const eights = end - 7; at < eights; at += 8) {
+  let position = start
+  for (const sliceLimit = end - 7; position < sliceLimit; position += 8) {
     const low =
-      crc ^ (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24))
+      crc ^
+      (bytes[position]! |
+        (bytes[position + 1]! << 8) |
+        (bytes[position + 2]! << 16) |
+        (bytes[position + 3]! << 24))
     crc =
       tables[1792 + (low & 0xff)]! ^
       tables[1536 + ((low >>> 8) & 0xff)]! ^
       tables[1280 + ((low >>> 16) & 0xff)]! ^
       tables[1024 + (low >>> 24)]! ^
-      tables[768 + bytes[at + 4]!]! ^
-      tables[512 + bytes[at + 5]!]! ^
-      tables[256 + bytes[at + 6]!]! ^
-      tables[bytes[at + 7]!]!
+      tables[768 + bytes[position + 4]!]! ^
+      tables[512 + bytes[position + 5]!]! ^
+      tables[256 + bytes[position + 6]!]! ^
+      tables[bytes[position + 7]!]!
   }
-  for (; at < end; at++) crc = (crc >>> 8) ^ tables[(crc ^ bytes[at]!) & 0xff]!
+  for (; position < end; position++) crc = (crc >>> 8) ^ tables[(crc ^ bytes[position]!) & 0xff]!
   return ~crc >>> 0
 }

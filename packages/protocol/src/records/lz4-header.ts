@@ -19,8 +19,12 @@ const prime3 = 0xc2b2ae3d
 const prime4 = 0x27d4eb2f
 const prime5 = 0x165667b1
 
-export const uint32Le = (bytes: Uint8Array, at: number): number =>
-  (bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24)) >>> 0
+export const uint32Le = (bytes: Uint8Array, position: number): number =>
+  (bytes[position]! |
+    (bytes[position + 1]! << 8) |
+    (bytes[position + 2]! << 16) |
+    (bytes[position + 3]! << 24)) >>>
+  0
 
 /**
  * Returns a description of the problem with the header, or null if every client can read the frame.
@@ -37,10 +41,10 @@ export function lz4HeaderError(frame: Uint8Array): string | null {
   if ((blockSize & 0x8f) !== 0 || blockSize >>> 4 < blockSizeCodeMin) {
     return 'the maximum block size is invalid'
   }
-  const checksumAt = flags & flagContentSize ? 14 : 6
-  if (frame.length <= checksumAt) return 'the frame is truncated'
-  const checksum = (xxHash32(frame, 4, checksumAt) >>> 8) & 0xff
-  return frame[checksumAt] === checksum ? null : 'the checksum of the frame header is wrong'
+  const checksumPosition = flags & flagContentSize ? 14 : 6
+  if (frame.length <= checksumPosition) return 'the frame is truncated'
+  const checksum = (xxHash32(frame, 4, checksumPosition) >>> 8) & 0xff
+  return frame[checksumPosition] === checksum ? null : 'the checksum of the frame header is wrong'
 }
 
 /** Returns the frame's maximum block size, which applies both before and after decompression. */
@@ -55,11 +59,11 @@ export function lz4BlocksError(frame: Uint8Array): string | null {
   const blockBytesMax = blockBytesMaxOf(frame)
   const checksumBytes = flags & flagBlockChecksum ? 4 : 0
   let hasEmptyBlock = false
-  for (let at = flags & flagContentSize ? 15 : 7; at + 4 <= frame.length;) {
-    const sizeField = uint32Le(frame, at)
-    at += 4
+  for (let position = flags & flagContentSize ? 15 : 7; position + 4 <= frame.length;) {
+    const sizeField = uint32Le(frame, position)
+    position += 4
     if (sizeField === 0) {
-      if (flags & flagContentChecksum && at + 4 > frame.length) break
+      if (flags & flagContentChecksum && position + 4 > frame.length) break
       return null
     }
     // The top bit marks an uncompressed block.
@@ -67,11 +71,11 @@ export function lz4BlocksError(frame: Uint8Array): string | null {
     if (size === 0) hasEmptyBlock = true
     else if (hasEmptyBlock) return 'data follows an empty block, where Java clients end the frame'
     if (size > blockBytesMax) return 'a block is larger than its frame allows'
-    const end = at + size
+    const end = position + size
     if (end + checksumBytes > frame.length) break
-    if (checksumBytes > 0 && xxHash32(frame, at, end) !== uint32Le(frame, end))
+    if (checksumBytes > 0 && xxHash32(frame, position, end) !== uint32Le(frame, end))
       return 'the checksum of a block is wrong'
-    at = end + checksumBytes
+    position = end + checksumBytes
   }
   return 'the frame is truncated'
 }
@@ -82,22 +86,22 @@ const rotateLeft = (value: number, bits: number): number =>
 /** Computes XXH32 with seed 0. */
 function xxHash32(bytes: Uint8Array, start: number, end: number): number {
   let hash = prime5
-  let at = start
+  let position = start
   if (end - start >= 16) {
     const lanes = Int32Array.of(prime1 + prime2, prime2, 0, -prime1)
-    while (at + 16 <= end)
-      for (let lane = 0; lane < 4; lane++, at += 4) {
-        const sum = lanes[lane]! + Math.imul(uint32Le(bytes, at), prime2)
+    while (position + 16 <= end)
+      for (let lane = 0; lane < 4; lane++, position += 4) {
+        const sum = lanes[lane]! + Math.imul(uint32Le(bytes, position), prime2)
         lanes[lane] = Math.imul(rotateLeft(sum, 13), prime1)
       }
     hash = [1, 7, 12, 18].reduce((sum, bits, lane) => sum + rotateLeft(lanes[lane]!, bits), 0)
   }
   hash += end - start
-  for (; at + 4 <= end; at += 4) {
-    hash = Math.imul(rotateLeft(hash + Math.imul(uint32Le(bytes, at), prime3), 17), prime4)
+  for (; position + 4 <= end; position += 4) {
+    hash = Math.imul(rotateLeft(hash + Math.imul(uint32Le(bytes, position), prime3), 17), prime4)
   }
-  for (; at < end; at++) {
-    hash = Math.imul(rotateLeft(hash + Math.imul(bytes[at]!, prime5), 11), prime1)
+  for (; position < end; position++) {
+    hash = Math.imul(rotateLeft(hash + Math.imul(bytes[position]!, prime5), 11), prime1)
   }
   hash = Math.imul(hash ^ (hash >>> 15), prime2)
   hash = Math.imul(hash ^ (hash >>> 13), prime3)

@@ -15,7 +15,7 @@ import {
 } from './lz4-header.ts'
 
 /** Initial output size as a multiple of the input size. The buffer doubles as needed. */
-const firstGuessRatio = 4
+const initialSizeRatio = 4
 /** Copies up to this long are cheaper byte by byte. */
 const shortCopyBytes = 32
 const matchBytesMin = 4
@@ -31,13 +31,13 @@ class Output {
   readonly #maxBytes: number
   readonly #isTransient: boolean
 
-  constructor(firstBytes: number, maxBytes: number, isTransient: boolean) {
+  constructor(initialBytes: number, maxBytes: number, isTransient: boolean) {
     this.#maxBytes = maxBytes
     this.#isTransient = isTransient
     this.bytes =
       isTransient && scratch.length > 0
         ? scratch.subarray(0, maxBytes)
-        : new Uint8Array(Math.min(firstBytes, maxBytes))
+        : new Uint8Array(Math.min(initialBytes, maxBytes))
   }
 
   /** Ensures capacity for `count` more bytes, preserving the first `size`. */
@@ -75,28 +75,33 @@ export function decompressLz4Frame(
   if (flags >>> 6 !== 1) throw new ProtocolError('lz4: unknown version of the frame')
   if (flags & flagDictionary) throw new ProtocolError('lz4: dictionaries are not supported')
   const blockTrailerBytes = flags & flagBlockChecksum ? 4 : 0
-  let at = flags & flagContentSize ? 15 : 7
-  const output = new Output(frame.length * firstGuessRatio, maxBytes, isTransient)
+  let position = flags & flagContentSize ? 15 : 7
+  const output = new Output(frame.length * initialSizeRatio, maxBytes, isTransient)
   for (;;) {
-    if (at + 4 > frame.length) throw new ProtocolError('lz4: the frame is truncated')
-    const sizeField = uint32Le(frame, at)
-    at += 4
+    if (position + 4 > frame.length) throw new ProtocolError('lz4: the frame is truncated')
+    const sizeField = uint32Le(frame, position)
+    position += 4
     if (sizeField === 0) return output.content()
-    const stored = sizeField >= 0x80000000
-    const size = stored ? sizeField - 0x80000000 : sizeField
-    if (at + size > frame.length) throw new ProtocolError('lz4: the block is truncated')
+    const isUncompressed = sizeField >= 0x80000000
+    const size = isUncompressed ? sizeField - 0x80000000 : sizeField
+    if (position + size > frame.length) throw new ProtocolError('lz4: the block is truncated')
     const blockStart = output.size
     const windowStart = flags & flagIndependentBlocks ? blockStart : 0
-    if (stored) copyStored(frame, at, size, output)
-    else decompressBlock(frame, at, at + size, output, windowStart)
+    if (isUncompressed) copyUncompressedBlock(frame, position, size, output)
+    else decompressBlock(frame, position, position + size, output, windowStart)
     if (output.size - blockStart > blockBytesMaxOf(frame))
       throw new ProtocolError('lz4: a decompressed block is larger than its frame allows')
-    at += size + blockTrailerBytes
+    position += size + blockTrailerBytes
   }
 }
 
-function copyStored(frame: Uint8Array, at: number, size: number, output: Output): void {
-  output.reserve(output.size, size).set(frame.subarray(at, at + size), output.size)
+function copyUncompressedBlock(
+  frame: Uint8Array,
+  position: number,
+  size: number,
+  output: Output,
+): void {
+  output.reserve(output.size, size).set(frame.subarray(position, position + size), output.size)
   output.size += size
 }
 
@@ -113,35 +118,35 @@ function decompressBlock(
 ): void {
   let target = output.bytes
   let to = output.size
-  let at = start
-  while (at < end) {
-    const token = bytes[at++]!
+  let position = start
+  while (position < end) {
+    const token = bytes[position++]!
     let literalCount = token >>> 4
     if (literalCount === 15) {
       for (let more = 255; more === 255;) {
-        if (at >= end) throw new ProtocolError('lz4: the length is truncated')
-        more = bytes[at++]!
+        if (position >= end) throw new ProtocolError('lz4: the length is truncated')
+        more = bytes[position++]!
         literalCount += more
       }
     }
-    if (at + literalCount > end) throw new ProtocolError('lz4: the literals are truncated')
+    if (position + literalCount > end) throw new ProtocolError('lz4: the literals are truncated')
     if (to + literalCount > target.length) target = output.reserve(to, literalCount)
     if (literalCount <= shortCopyBytes) {
-      for (const stop = at + literalCount; at < stop;) target[to++] = bytes[at++]!
+      for (const stop = position + literalCount; position < stop;) target[to++] = bytes[position++]!
     } else {
-      target.set(bytes.subarray(at, at + literalCount), to)
+      target.set(bytes.subarray(position, position + literalCount), to)
       to += literalCount
-      at += literalCount
+      position += literalCount
     }
-    if (at === end) break
-    if (at + 2 > end) throw new ProtocolError('lz4: the match is truncated')
-    const distance = bytes[at]! | (bytes[at + 1]! << 8)
-    at += 2
+    if (position === end) break
+    if (position + 2 > end) throw new ProtocolError('lz4: the match is truncated')
+    const distance = bytes[position]! | (bytes[position + 1]! << 8)
+    position += 2
     let matchCount = (token & 15) + matchBytesMin
     if (matchCount === 15 + matchBytesMin) {
       for (let more = 255; more === 255;) {
-        if (at >= end) throw new ProtocolError('lz4: the length is truncated')
-        more = bytes[at++]!
+        if (position >= end) throw new ProtocolError('lz4: the length is truncated')
+        more = bytes[position++]!
         matchCount += more
       }
     }

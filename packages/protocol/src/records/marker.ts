@@ -83,12 +83,12 @@ export function encodeMarkerBatch(marker: StoredMarker, nowMs: number): Uint8Arr
 }
 
 /**
- * Reads the control batch at `at`. Returns null if it is of another type, or if compaction has
- * emptied it.
+ * Reads the control batch at `position`. Returns null if it is of another type, or if compaction
+ * has emptied it.
  * @throws ProtocolError as `decodeBatch`
  */
-export function decodeMarkerBatch(bytes: Uint8Array, at: number = 0): StoredMarker | null {
-  const { header, records } = decodeBatch(bytes, at, { maxDecompressedBytes: markerBytesMax })
+export function decodeMarkerBatch(bytes: Uint8Array, position: number = 0): StoredMarker | null {
+  const { header, records } = decodeBatch(bytes, position, { maxDecompressedBytes: markerBytesMax })
   const { key, value } = records[0] ?? {}
   if (!key || key.length < keyBytes || !value || value.length < valueBytes) return null
   const type = int16At(key, 2)

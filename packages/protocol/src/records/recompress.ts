@@ -11,7 +11,7 @@ import {
 } from './batch.ts'
 import { compress, decompress } from './compression.ts'
 
-const batchLengthAt = 8
+const batchLengthPosition = 8
 /**
  * No real limit is needed, because validation has already decompressed the batch within the topic's
  * limit.
@@ -34,7 +34,7 @@ export function recompress(
   const bytes = new Uint8Array(BATCH_OVERHEAD + compressed.length)
   bytes.set(batch.subarray(0, BATCH_OVERHEAD))
   bytes.set(compressed, BATCH_OVERHEAD)
-  setInt32(bytes, batchLengthAt, bytes.length - LOG_OVERHEAD)
+  setInt32(bytes, batchLengthPosition, bytes.length - LOG_OVERHEAD)
   setInt16(
     bytes,
     attributesAt,

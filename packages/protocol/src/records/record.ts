@@ -21,17 +21,17 @@ export class RecordCursor {
   valueLength = 0
   headerCount = 0
   headersAt = 0
-  #at: number
+  #position: number
   readonly #end: number
 
   constructor(bytes: Uint8Array, start: number = 0, end: number = bytes.length) {
     this.bytes = bytes
-    this.#at = start
+    this.#position = start
     this.#end = end
   }
 
   get remaining(): number {
-    return this.#end - this.#at
+    return this.#end - this.#position
   }
 
   /**
@@ -40,22 +40,22 @@ export class RecordCursor {
    */
   next(): void {
     const length = this.#varint()
-    const end = this.#at + length
+    const end = this.#position + length
     if (length < 0 || end > this.#end)
       throw new ProtocolError(`a record of ${length} bytes does not fit into its batch`)
-    this.#at++
+    this.#position++
     this.timestampDelta = this.#varlong()
     this.offsetDelta = this.#varint()
     this.keyLength = this.#varint()
-    this.keyAt = this.#at
+    this.keyAt = this.#position
     this.#skip(this.keyLength, end)
     this.valueLength = this.#varint()
-    this.valueAt = this.#at
+    this.valueAt = this.#position
     this.#skip(this.valueLength, end)
     this.headerCount = this.#varint()
-    this.headersAt = this.#at
+    this.headersAt = this.#position
     // A header takes at least two bytes, its two lengths.
-    if (this.headerCount < 0 || this.headerCount * 2 > end - this.#at) {
+    if (this.headerCount < 0 || this.headerCount * 2 > end - this.#position) {
       throw new ProtocolError(`a record cannot have ${this.headerCount} headers`)
     }
     for (let header = 0; header < this.headerCount; header++) {
@@ -64,46 +64,51 @@ export class RecordCursor {
       this.#skip(keyLength, end)
       this.#skip(this.#varint(), end)
     }
-    if (this.#at !== end)
+    if (this.#position !== end)
       throw new ProtocolError(
         `the fields of a record do not add up to its declared length of ${length}`,
       )
   }
 
   forEachHeader(
-    visit: (keyAt: number, keyLength: number, valueAt: number, valueLength: number) => void,
+    visit: (
+      keyPosition: number,
+      keyLength: number,
+      valuePosition: number,
+      valueLength: number,
+    ) => void,
   ): void {
-    const after = this.#at
-    this.#at = this.headersAt
+    const after = this.#position
+    this.#position = this.headersAt
     for (let header = 0; header < this.headerCount; header++) {
       const keyLength = this.#varint()
-      const keyAt = this.#at
-      this.#at += keyLength
+      const keyPosition = this.#position
+      this.#position += keyLength
       const valueLength = this.#varint()
-      const valueAt = this.#at
-      this.#at += Math.max(valueLength, 0)
-      visit(keyAt, keyLength, valueAt, valueLength)
+      const valuePosition = this.#position
+      this.#position += Math.max(valueLength, 0)
+      visit(keyPosition, keyLength, valuePosition, valueLength)
     }
-    this.#at = after
+    this.#position = after
   }
 
   /** Skips `length` bytes. A length of -1 stands for null, which has none. */
   #skip(length: number, end: number): void {
-    if (length < -1 || length > end - this.#at)
+    if (length < -1 || length > end - this.#position)
       throw new ProtocolError('a field extends past the end of its record')
-    if (length > 0) this.#at += length
+    if (length > 0) this.#position += length
   }
 
   #varint(): number {
-    const first = this.#at < this.#end ? this.bytes[this.#at]! : this.#throwTruncated()
+    const first = this.#position < this.#end ? this.bytes[this.#position]! : this.#throwTruncated()
     if (first < 0x80) {
-      this.#at++
+      this.#position++
       return (first >>> 1) ^ -(first & 1)
     }
     let raw = 0
     for (let shift = 0; shift <= 28; shift += 7) {
-      if (this.#at >= this.#end) this.#throwTruncated()
-      const byte = this.bytes[this.#at++]!
+      if (this.#position >= this.#end) this.#throwTruncated()
+      const byte = this.bytes[this.#position++]!
       raw |= (byte & 0x7f) << shift
       if (byte < 0x80) return (raw >>> 1) ^ -(raw & 1)
     }
@@ -114,11 +119,11 @@ export class RecordCursor {
     let raw = 0
     let scale = 1
     for (let byteCount = 1; byteCount <= 10; byteCount++) {
-      if (this.#at >= this.#end) this.#throwTruncated()
-      const byte = this.bytes[this.#at++]!
+      if (this.#position >= this.#end) this.#throwTruncated()
+      const byte = this.bytes[this.#position++]!
       raw += (byte & 0x7f) * scale
       if (byte < 0x80)
-        return (this.bytes[this.#at - byteCount]! & 1) === 0 ? raw / 2 : -(raw + 1) / 2
+        return (this.bytes[this.#position - byteCount]! & 1) === 0 ? raw / 2 : -(raw + 1) / 2
       scale *= 128
     }
     throw new ProtocolError('varlong is longer than ten bytes')

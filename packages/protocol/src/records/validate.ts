@@ -37,7 +37,7 @@ const zstdApiVersionMin = 7
 const decompressedRatioMax = 32
 /** Maximum record errors per response: enough to show the pattern, and about 10 KiB. */
 const recordErrorsMax = 100
-const maxTimestampAt = 35
+const maxTimestampPosition = 35
 /**
  * The minimum size of a record: one byte each for its length, attributes, timestamp delta, offset
  * delta, key length, value length and header count.
@@ -140,10 +140,10 @@ function checkFrame(records: Uint8Array | null): BatchRejection | undefined {
   )
 }
 
-function isBatch(records: Uint8Array, at: number): boolean {
-  if (at < BATCH_OVERHEAD || records.length - at < BATCH_OVERHEAD) return false
-  const sizeBytes = batchSizeBytes(records, at)
-  return sizeBytes >= BATCH_OVERHEAD && at + sizeBytes <= records.length
+function isBatch(records: Uint8Array, position: number): boolean {
+  if (position < BATCH_OVERHEAD || records.length - position < BATCH_OVERHEAD) return false
+  const sizeBytes = batchSizeBytes(records, position)
+  return sizeBytes >= BATCH_OVERHEAD && position + sizeBytes <= records.length
 }
 
 function checkHeader(
@@ -214,7 +214,7 @@ function checkRecords(
     header.compression !== 'none' &&
     rules.inspectCompressed === false &&
     !rules.compactedTopic &&
-    isPlausible(header, decompressedBytesMax)
+    hasTrustworthyHeader(header, decompressedBytesMax)
   if (skipsRecords) return checkTimestampOfHeader(header, rules) ?? { ok: true, header }
   try {
     const budget = header.compression === 'none' ? undefined : rules.decompressionBudget
@@ -236,7 +236,7 @@ function checkRecords(
  * timestamp at 0, which would break retention. The record count must also fit within the
  * decompression limit.
  */
-const isPlausible = (header: BatchHeader, decompressedBytesMax: number): boolean =>
+const hasTrustworthyHeader = (header: BatchHeader, decompressedBytesMax: number): boolean =>
   header.maxTimestampMs >= header.baseTimestampMs &&
   header.recordCount * recordBytesMin <= decompressedBytesMax
 
@@ -311,7 +311,7 @@ function validateEachRecord(
     return { ok: false, errorCode, errorMessage, recordErrors }
   }
   if (maxTimestampMs === header.maxTimestampMs) return { ok: true, header }
-  setInt64(bytes, maxTimestampAt, maxTimestampMs)
+  setInt64(bytes, maxTimestampPosition, maxTimestampMs)
   updateCrc(bytes, 0, header.sizeBytes)
   return { ok: true, header: readBatchHeader(bytes, 0) }
 }

@@ -23,10 +23,10 @@ interface Engine {
     writeSync(
       flush: number,
       input: Uint8Array,
-      inputAt: number,
+      inputOffset: number,
       inputBytes: number,
       output: Uint8Array,
-      outputAt: number,
+      outputOffset: number,
       outputBytes: number,
     ): void
   }
@@ -43,17 +43,17 @@ let scratch: Uint8Array | undefined
  * A larger buffer is reused until it is garbage collected, so that each large batch need not
  * allocate its own.
  */
-let large: WeakRef<Uint8Array> | undefined
+let largeBuffer: WeakRef<Uint8Array> | undefined
 
 const allocate = (sizeBytes: number): Uint8Array =>
   new Uint8Array(Buffer.allocUnsafeSlow(sizeBytes).buffer)
 
 /** Returns a buffer of `sizeBytes` or more that begins with the bytes of `full`. */
 function grow(full: Uint8Array, sizeBytes: number): Uint8Array {
-  let grown = large?.deref()
+  let grown = largeBuffer?.deref()
   if (grown === undefined || grown.length < sizeBytes) {
     grown = allocate(sizeBytes)
-    large = new WeakRef(grown)
+    largeBuffer = new WeakRef(grown)
   }
   grown.set(full)
   return grown
@@ -89,23 +89,23 @@ export class ZlibDecoder {
     const finish = this.#isZstd ? zlib.constants.ZSTD_e_end : zlib.constants.Z_FINISH
     let output = (scratch ??= allocate(scratchBytes))
     let size = 0
-    let at = 0
+    let position = 0
     /** Returns true if the output is full. */
     const write = (flush: number, inputBytes: number): boolean => {
       const freeBytes = Math.min(output.length, maxBytes + 1) - size
-      engine._handle.writeSync(flush, compressed, at, inputBytes, output, size, freeBytes)
+      engine._handle.writeSync(flush, compressed, position, inputBytes, output, size, freeBytes)
       if (engine.errored !== null) throw engine.errored
       size += freeBytes - engine._writeState[0]!
-      at += inputBytes - engine._writeState[1]!
+      position += inputBytes - engine._writeState[1]!
       if (size > maxBytes) throw new OutputTooLargeError(maxBytes)
       return size === output.length
     }
     const decodeUpTo = (end: number): void => {
       // A zstd frame is complete once its input is consumed, and another write would start the next
       // frame.
-      while (write(finish, end - at)) {
+      while (write(finish, end - position)) {
         output = grow(output, Math.min(size * growthFactor, maxBytes + 1))
-        if (this.#isZstd && at === end) break
+        if (this.#isZstd && position === end) break
       }
       engine.reset()
     }
@@ -113,11 +113,12 @@ export class ZlibDecoder {
     else
       for (const frame of zstdFrames(compressed)) {
         const sizeBefore = size
-        at = frame.start
+        position = frame.start
         // Given an entire frame in one write, zstd allows matches beyond the window, which
         // streaming consumers cannot decode. Writing the first byte separately forces streaming
         // mode.
-        if (!(compressed[at + 4]! & zstdSingleSegmentBit)) write(zlib.constants.ZSTD_e_continue, 1)
+        if (!(compressed[position + 4]! & zstdSingleSegmentBit))
+          write(zlib.constants.ZSTD_e_continue, 1)
         decodeUpTo(frame.end)
         checkContentSize(frame, size - sizeBefore)
       }

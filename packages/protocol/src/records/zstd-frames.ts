@@ -32,18 +32,18 @@ export interface ZstdFrame {
  * @throws ProtocolError unless the data is a sequence of complete frames
  */
 export function* zstdFrames(data: Uint8Array): Generator<ZstdFrame> {
-  let at = 0
+  let position = 0
   do {
-    const magic = littleEndian(data, at, 4)
+    const magic = littleEndian(data, position, 4)
     if (magic === frameMagic) {
-      const frame = readFrame(data, at)
+      const frame = readFrame(data, position)
       yield frame
-      at = frame.end
+      position = frame.end
     } else if (magic >>> 4 === skippableMagic >>> 4) {
-      at += 8 + littleEndian(data, at + 4, 4)
-      requireLength(data, at)
-    } else throw new ProtocolError(`zstd: no frame starts at byte ${at}`)
-  } while (at < data.length)
+      position += 8 + littleEndian(data, position + 4, 4)
+      requireLength(data, position)
+    } else throw new ProtocolError(`zstd: no frame starts at byte ${position}`)
+  } while (position < data.length)
 }
 
 export function checkContentSize({ contentBytes }: ZstdFrame, actualBytes: number): void {
@@ -54,22 +54,22 @@ export function checkContentSize({ contentBytes }: ZstdFrame, actualBytes: numbe
 function readFrame(data: Uint8Array, start: number): ZstdFrame {
   const flags = littleEndian(data, start + 4, 1)
   const isSingleSegment = (flags & flagSingleSegment) !== 0
-  let at = start + (isSingleSegment ? 5 : 6) + dictionaryIdWidths[flags & 3]!
+  let position = start + (isSingleSegment ? 5 : 6) + dictionaryIdWidths[flags & 3]!
   const sizeWidth = flags >>> 6 === 0 && !isSingleSegment ? 0 : 1 << (flags >>> 6)
-  const contentBytes = littleEndian(data, at, sizeWidth) + (sizeWidth === 2 ? 256 : 0)
-  at += sizeWidth
+  const contentBytes = littleEndian(data, position, sizeWidth) + (sizeWidth === 2 ? 256 : 0)
+  position += sizeWidth
   const windowBytes = isSingleSegment ? contentBytes : windowSize(data[start + 5]!)
   if (windowBytes > 2 ** zstdWindowLogMax)
     throw new ProtocolError(`zstd: the window of ${windowBytes} bytes is too large for consumers`)
   for (let isLast = false; !isLast;) {
-    const header = littleEndian(data, at, 3)
+    const header = littleEndian(data, position, 3)
     const blockBytes = header >>> 3
     if (blockBytes > Math.min(windowBytes, blockBytesMax))
       throw new ProtocolError('zstd: a block is larger than its frame allows')
-    at += 3 + (((header >>> 1) & 3) === runLengthBlock ? 1 : blockBytes)
+    position += 3 + (((header >>> 1) & 3) === runLengthBlock ? 1 : blockBytes)
     isLast = (header & 1) === 1
   }
-  const end = at + (flags & flagChecksum ? 4 : 0)
+  const end = position + (flags & flagChecksum ? 4 : 0)
   requireLength(data, end)
   return { start, end, contentBytes: sizeWidth === 0 ? null : contentBytes }
 }
@@ -77,10 +77,10 @@ function readFrame(data: Uint8Array, start: number): ZstdFrame {
 const windowSize = (descriptor: number): number =>
   2 ** (10 + (descriptor >>> 3)) * (1 + (descriptor & 7) / 8)
 
-function littleEndian(data: Uint8Array, at: number, width: number): number {
-  requireLength(data, at + width)
+function littleEndian(data: Uint8Array, position: number, width: number): number {
+  requireLength(data, position + width)
   let value = 0
-  for (let index = width - 1; index >= 0; index--) value = value * 256 + data[at + index]!
+  for (let index = width - 1; index >= 0; index--) value = value * 256 + data[position + index]!
   return value
 }
 

@@ -34,7 +34,7 @@ const list =
   <T>(item: Reader<T>): Reader<T[]> =>
   (value, path) =>
     Array.isArray(value)
-      ? value.map((each, at) => item(each, `${path}[${at}]`))
+      ? value.map((each, index) => item(each, `${path}[${index}]`))
       : reject(path, 'an array')
 const textSet: Reader = (value, path) => [...new Set(list(text)(value, path))].sort()
 const map =

@@ -38,8 +38,8 @@ function matchPath(
   const requiredCount = parts.length - (parts.at(-1)?.endsWith('?') ? 1 : 0)
   if (segments.length < requiredCount) return null
   const parameters = new Map<string, string>()
-  for (const [at, segment] of segments.entries()) {
-    const part = parts[at]
+  for (const [index, segment] of segments.entries()) {
+    const part = parts[index]
     if (part?.startsWith(':')) parameters.set(part.replaceAll(/[:?]/g, ''), segment)
     else if (part !== segment) return null
   }
@@ -48,12 +48,12 @@ function matchPath(
 
 function findRoute(request: RegistryRequest): { route: Route; input: Input } {
   const segments = pathSegments(request.url)
-  const wanted = request.method === 'HEAD' ? 'GET' : request.method
+  const requestMethod = request.method === 'HEAD' ? 'GET' : request.method
   const allowed = []
   for (const { method, parts, route } of patterns) {
     const parameters = matchPath(parts, segments)
     if (parameters === null) continue
-    if (method === wanted) return { route, input: new Input(request, parameters) }
+    if (method === requestMethod) return { route, input: new Input(request, parameters) }
     allowed.push(method)
   }
   const feature = unsupportedFeatures.get(segments[0] ?? '')

@@ -61,7 +61,7 @@ function versionJson(catalog: Catalog, input: Input, found: Version): JsonObject
 }
 
 /** Combines a function that finds a version with one that formats it. */
-const show =
+const findAndFormat =
   (
     find: Handler<Version>,
     format: (catalog: Catalog, input: Input, version: Version) => unknown,
@@ -78,7 +78,7 @@ function requireSchema(version: Version | undefined, name: string): Version {
   return version
 }
 
-const byId: Handler<Version> = ({ state }, input) => {
+const findById: Handler<Version> = ({ state }, input) => {
   // Called only to reject a subject that names a context, in which the ID would mean another
   // schema.
   withoutContext(input.query.get('subject') ?? '')
@@ -87,16 +87,22 @@ const byId: Handler<Version> = ({ state }, input) => {
 }
 
 const getSchemaById: Handler = (catalog, input) => {
-  const found = byId(catalog, input)
+  const found = findById(catalog, input)
   const subject = input.query.get('subject')
-  const use = catalog.state.versions(subject ?? '', true).find(each => each.id === found.id)
-  return { subject: use?.subject, version: use?.version, ...schemaJson(catalog, input, found) }
+  const subjectVersion = catalog.state
+    .versions(subject ?? '', true)
+    .find(each => each.id === found.id)
+  return {
+    subject: subjectVersion?.subject,
+    version: subjectVersion?.version,
+    ...schemaJson(catalog, input, found),
+  }
 }
 
-const byGuid: Handler<Version> = ({ state }, input) =>
+const findByGuid: Handler<Version> = ({ state }, input) =>
   requireSchema(state.byGuid.first(input.parameter('guid').toLowerCase()), input.parameter('guid'))
 
-const byVersion: Handler<Version> = ({ state }, input) => {
+const findByVersion: Handler<Version> = ({ state }, input) => {
   const { subject, version } = input
   const found = selectVersion(requireVersions(state, subject, includesDeleted(input)), version)
   // Fail if the latest version's ID resolves to a different schema, because producers would write
@@ -110,20 +116,22 @@ const byVersion: Handler<Version> = ({ state }, input) => {
   return found
 }
 
-const byContent: Handler<Version> = (catalog, input) =>
+const findByContent: Handler<Version> = (catalog, input) =>
   lookUpSchema(catalog, input.subject, readContent(input.json()), includesDeleted(input))
 
-const byMetadata: Handler<Version> = ({ state }, input) => {
+const findByMetadata: Handler<Version> = ({ state }, input) => {
   const values = input.query.getAll('value')
   const found = requireVersions(state, input.subject, includesDeleted(input)).findLast(each =>
-    input.query.getAll('key').every((key, at) => metadataProperties(each)[key] === values[at]),
+    input.query
+      .getAll('key')
+      .every((key, index) => metadataProperties(each)[key] === values[index]),
   )
   return requireSchema(found, 'with this metadata')
 }
 
 const versionsWithId: Handler<Version[]> = (catalog, input) =>
   catalog.state.byId
-    .all(byId(catalog, input).id)
+    .all(findById(catalog, input).id)
     .filter(each => includesDeleted(input) || !each.isDeleted)
 
 const listSubjects: Handler<string[]> = ({ state }, input) => {
@@ -216,7 +224,7 @@ export const routes: Readonly<Record<string, Route>> = {
   'GET /schemas': read(listSchemas),
   'GET /schemas/types': immutable(() => schemaTypes),
   'GET /schemas/ids/:id': immutable(getSchemaById),
-  'GET /schemas/ids/:id/schema': immutable(show(byId, schemaText)),
+  'GET /schemas/ids/:id/schema': immutable(findAndFormat(findById, schemaText)),
   'GET /schemas/ids/:id/subjects': read((catalog, input) =>
     input.page(unique(versionsWithId(catalog, input).map(each => each.subject))),
   ),
@@ -225,24 +233,24 @@ export const routes: Readonly<Record<string, Route>> = {
       versionsWithId(catalog, input).map(({ subject, version }) => ({ subject, version })),
     ),
   ),
-  'GET /schemas/guids/:guid': immutable(show(byGuid, schemaJson)),
+  'GET /schemas/guids/:guid': immutable(findAndFormat(findByGuid, schemaJson)),
   'GET /schemas/guids/:guid/ids': read((catalog, input) => [
-    { context: '.', id: byGuid(catalog, input).id },
+    { context: '.', id: findByGuid(catalog, input).id },
   ]),
 
   'GET /subjects': read((catalog, input) => input.page(listSubjects(catalog, input))),
-  'POST /subjects/:subject': read(show(byContent, versionJson)),
+  'POST /subjects/:subject': read(findAndFormat(findByContent, versionJson)),
   'DELETE /subjects/:subject': write(({ state }, input) =>
     deleteSubject(state, input.subject, input.flag('permanent')),
   ),
-  'GET /subjects/:subject/metadata': read(show(byMetadata, versionJson)),
+  'GET /subjects/:subject/metadata': read(findAndFormat(findByMetadata, versionJson)),
   'GET /subjects/:subject/versions': read(listVersions),
   'POST /subjects/:subject/versions': write(registerSchema),
-  'GET /subjects/:subject/versions/:version': read(show(byVersion, versionJson)),
+  'GET /subjects/:subject/versions/:version': read(findAndFormat(findByVersion, versionJson)),
   'DELETE /subjects/:subject/versions/:version': write(({ state }, input) =>
     deleteVersion(state, input.subject, input.version, input.flag('permanent')),
   ),
-  'GET /subjects/:subject/versions/:version/schema': read(show(byVersion, schemaText)),
+  'GET /subjects/:subject/versions/:version/schema': read(findAndFormat(findByVersion, schemaText)),
   'GET /subjects/:subject/versions/:version/referencedby': read(listReferrers),
   'POST /compatibility/subjects/:subject/versions/:version?': read(checkCompatibility),
 

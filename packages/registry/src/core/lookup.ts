@@ -62,18 +62,22 @@ export function* matchingVersions(
     .reverse()
   if (candidates.length === 0) return
   yield* candidates.filter(each => isSameSchema(each, content))
-  const wanted = computeFingerprint(parser.parseSubmitted(content, 'lenient'))
+  const submittedFingerprint = computeFingerprint(parser.parseSubmitted(content, 'lenient'))
   const references = sortReferences(content.references)
   const hasSameReferences = (each: Version): boolean =>
     isDeepStrictEqual(sortReferences(each.references), references)
   for (const each of candidates)
-    if (hasSameReferences(each) && parser.fingerprint(each)?.canonical === wanted.canonical)
+    if (
+      hasSameReferences(each) &&
+      parser.fingerprint(each)?.canonical === submittedFingerprint.canonical
+    )
       yield each
   for (const each of candidates) {
     // Generated Avro classes inline the types that the registered schema references.
     const mayBeInlined = references.length === 0 && each.references.length > 0
     const mayMatch = mayBeInlined || (isNormalized && hasSameReferences(each))
-    if (mayMatch && parser.fingerprint(each)?.equivalent === wanted.equivalent) yield each
+    if (mayMatch && parser.fingerprint(each)?.equivalent === submittedFingerprint.equivalent)
+      yield each
   }
 }
 

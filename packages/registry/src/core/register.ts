@@ -69,9 +69,9 @@ function withSchemaText(state: RegistryState, { subject, content }: Registration
 function findExisting(catalog: Catalog, registration: Registration): Version | undefined {
   const { subject, content, id, version, isNormalized } = registration
   const live = catalog.state.versions(subject)
-  const wanted = version === 'latest' ? live.at(-1)?.version : version
+  const requestedVersion = version === 'latest' ? live.at(-1)?.version : version
   const candidates = live.filter(
-    each => (wanted ?? each.version) === each.version && (id ?? each.id) === each.id,
+    each => (requestedVersion ?? each.version) === each.version && (id ?? each.id) === each.id,
   )
   const inherited = inheritMetadata(content, live.at(-1))
   for (const each of matchingVersions(catalog, content, candidates, isNormalized))
@@ -116,7 +116,7 @@ function addVersion(catalog: Catalog, registration: Registration): Decision<Vers
   // Reuse the ID of an identical schema. Besides the GUID of the text to be stored, try that of the
   // submitted text and the subject's last deleted version, because another registry may have stored
   // the same schema with different text.
-  const same =
+  const identical =
     findSameContent(catalog, content, state.byGuid.all(guid)) ??
     findSameContent(catalog, content, [
       ...state.byGuid.all(computeGuid({ ...content, schema: submitted.schema })),
@@ -125,7 +125,7 @@ function addVersion(catalog: Catalog, registration: Registration): Decision<Vers
         .filter(each => each.isDeleted)
         .slice(-1),
     ])
-  const identified = same ?? { ...content, guid, id: state.highestId + 1 }
+  const identified = identical ?? { ...content, guid, id: state.highestId + 1 }
   return storeVersion(state, { ...identified, subject, version, isDeleted: false })
 }
 

@@ -42,7 +42,7 @@ export class RegistryState {
    * For each record key as this registry writes it, the equivalent keys that other registries
    * serialized differently. Compaction compares key bytes, so each needs its own tombstone.
    */
-  readonly #keySpellings = new MultiMap<string, string>()
+  readonly #equivalentKeys = new MultiMap<string, string>()
   /**
    * Keys of versions that are still in the topic without a tombstone, but that other records hide:
    * versions removed by a CLEAR_SUBJECT record, and writes that lost a conflict in Redpanda's
@@ -100,8 +100,8 @@ export class RegistryState {
     }
     if (decoded === null) return null
     const { canonicalKey, sequence, change } = decoded
-    if (record.value === null) this.#keySpellings.delete(canonicalKey, record.key)
-    else if (record.key !== canonicalKey) this.#keySpellings.add(canonicalKey, record.key)
+    if (record.value === null) this.#equivalentKeys.delete(canonicalKey, record.key)
+    else if (record.key !== canonicalKey) this.#equivalentKeys.add(canonicalKey, record.key)
     if (record.value !== null && sequence !== null) {
       // Redpanda leaves the loser of a write conflict in the log. Mirroring shifts offsets, so a
       // loser is recognized by its repeated sequence number.
@@ -218,7 +218,7 @@ export class RegistryState {
 
   /** Returns the tombstones that remove a canonical key from the topic. */
   tombstones(canonicalKey: string): StoredRecord[] {
-    return [canonicalKey, ...this.#keySpellings.all(canonicalKey)].map(key => ({
+    return [canonicalKey, ...this.#equivalentKeys.all(canonicalKey)].map(key => ({
       key,
       value: null,
     }))

@@ -36,7 +36,7 @@ export class SchemaStore {
   #pending: { readonly id: Buffer; isCommitted: boolean } | null = null
   #writeCount = 0
   /** Set once a broker has ignored an append's expected offset. All later writes fail with it. */
-  #misplaced: MisplacedBatchError | null = null
+  #misplacedBatchError: MisplacedBatchError | null = null
 
   constructor(topic: string, ports: StorePorts, onInvalidate: () => void) {
     this.#ports = ports
@@ -103,7 +103,7 @@ export class SchemaStore {
   }
 
   async #commit<T>(decide: Decide<T>, deadlineMs: number): Promise<Decision<T>> {
-    if (this.#misplaced !== null) throw this.#misplaced
+    if (this.#misplacedBatchError !== null) throw this.#misplacedBatchError
     const pending = { id: Buffer.from(this.#ports.random.bytes(16)), isCommitted: false }
     this.#pending = pending
     // Track only the last batch sent. Earlier ones can no longer commit, because other records have
@@ -139,7 +139,7 @@ export class SchemaStore {
       return await this.#retry(deadlineMs, attempt)
     } catch (error) {
       if (error instanceof MisplacedBatchError) {
-        this.#misplaced = error
+        this.#misplacedBatchError = error
         this.#ports.logEvent('error', 'schema registry stopped writing', { reason: error.message })
       }
       if (!(error instanceof TransientError)) throw error

@@ -93,8 +93,8 @@ class PairGraph {
 
   pair(reader: AvroType, writer: AvroType): Pair {
     const byWriter = this.#pairsByReader.get(reader) ?? new Map<AvroType, Pair>()
-    const known = byWriter.get(writer)
-    if (known !== undefined) return known
+    const cached = byWriter.get(writer)
+    if (cached !== undefined) return cached
     this.#budget.spend(stepsPerPair)
     const pair: Pair = {
       reader,
@@ -167,8 +167,8 @@ class PairGraph {
    * named types takes linear time.
    */
   #branchesByName(union: UnionType): ReadonlyMap<string, readonly AvroType[]> {
-    const known = this.#unionIndexes.get(union)
-    if (known !== undefined) return known
+    const cached = this.#unionIndexes.get(union)
+    if (cached !== undefined) return cached
     const index = new Map<string, AvroType[]>()
     for (const branch of union.branches.filter(isNamed)) {
       this.#budget.spend(1 + branch.aliases.size)

@@ -48,8 +48,8 @@ class DefaultValidator {
   hasValidDefault(field: Field, depth: number): boolean {
     if (field.default === undefined) return false
     if (isFloatingPoint(field.type) && isNonFiniteName(field.default)) return true
-    const known = this.#results.get(field)
-    if (known !== undefined) return known
+    const cached = this.#results.get(field)
+    if (cached !== undefined) return cached
     // Mark the field invalid while it is being checked, so that a default that depends on itself is
     // rejected.
     this.#results.set(field, false)

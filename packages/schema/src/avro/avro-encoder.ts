@@ -233,8 +233,8 @@ class AvroWriter {
   }
 
   #preferred(type: UnionType): readonly [number, AvroType][] {
-    const known = this.#preferredBranches.get(type)
-    if (known !== undefined) return known
+    const cached = this.#preferredBranches.get(type)
+    if (cached !== undefined) return cached
     const rank = (branch: AvroType): number => branchPreference.indexOf(branch.kind)
     // Try records with fewer fields first, since they need the fewest defaults.
     const size = (branch: AvroType): number => (branch.kind === 'record' ? branch.fields.length : 0)

@@ -42,7 +42,8 @@ export const rootPath = (type: AvroType): Path => ({
 
 export function describePath(path: Path): string {
   const segments: string[] = []
-  for (let at: Path | null = path; at !== null; at = at.parent) segments.push(truncate(at.segment))
+  for (let current: Path | null = path; current !== null; current = current.parent)
+    segments.push(truncate(current.segment))
   if (segments.length > pathLengthMax)
     segments.splice(pathLengthMax / 2, segments.length - pathLengthMax, '.…')
   return segments.reverse().join('')

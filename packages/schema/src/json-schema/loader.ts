@@ -86,8 +86,8 @@ class Loader {
   }
 
   #load(json: JsonObject | boolean, outer: Resource, location: string): SchemaNode {
-    const known = this.#nodesByJson.get(json)
-    if (known !== undefined) return known
+    const loaded = this.#nodesByJson.get(json)
+    if (loaded !== undefined) return loaded
     const resource = startsResource(json, outer) ? this.#addResource(json, outer, outer) : outer
     const node = new SchemaNode(json, new Map(), resource, location)
     this.#nodes.push(node)

@@ -44,7 +44,7 @@ function typeShapes(node: SchemaNode): Shape[] {
     .map(([kind]) => ({ kind, node }))
 }
 
-function split(node: SchemaNode): Shape | SchemaNode {
+function splitIntoShape(node: SchemaNode): Shape | SchemaNode {
   if (node.json === false) return { kind: 'false', node }
   const parts: (Shape | SchemaNode)[] = node.references.map(
     ({ uri, target }) => target ?? { kind: `$ref ${excerpt(uri)}`, node },
@@ -79,7 +79,7 @@ export class Shapes {
       chain.add(current)
       current = isCycle
         ? { kind: 'true', node: current }
-        : (this.#shapes.get(current) ?? split(current))
+        : (this.#shapes.get(current) ?? splitIntoShape(current))
     }
     for (const node of chain) this.#shapes.set(node, current)
     return current

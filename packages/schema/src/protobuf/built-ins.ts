@@ -1,26 +1,26 @@
 /** The imports that Confluent's registry has built in, and omits from a schema's references. */
 import { create, type DescFile } from '@bufbuild/protobuf'
-import * as known from '@bufbuild/protobuf/wkt'
+import * as wkt from '@bufbuild/protobuf/wkt'
 
 const wellKnown = [
-  known.file_google_protobuf_any,
-  known.file_google_protobuf_api,
-  known.file_google_protobuf_descriptor,
-  known.file_google_protobuf_duration,
-  known.file_google_protobuf_empty,
-  known.file_google_protobuf_field_mask,
-  known.file_google_protobuf_source_context,
-  known.file_google_protobuf_struct,
-  known.file_google_protobuf_timestamp,
-  known.file_google_protobuf_type,
-  known.file_google_protobuf_wrappers,
+  wkt.file_google_protobuf_any,
+  wkt.file_google_protobuf_api,
+  wkt.file_google_protobuf_descriptor,
+  wkt.file_google_protobuf_duration,
+  wkt.file_google_protobuf_empty,
+  wkt.file_google_protobuf_field_mask,
+  wkt.file_google_protobuf_source_context,
+  wkt.file_google_protobuf_struct,
+  wkt.file_google_protobuf_timestamp,
+  wkt.file_google_protobuf_type,
+  wkt.file_google_protobuf_wrappers,
 ]
 
-const { BYTES, DOUBLE, FLOAT, INT32, INT64, STRING, UINT32 } = known.FieldDescriptorProto_Type
-const { REPEATED } = known.FieldDescriptorProto_Label
+const { BYTES, DOUBLE, FLOAT, INT32, INT64, STRING, UINT32 } = wkt.FieldDescriptorProto_Type
+const { REPEATED } = wkt.FieldDescriptorProto_Label
 
 /** Declares fields of one type. `names` are separated by spaces. */
-const fields = (type: known.FieldDescriptorProto_Type | string, names: string, more = {}) =>
+const fields = (type: wkt.FieldDescriptorProto_Type | string, names: string, more = {}) =>
   names
     .split(' ')
     .map(name => ({ name, ...(typeof type === 'string' ? { typeName: type } : { type }), ...more }))
@@ -175,15 +175,15 @@ const commonTypes = new Map(
 )
 
 /** All schemas share the standard files, because a copy of descriptor.proto uses 200 KB. */
-export const sharedFile = (proto: known.FileDescriptorProto): DescFile | undefined =>
+export const sharedFile = (proto: wkt.FileDescriptorProto): DescFile | undefined =>
   wellKnown.find(file => file.proto === proto)
 
 /** The caller may modify the descriptor unless it belongs to a shared file. */
-export function builtInFile(name: string): known.FileDescriptorProto | undefined {
+export function builtInFile(name: string): wkt.FileDescriptorProto | undefined {
   const standard = wellKnown.find(file => file.proto.name === name)
   if (standard !== undefined) return standard.proto
   const types = commonTypes.get(name)
   if (types === undefined) return undefined
   const header = { name, package: name.split('/').slice(0, -1).join('.'), syntax: 'proto3' }
-  return create(known.FileDescriptorProtoSchema, { ...header, ...types })
+  return create(wkt.FileDescriptorProtoSchema, { ...header, ...types })
 }

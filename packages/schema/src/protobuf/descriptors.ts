@@ -66,8 +66,8 @@ export function importsOf(file: FileDescriptorProto): Import[] {
 }
 
 export function setImports(file: FileDescriptorProto, imports: readonly Import[]): void {
-  const indexesOf = (wanted: Import['modifier']): number[] =>
-    imports.flatMap(({ modifier }, index) => (modifier === wanted ? [index] : []))
+  const indexesOf = (selectedModifier: Import['modifier']): number[] =>
+    imports.flatMap(({ modifier }, index) => (modifier === selectedModifier ? [index] : []))
   file.dependency = imports.map(({ path }) => path)
   file.publicDependency = indexesOf('public')
   file.weakDependency = indexesOf('weak')

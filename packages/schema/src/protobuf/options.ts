@@ -12,7 +12,7 @@ import {
   toBinary,
 } from '@bufbuild/protobuf'
 import { fromText, toText } from '@bufbuild/protobuf/txtpb'
-import * as known from '@bufbuild/protobuf/wkt'
+import * as wkt from '@bufbuild/protobuf/wkt'
 import { SchemaError } from '../format.ts'
 import { qualify, scopesOf, type SourceFile } from './descriptors.ts'
 import { orSchemaError } from './errors.ts'
@@ -41,27 +41,27 @@ interface Target {
   readonly scope: string
 }
 
-function* targetsIn(file: known.FileDescriptorProto): Generator<Target> {
+function* targetsIn(file: wkt.FileDescriptorProto): Generator<Target> {
   const targets = (elements: readonly Target['element'][], type: DescMessage, scope: string) =>
     elements.map(element => ({ element, type, scope }))
-  yield* targets([file], known.FileOptionsSchema, file.package)
-  yield* targets(file.service, known.ServiceOptionsSchema, file.package)
+  yield* targets([file], wkt.FileOptionsSchema, file.package)
+  yield* targets(file.service, wkt.ServiceOptionsSchema, file.package)
   for (const { name, method } of file.service)
-    yield* targets(method, known.MethodOptionsSchema, qualify(file.package, name))
+    yield* targets(method, wkt.MethodOptionsSchema, qualify(file.package, name))
   for (const { name, owner, message, messages, enums } of scopesOf(file)) {
-    yield* targets(messages, known.MessageOptionsSchema, name)
-    yield* targets(enums, known.EnumOptionsSchema, name)
-    for (const { value } of enums) yield* targets(value, known.EnumValueOptionsSchema, name)
-    yield* targets(owner.extension, known.FieldOptionsSchema, name)
+    yield* targets(messages, wkt.MessageOptionsSchema, name)
+    yield* targets(enums, wkt.EnumOptionsSchema, name)
+    for (const { value } of enums) yield* targets(value, wkt.EnumValueOptionsSchema, name)
+    yield* targets(owner.extension, wkt.FieldOptionsSchema, name)
     if (message === null) continue
-    yield* targets(message.field, known.FieldOptionsSchema, name)
-    yield* targets(message.oneofDecl, known.OneofOptionsSchema, name)
-    yield* targets(message.extensionRange, known.ExtensionRangeOptionsSchema, name)
+    yield* targets(message.field, wkt.FieldOptionsSchema, name)
+    yield* targets(message.oneofDecl, wkt.OneofOptionsSchema, name)
+    yield* targets(message.extensionRange, wkt.ExtensionRangeOptionsSchema, name)
   }
 }
 
 const describe = ({ element, type, scope }: Target): string =>
-  type === known.FileOptionsSchema ? 'the file' : qualify(scope, element.name ?? 'extensions')
+  type === wkt.FileOptionsSchema ? 'the file' : qualify(scope, element.name ?? 'extensions')
 
 /** What is needed to find the declarations of custom options. */
 export interface Declarations {
@@ -217,7 +217,7 @@ const mapKeyText = (entry: OptionValue): string =>
 
 /** Returns the source form of a descriptor's options. Undeclared ones have no name to print. */
 export function decodeOptions(
-  file: known.FileDescriptorProto,
+  file: wkt.FileDescriptorProto,
   { registry, resolve }: Declarations,
 ): Map<object, Option[]> {
   const decoded = new Map<object, Option[]>()

@@ -1,6 +1,6 @@
 /** Parses proto2 and proto3 source. Type names and options are resolved later. */
 import { create } from '@bufbuild/protobuf'
-import * as known from '@bufbuild/protobuf/wkt'
+import * as wkt from '@bufbuild/protobuf/wkt'
 import { parseDefault } from './defaults.ts'
 import {
   fieldNumberMax,
@@ -17,10 +17,10 @@ import { type Option, parseOptionAssignment } from './option-text.ts'
 import { numberMaxOf } from './ranges.ts'
 import { Tokenizer } from './tokenizer.ts'
 
-type Field = known.FieldDescriptorProto
-type Message = known.DescriptorProto
+type Field = wkt.FieldDescriptorProto
+type Message = wkt.DescriptorProto
 
-const { OPTIONAL, REPEATED, REQUIRED } = known.FieldDescriptorProto_Label
+const { OPTIONAL, REPEATED, REQUIRED } = wkt.FieldDescriptorProto_Label
 const labels = Object.entries({ optional: OPTIONAL, repeated: REPEATED, required: REQUIRED })
 
 export const editionsProblem = 'editions are not supported; use syntax = "proto3" or "proto2"'
@@ -31,7 +31,7 @@ export const parseFile = (text: string, budget: ElementBudget, isStrict: boolean
 class Parser {
   readonly #tokens: Tokenizer
   readonly #isStrict: boolean
-  readonly #file = create(known.FileDescriptorProtoSchema)
+  readonly #file = create(wkt.FileDescriptorProtoSchema)
   readonly #options = new Map<object, Option[]>()
   readonly #explicitMapEntries = new Set<Message>()
 
@@ -127,13 +127,13 @@ class Parser {
 
   #parseMessage(name = this.#tokens.identifier('a message name')): Message {
     this.#countType()
-    const message = create(known.DescriptorProtoSchema, { name })
+    const message = create(wkt.DescriptorProtoSchema, { name })
     this.#tokens.nested(() => this.#parseBlock(message, () => this.#parseMember(message)))
     if (this.#isEnabled(message, 'map_entry')) this.#explicitMapEntries.add(message)
     // Resolve `max` in ranges only now, because its value depends on `message_set_wire_format`,
     // which may be declared after the range.
     if (this.#isEnabled(message, 'message_set_wire_format'))
-      message.options = create(known.MessageOptionsSchema, { messageSetWireFormat: true })
+      message.options = create(wkt.MessageOptionsSchema, { messageSetWireFormat: true })
     for (const range of [...message.extensionRange, ...message.reservedRange])
       if (range.end > int32Max) range.end = numberMaxOf(message) + 1
     addSyntheticOneofs(message)
@@ -150,14 +150,14 @@ class Parser {
     else if (tokens.accept('reserved'))
       this.#parseReserved(message.reservedName, () => {
         const range = this.#parseFieldRange()
-        message.reservedRange.push(create(known.DescriptorProto_ReservedRangeSchema, range))
+        message.reservedRange.push(create(wkt.DescriptorProto_ReservedRangeSchema, range))
       })
     else message.field.push(this.#parseField(message.nestedType))
   }
 
   #parseOneof(message: Message): void {
     const name = this.#tokens.identifier('a oneof name')
-    const oneof = create(known.OneofDescriptorProtoSchema, { name })
+    const oneof = create(wkt.OneofDescriptorProtoSchema, { name })
     const oneofIndex = message.oneofDecl.push(oneof) - 1
     const fieldCount = message.field.length
     this.#parseBlock(oneof, () => {
@@ -190,7 +190,7 @@ class Parser {
 
   #parseExtensionRanges(message: Message): void {
     const ranges = this.#tokens.list(() =>
-      create(known.DescriptorProto_ExtensionRangeSchema, this.#parseFieldRange()),
+      create(wkt.DescriptorProto_ExtensionRangeSchema, this.#parseFieldRange()),
     )
     const { budget } = this.#tokens
     const remainingBefore = budget.remaining
@@ -218,7 +218,7 @@ class Parser {
     const tokens = this.#tokens
     const isProto3 = this.#file.syntax === 'proto3'
     const label = labels.find(([word]) => tokens.accept(word))?.[1]
-    const field = create(known.FieldDescriptorProtoSchema, { ...context, label: label ?? OPTIONAL })
+    const field = create(wkt.FieldDescriptorProtoSchema, { ...context, label: label ?? OPTIONAL })
     const isInOneof = isSet(field, 'oneofIndex')
     if (isInOneof && label !== undefined) throw tokens.error('a oneof field cannot have a label')
     if (isProto3 && label === OPTIONAL) field.proto3Optional = true
@@ -271,7 +271,7 @@ class Parser {
     tokens.expect(';')
     field.label = REPEATED
     field.typeName = mapEntryName(field.name)
-    return create(known.DescriptorProtoSchema, {
+    return create(wkt.DescriptorProtoSchema, {
       name: field.typeName,
       field: [
         { name: 'key', number: 1, label: OPTIONAL, ...key },
@@ -284,25 +284,25 @@ class Parser {
   #parseGroup(field: Field): Message {
     if (!/^[A-Z]/.test(field.name))
       throw this.#tokens.error(`the group name ${field.name} must start with a capital letter`)
-    field.type = known.FieldDescriptorProto_Type.GROUP
+    field.type = wkt.FieldDescriptorProto_Type.GROUP
     field.typeName = field.name
     field.name = field.name.toLowerCase()
     return this.#parseMessage(field.typeName)
   }
 
-  #parseEnum(): known.EnumDescriptorProto {
+  #parseEnum(): wkt.EnumDescriptorProto {
     const tokens = this.#tokens
     const min = -int32Max - 1
     this.#countType()
-    const type = create(known.EnumDescriptorProtoSchema)
+    const type = create(wkt.EnumDescriptorProtoSchema)
     type.name = tokens.identifier('an enum name')
     this.#parseBlock(type, () => {
       if (tokens.accept('reserved'))
         return this.#parseReserved(type.reservedName, () => {
           const range = this.#parseRange(min)
-          type.reservedRange.push(create(known.EnumDescriptorProto_EnumReservedRangeSchema, range))
+          type.reservedRange.push(create(wkt.EnumDescriptorProto_EnumReservedRangeSchema, range))
         })
-      const value = create(known.EnumValueDescriptorProtoSchema)
+      const value = create(wkt.EnumValueDescriptorProtoSchema)
       value.name = tokens.identifier('the name of an enum value')
       tokens.expect('=')
       value.number = Number(tokens.integer('a number', min, int32Max))
@@ -313,17 +313,17 @@ class Parser {
     return type
   }
 
-  #parseService(): known.ServiceDescriptorProto {
+  #parseService(): wkt.ServiceDescriptorProto {
     const name = this.#tokens.identifier('a service name')
     this.#countType()
-    const service = create(known.ServiceDescriptorProtoSchema, { name })
+    const service = create(wkt.ServiceDescriptorProtoSchema, { name })
     this.#parseBlock(service, () => service.method.push(this.#parseMethod()))
     return service
   }
 
-  #parseMethod(): known.MethodDescriptorProto {
+  #parseMethod(): wkt.MethodDescriptorProto {
     const tokens = this.#tokens
-    const method = create(known.MethodDescriptorProtoSchema)
+    const method = create(wkt.MethodDescriptorProtoSchema)
     const parseType = (streaming: 'clientStreaming' | 'serverStreaming'): string => {
       tokens.expect('(')
       if (tokens.accept('stream')) method[streaming] = true
@@ -337,7 +337,7 @@ class Parser {
     tokens.expect('returns')
     method.outputType = parseType('serverStreaming')
     if (tokens.accept(';')) return method
-    method.options = create(known.MethodOptionsSchema)
+    method.options = create(wkt.MethodOptionsSchema)
     this.#parseBlock(method, () => {
       throw tokens.expected('"option"')
     })
@@ -361,6 +361,6 @@ function addSyntheticOneofs(message: Message): void {
     while (names.has(name)) name = `X${name}`
     names.add(name)
     for (const field of fields) field.oneofIndex = message.oneofDecl.length
-    message.oneofDecl.push(create(known.OneofDescriptorProtoSchema, { name }))
+    message.oneofDecl.push(create(wkt.OneofDescriptorProtoSchema, { name }))
   }
 }
