@@ -1,3 +1,4 @@
+/** Describes, creates and deletes ACLs. */
 import type { ClusterClient } from '@trimaran/client'
 import {
   type Acl,

@@ -1,3 +1,4 @@
+/** Timeouts and response error handling shared by the admin operations. */
 import {
   outcomeText,
   RetriableError,

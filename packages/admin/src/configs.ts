@@ -1,3 +1,4 @@
+/** Describes and alters the configs of topics, brokers and groups. */
 import { apis } from '@trimaran/protocol'
 import { ConnectionError, type ClusterClient } from '@trimaran/client'
 import type { ResponseStatus } from './client.ts'

@@ -1,6 +1,7 @@
 /**
  * Collects cluster health over the Kafka protocol, for `trimaran why`, `trimaran cluster status -b`
- * and the console.
+ * and the console. It combines a snapshot of the cluster's current state with the event journals,
+ * in which each Trimaran node records events such as elections and ISR changes.
  */
 import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
@@ -73,6 +74,7 @@ export interface Diagnosis {
   readonly unresponsive: readonly NodeId[]
   /** True if older events were omitted. */
   readonly isTruncated: boolean
+  /** The nodes whose journals were not searched for data loss as far back as required. */
   readonly searchGaps: DescribedEvents['searchGaps']
 }
 

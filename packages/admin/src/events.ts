@@ -1,6 +1,7 @@
 /**
- * Reads the event journals of Trimaran nodes through the private DescribeEvents API. A journal is
- * divided into streams by kind of event, and each stream is paged separately, newest first.
+ * Reads the event journals of Trimaran nodes through the private DescribeEvents API. A journal is a
+ * node's on-disk history of cluster events. It is divided into streams by kind of event, and each
+ * stream is paged separately, newest first.
  */
 import { ConnectionError, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'

@@ -1,6 +1,7 @@
 /**
  * Describes thousands of groups in a few requests. Coordinators are discovered with ListGroups,
- * because FindCoordinator can create the offsets topic and this must be read-only.
+ * because FindCoordinator can create the offsets topic and this must be read-only. A `RequestRound`
+ * sends the requests of one snapshot, and skips nodes that do not respond.
  */
 import type { Metadata } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'

@@ -1,3 +1,4 @@
+/** Lists, describes and deletes groups, and removes their offsets and members. */
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition, KafkaConnection } from '@trimaran/client'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'

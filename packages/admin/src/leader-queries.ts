@@ -1,5 +1,6 @@
 /**
- * Queries many partitions with batched requests to their leaders, without waiting for elections.
+ * Queries many partitions with batched requests to their leaders, without waiting for elections. A
+ * `RequestRound` sends the requests of one snapshot, and skips nodes that do not respond.
  */
 import { earliest, latest, type AssignedPartition, type Metadata } from '@trimaran/client'
 import { requestOffsets } from '@trimaran/client/list-offsets'

@@ -79,8 +79,7 @@ export function replicaUsage({ replicas }: LogDir): { replicaCount: number; size
 export const logDirsTimeoutMs = 5000
 
 /**
- * Describes the log directories of the live brokers among `ids`, or of all if null. `answers` has
- * the responses, and `silent` lists the brokers that did not respond.
+ * Describes the log directories of the live brokers among `ids`, or of all if null.
  */
 export async function queryLogDirs(
   client: ClusterClient,

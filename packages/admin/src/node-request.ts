@@ -29,7 +29,7 @@ export async function awaitNode<T>(
   )
   try {
     const result = await Promise.race([settled, timeout.promise])
-    // `doubt` marks the node as suspect, so that the client tries it last.
+    // Mark the node as suspect, so that the client tries it last.
     if (result.kind !== 'response') client.doubt(node)
     return result
   } finally {

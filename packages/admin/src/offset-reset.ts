@@ -1,3 +1,6 @@
+/**
+ * Plans and executes a reset of a group's offsets, like `kafka-consumer-groups --reset-offsets`.
+ */
 import {
   commitOffsets,
   earliest,

@@ -1,3 +1,4 @@
+/** Helpers for lists of partitions, and the requests that describe them and elect their leaders. */
 import { apis, type IncomingResponseOf } from '@trimaran/protocol'
 import {
   partitionName,

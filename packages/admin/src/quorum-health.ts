@@ -1,3 +1,4 @@
+/** Determines whether the metadata quorum has a leader, and which voters have stopped fetching. */
 import { ConnectionError, type ClusterClient } from '@trimaran/client'
 import { isDenial } from '@trimaran/client/outcome'
 import type { NodeId } from '@trimaran/common'

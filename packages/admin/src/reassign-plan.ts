@@ -1,3 +1,4 @@
+/** Parses, generates and formats reassignment plans, as kafka-reassign-partitions does. */
 import type { Metadata, TopicMetadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'

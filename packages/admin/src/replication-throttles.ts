@@ -1,3 +1,4 @@
+/** Sets and removes the throttles of reassignments and of moves between log directories. */
 import { errorCodes } from '@trimaran/protocol'
 import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { withDetails } from '@trimaran/client/error-details'
@@ -121,16 +122,16 @@ export async function clearThrottles(
 
 /**
  * Removes the throttle of these topics. Rates apply to all reassignments on a broker, so while any
- * is in progress, nothing is removed and the result is `stays`. `none` means that the topics were
- * not throttled.
+ * is in progress, nothing is removed and the result is `retained`. `none` means that the topics
+ * were not throttled.
  */
 export async function releaseThrottle(
   client: ClusterClient,
   names: readonly string[],
-): Promise<'none' | 'stays' | 'removed'> {
+): Promise<'none' | 'retained' | 'removed'> {
   const topics = names.length === 0 ? [] : await throttledTopics(client, names)
   if (topics.length === 0) return 'none'
-  if ((await listReassignments(client, null)).size > 0) return 'stays'
+  if ((await listReassignments(client, null)).size > 0) return 'retained'
   await clearThrottles(client, topics, rateKeys)
   return 'removed'
 }
@@ -148,13 +149,13 @@ export async function setLogDirThrottle(
 
 /**
  * Removes the throttle on log directory moves from each of these brokers (by default, all) that has
- * no move in progress. Returns `stays` if a broker still needs its throttle, and `none` if none was
- * set.
+ * no move in progress. Returns `retained` if a broker still needs its throttle, and `none` if none
+ * was set.
  */
 export async function releaseLogDirThrottle(
   client: ClusterClient,
   ids: readonly number[] | null = null,
-): Promise<'none' | 'stays' | 'removed'> {
+): Promise<'none' | 'retained' | 'removed'> {
   const idle: number[] = []
   let isNeeded = false
   for (const [id, directories] of (await queryLogDirs(client, ids, null)).answers) {
@@ -167,7 +168,7 @@ export async function releaseLogDirThrottle(
     else idle.push(id)
   }
   await setLogDirThrottle(client, idle, null)
-  return isNeeded ? 'stays' : idle.length > 0 ? 'removed' : 'none'
+  return isNeeded ? 'retained' : idle.length > 0 ? 'removed' : 'none'
 }
 
 /**

@@ -1,4 +1,8 @@
-/** Combines the brokers' reports on tiered storage. */
+/**
+ * Combines the brokers' reports on tiered storage. A tier is the set of objects that one cluster
+ * writes under its key prefix in the bucket. `inherited` lists the tiers of earlier clusters that
+ * this one still reads from, for example after a restore.
+ */
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { recoveryPointAgeMs } from '@trimaran/diagnostics/findings/tier'
@@ -55,7 +59,6 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
     failures: reports.flatMap(({ nodeId, tier }) =>
       tier.failures.map(each => ({ nodeId, ...each })),
     ),
-    // `silent` brokers did not respond, and `unable` ones do not support DescribeNode.
     unavailableNodes: [...described.silent, ...described.unable],
   }
 }

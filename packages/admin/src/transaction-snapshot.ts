@@ -1,6 +1,7 @@
 /**
  * Lists transactions without waiting for unresponsive nodes, and without FindCoordinator, which can
- * create a topic.
+ * create a topic. A `RequestRound` sends the requests of one snapshot, and skips nodes that do not
+ * respond.
  */
 import type { Metadata } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
@@ -122,20 +123,20 @@ export interface BlockingTransaction {
   readonly topic: string
   readonly partition: number
   readonly startOffset: number
-  /** The number of offsets from its start to the high watermark. */
+  /** How many offsets it blocks: those from its start to the high watermark. */
   readonly heldOffsets: number
   /** The producer is null if the user may not read the topic. */
   readonly producer: PartitionProducer | null
   readonly transactionalId: string | null
   /**
-   * True if no coordinator will end it (KIP-664). Always false if its id may be hidden from the
-   * user.
+   * True for a hanging transaction, which no coordinator will end (KIP-664). Always false if its id
+   * may be hidden from the user.
    */
   readonly hangs: boolean
 }
 
 /**
- * Finds the open transactions on these topics, and returns them in `holds`. Partitions are queried
+ * Finds the open transactions on these topics. Partitions are queried
  * both before and after the coordinators, so that a transaction that starts or ends in between is
  * not mistaken for a hanging one.
  */

@@ -1,3 +1,4 @@
+/** Lists and describes transactions at their coordinators, and fences their producers. */
 import type { AssignedPartition, ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import { CoordinatorLink, type ProducerIdAndEpoch } from '@trimaran/client/coordinator-link'
 import { CliError } from '@trimaran/common/tool'

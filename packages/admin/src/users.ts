@@ -1,3 +1,4 @@
+/** Manages users' SCRAM credentials. */
 import { pbkdf2, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
 import type { ClusterClient } from '@trimaran/client'

@@ -18,7 +18,7 @@ export interface Lag {
    * includes deleted records, and is negative if the log was truncated below the committed offset.
    */
   readonly lag: number | null
-  /** Equals `lag`, or the length of the log if the group has no committed offset. */
+  /** The worst-case lag: `lag`, or the length of the log if the group has no committed offset. */
   readonly lagMax: number | null
   /** The part of `lagMax` that is still in the log. */
   readonly unread: number | null

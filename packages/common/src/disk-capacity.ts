@@ -2,8 +2,8 @@
  * How full a log volume is. The reserve (`disk.reserve.bytes`) is the free space that producers may
  * not use.
  *
- * - `hasRoom`: the volume has more free space than its reserve. Nodes report this name, so it must
- *   not change.
+ * - `hasRoom`: the volume has more free space than its reserve. This is the normal state. Nodes
+ *   report the name, so it must not change.
  * - `full`: only the reserve is left. The node rejects produce requests, but still accepts
  *   coordinator writes.
  * - `exhausted`: the reserve is used up too. The remaining space is kept for the quorum,

@@ -1,7 +1,8 @@
 /**
- * The events of a cluster's journal. Events hold structured facts, and readers generate the text.
- * The JSON format is stable (docs/internals/journal.md): kinds and facts may be added, but never
- * change their meaning.
+ * The types of the event journal, each node's on-disk history of cluster events such as elections
+ * and ISR changes. An event holds a structured payload (`facts`), from which readers generate the
+ * text. The JSON format is stable (docs/internals/journal.md): kinds and facts may be added, but
+ * never change their meaning.
  */
 import type { NodeId } from './ids.ts'
 import type { LocalFacts } from './local-events.ts'
@@ -45,7 +46,10 @@ export interface Cost {
   readonly refusedRequests?: number
 }
 
-/** Faults injected by a chaos run or the lab. These never appear in a node's journal. */
+/**
+ * Faults injected by `trimaran chaos` or by `trimaran lab`, a demo cluster. These never appear in a
+ * node's journal.
+ */
 interface FaultFacts {
   'fault.injected': { readonly tool: 'chaos' | 'lab'; readonly action: string }
   'fault.ended': FaultFacts['fault.injected']

@@ -85,8 +85,8 @@ export interface LocalFacts extends QuorumFacts {
   'node.started': {
     readonly version: string
     /**
-     * How the previous process ended. `killed` means that it recorded no final event, and `unknown`
-     * that there is no earlier journal.
+     * How the previous process ended. `died` means that it exited on an error, `killed` that it
+     * recorded no final event, and `unknown` that there is no earlier journal.
      */
     readonly previous: 'stopped' | 'died' | 'killed' | 'unknown'
     readonly previousVersion: string | null
@@ -239,7 +239,7 @@ export interface LocalFacts extends QuorumFacts {
 
   /**
    * An operation of tiered storage keeps failing. `ownership` with the reason `notOwner` means that
-   * another cluster uses the same tier.
+   * another cluster uses the same key prefix in the bucket.
    */
   'tier.failing': { readonly operation: string; readonly reason: string }
   /** The operation has succeeded, or this node no longer attempts it. Ends `tier.failing`. */

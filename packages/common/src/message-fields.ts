@@ -41,7 +41,9 @@ const repeated = <T>(number: number, type: FieldType): Field<readonly T[]> => ({
   form: 'list',
 })
 
-/** The field holds a safe integer. */
+/**
+ * Declares a field that holds a safe integer. Like the builders below, it takes the field number.
+ */
 export const int = <T extends number>(number: number): Field<T> => single(number, 'int')
 export const bool = (number: number): Field<boolean> => single(number, 'bool')
 export const text = <T extends string>(number: number): Field<T> => single(number, 'text')

@@ -25,20 +25,22 @@ export function markOwned<T extends Uint8Array>(bytes: T): T {
   return bytes
 }
 
-/** Returns whether `free` would free anything. */
+/** Returns whether `freeBuffer` would free anything. */
 export const isOwned = (bytes: Uint8Array): boolean =>
   bytes.length > 0 && ownedBuffers.has(bytes.buffer)
 
 /** Reference counts of buffers that are still being read, for example by a pending disk write. */
 const referenceCounts = new WeakMap<ArrayBufferLike, { count: number; isFreed: boolean }>()
 /**
- * The views returned by `lend`. Each holds a reference to its buffer until it is passed to `free`.
+ * The views returned by `lendView`. Each holds a reference to its buffer until it is passed to
+ * `freeBuffer`.
  */
 const lentViews = new WeakSet<Uint8Array>()
 
 /**
  * Frees an owned buffer. Called by its last owner. All views of it become empty immediately, or
- * once the last reader has called `release`. Does nothing for buffers that are not marked as owned.
+ * once the last reader has called `releaseBuffer`. Does nothing for buffers that are not marked as
+ * owned.
  */
 export function free(bytes: Uint8Array): void {
   const { buffer } = bytes
@@ -49,7 +51,7 @@ export function free(bytes: Uint8Array): void {
   else references.isFreed = true
 }
 
-/** Keeps the bytes valid until `release`, even if their owner frees them first. */
+/** Keeps the bytes valid until `releaseBuffer`, even if their owner frees them first. */
 export function retain({ buffer }: Uint8Array): void {
   if (!ownedBuffers.has(buffer)) return
   const references = referenceCounts.get(buffer)
@@ -65,8 +67,8 @@ export function release(bytes: Uint8Array): void {
 }
 
 /**
- * Marks a new buffer as lendable to many readers. It is freed once the owner has called `release`
- * and every lent view has been freed. Returns `bytes`.
+ * Marks a new buffer as lendable to many readers. It is freed once the owner has called
+ * `releaseBuffer` and every lent view has been freed. Returns `bytes`.
  */
 export function share<T extends Uint8Array>(bytes: T): T {
   retain(markOwned(bytes))

@@ -1,3 +1,4 @@
+/** Promise-based waits on an injected `Clock`, so that they also work in simulated time. */
 import type { Clock } from './ports.ts'
 
 export const pause = (clock: Clock, delayMs: number): Promise<void> =>

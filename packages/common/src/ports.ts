@@ -43,9 +43,9 @@ export interface Hashing {
  *   written   the kernel has it, so it survives kill -9
  *   durable   the device has it, so it survives a power cut
  *
- * On a `Disk` a change is visible and written when its call returns. On a `ServingDisk` it is only
- * visible then. On both it is durable only after a sync: of the file for its bytes, and of its
- * directory for its name.
+ * On a `Disk` (synchronous) a change is visible and written when its call returns. On a
+ * `ServingDisk` (the write-behind disk of a running node) it is only visible then. On both it is
+ * durable only after a sync: of the file for its bytes, and of its directory for its name.
  *
  * Paths use `/`; relative ones are under the disk's root. Failures are ClusterError DISK_FULL or
  * DISK_FAILED.

@@ -2,7 +2,7 @@ import type { NodeId, QuorumEpoch } from './ids.ts'
 
 /** Details of an election that this node has won. Times are monotonic. */
 export interface WonElection {
-  /** The last leader known to the node, possibly the node itself. */
+  /** The previous leader as far as this node knows, possibly the node itself. */
   readonly former: NodeId | null
   /**
    * Why the election was held. `silent` means that the previous leader was unresponsive.
@@ -19,14 +19,15 @@ export interface WonElection {
 
 /**
  * A leader election or voter change, which Raft records as a control entry in the metadata log. The
- * controller copies it into the audit header of the next entry that it appends, from which every
- * node derives a journal event.
+ * controller copies it into the audit header (the record of who made a change, and why) of the next
+ * entry that it appends. Every node derives an entry of its event journal from that header.
  */
 export type QuorumChange =
   | {
       readonly kind: 'leader'
       readonly epoch: QuorumEpoch
       readonly leader: NodeId
+      /** True for the quorum's first leader, which bootstrapped it. */
       readonly isFirst: boolean
       /** How the election was won. Null unless `epoch` is the current epoch. */
       readonly election: WonElection | null

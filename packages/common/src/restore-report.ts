@@ -1,6 +1,7 @@
 /** What `trimaran restore` finds in the bucket. Brokers send it as JSON. */
 export interface RestoreReport {
   readonly location: string
+  /** The key prefix in the bucket under which the source cluster wrote its objects. */
   readonly sourceTierId: string
   readonly sourceClusterId: string
   /** When the metadata were backed up. */

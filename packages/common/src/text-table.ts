@@ -1,3 +1,4 @@
+/** Formats rows as a plain-text table with aligned columns, for terminal output. */
 import { printable } from './printable.ts'
 
 type Colorize = (text: string) => string

@@ -16,7 +16,10 @@ export interface JobPayload<T> {
 export interface Job<Input, Output> {
   readonly name: string
   run(input: JobPayload<Input>): JobPayload<Output>
-  /** Like `run`, but returns null after a few milliseconds. Provided by jobs that can take long. */
+  /**
+   * A time-limited `run` for the event loop: it gives up and returns null after a few milliseconds,
+   * so that the job can move to a worker. Provided by jobs that can take long.
+   */
   runBriefly?(input: JobPayload<Input>): JobPayload<Output> | null
 }
 

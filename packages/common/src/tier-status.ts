@@ -10,12 +10,15 @@ export interface TierStatus {
    * until the controller has created it.
    */
   readonly tierId: string | null
-  /** `creating`, `active`, `adopting` or `restoring` */
+  /**
+   * `creating`, `active`, `restoring` (from a backup) or `adopting`. A cluster is `adopting` after
+   * a quorum recovery, while it rebuilds its tiered storage metadata from the bucket.
+   */
   readonly state: string
   /**
    * The tiers of earlier clusters that this one still reads from after a restore, a quorum recovery
-   * or `trimaran tier fork`. The cluster deletes none of their objects before
-   * `trimaran tier take-over`.
+   * or `trimaran tier fork`. The cluster deletes none of their objects until an operator makes it
+   * their owner with `trimaran tier take-over`, which sets `isTakenOver`.
    */
   readonly inherited: readonly { readonly id: string; readonly isTakenOver: boolean }[]
   /** The bucket and prefix. Null without DESCRIBE_CONFIGS on the cluster. */

@@ -70,8 +70,8 @@ const sweepIntervalMs = 1_000
 /**
  * Token buckets by key, with bounded memory. At `bucketsMax`, buckets that have refilled completely
  * are evicted, since they are equivalent to new ones. If none can be evicted, a new key shares the
- * overflow bucket of its `sharedKey`. There is one overflow bucket per `sharedKey`, so clients must
- * not be able to choose that key.
+ * overflow bucket of its `overflowKey`. There is one overflow bucket per `overflowKey`, so clients
+ * must not be able to choose that key.
  */
 export class TokenBuckets<B extends TokenBucket = TokenBucket> {
   readonly #buckets = new Map<string, B>()
@@ -86,14 +86,15 @@ export class TokenBuckets<B extends TokenBucket = TokenBucket> {
     return [...this.#buckets.values(), ...this.#overflowBuckets.values()]
   }
 
-  get(key: string, sharedKey: string, nowMs: number, create: (isShared: boolean) => B): B {
+  get(key: string, overflowKey: string, nowMs: number, create: (isShared: boolean) => B): B {
     const existing = this.#buckets.get(key)
     if (existing !== undefined) return existing
     if (this.#buckets.size >= bucketsMax && nowMs - this.#lastSweepMs >= sweepIntervalMs)
       this.#sweep(nowMs)
     const isShared = this.#buckets.size >= bucketsMax
-    const bucket = (isShared ? this.#overflowBuckets.get(sharedKey) : undefined) ?? create(isShared)
-    if (isShared) this.#overflowBuckets.set(sharedKey, bucket)
+    const bucket =
+      (isShared ? this.#overflowBuckets.get(overflowKey) : undefined) ?? create(isShared)
+    if (isShared) this.#overflowBuckets.set(overflowKey, bucket)
     else this.#buckets.set(key, bucket)
     return bucket
   }

@@ -1,8 +1,9 @@
 import type { Disk, DiskFile, ServingDisk, ServingFile } from './ports.ts'
 
 /**
- * Returns a `ServingDisk` that applies each change synchronously instead of queuing it. Used for
- * in-memory disks, which never block, and for tools, which may block.
+ * Implements `ServingDisk`, the write-behind disk interface of a running node, by applying each
+ * change synchronously instead of queuing it. Used for in-memory disks, which never block, and for
+ * tools, which may block.
  */
 export function writeThrough(disk: Disk): ServingDisk {
   return {

@@ -1,8 +1,9 @@
 /**
  * Compiles a schema into codecs: straight-line JavaScript for one version, with no version checks
  * or per-field dispatch, and one object literal per struct. Each version is compiled on first use.
- * Network input never reaches the generated source: all names come from this package's schemas, and
- * are validated anyway.
+ * A field's `wire` is its wire type, and `facts` are its options: versions, nullability, tag and
+ * default value (`fallback`). Network input never reaches the generated source: all names come from
+ * this package's schemas, and are validated anyway.
  */
 import { assert, emptyBytes } from '@trimaran/common'
 import type { Reader } from './reader.ts'

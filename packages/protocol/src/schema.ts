@@ -48,6 +48,7 @@ export interface FieldOptions {
  */
 export interface Field<In = unknown, Out = unknown, Omittable extends boolean = boolean> {
   readonly wire: Wire
+  /** The field's versions, nullability, tag and default value. */
   readonly facts: FieldOptions
   readonly __in?: In
   readonly __out?: Out

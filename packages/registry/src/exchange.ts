@@ -1,4 +1,7 @@
-/** The messages between the registry and its listener, which can be in different threads. */
+/**
+ * The messages between the schema registry and its HTTP listener, which can be in different
+ * threads.
+ */
 
 export interface RegistryRequest {
   readonly method: string

@@ -1,4 +1,7 @@
-/** Connects the registry to a cluster. */
+/**
+ * The entry point of the built-in schema registry. It serves REST requests from the schemas topic,
+ * which it reads and writes through a Kafka client.
+ */
 import { setImmediate } from 'node:timers/promises'
 import {
   ClientError,

@@ -13,6 +13,7 @@ export {
 
 export type Version = number | 'latest'
 
+/** Identifies a schema by ID, GUID or subject. `name` is the value of that identifier. */
 export interface SchemaName {
   readonly by: 'id' | 'guid' | 'subject'
   readonly name: string

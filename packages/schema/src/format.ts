@@ -1,4 +1,7 @@
-/** What the registry, the console and the CLI need from each schema format. */
+/**
+ * The interface that the Avro, JSON Schema and Protobuf formats implement for the schema registry,
+ * the console and the CLI.
+ */
 
 export const schemaTypes = ['AVRO', 'JSON', 'PROTOBUF'] as const
 export type SchemaType = (typeof schemaTypes)[number]

@@ -14,6 +14,7 @@ interface FramedRecord {
 }
 
 export interface Frame {
+  /** Identifies the schema: `by` is the kind of identifier, and `name` its value. */
   readonly name: { readonly by: 'id' | 'guid'; readonly name: string }
   /** The Protobuf message indexes from a header, or null if the ID precedes the data. */
   readonly indexes: Buffer | null

@@ -1,3 +1,4 @@
+/** Selects the key and certificate chain from a key store, and checks their validity and names. */
 import type { KeyObject, X509Certificate } from 'node:crypto'
 import { readSubjectName } from './distinguished-name.ts'
 import type { Store, StoreReader } from './key-stores.ts'

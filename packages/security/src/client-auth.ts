@@ -1,4 +1,7 @@
-/** Separate from tls-options.ts, so that reading these settings does not load node:tls. */
+/**
+ * Parses `ssl.client.auth`. It is separate from tls-options.ts, so that reading this config does
+ * not load node:tls.
+ */
 import { type SecurityProtocol, usesSasl } from '@trimaran/common'
 import { badSetting, filled, type Settings, createSettingsLookup } from './settings.ts'
 

@@ -1,3 +1,4 @@
+/** Opens JKS and PKCS12 files in a worker thread, and translates failures into config errors. */
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'

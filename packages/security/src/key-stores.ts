@@ -1,3 +1,6 @@
+/**
+ * Loads the key store and trust store that Kafka's `ssl.*` configs name, from files or inline PEM.
+ */
 import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { openJavaStore } from './java-key-stores.ts'

@@ -1,8 +1,8 @@
 /**
- * Login codes for console links. Anyone who can read the console key (the secret in a node's
- * `console.key` file) can create a code without contacting the node. A code consists of a
- * timestamp, a nonce and a signature, so a link in shell history or a container log does not reveal
- * the key.
+ * Signed codes that log a user in to the web console through a link. Anyone who can read the
+ * console key (the secret in a node's `console.key` file) can create a code without contacting the
+ * node. A code consists of a timestamp, a nonce and a signature, so a link in shell history or a
+ * container log does not reveal the key.
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 

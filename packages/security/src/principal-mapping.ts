@@ -1,3 +1,4 @@
+/** Maps a client certificate's subject to a principal, by `ssl.principal.mapping.rules`. */
 import { type Principal, userPrincipal } from '@trimaran/common'
 import { readSubjectName } from './distinguished-name.ts'
 import { sourceOfJavaPattern } from './java-pattern.ts'

@@ -1,3 +1,4 @@
+/** Looks up security configs, which a listener can override with `listener.name.<name>.<key>`. */
 import { ClusterError } from '@trimaran/common'
 
 export interface Setting {

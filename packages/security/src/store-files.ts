@@ -1,3 +1,4 @@
+/** Reads key store and trust store files, and computes digests to detect when they change. */
 import { createHash } from 'node:crypto'
 import { readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'

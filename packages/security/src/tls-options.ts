@@ -1,3 +1,4 @@
+/** Converts Kafka's `ssl.*` configs into options for `node:tls`. */
 import { constants, type X509Certificate } from 'node:crypto'
 import { createSecureContext, type SecureContextOptions } from 'node:tls'
 import {

@@ -1,3 +1,4 @@
+/** Translates Java's names of TLS versions and cipher suites into options for `node:tls`. */
 import type { SecureContextOptions } from 'node:tls'
 import type { StoreReader } from './key-stores.ts'
 import { badSetting, filled, type Setting } from './settings.ts'

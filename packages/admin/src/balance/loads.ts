@@ -1,4 +1,7 @@
-/** Tracks the load of each broker and evens it out. Used for both replicas and leadership. */
+/**
+ * Tracks the load of each broker and evens it out. Used for both replicas and leadership: an item
+ * is a partition, and a transfer moves its replica or its leadership to another broker.
+ */
 
 /** A partition, treated as a weight to distribute. */
 export interface Item {

@@ -1,4 +1,4 @@
-/** Plans moves between the log directories of one node, without I/O. */
+/** Plans replica moves between the log directories of one node, without I/O. */
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { sizeText } from '@trimaran/diagnostics/words'

@@ -1,6 +1,6 @@
 /**
  * Executes a plan in batches of reassignments. All state is in the cluster: after an interruption,
- * a new plan adopts the reassignments in progress.
+ * a new plan includes the reassignments in progress.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ConnectionError, outcomeText, type ClusterClient } from '@trimaran/client'

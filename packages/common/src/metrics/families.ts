@@ -1,3 +1,4 @@
+/** The data model of the metrics registry: metric names, families and series. */
 import type { Histogram } from './histogram.ts'
 import type { Meter, RecentValues } from './rates.ts'
 

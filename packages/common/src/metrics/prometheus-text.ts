@@ -1,3 +1,4 @@
+/** Formats metric families in the Prometheus text exposition format. */
 import { readMetricValue } from './families.ts'
 import type { Family, MetricKind, MetricLabels, Series } from './families.ts'
 import type { Histogram } from './histogram.ts'

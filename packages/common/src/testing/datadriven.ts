@@ -1,6 +1,6 @@
 /**
  * Data-driven tests. A script consists of blocks separated by blank lines, and each block has a
- * command, `----` and the expected output. Tests compare the rewritten script with
+ * command, `----` and the expected output. Tests compare the script that `runScript` returns with
  * `toMatchFileSnapshot`, so `vitest -u` accepts new output.
  *
  * ```

@@ -38,7 +38,7 @@ export class HeldThreads implements Threads {
     )
   }
 
-  /** Completes the held job at this index. */
+  /** Completes the pending job at this index. */
   finish(index = 0, elapsedMs = 0): void {
     const [finish] = this.#pending.splice(index, 1)
     if (finish === undefined) throw new Error(`no job is held at ${index}`)

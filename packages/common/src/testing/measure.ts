@@ -1,6 +1,6 @@
 import type { Clock, Disk } from '../ports.ts'
 
-/** The environment of a microbenchmark. The runner provides the production ports. */
+/** The environment of a microbenchmark. The runner provides the real clock and disk. */
 export interface BenchmarkEnvironment {
   readonly clock: Clock
   readonly disk: Disk
@@ -10,7 +10,10 @@ export interface BenchmarkEnvironment {
   readonly directory: string
 }
 
-/** Two implementations of the same operation. Each call is one step and processes `stepBytes`. */
+/**
+ * The production implementation of an operation (`ours`) and a baseline (`naive`). Each call is one
+ * step and processes `stepBytes`.
+ */
 export interface BenchmarkComparison {
   readonly ours: () => unknown
   readonly naive: () => unknown

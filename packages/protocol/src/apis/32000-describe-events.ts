@@ -1,13 +1,16 @@
 import { api, bytes, int16, int64, nullable, string, throttleTimeMs } from '../schema.ts'
 
-/** DescribeEvents, a private API, returns a page of the node's event journal, newest first. */
+/**
+ * DescribeEvents, a private API, returns a page of the node's event journal (its on-disk history of
+ * cluster events), newest first.
+ */
 export const describeEvents = api({
   key: 32_000,
   name: 'DescribeEvents',
   versions: '0',
   flexible: '0+',
   request: {
-    /** One of: metadata, node, clients. */
+    /** The category of events to read: `metadata`, `node` or `clients`. */
     stream: string,
     /** Selects the events that started or were ongoing between these times. */
     sinceMs: int64,

@@ -47,7 +47,7 @@ const quorum = struct({
   followers: array(struct({ nodeId: int32, logEndOffset: int64, fetchedAgoMs: int64 })),
 })
 
-/** See `LogDirStatus` in `server/src/node/log-dir-monitor.ts`. */
+/** The state of one log directory. See `LogDirStatus` in `server/src/node/log-dir-monitor.ts`. */
 const logDir = struct({
   path: string,
   id: string,
@@ -65,8 +65,9 @@ const logDir = struct({
 })
 
 /**
- * `tierFailure`, `tier` and `tieredReplica` report the state of tiered storage. Their fields are
- * documented in `common/src/tier-status.ts`.
+ * `tierFailure`, `tier` and `tieredReplica` report the state of tiered storage. A tier is the set
+ * of objects under one cluster's key prefix in the bucket. The fields are documented in
+ * `common/src/tier-status.ts`.
  */
 const tierFailure = struct({
   operation: string,
@@ -116,7 +117,9 @@ const node = struct({
    * directory, and `waitMs` is that of the first.
    */
   disk: struct({
-    /** hasCapacity, full or exhausted */
+    /**
+     * `hasRoom` (normal), `full` (only the reserve is free) or `exhausted` (the reserve is used up)
+     */
     state: string,
     /** The sizes are −1 if the volume does not report them. */
     totalBytes: int64,
@@ -136,7 +139,10 @@ const node = struct({
    * False on older nodes, which always leave `replicaProblems` empty, even if there are problems.
    */
   reportsReplicaProblems: tagged(0, '0+', boolean),
-  /** See `ReplicaProblem` in `diagnostics/src/health-snapshot.ts`. */
+  /**
+   * Replicas that have a storage problem, such as corruption. See `ReplicaProblem` in
+   * `diagnostics/src/health-snapshot.ts`.
+   */
   replicaProblems: tagged(
     1,
     '0+',
@@ -144,7 +150,7 @@ const node = struct({
   ),
   /** True if the response omits topics that the caller may not describe. */
   hasHiddenTopics: tagged(2, '0+', boolean),
-  /** The time of the last `quorum recover`, or −1. */
+  /** When an operator last ran `trimaran quorum recover` after a quorum loss, or −1. */
   quorumRecoveredAtMs: tagged(3, '0+', int64, -1),
   /** True if ACLs hide a stalled group or a hanging transaction from the caller. */
   hasHiddenStalls: tagged(4, '0+', boolean),

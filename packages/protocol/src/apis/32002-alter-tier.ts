@@ -37,12 +37,15 @@ export const alterTier = api({
     location: string,
     /** The cluster's tier after the request. */
     tierId: string,
-    /** The tiers to take over. The fields are those of `TakeoverTarget` in the tiering package. */
+    /** The tiers whose ownership `takeOver` transfers to this cluster. */
     targets: array(
       struct({
         tierId: string,
+        /** The time since the tier's current owner last renewed its ownership, or −1 if unknown. */
         ownerAgeMs: int64,
+        /** Topics that this cluster has deleted. Their objects will be deleted. */
         deletedTopicCount: int32,
+        /** Topics that this cluster does not know. Their objects are kept. */
         unknownTopicCount: int32,
       }),
     ),

@@ -1,4 +1,7 @@
-/** The compression work of a Produce request, as a job that can run on a worker thread. */
+/**
+ * Validates and recompresses the batches of a Produce request, as a job that can run on a worker
+ * thread. `runBriefly` is the variant for the event loop, which gives up on a large request.
+ */
 import type { Job, JobPayload } from '@trimaran/common'
 import { uint32At } from '../big-endian.ts'
 import { errorCodes } from '../errors.ts'

@@ -60,7 +60,8 @@ class Output {
 }
 
 /**
- * Decompresses one frame. See `decompress` for `isTransient`.
+ * Decompresses one frame. With `isTransient`, the result is in a reused buffer, and is valid only
+ * until the next call.
  * @throws OutputTooLargeError if the content exceeds `maxBytes`
  * @throws ProtocolError if the input is not a frame
  */

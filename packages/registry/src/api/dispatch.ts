@@ -1,3 +1,4 @@
+/** Routes a REST request of the schema registry to its handler, and maps errors to responses. */
 import { SchemaError } from '@trimaran/schema/format'
 import { invalidSchema, RegistryError } from '../core/errors.ts'
 import {

@@ -1,3 +1,7 @@
+/**
+ * Soft and permanent deletion of schema versions and subjects. Each function validates the request
+ * and returns a `WritePlan`: the records to append to the schemas topic, and the response.
+ */
 import type { Version } from './content.ts'
 import { RegistryError } from './errors.ts'
 import { type Decision, highestIdRecord, scopeKey, scopeRecord, versionKey } from './records.ts'
@@ -99,8 +103,9 @@ export function deleteSubject(
   const targets = isPermanent ? all : live
   requireUnreferenced(state, targets, isPermanent)
   const result = targets.map(each => each.version)
-  // First write tombstones for the versions that only other records hide (see `hiddenKeys`), so
-  // that this deletion cannot make them reappear. The store then calls this function again.
+  // Some removed versions have no tombstone, and are only masked by other records (`hiddenKeys`).
+  // Write their tombstones first, so that this deletion cannot make them reappear. The store then
+  // calls this function again.
   if (state.hiddenKeys.size > 0)
     return { ...removeKeys(state, [...state.hiddenKeys], result), hasMore: true }
   if (isPermanent) return removeKeys(state, all.map(versionKey), result, subjectKeys(subject))

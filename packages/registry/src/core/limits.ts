@@ -3,8 +3,8 @@
 /** IDs and versions are signed 32-bit integers in records and in clients. */
 export const int32Max = 2 ** 31 - 1
 /**
- * The largest version. It is stored as one record, which must fit in a batch of Kafka's default
- * maximum size, 1 MiB.
+ * The maximum size of a schema version. It is stored as one record, which must fit in a batch of
+ * Kafka's default maximum size, 1 MiB.
  */
 export const versionBytesMax = 1_000_000
 /**

@@ -1,3 +1,7 @@
+/**
+ * Registers a schema under a subject. Validates the request and returns a `WritePlan`: the records
+ * to append to the schemas topic, and the resulting version.
+ */
 import { SchemaError } from '@trimaran/schema/format'
 import { findConflicts } from './compatibility.ts'
 import { computeGuid, type Content, isSameContent, type Version } from './content.ts'

@@ -6,7 +6,10 @@ export class TransientError extends Error {
   override readonly name = 'TransientError'
 }
 
-/** Everything nondeterministic in the store, so that the simulator can run it unchanged. */
+/**
+ * The schema store's injected dependencies. They cover everything nondeterministic, so that the
+ * deterministic simulator can run the store unchanged.
+ */
 export interface StorePorts {
   readonly clock: Clock
   readonly random: Random

@@ -1,3 +1,4 @@
+/** Limits on the CPU time and memory that an untrusted Avro schema or value can use. */
 import { LimitCounter } from '../limit-counter.ts'
 
 /**

@@ -1,3 +1,4 @@
+/** The Avro implementation of `ParsedSchema`. */
 import {
   type CompatibilityOptions,
   type Incompatibility,

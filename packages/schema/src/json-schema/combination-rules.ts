@@ -1,4 +1,8 @@
-/** Compatibility rules for pairs in which at least one side is `allOf`, `anyOf` or `oneOf`. */
+/**
+ * Compatibility rules for pairs in which at least one side is `allOf`, `anyOf` or `oneOf`. A pair
+ * is a subschema of the writer's schema and its counterpart in the reader's. A `Shape` is one
+ * constraint of a schema: a type, a keyword such as `enum`, or a combination of other shapes.
+ */
 import { reportConstraint, type RuleContext } from './rule-context.ts'
 import { describeShape, type Shape } from './shapes.ts'
 

@@ -1,7 +1,8 @@
 /**
  * Compares two schema graphs as a greatest fixed point: every pair of subschemas is assumed to be
  * compatible until a rule disproves it, and the pairs that relied on it are then checked again.
- * Recursive schemas therefore terminate, and long reference chains need no stack.
+ * Recursive schemas therefore terminate, and long reference chains need no stack. A `Shape` is one
+ * constraint of a schema: a type, a keyword such as `enum`, or a combination of other shapes.
  */
 import type { CompatibilityOptions, Incompatibility } from '../format.ts'
 import { Budget, costs } from './budget.ts'

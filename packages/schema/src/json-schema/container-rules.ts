@@ -1,4 +1,7 @@
-/** Compatibility rules for the members of objects and arrays. */
+/**
+ * JSON Schema compatibility rules for the members of objects and arrays. The reader's schema must
+ * accept all data that the writer's schema allows.
+ */
 import { costs } from './budget.ts'
 import { reportConstraint, type RuleContext } from './rule-context.ts'
 import { type SchemaNode, widthOf } from './schema-node.ts'

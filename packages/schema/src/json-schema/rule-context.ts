@@ -1,3 +1,8 @@
+/**
+ * The interface between the JSON Schema compatibility rules and the comparison that runs them. A
+ * pair is a subschema of the writer's schema and its counterpart in the reader's. A `Shape` is one
+ * constraint of a schema: a type, a keyword such as `enum`, or a combination of other shapes.
+ */
 import type { Budget } from './budget.ts'
 import type { SchemaNode } from './schema-node.ts'
 import type { Shape, Shapes } from './shapes.ts'
@@ -14,8 +19,8 @@ export interface Finding {
 }
 
 /**
- * Builds a finding. Its arguments name the writer and the reader in the message: one is "the old
- * schema" and the other "the new schema", depending on the direction of the check.
+ * Describes an incompatibility. Its arguments name the writer and the reader in the message: one is
+ * "the old schema" and the other "the new schema", depending on the direction of the check.
  */
 export type Explanation = (writer: string, reader: string) => Finding
 
@@ -29,7 +34,7 @@ export interface RuleContext {
    * fails, the rule that called this runs again.
    */
   isCompatible(writer: Shape | SchemaNode, reader: Shape | SchemaNode): boolean
-  /** Includes the findings of a nested pair in those of the current pair. */
+  /** Includes the incompatibilities of a nested pair in those of the current pair. */
   compare(writer: Shape | SchemaNode, reader: Shape | SchemaNode, segment?: string): void
   report(explanation: Explanation): void
 }

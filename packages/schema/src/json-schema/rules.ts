@@ -2,7 +2,8 @@
  * The JSON Schema compatibility rules. They give the same results as Confluent's registry, so that
  * a schema tested against this registry behaves the same on that one. Like that registry, they
  * compare keyword by keyword, and ignore changes inside `if`, `then`, `else`, `contains`,
- * `propertyNames` and `patternProperties`.
+ * `propertyNames` and `patternProperties`. A `Shape` is one constraint of a schema: a type, a
+ * keyword such as `enum`, or a combination of other shapes.
  */
 import { compareCombinations } from './combination-rules.ts'
 import { compareArrays, compareObjects } from './container-rules.ts'

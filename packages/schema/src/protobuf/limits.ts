@@ -1,3 +1,4 @@
+/** Limits on the CPU time and memory that an untrusted Protobuf schema can use. */
 import { SchemaError } from '../format.ts'
 import { LimitCounter } from '../limit-counter.ts'
 

@@ -1,4 +1,4 @@
-/** Converts options between their source form and the messages that descriptors hold. */
+/** Converts Protobuf options between their source form and the messages that descriptors hold. */
 import {
   create,
   createRegistry,

@@ -1,3 +1,4 @@
+/** The Protobuf implementation of `ParsedSchema`. */
 import { type ParsedSchema, SchemaError, type SchemaSource } from '../format.ts'
 import { findIncompatibilities } from './compatibility.ts'
 import { compile } from './compiler.ts'
