@@ -25,7 +25,7 @@ const reasonTexts = new Map([
   ['misconfigured', 'the object store is misconfigured'],
   ['missing', 'an object is missing'],
   ['corrupt', 'an object is corrupt'],
-  ['notOwner', "the cluster's ownership of the tier is not confirmed"],
+  ['notOwner', 'the cluster has not confirmed that it owns its prefix in the bucket'],
   ['controller', 'requests to the controller fail'],
   ['localLog', 'a local log has a storage error'],
 ])
@@ -44,9 +44,9 @@ export const tierDescribers: Describers<'tier.failing' | 'tier.recovered'> = {
   'tier.failing': ({ node, facts }) =>
     isTierConflict(facts)
       ? {
-          sentence: `Node ${node} detected another cluster that uses the same tier`,
+          sentence: `Node ${node} detected another cluster that uses the same prefix in the bucket`,
           severity: 'bad',
-          rule: 'No cluster deletes objects while two claim the tier.',
+          rule: 'Neither cluster deletes objects while both claim the prefix.',
         }
       : {
           sentence: `${capital(tierOperationText(facts.operation))} failed on node ${node}`,

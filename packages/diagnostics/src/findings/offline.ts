@@ -25,7 +25,10 @@ const blockerTexts = new Map<string, (names: string) => string>([
   ['diskLost', names => `The last complete replica was on ${names}, whose disk was lost.`],
   ['diverged', names => `The logs of ${names} diverge, and either may hold committed records.`],
   ['corrupt', names => `The log is corrupt on ${names}, and no intact replica can replace it.`],
-  ['unreported', names => `The controller is waiting for the replica report of ${names}.`],
+  [
+    'unreported',
+    names => `The controller is waiting for ${names} to report the state of the replicas.`,
+  ],
 ])
 
 function blockerText(cluster: ClusterState): string | null {

@@ -166,10 +166,10 @@ export const tierConflict: HealthRule = (cluster, remedies) => {
     severity: 'bad',
     label: 'Tier conflict',
     sentence: 'Another cluster uses the same tier in the object store.',
-    note: 'Deletions from the bucket have stopped, and only one of the clusters uploads.',
+    note: 'Both use one prefix in the bucket. Deletions from the bucket have stopped, and only one of the clusters uploads.',
     remedies: [
       {
-        text: 'Find the cluster that was cloned or restored from the other, and stop the one that should not run. To keep both, run "trimaran tier fork" on the copy. It then uploads to a new tier, and leaves the existing data to the original.',
+        text: 'Find the cluster that was cloned or restored from the other, and stop the one that should not run. To keep both, run "trimaran tier fork" on the copy. It then uploads under a new prefix in the bucket, and leaves the existing data to the original.',
         command: null,
       },
       showStatus(remedies),

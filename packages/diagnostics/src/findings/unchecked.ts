@@ -42,7 +42,9 @@ export function listUnchecked(cluster: ClusterState): string[] {
     ...unverifiedRecoveries(cluster),
     ...unverifiedTruncations(cluster),
     ...(isJustRecovered
-      ? ['what the quorum recovery lost (records and metadata that the surviving node lacked)']
+      ? [
+          'what the quorum recovery lost (records and metadata that were missing on the node it was run on)',
+        ]
       : []),
   ]
 }
