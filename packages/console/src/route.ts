@@ -105,7 +105,7 @@ export interface Stream<F extends Fields, Line> extends RouteDeclaration<F> {
   readonly concurrency?: ConcurrencyLimit
   /**
    * Yields one value per JSON line, with backpressure. No line may have the key `error`: an error
-   * before the first line becomes an HTTP status, and a later one becomes a final `Failure` line.
+   * before the first line becomes an HTTP status, and a later one becomes a final `ErrorBody` line.
    */
   lines(context: RequestContext, input: Input<F>): AsyncIterable<Line>
 }

@@ -226,7 +226,9 @@ export class Lane<Row> {
     if (this.#high - this.#low === before) this.readError = 'why' in current ? current : fetchError
   }
 
-  /** Returns false if the reader filled up or the time budget ran out before the end of the batch. */
+  /**
+   * Returns false if the buffer filled up or the time budget ran out before the end of the batch.
+   */
   async #read(batch: Batch): Promise<boolean> {
     const { isBackward, hidesAborted } = this.#scan
     const { baseOffset, lastOffset, isControl, maxTimestampMs } = batch.header

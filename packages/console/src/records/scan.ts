@@ -113,8 +113,8 @@ export class Scan<Row> {
   }
 
   /**
-   * Returns the reader with the next row by timestamp, or one that must be read first because it may
-   * have an earlier row.
+   * Returns the reader with the next row by timestamp, or one that must be read first because it
+   * may have an earlier row.
    */
   #nextReader(mayRead: boolean): Lane<Row> | undefined {
     const { isBackward, bytesOf } = this.#options

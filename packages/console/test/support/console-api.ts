@@ -13,7 +13,7 @@ export function apiOf(url: string, token: string | null) {
         ...init.headers,
       },
     })
-  /** Returns the response, or the `Failure`. */
+  /** Returns the response, or the `ErrorBody`. */
   const ask = async (path: string, body?: object, init?: RequestInit) =>
     (await send(path, body, init)).json()
   return {
