@@ -1,4 +1,4 @@
-import { fallbackBehaviorOf, inertKind } from '@trimaran/config/inert-keys'
+import { fallbackBehaviorOf, classifyIneffectiveKey } from '@trimaran/config/inert-keys'
 import { rejectedKeys } from '@trimaran/config/known-keys'
 import type { ConfigDef } from '../../packages/metadata/src/configs/config-def.ts'
 import {
@@ -34,7 +34,7 @@ function brokerSupport({ name, type }: ConfigDef): string {
   if (rejectedKeys.includes(name)) return 'rejected'
   if (name === 'security.providers') return 'rejected with TLS'
   if (name in partlySupported) return `partial: ${partlySupported[name]}`
-  switch (inertKind(name)) {
+  switch (classifyIneffectiveKey(name)) {
     case 'unsupported':
       return `unsupported: ${fallbackBehaviorOf(name)}`
     case 'tuning':

@@ -1,4 +1,4 @@
-import type { BenchmarkComparison, Measure } from '@trimaran/common/testing/measure'
+import type { BenchmarkComparison, Measure } from '@trimaran/common/testing/microbenchmark'
 
 export interface Pace {
   /** Each round runs both implementations once. */

@@ -16,10 +16,10 @@ const naive = walk
 
 test('twice the work halves the ratio, and a higher minimum fails', async () => {
   const stepBytes = bytes.length
-  const same = await measure({ ...named, must: 0.6 }, { ours, naive, stepBytes }, pace)
+  const same = await measure({ ...named, speedupMin: 0.6 }, { ours, naive, stepBytes }, pace)
   expect(same.ratio).toBeGreaterThan(0.6)
   expect(same.holds).toBe(true)
-  const lost = await measure({ ...named, must: 0.8 }, { ours: twice, naive, stepBytes }, pace)
+  const lost = await measure({ ...named, speedupMin: 0.8 }, { ours: twice, naive, stepBytes }, pace)
   expect(lost.ratio).toBeLessThan(0.8)
   expect(lost.holds).toBe(false)
 })
@@ -42,7 +42,7 @@ test('async steps are awaited, and each round is reset and respects stepsMax', a
     stepsMax: 3,
     reset: () => (sinceReset = 0),
   }
-  await measure({ ...named, must: 0 }, contest, pace)
+  await measure({ ...named, speedupMin: 0 }, contest, pace)
   expect(most).toBe(3)
 })
 

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { clientSecurityOf } from '@trimaran/client'
 import { must } from '@trimaran/common'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
 import {
@@ -145,7 +145,7 @@ export class Testbed {
 
 /** Returns the settings that enable TLS on the client listener, and those for its clients. */
 async function createTlsConfig(caFile: string) {
-  const authority = createAuthority()
+  const authority = createCertificateAuthority()
   const hosts = ['localhost', '127.0.0.1']
   const { key, certificate } = issueCertificate(authority, { subject: 'node', hosts })
   const keyStore = join(caFile, '../node.pem')

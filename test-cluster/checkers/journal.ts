@@ -5,7 +5,7 @@ import {
   noLeader,
   type Offset,
 } from '@trimaran/common'
-import { offsetOf } from '@trimaran/journal/file-format'
+import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { decodeRecords, type MetadataRecord } from '@trimaran/metadata'
 import { decodeVoters, type Entry, type QuorumWrite, type RaftDriver } from '@trimaran/raft'
 import { violated } from './violation.ts'
@@ -84,7 +84,7 @@ export class JournalChecker {
   /** Called when an event, possibly a duplicate, is added to a node's journal. */
   onEvent(event: ClusterEvent): void {
     const { id, kind, cause } = event
-    const text = offsetOf(id) === null ? '' : JSON.stringify(event)
+    const text = metadataOffsetOf(id) === null ? '' : JSON.stringify(event)
     const known = this.#events.get(id)
     if (known !== undefined && known !== text)
       violated('J3', `${known} was also emitted as ${text}`)

@@ -1,4 +1,4 @@
-import { plausibleHeader } from '@trimaran/log/formats'
+import { readPlausibleHeader } from '@trimaran/log/formats'
 import { type BatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import type { CommittedLog } from './committed-log.ts'
 import type { StoredBatch } from './stored-batch.ts'
@@ -20,7 +20,7 @@ export interface LogDirFiles {
  */
 export function* intactBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader, number]> {
   for (let at = 0; at < bytes.length;) {
-    const header = plausibleHeader(bytes, at, { nextOffset: 0, remainingBytes: bytes.length - at })
+    const header = readPlausibleHeader(bytes, at, { nextOffset: 0, remainingBytes: bytes.length - at })
     if (typeof header !== 'string' && verifyBatchCrc(bytes, at, header.sizeBytes)) {
       yield [header, at]
       at += header.sizeBytes
@@ -39,7 +39,7 @@ export function batchEndsIn(disk: Files, folder: string, from: number): Set<stri
   for (const name of names.filter((each, at) => at >= first || each.endsWith('.swap'))) {
     const bytes = disk.content(`${folder}/${name}`)
     for (let at = 0; at < bytes.length;) {
-      const header = plausibleHeader(bytes, at, {
+      const header = readPlausibleHeader(bytes, at, {
         nextOffset: 0,
         remainingBytes: bytes.length - at,
       })

@@ -50,8 +50,8 @@ export class QuorumProperties {
     return this.#checker.voterChanges
   }
 
-  askedToAdd(nodeId: NodeId): void {
-    this.#checker.askedToAdd(nodeId)
+  addVoterRequested(nodeId: NodeId): void {
+    this.#checker.addVoterRequested(nodeId)
     this.#adds.push({ nodeId, untilMs: this.#nowMs() + addVoterInFlightMs })
   }
 
@@ -121,7 +121,7 @@ export class QuorumProperties {
     const nowMs = this.#nowMs()
     for (const { nodeId, untilMs } of this.#adds) {
       if (untilMs >= nowMs) break
-      this.#checker.addEnds(nodeId)
+      this.#checker.addVoterFinished(nodeId)
     }
     while ((this.#adds[0]?.untilMs ?? Infinity) < nowMs) this.#adds.shift()
   }

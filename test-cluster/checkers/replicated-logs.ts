@@ -1,4 +1,4 @@
-import { ByPartition, ClusterError, type NodeId, type Offset, type TopicId } from '@trimaran/common'
+import { TopicPartitionMap, ClusterError, type NodeId, type Offset, type TopicId } from '@trimaran/common'
 import { batchSizeBytes, type DecodedRecord, readBatchHeader } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
 import { CommittedLog, type LogWatch, Mirror, noIncarnation } from './committed-log.ts'
@@ -19,7 +19,7 @@ const scanBytes = 1024 * 1024
  * - P12: see CommittedLog.
  */
 export class ReplicatedLogs {
-  readonly logs = new ByPartition<CommittedLog>()
+  readonly logs = new TopicPartitionMap<CommittedLog>()
   /** Partitions whose ISR has to be checked again: see isr-completeness.ts. */
   readonly changed = new Set<CommittedLog>()
   readonly starts = new LogStarts()

@@ -48,7 +48,7 @@ test('an isolated previous leader has records that will be truncated', () => {
   const spans = buildSpans(picture, 19)
   const rows = picture.copies.map(copy =>
     buildCells(picture, copy, spans)
-      .map(cell => cell?.paint[0] ?? ' ')
+      .map(cell => cell?.fillClass[0] ?? ' ')
       .join(''),
   )
   expect(rows).toEqual(['ooooooolllllllllppp', 'ooooooolllllllll   ', 'ooooooodddd        '])

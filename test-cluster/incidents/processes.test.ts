@@ -3,7 +3,7 @@ import { ClusterClient } from '@trimaran/client'
 import { createTopics } from '@trimaran/admin/topics'
 import { postToNode } from '@trimaran/local-cluster/processes/node-control'
 import { fetchText } from '@trimaran/local-cluster/processes/node-status'
-import { waitUntilGone } from '@trimaran/local-cluster/processes/processes'
+import { waitUntilExited } from '@trimaran/local-cluster/processes/processes'
 import { requireNode, writeState } from '@trimaran/local-cluster/processes/state'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
@@ -122,7 +122,7 @@ test('a slow disk', async () => {
   const stop = async () => {
     clearInterval(load)
     cluster.signalAll('SIGKILL')
-    await Promise.all(cluster.nodeIds.map(id => waitUntilGone(cluster.directory, id, 10_000)))
+    await Promise.all(cluster.nodeIds.map(id => waitUntilExited(cluster.directory, id, 10_000)))
   }
   const ofFiles = await expectReported(
     { ...scene, stop },

@@ -53,14 +53,14 @@ async function consume(client: ClusterClient): Promise<void> {
     findTopics: async () => [await client.topic(topic)],
     groupId: `counter-${run}`,
     readCommitted: false,
-    startAt: earliest,
+    autoOffsetReset: earliest,
     autoCommitMs: 1000,
     onOffsetReset: ({ partition, nextOffset }) => say('gone', partition, nextOffset),
   })
   for (;;) {
     for (const record of await subscription.poll()) {
       say('read', decodeText(record.value), `${record.partition}:${record.offset}`)
-      subscription.done(record)
+      subscription.markProcessed(record)
     }
   }
 }

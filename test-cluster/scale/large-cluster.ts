@@ -127,7 +127,7 @@ export class LargeCluster {
         partitionEpoch,
         newIsr,
         recovering: false,
-        trouble: null,
+        shrinkReason: null,
         successor: null,
       })
       byLeader.set(leader, items)

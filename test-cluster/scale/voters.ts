@@ -1,5 +1,5 @@
 import { assert, concatBytes, type NodeId, Prng, randomUuid } from '@trimaran/common'
-import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks, SimClock } from '@trimaran/common/testing/sim-clock'
 import { ClusterNode, type PeerReceiver } from '@trimaran/server'
 import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
 import { MemoryDisk } from '@trimaran/server/testing'
@@ -108,7 +108,7 @@ export class Voters {
     while (!holds()) {
       const beganMs = processorMs()
       assert(this.clock.step(deadlineMs), `${what} within ${stepTimeoutMs} ms`)
-      await settled()
+      await flushMicrotasks()
       this.#charge(processorMs() - beganMs)
     }
   }

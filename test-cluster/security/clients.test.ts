@@ -10,7 +10,7 @@ import { pathToFileURL } from 'node:url'
 import { Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka'
 import kafkajs from 'kafkajs'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { apache, hasApacheKafka } from '../support/apache.ts'
 import { logEntries } from '../support/cli-cluster.ts'
 import { kcatConsume, hasKcat, kcatProduce } from '../support/kcat.ts'
@@ -30,7 +30,7 @@ function written(name: string, text: string): string {
   return join(directory, name)
 }
 
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 const ofNode = issueCertificate(authority, { subject: 'node', hosts: ['localhost'] })
 const ofClient = issueCertificate(authority, { subject: 'shop' })
 const caFile = written('ca.pem', authority.certificate)

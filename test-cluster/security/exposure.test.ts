@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { issueCertificate } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test, vi } from 'vitest'
 import { command } from '../../packages/cli/test/support/in-process-cli.ts'
 import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'

@@ -7,7 +7,7 @@ import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { loadHttpAccess } from '@trimaran/server/http/http-access'
 import { loadConfig } from '@trimaran/config/server-config'
 import { serveHttp } from '@trimaran/server/http/http-server'
@@ -18,7 +18,7 @@ import { expectQuickStartConsole } from '../console/support/quick-start.ts'
 vi.setConfig({ testTimeout: 90_000 })
 const scratch = mkdtempSync(join(tmpdir(), 'trimaran-http-'))
 afterAll(() => rmSync(scratch, { recursive: true, force: true }))
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 const token = 'a token for the monitors'
 const remote = { host: 'kafka.internal' }
 
@@ -112,7 +112,7 @@ test('a renewed certificate is served without a restart', async () => {
   onTestFinished(() => void vi.useRealTimers())
   const { config, livez } = await serveTls({ 'ssl.keystore.location': writeKeyStore('renew.pem') })
   expect(JSON.stringify(config.notices)).not.toContain('ssl.keystore')
-  const next = createAuthority()
+  const next = createCertificateAuthority()
   await expect(get(livez, { ca: next.certificate })).rejects.toThrow(/certificate/)
   writeKeyStore('renew.pem', next)
   vi.advanceTimersByTime(10_000)

@@ -43,7 +43,7 @@ const frameOfCall = (call: string, kind = 'request') =>
 async function connect(from, to): Promise<void> {
   const linked = [from.next(`reachable ${to.nodeId}`), to.next(`reachable ${from.nodeId}`)]
   to.links.learn({ nodeId: from.nodeId, host: '127.0.0.1', port: from.port })
-  from.links.suggest([{ nodeId: to.nodeId, host: '127.0.0.1', port: to.port }])
+  from.links.suggestAddresses([{ nodeId: to.nodeId, host: '127.0.0.1', port: to.port }])
   await Promise.all(linked)
 }
 
@@ -146,7 +146,7 @@ test('a controller without credentials gets only the controller scope', async ()
 test('a peer without the controller scope cannot change the address of a node', async () => {
   const [a, b] = [await node(1, twoPasswords), await node(2, { ...sasl, ...brokerLogin })]
   const linked = a.next('reachable 2')
-  b.links.suggest([{ nodeId: 1, host: '127.0.0.1', port: a.port }])
+  b.links.suggestAddresses([{ nodeId: 1, host: '127.0.0.1', port: a.port }])
   await linked
   expect(a.links.addressOf(2)).toBeNull()
 })
@@ -193,7 +193,7 @@ async function scramNode(
     'sasl.mechanism.inter.broker.protocol': mechanism,
     [`listener.name.inner.${mechanism.toLowerCase()}.sasl.jaas.config`]: `org.apache.kafka.common.security.scram.ScramLoginModule required username="${user}" password="${password}";`,
   })
-  opened.guard.useMetadata(() => image)
+  opened.authenticator.useMetadata(() => image)
   return opened
 }
 
@@ -253,7 +253,7 @@ test('a node with an empty disk fetches the metadata, and then authenticates its
   const [a, b] = [await scramNode(1, 'old'), await scramNode(2, 'new', { image: emptyImage })]
   await connect(b, a)
   expect(scopesOf(b, a)).toEqual(['controller'])
-  b.guard.useMetadata(() => stored)
+  b.authenticator.useMetadata(() => stored)
   await expect.poll(() => [scopesOf(b, a), scopesOf(a, b)], slowly).toEqual([both, both])
   expect(b.links.warnings()).toEqual([])
 })
@@ -263,28 +263,28 @@ test.for([
   ['acceptor', 1],
 ])('the %s reads no credential until its snapshot has loaded', async ([, side]) => {
   const [a, b] = [await scramNode(1, 'old'), await scramNode(2, 'new')]
-  const { guard } = [a, b][side]
+  const { authenticator } = [a, b][side]
   let [pollsLeft, earlyReads] = [4, 0]
   const image = () => {
     if (pollsLeft > 0) earlyReads++
     return stored
   }
-  guard.useMetadata(image, () => --pollsLeft > 0)
+  authenticator.useMetadata(image, () => --pollsLeft > 0)
   await connect(a, b)
   expect([earlyReads, scopesOf(a, b), scopesOf(b, a)]).toEqual([0, both, both])
 })
 
 test('the handshake timeout is extended until the snapshot has loaded', async () => {
-  const { guard } = await scramNode(1, 'old')
+  const { authenticator } = await scramNode(1, 'old')
   let isLoading = true
-  guard.useMetadata(
+  authenticator.useMetadata(
     () => stored,
     () => isLoading,
   )
   vi.useFakeTimers()
   onTestFinished(() => void vi.useRealTimers())
   const socket = new Socket()
-  guard.watchUnauthenticated(socket)
+  authenticator.watchUnauthenticated(socket)
   vi.advanceTimersByTime(35_000)
   expect(socket.destroyed).toBe(false)
   isLoading = false

@@ -1,5 +1,5 @@
 /** Listener settings that the name of an authentication method does not show. */
-import { createAuthority } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority } from '@trimaran/security/test-certificates'
 import { checkExposure } from '@trimaran/server/exposure/check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { closePeers } from '../../packages/transport/test/support/peers.ts'
@@ -17,7 +17,7 @@ import {
 afterEach(closePeers)
 vi.setConfig({ testTimeout: 60_000 })
 
-const otherAuthority = createAuthority()
+const otherAuthority = createCertificateAuthority()
 const certificate = stores('node')
 const untrusted = stores('node', {}, otherAuthority)
 const brokerLogin = login('b', { b: 'word-b' })

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test } from 'vitest'
 import { killNodes, NodeProcess } from '../../packages/server/test/support/node-process.ts'
 import { scratchDirectory } from '../../packages/runtime/test/support/scratch.ts'
@@ -10,7 +10,7 @@ const scratch = scratchDirectory()
 const host = '127.0.0.1'
 const firstPort = await allocatePorts()
 const slowly = { timeout: 60_000, interval: 250 }
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 writeFileSync(join(scratch, 'ca.pem'), authority.certificate)
 afterEach(killNodes)
 
@@ -115,7 +115,7 @@ test(
       'node.listener': `${host}:0`,
     })
     const second = start('second', { ...joining(2), ...stores('second') })
-    const stranger = start('stranger', { ...joining(3), ...stores('stranger', createAuthority()) })
+    const stranger = start('stranger', { ...joining(3), ...stores('stranger', createCertificateAuthority()) })
     const reason = 'its certificate is not from an issuer in the trust store'
     await expect.poll(() => ask(second, '/healthz'), slowly).toBe('ok\n')
     await expect.poll(() => ask(stranger, '/healthz'), slowly).toContain(reason)

@@ -1,15 +1,15 @@
 /** Tools keep working while TLS or SASL fails at one broker only. */
 import { diagnose } from '@trimaran/admin/diagnosis'
-import { queryAllNodes } from '@trimaran/admin/every-node'
+import { queryAllNodes } from '@trimaran/admin/query-all-nodes'
 import { ClusterClient } from '@trimaran/client'
 import { errorCodes } from '@trimaran/protocol'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
 import { standInBroker } from '../../packages/client/test/support/stand-in-broker.ts'
 
 vi.setConfig({ testTimeout: 30_000 })
 const timeoutMs = 20_000
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 
 function identity(validity = {}) {
   const issued = issueCertificate(authority, { subject: 'a', hosts: ['127.0.0.1'], ...validity })

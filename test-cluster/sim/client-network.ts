@@ -1,7 +1,7 @@
-import { anonymous } from '@trimaran/common'
+import { anonymousPrincipal } from '@trimaran/common'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { apis } from '@trimaran/protocol'
-import type { Reservation } from '@trimaran/listener/response-budget'
+import type { FetchReservation } from '@trimaran/listener/response-budget'
 import type { SimNetwork } from './network.ts'
 import type { SimNode } from './node-host.ts'
 import type { World } from './world.ts'
@@ -17,10 +17,10 @@ class ServerContext implements ConnectionContext {
   readonly id: number
   readonly listenerName = 'PLAINTEXT'
   readonly securityProtocol = 'PLAINTEXT'
-  principal = anonymous
+  principal = anonymousPrincipal
   readonly remoteAddress: string
   closed = false
-  recordRoom: Reservation | undefined
+  recordRoom: FetchReservation | undefined
   readonly #listeners = new Set<() => void>()
 
   constructor(id: number, remoteAddress: string) {

@@ -72,10 +72,10 @@ export class NodeDisks extends Device {
   }
 
   /** Runs work that may block on any of the disks. */
-  offLoop(work: () => void, from = 0): void {
+  offEventLoop(work: () => void, from = 0): void {
     const device = this.all[from]
     if (device === undefined) work()
-    else device.logs.offLoop(() => this.offLoop(work, from + 1))
+    else device.logs.offEventLoop(() => this.offEventLoop(work, from + 1))
   }
 
   /** Returns the quorum's store, for one incarnation of the process. */

@@ -2,11 +2,11 @@ import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
 import type { CrashMode, SimDisk } from '@trimaran/log/testing'
 import type { DurableState } from '@trimaran/raft'
-import { type Reservation, ResponseBudget } from '@trimaran/listener/response-budget'
+import { type FetchReservation, ResponseBudget } from '@trimaran/listener/response-budget'
 import { Journal } from '@trimaran/server/journal/journal'
 import { ClusterNode, type ClusterNodeOptions } from '@trimaran/server/node'
-import { newHistoryName } from '@trimaran/server/node/raft-config'
-import { recoverQuorum, readSurvivor } from '@trimaran/server/recovery/recover-quorum'
+import { newHistoryId } from '@trimaran/server/node/raft-config'
+import { recoverQuorum, readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
 import { toQuorumWrites } from '../checkers/quorum.ts'
 import { noFault } from './device.ts'
 import type { NodeDisks } from './disk.ts'
@@ -273,7 +273,7 @@ export class SimNode {
   }
 
   /** Returns a new connection's memory reservation, in seeds with small memory budgets. */
-  newRecordMemory(): Reservation | undefined {
+  newRecordMemory(): FetchReservation | undefined {
     if (this.#responses === null) return undefined
     return new WatchedReservation(this.#responses, () => this.#watch.waitedForMemory())
   }
@@ -348,8 +348,8 @@ export class SimNode {
       host: host(this.id),
       port: 9093,
     }
-    const name = newHistoryName({ clock: this.#clock, random: this.#random })
-    durable.apply(recoverQuorum(readSurvivor(durable.load()), { voter, name }))
+    const name = newHistoryId({ clock: this.#clock, random: this.#random })
+    durable.apply(recoverQuorum(readSurvivingMetadata(durable.load()), { voter, name }))
   }
 
   /** Modifies a stopped node's log files. */

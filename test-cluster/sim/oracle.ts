@@ -1,5 +1,5 @@
 import type { ClusterEvent, NodeId } from '@trimaran/common'
-import { offsetOf } from '@trimaran/journal/file-format'
+import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { emptyImage, effectiveTopicConfig } from '@trimaran/metadata'
 import { GroupChecker, type GroupWatch } from '../checkers/groups/group-checker.ts'
 import { Histories } from '../checkers/histories.ts'
@@ -166,8 +166,8 @@ export class Oracle {
     if (this.#isBeyondBudget) return
     this.groups?.rebalances.onEvent(event)
     if (!this.quorum.isOutside(nodeId)) this.journal.onEvent(event)
-    else if (offsetOf(event.id) === null)
-      this.journal.onEvent(offsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
+    else if (metadataOffsetOf(event.id) === null)
+      this.journal.onEvent(metadataOffsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
   }
 
   /** Records that a new leader skips offsets that its files have lost. */

@@ -84,7 +84,7 @@ export class Rot {
     const bit = pickBitToFlip(kind, content, random)
     if (bit === null) return false
     if (kind === 'segment') this.#noteRecords(victim, path)
-    victim.disks.diskAt(path).flip(path, bit)
+    victim.disks.diskAt(path).flipBit(path, bit)
     victim.hasRot = true
     this.#options.trace(`rot on ${victim.id}: bit ${bit} of ${path}`)
     this.#options.mark(`rot: ${kind}`)

@@ -204,7 +204,7 @@ export class Simulation {
         voterChanges: this.#voterChanges,
         history: this.#history,
         oracle: this.#oracle.clients,
-        askedToAddVoter: nodeId => this.#oracle.quorum.askedToAdd(nodeId),
+        askedToAddVoter: nodeId => this.#oracle.quorum.addVoterRequested(nodeId),
         marks: this.#marks,
         isDraining: false,
         pauseFactor: 1,
@@ -508,7 +508,7 @@ export class Simulation {
     this.#isLooking = true
     try {
       // Checkers read logs synchronously, which the node itself must not do.
-      disks?.offLoop(() => this.#oracle.afterEvent(nodeId))
+      disks?.offEventLoop(() => this.#oracle.afterEvent(nodeId))
     } finally {
       this.#isLooking = false
     }

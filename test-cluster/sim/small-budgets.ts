@@ -1,5 +1,5 @@
 import type { Prng } from '@trimaran/common'
-import { Reservation, type ResponseBudget } from '@trimaran/listener/response-budget'
+import { FetchReservation, type ResponseBudget } from '@trimaran/listener/response-budget'
 import type { Swarm } from './swarm.ts'
 
 /** Memory budgets small enough for a seed's few kilobytes to exhaust. */
@@ -32,7 +32,7 @@ export const withUsualBudgets = (swarm: Swarm): Swarm => ({
 })
 
 /** A connection's memory reservation that reports when a fetch cannot reserve any. */
-export class WatchedReservation extends Reservation {
+export class WatchedReservation extends FetchReservation {
   readonly #refused: () => void
 
   constructor(budget: ResponseBudget, refused: () => void) {

@@ -1,5 +1,5 @@
 import type { Job, OffloadedResult, JobPayload, Prng, Threads } from '@trimaran/common'
-import { runOnClones } from '@trimaran/common/testing/held-threads'
+import { runOnClones } from '@trimaran/common/testing/manual-threads'
 import type { Owner, World } from './world.ts'
 
 export interface ThreadProfile {

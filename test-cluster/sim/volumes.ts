@@ -54,21 +54,21 @@ function leaveFree(
   node.hadSmallVolume = true
   device.wasFull = true
   logs.capacityBytes = capacityBytes
-  logs.foreignBytes = capacityBytes - logs.usedBytes - freeBytes
+  logs.externallyUsedBytes = capacityBytes - logs.usedBytes - freeBytes
   after(random.between(300, 5_000), () => growVolume(device))
   return true
 }
 
 export function growVolume({ logs }: Device): void {
   logs.capacityBytes = Infinity
-  logs.foreignBytes = 0
+  logs.externallyUsedBytes = 0
 }
 
 /** Simulates releasing the ballast file, which lets a real node stop and start on a full volume. */
 export function freeBallast({ disks }: SimNode): void {
   for (const { logs } of disks.all) {
     const foreignBytesMax = Math.max(0, capacityBytes - logs.usedBytes - reserveBytes * 0.75)
-    logs.foreignBytes = Math.min(logs.foreignBytes, foreignBytesMax)
+    logs.externallyUsedBytes = Math.min(logs.externallyUsedBytes, foreignBytesMax)
   }
 }
 

@@ -80,7 +80,7 @@ export class World {
       owner,
       incarnation: owner.incarnation,
       run,
-      place: -1,
+      heapIndex: -1,
     }
     this.#heap.put(event)
     return () => this.#heap.remove(event)

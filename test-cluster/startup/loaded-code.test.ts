@@ -18,11 +18,11 @@ const loadedBytesMax = { node: 2_540_000, startCluster: 2_810_000 }
 /** Patterns for source paths, built-in modules and the names of generated codecs. */
 const unusedFeatures = {
   'key stores and tokens': /node_modules\/(node-forge|jks-js|jose)\//,
-  TLS: /listener\/src\/tls-listeners|security\/src\/(tls-options|throw-away-certificates)/,
+  TLS: /listener\/src\/tls-listeners|security\/src\/(tls-options|test-certificates)/,
   SASL: /broker\/src\/sasl\/(session|plain|scram|oauth)/,
-  'inter-node authentication': /link-security\/(link-guard|handshake)/,
+  'inter-node authentication': /link-security\/(link-authenticator|handshake)/,
   'the console': /packages\/(console|web|admin)\/src\/|@bufbuild/,
-  'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|inner)\//,
+  'the schema registry': /packages\/(registry|schema)\/src\/|server\/src\/(registry|in-process)\//,
   'consumer groups': /coordinator\/src\/(group\/|consumer\/heartbeat)/,
   'share groups': /coordinator\/src\/share\/|share-state-shard|share\/share-partition/,
   transactions: /coordinator\/src\/transaction\/transaction-shard/,

@@ -13,10 +13,11 @@ function releasedElectLeader() {
   const files = ['compared-copies', 'partition-state-machine'].map(name => {
     const args = ['show', `${release}:packages/controller/src/${name}.ts`]
     const source = execFileSync('git', args, { cwd: import.meta.dirname, encoding: 'utf8' })
-    // Two fields of the rule's input have other names in the model.
+    // Three fields of the rule's input have other names in the model.
     return stripTypeScriptTypes(source)
       .replaceAll(/^import .*$|^export /gm, '')
       .replaceAll(/\bcopyOf\b/g, 'reportedLog')
+      .replaceAll(/\bisDamaged\b/g, 'isCorrupt')
       .replaceAll(/\bformerEndOffset\b/g, 'previousEndOffset')
   })
   return runInThisContext(`noLeader => {${files.join('\n')}\nreturn electLeader }`)(noLeader)

@@ -65,7 +65,7 @@ class Ledger {
       findTopics: async () => [await this.#client.topic(topic)],
       groupId,
       readCommitted: false,
-      startAt: earliest,
+      autoOffsetReset: earliest,
       autoCommitMs: 60_000,
       member: { protocol },
       onOffsetReset: () => {},
@@ -74,7 +74,7 @@ class Ledger {
     while (next < this.endOffset) {
       for (const record of await subscription.poll(100)) {
         assert.equal(record.offset, next++)
-        subscription.done(record)
+        subscription.markProcessed(record)
       }
     }
     await subscription.close()

@@ -8,7 +8,7 @@ import { Load } from '@trimaran/chaos/load/load'
 import { singleTopic } from '@trimaran/chaos/load/topics'
 import { loadConfig } from '@trimaran/config/server-config'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
-import { openLinkGuard } from '@trimaran/transport/link-security/open-guard'
+import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-guard'
 import { encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import { ClusterClient } from 'trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
@@ -53,16 +53,16 @@ async function startCluster(name: string, nodeIds: number[], main: string) {
 async function outsider(cluster: SecuredCluster, credentials = null) {
   const nodeId = 9
   const overrides = { ...cluster.settingsOf(nodeId), ...credentials }
-  const guard = credentials && (await openLinkGuard(loadConfig({ overrides }), () => {}))
-  const transport = await GrpcTransport.load(guard)
+  const authenticator = credentials && (await openLinkAuthenticator(loadConfig({ overrides }), () => {}))
+  const transport = await GrpcTransport.load(authenticator)
   onTestFinished(() => transport.close())
   const attempt = (toNodeId: number): Promise<string> => {
     const claim = { clusterId, nodeId, toNodeId }
     const { nodePort } = cluster.portsOf(toNodeId)
     const link = transport.dial(host, nodePort, { claim, host, onResponse() {} })
     const address = { host, port: cluster.portsOf(nodeId).nodePort }
-    const empty = { authorizerDigest: '', relocation: null, controllerSettings: [] }
-    const hello = { ...claim, ...address, ...empty, incarnationId: clusterId, hasLanes: true }
+    const empty = { authorizerDigest: '', copyDetection: null, controllerSettings: [] }
+    const hello = { ...claim, ...address, ...empty, incarnationId: clusterId, supportsMultiplexing: true }
     link.write(encodeEnvelope({ kind: 'hello', hello }))
     return new Promise(resolve => {
       link.onMessage(() => resolve('linked'))

@@ -4,10 +4,10 @@ import { join } from 'node:path'
 import { judge } from '@trimaran/chaos/history'
 import { HistoryFile, readHistory } from '@trimaran/chaos/history-file'
 import { Load } from '@trimaran/chaos/load/load'
-import { cleaningSettings, topicsWithCompaction } from '@trimaran/chaos/load/topics'
+import { logCleanerSettings, topicsWithCompaction } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { ClusterClient } from 'trimaran/client'
 import { expect, onTestFinished, test } from 'vitest'
 import { startGroupWorkload } from '../chaos/group-workload.ts'
@@ -68,7 +68,7 @@ test.for([
     const scratch = mkdtempSync(join(tmpdir(), 'trimaran-upgrade-'))
     onTestFinished(() => rmSync(scratch, { recursive: true, force: true }))
     const oldMain = await unpackRelease(commit, scratch)
-    const settings = { ...cleaningSettings, ...transactionSettings }
+    const settings = { ...logCleanerSettings, ...transactionSettings }
     const cluster = new CliCluster({ port: await allocatePorts(), settings })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
@@ -129,7 +129,7 @@ test.skipIf(!hasRelease(release))(
     const oldMain = await unpackRelease(release, scratch)
     const cluster = new CliCluster({
       port: await allocatePorts(),
-      settings: { ...cleaningSettings, ...transactionSettings },
+      settings: { ...logCleanerSettings, ...transactionSettings },
     })
     onTestFinished(() => cluster.destroy())
     await cluster.launch(oldMain)
@@ -142,7 +142,7 @@ test.skipIf(!hasRelease(release))(
       await mixed.restartAs('new', node)
       await load.goesOn()
     }
-    const authority = createAuthority()
+    const authority = createCertificateAuthority()
     writeFileSync(join(scratch, 'ca.pem'), authority.certificate)
     for (const node of cluster.nodeIds) {
       const { key, certificate } = issueCertificate(authority, { subject: `node-${node}` })

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { fetchStatus } from '@trimaran/local-cluster/processes/node-status'
 import { untilRecovered } from '@trimaran/local-cluster/processes/wait-until'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import type { NodeStatus } from '@trimaran/server'
 import { type Settings, statusTimeoutMs } from '../support/cli-cluster.ts'
 import { allocatePorts } from '../support/ports.ts'
@@ -27,7 +27,7 @@ export const brokerUser = (user: string): Settings => ({
 /** Node processes with SASL_SSL, SCRAM and ACLs, each with its own program and credentials. */
 export class SecuredCluster {
   readonly nodeIds: readonly number[]
-  readonly authority = createAuthority()
+  readonly authority = createCertificateAuthority()
   readonly #directory: string
   readonly #running = new Map<number, ChildProcess>()
   /** The output of all nodes. */

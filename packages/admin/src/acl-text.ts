@@ -1,5 +1,5 @@
 /** Parses and formats ACLs in CLI syntax: `alice`, `describe-configs`, `topic orders-*`. */
-import { type AclResource, operationNamed } from './acls.ts'
+import { type AclResource, operationByName } from './acls.ts'
 import { userPrincipal } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import {
@@ -25,7 +25,7 @@ export interface ResourceOptions {
 const codeName = (codes: Readonly<Record<string, number>>, code: number): string =>
   aclCodeName(codes, code).toLowerCase().replaceAll('_', '-')
 
-export const operationWord = (code: number): string => codeName(aclOperations, code)
+export const formatOperation = (code: number): string => codeName(aclOperations, code)
 
 /** User names may contain colons (OAuth names do), and `User` is the only principal type. */
 export function toUserPrincipal(user: string): string {
@@ -34,11 +34,11 @@ export function toUserPrincipal(user: string): string {
 }
 
 export function parseOperation(operationText: string): number {
-  const operation = operationNamed(operationText)
+  const operation = operationByName(operationText)
   if (operation !== undefined) return operation
   const validOperations = Object.values(aclOperations).filter(code => code !== aclOperations.any)
   throw new UsageError(
-    `"${operationText}" is not a valid operation. Valid operations: ${validOperations.map(operationWord).join(', ')}.`,
+    `"${operationText}" is not a valid operation. Valid operations: ${validOperations.map(formatOperation).join(', ')}.`,
   )
 }
 
@@ -75,14 +75,14 @@ export function pairOperations(
     )
     if (supported.length > 0) return supported.map(operation => ({ ...resource, operation }))
     const validOperations =
-      operationsByResourceType[resource.resourceType]?.map(operationWord) ?? []
+      operationsByResourceType[resource.resourceType]?.map(formatOperation) ?? []
     throw new UsageError(
       `A ${codeName(resourceTypes, resource.resourceType)} supports the operations ${validOperations.join(', ')}, but not ${operationList}.`,
     )
   })
   const unused = operations.find(operation => !pairs.some(pair => pair.operation === operation))
   if (unused === undefined) return pairs
-  throw new UsageError(`None of these resources supports the operation ${operationWord(unused)}.`)
+  throw new UsageError(`None of these resources supports the operation ${formatOperation(unused)}.`)
 }
 
 export function resourceText({ resourceType, resourceName, patternType }: AclResource): string {
@@ -95,7 +95,7 @@ export function resourceText({ resourceType, resourceName, patternType }: AclRes
 export const aclJson = (acl: Acl) => ({
   permission: codeName(aclPermissions, acl.permissionType),
   principal: acl.principal,
-  operation: operationWord(acl.operation),
+  operation: formatOperation(acl.operation),
   resourceType: codeName(resourceTypes, acl.resourceType),
   resourceName: acl.resourceName,
   patternType: codeName(patternTypes, acl.patternType),

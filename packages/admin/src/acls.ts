@@ -20,7 +20,7 @@ export type AclResource = Pick<Acl, 'resourceType' | 'resourceName' | 'patternTy
 const normalizeName = (name: string): string => name.replaceAll(/[-_\s]/g, '').toLowerCase()
 
 /** Accepts `DescribeConfigs`, `describe-configs` and `DESCRIBE_CONFIGS`. */
-export function operationNamed(name: string): number | undefined {
+export function operationByName(name: string): number | undefined {
   const found = Object.entries(aclOperations).find(
     ([key]) => normalizeName(key) === normalizeName(name),
   )

@@ -5,8 +5,8 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
-import { withDetails } from '@trimaran/client/error-details'
-import { denialText, isDenial } from '@trimaran/client/outcome'
+import { withErrorDetails } from '@trimaran/client/error-details'
+import { authorizationErrorText, isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
@@ -35,7 +35,7 @@ export interface ItemStatus extends ResponseStatus {
 export function errorMessageOf(status: ItemStatus): string | null {
   const { errorCode, errorMessage = null, name, resourceName } = status
   const { topic = name ?? resourceName, groupId: group = resourceName } = status
-  return denialText(errorCode, { topic, group }) ?? errorMessage
+  return authorizationErrorText(errorCode, { topic, group }) ?? errorMessage
 }
 
 /** An error code returned by the cluster. The kafka-*.sh scripts print it as a Java exception. */
@@ -47,7 +47,7 @@ export class ResponseError extends CliError {
     const errorMessage = errorMessageOf(status)
     super(printable(outcomeText(errorCode, errorMessage)))
     this.status = { errorCode, errorMessage }
-    withDetails(this, { errorCode, topic: status.topic ?? status.name ?? status.resourceName })
+    withErrorDetails(this, { errorCode, topic: status.topic ?? status.name ?? status.resourceName })
   }
 }
 
@@ -59,12 +59,12 @@ export function requireSuccess(status: ItemStatus): void {
  * Like `client.metadata`, but throws for a topic that the user may not describe, which would
  * otherwise look empty.
  */
-export async function permittedTopics(
+export async function fetchAuthorizedTopics(
   client: ClusterClient,
   names: readonly string[] | null,
 ): Promise<readonly TopicMetadata[]> {
   const { topics } = await client.metadata(names)
-  const denied = topics.find(({ errorCode }) => isDenial(errorCode))
+  const denied = topics.find(({ errorCode }) => isAuthorizationErrorCode(errorCode))
   if (denied !== undefined) throw new ResponseError(denied)
   return topics
 }

@@ -16,7 +16,7 @@ export const configSources = {
 } as const
 
 /** A topic, group or broker. An empty broker name means the cluster-wide default. */
-export interface Resource {
+export interface ConfigResource {
   readonly resourceType: number
   readonly resourceName: string
 }
@@ -25,21 +25,21 @@ export interface Resource {
 export type ConfigChange = readonly [key: string, value: string | null]
 const operations = { set: 0, delete: 1 }
 
-export const topicResource = (resourceName: string): Resource => ({
+export const topicResource = (resourceName: string): ConfigResource => ({
   resourceType: resourceTypes.topics,
   resourceName,
 })
-export const brokerResource = (resourceName: string): Resource => ({
+export const brokerResource = (resourceName: string): ConfigResource => ({
   resourceType: resourceTypes.brokers,
   resourceName,
 })
-export const groupResource = (resourceName: string): Resource => ({
+export const groupResource = (resourceName: string): ConfigResource => ({
   resourceType: resourceTypes.groups,
   resourceName,
 })
 
 /** Returns the source of values that were set for exactly this resource. */
-export function overrideSourceOf({ resourceType, resourceName }: Resource): number {
+export function overrideSourceOf({ resourceType, resourceName }: ConfigResource): number {
   if (resourceType === resourceTypes.topics) return configSources.topic
   if (resourceType === resourceTypes.groups) return configSources.group
   return resourceName === '' ? configSources.allBrokers : configSources.broker
@@ -48,7 +48,7 @@ export function overrideSourceOf({ resourceType, resourceName }: Resource): numb
 /** Requests all keys unless `keys` is given. */
 export async function describeConfigs(
   broker: Pick<ClusterClient, 'request'>,
-  resources: readonly Resource[],
+  resources: readonly ConfigResource[],
   {
     keys,
     includeSynonyms = false,
@@ -69,11 +69,11 @@ export async function describeConfigs(
 
 export const alterConfigs = (
   broker: Pick<ClusterClient, 'request'>,
-  resources: readonly Resource[],
+  resources: readonly ConfigResource[],
   changes: readonly ConfigChange[],
   options: { readonly validateOnly?: boolean } = {},
 ): Promise<readonly ResponseStatus[]> =>
-  alterEach(
+  alterConfigsPerResource(
     broker,
     resources.map(resource => [resource, changes]),
     options,
@@ -83,9 +83,9 @@ export const alterConfigs = (
 const resourcesPerRequestMax = 1000
 
 /** Applies a separate list of changes to each resource. */
-export async function alterEach(
+export async function alterConfigsPerResource(
   broker: Pick<ClusterClient, 'request'>,
-  alterations: readonly (readonly [Resource, readonly ConfigChange[]])[],
+  alterations: readonly (readonly [ConfigResource, readonly ConfigChange[]])[],
   { validateOnly = false } = {},
 ): Promise<readonly ResponseStatus[]> {
   const all = alterations.map(([resource, changes]) => ({
@@ -125,4 +125,4 @@ export async function alterBrokerConfigs(
   return (await Promise.all(ids.map(alter))).flat()
 }
 
-export const toDefault = (key: string): ConfigChange => [key, null]
+export const resetToDefault = (key: string): ConfigChange => [key, null]

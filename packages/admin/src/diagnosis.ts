@@ -6,7 +6,7 @@
 import { ClientError, ConnectionError, type ClusterClient, type Metadata } from '@trimaran/client'
 import type { ClusterEvent, NodeId } from '@trimaran/common'
 import { latestEventVersions } from '@trimaran/journal/file-format'
-import { lossEvidenceAt } from '@trimaran/diagnostics/findings/unchecked'
+import { dataLossEventFilter } from '@trimaran/diagnostics/findings/unchecked'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
 import {
   evaluateRunningCluster,
@@ -42,7 +42,7 @@ export interface DiagnosisOptions extends RemedyContext {
   /** How many recent events to read per stream and node. The cause of a problem may be days old. */
   readonly eventsMax?: number | undefined
   /** Events from other sources, such as the journal files of a node that is down. */
-  readonly moreEvents?: readonly ClusterEvent[] | undefined
+  readonly extraEvents?: readonly ClusterEvent[] | undefined
   /** A previous diagnosis from the same client. Its events are not fetched again. */
   readonly previous?: Diagnosis | undefined
   /** Also fetches the offsets of each replica, for `responses`. */
@@ -55,7 +55,7 @@ export interface DiagnosisOptions extends RemedyContext {
  * The raw responses from which the health snapshot was built, for callers that display more detail
  * without querying the nodes again.
  */
-export interface Responses {
+export interface DiagnosisResponses {
   readonly brokers: readonly RegisteredBroker[]
   readonly descriptions: Descriptions
   readonly metadata: Metadata
@@ -63,9 +63,9 @@ export interface Responses {
 }
 
 export interface Diagnosis {
-  readonly responses: Responses
+  readonly responses: DiagnosisResponses
   readonly verdict: HealthVerdict
-  readonly view: HealthSnapshot
+  readonly snapshot: HealthSnapshot
   /** The events as reported by the nodes. `history` is their merged form. */
   readonly events: readonly ClusterEvent[]
   readonly history: EventHistory
@@ -87,12 +87,12 @@ export async function diagnose(
   const brokers = await registeredBrokers(client)
   const nodeQuery = { nodes: brokers, timeoutMs }
   const query = { topics: null, includeReplicas: options.includeReplicas === true }
-  const [{ answers: descriptions, securityErrors }, journals] = await Promise.all([
+  const [{ responses: descriptions, securityErrors }, journals] = await Promise.all([
     queryAllNodes(client, connection => describeNode(connection, query), nodeQuery),
     fetchEvents(
       client,
       // `search` also fetches older events that show data loss, even beyond `limit`.
-      { ...nodeQuery, limit, search: lossEvidenceAt(Date.now()) },
+      { ...nodeQuery, limit, search: dataLossEventFilter(Date.now()) },
       options.previous,
     ),
   ])
@@ -105,7 +105,7 @@ export async function diagnose(
   const minIsrByTopic = isTrimaran
     ? reportedMinIsr(descriptions)
     : await fetchMinIsr(client, metadata)
-  const view = {
+  const snapshot = {
     nowMs: Date.now(),
     via,
     nodes: nodeSnapshots(responses, journals, securityErrors),
@@ -113,15 +113,15 @@ export async function diagnose(
     quorumRecoveredAtMs: mostCurrentNode(descriptions)?.quorumRecoveredAtMs ?? -1,
     topics: topicSnapshots(metadata, minIsrByTopic, descriptions),
   }
-  const history = new EventHistory([...journals.events, ...(options.moreEvents ?? [])], {
+  const history = new EventHistory([...journals.events, ...(options.extraEvents ?? [])], {
     paused,
-    nowMs: view.nowMs,
+    nowMs: snapshot.nowMs,
   })
   const { events, reportingNodes, unresponsive, isTruncated, searchGaps } = journals
-  const verdict = evaluateRunningCluster(view, history, options)
+  const verdict = evaluateRunningCluster(snapshot, history, options)
   return {
     verdict,
-    view,
+    snapshot,
     responses,
     events,
     history,
@@ -152,7 +152,7 @@ async function fetchEvents(
     return describeEvents(client, query)
   const recent = await describeEvents(client, {
     ...query,
-    sinceMs: previous.view.nowMs - overlapMs,
+    sinceMs: previous.snapshot.nowMs - overlapMs,
   })
   // A node that has come back has older events that were never fetched.
   if (recent.reportingNodes.some(id => !previous.reportingNodes.includes(id)))
@@ -198,7 +198,7 @@ async function fetchQuorumHealth(
 }
 
 function nodeSnapshots(
-  { brokers, descriptions, metadata, quorum }: Responses,
+  { brokers, descriptions, metadata, quorum }: DiagnosisResponses,
   journals: DescribedEvents,
   securityErrors: ReadonlyMap<NodeId, Error>,
 ): NodeSnapshot[] {
@@ -345,7 +345,7 @@ function topicSnapshots(
             isr,
             offlineReplicas,
             blockers: blockers.get(`${partition} ${name}`) ?? [],
-            isBelowMinimum: underMinIsrKeys.has(`${leader} ${partition} ${name}`),
+            isReportedUnderMinIsr: underMinIsrKeys.has(`${leader} ${partition} ${name}`),
           }),
         ),
     }

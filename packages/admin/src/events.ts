@@ -9,8 +9,8 @@ import {
   lastTimeOf,
   latestEventVersions,
   parseLines,
-  type Stream,
-  streams,
+  type JournalStream,
+  journalStreams,
 } from '@trimaran/journal/file-format'
 import { privateApis } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
@@ -22,7 +22,7 @@ import { queryAllNodes, type NodeAddress, nodeTimeoutMs } from './every-node.ts'
  */
 interface EventSearch {
   readonly sinceMs: number
-  readonly streams: readonly Stream[]
+  readonly streams: readonly JournalStream[]
   readonly matches: (event: ClusterEvent) => boolean
 }
 
@@ -33,7 +33,7 @@ export interface EventQuery {
   /** Paging stops once one stream of a node has returned this many events. */
   readonly limit?: number
   readonly search?: EventSearch
-  readonly streams?: readonly Stream[]
+  readonly streams?: readonly JournalStream[]
   /** Defaults to all brokers, including fenced ones. */
   readonly nodes?: readonly NodeAddress[]
   /** The timeout for each node's first pages. */
@@ -73,9 +73,9 @@ class StreamReader {
   #readCount = 0
   readonly #search: EventSearch | undefined
   readonly #connection: KafkaConnection
-  readonly #request: { readonly stream: Stream; readonly sinceMs: number; readonly untilMs: number }
+  readonly #request: { readonly stream: JournalStream; readonly sinceMs: number; readonly untilMs: number }
 
-  constructor(connection: KafkaConnection, stream: Stream, query: EventQuery) {
+  constructor(connection: KafkaConnection, stream: JournalStream, query: EventQuery) {
     const { sinceMs = 0, untilMs = Infinity } = query
     this.#connection = connection
     this.#search = query.search?.streams.includes(stream) ? query.search : undefined
@@ -124,24 +124,24 @@ export async function describeEvents(
 ): Promise<DescribedEvents> {
   const readFirstPages = async (connection: KafkaConnection): Promise<StreamReader[] | null> => {
     if (connection.versionOf(privateApis.describeEvents) === null) return null
-    const requestedStreams = query.streams ?? streams
+    const requestedStreams = query.streams ?? journalStreams
     return Promise.all(
       requestedStreams.map(stream => new StreamReader(connection, stream, query).readPage()),
     )
   }
-  const { answers, silent: unresponsive } = await queryAllNodes(client, readFirstPages, query)
-  const readers = [...answers.values()].flatMap(each => each ?? [])
+  const { responses, unresponsive } = await queryAllNodes(client, readFirstPages, query)
+  const readers = [...responses.values()].flatMap(each => each ?? [])
   await Promise.all(readers.map(reader => reader.readRest(query.limit ?? defaultLimit)))
-  const nodeIds = [...answers.keys()]
+  const nodeIds = [...responses.keys()]
   return {
     events: latestEventVersions(readers.flatMap(({ events }) => events.toReversed())).sort(
       (a, b) => a.time - b.time,
     ),
-    reportingNodes: nodeIds.filter(nodeId => answers.get(nodeId) !== null),
+    reportingNodes: nodeIds.filter(nodeId => responses.get(nodeId) !== null),
     unresponsive,
-    unsupported: nodeIds.filter(nodeId => answers.get(nodeId) === null),
+    unsupported: nodeIds.filter(nodeId => responses.get(nodeId) === null),
     isTruncated: readers.some(({ cursor, hasDiscarded }) => cursor !== null || hasDiscarded),
-    searchGaps: [...answers].flatMap(([nodeId, nodeReaders]) =>
+    searchGaps: [...responses].flatMap(([nodeId, nodeReaders]) =>
       (nodeReaders ?? [])
         .filter(each => each.isSearchIncomplete)
         .map(({ oldestMs }) => ({ nodeId, untilMs: oldestMs })),

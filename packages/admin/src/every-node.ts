@@ -17,9 +17,9 @@ export interface RegisteredBroker extends NodeAddress {
 
 export interface NodeResponses<T> {
   /** The response of each node that responded, in the order in which the nodes were listed. */
-  readonly answers: ReadonlyMap<NodeId, T>
+  readonly responses: ReadonlyMap<NodeId, T>
   /** Nodes that were unreachable or timed out. */
-  readonly silent: readonly NodeId[]
+  readonly unresponsive: readonly NodeId[]
   /** The TLS or SASL error of each unresponsive node that has one. */
   readonly securityErrors: ReadonlyMap<NodeId, Error>
 }
@@ -85,5 +85,5 @@ export async function queryAllNodes<T>(
   const [securityError] = securityErrors.values()
   if (responses.size === 0 && securityError !== undefined) throw securityError
   const unresponsive = nodes.map(({ nodeId }) => nodeId).filter(nodeId => !responses.has(nodeId))
-  return { answers: responses, silent: unresponsive, securityErrors }
+  return { responses, unresponsive, securityErrors }
 }

@@ -9,7 +9,7 @@ import {
   ProtocolError,
   type IncomingResponseOf,
 } from '@trimaran/protocol'
-import { byPartition } from './partitions.ts'
+import { comparePartitions } from './partitions.ts'
 
 export const groupTypes = ['classic', 'consumer', 'share'] as const
 export type GroupType = (typeof groupTypes)[number]
@@ -123,7 +123,7 @@ function decodeAssignment(encoded: Uint8Array): AssignedPartition[] {
       .assignedPartitions.flatMap(({ topic, partitions }) =>
         partitions.map(partition => ({ topic, partition })),
       )
-      .toSorted(byPartition)
+      .toSorted(comparePartitions)
   } catch (error) {
     if (error instanceof ProtocolError) return []
     throw error
@@ -161,7 +161,7 @@ const flattenAssignment = (assignment: ConsumerOrShareGroup['members'][number]['
     .flatMap(({ topicName: topic, partitions }) =>
       partitions.map(partition => ({ topic, partition })),
     )
-    .toSorted(byPartition)
+    .toSorted(comparePartitions)
 
 /**
  * Returns the partitions that a member must revoke (`givesUp`) and acquire (`waitsFor`) to reach

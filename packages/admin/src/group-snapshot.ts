@@ -4,19 +4,19 @@
  * sends the requests of one snapshot, and skips nodes that do not respond.
  */
 import type { Metadata } from '@trimaran/client'
-import { isDenial } from '@trimaran/client/outcome'
+import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { describeMemberships, groupTypes, type DescribedMember } from './group-members.ts'
 import { requestGroups, type ListedGroup } from './groups.ts'
-import { splitIntoChunks, type NodeRound } from './node-round.ts'
+import { splitIntoChunks, type RequestRound } from './node-round.ts'
 import {
-  distinct,
+  distinctPartitions,
   partitionsWithLeaders,
-  logBounds,
+  fetchOffsetBounds,
   type PartitionWithLeader,
 } from './leader-queries.ts'
-import { byPartition } from './partitions.ts'
+import { comparePartitions } from './partitions.ts'
 import { describeShareOffsets } from './share-offsets.ts'
 
 export interface GroupPartition extends PartitionWithLeader {
@@ -36,7 +36,7 @@ export interface GroupPartition extends PartitionWithLeader {
   readonly stable: number | null
 }
 
-export interface SurveyedGroup extends ListedGroup {
+export interface GroupWithOffsets extends ListedGroup {
   /**
    * True if the user may list the group but not describe it. DESCRIBE on the cluster lists a group,
    * but only DESCRIBE on the group shows its members and offsets.
@@ -53,7 +53,7 @@ export interface SurveyedGroup extends ListedGroup {
 }
 
 export interface GroupsSnapshot {
-  readonly groups: readonly SurveyedGroup[]
+  readonly groups: readonly GroupWithOffsets[]
   readonly topics: Metadata['topics']
   /** Coordinators that are still loading their groups. */
   readonly loading: readonly number[]
@@ -71,13 +71,13 @@ interface FetchedOffsets {
   readonly offsets: ReadonlyMap<string, Position>
 }
 
-interface CoordinatorGroup extends Omit<SurveyedGroup, 'partitions'> {
+interface CoordinatorGroup extends Omit<GroupWithOffsets, 'partitions'> {
   readonly offsets: FetchedOffsets['offsets'] | null
 }
 
 /** Describes all groups, or only `groupId`. */
 export async function describeAllGroups(
-  round: NodeRound,
+  round: RequestRound,
   groupId?: string,
 ): Promise<GroupsSnapshot> {
   const { brokers, topics } = await round.metadata(null)
@@ -92,13 +92,13 @@ export async function describeAllGroups(
     groupPositions: groupPartitions(group, existingPartitions),
   }))
   const groupOffsets = withPartitions.flatMap(each => each.groupPositions ?? [])
-  const ends = await logBounds(round, distinct(groupOffsets), 'end')
-  const lagging = distinct(
+  const ends = await fetchOffsetBounds(round, distinctPartitions(groupOffsets), 'end')
+  const lagging = distinctPartitions(
     groupOffsets.filter(each => (each.offset ?? 0) < (ends.get(toPartitionName(each)) ?? 0)),
   )
   const [starts, stableOffsets] = await Promise.all([
-    logBounds(round, lagging, 'start'),
-    logBounds(round, lagging, 'stable'),
+    fetchOffsetBounds(round, lagging, 'start'),
+    fetchOffsetBounds(round, lagging, 'stable'),
   ])
   const groups = withPartitions.map(({ group: { offsets: _, ...group }, groupPositions }) => ({
     ...group,
@@ -137,12 +137,12 @@ function groupPartitions(
         ? []
         : [{ ...position, offset: null, ...offsets.get(name), member }]
     })
-    .toSorted(byPartition)
+    .toSorted(comparePartitions)
 }
 
 /** Resolves to null while the coordinator is loading. */
 async function describeCoordinatorGroups(
-  round: NodeRound,
+  round: RequestRound,
   nodeId: number,
   onlyGroupId?: string,
 ): Promise<CoordinatorGroup[] | null> {
@@ -171,7 +171,7 @@ async function describeCoordinatorGroups(
         fetched.get(groupId) ?? shared.get(groupId),
       ]
       const isDescribed = group?.errorCode === errorCodes.NONE && group.state !== 'Dead'
-      const isDenied = isDenial(committed?.errorCode ?? errorCodes.NONE)
+      const isDenied = isAuthorizationErrorCode(committed?.errorCode ?? errorCodes.NONE)
       reported.push({
         groupId,
         protocolType,
@@ -192,7 +192,7 @@ async function describeCoordinatorGroups(
 const normalizeGroupType = (groupType: string): string => groupType.toLowerCase() || 'classic'
 
 async function describeActiveGroups(
-  round: NodeRound,
+  round: RequestRound,
   nodeId: number,
   byType: ReadonlyMap<string, readonly ListedGroup[]>,
 ) {
@@ -208,7 +208,7 @@ async function describeActiveGroups(
 }
 
 async function fetchShareOffsets(
-  round: NodeRound,
+  round: RequestRound,
   nodeId: number,
   ids: readonly string[],
 ): Promise<Map<string, FetchedOffsets>> {
@@ -225,7 +225,7 @@ async function fetchShareOffsets(
 }
 
 async function fetchOffsets(
-  round: NodeRound,
+  round: RequestRound,
   nodeId: number,
   ids: readonly string[],
 ): Promise<Map<string, FetchedOffsets>> {

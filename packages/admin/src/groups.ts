@@ -3,7 +3,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition, KafkaConnection } from '@trimaran/client'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
 import { describeMemberships, groupTypes, type Membership } from './group-members.ts'
-import { byTopic, type PartitionOutcome } from './partitions.ts'
+import { groupByTopic, type PartitionOutcome } from './partitions.ts'
 
 export interface ListedGroup {
   readonly groupId: string
@@ -82,7 +82,7 @@ export async function deleteOffsets(
   const coordinator = await client.coordinator(groupId)
   const { errorCode, topics } = await coordinator.request(apis.offsetDelete, {
     groupId,
-    topics: byTopic(partitions, ({ partition }) => ({ partitionIndex: partition })),
+    topics: groupByTopic(partitions, ({ partition }) => ({ partitionIndex: partition })),
   })
   if (errorCode !== errorCodes.NONE)
     return { errorCode, outcomes: partitions.map(each => ({ ...each, errorCode })) }

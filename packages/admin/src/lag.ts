@@ -9,7 +9,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, type Lag } from '@trimaran/common'
 import type { DescribedMember } from './group-members.ts'
 import { logOffsetsSkippingOffline } from './log-offsets.ts'
-import { byPartition } from './partitions.ts'
+import { comparePartitions } from './partitions.ts'
 import { fetchShareOffsets } from './share-offsets.ts'
 
 export interface PartitionLag extends AssignedPartition, Lag {
@@ -35,7 +35,7 @@ export async function groupLags(
   const unassigned = committed.filter(each => !names.has(toPartitionName(each)))
   const partitionsWithOwner = [...owned, ...unassigned.map(each => ({ ...each, member: null }))]
   const rangeOf = await logRanges(client, partitionsWithOwner)
-  return partitionsWithOwner.toSorted(byPartition).map(({ topic, partition, member }) => {
+  return partitionsWithOwner.toSorted(comparePartitions).map(({ topic, partition, member }) => {
     const name = toPartitionName({ topic, partition })
     const { offset = null, leaderEpoch = -1 } = commits.get(name) ?? {}
     const { start, end } = rangeOf(name)

@@ -6,7 +6,7 @@ import { earliest, latest, type AssignedPartition, type Metadata } from '@trimar
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, decodeBatch, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
-import { splitIntoChunks, type NodeRound } from './node-round.ts'
+import { splitIntoChunks, type RequestRound } from './node-round.ts'
 
 export interface PartitionWithLeader extends AssignedPartition {
   /** The id is −1 if the partition has no leader. */
@@ -58,8 +58,8 @@ const listOffsetsQueries = {
  * Returns log start offsets, high watermarks or last stable offsets, keyed by `topic-partition`.
  * Partitions whose leader does not report one are omitted.
  */
-export async function logBounds(
-  round: NodeRound,
+export async function fetchOffsetBounds(
+  round: RequestRound,
   partitions: readonly PartitionWithLeader[],
   bound: keyof typeof listOffsetsQueries,
 ): Promise<Map<string, number>> {
@@ -93,7 +93,7 @@ const decompressedBytesMax = 2 * 1024 * 1024
  * to find it.
  */
 export async function firstRecordTime(
-  round: NodeRound,
+  round: RequestRound,
   target: PartitionWithLeader,
   offset: number,
 ): Promise<{ readonly time: RecordTime; readonly bytes: number }> {
@@ -116,7 +116,7 @@ export async function firstRecordTime(
   return { time: 'unknown', bytes }
 }
 
-async function fetchOneBatch(round: NodeRound, target: PartitionWithLeader, fetchOffset: number) {
+async function fetchOneBatch(round: RequestRound, target: PartitionWithLeader, fetchOffset: number) {
   // A leader always returns the complete first batch, however low the limit is.
   const limitBytes = 1024
   const partitions = [{ partition: target.partition, fetchOffset, partitionMaxBytes: limitBytes }]
@@ -152,6 +152,6 @@ function recordTimestamp(
   }
 }
 
-export const distinct = <P extends AssignedPartition>(partitions: Iterable<P>): P[] => [
+export const distinctPartitions = <P extends AssignedPartition>(partitions: Iterable<P>): P[] => [
   ...new Map(Array.from(partitions, each => [toPartitionName(each), each])).values(),
 ]

@@ -1,14 +1,14 @@
 /** Starts, tracks and cancels moves between the log directories of a broker (KIP-113). */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type AssignedPartition, type ClusterClient, outcomeText } from '@trimaran/client'
-import { isDenial } from '@trimaran/client/outcome'
+import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { partitionName, toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describeLogDirs, isOnline, type LogDirsByNode, queryLogDirs } from './log-dirs.ts'
-import { byPartition, byTopic } from './partitions.ts'
-import { anyLogDir, type Move } from './reassign-plan.ts'
+import { comparePartitions, groupByTopic } from './partitions.ts'
+import { anyLogDir, type PartitionAssignment } from './reassign-plan.ts'
 
 interface Replica extends AssignedPartition {
   readonly nodeId: number
@@ -41,7 +41,7 @@ export const distinctNodes = (replicas: readonly Replica[]): number[] => [
 ]
 
 /** Returns the replicas for which a plan names a directory, sorted by broker and partition. */
-export const logDirTargets = (plan: readonly Move[]): LogDirTarget[] =>
+export const logDirTargets = (plan: readonly PartitionAssignment[]): LogDirTarget[] =>
   plan
     .flatMap(({ topic, partition, replicas, logDirs }) =>
       replicas.map((nodeId, index) => ({
@@ -52,7 +52,7 @@ export const logDirTargets = (plan: readonly Move[]): LogDirTarget[] =>
       })),
     )
     .filter(({ to }) => to !== anyLogDir)
-    .toSorted((a, b) => a.nodeId - b.nodeId || byPartition(a, b))
+    .toSorted((a, b) => a.nodeId - b.nodeId || comparePartitions(a, b))
 
 /** Warns and returns null if DescribeLogDirs is denied, or unsupported as on a controller. */
 export async function tryLogDirQuery<T>(
@@ -67,7 +67,7 @@ export async function tryLogDirQuery<T>(
   try {
     return await query()
   } catch (error) {
-    if (!(error instanceof ResponseError && isDenial(error.status.errorCode))) throw error
+    if (!(error instanceof ResponseError && isAuthorizationErrorCode(error.status.errorCode))) throw error
     warn(`Ignoring log directories, because they cannot be described: ${error.message}`)
     return null
   }
@@ -81,17 +81,17 @@ export async function tryLogDirQuery<T>(
  */
 export async function resolvePlanLogDirs(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
   warn: (message: string) => void,
-): Promise<readonly Move[]> {
+): Promise<readonly PartitionAssignment[]> {
   const targets = logDirTargets(plan)
   if (targets.length === 0) return plan
   const described = await tryLogDirQuery(client, () => queryLogDirs(client, null, []), warn)
   if (described === null) return plan.map(move => withoutLogDirs(move, move.replicas))
-  const hasMultipleLogDirs = [...described.answers.values()].some(({ length }) => length > 1)
+  const hasMultipleLogDirs = [...described.responses.values()].some(({ length }) => length > 1)
   const ignored: number[] = []
   for (const [nodeId, onNode] of Map.groupBy(targets, each => each.nodeId)) {
-    const [first, second] = described.answers.get(nodeId) ?? []
+    const [first, second] = described.responses.get(nodeId) ?? []
     if (second !== undefined) continue
     if (first === undefined && hasMultipleLogDirs) {
       warn(`Node ${nodeId} is not available. Its log directory moves resume when it returns.`)
@@ -105,7 +105,7 @@ export async function resolvePlanLogDirs(
   return plan.map(move => withoutLogDirs(move, ignored))
 }
 
-function withoutLogDirs({ logDirs, ...move }: Move, nodeIds: readonly number[]): Move {
+function withoutLogDirs({ logDirs, ...move }: PartitionAssignment, nodeIds: readonly number[]): PartitionAssignment {
   const paths = move.replicas.map((id, index) =>
     nodeIds.includes(id) ? anyLogDir : (logDirs?.[index] ?? anyLogDir),
   )
@@ -135,10 +135,10 @@ export const activeLogDirMoves = (nodes: LogDirsByNode): ReplicaLocation[] =>
 /** Adds the current directories to assignments. A replica that is offline gets `any`. */
 export async function withCurrentLogDirs(
   client: ClusterClient,
-  assignments: readonly Move[],
-): Promise<Move[]> {
+  assignments: readonly PartitionAssignment[],
+): Promise<PartitionAssignment[]> {
   const ids = assignments.flatMap(({ replicas }) => replicas)
-  const locations = locateReplicas((await queryLogDirs(client, ids, assignments)).answers)
+  const locations = locateReplicas((await queryLogDirs(client, ids, assignments)).responses)
   return assignments.map(each => ({
     ...each,
     logDirs: each.replicas.map(
@@ -161,10 +161,10 @@ export async function logDirMoveStatus<Target extends LogDirTarget>(
   client: ClusterClient,
   targets: readonly Target[],
 ): Promise<LogDirMoveStatus<Target>[]> {
-  const { answers } = await queryLogDirs(client, distinctNodes(targets), targets)
-  const locations = locateReplicas(answers)
+  const { responses } = await queryLogDirs(client, distinctNodes(targets), targets)
+  const locations = locateReplicas(responses)
   const stateOf = ({ nodeId, to }: Target, location: ReplicaLocation | undefined) => {
-    const directories = answers.get(nodeId)
+    const directories = responses.get(nodeId)
     if (directories === undefined) return 'unreachable'
     if (location === undefined) return directories.every(isOnline) ? 'absent' : 'offline'
     if (location.to !== to) return 'elsewhere'
@@ -199,11 +199,11 @@ export async function prepareLogDirMoves(
   client: ClusterClient,
   targets: readonly LogDirTarget[],
 ): Promise<void> {
-  const { answers } = await queryLogDirs(client, distinctNodes(targets), targets)
-  const locations = locateReplicas(answers)
+  const { responses } = await queryLogDirs(client, distinctNodes(targets), targets)
+  const locations = locateReplicas(responses)
   for (const target of targets) {
     const { nodeId, to } = target
-    const directories = answers.get(nodeId)
+    const directories = responses.get(nodeId)
     if (directories === undefined)
       throw moveError(target, `node ${nodeId} is not available. Start it, or use "any".`)
     const directory = directories.find(({ path }) => path === to)
@@ -285,7 +285,7 @@ async function alterReplicaLogDirs(
   }
   const dirs = [...Map.groupBy(targets, ({ to }) => to)].map(([path, replicas]) => ({
     path,
-    topics: byTopic(replicas, ({ partition }) => partition),
+    topics: groupByTopic(replicas, ({ partition }) => partition),
   }))
   const { results } = await broker.request(apis.alterReplicaLogDirs, { dirs })
   return new Map(

@@ -2,7 +2,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import type { AssignedPartition, ClusterClient, KafkaConnection } from '@trimaran/client'
 import { requireSuccess } from './client.ts'
 import { queryAllNodes } from './every-node.ts'
-import { byPartition, byTopic } from './partitions.ts'
+import { comparePartitions, groupByTopic } from './partitions.ts'
 
 export interface StoredReplica extends AssignedPartition {
   readonly sizeBytes: number
@@ -34,7 +34,7 @@ export async function describeLogDirs(
   timeoutMs?: number,
 ): Promise<LogDir[]> {
   const requested =
-    selectedPartitions === null ? null : byTopic(selectedPartitions, ({ partition }) => partition)
+    selectedPartitions === null ? null : groupByTopic(selectedPartitions, ({ partition }) => partition)
   const topics = requested?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
   const response = await broker.request(apis.describeLogDirs, { topics }, timeoutMs)
   requireSuccess(response)
@@ -54,7 +54,7 @@ export async function describeLogDirs(
           isFuture: each.isFutureKey,
         })),
       )
-      .toSorted(byPartition),
+      .toSorted(comparePartitions),
   }))
 }
 
@@ -85,8 +85,8 @@ export async function queryLogDirs(
   client: ClusterClient,
   ids: readonly number[] | null,
   selectedPartitions: readonly AssignedPartition[] | null,
-): Promise<{ readonly answers: LogDirsByNode; readonly silent: readonly number[] }> {
-  if (ids?.length === 0) return { answers: new Map(), silent: [] }
+): Promise<{ readonly responses: LogDirsByNode; readonly unresponsive: readonly number[] }> {
+  if (ids?.length === 0) return { responses: new Map(), unresponsive: [] }
   const nodes = (await client.metadata([])).brokers
     .filter(({ nodeId }) => ids?.includes(nodeId) ?? true)
     .toSorted((a, b) => a.nodeId - b.nodeId)

@@ -5,7 +5,7 @@ import {
   type ClusterClient,
 } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { byTopic, fetchLeaders } from './partitions.ts'
+import { groupByTopic, fetchLeaders } from './partitions.ts'
 
 /** Each topic takes two requests. A broker handles this many topics concurrently without delay. */
 const concurrentTopicsMax = 32
@@ -20,7 +20,7 @@ export async function logOffsets(
   timestamp: number,
 ): Promise<ReadonlyMap<string, number>> {
   const found = new Map<string, number>()
-  const topics = byTopic(requested, ({ partition }) => partition)
+  const topics = groupByTopic(requested, ({ partition }) => partition)
   for (let index = 0; index < topics.length; index += concurrentTopicsMax) {
     await Promise.all(
       topics.slice(index, index + concurrentTopicsMax).map(async ({ name, partitions }) => {

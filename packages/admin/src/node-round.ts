@@ -17,7 +17,7 @@ const overdueByClient = new WeakMap<ClusterClient, Map<number, Promise<unknown>>
  * transactions. An unresponsive node delays the round by one timeout. This and later rounds then
  * skip that node until it responds or its connection closes.
  */
-export class NodeRound {
+export class RequestRound {
   readonly client: ClusterClient
   readonly #overdue: Map<number, Promise<unknown>>
   readonly #startedMs = performance.now()
@@ -31,7 +31,7 @@ export class NodeRound {
   }
 
   /** The nodes that did not respond in this round. */
-  get silent(): number[] {
+  get unresponsive(): number[] {
     return [...this.#unresponsive].toSorted((a, b) => a - b)
   }
 

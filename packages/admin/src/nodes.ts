@@ -13,7 +13,7 @@ import {
 type Page = IncomingResponseOf<typeof privateApis.describeNode>
 /** The fields are described in `protocol/src/apis/32001-describe-node.ts`. */
 export type NodeDescription = Omit<Page, 'throttleTimeMs' | 'errorCode' | 'nextCursor'>
-export type NodeFacts = NonNullable<Page['node']>
+export type NodeInfo = NonNullable<Page['node']>
 export type Traffic = NonNullable<Page['traffic']>
 export type NodeTopic = Page['topics'][number]
 export type NodeReplica = NodeTopic['replicas'][number]
@@ -34,9 +34,9 @@ export interface NodeDescriptions {
   readonly brokers: readonly RegisteredBroker[]
   readonly nodes: ReadonlyMap<NodeId, NodeDescription>
   /** Brokers that were unreachable or did not respond within a second. */
-  readonly silent: readonly NodeId[]
+  readonly unresponsive: readonly NodeId[]
   /** Brokers that respond but do not support the API: Kafka and older Trimaran releases. */
-  readonly unable: readonly NodeId[]
+  readonly unsupported: readonly NodeId[]
 }
 
 /** Fetches all pages from one node. Returns null if it does not support the API. */
@@ -95,13 +95,13 @@ export async function describeNodes(
 ): Promise<NodeDescriptions> {
   const brokers = await registeredBrokers(client)
   const describe = (connection: KafkaConnection) => describeNode(connection, query)
-  const { answers, silent } = await queryAllNodes(client, describe, { nodes: brokers })
+  const { responses, unresponsive } = await queryAllNodes(client, describe, { nodes: brokers })
   const nodes = new Map<NodeId, NodeDescription>()
-  for (const [nodeId, response] of answers) if (response !== null) nodes.set(nodeId, response)
+  for (const [nodeId, response] of responses) if (response !== null) nodes.set(nodeId, response)
   return {
     brokers,
     nodes,
-    silent,
-    unable: [...answers.keys()].filter(nodeId => !nodes.has(nodeId)),
+    unresponsive,
+    unsupported: [...responses.keys()].filter(nodeId => !nodes.has(nodeId)),
   }
 }

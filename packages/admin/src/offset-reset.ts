@@ -14,7 +14,7 @@ import { parseTimestamp } from '@trimaran/common/time'
 import { CliError } from '@trimaran/common/tool'
 import type { GroupType } from './group-members.ts'
 import { logOffsets } from './log-offsets.ts'
-import { byPartition, fetchLeaders } from './partitions.ts'
+import { comparePartitions, fetchLeaders } from './partitions.ts'
 import { alterShareOffsets, fetchShareOffsets } from './share-offsets.ts'
 
 /** The target of an offset reset. A timestamp may also be `earliest` or `latest`. */
@@ -65,7 +65,7 @@ export async function planReset(client: ClusterClient, reset: Reset): Promise<Ne
   const atTime =
     target.kind === 'time' ? await logOffsets(client, partitions, target.timestampMs) : null
   const ends = await logOffsets(client, partitions, latest)
-  return partitions.toSorted(byPartition).flatMap(({ topic, partition }) => {
+  return partitions.toSorted(comparePartitions).flatMap(({ topic, partition }) => {
     const name = toPartitionName({ topic, partition })
     const current = committed.get(name) ?? null
     const byTime = atTime?.get(name) ?? 0

@@ -9,7 +9,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import { apis, type IncomingResponseOf } from '@trimaran/protocol'
 import { retryUnlessSuccess } from './client.ts'
-import { byPartition, byTopic, partitionsOfTopics } from './partitions.ts'
+import { comparePartitions, groupByTopic, partitionsOfTopics } from './partitions.ts'
 import { findTransaction, listTransactions, requireVersion } from './transactions.ts'
 
 /**
@@ -34,7 +34,7 @@ export interface OpenTransaction extends PartitionProducer {
 }
 
 /** Filters for the partitions whose producers are described. */
-export interface Scope {
+export interface PartitionFilter {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
   /** Queries the replicas on this broker instead of the leaders. */
@@ -44,7 +44,7 @@ export interface Scope {
 /** Groups the partitions in scope by the broker to query. */
 async function partitionsByBroker(
   client: ClusterClient,
-  { topic, partition, brokerId }: Scope,
+  { topic, partition, brokerId }: PartitionFilter,
 ): Promise<Map<number, AssignedPartition[]>> {
   const topics =
     topic === undefined ? (await client.metadata(null)).topics : [await client.topic(topic)]
@@ -68,7 +68,7 @@ async function partitionsByBroker(
 
 export function describeProducers(
   client: ClusterClient,
-  filter: Scope,
+  filter: PartitionFilter,
 ): Promise<PartitionProducer[]> {
   return client.retry(async () => {
     const found: PartitionProducer[] = []
@@ -86,7 +86,7 @@ export function describeProducers(
         for (const each of activeProducers) found.push(toPartitionProducer(topic, partition, each))
       }
     }
-    return found.sort((a, b) => byPartition(a, b) || a.producerId - b.producerId)
+    return found.sort((a, b) => comparePartitions(a, b) || a.producerId - b.producerId)
   })
 }
 
@@ -105,7 +105,7 @@ export function toPartitionProducer(
 }
 
 const toRequestTopics = (selected: readonly AssignedPartition[]) =>
-  byTopic(selected, ({ partition }) => partition).map(({ name, partitions }) => ({
+  groupByTopic(selected, ({ partition }) => partition).map(({ name, partitions }) => ({
     name,
     partitionIndexes: partitions,
   }))
@@ -117,7 +117,7 @@ const toRequestTopics = (selected: readonly AssignedPartition[]) =>
  */
 export async function openTransactions(
   client: ClusterClient,
-  filter: Scope,
+  filter: PartitionFilter,
 ): Promise<OpenTransaction[]> {
   const open = (await describeProducers(client, filter)).filter(each => each.startOffset !== null)
   if (open.length === 0) return []

@@ -10,7 +10,7 @@ import { adminTimeoutMs, type ResponseStatus } from './client.ts'
 
 export interface PartitionOutcome extends AssignedPartition, ResponseStatus {}
 
-export const byPartition = (a: AssignedPartition, b: AssignedPartition): number =>
+export const comparePartitions = (a: AssignedPartition, b: AssignedPartition): number =>
   (a.topic < b.topic ? -1 : Number(a.topic > b.topic)) || a.partition - b.partition
 
 /** Parses `topic-partition`. */
@@ -20,7 +20,7 @@ export function parsePartitionName(name: string): AssignedPartition {
 }
 
 /** Groups partitions by topic, as the protocol lists them. */
-export const byTopic = <T extends AssignedPartition, R>(
+export const groupByTopic = <T extends AssignedPartition, R>(
   partitions: readonly T[],
   entryOf: (partition: T) => R,
 ): { name: string; partitions: R[] }[] =>
@@ -34,7 +34,7 @@ export const partitionsOfTopics = (topics: readonly TopicMetadata[]): AssignedPa
   topics.flatMap(({ name, partitions }) =>
     partitions
       .map(each => ({ topic: name ?? '', partition: each.partitionIndex }))
-      .toSorted(byPartition),
+      .toSorted(comparePartitions),
   )
 
 /**
@@ -62,7 +62,7 @@ export async function electLeaders(
   isUnclean: boolean,
   requested: readonly AssignedPartition[] | null,
 ): Promise<ResponseStatus & { readonly outcomes: PartitionOutcome[] }> {
-  const topics = requested === null ? null : byTopic(requested, ({ partition }) => partition)
+  const topics = requested === null ? null : groupByTopic(requested, ({ partition }) => partition)
   const topicPartitions =
     topics?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
   const request = { electionType: isUnclean ? 1 : 0, topicPartitions, timeoutMs: adminTimeoutMs }

@@ -1,6 +1,6 @@
 /** Determines whether the metadata quorum has a leader, and which voters have stopped fetching. */
 import { ConnectionError, type ClusterClient } from '@trimaran/client'
-import { isDenial } from '@trimaran/client/outcome'
+import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import type { NodeId } from '@trimaran/common'
 import type { QuorumSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { apis } from '@trimaran/protocol'
@@ -46,7 +46,7 @@ export async function quorumHealth(client: ClusterClient): Promise<QuorumHealth 
       epoch: leaderEpoch,
     }
   } catch (error) {
-    if (error instanceof ResponseError) return isDenial(error.status.errorCode) ? null : leaderless
+    if (error instanceof ResponseError) return isAuthorizationErrorCode(error.status.errorCode) ? null : leaderless
     if (error instanceof ConnectionError) return leaderless
     throw error
   }

@@ -4,7 +4,7 @@ import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, UsageError } from '@trimaran/common/tool'
 
 /** The target assignment of one partition. The first replica is the preferred leader. */
-export interface Move {
+export interface PartitionAssignment {
   readonly topic: string
   readonly partition: number
   readonly replicas: readonly number[]
@@ -16,7 +16,7 @@ export interface Move {
 export const anyLogDir = 'any'
 
 /** The file format of kafka-reassign-partitions. */
-export const planJson = (moves: readonly Move[]): string =>
+export const planJson = (moves: readonly PartitionAssignment[]): string =>
   JSON.stringify({
     version: 1,
     partitions: moves.map(({ topic, partition, replicas, logDirs }) => ({
@@ -45,14 +45,14 @@ export function parsePlan(
   text: string,
   file: string,
   warn: (message: string) => void,
-): readonly Move[] {
+): readonly PartitionAssignment[] {
   const invalidFile = (reason: string): CliError =>
     new UsageError(
       `${file} is not a reassignment file: ${reason}. Expected format: ` +
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
     )
   const moves = parseJsonList(text, 'partitions', invalidFile).map((item, index) => {
-    const { topic, partition, replicas } = (item ?? {}) as Partial<Record<keyof Move, unknown>>
+    const { topic, partition, replicas } = (item ?? {}) as Partial<Record<keyof PartitionAssignment, unknown>>
     const where = `partitions[${index}]`
     if (typeof topic !== 'string' || topic === '') throw invalidFile(`${where} has no topic`)
     if (partition === undefined) throw invalidFile(`${where} has no partition number`)
@@ -77,10 +77,10 @@ export function parsePlan(
 
 /** Adds the directories of a partition's replicas, unless they are invalid or all are `any`. */
 export function withLogDirs(
-  move: Move,
+  move: PartitionAssignment,
   value: unknown,
   onInvalid: (problem: string) => void,
-): Move {
+): PartitionAssignment {
   if ([value].flat().every(each => each === anyLogDir)) return move
   if (!Array.isArray(value) || value.some(each => typeof each !== 'string' || each === ''))
     onInvalid('must be a list in which each entry is an absolute path or "any"')
@@ -126,7 +126,7 @@ export function parseJsonList(
 
 const isId = (value: unknown): value is number => Number.isInteger(value) && Number(value) >= 0
 
-export const currentAssignments = (topics: readonly TopicMetadata[]): Move[] =>
+export const currentAssignments = (topics: readonly TopicMetadata[]): PartitionAssignment[] =>
   topics.flatMap(({ name, partitions }) =>
     partitions
       .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
@@ -143,11 +143,11 @@ export const currentAssignments = (topics: readonly TopicMetadata[]): Move[] =>
  * a failed one.
  */
 export function proposeAssignments(
-  current: readonly Move[],
+  current: readonly PartitionAssignment[],
   brokers: readonly number[],
   metadata: Pick<Metadata, 'brokers'>,
   replicationFactor?: number,
-): Move[] {
+): PartitionAssignment[] {
   const racks = new Map(metadata.brokers.map(broker => [broker.nodeId, broker.rack ?? null]))
   const unknown = brokers.find(id => !racks.has(id))
   if (unknown !== undefined) {

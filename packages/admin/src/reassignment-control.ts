@@ -11,7 +11,7 @@ import {
   startLogDirMoves,
 } from './log-dir-moves.ts'
 import type { PartitionOutcome } from './partitions.ts'
-import type { Move } from './reassign-plan.ts'
+import type { PartitionAssignment } from './reassign-plan.ts'
 import { alterReassignments, listReassignments } from './reassignments.ts'
 import { setLogDirThrottle, setThrottles, distinctTopics } from './replication-throttles.ts'
 
@@ -34,7 +34,7 @@ export interface StartOptions {
  */
 export async function startReassignments(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
   options: StartOptions = {},
 ): Promise<PartitionOutcome[]> {
   const targets = logDirTargets(plan)
@@ -78,7 +78,7 @@ export function reassignmentState(
   return current.join() === target.join() ? 'done' : 'elsewhere'
 }
 
-export interface ReassignmentProgress extends Move {
+export interface ReassignmentProgress extends PartitionAssignment {
   readonly state: ReassignmentState | 'failed'
   readonly current: readonly number[]
   /** Target replicas that are not in the ISR, or not yet in their log directory. */
@@ -91,7 +91,7 @@ export interface ReassignmentProgress extends Move {
 /** Compares a plan with the cluster. Throws if one of its topics does not exist. */
 export async function reassignmentProgress(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
 ): Promise<ReassignmentProgress[]> {
   // List the reassignments before reading the metadata. In the other order, one that completes
   // between the two requests would appear to have kept its old replicas.

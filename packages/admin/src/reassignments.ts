@@ -2,7 +2,7 @@ import { apis } from '@trimaran/protocol'
 import type { ClusterClient, AssignedPartition } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { adminTimeoutMs, responseTimeoutMs, retryUnlessSuccess } from './client.ts'
-import { byTopic, type PartitionOutcome } from './partitions.ts'
+import { groupByTopic, type PartitionOutcome } from './partitions.ts'
 
 export interface ActiveReassignment {
   readonly topic: string
@@ -29,7 +29,7 @@ export async function listReassignments(
   requested: readonly AssignedPartition[] | null,
   check = retryUnlessSuccess,
 ): Promise<ReadonlyMap<string, ActiveReassignment>> {
-  const groups = requested === null ? null : byTopic(requested, ({ partition }) => partition)
+  const groups = requested === null ? null : groupByTopic(requested, ({ partition }) => partition)
   const topics = groups?.map(({ name, partitions }) => ({ name, partitionIndexes: partitions }))
   const request = { timeoutMs: adminTimeoutMs, topics: topics ?? null }
   const listed = await client.retry(async () => {
@@ -55,7 +55,7 @@ export async function alterReassignments(
   partitions: readonly (AssignedPartition & { readonly replicas: readonly number[] | null })[],
   options: { readonly disallowReplicationFactorChange?: boolean } = {},
 ): Promise<readonly PartitionOutcome[]> {
-  const topics = byTopic(partitions, ({ partition, replicas }) => ({
+  const topics = groupByTopic(partitions, ({ partition, replicas }) => ({
     partitionIndex: partition,
     replicas,
   }))

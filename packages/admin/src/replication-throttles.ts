@@ -1,25 +1,25 @@
 /** Sets and removes the throttles of reassignments and of moves between log directories. */
 import { errorCodes } from '@trimaran/protocol'
 import { type ClusterClient, outcomeText } from '@trimaran/client'
-import { withDetails } from '@trimaran/client/error-details'
+import { withErrorDetails } from '@trimaran/client/error-details'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
 import type { ResponseStatus } from './client.ts'
 import {
   alterBrokerConfigs,
   alterConfigs,
-  alterEach,
+  alterConfigsPerResource,
   brokerResource,
   configSources,
   describeConfigs,
-  toDefault,
+  resetToDefault,
   topicResource,
 } from './configs.ts'
 import { queryLogDirs } from './log-dirs.ts'
-import { currentAssignments, type Move } from './reassign-plan.ts'
+import { currentAssignments, type PartitionAssignment } from './reassign-plan.ts'
 import { listReassignments, originalReplicas } from './reassignments.ts'
 
-export const rateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+export const throttleRateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
 const logDirRateKey = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const leadersKey = 'leader.replication.throttled.replicas'
 const followersKey = 'follower.replication.throttled.replicas'
@@ -38,7 +38,7 @@ interface ThrottledMove {
  */
 export async function setThrottles(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
   bytesPerSecond: number,
 ): Promise<void> {
   await setThrottleRates(client, bytesPerSecond, await setThrottledReplicas(client, plan))
@@ -51,7 +51,7 @@ export async function setThrottleRates(
   ids?: readonly number[],
 ): Promise<void> {
   const brokers = ids ?? (await client.metadata([])).brokers.map(({ nodeId }) => nodeId)
-  const rates = rateKeys.map(key => [key, bytesPerSecond?.toString() ?? null] as const)
+  const rates = throttleRateKeys.map(key => [key, bytesPerSecond?.toString() ?? null] as const)
   requireThrottleChange('set', await alterBrokerConfigs(client, brokers, rates))
 }
 
@@ -61,7 +61,7 @@ export async function setThrottleRates(
  */
 export async function setThrottledReplicas(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
 ): Promise<readonly number[]> {
   const { brokers, topics } = await client.metadata(distinctTopics(plan))
   const throttledMoves = new Map<string, ThrottledMove>()
@@ -89,7 +89,7 @@ export async function setThrottledReplicas(
     ] as const
     return [topicResource(topic), changes] as const
   })
-  requireThrottleChange('set', (await alterEach(client, lists)).filter(topicExists))
+  requireThrottleChange('set', (await alterConfigsPerResource(client, lists)).filter(topicExists))
   // Skip targets that are not live brokers. The reassignment request rejects unknown ones.
   const live = brokers.map(({ nodeId }) => nodeId)
   const ids = [...throttledMoves.values()].flatMap(({ from, to }) => [
@@ -106,15 +106,15 @@ export async function setThrottledReplicas(
 export async function clearThrottles(
   client: ClusterClient,
   topics: readonly string[],
-  keys: readonly string[] = [...rateKeys, logDirRateKey],
+  keys: readonly string[] = [...throttleRateKeys, logDirRateKey],
 ): Promise<readonly number[]> {
   const { brokers } = await client.metadata([])
   const ids = brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
-  const brokerResults = await alterBrokerConfigs(client, ids, keys.map(toDefault))
+  const brokerResults = await alterBrokerConfigs(client, ids, keys.map(resetToDefault))
   const topicResults = await alterConfigs(
     client,
     topics.map(topicResource),
-    [leadersKey, followersKey].map(toDefault),
+    [leadersKey, followersKey].map(resetToDefault),
   )
   requireThrottleChange('removed', [...brokerResults, ...topicResults.filter(topicExists)])
   return ids
@@ -132,7 +132,7 @@ export async function releaseThrottle(
   const topics = names.length === 0 ? [] : await throttledTopics(client, names)
   if (topics.length === 0) return 'none'
   if ((await listReassignments(client, null)).size > 0) return 'retained'
-  await clearThrottles(client, topics, rateKeys)
+  await clearThrottles(client, topics, throttleRateKeys)
   return 'removed'
 }
 
@@ -158,7 +158,7 @@ export async function releaseLogDirThrottle(
 ): Promise<'none' | 'retained' | 'removed'> {
   const idle: number[] = []
   let isNeeded = false
-  for (const [id, directories] of (await queryLogDirs(client, ids, null)).answers) {
+  for (const [id, directories] of (await queryLogDirs(client, ids, null)).responses) {
     const [result] = await describeConfigs(await client.broker(id), [brokerResource(`${id}`)], {
       keys: [logDirRateKey],
     })
@@ -213,7 +213,7 @@ function requireThrottleChange(verb: string, responses: readonly ResponseStatus[
   const failed = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   if (failed === undefined) return
   const reason = outcomeText(failed.errorCode, failed.errorMessage ?? null)
-  throw withDetails(new CliError(`The throttle cannot be ${verb}: ${reason}`), {
+  throw withErrorDetails(new CliError(`The throttle cannot be ${verb}: ${reason}`), {
     errorCode: failed.errorCode,
   })
 }

@@ -6,7 +6,7 @@
 import type { AssignedPartition, ClusterClient, KafkaConnection } from '@trimaran/client'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireSuccess, retryUnlessSuccess, type ResponseStatus } from './client.ts'
-import { byPartition, byTopic } from './partitions.ts'
+import { comparePartitions, groupByTopic } from './partitions.ts'
 
 export interface ShareOffset extends AssignedPartition {
   /** The start offset and its leader epoch are null until the group has stored its position. */
@@ -47,7 +47,7 @@ export async function describeShareOffsets(
           lag: nullIfNegative(each.lag),
         })),
       )
-      .toSorted(byPartition),
+      .toSorted(comparePartitions),
   }))
 }
 
@@ -78,7 +78,7 @@ export const alterShareOffsets = (
   offsets: readonly (AssignedPartition & { readonly offset: number })[],
 ): Promise<void> =>
   client.retry(async () => {
-    const topics = byTopic(offsets, ({ partition, offset }) => ({
+    const topics = groupByTopic(offsets, ({ partition, offset }) => ({
       partitionIndex: partition,
       startOffset: offset,
     })).map(({ name, partitions }) => ({ topicName: name, partitions }))

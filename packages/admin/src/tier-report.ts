@@ -59,7 +59,7 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
     failures: reports.flatMap(({ nodeId, tier }) =>
       tier.failures.map(each => ({ nodeId, ...each })),
     ),
-    unavailableNodes: [...described.silent, ...described.unable],
+    unavailableNodes: [...described.unresponsive, ...described.unsupported],
   }
 }
 

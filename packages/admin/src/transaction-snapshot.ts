@@ -6,7 +6,7 @@
 import type { Metadata } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { splitIntoChunks, type NodeRound } from './node-round.ts'
+import { splitIntoChunks, type RequestRound } from './node-round.ts'
 import {
   producerPartitionKey,
   toPartitionProducer,
@@ -15,16 +15,16 @@ import {
 import {
   queryLeaders,
   partitionsWithLeaders,
-  logBounds,
+  fetchOffsetBounds,
   type PartitionWithLeader,
 } from './leader-queries.ts'
-import { byPartition, byTopic } from './partitions.ts'
+import { comparePartitions, groupByTopic } from './partitions.ts'
 import {
   toDescribedTransaction,
   hasAllCoordinators,
-  openStates,
+  openTransactionStates,
   requestTransactions,
-  stateTopic,
+  transactionStateTopic,
   type DescribedTransaction,
   type ListedTransaction,
 } from './transactions.ts'
@@ -38,8 +38,8 @@ export interface TransactionsSnapshot {
 
 const idsPerRequest = 500
 
-export async function describeAllTransactions(round: NodeRound): Promise<TransactionsSnapshot> {
-  const metadata = await round.metadata([stateTopic])
+export async function describeAllTransactions(round: RequestRound): Promise<TransactionsSnapshot> {
+  const metadata = await round.metadata([transactionStateTopic])
   const snapshots = await Promise.all(
     metadata.brokers.map(({ nodeId }) => coordinatorTransactions(round, nodeId)),
   )
@@ -51,7 +51,7 @@ export async function describeAllTransactions(round: NodeRound): Promise<Transac
 }
 
 async function coordinatorTransactions(
-  round: NodeRound,
+  round: RequestRound,
   coordinator: number,
 ): Promise<TransactionsSnapshot> {
   const response = await round.request(coordinator, async node =>
@@ -60,7 +60,7 @@ async function coordinatorTransactions(
   if (response?.errorCode !== errorCodes.NONE) return { listed: [], open: [], isComplete: false }
   const listed = response.transactions
   const openIds = listed.flatMap(each =>
-    openStates.includes(each.state) ? each.transactionalId : [],
+    openTransactionStates.includes(each.state) ? each.transactionalId : [],
   )
   const open: DescribedTransaction[] = []
   let describedCount = 0
@@ -71,7 +71,7 @@ async function coordinatorTransactions(
     const found = described?.transactionStates.filter(each => each.errorCode === errorCodes.NONE)
     describedCount += found?.length ?? 0
     for (const each of found ?? [])
-      if (openStates.includes(each.transactionState))
+      if (openTransactionStates.includes(each.transactionState))
         open.push(toDescribedTransaction(each, coordinator))
   }
   return { listed, open, isComplete: describedCount === openIds.length }
@@ -79,13 +79,13 @@ async function coordinatorTransactions(
 
 /** Returns the producers known to the leaders, and the topics that were denied for lack of READ. */
 export async function describeLeaderProducers(
-  round: NodeRound,
+  round: RequestRound,
   partitions: readonly PartitionWithLeader[],
 ) {
   const producers: PartitionProducer[] = []
   const deniedTopics = new Set<string>()
   await queryLeaders(partitions, async (leaderId, leaderPartitions) => {
-    const topics = byTopic(leaderPartitions, each => each.partition).map(
+    const topics = groupByTopic(leaderPartitions, each => each.partition).map(
       ({ name, partitions: indexes }) => ({
         name,
         partitionIndexes: indexes,
@@ -104,7 +104,7 @@ export async function describeLeaderProducers(
       }
     }
   })
-  producers.sort((a, b) => byPartition(a, b) || a.producerId - b.producerId)
+  producers.sort((a, b) => comparePartitions(a, b) || a.producerId - b.producerId)
   return { producers, deniedTopics }
 }
 
@@ -112,7 +112,7 @@ export async function describeLeaderProducers(
  * True if the user may describe every transactional id. ListTransactions silently omits
  * unauthorized ids, so this describes an id that nobody uses, which only a wildcard ACL permits.
  */
-async function mayDescribeAnyId({ client }: NodeRound): Promise<boolean> {
+async function mayDescribeAnyId({ client }: RequestRound): Promise<boolean> {
   const request = { transactionalIds: ['__any_transactional_id'] }
   const { transactionStates } = await client.request(apis.describeTransactions, request)
   return transactionStates[0]?.errorCode !== errorCodes.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
@@ -141,14 +141,14 @@ export interface BlockingTransaction {
  * not mistaken for a hanging one.
  */
 export async function findBlockingTransactions(
-  round: NodeRound,
+  round: RequestRound,
   topics: Metadata['topics'],
-): Promise<TransactionsSnapshot & { readonly holds: readonly BlockingTransaction[] }> {
+): Promise<TransactionsSnapshot & { readonly blockingTransactions: readonly BlockingTransaction[] }> {
   const partitions = [...partitionsWithLeaders(topics).values()]
   // Fetch the high watermarks before the last stable offsets. In the other order, a record written
   // in between would make a partition without transactions look blocked.
-  const ends = await logBounds(round, partitions, 'end')
-  const stableOffsets = await logBounds(round, partitions, 'stable')
+  const ends = await fetchOffsetBounds(round, partitions, 'end')
+  const stableOffsets = await fetchOffsetBounds(round, partitions, 'stable')
   const blocked = partitions.filter(
     each =>
       (stableOffsets.get(toPartitionName(each)) ?? Infinity) <
@@ -190,5 +190,5 @@ export async function findBlockingTransactions(
       blockedRange(each.topic, each.partition, stableOffsets.get(toPartitionName(each)) ?? 0),
     )
     .map(each => ({ ...each, producer: null, transactionalId: null, hangs: false }))
-  return { ...snapshot, holds: [...withProducer, ...withoutProducer] }
+  return { ...snapshot, blockingTransactions: [...withProducer, ...withoutProducer] }
 }

@@ -1,6 +1,6 @@
 /** Lists and describes transactions at their coordinators, and fences their producers. */
 import type { AssignedPartition, ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
-import { CoordinatorLink, type ProducerIdAndEpoch } from '@trimaran/client/coordinator-link'
+import { TransactionCoordinatorClient, type ProducerIdAndEpoch } from '@trimaran/client/coordinator-link'
 import { CliError } from '@trimaran/common/tool'
 import {
   apis,
@@ -10,12 +10,12 @@ import {
   type OutgoingRequestOf,
 } from '@trimaran/protocol'
 import { retryUnlessSuccess, type ResponseStatus } from './client.ts'
-import { byPartition } from './partitions.ts'
+import { comparePartitions } from './partitions.ts'
 
-export const stateTopic = '__transaction_state'
+export const transactionStateTopic = '__transaction_state'
 
 /** The states in which a transaction has started and some of its markers are not written yet. */
-export const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']
+export const openTransactionStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']
 
 export interface ListedTransaction {
   readonly transactionalId: string
@@ -86,7 +86,7 @@ export function listTransactions(
   const { transactionalIdPattern = null, durationFilter = -1 } = filters
   const version = transactionalIdPattern === null ? Number(durationFilter >= 0) : 2
   return client.retry(async () => {
-    const metadata = await client.metadata([stateTopic])
+    const metadata = await client.metadata([transactionStateTopic])
     let isComplete = hasAllCoordinators(metadata)
     const transactions: ListedTransaction[] = []
     for (const { nodeId: coordinator } of metadata.brokers) {
@@ -110,7 +110,7 @@ async function hasSameCoordinators(broker: KafkaConnection, metadata: Metadata):
       .map(each => `${each.partitionIndex} ${each.leaderId} ${each.leaderEpoch}`)
       .toSorted()
       .join()
-  const request = { topics: [{ name: stateTopic }], allowAutoTopicCreation: false }
+  const request = { topics: [{ name: transactionStateTopic }], allowAutoTopicCreation: false }
   return leadersIn(await broker.request(apis.metadata, request)) === leadersIn(metadata)
 }
 
@@ -119,7 +119,7 @@ export async function findTransaction(
   client: ClusterClient,
   transactionalId: string,
 ): Promise<DescribedTransaction | null> {
-  const link = new CoordinatorLink(client, transactionalId)
+  const link = new TransactionCoordinatorClient(client, transactionalId)
   const { found, coordinator } = await link.request(async (broker, nodeId) => {
     requireVersion(broker, apis.describeTransactions)
     const request = { transactionalIds: [transactionalId] }
@@ -150,7 +150,7 @@ export function toDescribedTransaction(
     startedMs: found.transactionStartTimeMs < 0 ? null : found.transactionStartTimeMs,
     partitions: found.topics
       .flatMap(({ topic, partitions }) => partitions.map(partition => ({ topic, partition })))
-      .toSorted(byPartition),
+      .toSorted(comparePartitions),
   }
 }
 
@@ -173,5 +173,5 @@ export async function fenceProducer(
   client: ClusterClient,
   { transactionalId, timeoutMs }: Pick<DescribedTransaction, 'transactionalId' | 'timeoutMs'>,
 ): Promise<void> {
-  await new CoordinatorLink(client, transactionalId).bumpEpoch(timeoutMs)
+  await new TransactionCoordinatorClient(client, transactionalId).bumpEpoch(timeoutMs)
 }

@@ -12,9 +12,9 @@ import type {
   BenchmarkComparison,
   BenchmarkEnvironment,
   Measure,
-} from '@trimaran/common/testing/measure'
+} from '@trimaran/common/testing/microbenchmark'
 import { LogDirectory } from '@trimaran/log'
-import { defaultLogConfig, unwritten } from '@trimaran/log/testing'
+import { defaultLogConfig, discardingDisk } from '@trimaran/log/testing'
 import { crc32c, encodeBatch, errorCodes, readBatchHeader } from '@trimaran/protocol'
 import { ReplicaManager, type AppendPartition, type ReplicaConfig } from '../src/index.ts'
 import { IsrController } from '../test/support/isr-controller.ts'
@@ -177,7 +177,7 @@ async function replicateUnwritten(lab: BenchmarkEnvironment): Promise<BenchmarkC
   const partitions = Array.from({ length: 6 }, (_, partition) =>
     buildAppendPartition(partition, 580, 100),
   )
-  const trio = new Trio({ ...lab, disk: unwritten(lab.disk) }, 'trio', partitions.length)
+  const trio = new Trio({ ...lab, disk: discardingDisk(lab.disk) }, 'trio', partitions.length)
   await trio.append(partitions)
   const sizeBytes = partitions[0]?.batch.length ?? 0
   return {

@@ -1,11 +1,11 @@
-import { type Clock, type LogEvent, within } from '@trimaran/common'
-import type { ChangeOrigin, Image, MutatingClient } from '@trimaran/metadata'
+import { type Clock, type LogEvent, waitAtMost } from '@trimaran/common'
+import type { ChangeOrigin, Image, MutationQuotaClient } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { ControllerChannel } from './channels.ts'
 import type { BrokerConfig, TopicToCreate } from './config.ts'
 import { forward } from './forward.ts'
 import { metadataWaitMs } from './image-waiters.ts'
-import type { Propagation } from './propagation.ts'
+import type { MetadataPropagation } from './propagation.ts'
 import {
   consumerOffsetsTopic,
   internalTopics,
@@ -38,7 +38,7 @@ const transientErrors: ReadonlySet<number> = new Set([
 export class TopicAutoCreator {
   readonly #clock: Clock
   readonly #controller: ControllerChannel
-  readonly #propagation: Propagation
+  readonly #propagation: MetadataPropagation
   readonly #config: BrokerConfig
   readonly #logEvent: LogEvent
   readonly #image: () => Image
@@ -47,7 +47,7 @@ export class TopicAutoCreator {
   constructor(options: {
     readonly clock: Clock
     readonly controller: ControllerChannel
-    readonly propagation: Propagation
+    readonly propagation: MetadataPropagation
     readonly config: BrokerConfig
     readonly logEvent: LogEvent
     readonly image: () => Image
@@ -68,12 +68,12 @@ export class TopicAutoCreator {
   create(
     name: string,
     origin: ChangeOrigin | null,
-    client: MutatingClient | null = null,
+    client: MutationQuotaClient | null = null,
   ): Promise<number> {
     const pending = this.#inFlight.get(name)
     if (pending !== undefined) return pending
     if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
-    const creation = within(this.#clock, metadataWaitMs, this.#create(name, origin, client)).then(
+    const creation = waitAtMost(this.#clock, metadataWaitMs, this.#create(name, origin, client)).then(
       errorCode => errorCode ?? LEADER_NOT_AVAILABLE,
     )
     this.#inFlight.set(name, creation)
@@ -83,7 +83,7 @@ export class TopicAutoCreator {
   async #create(
     name: string,
     origin: ChangeOrigin | null,
-    client: MutatingClient | null,
+    client: MutationQuotaClient | null,
   ): Promise<number> {
     const topic = this.#fitToClusterSize(this.#definition(name))
     const errorCode = await this.#send(topic, origin, internalTopics.has(name) ? null : client)
@@ -91,7 +91,7 @@ export class TopicAutoCreator {
       this.#allowRetryLater(name)
       return transientErrors.has(errorCode) ? LEADER_NOT_AVAILABLE : UNKNOWN_TOPIC_OR_PARTITION
     }
-    await this.#propagation.wait()
+    await this.#propagation.waitForAllBrokers()
     this.#inFlight.delete(name)
     return LEADER_NOT_AVAILABLE
   }
@@ -118,7 +118,7 @@ export class TopicAutoCreator {
   async #send(
     topic: TopicToCreate,
     origin: ChangeOrigin | null,
-    client: MutatingClient | null,
+    client: MutationQuotaClient | null,
   ): Promise<number> {
     const response = await forward(
       this.#controller,

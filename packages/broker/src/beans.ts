@@ -10,7 +10,7 @@ import {
   readMetricValue,
 } from '@trimaran/common/metrics'
 import type { Broker } from './broker.ts'
-import type { ItemFamily } from './item-series.ts'
+import type { PerItemGauge } from './item-series.ts'
 import { leaderFamilies, leaderPartitions, logFamilies } from './partition-series.ts'
 import type { HostedPartition } from './replication/types.ts'
 
@@ -137,7 +137,7 @@ export function partitionBeans(broker: Broker): readonly PartitionBeans[] {
 function familyBeans<T>(
   domain: string,
   type: string,
-  families: readonly ItemFamily<T>[],
+  families: readonly PerItemGauge<T>[],
   items: () => readonly { readonly partition: HostedPartition; readonly item: T }[],
 ): readonly PartitionBeans[] {
   return families.flatMap(({ beanName: name, value }) => {

@@ -80,7 +80,7 @@ export function registerBrokerGauges(
     registry.gauge(bean('kafka.server', 'ReplicaManager', name, help), () => replication()[count])
   }
   for (const [name, count, help] of replicaCounters) {
-    registry.counted(bean('kafka.server', 'ReplicaManager', name, help), () => replication()[count])
+    registry.functionCounter(bean('kafka.server', 'ReplicaManager', name, help), () => replication()[count])
   }
   const purgatory = bean(
     'kafka.server',
@@ -175,7 +175,7 @@ function registerTransactionGauges(
     'oldestCompletingMs',
     'Longest wait of a transaction for its markers, ms',
   )
-  coordinator('NumMarkersDue', 'markersDue', 'Transaction markers not yet acknowledged')
+  coordinator('NumMarkersDue', 'pendingMarkerCount', 'Transaction markers not yet acknowledged')
   const leader = gaugeRegistrar('kafka.server', 'ReplicaManager')
   leader(
     'OpenTransactionMaxIdleMs',

@@ -43,7 +43,7 @@ import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './l
 import { LogDirReporter } from './log-dir-reporter.ts'
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
-import { Propagation } from './propagation.ts'
+import { MetadataPropagation } from './propagation.ts'
 import { directoriesOf, jbodOf } from './replication/log-dirs.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
@@ -142,7 +142,7 @@ export class Broker implements MetadataPublisher {
       imageWaiters: this.#imageWaiters,
       producerIds: new ProducerIds({ controller, brokerId: nodeId, brokerEpoch }),
     }
-    const propagation = new Propagation({ ...shared, controller, peers })
+    const propagation = new MetadataPropagation({ ...shared, controller, peers })
     const topicCreator = new TopicAutoCreator({ ...shared, controller, propagation })
     this.shareState = new ShareState({ ...shared, peers, topicCreator })
     const { persister } = this.shareState
@@ -168,7 +168,7 @@ export class Broker implements MetadataPublisher {
       verification: this.transactions.verification,
       consumerSessions: new ConsumerSessions({ clock, random, slots: config.fetchSessionSlots }),
       controller,
-      lease: options.lease ?? permanentLease,
+      leaderLease: options.lease ?? permanentLease,
       earlyBatches: new EarlyBatches(clock),
       propagation,
       topicCreator,
@@ -192,7 +192,7 @@ export class Broker implements MetadataPublisher {
     return new LogDirReporter({
       brokerId,
       logDirs,
-      staticCordon: config.staticCordon,
+      staticCordonedLogDirs: config.staticCordonedLogDirs,
       timeoutMs: config.logDirFailureTimeoutMs,
       clock: ports.clock,
       image: () => (this.isRegisteredAndUnfenced ? this.#image : null),
@@ -213,7 +213,7 @@ export class Broker implements MetadataPublisher {
    * The broker epoch to write to the clean shutdown marker. A process that never registered has not
    * touched the logs, so it carries over the previous process's epoch.
    */
-  get cleanStopEpoch(): BrokerEpoch {
+  get cleanShutdownEpoch(): BrokerEpoch {
     return this.brokerEpoch === noEpoch ? this.#options.logs.previousBrokerEpoch : this.brokerEpoch
   }
 
@@ -230,8 +230,8 @@ export class Broker implements MetadataPublisher {
    * True if the controller uses fast failure detection, and so may fence a broker before its
    * session times out.
    */
-  get controllerFencesFast(): boolean {
-    return this.#lifecycle.controllerFencesFast
+  get usesFastFailureDetection(): boolean {
+    return this.#lifecycle.usesFastFailureDetection
   }
 
   get state(): LifecycleState {
@@ -254,8 +254,8 @@ export class Broker implements MetadataPublisher {
   }
 
   /** Called when another node has become the active controller. */
-  controllerMoved(): void {
-    this.#lifecycle.controllerMoved()
+  onActiveControllerChange(): void {
+    this.#lifecycle.onActiveControllerChange()
   }
 
   onMetadata(delta: Delta, image: Image): void {
@@ -288,7 +288,7 @@ export class Broker implements MetadataPublisher {
 
   /** Serves a node that is waiting for a change to propagate before it responds to a client. */
   awaitMetadata({ metadataOffset }: AwaitMetadataRequest): Promise<void> {
-    return this.#imageWaiters.until(image => image.endOffset >= metadataOffset, awaitMetadataMaxMs)
+    return this.#imageWaiters.waitUntil(image => image.endOffset >= metadataOffset, awaitMetadataMaxMs)
   }
 
   /** Transfers leadership away while still serving. Resolves when the broker may stop. */
@@ -382,8 +382,8 @@ function lifecycleOptions(
   const { nodeId, clusterId, config, ports, logs, controller, onFatal } = options
   const { diskReport, hungDisk, wantsFencing } = options
   const directories = directoriesOf(logs).map(({ path }) => ({ path, isOnline: true }))
-  const { staticCordon } = config
-  const singleDirectory = { version: 1, directories, offlineReplicas: [], staticCordon }
+  const { staticCordonedLogDirs } = config
+  const singleDirectory = { version: 1, directories, offlineReplicas: [], staticCordon: staticCordonedLogDirs }
   const {
     endpoints,
     nodeHost,

@@ -86,7 +86,7 @@ export interface ReplicaFetchPartition {
   /**
    * True if the follower's oldest segment files were deleted manually, rather than by retention.
    */
-  readonly lacksPrefix: boolean
+  readonly hasMissingPrefix: boolean
   /** The position of the replica's directory in the follower's `log.dirs`. */
   readonly logDirIndex: number
   readonly maxBytes: number
@@ -255,13 +255,13 @@ export interface EndOffsetsResponse {
   /** One high watermark per partition, in order, or −1 if the broker is not its leader. */
   readonly offsets: readonly Offset[]
   /** One entry per partition, in order. Empty if the broker runs release 0.3.0. */
-  readonly logs: readonly ComparedLog[]
+  readonly logs: readonly LogComparison[]
 }
 /**
  * The result of comparing a leader's log with a checkpoint (an earlier high watermark and the
  * leader epochs up to it). `truncation` is set if the log has lost records since.
  */
-export interface ComparedLog {
+export interface LogComparison {
   /** The current checkpoint of the log; null if the broker does not lead it. */
   readonly checkpoint: LogCheckpoint | null
   readonly truncation: LogTruncation | null

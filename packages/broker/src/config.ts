@@ -37,7 +37,7 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly properties: ReadonlyMap<string, string>
   readonly rack: string | null
   /** The value of `cordoned.log.dirs` in the properties file, without dynamic overrides. */
-  readonly staticCordon: string
+  readonly staticCordonedLogDirs: string
   readonly logDirFailureTimeoutMs: number
   readonly autoCreateTopicsEnable: boolean
   /**
@@ -49,7 +49,7 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly fetchSessionSlots: number
   readonly shareSessionsMax: number
   /** Whether consumers are redirected to a replica in their own rack. */
-  readonly readsByRack: boolean
+  readonly usesRackAwareSelector: boolean
   readonly fetchMaxBytes: number
   readonly servesConsumerProtocol: boolean
   /** The timeout of controller requests that do not specify their own. */
@@ -88,7 +88,7 @@ const minuteMs = 60_000
 export function brokerConfig(
   explicitProperties: ReadonlyMap<string, string>,
   { endpoints, nodeHost, nodePort, directoryId }: BrokerIdentity,
-  budgets: Pick<ReplicaConfig, 'unwrittenBytesMax'> = {},
+  budgets: Pick<ReplicaConfig, 'pendingWriteBytesMax'> = {},
 ): BrokerConfig {
   const settings = new Settings(explicitProperties)
   return {
@@ -98,7 +98,7 @@ export function brokerConfig(
     directoryId,
     properties: explicitProperties,
     rack: settings.text('broker.rack') || null,
-    staticCordon: settings.text('cordoned.log.dirs') ?? '',
+    staticCordonedLogDirs: settings.text('cordoned.log.dirs') ?? '',
     logDirFailureTimeoutMs: settings.number('log.dir.failure.timeout.ms'),
     autoCreateTopicsEnable: settings.boolean('auto.create.topics.enable'),
     autoCreated: {
@@ -112,7 +112,7 @@ export function brokerConfig(
     inspectCompressed: settings.boolean('compressed.batches.inspect'),
     fetchSessionSlots: settings.number('max.incremental.fetch.session.cache.slots'),
     shareSessionsMax: settings.number('group.share.max.share.sessions'),
-    readsByRack: settings.text('replica.selector.class') === rackAwareSelector,
+    usesRackAwareSelector: settings.text('replica.selector.class') === rackAwareSelector,
     fetchMaxBytes: settings.number('fetch.max.bytes'),
     servesConsumerProtocol: settings
       .list('group.coordinator.rebalance.protocols')
@@ -216,7 +216,7 @@ function heartbeatIntervals(
 ): Pick<BrokerConfig, 'heartbeatIntervalMs' | 'idleHeartbeatIntervalMs'> {
   const key = 'broker.heartbeat.interval.ms'
   const intervalMs = settings.number(key)
-  if (settings.isGiven(key)) return { heartbeatIntervalMs: intervalMs }
+  if (settings.isSet(key)) return { heartbeatIntervalMs: intervalMs }
   return { heartbeatIntervalMs: defaultHeartbeatIntervalMs, idleHeartbeatIntervalMs: intervalMs }
 }
 
@@ -235,7 +235,7 @@ const idleFetchWaitMaxMs = 10_000
 function idleFetchWaitMs(settings: Settings): number {
   const key = 'replica.fetch.wait.max.ms'
   const waitMs = settings.number(key)
-  if (settings.isGiven(key) || settings.number('replica.fetch.min.bytes') > 1) return waitMs
+  if (settings.isSet(key) || settings.number('replica.fetch.min.bytes') > 1) return waitMs
   const thirdOfLagTimeMs = Math.floor(settings.number('replica.lag.time.max.ms') / 3)
   return Math.max(waitMs, Math.min(thirdOfLagTimeMs, idleFetchWaitMaxMs))
 }

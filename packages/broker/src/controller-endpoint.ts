@@ -12,7 +12,7 @@ import type { CheckStores } from './api/store-changes.ts'
 import { ImageWaiters } from './image-waiters.ts'
 import type { Inspection } from './inspection.ts'
 import type { BrokerMetrics } from './metrics.ts'
-import { Propagation } from './propagation.ts'
+import { MetadataPropagation } from './propagation.ts'
 
 export interface ControllerEndpointOptions {
   readonly nodeId: BrokerId
@@ -31,7 +31,7 @@ export interface ControllerEndpointOptions {
   readonly image: () => Image
   readonly quorum: () => QuorumView
   /** False during startup, while the metadata image may still be stale. */
-  readonly knowsMetadata: () => boolean
+  readonly hasLoadedMetadata: () => boolean
 }
 
 /**
@@ -60,12 +60,12 @@ export class ControllerEndpoint {
   readonly #imageWaiters: ImageWaiters
   readonly #hasLoadedMetadata: () => boolean
 
-  constructor({ knowsMetadata, ...options }: ControllerEndpointOptions) {
+  constructor({ hasLoadedMetadata, ...options }: ControllerEndpointOptions) {
     this.#imageWaiters = new ImageWaiters(options.clock, options.image)
-    this.#hasLoadedMetadata = knowsMetadata
+    this.#hasLoadedMetadata = hasLoadedMetadata
     const shared = { ...options, imageWaiters: this.#imageWaiters }
-    const services: ControllerServices = { ...shared, propagation: new Propagation(shared) }
-    this.#dispatcher = new Dispatcher(services, controllerHandlers, knowsMetadata)
+    const services: ControllerServices = { ...shared, propagation: new MetadataPropagation(shared) }
+    this.#dispatcher = new Dispatcher(services, controllerHandlers, hasLoadedMetadata)
   }
 
   get advertised(): Dispatcher<ControllerServices>['advertised'] {
@@ -75,8 +75,8 @@ export class ControllerEndpoint {
   /** Has the same contract as `Broker.handle`. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
-    const readsImage = apiKeysThatReadMetadata.has(apiKey) || connection.sasl?.readsImage === true
-    if (readsImage && !this.#hasLoadedMetadata()) {
+    const readsMetadata = apiKeysThatReadMetadata.has(apiKey) || connection.sasl?.readsMetadata === true
+    if (readsMetadata && !this.#hasLoadedMetadata()) {
       return Promise.reject(new CloseConnection('the node has not loaded the metadata yet'))
     }
     return this.#dispatcher.handle(connection, frame)

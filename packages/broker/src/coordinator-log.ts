@@ -1,5 +1,5 @@
 import { type Clock, type LeaderEpoch, type Offset, type TopicId } from '@trimaran/common'
-import type { Appending, AppendOutcome, LogBounds, OffsetsLog } from '@trimaran/coordinator'
+import type { AppendOutcomeOrPromise, AppendOutcome, LogBounds, OffsetsLog } from '@trimaran/coordinator'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import {
   errorCodes,
@@ -74,22 +74,22 @@ export class ReplicatedLog implements OffsetsLog {
     leaderEpoch: LeaderEpoch,
     batch: Uint8Array,
     guard?: TransactionGuard,
-  ): Appending {
+  ): AppendOutcomeOrPromise {
     const topicId = this.#topicId()
-    if (topicId === undefined) return { kind: 'lost' }
+    if (topicId === undefined) return { kind: 'unknown' }
     if (batch.length > this.batchBytesMax()) {
-      return { kind: 'refused', errorCode: errorCodes.MESSAGE_TOO_LARGE }
+      return { kind: 'rejected', errorCode: errorCodes.MESSAGE_TOO_LARGE }
     }
     const target = { topicId, partition, leaderEpoch }
-    const results = this.#options.replicas.produces.appendOrPark({
+    const results = this.#options.replicas.produces.appendOrDelay({
       acks: -1,
       timeoutMs: null,
       partitions: [
         { ...target, batch, header: readBatchHeader(batch, 0), ...(guard && { guard }) },
       ],
     })
-    const toAppendOutcome = ([result]: readonly AppendResult[]): Appending =>
-      result === undefined ? { kind: 'lost' } : this.#classifyAppendResult(target, result)
+    const toAppendOutcome = ([result]: readonly AppendResult[]): AppendOutcomeOrPromise =>
+      result === undefined ? { kind: 'unknown' } : this.#classifyAppendResult(target, result)
     return results instanceof Promise ? results.then(toAppendOutcome) : toAppendOutcome(results)
   }
 
@@ -104,7 +104,7 @@ export class ReplicatedLog implements OffsetsLog {
     marker: TransactionMarker,
   ): Promise<AppendOutcome & Pick<MarkerResult, 'producer'>> {
     const topicId = this.#topicId()
-    if (topicId === undefined) return { kind: 'lost' }
+    if (topicId === undefined) return { kind: 'unknown' }
     const result = await this.#options.replicas.markers.append(
       topicId,
       partition,
@@ -112,7 +112,7 @@ export class ReplicatedLog implements OffsetsLog {
       leaderEpoch,
     )
     const { errorCode, offset, producer } = result
-    if (producer !== undefined) return { kind: 'refused', errorCode, producer }
+    if (producer !== undefined) return { kind: 'rejected', errorCode, producer }
     const appended = { errorCode, baseOffset: offset, lastOffset: offset }
     return this.#classifyAppendResult({ topicId, partition, leaderEpoch }, appended)
   }
@@ -120,7 +120,7 @@ export class ReplicatedLog implements OffsetsLog {
   #classifyAppendResult(
     target: PartitionName & { readonly leaderEpoch: LeaderEpoch },
     result: Pick<AppendResult, 'errorCode' | 'baseOffset' | 'lastOffset'>,
-  ): Appending {
+  ): AppendOutcomeOrPromise {
     const { errorCode, baseOffset, lastOffset } = result
     switch (errorCode) {
       case errorCodes.NONE:
@@ -130,11 +130,11 @@ export class ReplicatedLog implements OffsetsLog {
       case errorCodes.UNKNOWN_LEADER_EPOCH:
       case errorCodes.UNKNOWN_TOPIC_OR_PARTITION:
       case errorCodes.KAFKA_STORAGE_ERROR:
-        return { kind: 'lost' }
+        return { kind: 'unknown' }
       default:
         // Without an offset, the batch was never appended. With one, it is in the log and may still
         // commit.
-        if (baseOffset < 0) return { kind: 'refused', errorCode }
+        if (baseOffset < 0) return { kind: 'rejected', errorCode }
         return this.#awaitOutcome({ ...target, baseOffset, endOffset: lastOffset + 1 })
     }
   }
@@ -211,6 +211,6 @@ export class ReplicatedLog implements OffsetsLog {
       // An undersized ISR is the only failure that does not also end the leadership.
       if (errorCode !== errorCodes.NOT_ENOUGH_REPLICAS_AFTER_APPEND) break
     }
-    return { kind: 'lost' }
+    return { kind: 'unknown' }
   }
 }

@@ -86,7 +86,7 @@ export class Dispatcher<S extends AdminServices> {
       connection.clientId = header.clientId
       entry.metrics.queueTime.record(startMs - (connection.requestSinceMs ?? startMs))
       const caller = this.#accessControl.callerOf(connection, entry.handler.api.name, header)
-      const quota = this.quotas.of(connection, header)
+      const quota = this.quotas.forRequest(connection, header)
       const context = createContext(this.#services, connection, header, caller, quota)
       // Read the size now, because the handler may transfer or free the request buffer.
       const requestBytes = frame.length
@@ -116,7 +116,7 @@ export class Dispatcher<S extends AdminServices> {
     const reader = new Reader(frame)
     const apiKey = reader.int16()
     const apiVersion = reader.int16()
-    if (connection.sasl !== undefined) connection.sasl.admit(apiKey, nowMs)
+    if (connection.sasl !== undefined) connection.sasl.checkRequestAllowed(apiKey, nowMs)
     else if (connection.principal === null)
       throw new CloseConnection('the client has not authenticated')
     const entry = this.#entries.get(apiKey)

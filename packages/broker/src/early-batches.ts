@@ -1,7 +1,7 @@
 import type { Clock } from '@trimaran/common'
 import { type BatchHeader, errorCodes, ProtocolError, readBatchHeader } from '@trimaran/protocol'
 import type { AppendPartition, HostedPartition } from './replication/types.ts'
-import { topicNameProblem } from './topics.ts'
+import { topicNameError } from './topics.ts'
 import { FirstSequences } from './transactions/first-sequences.ts'
 
 /**
@@ -37,7 +37,7 @@ export class EarlyBatches {
    * Records a batch for a partition that this broker does not lead. The batch may be unvalidated.
    */
   record(topic: string, partition: number, batch: Uint8Array | null): void {
-    const header = batch !== null && topicNameProblem(topic) === null ? tryReadHeader(batch) : null
+    const header = batch !== null && topicNameError(topic) === null ? tryReadHeader(batch) : null
     if (header !== null && header.producerId >= 0 && header.baseSequence >= 0)
       this.#sequences.recordAndGetLowest({ topicId: topic, partition }, header)
   }

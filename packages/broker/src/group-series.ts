@@ -2,7 +2,7 @@
 import { consumerLag, type TopicId } from '@trimaran/common'
 import { labelText } from '@trimaran/common/metrics'
 import type { GroupOffsets } from '@trimaran/coordinator'
-import { type ItemFamily, itemsText } from './item-series.ts'
+import { type PerItemGauge, formatPerItemGauges } from './item-series.ts'
 
 interface Position {
   readonly groupId: string
@@ -17,7 +17,7 @@ interface TopicPosition {
   readonly positions: readonly Position[]
 }
 
-const offsetFamilies: readonly ItemFamily<Position>[] = [
+const offsetFamilies: readonly PerItemGauge<Position>[] = [
   {
     name: 'kafka_consumergroup_current_offset',
     help: 'Committed offset',
@@ -36,7 +36,7 @@ const sumOf = (values: readonly (number | undefined)[]): number | undefined =>
     0,
   )
 
-const topicFamilies: readonly ItemFamily<TopicPosition>[] = [
+const topicFamilies: readonly PerItemGauge<TopicPosition>[] = [
   {
     name: 'kafka_consumergroup_current_offset_sum',
     help: 'Sum of the committed offsets of a topic',
@@ -49,7 +49,7 @@ const topicFamilies: readonly ItemFamily<TopicPosition>[] = [
   },
 ]
 
-const memberFamilies: readonly ItemFamily<GroupOffsets>[] = [
+const memberFamilies: readonly PerItemGauge<GroupOffsets>[] = [
   {
     name: 'kafka_consumergroup_members',
     help: 'Members of the group',
@@ -95,8 +95,8 @@ export function groupMetricsText(
   const partitionLabels = (each: Position): string =>
     `${topicLabels(each)},partition="${each.partition}"`
   return (
-    itemsText(offsetFamilies, positions, partitionLabels, [byTopic, byGroup]) +
-    itemsText(topicFamilies, topics, topicLabels, [byGroup]) +
-    itemsText(memberFamilies, all, groupLabels)
+    formatPerItemGauges(offsetFamilies, positions, partitionLabels, [byTopic, byGroup]) +
+    formatPerItemGauges(topicFamilies, topics, topicLabels, [byGroup]) +
+    formatPerItemGauges(memberFamilies, all, groupLabels)
   )
 }

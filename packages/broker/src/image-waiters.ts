@@ -30,7 +30,7 @@ export class ImageWaiters {
     this.#image = image
   }
 
-  until(condition: (image: Image) => boolean, waitMs = metadataWaitMs): Promise<void> {
+  waitUntil(condition: (image: Image) => boolean, waitMs = metadataWaitMs): Promise<void> {
     if (condition(this.#image()) || this.#waiting.size >= waitersMax) return Promise.resolve()
     const { promise, resolve } = Promise.withResolvers<void>()
     const complete = (): void => {
@@ -45,7 +45,7 @@ export class ImageWaiters {
   }
 
   /** Waits indefinitely. For internal use only, because these waiters are not limited in number. */
-  withoutDeadline(condition: (image: Image) => boolean): Promise<void> {
+  waitWithoutTimeout(condition: (image: Image) => boolean): Promise<void> {
     if (condition(this.#image())) return Promise.resolve()
     return new Promise(complete => this.#waiting.add({ condition, complete }))
   }

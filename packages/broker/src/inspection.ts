@@ -8,7 +8,7 @@ import type { HostedPartition } from './replication/types.ts'
 /**
  * The node's role, inter-node connections, disk usage and warnings, as DescribeNode returns them.
  */
-export type NodeFacts = NonNullable<ResponseOf<typeof privateApis.describeNode>['node']>
+export type NodeDetails = NonNullable<ResponseOf<typeof privateApis.describeNode>['node']>
 
 /** An open connection of a client. Times are on the node's monotonic clock. */
 export interface OpenConnection {
@@ -20,7 +20,7 @@ export interface OpenConnection {
 
 /** The node-wide state that DescribeNode reads, on both broker and controller listeners. */
 export interface Inspection {
-  facts(): NodeFacts
+  nodeDetails(): NodeDetails
   connections(): Iterable<OpenConnection>
   replica(topicId: TopicId, partition: number): HostedPartition | undefined
   /** Returns why the controller has not elected a leader for the partition, if that is known. */

@@ -23,7 +23,7 @@ export function itemMetricsText(broker: Broker): string {
   return (
     partitionMetricsText(broker.partitions()) +
     groupMetricsText(broker.groups.committed(), endOffsetOf) +
-    (broker.replicas.tier?.reporter.metricsText() ?? '') +
+    (broker.replicas.tiering?.reporter.metricsText() ?? '') +
     quotaMetricsText(broker.quotas)
   )
 }

@@ -5,7 +5,7 @@ import { withBraces, pushHeader } from '@trimaran/common/metrics'
  * A Prometheus gauge with one series per item, such as a partition or a consumer group. It is
  * computed on each scrape, because there may be tens of thousands of series.
  */
-export interface ItemFamily<T> {
+export interface PerItemGauge<T> {
   readonly name: string
   readonly help: string
   /** The name of Kafka's bean for the same value, if there is one. */
@@ -13,7 +13,7 @@ export interface ItemFamily<T> {
   /** Returns undefined if the value is unknown on this broker. */
   readonly value: (item: T) => number | undefined
   /** False for values that cannot be summed, such as ids. */
-  readonly hasSum?: false
+  readonly isSummable?: false
 }
 
 /**
@@ -31,8 +31,8 @@ export interface AggregationLevel<T> {
 }
 
 /** `levels` go from the finest to the coarsest. */
-export function itemsText<T>(
-  families: readonly ItemFamily<T>[],
+export function formatPerItemGauges<T>(
+  families: readonly PerItemGauge<T>[],
   items: readonly T[],
   labelsOf: (item: T) => string,
   levels: readonly AggregationLevel<T>[] = [],
@@ -43,8 +43,8 @@ export function itemsText<T>(
   const groups = isSummed
     ? aggregateItems(items, levels)
     : items.map(item => ({ labels: withBraces(labelsOf(item)), members: [item] }))
-  for (const { name, help, value, hasSum } of families) {
-    if (isSummed && hasSum === false) continue
+  for (const { name, help, value, isSummable } of families) {
+    if (isSummed && isSummable === false) continue
     pushHeader(lines, name, 'gauge', help)
     for (const { labels, members } of groups) {
       let sum = 0

@@ -99,7 +99,7 @@ export class BrokerLifecycle {
    * True if the controller's last response showed that it uses fast failure detection, which may
    * fence a broker before its session times out.
    */
-  controllerFencesFast = false
+  usesFastFailureDetection = false
   readonly #options: LifecycleOptions
   readonly #incarnationId: Uuid
   #state: LifecycleState = 'notRunning'
@@ -181,7 +181,7 @@ export class BrokerLifecycle {
    * A new controller tracks only the brokers that have contacted it, so send a heartbeat
    * immediately.
    */
-  controllerMoved(): void {
+  onActiveControllerChange(): void {
     this.#confirmedLogDirVersion = 0
     if (this.#brokerEpoch !== noEpoch) this.#sendNext()
   }
@@ -365,12 +365,12 @@ export class BrokerLifecycle {
     }
     this.#fenced = response.isFenced
     this.#confirmedLogDirVersion = response.logDirStateVersion
-    // `allowsIdleInterval` allows less frequent heartbeats, which implies fast failure detection.
-    this.controllerFencesFast = response.allowsIdleInterval
+    // `allowsLongHeartbeatInterval` allows less frequent heartbeats, which implies fast failure detection.
+    this.usesFastFailureDetection = response.allowsLongHeartbeatInterval
     this.#hasReportedStall = diskStall !== null
     this.#requiredMetadataOffset = response.requiredMetadataOffset ?? 0
     const { clock, idleHeartbeatIntervalMs = 0 } = this.#options
-    this.#idleUntilMs = response.allowsIdleInterval
+    this.#idleUntilMs = response.allowsLongHeartbeatInterval
       ? nextRunMs(clock.monotonicMs(), idleHeartbeatIntervalMs)
       : 0
     this.#advanceState(response)

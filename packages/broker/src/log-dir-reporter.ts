@@ -12,7 +12,7 @@ interface Options {
   readonly brokerId: BrokerId
   readonly logDirs: LogDirs
   /** The value of `cordoned.log.dirs` in the properties file. */
-  readonly staticCordon: string
+  readonly staticCordonedLogDirs: string
   /** `log.dir.failure.timeout.ms` */
   readonly timeoutMs: number
   readonly clock: Clock
@@ -70,14 +70,14 @@ export class LogDirReporter {
    * which heartbeats report separately as a disk stall.
    */
   #computeState(version: number): LogDirState {
-    const { logDirs, staticCordon } = this.#options
+    const { logDirs, staticCordonedLogDirs } = this.#options
     const offline = new Set(logDirs.dirs.filter(dir => dir.index > 0 && !dir.isAvailable))
     const placements = offline.size === 0 ? [] : logDirs.placements()
     return {
       version,
       directories: logDirs.dirs.map(dir => ({ path: dir.path, isOnline: !offline.has(dir) })),
       offlineReplicas: byTopic(placements.filter(({ dir }) => dir !== null && offline.has(dir))),
-      staticCordon,
+      staticCordon: staticCordonedLogDirs,
     }
   }
 

@@ -5,7 +5,7 @@ import {
   shortTimeBounds,
   sizeBounds,
   timeBounds,
-  type Bounds,
+  type BucketBounds,
   type Counter,
   type Histogram,
   type MetricLabels,
@@ -162,7 +162,7 @@ export class BrokerMetrics {
   }
 
   topicDeleted(topic: string): void {
-    if (this.#byTopic.delete(topic)) this.registry.forget('topic', topic)
+    if (this.#byTopic.delete(topic)) this.registry.removeByLabel('topic', topic)
   }
 }
 
@@ -217,7 +217,7 @@ function topicMetrics(registry: MetricsRegistry, labels: MetricLabels): TopicMet
 }
 
 function replicationMetrics(registry: MetricsRegistry): ReplicationMetrics {
-  const appendHistogram = (name: string, help: string, bounds: Bounds): Histogram =>
+  const appendHistogram = (name: string, help: string, bounds: BucketBounds): Histogram =>
     registry.histogram(bean('kafka.log', 'LogAppendStats', name, help), bounds)
   return {
     batchBytes: appendHistogram('BatchBytes', 'Bytes of a batch appended as leader', sizeBounds),

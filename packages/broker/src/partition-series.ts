@@ -1,8 +1,8 @@
 /** Per-partition metrics, for Prometheus and as JMX beans. */
-import { type ItemFamily, itemsText } from './item-series.ts'
+import { type PerItemGauge, formatPerItemGauges } from './item-series.ts'
 import type { HostedPartition } from './replication/types.ts'
 
-type PartitionFamily = ItemFamily<HostedPartition>
+type PartitionFamily = PerItemGauge<HostedPartition>
 
 /** The series of every replica, matching Kafka's `kafka.log:type=Log` beans. */
 export const logFamilies: readonly PartitionFamily[] = [
@@ -41,7 +41,7 @@ const underReplicated = (leaderPartition: LeaderPartition): number =>
  * The series of Kafka's `kafka.cluster:type=Partition` beans and of kafka_exporter. Only the leader
  * reports them, so that a sum over all nodes counts each partition once.
  */
-export const leaderFamilies: readonly ItemFamily<LeaderPartition>[] = [
+export const leaderFamilies: readonly PerItemGauge<LeaderPartition>[] = [
   {
     name: 'kafka_cluster_partition_replicascount',
     beanName: 'ReplicasCount',
@@ -86,7 +86,7 @@ export const leaderFamilies: readonly ItemFamily<LeaderPartition>[] = [
     name: 'kafka_topic_partition_leader',
     help: 'Id of the leader',
     value: ({ partition }) => partition.leader,
-    hasSum: false,
+    isSummable: false,
   },
   {
     name: 'kafka_topic_partition_replicas',
@@ -129,7 +129,7 @@ export function partitionMetricsText(partitions: Iterable<HostedPartition>): str
     formatLabels: ({ partition }: LeaderPartition) => topicLabels(partition),
   }
   return (
-    itemsText(logFamilies, all, partitionLabels, [byTopic]) +
-    itemsText(leaderFamilies, led, ({ partition }) => partitionLabels(partition), [ledByTopic])
+    formatPerItemGauges(logFamilies, all, partitionLabels, [byTopic]) +
+    formatPerItemGauges(leaderFamilies, led, ({ partition }) => partitionLabels(partition), [ledByTopic])
   )
 }

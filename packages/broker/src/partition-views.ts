@@ -36,7 +36,7 @@ export class PartitionViews {
     this.#listenerName = listenerName
   }
 
-  of(
+  describe(
     topicId: TopicId,
     { partition, leader, leaderEpoch, replicas, isr }: PartitionImage,
   ): PartitionView {

@@ -3,8 +3,8 @@ import {
   type Clock,
   ClusterError,
   type Offset,
-  SharedSync,
-  within,
+  GroupCommit,
+  waitAtMost,
 } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import type { ControllerChannel, MetadataChannel } from './channels.ts'
@@ -34,9 +34,9 @@ interface PropagationOptions {
  * it. Rounds run one at a time, and concurrent callers share the next one, so a wait takes at most
  * two seconds.
  */
-export class Propagation {
+export class MetadataPropagation {
   readonly #options: PropagationOptions
-  readonly #rounds: SharedSync
+  readonly #rounds: GroupCommit
   /**
    * Brokers with a call in flight. A broker whose call is still pending when the next round starts
    * is lagging, and that round does not wait for it.
@@ -45,10 +45,10 @@ export class Propagation {
 
   constructor(options: PropagationOptions) {
     this.#options = options
-    this.#rounds = new SharedSync(() => within(options.clock, metadataWaitMs, this.#round()))
+    this.#rounds = new GroupCommit(() => waitAtMost(options.clock, metadataWaitMs, this.#round()))
   }
 
-  wait(): Promise<void> {
+  waitForAllBrokers(): Promise<void> {
     return this.#rounds.request()
   }
 
@@ -57,7 +57,7 @@ export class Propagation {
     const quorum = await forward(controller, 'describeQuorum', { isLocal: false }, metadataWaitMs)
     if (quorum.kind === 'failed') return
     const { highWatermark, voters, observers } = quorum.response
-    await imageWaiters.until(({ endOffset }) => endOffset >= highWatermark)
+    await imageWaiters.waitUntil(({ endOffset }) => endOffset >= highWatermark)
     const { brokers } = image()
     const others = [...voters, ...observers]
       .filter(({ formatVersion }) => formatVersion >= firstFormatWithAwaitMetadata)

@@ -1,4 +1,4 @@
-import { type BrokerId, WeakPairs } from '@trimaran/common'
+import { type BrokerId, WeakPairCache } from '@trimaran/common'
 import type { LogConfig } from '@trimaran/log'
 import {
   effectiveBrokerConfig,
@@ -23,7 +23,7 @@ export const topicConfig = (
 ): TopicConfig => effectiveTopicConfig(image, config.properties, topicName, brokerId)
 
 /** Keyed by the resolved configuration, so that topics without overrides share one object. */
-const replicaConfigs = new WeakPairs<BrokerConfig, TopicConfig, TopicReplicaConfig>()
+const replicaConfigs = new WeakPairCache<BrokerConfig, TopicConfig, TopicReplicaConfig>()
 
 /** Returns the topic's configuration in the form that storage and replication need. */
 export function topicReplicaConfig(

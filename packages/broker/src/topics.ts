@@ -25,7 +25,7 @@ const topicNameLengthMax = 249
 const topicNamePattern = /^[a-zA-Z0-9._-]+$/
 
 /** Returns null if a topic may have this name. */
-export function topicNameProblem(name: string): string | null {
+export function topicNameError(name: string): string | null {
   if (name === '') return 'the empty string is not allowed'
   if (name === '.' || name === '..') return "'.' or '..' is not allowed"
   if (name.length > topicNameLengthMax)

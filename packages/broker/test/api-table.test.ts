@@ -2,7 +2,7 @@ import { apiByKey, apis, errorCodes, versionRange, type Api } from '@trimaran/pr
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { readResponse, requestFrame } from './support/client.ts'
 import { minimalRequest } from './support/minimal-request.ts'
-import { settled, TestCluster } from './support/test-cluster.ts'
+import { flushMicrotasks, TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
 
@@ -108,7 +108,7 @@ for (const [apiKey, [advertisedMin, max]] of kafka) {
         const request = minimalRequest(api, version, elements)
         if (apiKey === apis.produce.key) request['acks'] = 1
         const answered = cluster.client().raw(requestFrame(api, version, request as never, 9))
-        await settled()
+        await flushMicrotasks()
         await cluster.clock.run(1000)
         const response = await answered
         expect(response).not.toBeNull()

@@ -113,7 +113,7 @@ test('the configuration has the defaults of Kafka and rejects invalid values', (
     ]),
     identity,
   )
-  expect(given).toMatchObject({ staticCordon: '/a', autoCreateTopicsEnable: false })
+  expect(given).toMatchObject({ staticCordonedLogDirs: '/a', autoCreateTopicsEnable: false })
   for (const [key, value] of [
     ['fetch.max.bytes', 'many'],
     ['fetch.max.bytes', ''],

@@ -5,7 +5,7 @@ import { defaultLogConfig, SimDisk } from '@trimaran/log/testing'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { Broker, brokerConfig, type ControllerChannel } from '../src/index.ts'
-import { hashingWith } from '../../runtime/src/hashing.ts'
+import { createHashing } from '../../runtime/src/hashing.ts'
 
 const disk = new SimDisk({ random: new Prng(1) })
 const clock = new SimClock()
@@ -32,7 +32,7 @@ const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
       nodePort: 9093,
       directoryId: 'directoryAAAAAAAAAAAAA',
     }),
-    ports: { clock, random: new Prng(2), hashing: hashingWith(new Prng(2)), logEvent: () => {} },
+    ports: { clock, random: new Prng(2), hashing: createHashing(new Prng(2)), logEvent: () => {} },
     logs,
     controller,
     peers: { fetch: silence, addOrVerify: silence, writeMarkers: silence },
@@ -51,9 +51,9 @@ test('stopping before registration keeps the previous clean shutdown marker vali
   })
   registered.start()
   await new Promise(resolve => setImmediate(resolve))
-  expect(registered.cleanStopEpoch).toBe(7)
+  expect(registered.cleanShutdownEpoch).toBe(7)
   await registered.stop()
-  await first.close({ brokerEpoch: registered.cleanStopEpoch })
+  await first.close({ brokerEpoch: registered.cleanShutdownEpoch })
 
   // Without a controller the broker is never registered. It leads and follows nothing, so its logs
   // stay as they were.
@@ -62,7 +62,7 @@ test('stopping before registration keeps the previous clean shutdown marker vali
   unregistered.start()
   expect(unregistered.brokerEpoch).toBe(-1)
   await unregistered.stop()
-  await second.close({ brokerEpoch: unregistered.cleanStopEpoch })
+  await second.close({ brokerEpoch: unregistered.cleanShutdownEpoch })
 
   expect(open().previousBrokerEpoch).toBe(7)
 })

@@ -1,5 +1,5 @@
 import { bucketsMax, concatBytes, userPrincipal } from '@trimaran/common'
-import { type QuotaEntity, quotaEntityKey, quotaInForce } from '@trimaran/metadata'
+import { type QuotaEntity, quotaEntityKey, effectiveQuota } from '@trimaran/metadata'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { itemMetricsText } from '../src/index.ts'
@@ -196,7 +196,7 @@ test('the most specific entity that has the key wins', () => {
       return [quotaEntityKey(entity), { entity, values }] as const
     })
     const find = (clientId: string) =>
-      quotaInForce({ clientQuotas: new Map(quotas) }, 'producer_byte_rate', {
+      effectiveQuota({ clientQuotas: new Map(quotas) }, 'producer_byte_rate', {
         user: 'alice',
         clientId,
       })

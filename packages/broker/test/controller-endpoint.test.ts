@@ -10,9 +10,9 @@ import {
 } from '../src/index.ts'
 import { readResponse, requestFrame, TestClient } from './support/client.ts'
 import { minimalRequest } from './support/minimal-request.ts'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { TestCluster } from './support/test-cluster.ts'
-import { hashingWith } from '../../runtime/src/hashing.ts'
+import { createHashing } from '../../runtime/src/hashing.ts'
 
 const cluster = await TestCluster.start()
 afterAll(() => cluster.stop())
@@ -21,14 +21,14 @@ const voters = [
   { nodeId: 1, host: 'host1', port: 9093 },
   { nodeId: 7, host: 'host7', port: 9093 },
 ]
-let knowsMetadata = true
+let hasLoadedMetadata = true
 const endpoint = new ControllerEndpoint({
-  knowsMetadata: () => knowsMetadata,
+  hasLoadedMetadata: () => hasLoadedMetadata,
   nodeId: 7,
   clusterId: 'cluster-of-the-test',
   config: { properties: new Map([['process.roles', 'controller']]), requestTimeoutMs: 30_000 },
   clock: cluster.clock,
-  hashing: hashingWith(new Prng(7)),
+  hashing: createHashing(new Prng(7)),
   logEvent: () => {},
   controller: cluster.controller,
   peers: { awaitMetadata: (id, request) => cluster.broker(id).awaitMetadata(request) },
@@ -83,7 +83,7 @@ test('the controller listener advertises what a controller of Kafka does, and an
       for (const elements of [0, 1] as const) {
         const request = minimalRequest(api, version, elements)
         const answered = tool.raw(requestFrame(api, version, request as never, 9))
-        await settled()
+        await flushMicrotasks()
         await cluster.clock.run(1000)
         expect(readResponse(api, version, (await answered) ?? [], 9)).toBeDefined()
       }
@@ -125,8 +125,8 @@ test('a node without the broker role describes its own configuration', async () 
 })
 
 test('before the metadata is loaded, PLAIN authenticates and SCRAM is disconnected instead of rejected', async () => {
-  knowsMetadata = false
-  onTestFinished(() => void (knowsMetadata = true))
+  hasLoadedMetadata = false
+  onTestFinished(() => void (hasLoadedMetadata = true))
   const logIn = async (mechanism: string, first, message: string) => {
     const client = new TestClient(endpoint)
     const listener = {

@@ -13,7 +13,7 @@ function given() {
   }
   const wait = (endOffset: number): { done: boolean } => {
     const state = { done: false }
-    void waiters.until(at => at.endOffset >= endOffset).then(() => (state.done = true))
+    void waiters.waitUntil(at => at.endOffset >= endOffset).then(() => (state.done = true))
     return state
   }
   return { clock, waiters, publish, wait }

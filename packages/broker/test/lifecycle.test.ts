@@ -63,11 +63,11 @@ test('a broker registers, catches up and runs without waiting for an interval', 
 
 test('a broker sends a heartbeat to a new controller immediately', async () => {
   const { clock, controller, lifecycle } = given()
-  lifecycle.controllerMoved()
+  lifecycle.onActiveControllerChange()
   lifecycle.start()
   await clock.run(0)
   const before = controller.count('heartbeat')
-  lifecycle.controllerMoved()
+  lifecycle.onActiveControllerChange()
   await clock.run(0)
   expect(controller.count('heartbeat')).toBe(before + 1)
 })

@@ -14,7 +14,7 @@ import { collectGarbage } from '../../common/test/collect-garbage.ts'
 import { CloseConnection } from '../src/index.ts'
 import { requestFrame, type TestClient, TestConnection } from './support/client.ts'
 import { deletionRecords } from './support/stand-in-controller.ts'
-import { batchOf, settled, TestCluster } from './support/test-cluster.ts'
+import { batchOf, flushMicrotasks, TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster
 let client: TestClient
@@ -381,7 +381,7 @@ test('a fetch waits for data and is answered as soon as there is some', async ()
   await calledInTime(
     cluster.client(1).call(apis.produce, 9, produceOf(batchOf(['a']), { acks: -1 })),
   )
-  await settled()
+  await flushMicrotasks()
   expect(done).toBe(true)
   expect(valuesIn(firstFetched(await waiting)?.records)).toEqual(['a'])
 })
@@ -397,9 +397,9 @@ test('a fetch without data gets an empty response after maxWaitMs', async () => 
 
 test('closing a connection releases its parked fetch', async () => {
   const waiting = consume({ maxWaitMs: 300_000 })
-  await settled()
+  await flushMicrotasks()
   client.connection.close()
-  await settled()
+  await flushMicrotasks()
   expect(cluster.broker(1).status().replication.parkedFetches).toBe(0)
   await waiting
 })

@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
-import { HeldThreads } from '@trimaran/common/testing/held-threads'
+import { ManualThreads } from '@trimaran/common/testing/manual-threads'
 import { apis, decodeBatch, errorCodes, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
 import { CloseConnection } from '../src/index.ts'
@@ -12,7 +12,7 @@ const codesOf = async response =>
   (await response).responses.flatMap(topic => topic.partitionResponses.map(each => each.errorCode))
 
 async function leader() {
-  const threads = new HeldThreads()
+  const threads = new ManualThreads()
   const cluster = await TestCluster.start({ threads })
   onTestFinished(() => cluster.stop())
   await cluster.addTopic('orders')
@@ -48,8 +48,8 @@ async function leader() {
 test('the produces of a connection are validated in parallel and appended in order, without blocking other connections', async () => {
   const { cluster, threads, send, finish, values } = await leader()
   const sent = [send([packed('a')]), send([batchOf(['b'])], { acks: 0 }), send([packed('c')])]
-  expect(threads.heldCount).toBe(2)
-  threads.isHolding = false
+  expect(threads.pendingCount).toBe(2)
+  threads.isManual = false
   sent.push(send([packed('d')]))
   await finish(1)
   await cluster.client().produce('orders', batchOf(['x']))

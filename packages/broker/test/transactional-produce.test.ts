@@ -11,7 +11,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { transactionStateTopic } from '../src/topics.ts'
 import { firstSequenceCountMax, FirstSequences } from '../src/transactions/first-sequences.ts'
 import { requestFrame } from './support/client.ts'
-import { batchOf, settled, TestCluster } from './support/test-cluster.ts'
+import { batchOf, flushMicrotasks, TestCluster } from './support/test-cluster.ts'
 import { responseOf, producerOn } from './support/transaction-cluster.ts'
 
 const { NONE, NOT_ENOUGH_REPLICAS, OUT_OF_ORDER_SEQUENCE_NUMBER, INVALID_PRODUCER_EPOCH } =
@@ -48,7 +48,7 @@ async function leader(properties: Record<string, string> = {}) {
     new Promise(resolve => asked.push({ ...request, resolve }))
   const answer = (...codes: number[]): Promise<void> => {
     must(asked.shift(), 'the coordinator was asked').resolve(codes)
-    return settled()
+    return flushMicrotasks()
   }
   const send = async (version: number, ...batches: Uint8Array[]) => {
     const { responses } = await client.call(apis.produce, version, requestOf(...batches))
@@ -123,7 +123,7 @@ test('a request buffer is freed after the append, and acks 0 is verified like th
   const request = { ...requestOf(inTransaction({}, 'x'.repeat(10_000))), acks: 0 }
   const frame = markOwned(Uint8Array.from(requestFrame(apis.produce, 9, request)))
   const sent = client.raw(frame)
-  await settled()
+  await flushMicrotasks()
   expect([frame.length > 0, hosted.logEndOffset]).toEqual([true, 0])
   await answer(NONE)
   expect([await sent, frame.length, hosted.logEndOffset]).toEqual([null, 0, 1])
@@ -166,7 +166,7 @@ test('a verification does not count in another leader epoch, and the client may 
   const { cluster, orders, answer, send, sendAnswered } = await leader()
   const sent = send(9, inTransaction())
   for (const next of [-1, 1]) cluster.changePartition(orders, 0, { leader: next })
-  await settled()
+  await flushMicrotasks()
   await answer(NONE)
   expect(await sent).toEqual([NOT_ENOUGH_REPLICAS])
   expect(await sendAnswered(9, inTransaction())).toBe(NONE)
@@ -248,7 +248,7 @@ test('without verification the coordinator is still asked to add partitions, and
 test('a batch that the topic recompresses stays in its transaction', async () => {
   const { cluster, sendAnswered, hosted } = await leader()
   cluster.setTopicConfig('orders', 'compression.type', 'gzip')
-  await settled()
+  await flushMicrotasks()
   await sendAnswered(12, inTransaction())
   expect([hosted.lastStableOffset, hosted.highWatermark]).toEqual([0, 1])
 })

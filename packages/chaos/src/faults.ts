@@ -90,7 +90,7 @@ export const fileFaults: readonly FileFault[] = faults.filter(isFileFault)
 export const restoreFaults: readonly FileFault[] = ['restore-data', 'restore-quorum']
 
 /** The HTTP paths that trigger these actions on a node with `test.faults=true`. */
-export const routes = {
+export const faultRoutes = {
   'slow-disk': '/faults/slow-disk?ms=300',
   'repair-disk': '/faults/repaired-disk',
   'fill-disk': '/faults/full-disk',

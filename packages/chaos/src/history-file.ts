@@ -130,20 +130,20 @@ export class HistoryFile {
    * Records the outcome of an operation. The types are Jepsen's: `info` means that the outcome is
    * unknown.
    */
-  end(f: 'txn' | 'commit' | 'deliver', op: number, type: 'ok' | 'fail' | 'info'): void {
+  endOperation(f: 'txn' | 'commit' | 'deliver', op: number, type: 'ok' | 'fail' | 'info'): void {
     this.#write({ f, type, op, time: this.now })
   }
 
-  assign({ memberId: member, ...rest }: Omit<Assignment, 'at'>): void {
+  recordAssignment({ memberId: member, ...rest }: Omit<Assignment, 'at'>): void {
     this.#write({ f: 'assign', time: this.now, member, ...rest })
   }
 
-  offsetFetch({ invokedAt: invoked, endedAt: time, ...rest }: OffsetFetch): void {
+  recordOffsetFetch({ invokedAt: invoked, endedAt: time, ...rest }: OffsetFetch): void {
     this.#write({ f: 'offset-fetch', invoked, time, ...rest })
   }
 
   /** Records that a group has consumed a partition to its end. */
-  drained(result: Drained): void {
+  recordDrained(result: Drained): void {
     this.#write({ f: 'drained', ...result })
   }
 
@@ -151,24 +151,24 @@ export class HistoryFile {
     this.#write({ f: 'stable-end', ...end })
   }
 
-  poll({ invokedAt: invoked, records, ...rest }: Omit<Poll, 'endedAt'>): void {
+  recordPoll({ invokedAt: invoked, records, ...rest }: Omit<Poll, 'endedAt'>): void {
     const pairs = records.map(({ offset, value }) => [offset, value])
     this.#write({ f: 'poll', invoked, time: this.now, ...rest, records: pairs })
   }
 
   /** A null `retentionMs` means that the latest record of each key never expires. */
-  compacted(partition: string, retentionMs: number | null): void {
+  recordCompactedPartition(partition: string, retentionMs: number | null): void {
     this.#write({ f: 'compacted', partition, ...(retentionMs === null ? {} : { retentionMs }) })
   }
 
   /**
    * Records that a consumer read the whole partition. `stream` identifies its sequence of polls.
    */
-  readToEnd(partition: string, stream: string): void {
+  recordFinalRead(partition: string, stream: string): void {
     this.#write({ f: 'read-to-end', partition, stream })
   }
 
-  fault(action: string, node: number, isInjection: boolean): void {
+  recordFault(action: string, node: number, isInjection: boolean): void {
     this.#write({ f: 'fault', time: this.now, what: action, node, harms: isInjection })
     // Flush so that the file shows the last fault even if the run hangs.
     this.flush()

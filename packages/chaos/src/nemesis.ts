@@ -33,7 +33,7 @@ export class Nemesis {
     this.#target = target
     this.#report = report
     this.nodes = target.nodes
-    this.can = target.can
+    this.can = target.supportedFaults
   }
 
   /** The active faults of each node. */
@@ -68,7 +68,7 @@ export class Nemesis {
   /** Backs up the files of a stopped node, for `restore-data` and `restore-quorum`. */
   async backUp(node: number): Promise<void> {
     this.#report('back-up', node)
-    await this.#target.act('back-up', node)
+    await this.#target.applyAction('back-up', node)
     this.#backedUp.add(node)
   }
 
@@ -104,12 +104,12 @@ export class Nemesis {
    * sync.
    */
   healed(): Promise<void> {
-    return this.#target.healed()
+    return this.#target.awaitRecovery()
   }
 
   /** Returns the current partition leaders and the active controller. */
   view(): Promise<Leaders> {
-    return this.#target.view()
+    return this.#target.currentLeaders()
   }
 
   /** Injects a fault into a node. */
@@ -119,13 +119,13 @@ export class Nemesis {
     // Terminating the process also clears its pause.
     if (revertActionOf(fault) === 'start') faults.delete('pause')
     this.#faults.set(node, faults.add(fault))
-    await this.#target.act(fault, node)
+    await this.#target.applyAction(fault, node)
   }
 
   /** Reverts the faults of a node that the action undoes, such as `kill` for `start`. */
   async revert(action: RevertAction, node: number): Promise<void> {
     this.#report(action, node)
-    await this.#target.act(action, node)
+    await this.#target.applyAction(action, node)
     const faults = this.#faults.get(node)
     for (const fault of faults ?? []) if (revertActionOf(fault) === action) faults?.delete(fault)
     if (faults?.size === 0) this.#faults.delete(node)

@@ -1,13 +1,13 @@
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { isFault, isFileFault, type Action } from './faults.ts'
 import type { Leaders, Target } from './targets/target.ts'
 
 /** Where the progress of a run is shown. */
-export interface Screen {
+export interface ProgressOutput {
   /** Prints a permanent line. */
-  say(line: string): void
+  printLine(line: string): void
   /** Shows a status line, which the next call replaces. */
-  show(line: string): void
+  showStatus(line: string): void
 }
 
 /** The workload's counters, for the progress output. */
@@ -44,14 +44,14 @@ const awaitedStates: Partial<Record<Action, string>> = {
  * columns wide.
  */
 export class Progress {
-  readonly #output: Screen
+  readonly #output: ProgressOutput
   /** The waits in progress, which may overlap. The status line shows the most recent one. */
   readonly #waits = new Set<{ text: string }>()
   readonly #timer = setInterval(() => this.#show(), statusIntervalMs).unref()
   #source: ProgressSource | null = null
   #leaders: readonly number[] = []
 
-  constructor(output: Screen) {
+  constructor(output: ProgressOutput) {
     this.#output = output
   }
 
@@ -78,40 +78,40 @@ export class Progress {
     }
   }
 
-  event(text: string): void {
-    this.#output.say(`${this.#time()}${text}`)
+  reportEvent(text: string): void {
+    this.#output.printLine(`${this.#time()}${text}`)
   }
 
   /** Reports that a fault is about to be injected or reverted. */
-  action(action: Action, node: number): void {
+  reportAction(action: Action, node: number): void {
     const ledCount = this.#leaders.filter(leader => leader === node).length
-    const role = `, the leader of ${ledCount} of ${count(this.#leaders.length, 'partition')}`
-    this.event(
+    const role = `, the leader of ${ledCount} of ${formatCount(this.#leaders.length, 'partition')}`
+    this.reportEvent(
       `${action} node ${node}${isFault(action) && !isFileFault(action) && ledCount > 0 ? role : ''}`,
     )
   }
 
   /** Reports that the cluster has recovered from a round of faults. */
-  healed(): void {
+  reportRecovery(): void {
     const acknowledged = this.#source?.counters().acknowledged ?? 0
-    this.event(`all replicas are in sync again; ${count(acknowledged, 'record')} acknowledged`)
+    this.reportEvent(`all replicas are in sync again; ${formatCount(acknowledged, 'record')} acknowledged`)
   }
 
   /** Wraps the target so that its waits are shown. */
-  watch(target: Target): Target {
+  wrapTarget(target: Target): Target {
     return {
       nodes: target.nodes,
-      can: target.can,
+      supportedFaults: target.supportedFaults,
       electionTimeoutMs: target.electionTimeoutMs,
-      act: (action, node) => {
+      applyAction: (action, node) => {
         const outcome = awaitedStates[action]
         const awaited =
           outcome === undefined ? `${action} of node ${node}` : `node ${node} to ${outcome}`
-        return this.waitFor(awaited, () => target.act(action, node))
+        return this.waitFor(awaited, () => target.applyAction(action, node))
       },
-      healed: () => this.waitFor('full ISRs', update => target.healed(update)),
-      view: async (): Promise<Leaders> => {
-        const view = await target.view()
+      awaitRecovery: () => this.waitFor('full ISRs', update => target.awaitRecovery(update)),
+      currentLeaders: async (): Promise<Leaders> => {
+        const view = await target.currentLeaders()
         this.#leaders = view.leaders
         return view
       },
@@ -130,7 +130,7 @@ export class Progress {
     const formatLine = (): string =>
       this.#time() + [...items, `waiting for ${wait.text}`].join(' · ')
     while (items.length > 0 && formatLine().length > columnsMax) items.pop()
-    this.#output.show(formatLine())
+    this.#output.showStatus(formatLine())
   }
 
   /** Ordered by importance, because the last items are dropped when the line is too long. */

@@ -17,13 +17,13 @@ import type { Target } from './targets/target.ts'
  * Restores a node that still has an active fault when this process exits. `isTerminated` is true if
  * a fault has terminated the node's process, or is about to.
  */
-export type Rescue = (node: number, isTerminated: boolean) => void
+export type RestoreNodeOnExit = (node: number, isTerminated: boolean) => void
 
 export interface RunOptions extends Omit<LoadOptions, 'file'> {
   readonly scenario: Scenario
   readonly target: Target
   /** Synchronously restores a node. Called on process exit for each node with an active fault. */
-  readonly rescue?: Rescue | undefined
+  readonly restoreNodeOnExit?: RestoreNodeOnExit | undefined
   /** Called just before each fault is injected or reverted. */
   readonly onAction?: (action: Action, node: number) => void
   /** The partition count of the first topic. Scenarios target the leaders of these partitions. */
@@ -55,10 +55,10 @@ const stalledAfterMs = 1000
 export async function runChaos(options: RunOptions): Promise<readonly string[]> {
   const { file, progress } = options
   let hasInjected = false
-  const nemesis = new Nemesis(progress.watch(options.target), (action, node) => {
+  const nemesis = new Nemesis(progress.wrapTarget(options.target), (action, node) => {
     hasInjected = true
-    file.fault(action, node, isFault(action))
-    progress.action(action, node)
+    file.recordFault(action, node, isFault(action))
+    progress.reportAction(action, node)
     options.onAction?.(action, node)
   })
   const load = new Load(options)
@@ -75,7 +75,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
   })
   const restoreAll = (): void => {
     for (const [node, faults] of nemesis.activeFaults)
-      options.rescue?.(node, [...faults].map(revertActionOf).includes('start'))
+      options.restoreNodeOnExit?.(node, [...faults].map(revertActionOf).includes('start'))
   }
   process.once('exit', restoreAll)
   const stopPolling = pollLeaders(nemesis)
@@ -85,7 +85,7 @@ export async function runChaos(options: RunOptions): Promise<readonly string[]> 
     await progress.waitFor('the first acknowledgement', () => untilAcknowledged(load, options))
     inconclusiveReasons.push(...(await runRounds(options, nemesis)))
     if (!hasInjected) inconclusiveReasons.push('no node was struck')
-    progress.event('starting the final read of all partitions')
+    progress.reportEvent('starting the final read of all partitions')
     inconclusiveReasons.push(
       ...(await progress.waitFor('the last sends', update => load.finish(undefined, update))),
     )
@@ -139,7 +139,7 @@ async function runRounds(
         runRound(scenario, nemesis, random.fork(1), partitions, pauseInRound),
       )
       await nemesis.healed()
-      progress.healed()
+      progress.reportRecovery()
       const pauseMs = random.between(pauseMsMin, pauseMsMax)
       await pauseFor(
         shouldRunRound(round + 1, pauseMs) ? 'the next fault' : 'the run to end',

@@ -41,8 +41,8 @@ afterAll(async () => {
 test('a cluster controlled by hooks is observed over the Kafka protocol', async () => {
   expect(target.nodes).toEqual([1, 2, 3])
   const nemesis = new Nemesis(target, () => {})
-  await target.healed()
-  const { leaders, controller } = await target.view()
+  await target.awaitRecovery()
+  const { leaders, controller } = await target.currentLeaders()
   expect(leaders).toHaveLength(3)
   expect(target.nodes).toContain(await nemesis.leader(1))
   expect(await nemesis.leader(1)).toBe(leaders[1])
@@ -50,17 +50,17 @@ test('a cluster controlled by hooks is observed over the Kafka protocol', async 
 })
 
 test('commands get the node id, and their failure is reported', async () => {
-  expect([...target.can]).toEqual(['kill'])
-  await target.act('kill', 2)
-  await target.act('start', 2)
+  expect([...target.supportedFaults]).toEqual(['kill'])
+  await target.applyAction('kill', 2)
+  await target.applyAction('start', 2)
   expect(readFileSync(told, 'utf8')).toBe('kill 2\nheal 2\n')
-  await expect(target.act('pause', 2)).rejects.toThrow('no command for pause')
+  await expect(target.applyAction('pause', 2)).rejects.toThrow('no command for pause')
   const hooks = (kill: string) => ({
     bootstrapServers: cluster.bootstrapServers,
     commands: { kill, start: 'true {}' },
   })
   const failing = await open(hooks('echo no such node {} >&2; exit 3'), ['struck'])
-  await expect(failing.act('kill', 7)).rejects.toThrow('exited with code 3: no such node 7')
+  await expect(failing.applyAction('kill', 7)).rejects.toThrow('exited with code 3: no such node 7')
   await failing.close()
   await expect(open(hooks('reboot'), ['struck'])).rejects.toThrow('has no {}')
 })
@@ -75,11 +75,11 @@ test('a hooks file lists its faults, and is called with action and node', async 
   const bootstrapServers = cluster.bootstrapServers
   const commands = await loadHookCommands(file)
   const hooked = await open({ bootstrapServers, commands }, ['struck'])
-  expect([...hooked.can]).toEqual(['unplug', 'kill'])
+  expect([...hooked.supportedFaults]).toEqual(['unplug', 'kill'])
   writeFileSync(told, '')
-  await hooked.act('unplug', 3)
-  await hooked.act('reconnect', 3)
-  await hooked.act('start', 1)
+  await hooked.applyAction('unplug', 3)
+  await hooked.applyAction('reconnect', 3)
+  await hooked.applyAction('start', 1)
   expect(readFileSync(told, 'utf8')).toBe('unplug 3\nreconnect 3\nstart 1\n')
   await hooked.close()
   write('dance')

@@ -14,9 +14,9 @@ test('a record is lost only when another one has been read in its place', () => 
   const ledger = new Ledger()
   acknowledge(ledger, [1, 2, 3])
   read(ledger, [1])
-  expect(ledger.tally).toEqual({ acknowledged: 3, lost: 0, duplicated: 0 })
+  expect(ledger.counts).toEqual({ acknowledged: 3, lost: 0, duplicated: 0 })
   read(ledger, [1, 7, 8])
-  expect(ledger.tally.lost).toBe(2)
+  expect(ledger.counts.lost).toBe(2)
 })
 
 test('a record that was read before an unclean election is lost after it', () => {
@@ -25,14 +25,14 @@ test('a record that was read before an unclean election is lost after it', () =>
   read(ledger, [1, 2, 3])
   ledger.rewind()
   read(ledger, [1, 2, 9])
-  expect(ledger.tally.lost).toBe(1)
+  expect(ledger.counts.lost).toBe(1)
 })
 
 test('a record that is stored twice is counted, and is not lost', () => {
   const ledger = new Ledger()
   ledger.recordAcknowledged(1, 1)
   read(ledger, [1, 1])
-  expect(ledger.tally).toEqual({ acknowledged: 1, lost: 0, duplicated: 1 })
+  expect(ledger.counts).toEqual({ acknowledged: 1, lost: 0, duplicated: 1 })
 })
 
 test('old losses stay counted, once, when only the newest records are read again', () => {
@@ -43,7 +43,7 @@ test('old losses stay counted, once, when only the newest records are read again
   ledger.rewind()
   expect(ledger.position).toBe(4)
   read(ledger, log)
-  expect(ledger.tally.lost).toBe(2)
+  expect(ledger.counts.lost).toBe(2)
 })
 
 test('what retention has removed is not lost', () => {
@@ -51,5 +51,5 @@ test('what retention has removed is not lost', () => {
   acknowledge(ledger, [1, 2, 3])
   ledger.setLogStartOffset(2)
   read(ledger, [1, 2, 3])
-  expect(ledger.tally.lost).toBe(0)
+  expect(ledger.counts.lost).toBe(0)
 })

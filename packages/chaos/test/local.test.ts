@@ -5,7 +5,7 @@ import { afterAll, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { LinkNetwork } from '../src/network/link-network.ts'
 import { LocalTarget } from '../src/targets/local-target.ts'
-import { faults, isDestructive, revertActionOf, routes } from '../src/faults.ts'
+import { faults, isDestructive, revertActionOf, faultRoutes } from '../src/faults.ts'
 import { writeNodeConfig } from '@trimaran/local-cluster/processes/node-config'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
@@ -20,7 +20,7 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
     for (const node of state.nodes) writeNodeConfig(scratch, state, node, new Map(overrides))
   }
   const can = (network: LinkNetwork | null): string[] =>
-    [...new LocalTarget(new ProcessCluster(scratch, state), ['t'], network).can].toSorted()
+    [...new LocalTarget(new ProcessCluster(scratch, state), ['t'], network).supportedFaults].toSorted()
   expect(can(null)).toEqual(['kill', 'pause', 'stop'])
   configure(['test.faults', 'false'])
   expect(can(null)).toEqual(['kill', 'pause', 'stop'])
@@ -36,19 +36,19 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
 test('a fault on a node that exited unexpectedly fails with an error', async () => {
   const state = newCluster(1, port + 10)
   const target = new LocalTarget(new ProcessCluster(scratch, state), ['t'], null)
-  await expect(target.act('kill', 1)).rejects.toThrow('Node 1 exited unexpectedly')
-  await expect(target.act('fill-disk', 1)).rejects.toThrow('POST /faults/full-disk')
+  await expect(target.applyAction('kill', 1)).rejects.toThrow('Node 1 exited unexpectedly')
+  await expect(target.applyAction('fill-disk', 1)).rejects.toThrow('POST /faults/full-disk')
 })
 
 test("a target without access to the cluster's files rejects file faults", async () => {
   const target = new LocalTarget(new ProcessCluster(scratch, newCluster(1, port + 10)), ['t'], null)
-  await expect(target.act('new-disk', 1)).rejects.toThrow('requires a temporary cluster')
-  await expect(target.act('lose-log-dir', 1)).rejects.toThrow('requires a temporary cluster')
+  await expect(target.applyAction('new-disk', 1)).rejects.toThrow('requires a temporary cluster')
+  await expect(target.applyAction('lose-log-dir', 1)).rejects.toThrow('requires a temporary cluster')
 })
 
 test('the manual lists every fault with its remedy, and every route', () => {
   const page = readFileSync(join(import.meta.dirname, '../../../docs/testing/chaos.md'), 'utf8')
   for (const fault of faults)
     expect(page).toContain(`| \`${fault}\` | \`${revertActionOf(fault)}\` |`)
-  for (const route of Object.values(routes)) expect(page).toContain(`POST ${route}`)
+  for (const route of Object.values(faultRoutes)) expect(page).toContain(`POST ${route}`)
 })

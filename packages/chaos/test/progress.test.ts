@@ -11,7 +11,7 @@ beforeEach(() => {
   vi.useFakeTimers()
   said = []
   shown = []
-  progress = new Progress({ say: line => said.push(line), show: line => shown.push(line) })
+  progress = new Progress({ printLine: line => said.push(line), showStatus: line => shown.push(line) })
 })
 afterEach(() => {
   progress.close()
@@ -29,14 +29,14 @@ async function nextLine(): Promise<string | undefined> {
 /** Returns a watched target that has reported its leaders, and whose other calls never resolve. */
 async function hangingTarget(partitions: number): Promise<Target> {
   const target: Target = Object.assign(new SimulatedTarget(3, partitions), {
-    act: () => forever,
-    healed: (onWait?: (awaited: string) => void) => {
+    applyAction: () => forever,
+    awaitRecovery: (onWait?: (awaited: string) => void) => {
       onWait?.('node 2 to rejoin ISRs')
       return forever
     },
   })
-  const watched = progress.watch(target)
-  await watched.view()
+  const watched = progress.wrapTarget(target)
+  await watched.currentLeaders()
   return watched
 }
 
@@ -58,11 +58,11 @@ test('faults, remedies and recovery each show what they are waiting for', async 
     counters: () => ({ acknowledged: 1200, stalled: 0, partitions: 6 }),
   })
   const target = await hangingTarget(6)
-  void target.act('start', 2)
+  void target.applyAction('start', 2)
   expect(await nextLine()).toBe(
     '  12.3 s  1,200 acked · leaders 1 2 3 1 2 3 · waiting for node 2 to start',
   )
-  void target.healed()
+  void target.awaitRecovery()
   expect(await nextLine()).toMatch(/waiting for node 2 to rejoin ISRs$/)
 })
 
@@ -71,14 +71,14 @@ test('counters are dropped to fit a line in 80 columns, but the wait is always s
     nowMs: () => 7_200_000,
     counters: () => ({ acknowledged: 1_999_999, stalled: 100, partitions: 100 }),
   })
-  void (await hangingTarget(100)).healed()
+  void (await hangingTarget(100)).awaitRecovery()
   expect(await nextLine()).toBe('7200.0 s  1,999,999 acked · waiting for node 2 to rejoin ISRs')
 })
 
 test('a fault line shows how many partitions its node leads', async () => {
   await hangingTarget(6)
-  progress.action('kill', 2)
-  progress.action('start', 2)
+  progress.reportAction('kill', 2)
+  progress.reportAction('start', 2)
   expect(said.map(line => line.trim())).toEqual([
     'kill node 2, the leader of 2 of 6 partitions',
     'start node 2',

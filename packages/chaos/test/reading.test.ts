@@ -8,7 +8,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { HistoryFile } from '../src/history-file.ts'
 import { LoadCounters } from '../src/load/counters.ts'
 import { Load } from '../src/load/load.ts'
-import { readAll } from '../src/load/reading.ts'
+import { performFinalRead } from '../src/load/reading.ts'
 import { plainRecord } from '../src/load/records.ts'
 import { singleTopic } from '../src/load/topics.ts'
 
@@ -47,7 +47,7 @@ test('the final read reaches the end although deletions repeatedly overtake it',
   const counters = new LoadCounters(['t/0'])
   const reading = { client, process: 'final', topics: singleTopic('t', 1, {}), file, counters }
 
-  expect(await readAll(reading, new Set())).toEqual([])
+  expect(await performFinalRead(reading, new Set())).toEqual([])
 
   file.close()
   const texts = readFileSync(path, 'utf8').trim().split('\n')
@@ -101,6 +101,6 @@ test('a corrupt response is reported, even if the retry succeeds', async () => {
     rmSync(directory, { recursive: true })
   })
   load.start()
-  await expect.poll(() => load.counters.read, { timeout: 10_000 }).toBeGreaterThan(0)
+  await expect.poll(() => load.counters.readCount, { timeout: 10_000 }).toBeGreaterThan(0)
   expect(await load.finish()).toEqual([expect.stringMatching(/^t-0: the batch .* is corrupt/)])
 })

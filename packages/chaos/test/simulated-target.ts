@@ -14,7 +14,7 @@ import type { Leaders, Target } from '../src/targets/target.ts'
  */
 export class SimulatedTarget implements Target {
   readonly nodes: readonly number[]
-  readonly can: ReadonlySet<Fault>
+  readonly supportedFaults: ReadonlySet<Fault>
   readonly electionTimeoutMs = 0
   readonly #away = new Map<number, Fault>()
   readonly #leaders: number[]
@@ -22,12 +22,12 @@ export class SimulatedTarget implements Target {
   #controller = 1
 
   constructor(nodes: number, partitions: number, can: readonly Fault[] = faults) {
-    this.can = new Set(can)
+    this.supportedFaults = new Set(can)
     this.nodes = Array.from({ length: nodes }, (_, at) => at + 1)
     this.#leaders = Array.from({ length: partitions }, (_, at) => this.nodes[at % nodes] as number)
   }
 
-  async act(action: Action, node: number): Promise<void> {
+  async applyAction(action: Action, node: number): Promise<void> {
     const fault = this.#away.get(node)
     if (action === 'back-up' || isFileFault(action)) {
       if (fault !== 'kill' && fault !== 'stop') throw new Error(`node ${node} is not down`)
@@ -35,7 +35,7 @@ export class SimulatedTarget implements Target {
       else if (restoreFaults.includes(action) && !this.#backedUp.has(node))
         throw new Error(`node ${node} has no backup`)
     } else if (isFault(action)) {
-      if (!this.can.has(action)) throw new Error(`there is no ${action} here`)
+      if (!this.supportedFaults.has(action)) throw new Error(`there is no ${action} here`)
       if (fault !== undefined && revertActionOf(fault) === 'start') {
         throw new Error(`node ${node} is dead already`)
       }
@@ -49,11 +49,11 @@ export class SimulatedTarget implements Target {
     this.#elect()
   }
 
-  async healed(): Promise<void> {
+  async awaitRecovery(): Promise<void> {
     if (this.#away.size > 0) throw new Error(`away: ${[...this.#away.keys()].join()}`)
   }
 
-  async view(): Promise<Leaders> {
+  async currentLeaders(): Promise<Leaders> {
     return { leaders: this.#leaders, controller: this.#controller }
   }
 

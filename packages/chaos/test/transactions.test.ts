@@ -67,10 +67,10 @@ async function setUp() {
       markers: openTransactions.map(open => ({ ...open, ...marker })),
     })
     held.cancel()
-    await commits(load.counters.committed + 2)
+    await commits(load.counters.committedTransactionCount + 2)
   }
   const commits = async (count: number): Promise<void> => {
-    await expect.poll(() => load.counters.committed, { timeout }).toBeGreaterThanOrEqual(count)
+    await expect.poll(() => load.counters.committedTransactionCount, { timeout }).toBeGreaterThanOrEqual(count)
   }
   load.start()
   return { cluster, client, load, file, judgeNow, forgeMarkers, commits }

@@ -7,7 +7,7 @@ import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-clust
 import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
 import { findNodeContainers } from '@trimaran/local-cluster/containers/compose-project'
 import { DockerError } from '@trimaran/local-cluster/containers/docker'
-import { clientPropertiesIn } from '@trimaran/local-cluster/processes/local-bootstrap'
+import { findClientPropertiesFile } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import {
   defaultDirectory,
@@ -19,17 +19,17 @@ import { UsageError } from '@trimaran/common/tool'
 import type { AnyClusterOptions } from './program/options.ts'
 import type { PropertyOptions } from './program/command-line-properties.ts'
 import {
-  bootstrapVariable,
-  chooseBrokers,
-  clusterVariable,
-  contextVariable,
+  bootstrapServerEnvVar,
+  resolveBrokerConnection,
+  clusterDirEnvVar,
+  contextEnvVar,
 } from './program/which-cluster.ts'
 
 /** A development cluster on this machine: processes or Docker Compose containers. */
-export type FoundCluster = LocalNodes | ComposeCluster
+export type DevelopmentCluster = LocalNodes | ComposeCluster
 
-export interface Search {
-  readonly cluster: FoundCluster | null
+export interface ClusterSearchResult {
+  readonly cluster: DevelopmentCluster | null
   /**
    * A warning if containers could not be listed. Null if Docker responded or is not available on
    * this machine.
@@ -40,7 +40,7 @@ export interface Search {
 /** Docker normally responds in 100 ms, but can take seconds on an overloaded machine. */
 const dockerTimeoutMs = 5000
 
-export const isRunning = (cluster: FoundCluster): boolean =>
+export const isRunning = (cluster: DevelopmentCluster): boolean =>
   cluster instanceof LocalNodes
     ? cluster.nodes.some(({ id }) => readPid(cluster.directory, id) !== null)
     : cluster.nodes.some(({ state }) => state !== 'down')
@@ -50,7 +50,7 @@ export const isRunning = (cluster: FoundCluster): boolean =>
  * is preferred to a stopped one, and processes to containers, so Docker is not queried while the
  * nodes of `cluster up` are running.
  */
-export async function searchCluster(directory: string | undefined): Promise<Search> {
+export async function searchCluster(directory: string | undefined): Promise<ClusterSearchResult> {
   if (directory !== undefined)
     return { cluster: new LocalNodes(directory, requireState(directory)), warning: null }
   const state = readState(defaultDirectory)
@@ -61,7 +61,7 @@ export async function searchCluster(directory: string | undefined): Promise<Sear
   return { cluster: areContainersRunning ? containers : (local ?? containers), warning }
 }
 
-export async function searchContainers(): Promise<Search & { cluster: ComposeCluster | null }> {
+export async function searchContainers(): Promise<ClusterSearchResult & { cluster: ComposeCluster | null }> {
   const directory = composeDirectory()
   if (directory === null) return { cluster: null, warning: null }
   try {
@@ -78,26 +78,26 @@ export async function searchContainers(): Promise<Search & { cluster: ComposeClu
  * Returns the cluster's admin credentials. Command-line properties override those in the cluster's
  * properties file.
  */
-export async function securityFor(
-  cluster: FoundCluster | null,
+export async function resolveClientSecurity(
+  cluster: DevelopmentCluster | null,
   options: PropertyOptions = {},
 ): Promise<ClientSecurity> {
-  const { readFoundProperties, loadClientSecurity } =
+  const { readClusterClientProperties, loadClientSecurity } =
     await import('@trimaran/terminal/client-properties')
   const { commandLineProperties } = await import('./program/command-line-properties.ts')
   const file =
     cluster instanceof LocalNodes
-      ? clientPropertiesIn(cluster.directory)
+      ? findClientPropertiesFile(cluster.directory)
       : (cluster?.nodes[0]?.clientProperties ?? null)
-  const base = readFoundProperties(options.commandConfig === undefined ? file : null)
+  const base = readClusterClientProperties(options.commandConfig === undefined ? file : null)
   return loadClientSecurity(new Map([...base, ...commandLineProperties(options)]))
 }
 
-export async function requireCluster(directory: string | undefined): Promise<FoundCluster> {
+export async function requireCluster(directory: string | undefined): Promise<DevelopmentCluster> {
   const { cluster, warning } = await searchCluster(directory)
   if (warning !== null) process.stderr.write(`${warning}\n`)
   if (cluster !== null) return cluster
-  throw new UsageError(`There is no cluster in ${resolve(defaultDirectory)}. ${howToStart()}`)
+  throw new UsageError(`There is no cluster in ${resolve(defaultDirectory)}. ${startClusterHint()}`)
 }
 
 /** A cluster known only by its bootstrap servers. */
@@ -113,7 +113,7 @@ export interface RemoteCluster {
  */
 export async function requireAnyCluster(
   options: AnyClusterOptions,
-): Promise<FoundCluster | RemoteCluster> {
+): Promise<DevelopmentCluster | RemoteCluster> {
   const { bootstrapServer, context, dir, commandConfig, commandProperty } = options
   const { env } = process
   const { commandLineProperties } = await import('./program/command-line-properties.ts')
@@ -123,25 +123,25 @@ export async function requireAnyCluster(
     const { cluster, warning } = await searchCluster(dir)
     if (warning !== null) process.stderr.write(`${warning}\n`)
     if (cluster !== null) return cluster
-    if (!env[bootstrapVariable] && !env[contextVariable]) {
+    if (!env[bootstrapServerEnvVar] && !env[contextEnvVar]) {
       throw new UsageError(
-        `There is no cluster in ${resolve(defaultDirectory)}. To connect to a cluster that runs elsewhere, use --bootstrap-server. ${howToStart()}`,
+        `There is no cluster in ${resolve(defaultDirectory)}. To connect to a cluster that runs elsewhere, use --bootstrap-server. ${startClusterHint()}`,
       )
     }
   }
-  const found = await chooseBrokers({
+  const found = await resolveBrokerConnection({
     bootstrapServer,
     context,
-    dir: dir === env[clusterVariable] ? undefined : dir,
+    dir: dir === env[clusterDirEnvVar] ? undefined : dir,
     commandConfig,
     commandProperty,
   })
   if (found.warning !== undefined) process.stderr.write(`${found.warning}\n`)
-  const brokers = found.value ?? bootstrapServer ?? env[bootstrapVariable] ?? ''
+  const brokers = found.value ?? bootstrapServer ?? env[bootstrapServerEnvVar] ?? ''
   return { bootstrapServer: brokers, security: found.security }
 }
 
-export const howToStart = (): string =>
+export const startClusterHint = (): string =>
   `Start one with: trimaran cluster up${composeDirectory() === null ? '' : ', or docker-compose up'}`
 
 /**
@@ -172,5 +172,5 @@ export function composeCommand({ project, nodes }: ComposeCluster): string {
 }
 
 /** Returns the `--dir` option for a suggested command, with a leading space. */
-export const dirOption = (directory: string | undefined): string =>
+export const formatDirFlag = (directory: string | undefined): string =>
   directory === undefined || directory === defaultDirectory ? '' : ` --dir ${directory}`

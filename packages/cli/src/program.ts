@@ -24,7 +24,7 @@ import { transactions } from './program/transactions.ts'
 import type { CommandDefinition } from './program/define-command.ts'
 import { why } from './program/why.ts'
 import { firstCommand, moveCommandFirst } from './program/word-order.ts'
-import { bootstrapVariable, chooseBrokers } from './program/which-cluster.ts'
+import { bootstrapServerEnvVar, resolveBrokerConnection } from './program/which-cluster.ts'
 import type { CommandLine } from '@trimaran/container/image/command-line'
 
 /** The help lists the commands in this order. */
@@ -85,8 +85,8 @@ const commandLine: CommandLine = {
   run: args => run(['node', 'trimaran', ...args]),
   hasCommand: name => buildProgram().commands.some(command => command.name() === name),
   async connection() {
-    const { security } = await chooseBrokers({})
-    return { bootstrapServer: process.env[bootstrapVariable] ?? '', security }
+    const { security } = await resolveBrokerConnection({})
+    return { bootstrapServer: process.env[bootstrapServerEnvVar] ?? '', security }
   },
 }
 

@@ -32,7 +32,7 @@ test('the groups of a chaos load consume everything, pass the checks and are cle
   })
   onTestFinished(() => load.close())
   load.start()
-  await expect.poll(() => load.counters.read, { timeout: 20_000 }).toBeGreaterThan(200)
+  await expect.poll(() => load.counters.readCount, { timeout: 20_000 }).toBeGreaterThan(200)
   expect(await load.finish()).toEqual([])
   file.close()
 

@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest'
 import { ChaosScreen, type Output } from '../src/commands/chaos-screen.ts'
-import { wrap } from '@trimaran/terminal/output'
+import { wrapWords } from '@trimaran/terminal/output'
 
 afterEach(() => void vi.unstubAllEnvs())
 
@@ -8,9 +8,9 @@ function written(output: Omit<Output, 'write'>): string {
   vi.stubEnv('TERM', 'xterm')
   let text = ''
   const screen = new ChaosScreen({ ...output, write: part => (text += part) })
-  screen.show('1 s waiting')
-  screen.show('2 s waiting')
-  screen.say('kill')
+  screen.showStatus('1 s waiting')
+  screen.showStatus('2 s waiting')
+  screen.printLine('kill')
   return text.replaceAll('\r\u001b[K', '<erase>')
 }
 
@@ -24,11 +24,11 @@ test('a narrow terminal keeps the end of the status line', () => {
 })
 
 test('long lines wrap with a hanging indent, even with colours and long words', () => {
-  expect(wrap('  no progress   one two three', 24)).toEqual([
+  expect(wrapWords('  no progress   one two three', 24)).toEqual([
     '  no progress   one two',
     '                three',
   ])
-  expect(wrap('\u001b[1mone\u001b[0m two three', 7)).toEqual(['\u001b[1mone\u001b[0m two', 'three'])
-  expect(wrap('history  /a/very/long/path', 12)).toEqual(['history  /a/very/long/path'])
-  expect(wrap('', 80)).toEqual([''])
+  expect(wrapWords('\u001b[1mone\u001b[0m two three', 7)).toEqual(['\u001b[1mone\u001b[0m two', 'three'])
+  expect(wrapWords('history  /a/very/long/path', 12)).toEqual(['history  /a/very/long/path'])
+  expect(wrapWords('', 80)).toEqual([''])
 })

@@ -1,7 +1,7 @@
 import { appendFileSync, copyFileSync, mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { containerLog } from '@trimaran/local-cluster/containers/container-log'
-import { fileLog } from '@trimaran/local-cluster/processes/node-log'
+import { followContainerLog } from '@trimaran/local-cluster/containers/container-log'
+import { followLogFile } from '@trimaran/local-cluster/processes/node-log'
 import { newCluster } from '@trimaran/local-cluster/processes/startup'
 import { logFile, nodeDirectory, writeState } from '@trimaran/local-cluster/processes/state'
 import { expect, onTestFinished, test, vi } from 'vitest'
@@ -50,7 +50,7 @@ test('following a log handles partial lines and rotation', async () => {
   const path = logFile(directory, 3)
   const long = 'x'.repeat(100_000)
   writeFileSync(path, `first\n${long}\nha`)
-  const read = fileLog(directory, 3, 1)
+  const read = followLogFile(directory, 3, 1)
   expect(await read()).toEqual([long])
   appendFileSync(path, 'lf\n')
   expect(await read()).toEqual(['half'])
@@ -59,7 +59,7 @@ test('following a log handles partial lines and rotation', async () => {
   writeFileSync(path, 'new\n')
   expect(await read()).toEqual(['old', 'new'])
   expect(await read()).toEqual([])
-  expect(await fileLog(directory, 3, 2)()).toEqual(['old', 'new'])
+  expect(await followLogFile(directory, 3, 2)()).toEqual(['old', 'new'])
 })
 
 test("a container's log includes stdout and stderr without duplicates", async () => {
@@ -73,7 +73,7 @@ esac`
   writeFileSync(join(directory, 'docker'), docker, { mode: 0o755 })
   vi.stubEnv('PATH', directory)
   onTestFinished(() => void vi.unstubAllEnvs())
-  const read = containerLog('id', 5)
+  const read = followContainerLog('id', 5)
   expect([await read(), await read(), await read(), await read()]).toEqual([
     ['a', 'b', 'c d'],
     ['e'],

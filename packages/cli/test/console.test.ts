@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { startCluster } from '@trimaran/testkit'
 import { serveConsole } from '@trimaran/console/serve'
-import { ensureKey } from '@trimaran/server/console/key-file'
+import { ensureConsoleKey } from '@trimaran/server/console/key-file'
 import { expect, onTestFinished, test } from 'vitest'
 import { apiOf, testConsole } from '../../console/test/support/console-api.ts'
 import { isCmakEnvironment } from '../../container/src/image/console-container.ts'
@@ -44,7 +44,7 @@ test("a container is the console only if it has CMAK's variables and none of a n
 test('with --config it prints the link of that node, and never the key', async () => {
   const file = join(scratch, 'server.properties')
   writeFileSync(file, `log.dirs=${scratch}\nhttp.listener=0.0.0.0:8080\n`)
-  const key = await ensureKey(scratch)
+  const key = await ensureConsoleKey(scratch)
   const { stdout } = await trimaran('console', '--config', file)
   expect(stdout).toMatch(/^http:\/\/localhost:8080\/#code=\S+\n$/)
   expect(stdout).not.toContain(key)

@@ -2,25 +2,25 @@ import { diagnose } from '@trimaran/admin/diagnosis'
 import { createTopics } from '@trimaran/admin/topics'
 import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
 import { expect, test } from 'vitest'
-import { draw } from '../src/commands/cluster-status.ts'
+import { formatStatus } from '../src/commands/cluster-status.ts'
 import { describeRemoteCluster } from '../src/commands/remote-view.ts'
 import { verdictLines } from '../src/why/lines.ts'
 import { sharedCluster } from './support/fixtures.ts'
 
 const { cluster, client } = await sharedCluster(1)
-const { view, events } = await diagnose(client)
+const { snapshot, events } = await diagnose(client)
 const about = { topics: [{ name: 'orders', partitions: [[0, 0]] }] }
 
 const snapshotOf = (...nodes) => ({
-  ...view,
-  nodes: nodes.map((node, index) => ({ ...view.nodes[0], id: index + 1, ...node })),
+  ...snapshot,
+  nodes: nodes.map((node, index) => ({ ...snapshot.nodes[0], id: index + 1, ...node })),
   quorum: { voters: [1, 2, 3], hasLeader: true, missing: [] },
 })
 
 test('a degraded cluster with a warning is not described as working', () => {
   const textWith = warnings =>
     verdictLines(
-      evaluateRunningCluster(snapshotOf({ warnings }, {}, { answers: false, isFenced: true }), []),
+      evaluateRunningCluster(snapshotOf({ warnings }, {}, { isResponsive: false, isFenced: true }), []),
     ).join(' ')
   expect(textWith([])).toMatch(/^The cluster is available/)
   expect(textWith(['Node 1 lacks the oldest records.'])).toMatch(/^Node 3 is down.*oldest records/)
@@ -35,7 +35,7 @@ test('each warning starts a line, and its command is not wrapped', () => {
 })
 
 test('a restored loss is reported for an hour by a collector that lacks the folder', () => {
-  const { nowMs } = view
+  const { nowMs } = snapshot
   const loss = {
     ...events[0],
     time: nowMs,
@@ -65,7 +65,7 @@ test('a remote status marks unknown end offsets, and suggests a restore', async 
   status.topics[0].partitions[0].highWatermark = null
   const replicaProblems = [{ topic: 'wide', partition: 0, kind: 'quarantined', timeMs: 0 }]
   const health = evaluateRunningCluster(snapshotOf({ replicaProblems }, {}, {}), [])
-  const stdout = draw({ ...status, health }, { bootstrapServer: 'kafka:9092' }).join('\n')
+  const stdout = formatStatus({ ...status, health }, { bootstrapServer: 'kafka:9092' }).join('\n')
   expect(stdout).toMatch(/wide +41 +0 +0 +-$/)
   expect(stdout).toMatch(/quarantined on node 1\.\n.*trimaran strays restore DATA_DIRECTORY -b /)
 })

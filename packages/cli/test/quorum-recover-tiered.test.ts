@@ -1,8 +1,8 @@
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { isTieredTopic } from '@trimaran/metadata'
-import { readSurvivor } from '@trimaran/server/recovery/recover-quorum'
-import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
+import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
+import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { startCluster } from '@trimaran/testkit'
 import { expect, onTestFinished, test } from 'vitest'
 import { scratchDirectory } from './support/fixtures.ts'
@@ -41,7 +41,7 @@ test.each([
     const run = (line, input = '') => command(`${line} -b ${cluster.bootstrapServers}`, input)
     const stopAndReadImage = async () => {
       await cluster.stop()
-      return readSurvivor((await readStore(quorum)).durable).image
+      return readSurvivingMetadata((await readStore(quorum)).durable).image
     }
     const create = async name => {
       const configs = { 'remote.storage.enable': 'true', 'local.retention.ms': '1' }

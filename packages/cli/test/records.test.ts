@@ -4,7 +4,7 @@
  */
 import { TransactionalProducer } from '@trimaran/client'
 import { describe, expect, test } from 'vitest'
-import { formatter } from '../src/records/formats.ts'
+import { createRecordFormatter } from '../src/records/formats.ts'
 import { parseStartPosition } from '../src/records/start.ts'
 import { sharedCluster } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
@@ -56,7 +56,7 @@ describe('keys, headers and bytes', () => {
     const bytes = Buffer.from('a\u001b[2J\tb')
     const record = { key: bytes, value: bytes, headers: [{ key: '\u0007', value: null }] } as never
     const options = { keyEncoding: 'text', valueEncoding: 'text', isTerminal: true } as const
-    expect(String(formatter({ ...options, format: '%k %v %h' })(record))).toBe(
+    expect(String(createRecordFormatter({ ...options, format: '%k %v %h' })(record))).toBe(
       'a\\x1b[2J\tb a\\x1b[2J\tb \\x07',
     )
   })

@@ -4,14 +4,14 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { selectRegistry } from '../src/schemas/which-registry.ts'
 import { closedPort, scratchDirectory } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
 
 const directory = scratchDirectory()
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 const { key, certificate } = issueCertificate(authority, { subject: 'a', hosts: ['127.0.0.1'] })
 
 /** The only subject that this registry lists is the credentials that it received. */

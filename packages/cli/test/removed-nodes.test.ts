@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
-import { isFullyOnline, listUnrestoredStrays, retireNode } from '../src/strays/removed-nodes.ts'
+import { isFullyOnline, listUnrestoredStrays, deleteOrKeepNodeDirectory } from '../src/strays/removed-nodes.ts'
 
 const cluster = scratchDirectory()
 
@@ -15,6 +15,6 @@ test('a node that was down when removed keeps the records of its second log dire
   const folder = join(cluster, 'node-1/data-2/orders-0')
   mkdirSync(folder, { recursive: true })
   writeFileSync(join(folder, '00000000000000000000.log'), 'records')
-  const kept = retireNode(cluster, 1, true)
+  const kept = deleteOrKeepNodeDirectory(cluster, 1, true)
   expect(listUnrestoredStrays(kept)).toMatchObject([{ metadata: { topic: 'orders' } }])
 })

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { issueCertificate } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test, vi } from 'vitest'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 import { authority } from '../../transport/test/support/secured-peers.ts'

@@ -9,10 +9,10 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { Producer } from '@trimaran/client'
-import { apis, decodeBatch, encodeBatch, encodeMarkerBatch, stampBatch } from '@trimaran/protocol'
+import { apis, decodeBatch, encodeBatch, encodeMarkerBatch, assignOffsetAndEpoch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { createTopics } from '@trimaran/admin/topics'
-import { compare } from '../src/strays/comparison.ts'
+import { compareWithPartition } from '../src/strays/comparison.ts'
 import { groupQuarantinedLogs } from '../src/strays/quarantined-log.ts'
 import { findStrays } from '../src/strays/stray-directories.ts'
 import { fetchTargetTopic, TargetReader } from '../src/strays/target.ts'
@@ -58,7 +58,7 @@ function setAside(directory: string, name: string, batches: Uint8Array[], note =
   const { firstOffset = 0, reason } = note
   let endOffset = firstOffset
   for (const bytes of batches) {
-    stampBatch(bytes, 0, endOffset, 0)
+    assignOffsetAndEpoch(bytes, 0, endOffset, 0)
     endOffset = decodeBatch(bytes).header.lastOffset + 1
   }
   const path = join(directory, `${name}.${++stamp}-stray`)
@@ -247,7 +247,7 @@ test.each([false, true])(
     setAside(data, `many-0.${otherId}`, [batch(texts.join(' '))])
     const copies = groupQuarantinedLogs((await findStrays([data], {})).directories)
     const lackingWith = async (recordsPerPass: number): Promise<string[]> => {
-      const [verdict] = await compare(copies, {
+      const [verdict] = await compareWithPartition(copies, {
         isCompacted,
         keepsTimestamps: true,
         retainedSinceMs: 0,

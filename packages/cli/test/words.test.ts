@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest'
 import { parseBootstrap, murmur2, partitionForKey } from '@trimaran/client'
 import { serverProperties } from '@trimaran/local-cluster/processes/node-config'
-import { count } from '@trimaran/common/tool'
-import { formatter as bytesFormatter } from '../src/records/formats.ts'
-import { painted, table } from '@trimaran/terminal/output'
+import { formatCount } from '@trimaran/common/tool'
+import { createRecordFormatter as bytesFormatter } from '../src/records/formats.ts'
+import { colouredCell, table } from '@trimaran/terminal/output'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -31,12 +31,12 @@ test('numeric columns are right-aligned, and colour codes have no width', () => 
     ['TOPIC', 'HW'],
     [
       ['orders', 7],
-      [painted(text => `\u001b[31m${text}\u001b[0m`, 'a'), 1200],
+      [colouredCell(text => `\u001b[31m${text}\u001b[0m`, 'a'), 1200],
     ],
   )
   expect(drawn).toBe('TOPIC     HW\norders     7\n\u001b[31ma\u001b[0m       1200')
-  expect(count(1, 'node')).toBe('1 node')
-  expect(count(1200, 'record')).toBe('1,200 records')
+  expect(formatCount(1, 'node')).toBe('1 node')
+  expect(formatCount(1200, 'record')).toBe('1,200 records')
 })
 
 test('a record prints in every format', () => {

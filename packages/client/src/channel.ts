@@ -28,7 +28,7 @@ export interface ChannelEvents {
   /** Called when writing can resume after `mayWrite` returned false. */
   readonly onWritable: () => void
   /** Called at most once, only between `open` resolving and `close`. */
-  readonly onBroken: (error: Error) => void
+  readonly onConnectionLost: (error: Error) => void
 }
 
 const connectTimeoutMs = 3000
@@ -161,7 +161,7 @@ export class Channel {
       if (lifetimeMs > 0)
         this.#reauthAtMs = this.#authenticatedAtMs + lifetimeMs * reauthSessionFraction
     }
-    handshake.end()
+    handshake.throwIfFailed()
     this.#handshake = null
   }
 
@@ -239,7 +239,7 @@ export class Channel {
     const wasOpen = this.#isOpen
     this.#handshake?.fail(error)
     this.close()
-    if (wasOpen) this.#events.onBroken(error)
+    if (wasOpen) this.#events.onConnectionLost(error)
   }
 
   close(): void {

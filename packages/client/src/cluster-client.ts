@@ -13,7 +13,7 @@ import {
 } from '@trimaran/protocol'
 import type { Dial } from './channel.ts'
 import { KafkaConnection, type ConnectOptions } from './connection.ts'
-import { withDetails } from './error-details.ts'
+import { withErrorDetails } from './error-details.ts'
 import {
   BadAddressError,
   BrokerCertificateError,
@@ -363,8 +363,8 @@ export class ClusterClient {
 
   async #throwIfSaslRequired(broker: KafkaConnection): Promise<void> {
     if (this.#hasResponse || this.#isClosed || this.security?.sasl !== undefined) return
-    const { explainClosed } = await import('./mismatch.ts')
-    const mismatch = await explainClosed(this.#connectOptions(broker))
+    const { explainClosedOnFirstRequest } = await import('./mismatch.ts')
+    const mismatch = await explainClosedOnFirstRequest(this.#connectOptions(broker))
     if (mismatch !== null) throw mismatch
   }
 
@@ -430,7 +430,7 @@ export class ClusterClient {
         const missing = errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
         if (missing && !allowAutoTopicCreation)
           throw new ClientError(`There is no topic "${name}".`, { kind: 'noTopic', topic: name })
-        throw withDetails(
+        throw withErrorDetails(
           new RetriableError(
             formatKafkaError(errorCode, null, { topic: name }),
             errorInfo(errorCode).retriable,
@@ -457,7 +457,7 @@ export class ClusterClient {
     )
     const found = response.coordinators[0] ?? response
     if (found.errorCode !== errorCodes.NONE) {
-      throw withDetails(
+      throw withErrorDetails(
         new RetriableError(
           formatKafkaError(found.errorCode, found.errorMessage, {
             group: key,

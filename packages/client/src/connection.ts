@@ -83,7 +83,7 @@ export class KafkaConnection {
     connection.#channel = await Channel.open(options, {
       onBytes: bytes => connection.#receive(bytes),
       onWritable: () => connection.#flush(),
-      onBroken: error => connection.#fail(error),
+      onConnectionLost: error => connection.#fail(error),
     })
     return connection
   }

@@ -4,7 +4,7 @@ import { RetriableError } from './errors.ts'
 import { commitOffsets, fetchCommitted } from './group-member.ts'
 import {
   byTopicId,
-  Heartbeats,
+  HeartbeatManager,
   partitionKey,
   resolveAssignment,
   type ResolvedPartition,
@@ -24,7 +24,7 @@ export class ConsumerMember {
   readonly #client: ClusterClient
   readonly #groupId: string
   readonly #topics: readonly string[]
-  readonly #heartbeats: Heartbeats
+  readonly #heartbeats: HeartbeatManager
   /** Heartbeats report these as owned, so the coordinator gives them to no other member. */
   #owned: readonly ResolvedPartition[] = []
   /** The assignment from which `#owned` was resolved. */
@@ -40,7 +40,7 @@ export class ConsumerMember {
     this.#client = client
     this.#groupId = groupId
     this.#topics = topics
-    this.#heartbeats = new Heartbeats(client, {
+    this.#heartbeats = new HeartbeatManager(client, {
       groupId,
       api: apis.consumerGroupHeartbeat,
       send: (coordinator, member) =>
@@ -108,7 +108,7 @@ export class ConsumerMember {
    * Returns false until the member owns its target assignment, for example while another member is
    * still revoking a partition.
    */
-  async isSettled(): Promise<boolean> {
+  async ownsTargetAssignment(): Promise<boolean> {
     const coordinator = await this.#client.coordinator(this.#groupId)
     const { groups } = await coordinator.request(apis.consumerGroupDescribe, {
       groupIds: [this.#groupId],

@@ -15,7 +15,7 @@ export const noProducerId: ProducerIdAndEpoch = { producerId: -1, producerEpoch:
  * Sends requests to the coordinator of one transactional id. The coordinator is cached until a
  * request fails.
  */
-export class CoordinatorLink {
+export class TransactionCoordinatorClient {
   readonly #client: ClusterClient
   readonly #transactionalId: string
   #nodeId: number | null = null

@@ -13,14 +13,14 @@ export const toBuffer = (bytes: Uint8Array): Buffer =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
 
 /** Quotes and truncates a text for an error message. */
-export const quoted = (text: string): string =>
+export const quoteForMessage = (text: string): string =>
   JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text)
 
 /**
  * Decodes hex or base64 input, and returns text unchanged. Throws on invalid input, which
  * `Buffer.from` would silently skip.
  */
-export function decoded(encodedInput: Buffer, encoding: Encoding): Buffer {
+export function decodeInput(encodedInput: Buffer, encoding: Encoding): Buffer {
   if (encoding === 'text') return encodedInput
   const text = encodedInput.toString().replaceAll(/\s/g, '')
   const digits = encoding === 'hex' ? text.replace(/^0x/i, '') : text.replace(/={1,2}$/, '')
@@ -29,5 +29,5 @@ export function decoded(encodedInput: Buffer, encoding: Encoding): Buffer {
       ? !/[^\da-f]/i.test(digits) && digits.length % 2 === 0
       : !/[^\w+/-]/.test(digits) && digits.length % 4 !== 1
   if (isValid) return Buffer.from(digits, encoding)
-  throw new CliError(`${quoted(encodedInput.toString())} is not ${encoding}.`)
+  throw new CliError(`${quoteForMessage(encodedInput.toString())} is not ${encoding}.`)
 }

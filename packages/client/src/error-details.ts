@@ -11,9 +11,9 @@ export interface ErrorDetails {
 
 const detailsByError = new WeakMap<Error, ErrorDetails>()
 
-export function withDetails<E extends Error>(error: E, details: ErrorDetails): E {
+export function withErrorDetails<E extends Error>(error: E, details: ErrorDetails): E {
   detailsByError.set(error, details)
   return error
 }
 
-export const detailsOf = (error: Error): ErrorDetails | undefined => detailsByError.get(error)
+export const errorDetailsOf = (error: Error): ErrorDetails | undefined => detailsByError.get(error)

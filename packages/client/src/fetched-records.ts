@@ -33,7 +33,7 @@ const abortMarker = 0
  * next fetch offset. Brokers send complete batches, so earlier records are skipped, as are control
  * batches. Aborted records are skipped if `abortedTransactions` is given.
  */
-export function fetchedRecords(
+export function decodeFetchedRecords(
   records: Uint8Array,
   nextOffset: number,
   abortedTransactions: readonly AbortedTransaction[] | null,
@@ -41,7 +41,7 @@ export function fetchedRecords(
 ): { readonly records: FetchedRecord[]; readonly nextOffset: number } {
   const visible: FetchedRecord[] = []
   let next = nextOffset
-  const aborted = new AbortedProducers(abortedTransactions ?? [])
+  const aborted = new AbortedBatchFilter(abortedTransactions ?? [])
   forEachBatch(records, (header, batchStart) => {
     // With zero-copy fetch, brokers do not verify every batch that they send.
     if (!verifyBatchCrc(records, batchStart, header.sizeBytes))
@@ -64,13 +64,13 @@ export function fetchedRecords(
  * Counts the offsets of the markers and aborted records that `decodeFetchedRecords` would skip,
  * without decoding data.
  */
-export function skippedOffsets(
+export function countSkippedOffsets(
   records: Uint8Array,
   nextOffset: number,
   abortedTransactions: readonly AbortedTransaction[] | null,
 ): { readonly count: number; readonly nextOffset: number } {
   const skipped = { count: 0, nextOffset }
-  const aborted = new AbortedProducers(abortedTransactions ?? [])
+  const aborted = new AbortedBatchFilter(abortedTransactions ?? [])
   forEachBatch(records, (header, batchStart) => {
     skipped.nextOffset = header.lastOffset + 1
     if (aborted.isAborted(header, records, batchStart) || header.isControl)
@@ -82,7 +82,7 @@ export function skippedOffsets(
 /**
  * Identifies the batches of aborted transactions. Call `isAborted` for each batch, in offset order.
  */
-export class AbortedProducers {
+export class AbortedBatchFilter {
   readonly #upcomingTransactions: AbortedTransaction[]
   readonly #abortedProducerIds = new Set<number>()
 

@@ -11,9 +11,9 @@ import {
 import { assign, type AssignorName, isAssignor } from './assignors.ts'
 import type { KafkaConnection } from './connection.ts'
 import type { ClusterClient } from './cluster-client.ts'
-import { withDetails } from './error-details.ts'
+import { withErrorDetails } from './error-details.ts'
 import { ClientError, ConnectionError, RetriableError } from './errors.ts'
-import { isDenial, formatKafkaError } from './outcome.ts'
+import { isAuthorizationErrorCode, formatKafkaError } from './outcome.ts'
 import { type AssignedPartition, partitionName } from './partition-name.ts'
 
 export { type AssignedPartition, partitionName }
@@ -347,7 +347,7 @@ export async function fetchCommittedOffsets(
     })
     const group = response.groups[0] ?? response
     if (group.errorCode !== errorCodes.NONE)
-      throw withDetails(
+      throw withErrorDetails(
         new RetriableError(
           formatKafkaError(group.errorCode, null, { group: groupId }),
           errorInfo(group.errorCode).retriable,
@@ -402,7 +402,7 @@ export async function commitOffsets(
       if (errorCode === undefined) continue
       const topic = name || metadata.topics.find(each => each.topicId === topicId)?.name
       const text = formatKafkaError(errorCode, null, { topic, group: groupId })
-      if (isDenial(errorCode)) throw withDetails(new ClientError(text), { errorCode, topic })
+      if (isAuthorizationErrorCode(errorCode)) throw withErrorDetails(new ClientError(text), { errorCode, topic })
       const retriable =
         errorInfo(errorCode).retriable && errorCode !== errorCodes.REBALANCE_IN_PROGRESS
       throw new RetriableError(text, retriable)

@@ -72,7 +72,7 @@ export function nextResponseFrame(frames: FrameReader, brokerAddress: string): B
 /** Sends a channel's handshake requests (ApiVersions and SASL), one at a time. */
 export class Handshake {
   /** The broker's `host:port`. */
-  readonly name: string
+  readonly brokerAddress: string
   readonly #clientId: string
   readonly #timeoutMs: number
   readonly #write: (parts: readonly Uint8Array[]) => void
@@ -88,7 +88,7 @@ export class Handshake {
     timeoutMs: number,
     write: (parts: readonly Uint8Array[]) => void,
   ) {
-    this.name = brokerAddress
+    this.brokerAddress = brokerAddress
     this.#clientId = clientId
     this.#timeoutMs = timeoutMs
     this.#write = write
@@ -110,7 +110,7 @@ export class Handshake {
   ): Promise<Decoded<R>> {
     if (this.#failure !== null) throw this.#failure
     const header = { correlationId: ++this.#correlationId, clientId: this.#clientId }
-    const timeoutMessage = `${this.name} did not respond to ${definition.name} within ${this.#timeoutMs} ms`
+    const timeoutMessage = `${this.brokerAddress} did not respond to ${definition.name} within ${this.#timeoutMs} ms`
     this.#response = Promise.withResolvers()
     this.#write(encodeRequest(definition, version, header, body))
     const timer = setTimeout(() => this.fail(new ConnectionError(timeoutMessage)), this.#timeoutMs)
@@ -124,7 +124,7 @@ export class Handshake {
   add(bytes: Buffer): void {
     this.#frames.add(bytes)
     try {
-      for (let frame; (frame = nextResponseFrame(this.#frames, this.name)) !== null;)
+      for (let frame; (frame = nextResponseFrame(this.#frames, this.brokerAddress)) !== null;)
         if (frame.readInt32BE(0) === this.#correlationId) this.#response?.resolve(frame)
     } catch (error) {
       this.fail(error as Error)
@@ -137,7 +137,7 @@ export class Handshake {
   }
 
   /** @throws the connection's error, if it failed after the last response */
-  end(): void {
+  throwIfFailed(): void {
     if (this.#failure !== null) throw this.#failure
   }
 }

@@ -52,7 +52,7 @@ const fencingErrors: readonly number[] = [
  * Maintains membership in a consumer group (KIP-848) or share group (KIP-932) and tracks the
  * assignment.
  */
-export class Heartbeats {
+export class HeartbeatManager {
   readonly memberId: string = randomUuid({ bytes: randomBytes })
   readonly #client: ClusterClient
   readonly #options: HeartbeatOptions

@@ -11,7 +11,7 @@ export interface Resources {
 }
 
 /** Returns the Java client's message for an authorization error, or null for other errors. */
-export function denialText(errorCode: number, resources: Resources = {}): string | null {
+export function authorizationErrorText(errorCode: number, resources: Resources = {}): string | null {
   const { topic, group, transactionalId } = resources
   const notAuthorized = (name: string | null | undefined, resource: string): string | null =>
     typeof name === 'string' ? `Not authorized to access ${resource}` : null
@@ -28,7 +28,7 @@ export function denialText(errorCode: number, resources: Resources = {}): string
 }
 
 /** Returns true if the error code is an authorization failure. */
-export const isDenial = (errorCode: number): boolean =>
+export const isAuthorizationErrorCode = (errorCode: number): boolean =>
   errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED ||
   errorCode === errorCodes.GROUP_AUTHORIZATION_FAILED ||
   errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED ||
@@ -41,7 +41,7 @@ export function outcomeText(
   resources?: Resources,
 ): string {
   const info = errorInfo(errorCode)
-  const message = denialText(errorCode, resources) ?? errorMessage
+  const message = authorizationErrorText(errorCode, resources) ?? errorMessage
   return message === null || message === undefined || message === ''
     ? `${info.name}: ${info.text}`
     : `${message} (${info.name})`

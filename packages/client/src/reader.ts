@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes, errorInfo, type ResponseOf } from '@trimaran/protocol'
-import { fetchedRecords, type FetchedRecord } from './fetched-records.ts'
+import { decodeFetchedRecords, type FetchedRecord } from './fetched-records.ts'
 import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
-import { withDetails } from './error-details.ts'
+import { withErrorDetails } from './error-details.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { requestOffsets } from './list-offsets.ts'
 import { formatKafkaError } from './outcome.ts'
@@ -66,7 +66,7 @@ export async function listOffsets(
             `the offset lookup in ${topic}-${partition} failed with ${errorInfo(errorCode).name}`,
           )
         else if (!errorInfo(errorCode).retriable)
-          throw withDetails(
+          throw withErrorDetails(
             new ClientError(
               `${topic}-${partition}: ${formatKafkaError(errorCode, null, { topic })}`,
             ),
@@ -254,7 +254,7 @@ export class PartitionReader {
         position.highWatermark = this.#readCommitted ? data.lastStableOffset : data.highWatermark
         if (data.records === null) continue
         const aborted = this.#readCommitted ? data.abortedTransactions : null
-        const { records, nextOffset } = fetchedRecords(
+        const { records, nextOffset } = decodeFetchedRecords(
           data.records,
           position.nextOffset,
           aborted,

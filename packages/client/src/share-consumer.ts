@@ -3,7 +3,7 @@ import { apis } from '@trimaran/protocol'
 import { type ClientOptions, ClusterClient } from './cluster-client.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import {
-  Heartbeats,
+  HeartbeatManager,
   resolveAssignment,
   type ResolvedPartition,
   type TopicPartitions,
@@ -62,7 +62,7 @@ const backoffMs = 50
 export class ShareConsumer {
   readonly #client: ClusterClient
   readonly #options: ShareConsumerOptions
-  readonly #heartbeats: Heartbeats
+  readonly #heartbeats: HeartbeatManager
   /** Share sessions by leader id. */
   readonly #sessions = new Map<number, ShareSession>()
   /**
@@ -105,7 +105,7 @@ export class ShareConsumer {
     }
     this.#options = options
     this.#client = new ClusterClient(options)
-    this.#heartbeats = new Heartbeats(this.#client, {
+    this.#heartbeats = new HeartbeatManager(this.#client, {
       groupId,
       api: apis.shareGroupHeartbeat,
       send: (coordinator, member) =>

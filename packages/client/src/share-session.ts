@@ -1,7 +1,7 @@
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { KafkaConnection } from './connection.ts'
 import { ClientError, ConnectionError } from './errors.ts'
-import { fetchedRecords } from './fetched-records.ts'
+import { decodeFetchedRecords } from './fetched-records.ts'
 import { byTopicId, partitionKey, type ResolvedPartition } from './heartbeats.ts'
 import { formatKafkaError } from './outcome.ts'
 import { toPartitionName } from './partition-name.ts'
@@ -137,7 +137,7 @@ export class ShareSession {
           )
         fetched.needsMetadataRefresh ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
-        const sent = fetchedRecords(data.records, 0, null, toPartitionName(topicPartition)).records
+        const sent = decodeFetchedRecords(data.records, 0, null, toPartitionName(topicPartition)).records
         const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
         for (const gap of gaps)
           this.acknowledge(topicPartition, { ...gap, type: acknowledgeTypes.gap })

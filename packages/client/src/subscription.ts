@@ -20,7 +20,7 @@ import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 import { ClientError } from './errors.ts'
 
 /** Kafka's `auto.offset.reset`. With `none`, a partition without a usable offset is an error. */
-export type StartAt = typeof earliest | typeof latest | { readonly agoMs: number } | 'none'
+export type AutoOffsetReset = typeof earliest | typeof latest | { readonly agoMs: number } | 'none'
 
 /**
  * The group protocol options of a subscription. The assignors and session timeout apply only to the
@@ -46,7 +46,7 @@ export interface SubscriptionOptions {
   readonly groupId: string | null
   readonly readCommitted: boolean
   /** Where to start in a partition that has no committed offset. */
-  readonly startAt: StartAt
+  readonly autoOffsetReset: AutoOffsetReset
   readonly member?: GroupOptions
   /** If null, offsets are committed only by `commit` and before a rebalance. */
   readonly autoCommitMs: number | null
@@ -101,7 +101,7 @@ export class Subscription {
   constructor(client: ClusterClient, options: SubscriptionOptions) {
     this.#client = client
     this.#options = options
-    const { groupId, readCommitted, startAt, onOffsetReset, member } = options
+    const { groupId, readCommitted, autoOffsetReset, onOffsetReset, member } = options
     if (groupId !== null) {
       this.#member =
         member?.protocol === 'consumer'
@@ -109,8 +109,8 @@ export class Subscription {
           : new GroupMember(client, groupId, this.#topicNames, member)
     }
     // The offset reset policy: `to` is the reset target, and `tell` is called on each reset.
-    const resetPolicy = { to: startAt === latest ? latest : earliest, tell: onOffsetReset } as const
-    const mayReset = startAt !== 'none'
+    const resetPolicy = { to: autoOffsetReset === latest ? latest : earliest, tell: onOffsetReset } as const
+    const mayReset = autoOffsetReset !== 'none'
     this.#reader = new PartitionReader(client, {
       readCommitted,
       ...(mayReset && { whenGone: resetPolicy }),
@@ -130,7 +130,7 @@ export class Subscription {
   async hasConsumedAssignment(): Promise<boolean> {
     const member = this.#member
     if (!this.isAtEnd) return false
-    return !(member instanceof ConsumerMember) || this.#client.retry(() => member.isSettled())
+    return !(member instanceof ConsumerMember) || this.#client.retry(() => member.ownsTargetAssignment())
   }
 
   /** Rejoins the group if necessary, then fetches once, waiting at most `waitMs` for records. */
@@ -180,7 +180,7 @@ export class Subscription {
   }
 
   /** Marks a record as processed, so that the next commit includes it. */
-  done({ topic, partition, offset }: ConsumedRecord): void {
+  markProcessed({ topic, partition, offset }: ConsumedRecord): void {
     if (this.#member === null) return
     const name = partitionName(topic, partition)
     const unprocessed = this.#unprocessed.get(name)
@@ -290,12 +290,12 @@ export class Subscription {
   async #resetOffsets(
     partitions: readonly AssignedPartition[],
   ): Promise<ReadonlyMap<string, number>> {
-    const { startAt, readCommitted } = this.#options
-    if (startAt === 'none' && partitions.length > 0) {
+    const { autoOffsetReset, readCommitted } = this.#options
+    if (autoOffsetReset === 'none' && partitions.length > 0) {
       const names = partitions.map(toPartitionName).join(', ')
       throw new ClientError(`Undefined offset with no reset policy for partitions: [${names}]`)
     }
-    const start = typeof startAt === 'object' ? Math.max(0, Date.now() - startAt.agoMs) : startAt
+    const start = typeof autoOffsetReset === 'object' ? Math.max(0, Date.now() - autoOffsetReset.agoMs) : autoOffsetReset
     const starts = new Map<string, number>()
     const groups = Map.groupBy(partitions, each => {
       const isAddedLater = this.#initialPartitions?.has(toPartitionName(each)) === false

@@ -3,7 +3,7 @@ import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { readJvmTrustStore, withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { filled, type Setting, type Settings } from '@trimaran/security/settings'
+import { nonBlank, type Setting, type Settings } from '@trimaran/security/settings'
 import { ClientError } from './errors.ts'
 import type { ClientTls } from './security.ts'
 
@@ -19,9 +19,9 @@ export const invalidProperty = (key: string, text: string): ClientError =>
 
 /** Returns the first of the keys that is set. */
 export const firstSetting = (settings: Settings, ...keys: readonly string[]): Setting | undefined =>
-  keys.map(key => filled(settings(key))).find(setting => setting !== undefined)
+  keys.map(key => nonBlank(settings(key))).find(setting => setting !== undefined)
 
-export function isTrue(setting: Setting | undefined, defaultValue = false): boolean {
+export function parseBooleanSetting(setting: Setting | undefined, defaultValue = false): boolean {
   const normalized = setting?.value.trim().toLowerCase() ?? String(defaultValue)
   if (normalized === 'true' || normalized === 'false') return normalized === 'true'
   throw invalidProperty(setting?.key ?? '', `it must be true or false, not "${normalized}".`)
@@ -40,7 +40,7 @@ const pemKeys = [
 /** Reads the `ssl.*` properties. */
 export async function loadClientTls(reader: PropertyReader): Promise<ClientTls> {
   const { settings, systemProperties } = reader
-  if (filled(settings('ssl.crl.location')) !== undefined)
+  if (nonBlank(settings('ssl.crl.location')) !== undefined)
     throw invalidProperty(
       'ssl.crl.location',
       'certificate revocation lists are not supported; remove this property.',
@@ -58,7 +58,7 @@ export async function loadClientTls(reader: PropertyReader): Promise<ClientTls> 
     'client',
   )
   reader.warnings.push(...material.warnings)
-  const isVerified = isTrue(filled(settings('enable.ssl.certificate.verification')), true)
+  const isVerified = parseBooleanSetting(nonBlank(settings('enable.ssl.certificate.verification')), true)
   const verifies = material.verifiesHostNames ? 'hostName' : 'authority'
   return { context: material.options, verifies: isVerified ? verifies : 'nothing' }
 }

@@ -2,7 +2,7 @@ import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
 import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
 import type { ClusterClient } from './cluster-client.ts'
 import { ClientError } from './errors.ts'
-import { CoordinatorLink, noProducerId, type ProducerIdAndEpoch } from './coordinator-link.ts'
+import { TransactionCoordinatorClient, noProducerId, type ProducerIdAndEpoch } from './coordinator-link.ts'
 import { softwareOf } from './handshake.ts'
 import { formatKafkaError } from './outcome.ts'
 import { partitionName } from './group-member.ts'
@@ -40,7 +40,7 @@ export class TransactionalProducer {
   readonly version: 1 | 2
   readonly #client: ClusterClient
   readonly #options: TransactionalOptions
-  readonly #coordinator: CoordinatorLink
+  readonly #coordinator: TransactionCoordinatorClient
   readonly #senders = new Map<string, BatchSender>()
   readonly #nextSequences = new Map<string, number>()
   /** The latest send per partition in the open transaction. Sends are chained to preserve order. */
@@ -53,7 +53,7 @@ export class TransactionalProducer {
     this.version = version
     this.#client = client
     this.#options = options
-    this.#coordinator = new CoordinatorLink(client, options.transactionalId)
+    this.#coordinator = new TransactionCoordinatorClient(client, options.transactionalId)
   }
 
   /**

@@ -1,7 +1,7 @@
 import { concatBytes } from '@trimaran/common'
 import { encodeBatch, type BatchToEncode } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
-import { fetchedRecords } from '../src/fetched-records.ts'
+import { decodeFetchedRecords } from '../src/fetched-records.ts'
 
 const text = (value: string): Uint8Array => Buffer.from(value)
 
@@ -24,7 +24,7 @@ const marker = (baseOffset: number, producerId: number, type: 0 | 1): BatchToEnc
 
 const log = (...batches: BatchToEncode[]): Uint8Array => concatBytes(batches.map(encodeBatch))
 
-const valuesOf = (read: ReturnType<typeof fetchedRecords>): string[] =>
+const valuesOf = (read: ReturnType<typeof decodeFetchedRecords>): string[] =>
   read.records.map(({ value }) => Buffer.from(value ?? []).toString())
 
 describe('fetched records', () => {
@@ -39,18 +39,18 @@ describe('fetched records', () => {
   )
 
   test('records of an aborted transaction are left out, up to its marker', () => {
-    const read = fetchedRecords(twoProducers, 0, [{ producerId: 7, firstOffset: 0 }])
+    const read = decodeFetchedRecords(twoProducers, 0, [{ producerId: 7, firstOffset: 0 }])
     expect(valuesOf(read)).toEqual(['committed', 'the next transaction'])
     expect(read.nextOffset).toBe(7)
   })
 
   test('all records are returned if the broker lists no aborted transactions', () => {
-    expect(valuesOf(fetchedRecords(twoProducers, 0, null))).toHaveLength(4)
+    expect(valuesOf(decodeFetchedRecords(twoProducers, 0, null))).toHaveLength(4)
   })
 
   test('non-transactional batches are kept even if their producer id has an aborted transaction', () => {
     const plain = { ...written(0, 7, 'plain'), isTransactional: false }
-    const read = fetchedRecords(log(plain), 0, [{ producerId: 7, firstOffset: 0 }])
+    const read = decodeFetchedRecords(log(plain), 0, [{ producerId: 7, firstOffset: 0 }])
     expect(valuesOf(read)).toEqual(['plain'])
   })
 
@@ -67,7 +67,7 @@ describe('fetched records', () => {
       { producerId: 2, firstOffset: 1 },
       { producerId: 1, firstOffset: 0 },
     ]
-    expect(valuesOf(fetchedRecords(records, 0, aborted))).toEqual(['three'])
+    expect(valuesOf(decodeFetchedRecords(records, 0, aborted))).toEqual(['three'])
   })
 
   test('records before the position are skipped, and a truncated batch is ignored', () => {
@@ -78,7 +78,7 @@ describe('fetched records', () => {
       },
       written(3, 7, 'd'),
     )
-    const read = fetchedRecords(records.subarray(0, -1), 1, null)
+    const read = decodeFetchedRecords(records.subarray(0, -1), 1, null)
     expect(valuesOf(read)).toEqual(['b', 'c'])
     expect(read.nextOffset).toBe(3)
   })
@@ -87,7 +87,7 @@ describe('fetched records', () => {
 test('a batch with a wrong checksum is rejected', () => {
   const bytes = encodeBatch(written(7, 1, 'value'))
   bytes[bytes.length - 2] ^= 1
-  expect(() => fetchedRecords(bytes, 7, null, 'orders-3')).toThrow(
+  expect(() => decodeFetchedRecords(bytes, 7, null, 'orders-3')).toThrow(
     'orders-3: the batch at offset 7 is corrupt',
   )
 })

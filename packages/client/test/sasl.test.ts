@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import fc from 'fast-check'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { clientSecurityOf } from '../src/index.ts'
@@ -141,7 +141,7 @@ describe('OAUTHBEARER', () => {
   })
 
   test("the provider's certificate is verified, and librdkafka's keys are read", async () => {
-    const authority = createAuthority()
+    const authority = createCertificateAuthority()
     const { key, certificate } = issueCertificate(authority, { subject: 'a', hosts: ['127.0.0.1'] })
     const { url, asked } = await provider(() => [200, { access_token: 't' }], {
       key,
@@ -230,7 +230,7 @@ describe('client properties', () => {
   })
 
   test('Java and librdkafka keys load the same certificates from files and inline PEM', async () => {
-    const { certificate: ca, ...authority } = createAuthority()
+    const { certificate: ca, ...authority } = createCertificateAuthority()
     const { key, certificate } = issueCertificate(
       { ...authority, certificate: ca },
       { subject: 'ann' },

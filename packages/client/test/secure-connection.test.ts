@@ -1,13 +1,13 @@
 import { createServer, type AddressInfo } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { describe, expect, onTestFinished, test } from 'vitest'
 import { KafkaConnection, withClient, type ClientSecurity } from '../src/index.ts'
 import { says, standInBroker, textOf } from './support/stand-in-broker.ts'
 
-const authority = createAuthority()
-const stranger = createAuthority()
+const authority = createCertificateAuthority()
+const stranger = createCertificateAuthority()
 const certified = (options = {}, issuer = authority) => {
   const hosts = ['127.0.0.1']
   const { key, certificate } = issueCertificate(issuer, { subject: 'a', hosts, ...options })

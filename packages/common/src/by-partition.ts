@@ -1,7 +1,7 @@
 import type { TopicId } from './ids.ts'
 
 /** A map keyed by topic id and partition. Lookups do not build or hash a composite key. */
-export class ByPartition<Value> {
+export class TopicPartitionMap<Value> {
   readonly #byTopic = new Map<TopicId, Map<number, Value>>()
   #size = 0
 
@@ -31,7 +31,7 @@ export class ByPartition<Value> {
     return true
   }
 
-  ofTopic(topicId: TopicId): Iterable<Value> {
+  valuesOfTopic(topicId: TopicId): Iterable<Value> {
     return this.#byTopic.get(topicId)?.values() ?? []
   }
 

@@ -19,7 +19,7 @@ export const diskStates = ['hasRoom', 'full', 'exhausted'] as const
  * - `compaction`: rewritten segments, which will free space.
  * - `repair`: files that a replica needs in order to recover.
  */
-export type CapacityUse = 'replication' | 'compaction' | 'repair'
+export type DiskWriteKind = 'replication' | 'compaction' | 'repair'
 
 /** The space available on a node's log volume. All values are cached and need no disk access. */
 export interface DiskCapacity {
@@ -27,7 +27,7 @@ export interface DiskCapacity {
   /** True if the volume is full or nearly full, so pending deletions should run immediately. */
   readonly isLow: boolean
   /** The message that tells clients and operators why writes are rejected. */
-  readonly refusal: string
+  readonly rejectionMessage: string
   /**
    * The maximum segment size on this volume. Retention deletes only whole segments, so on a small
    * volume they must be smaller than `segment.bytes` would allow.
@@ -37,7 +37,7 @@ export interface DiskCapacity {
    * Returns how many more bytes this kind of write may use. The result is negative if free space is
    * already below its threshold.
    */
-  spareBytes(use: CapacityUse): number
+  availableBytesFor(use: DiskWriteKind): number
   /** Registers a listener for changes of `state`. It may be called in the middle of a write. */
   onStateChange?(listener: () => void): void
 }
@@ -46,7 +46,7 @@ export interface DiskCapacity {
 export const unlimitedCapacity: DiskCapacity = {
   state: 'hasRoom',
   isLow: false,
-  refusal: '',
+  rejectionMessage: '',
   segmentBytesMax: Infinity,
-  spareBytes: () => Infinity,
+  availableBytesFor: () => Infinity,
 }

@@ -1,7 +1,7 @@
 /** An element of a heap. It can be in only one heap at a time. */
 export interface HeapItem {
   /** The item's position in its heap; −1 if it is in none. Only the heap writes it. */
-  place: number
+  heapIndex: number
 }
 
 /**
@@ -25,32 +25,32 @@ export class Heap<Item extends HeapItem> {
 
   /** Inserts the item, or repositions it after its key has changed. */
   put(item: Item): void {
-    if (item.place < 0) item.place = this.#items.push(item) - 1
+    if (item.heapIndex < 0) item.heapIndex = this.#items.push(item) - 1
     this.#siftUp(item)
     this.#siftDown(item)
   }
 
   /** Does nothing if the item is in no heap. */
   remove(item: Item): void {
-    const vacatedIndex = item.place
+    const vacatedIndex = item.heapIndex
     if (vacatedIndex < 0) return
-    item.place = -1
+    item.heapIndex = -1
     const last = this.#items.pop() as Item
     if (last === item) return
-    last.place = vacatedIndex
+    last.heapIndex = vacatedIndex
     this.#items[vacatedIndex] = last
     this.#siftUp(last)
     this.#siftDown(last)
   }
 
   clear(): void {
-    for (const item of this.#items) item.place = -1
+    for (const item of this.#items) item.heapIndex = -1
     this.#items.length = 0
   }
 
   #siftUp(item: Item): void {
-    while (item.place > 0) {
-      const parent = this.#items[(item.place - 1) >> 1] as Item
+    while (item.heapIndex > 0) {
+      const parent = this.#items[(item.heapIndex - 1) >> 1] as Item
       if (!this.#isBefore(item, parent)) return
       this.#swap(parent, item)
     }
@@ -58,7 +58,7 @@ export class Heap<Item extends HeapItem> {
 
   #siftDown(item: Item): void {
     for (;;) {
-      const leftIndex = item.place * 2 + 1
+      const leftIndex = item.heapIndex * 2 + 1
       const left = this.#items[leftIndex]
       const right = this.#items[leftIndex + 1]
       if (left === undefined) return
@@ -69,10 +69,10 @@ export class Heap<Item extends HeapItem> {
   }
 
   #swap(upper: Item, lower: Item): void {
-    const { place } = upper
-    upper.place = lower.place
-    lower.place = place
-    this.#items[upper.place] = upper
-    this.#items[place] = lower
+    const { heapIndex } = upper
+    upper.heapIndex = lower.heapIndex
+    lower.heapIndex = heapIndex
+    this.#items[upper.heapIndex] = upper
+    this.#items[heapIndex] = lower
   }
 }

@@ -49,7 +49,7 @@ export const bool = (number: number): Field<boolean> => single(number, 'bool')
 export const text = <T extends string>(number: number): Field<T> => single(number, 'text')
 export const bytes = (number: number): Field<Uint8Array> => single(number, 'bytes')
 /** An enum of strings, encoded by index. New values must be appended. */
-export const word = <const W extends string>(number: number, words: readonly W[]): Field<W> =>
+export const enumField = <const W extends string>(number: number, words: readonly W[]): Field<W> =>
   single(number, { words })
 export const message = <F extends Fields>(number: number, fields: F): Field<MessageOf<F>> =>
   single(number, { fields })

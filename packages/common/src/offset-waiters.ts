@@ -19,7 +19,7 @@ export class OffsetWaiters<T> {
   }
 
   /** Delays `value` until the high watermark is at least `offset`. */
-  park(offset: Offset, value: T): void {
+  add(offset: Offset, value: T): void {
     let index = this.#waiters.length
     while (index > 0 && (this.#waiters[index - 1] as { offset: Offset }).offset > offset) index--
     this.#waiters.splice(index, 0, { offset, value })

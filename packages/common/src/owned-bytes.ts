@@ -42,37 +42,37 @@ const lentViews = new WeakSet<Uint8Array>()
  * once the last reader has called `releaseBuffer`. Does nothing for buffers that are not marked as
  * owned.
  */
-export function free(bytes: Uint8Array): void {
+export function freeBuffer(bytes: Uint8Array): void {
   const { buffer } = bytes
   const references = referenceCounts.get(buffer)
   if (references === undefined) {
     if (ownedBuffers.delete(buffer)) (buffer as ArrayBuffer).transfer(0)
-  } else if (lentViews.delete(bytes)) release(bytes)
+  } else if (lentViews.delete(bytes)) releaseBuffer(bytes)
   else references.isFreed = true
 }
 
 /** Keeps the bytes valid until `releaseBuffer`, even if their owner frees them first. */
-export function retain({ buffer }: Uint8Array): void {
+export function retainBuffer({ buffer }: Uint8Array): void {
   if (!ownedBuffers.has(buffer)) return
   const references = referenceCounts.get(buffer)
   if (references === undefined) referenceCounts.set(buffer, { count: 1, isFreed: false })
   else references.count++
 }
 
-export function release(bytes: Uint8Array): void {
+export function releaseBuffer(bytes: Uint8Array): void {
   const references = referenceCounts.get(bytes.buffer)
   if (references === undefined || --references.count > 0) return
   referenceCounts.delete(bytes.buffer)
-  if (references.isFreed) free(bytes)
+  if (references.isFreed) freeBuffer(bytes)
 }
 
 /**
  * Marks a new buffer as lendable to many readers. It is freed once the owner has called
  * `releaseBuffer` and every lent view has been freed. Returns `bytes`.
  */
-export function share<T extends Uint8Array>(bytes: T): T {
-  retain(markOwned(bytes))
-  free(bytes)
+export function markShared<T extends Uint8Array>(bytes: T): T {
+  retainBuffer(markOwned(bytes))
+  freeBuffer(bytes)
   return bytes
 }
 
@@ -80,9 +80,9 @@ export function share<T extends Uint8Array>(bytes: T): T {
  * Retains the buffer until this exact view is freed. If it never is, the buffer is collected as
  * usual.
  */
-export function lend(view: Uint8Array): Uint8Array {
+export function lendView(view: Uint8Array): Uint8Array {
   if (!ownedBuffers.has(view.buffer)) return view
-  retain(view)
+  retainBuffer(view)
   lentViews.add(view)
   return view
 }

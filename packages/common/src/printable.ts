@@ -1,7 +1,7 @@
 /**
  * Escapes client-chosen names such as group ids, whose control characters a terminal would execute.
  */
-import { shellWord } from './shell-word.ts'
+import { shellQuote } from './shell-word.ts'
 
 /** Control characters, plus line separators and bidirectional overrides. */
 const unprintable = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu
@@ -35,8 +35,8 @@ export const printableJson = (json: string): string =>
 /**
  * Quotes an argument of a suggested command. `$'…'` lets bash and zsh restore control characters.
  */
-export function printableWord(text: string): string {
-  if (printable(text) === text) return shellWord(text)
+export function printableShellQuote(text: string): string {
+  if (printable(text) === text) return shellQuote(text)
   const escapeBytes = (each: string): string =>
     namedEscapes[each] ?? encodeURIComponent(each).toLowerCase().replaceAll('%', '\\x')
   return `$'${text.replaceAll(/['\\]/g, '\\$&').replaceAll(unprintable, escapeBytes)}'`

@@ -10,4 +10,4 @@ export type Principal = string
 export const userPrincipal = (name: string): Principal => `User:${name}`
 
 /** The principal of a client that has not authenticated with SASL or a certificate. */
-export const anonymous: Principal = userPrincipal('ANONYMOUS')
+export const anonymousPrincipal: Principal = userPrincipal('ANONYMOUS')

@@ -2,7 +2,7 @@
  * Group commit: runs one sync at a time. Requests made during a sync share the next one, because
  * the current one may have started before their data was written.
  */
-export class SharedSync {
+export class GroupCommit {
   readonly #sync: () => Promise<void>
   #inFlight: Promise<void> | null = null
   #next: Promise<void> | null = null

@@ -1,3 +1,3 @@
 /** Quotes the text as a single POSIX shell argument. */
-export const shellWord = (text: string): string =>
+export const shellQuote = (text: string): string =>
   /^[\w.,:/=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`

@@ -1,5 +1,5 @@
 /** A FIFO semaphore that limits the number of concurrent tasks. */
-export class Slots {
+export class Semaphore {
   #availablePermits: number
   /** A queue built from two stacks, because `shift` is O(n) on a long array. */
   #newWaiters: (() => void)[] = []
@@ -10,7 +10,7 @@ export class Slots {
   }
 
   async run<T>(work: () => Promise<T>): Promise<T> {
-    const wait = this.take()
+    const wait = this.acquire()
     if (wait !== null) await wait
     try {
       return await work()
@@ -20,7 +20,7 @@ export class Slots {
   }
 
   /** Acquires a slot. Returns null if one was free, and otherwise a promise to wait on. */
-  take(): Promise<void> | null {
+  acquire(): Promise<void> | null {
     if (this.#availablePermits === 0) return new Promise(resolve => this.#newWaiters.push(resolve))
     this.#availablePermits--
     return null

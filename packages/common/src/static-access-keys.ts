@@ -10,5 +10,5 @@ const keyPatterns: readonly RegExp[] = [
  * Returns true for the broker keys that control access, and that nodes read only from their static
  * configuration. Dynamic updates are accepted, as in Kafka, but have no effect.
  */
-export const isStaticAccessKey = (key: string): boolean =>
+export const isStaticAccessControlConfig = (key: string): boolean =>
   keyPatterns.some(pattern => pattern.test(key))

@@ -40,4 +40,4 @@ export interface Threads {
   ): JobPayload<Output> | Promise<OffloadedResult<Output>>
 }
 
-export const noThreads: Threads = { run: (job, input) => job.run(input) }
+export const inlineThreads: Threads = { run: (job, input) => job.run(input) }

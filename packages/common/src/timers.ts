@@ -21,14 +21,14 @@ export class Timer implements HeapItem {
   readonly fire: () => void
   /** On the monotonic clock. */
   deadlineMs = Infinity
-  place = -1
+  heapIndex = -1
 
   constructor(fire: () => void) {
     this.fire = fire
   }
 
   get isArmed(): boolean {
-    return this.place >= 0
+    return this.heapIndex >= 0
   }
 }
 
@@ -48,7 +48,7 @@ export class TimerQueue {
     return this.#heap.size
   }
 
-  at(deadlineMs: number, fire: () => void): Timer {
+  scheduleAt(deadlineMs: number, fire: () => void): Timer {
     const timer = new Timer(fire)
     this.#arm(timer, deadlineMs)
     return timer

@@ -10,7 +10,7 @@ export const productVersion = '0.3.0'
  * The exit codes of the CLI. `failed` includes a request that the cluster rejected, `unreachable`
  * means that no cluster responded, and `partialFailure` that only some of the items failed.
  */
-export const exitCodes = { done: 0, failed: 1, usage: 2, unreachable: 3, partly: 4 } as const
+export const exitCodes = { done: 0, failed: 1, usage: 2, unreachable: 3, partialFailure: 4 } as const
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
 
 /**
@@ -47,5 +47,5 @@ export const formatNumber = (value: number): string =>
   String(Math.round(value)).replaceAll(/\B(?=(\d{3})+$)/g, ',')
 
 /** Formats an amount with its noun, such as `1,234 records`. */
-export const count = (amount: number, singular: string, plural = `${singular}s`): string =>
+export const formatCount = (amount: number, singular: string, plural = `${singular}s`): string =>
   `${formatNumber(amount)} ${amount === 1 ? singular : plural}`

@@ -1,5 +1,5 @@
 /** Memoizes a value per pair of objects, for as long as both objects are alive. */
-export class WeakPairs<First extends object, Second extends object, Value> {
+export class WeakPairCache<First extends object, Second extends object, Value> {
   readonly #byFirst = new WeakMap<First, WeakMap<Second, Value>>()
 
   get(first: First, second: Second, make: () => Value): Value {

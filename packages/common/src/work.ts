@@ -30,7 +30,7 @@ export class StepCounter {
 }
 
 /** Runs the work to completion synchronously. */
-export function finish<Result>(work: Work<Result>): Result {
+export function runSynchronously<Result>(work: Work<Result>): Result {
   for (;;) {
     const step = work.next()
     if (step.done === true) return step.value

@@ -14,10 +14,10 @@ import {
 test('parked responses settle once, in offset order, when the high watermark passes them', () => {
   const settled: string[] = []
   const waiters = new OffsetWaiters<string>((value, outcome) => settled.push(`${value} ${outcome}`))
-  waiters.park(7, 'c')
-  waiters.park(3, 'a')
-  waiters.park(5, 'b')
-  waiters.park(5, 'b2')
+  waiters.add(7, 'c')
+  waiters.add(3, 'a')
+  waiters.add(5, 'b')
+  waiters.add(5, 'b2')
   waiters.advance(2)
   expect(settled).toEqual([])
   waiters.advance(5)
@@ -31,9 +31,9 @@ test('a response parked while others settle waits for its own offset', () => {
   const settled: string[] = []
   const waiters: OffsetWaiters<string> = new OffsetWaiters(value => {
     settled.push(value)
-    if (value === 'first') waiters.park(2, 'late')
+    if (value === 'first') waiters.add(2, 'late')
   })
-  waiters.park(1, 'first')
+  waiters.add(1, 'first')
   waiters.advance(1)
   expect(settled).toEqual(['first'])
   waiters.advance(2)

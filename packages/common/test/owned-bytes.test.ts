@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest'
-import { free, isOwned, lend, release, markOwned, share } from '../src/index.ts'
+import { freeBuffer, isOwned, lendView, releaseBuffer, markOwned, markShared } from '../src/index.ts'
 
 test('a buffer that was passed on is freed once, through any view on it', () => {
   const whole = markOwned(new Uint8Array(100_000))
   const view = whole.subarray(10, 20)
   expect(isOwned(view)).toBe(true)
-  free(view)
+  freeBuffer(view)
   expect([whole.length, view.length, whole.buffer.byteLength]).toEqual([0, 0, 0])
   expect(isOwned(whole)).toBe(false)
-  free(whole)
+  freeBuffer(whole)
 })
 
 test('a buffer is not freed if it was never passed on, is part of a pool, or is small', () => {
@@ -18,28 +18,28 @@ test('a buffer is not freed if it was never passed on, is part of a pool, or is 
   for (const bytes of [shared, pooled, small]) {
     const { length } = bytes
     expect(isOwned(bytes)).toBe(false)
-    free(bytes)
+    freeBuffer(bytes)
     expect(bytes.length).toBe(length)
   }
 })
 
 test('five bytes of framing around a message belong to it', () => {
   const message = markOwned(new Uint8Array(50_005).subarray(5))
-  free(message)
+  freeBuffer(message)
   expect(message.length).toBe(0)
 })
 
 test('a shared buffer is freed when its owner and all its readers are done, in any order', () => {
   for (const isOwnerFirst of [true, false]) {
-    const block = share(new Uint8Array(100_000))
-    const [first, second] = [lend(block.subarray(0, 10)), lend(block.subarray(5, 25))]
-    if (isOwnerFirst) release(block)
+    const block = markShared(new Uint8Array(100_000))
+    const [first, second] = [lendView(block.subarray(0, 10)), lendView(block.subarray(5, 25))]
+    if (isOwnerFirst) releaseBuffer(block)
     // A reader can only end its own lease, however often and through whichever view it frees.
-    for (const view of [first, first, second.subarray(1)]) free(view)
+    for (const view of [first, first, second.subarray(1)]) freeBuffer(view)
     expect(second.length).toBe(20)
-    free(second)
+    freeBuffer(second)
     expect(block.length).toBe(isOwnerFirst ? 0 : 100_000)
-    if (!isOwnerFirst) release(block)
+    if (!isOwnerFirst) releaseBuffer(block)
     expect(block.length).toBe(0)
   }
 })

@@ -4,7 +4,7 @@ import {
   Histogram,
   Meter,
   MetricsRegistry,
-  RecentValues,
+  DecayingHistogram,
   timeBounds,
 } from '../src/metrics/index.ts'
 
@@ -38,7 +38,7 @@ test('the rates of a counter that has stopped fall by a factor of e in one, five
 
 test('percentiles follow recent values, and stay while no new value is recorded', () => {
   const histogram = new Histogram(timeBounds)
-  const recent = new RecentValues(histogram, 0)
+  const recent = new DecayingHistogram(histogram, 0)
   expect(recent.quantile(0.99)).toBe(0)
   for (let at = 0; at < 1000; at++) histogram.record(1000)
   recent.sample(5_000)

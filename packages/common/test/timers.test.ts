@@ -43,10 +43,10 @@ test('a timer may set and cancel others while it fires', () => {
   const clock = new SimClock()
   const timers = new TimerQueue(clock)
   const fired: string[] = []
-  const later = timers.at(20, () => fired.push('cancelled'))
-  timers.at(10, () => {
+  const later = timers.scheduleAt(20, () => fired.push('cancelled'))
+  timers.scheduleAt(10, () => {
     timers.cancel(later)
-    timers.at(15, () => fired.push('set at 10'))
+    timers.scheduleAt(15, () => fired.push('set at 10'))
   })
   clock.advance(30)
   expect(fired).toEqual(['set at 10'])

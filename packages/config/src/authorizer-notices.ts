@@ -1,12 +1,12 @@
 import { parseAuthorizerSettings, standardAuthorizer } from '@trimaran/broker'
-import { anonymous } from '@trimaran/common'
+import { anonymousPrincipal } from '@trimaran/common'
 import type { ConfigNotice } from './notices.ts'
 
 const allowEveryoneKey = 'allow.everyone.if.no.acl.found'
 
-const warning = (phrase: string, fields: ConfigNotice['fields']): ConfigNotice => ({
+const warning = (message: string, fields: ConfigNotice['fields']): ConfigNotice => ({
   level: 'warn',
-  phrase,
+  message,
   fields,
 })
 
@@ -29,7 +29,7 @@ export function authorizerNotices(properties: ReadonlyMap<string, string>): Conf
     const fields = { given: className, used: standardAuthorizer }
     notices.push({
       level: 'info',
-      phrase: 'legacy authorizer class replaced with StandardAuthorizer',
+      message: 'legacy authorizer class replaced with StandardAuthorizer',
       fields,
     })
   }
@@ -56,10 +56,10 @@ export function authorizerNotices(properties: ReadonlyMap<string, string>): Conf
 
 function superUserNotices(principal: string): ConfigNotice[] {
   const fields = { key: 'super.users', principal }
-  if (principal === anonymous) {
-    const phrase = 'unauthenticated clients are super users and can perform all operations'
+  if (principal === anonymousPrincipal) {
+    const message = 'unauthenticated clients are super users and can perform all operations'
     return [
-      warning(phrase, {
+      warning(message, {
         ...fields,
         advice: 'list the principals of the administrators and the nodes instead',
       }),

@@ -11,7 +11,7 @@ const dedupeBufferBytesMax = 2 ** 31 - 1
  * sized for larger nodes, and would make this one run out of memory after every restart. The value
  * is therefore capped at the memory budget or the static config, whichever is larger.
  */
-export function compactionKeyBytes(options: {
+export function dedupeBufferBytes(options: {
   readonly nodeId: NodeId
   readonly properties: ReadonlyMap<string, string>
   readonly image: () => Image

@@ -11,8 +11,8 @@ import {
   parseHostCounts,
 } from '@trimaran/metadata'
 import { spanSeconds } from '@trimaran/broker'
-import { resolveAddresses, plainAddress } from '@trimaran/runtime/addresses'
-import { controllerNames } from './quorum-config.ts'
+import { resolveAddresses, normalizeIpAddress } from '@trimaran/runtime/addresses'
+import { controllerListenerNames } from './quorum-config.ts'
 import type { ServerConfig } from './server-config.ts'
 
 /** Limits on open connections and on the connection creation rate. Infinity means unlimited. */
@@ -32,7 +32,7 @@ export interface ConnectionRules {
    * Kafka's protected listener, the inter-broker one. It may exceed the broker-wide connection
    * limit by a few connections, and is exempt from the broker-wide rate limit.
    */
-  readonly reservedListener: string
+  readonly protectedListener: string
   /**
    * As in Kafka, this many seconds' worth of connections may arrive in a burst, because a client
    * opens several at startup.
@@ -65,7 +65,7 @@ export function connectionRules(
 }
 
 function warnAboutUnknownListeners({ properties, listeners }: Config, logEvent: LogEvent): void {
-  const names = [...listeners.map(({ name }) => name), ...controllerNames(properties)]
+  const names = [...listeners.map(({ name }) => name), ...controllerListenerNames(properties)]
   const keys = [...properties.keys()].filter(
     key =>
       isListenerConnectionLimit(key) &&
@@ -103,7 +103,7 @@ function buildRules(
     for (const [host, value] of byHost) {
       const applyAddresses = (found: readonly string[]): void => {
         addresses.set(host, found)
-        for (const address of found) values.set(plainAddress(address), value)
+        for (const address of found) values.set(normalizeIpAddress(address), value)
       }
       const cached = isIP(host) === 0 ? previous?.addresses.get(host) : [host]
       if (cached !== undefined) applyAddresses(cached)
@@ -134,7 +134,7 @@ function buildRules(
     },
     countByIp: byAddress(parseHostCounts(text('max.connections.per.ip.overrides')) ?? []),
     rateByIp: byAddress(ratesByHost),
-    reservedListener: new Set(listeners.map(({ name }) => name)).size > 1 ? interBrokerName : '',
+    protectedListener: new Set(listeners.map(({ name }) => name)).size > 1 ? interBrokerName : '',
     burstSeconds: spanSeconds(limit('quota.window.num'), limit('quota.window.size.seconds')),
   }
 }

@@ -16,9 +16,9 @@ export interface ConsoleConfig {
    * `console.key`). With SASL or ACLs there is neither a key nor `console.user`: users log in with
    * their Kafka credentials.
    */
-  readonly hasKey: boolean
+  readonly hasAccessKey: boolean
   /** The clients that may use the console without logging in. */
-  readonly admits: 'anybody' | 'this machine' | 'nobody'
+  readonly anonymousAccess: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
   readonly hasAnonymousWrite: boolean
   readonly account: { readonly user: string; readonly password: string } | null
@@ -82,8 +82,8 @@ export function parseConsoleConfig(
   const text = (key: string): string => properties.get(key)?.trim() ?? ''
   const warnIfSet = (keys: readonly string[], reason: string): void => {
     const setKeys = keys.filter(key => key !== 'console.enable' && text(key) !== '')
-    const phrase = `configuration keys without effect: ${reason}`
-    if (setKeys.length > 0) notices.push({ level: 'warn', phrase, fields: { keys: setKeys } })
+    const message = `configuration keys without effect: ${reason}`
+    if (setKeys.length > 0) notices.push({ level: 'warn', message, fields: { keys: setKeys } })
   }
   if (context.httpListener === null || !settings.boolean('console.enable')) {
     const keys = [...properties.keys()].filter(key => key.startsWith('console.'))
@@ -109,24 +109,24 @@ export function parseConsoleConfig(
   )
   // A controller-only node does not know how the brokers' listeners are secured, so it accepts an
   // access key only if its own configuration has no security settings.
-  const hasKey = !usesKafkaUsers && (listenerName !== null || !links.isAnythingSecured)
+  const hasAccessKey = !usesKafkaUsers && (listenerName !== null || !links.isAnythingSecured)
   const hasToken = text('http.token') !== '' || text('http.token.file') !== ''
   const hasTls = listeners.some(({ name }) => securityProtocols.get(name) === 'SSL')
   const trustsLoopback = settings.boolean('http.trust.loopback')
   const isSecured = hasToken || links.isAnythingSecured
-  const needsLogin = !hasKey || hasTls || user !== '' || (isSecured && !trustsLoopback)
-  const admits = needsLogin ? 'nobody' : isSecured ? 'this machine' : 'anybody'
+  const needsLogin = !hasAccessKey || hasTls || user !== '' || (isSecured && !trustsLoopback)
+  const anonymousAccess = needsLogin ? 'nobody' : isSecured ? 'this machine' : 'anybody'
   const isAnonymousWriteRequested = settings.boolean('console.anonymous.write')
-  const hasAnonymousWrite = isAnonymousWriteRequested && admits === 'anybody' && trustsLoopback
+  const hasAnonymousWrite = isAnonymousWriteRequested && anonymousAccess === 'anybody' && trustsLoopback
   if (isAnonymousWriteRequested && !hasAnonymousWrite)
     warnIfSet(['console.anonymous.write'], 'a node with security settings requires a login')
   return {
     listenerName,
     mechanisms: enabledPasswordMechanisms(context, listenerName),
-    hasKey,
-    admits,
+    hasAccessKey,
+    anonymousAccess,
     hasAnonymousWrite,
-    account: hasKey && user !== '' ? { user, password } : null,
+    account: hasAccessKey && user !== '' ? { user, password } : null,
     isReadOnly: settings.boolean('console.read.only'),
     isAlwaysOn: settings.boolean('console.always.on'),
     schemaRegistryUrl: parseRegistryUrl(text('console.schema.registry.url')),

@@ -28,7 +28,7 @@ const discoveryRoleKey = 'zookeeper.role'
 /** The file has the format of Kafka's meta.properties, version 1. */
 export const identityFile = 'meta.properties'
 /** Marks a secondary log directory, and names the primary directory that lists its replicas. */
-export const primaryKey = 'primary.directory.id'
+export const primaryDirectoryIdKey = 'primary.directory.id'
 /**
  * Lists a primary directory's secondaries. The file then has version 2, so that earlier releases
  * reject it instead of recreating the replicas of those directories empty.
@@ -39,7 +39,7 @@ const secondaryDirectoryIdsKey = 'secondary.directory.ids'
  * Reads the node and cluster ids from meta.properties, or writes them on first startup. Throws
  * WRONG_DIRECTORY if the directory belongs to another node or cluster.
  */
-export function claimDirectory(
+export function formatOrVerifyDirectory(
   directory: string,
   expected: { readonly clusterId: string | null; readonly nodeId: NodeId },
   random: Random,
@@ -62,7 +62,7 @@ export function claimDirectory(
   return identity
 }
 
-type Owner = Parameters<typeof claimDirectory>[1]
+type Owner = Parameters<typeof formatOrVerifyDirectory>[1]
 
 /**
  * Reads the identity of a log directory after the first. Returns null if it is unformatted, or the
@@ -80,7 +80,7 @@ export function readSecondaryIdentity(
     if (stored === null) return null
     if (identity === null) return new ClusterError('CORRUPT', `${path} is incomplete`)
     if (owner !== null) checkOwner(path, stored, owner)
-    const primaryId = stored.get(primaryKey)
+    const primaryId = stored.get(primaryDirectoryIdKey)
     if (primaryId !== undefined) return { ...identity, primaryId }
     throw new ClusterError(
       'WRONG_DIRECTORY',
@@ -102,7 +102,7 @@ export function storeSecondaryIds(
   ids: readonly Uuid[],
 ): void {
   if (storedSecondaryIds(directory).join() !== ids.join())
-    writeIdentity(directory, primary, primaryLines(storedRole(directory), ids))
+    writeIdentity(directory, primary, primaryLines(storedDiscoveryRole(directory), ids))
 }
 
 /** Returns the lines of meta.properties that only the first log directory has. */
@@ -112,7 +112,7 @@ const primaryLines = (role: DiscoveryRole | null, secondaryIds: readonly Uuid[])
 ]
 
 /** Formats a log directory after the first, if necessary, and returns its id. */
-export function claimSecondaryDirectory(
+export function formatOrVerifySecondaryDirectory(
   directory: string,
   primary: DirectoryIdentity,
   random: Random,
@@ -121,7 +121,7 @@ export function claimSecondaryDirectory(
   if (stored instanceof ClusterError) throw stored
   const directoryId = stored?.directoryId ?? randomUuid(random)
   if (stored?.primaryId !== primary.directoryId)
-    writeIdentity(directory, { ...primary, directoryId }, [`${primaryKey}=${primary.directoryId}`])
+    writeIdentity(directory, { ...primary, directoryId }, [`${primaryDirectoryIdKey}=${primary.directoryId}`])
   return directoryId
 }
 
@@ -149,7 +149,7 @@ export function checkPrimaryDirectory(config: {
       )
     clusterId = stored.clusterId
   }
-  if (readIdentity(join(first, identityFile))?.has(primaryKey) === true)
+  if (readIdentity(join(first, identityFile))?.has(primaryDirectoryIdKey) === true)
     throw new ClusterError(
       'WRONG_DIRECTORY',
       `${first} is not this node's first log directory; check the mount points, and list the ` +
@@ -182,7 +182,7 @@ export function rejectKafkaDataDirectory(directory: string): void {
 export const storedClusterId = (directory: string): string | null =>
   readIdentity(join(directory, identityFile))?.get('cluster.id') ?? null
 
-export function storedRole(directory: string): DiscoveryRole | null {
+export function storedDiscoveryRole(directory: string): DiscoveryRole | null {
   const role = readIdentity(join(directory, identityFile))?.get(discoveryRoleKey)
   return discoveryRoles.find(known => known === role) ?? null
 }

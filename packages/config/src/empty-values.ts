@@ -35,15 +35,15 @@ export function dropInvalidEmptyValues(
   }
   const notices: ConfigNotice[] = []
   if (keys.length > 0) {
-    const phrase = 'configuration keys cannot be empty; using their defaults'
-    notices.push({ level: 'warn', phrase, fields: { keys } })
+    const message = 'configuration keys cannot be empty; using their defaults'
+    notices.push({ level: 'warn', message, fields: { keys } })
   }
   // Earlier releases treated an empty policy as `delete`. Warn now rather than let the disk fill
   // up.
   if (properties.get('log.cleanup.policy') === '') {
     notices.push({
       level: 'warn',
-      phrase:
+      message:
         'log.cleanup.policy is empty: records are kept forever, regardless of retention settings',
       fields: { hint: 'to delete old records, remove the key or set it to delete' },
     })

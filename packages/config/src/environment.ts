@@ -23,7 +23,7 @@ const kubernetesServiceVariable = /_SERVICE_(?:HOST$|PORT(?:$|_))|_PORT_\d+_(?:T
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-export interface FromEnvironment {
+export interface EnvironmentConfig {
   readonly properties: ReadonlyMap<string, string>
   /** All variables, without quotes around their values. */
   readonly variables: Environment
@@ -55,7 +55,7 @@ export interface FromEnvironment {
  * wurstmeister) and `KAFKA_CFG_LOG_DIRS` (bitnami) are `log.dirs`; `__` is `_` and `___` is `-`. If
  * both forms are set, KAFKA_CFG_ wins, because it cannot be anything but a property.
  */
-export function readEnvironment(rawEnvironment: Environment): FromEnvironment {
+export function readEnvironment(rawEnvironment: Environment): EnvironmentConfig {
   const { environment, unquoted } = normalizeEnvironment(rawEnvironment)
   const plain = new Map<string, string>()
   const prefixed = new Map<string, string>()
@@ -115,7 +115,7 @@ function normalizeEnvironment(rawEnvironment: Environment): {
 
 const unquotedNotice = (names: readonly string[]): ConfigNotice => ({
   level: 'info',
-  phrase: 'removed surrounding quotes from environment variables',
+  message: 'removed surrounding quotes from environment variables',
   fields: { names },
 })
 

@@ -58,7 +58,7 @@ function memoryWarnings(
   }
   return texts.map(text => ({
     level: 'warn',
-    phrase: 'memory limit may be too low',
+    message: 'memory limit may be too low',
     fields: { hint: text },
   }))
 }

@@ -1,12 +1,12 @@
-import { isStaticAccessKey } from '@trimaran/common'
+import { isStaticAccessControlConfig } from '@trimaran/common'
 import { trimaranConfigs } from '@trimaran/metadata'
 
 /** Returns a warning for each of these dynamic broker configs that nodes read only at startup. */
 export const ignoredKeyWarnings = (keys: readonly string[]): string[] =>
   keys
-    .filter(key => isStaticAccessKey(key) || trimaranConfigs.has(key))
+    .filter(key => isStaticAccessControlConfig(key) || trimaranConfigs.has(key))
     .map(key => {
-      const consequence = isStaticAccessKey(key) ? ', so access has not changed' : ''
+      const consequence = isStaticAccessControlConfig(key) ? ', so access has not changed' : ''
       return (
         `The dynamic value of ${key} is ignored${consequence}. Set the key in each node's ` +
         'configuration, restart the nodes, and delete the dynamic value.'

@@ -5,7 +5,7 @@
 import { type SecurityProtocol, usesSasl, usesTls } from '@trimaran/common'
 import { parseJaasConfig, parseSystemProperties } from '@trimaran/security/jaas'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { filled, createSettingsLookup } from '@trimaran/security/settings'
+import { nonBlank, createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { editDistance, kindOfKey } from './known-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
@@ -129,7 +129,7 @@ function missingTrustStores(
   return [...securityProtocols].flatMap(([listener, protocol]) => {
     if (!usesTls(protocol) || resolveClientAuth(properties, listener, protocol) === 'none')
       return []
-    if (names.some(name => filled(createSettingsLookup(properties, listener)(name)))) return []
+    if (names.some(name => nonBlank(createSettingsLookup(properties, listener)(name)))) return []
     return names.map(name => ({ name, prefixes: [toListenerPrefix(listener), ''] }))
   })
 }
@@ -187,7 +187,7 @@ function rejectCertificateChecks(
           'certificates; deny their principals with ACLs, and remove the option',
       )
     }
-    const algorithm = filled(
+    const algorithm = nonBlank(
       createSettingsLookup(properties, listener)('ssl.trustmanager.algorithm'),
     )
     if (algorithm !== undefined && !/^(?:Sun|Ibm)?(?:PKIX|X\.?509)$/i.test(algorithm.value)) {
@@ -202,8 +202,8 @@ function rejectCertificateChecks(
 
 function uppercasePrefixNotices(properties: Properties): ConfigNotice[] {
   const keys = [...properties.keys()].filter(key => /^listener\.name\.[^.]*[A-Z]/.test(key))
-  const phrase = 'configuration keys without effect: the listener prefix must be lowercase'
-  return keys.length === 0 ? [] : [{ level: 'warn', phrase, fields: { keys } }]
+  const message = 'configuration keys without effect: the listener prefix must be lowercase'
+  return keys.length === 0 ? [] : [{ level: 'warn', message, fields: { keys } }]
 }
 
 /**
@@ -228,7 +228,7 @@ function jaasOptionNotices(properties: Properties, { sasl }: Listeners): ConfigN
         // After a misplaced quote, part of a password can be parsed as an option name.
         .map(name => (/^(?:oauth\.|unsecured|user|ssl\.|debug$)/i.test(name) ? name : '[hidden]'))
       if (options.length === 0) return []
-      return [{ level: 'warn', phrase: 'JAAS options ignored', fields: { key, options } }]
+      return [{ level: 'warn', message: 'JAAS options ignored', fields: { key, options } }]
     }),
   )
 }

@@ -57,7 +57,7 @@ export function resolveHttpAddress(
   ]
     .flat()
     .map(({ host }) => host)
-  const address = { ...configuredAddress, isSpare: true }
+  const address = { ...configuredAddress, isDefaultPort: true }
   if (!isWildcardHost(configuredAddress.host) || hosts.some(isWildcardHost)) return address
   const host = hosts.find(each => !isLoopbackHost(each))
   const loopback = '127.0.0.1'

@@ -127,7 +127,7 @@ export function fallbackBehaviorOf(key: string, value = ''): string | null {
  * feature, and `tuning` if it tunes a component that Trimaran does not have. Returns null if the
  * key has an effect or is not a Kafka key. For a few keys the result depends on the value.
  */
-export function inertKind(key: string, value = ''): 'unsupported' | 'tuning' | null {
+export function classifyIneffectiveKey(key: string, value = ''): 'unsupported' | 'tuning' | null {
   if (fallbackBehaviorOf(key, value) !== null) return 'unsupported'
   const name = stripListenerPrefix(key)
   return tuningKeys.some(entry => matchesEntry(entry, name)) ? 'tuning' : null

@@ -56,8 +56,8 @@ function operationNotices(rule: string, acls: readonly Acl[]): ConfigNotice[] {
   const matchesNothing = unused.length === acls.length
   if (matchesNothing && permissionType === aclPermissions.deny)
     throw badConfig(`${key}: '${rule}': ${problem}`)
-  const phrase = matchesNothing ? unmatchedAllow : 'ACL operation has no effect'
-  return [{ level: 'warn', phrase, fields: { key, rule, problem } }]
+  const message = matchesNothing ? unmatchedAllow : 'ACL operation has no effect'
+  return [{ level: 'warn', message, fields: { key, rule, problem } }]
 }
 
 /** A word that contains spaces, semicolons or quotes is written as a JSON string. */
@@ -125,7 +125,7 @@ function parseRule(rule: readonly string[], notices: ConfigNotice[]): Acl[] {
   if (problem === null) return acls
   if (common.permissionType === aclPermissions.deny) reject(problem)
   const fields = { key, rule: words.join(' '), problem }
-  notices.push({ level: 'warn', phrase: unmatchedAllow, fields })
+  notices.push({ level: 'warn', message: unmatchedAllow, fields })
   return acls
 }
 

@@ -18,7 +18,7 @@ import {
   scramMechanismOf,
   scramMechanisms,
 } from '@trimaran/protocol'
-import { hashingWith } from '@trimaran/runtime/hashing'
+import { createHashing } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { badConfig } from './notices.ts'
 
@@ -140,11 +140,11 @@ function deriveKeys(
     password === undefined
       ? decodeKey('saltedpassword')
       : pbkdf2Sync(password, salt, iterations, keyBytes[algorithm], algorithm)
-  return { salt, ...deriveScramKeys(hashingWith(systemRandom()), mechanism, salted) }
+  return { salt, ...deriveScramKeys(createHashing(systemRandom()), mechanism, salted) }
 }
 
 /** Formats a credential, with its derived keys in place of a password. */
-export function credentialText(credential: InitialCredential): string {
+export function formatCredential(credential: InitialCredential): string {
   const { name, mechanism, iterations, salt, storedKey, serverKey } = credential
   const [saltText, stored, server] = [salt, storedKey, serverKey].map(bytes =>
     Buffer.from(bytes).toString('base64'),
@@ -153,7 +153,7 @@ export function credentialText(credential: InitialCredential): string {
 }
 
 /** Formats a credential for a password that may contain any character. */
-export function formatCredentialText(
+export function formatCredentialForPassword(
   mechanism: ScramMechanism,
   name: string,
   password: string,
@@ -166,7 +166,7 @@ export function formatCredentialText(
       'the name contains characters that --add-scram cannot express; add the user with kafka-configs',
     )
   const keys = deriveKeys(mechanism, scramIterationsMin, new Map([['password', password]]), reject)
-  return credentialText({
+  return formatCredential({
     name,
     mechanism: scramMechanisms[mechanism],
     iterations: scramIterationsMin,
@@ -181,7 +181,7 @@ export function saveCredentials(
   dataDirectory: string,
   credentials: readonly InitialCredential[],
 ): void {
-  const text = credentials.map(each => `${credentialText(each)}\n`).join('')
+  const text = credentials.map(each => `${formatCredential(each)}\n`).join('')
   writeFileSync(join(dataDirectory, fileName), text, { mode: 0o600 })
 }
 

@@ -18,7 +18,7 @@ export function jmxNotices(
   return [
     {
       level: 'info',
-      phrase: 'JMX is not supported; the same MBeans are available over HTTP',
+      message: 'JMX is not supported; the same MBeans are available over HTTP',
       fields: {
         ignored: setVariables,
         ...(httpListener === null

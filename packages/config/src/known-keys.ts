@@ -8,7 +8,7 @@ import {
   topicConfigs,
 } from '@trimaran/metadata'
 import { isProviderKey } from '@trimaran/security/config-providers'
-import { fallbackBehaviorOf, inertKind } from './inert-keys.ts'
+import { fallbackBehaviorOf, classifyIneffectiveKey } from './inert-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
 /** Legacy keys of older Kafka releases and images that are still supported. */
@@ -29,7 +29,7 @@ export const rejectedKeys: readonly string[] = [
   'client.quota.callback.class',
 ]
 
-export const storeKeyPrefix = (properties: ReadonlyMap<string, string>): string =>
+export const objectStoreKeyPrefix = (properties: ReadonlyMap<string, string>): string =>
   properties.get('remote.log.storage.manager.impl.prefix')?.trim() || 'rsm.config.'
 
 /**
@@ -56,7 +56,7 @@ export function kindOfKey(key: string): KeyKind {
  * Returns whether the value may be logged or displayed. It is false for sensitive keys, and for
  * unknown keys, which might hold a password.
  */
-export const isPublic = (key: string): boolean =>
+export const isSafeToDisplay = (key: string): boolean =>
   legacyKeys.has(key) || objectStoreLocationKey.test(key) || settingDef(key)?.sensitive === false
 
 /**
@@ -91,20 +91,20 @@ export function checkKeys(properties: ReadonlyMap<string, string>): readonly Con
     if (isQuoted(text)) {
       notices.push({
         level: 'warn',
-        phrase: 'configuration value is quoted; the quotes are treated as part of the value',
+        message: 'configuration value is quoted; the quotes are treated as part of the value',
         fields: { key },
       })
     }
     const isDefault = def === undefined || text.trim() === (def.defaultValue ?? '')
-    const noEffectKind = isDefault ? null : inertKind(key, text.trim())
+    const noEffectKind = isDefault ? null : classifyIneffectiveKey(key, text.trim())
     if (noEffectKind !== null) noEffectKeys[noEffectKind].push(key)
     const kind = kindOfKey(key)
     if (kind === 'client') clientKeys.push(key)
-    if (kind === 'unknown' && key !== 'cluster.id' && !key.startsWith(storeKeyPrefix(properties))) {
+    if (kind === 'unknown' && key !== 'cluster.id' && !key.startsWith(objectStoreKeyPrefix(properties))) {
       const nearest = nearestKey(key)
       notices.push({
         level: 'warn',
-        phrase: 'unknown configuration key ignored',
+        message: 'unknown configuration key ignored',
         fields: nearest === null ? { key } : { key, didYouMean: nearest },
       })
     }
@@ -112,25 +112,25 @@ export function checkKeys(properties: ReadonlyMap<string, string>): readonly Con
   for (const problem of groupSettingsWarnings(properties)) {
     notices.push({
       level: 'warn',
-      phrase: 'unsupported or invalid group settings adjusted',
+      message: 'unsupported or invalid group settings adjusted',
       fields: { problem },
     })
   }
   if (noEffectKeys.unsupported.length > 0) {
-    const phrase = 'configuration keys without effect: the feature is not supported'
+    const message = 'configuration keys without effect: the feature is not supported'
     const instead = [
       ...new Set(noEffectKeys.unsupported.map(key => fallbackBehaviorOf(key, properties.get(key)))),
     ]
-    notices.push({ level: 'warn', phrase, fields: { keys: noEffectKeys.unsupported, instead } })
+    notices.push({ level: 'warn', message, fields: { keys: noEffectKeys.unsupported, instead } })
   }
   if (noEffectKeys.tuning.length > 0) {
-    const phrase =
+    const message =
       'configuration keys without effect: they tune components that Trimaran does not have'
-    notices.push({ level: 'info', phrase, fields: { keys: noEffectKeys.tuning } })
+    notices.push({ level: 'info', message, fields: { keys: noEffectKeys.tuning } })
   }
   if (clientKeys.length > 0) {
-    const phrase = 'configuration keys without effect: they are for clients or plugins'
-    notices.push({ level: 'info', phrase, fields: { keys: clientKeys } })
+    const message = 'configuration keys without effect: they are for clients or plugins'
+    notices.push({ level: 'info', message, fields: { keys: clientKeys } })
   }
   return notices
 }

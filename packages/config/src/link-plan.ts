@@ -11,12 +11,12 @@ import {
 } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { parseJaasConfig } from '@trimaran/security/jaas'
-import { filled, type Setting, createSettingsLookup } from '@trimaran/security/settings'
+import { nonBlank, type Setting, createSettingsLookup } from '@trimaran/security/settings'
 import { mappedProtocol } from './listener-protocols.ts'
 import { splitList } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { badConfig } from './notices.ts'
-import { controllerNames } from './quorum-config.ts'
+import { controllerListenerNames } from './quorum-config.ts'
 import { acceptsUnsignedTokens } from './sasl-oauth.ts'
 import { hasSecret } from './secrets.ts'
 import type { DiscoveryConfig } from './zookeeper.ts'
@@ -37,7 +37,7 @@ export interface NodeListener {
  * The security that the configuration requires of inter-node links. The transport package loads the
  * keys and passwords.
  */
-export interface LinkPlan {
+export interface LinkSecurityConfig {
   /**
    * The value of `node.link.security`. `accept` allows both plaintext and authenticated peers, for
    * a rolling change.
@@ -66,7 +66,7 @@ export interface LinkPlan {
   /** Null without an authorizer. */
   readonly authorizer: {
     readonly superUsers: readonly Principal[]
-    readonly allowsEveryone: boolean
+    readonly allowsEveryoneIfNoAclFound: boolean
   } | null
 }
 
@@ -76,10 +76,10 @@ interface NodeTopology extends NodeAddresses {
   readonly discovery: DiscoveryConfig | null
 }
 
-export function buildLinkPlan(
+export function buildLinkSecurityConfig(
   properties: ReadonlyMap<string, string>,
   topology: NodeTopology,
-): LinkPlan {
+): LinkSecurityConfig {
   const text = (key: string): string => properties.get(key)?.trim() ?? ''
   const modeText = text('node.link.security') || 'auto'
   const mode = modes.find(known => known === modeText.toLowerCase())
@@ -99,7 +99,7 @@ export function buildLinkPlan(
     'sasl.mechanism.inter.broker.protocol',
   )
   const controller = resolveNodeListener(
-    controllerNames(properties)[0] ?? '',
+    controllerListenerNames(properties)[0] ?? '',
     'sasl.mechanism.controller.protocol',
   )
   const isListenerSecured = [interBroker, controller].some(
@@ -109,7 +109,7 @@ export function buildLinkPlan(
   const isEnabled = mode === 'auto' ? isImpliedByConfig : mode !== 'none'
   const authorizer = {
     superUsers: splitList(text('super.users'), ';'),
-    allowsEveryone: text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
+    allowsEveryoneIfNoAclFound: text('allow.everyone.if.no.acl.found').toLowerCase() === 'true',
   }
   const hasAuthorizer = text('authorizer.class.name') !== ''
   return {
@@ -148,7 +148,7 @@ export function resolveLinkMechanism(
   { name, mechanismKey }: NodeListener,
 ): string {
   const settings = createSettingsLookup(properties, name)
-  const mechanismSetting = filled(settings(mechanismKey)) ?? settings('sasl.enabled.mechanisms')
+  const mechanismSetting = nonBlank(settings(mechanismKey)) ?? settings('sasl.enabled.mechanisms')
   return splitList(mechanismSetting?.value.toUpperCase() ?? '')[0] ?? ''
 }
 
@@ -158,7 +158,7 @@ export function findLinkJaasConfig(
   listener: NodeListener,
 ): Setting | undefined {
   const mechanism = resolveLinkMechanism(properties, listener).toLowerCase()
-  return filled(createSettingsLookup(properties, listener.name)(`${mechanism}.sasl.jaas.config`))
+  return nonBlank(createSettingsLookup(properties, listener.name)(`${mechanism}.sasl.jaas.config`))
 }
 
 /** Whether nodes send unsigned tokens, and the listener also accepts them. */
@@ -173,11 +173,11 @@ function usesUnsignedTokens(
   const settings = createSettingsLookup(properties, `${listener.name}.OAUTHBEARER`, listener.name)
   return (
     [...options.keys()].some(name => name.startsWith('unsecuredLogin')) &&
-    acceptsUnsignedTokens({ options, setting: key => filled(settings(key)) })
+    acceptsUnsignedTokens({ options, setting: key => nonBlank(settings(key)) })
   )
 }
 
-function classifyPeers({ isSoleVoter, discovery }: NodeTopology): LinkPlan['peers'] {
+function classifyPeers({ isSoleVoter, discovery }: NodeTopology): LinkSecurityConfig['peers'] {
   if (discovery === null) return isSoleVoter ? 'unknown' : 'some'
   if (discovery.ensemble === null) return 'none'
   return discovery.multiBrokerHint === null ? 'unknown' : 'some'

@@ -11,5 +11,5 @@ export interface ListenerLimits extends ConnectionLimits {
   /** The value of `queued.max.request.bytes`. Partially received requests count too. */
   readonly queuedMaxBytes: number
   /** The limit on response bytes that clients have not yet read, across all connections. */
-  readonly unreadMaxBytes: number
+  readonly unreadResponseMaxBytes: number
 }

@@ -1,7 +1,7 @@
 import { type SecurityProtocol, securityProtocols } from '@trimaran/common'
 import { splitList, type NamedAddress } from './listeners.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
-import { controllerNames } from './quorum-config.ts'
+import { controllerListenerNames } from './quorum-config.ts'
 
 const mapKey = 'listener.security.protocol.map'
 
@@ -14,7 +14,7 @@ export interface ListenerProtocols {
    * The controller listener that serves Kafka clients on the inter-node port; null if that port
    * serves no clients.
    */
-  readonly nodePortListenerName: string | null
+  readonly interNodePortListenerName: string | null
   readonly interBrokerListenerName: string
 }
 
@@ -32,7 +32,7 @@ export function resolveProtocols(
   notices: ConfigNotice[],
 ): ListenerProtocols {
   const map = parseMap(properties.get(mapKey) ?? '')
-  const controllers = controllerNames(properties).filter(name => name !== '')
+  const controllers = controllerListenerNames(properties).filter(name => name !== '')
   const localListenerNames = allListeners.map(({ name }) => name)
   const protocols = new Map<string, SecurityProtocol>()
   const unmapped: string[] = []
@@ -59,16 +59,16 @@ export function resolveProtocols(
     )
   }
   if (defaulted.length > 0) {
-    const phrase = `listeners without an entry in ${mapKey} are PLAINTEXT`
-    notices.push({ level: 'warn', phrase, fields: { listeners: defaulted } })
+    const message = `listeners without an entry in ${mapKey} are PLAINTEXT`
+    notices.push({ level: 'warn', message, fields: { listeners: defaulted } })
   }
   if (isSecured) checkInterBrokerListener(properties, clientListeners)
   // A secured node accepts clients only on listeners that are explicitly configured.
-  const nodePortListenerName =
+  const interNodePortListenerName =
     localListenerNames.find(name => controllers.includes(name)) ??
     (isSecured ? null : (controllers[0] ?? ''))
   const interBrokerListenerName = resolveInterBrokerName(properties, clientListeners)
-  return { securityProtocols: protocols, isSecured, nodePortListenerName, interBrokerListenerName }
+  return { securityProtocols: protocols, isSecured, interNodePortListenerName, interBrokerListenerName }
 }
 
 function resolveInterBrokerName(

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net'
 import type { HostPort } from '@trimaran/common'
-import { isLoopback } from '@trimaran/security/sites'
+import { isLoopback } from '@trimaran/security/origin-checks'
 import { badConfig } from './notices.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 

@@ -50,7 +50,7 @@ export function resolveLogDirs(entries: readonly string[], metadataDirectory: st
 }
 
 /** Rewrites a static `cordoned.log.dirs` with the absolute paths that the cluster knows. */
-export function resolveCordon(
+export function resolveCordonedLogDirs(
   properties: Map<string, string>,
   logDirs: readonly string[],
 ): ConfigNotice[] {
@@ -58,8 +58,8 @@ export function resolveCordon(
   if (entries.length === 0 || entries.includes('*')) return []
   const paths = entries.map(entry => resolve(entry))
   properties.set('cordoned.log.dirs', paths.join(','))
-  const phrase = 'cordoned.log.dirs names a directory that is not in log.dirs'
+  const message = 'cordoned.log.dirs names a directory that is not in log.dirs'
   return paths.flatMap(path =>
-    logDirs.includes(path) ? [] : ({ level: 'warn', phrase, fields: { path } } as const),
+    logDirs.includes(path) ? [] : ({ level: 'warn', message, fields: { path } } as const),
   )
 }

@@ -1,12 +1,12 @@
 import {
   type Environment,
-  type FromEnvironment,
+  type EnvironmentConfig,
   readEnvironment,
   withoutHosts,
 } from './environment.ts'
 import type { ConfigNotice } from './notices.ts'
 import { parseServerProperties } from './properties-file.ts'
-import { StaticResolver } from './provider-references.ts'
+import { StaticConfigResolver } from './provider-references.ts'
 import type { ConfigSources } from './server-config.ts'
 
 type Properties = ReadonlyMap<string, string>
@@ -19,8 +19,8 @@ export interface MergedSources {
   readonly original: Properties
   readonly resolved: Properties
   /** For the object store's keys, which are resolved only if tiered storage is enabled. */
-  readonly resolver: StaticResolver
-  readonly fromEnvironment: FromEnvironment
+  readonly resolver: StaticConfigResolver
+  readonly fromEnvironment: EnvironmentConfig
   readonly addScram: readonly string[]
   readonly notices: readonly ConfigNotice[]
 }
@@ -39,7 +39,7 @@ export function mergeSources(sources: ConfigSources): MergedSources {
   ]
   const original = new Map(entries)
   const variables: Environment = sources.providerEnvironment ?? { ...process.env, ...environment }
-  const resolver = new StaticResolver(original, variables)
+  const resolver = new StaticConfigResolver(original, variables)
   const resolved = resolver.properties()
   const notices = [...fromEnvironment.notices]
   if (
@@ -48,8 +48,8 @@ export function mergeSources(sources: ConfigSources): MergedSources {
         key === 'initial.acls' && /\bdeny\b/i.test(text) && text !== original.get(key),
     )
   ) {
-    const phrase = 'a value with DENY rules is replaced by the environment or an override'
-    notices.push({ level: 'warn', phrase, fields: { key: 'initial.acls' } })
+    const message = 'a value with DENY rules is replaced by the environment or an override'
+    notices.push({ level: 'warn', message, fields: { key: 'initial.acls' } })
   }
   return {
     original,
@@ -62,9 +62,9 @@ export function mergeSources(sources: ConfigSources): MergedSources {
 }
 
 function resolveEnvironment(
-  unresolved: FromEnvironment,
-  resolver: StaticResolver,
-): FromEnvironment {
+  unresolved: EnvironmentConfig,
+  resolver: StaticConfigResolver,
+): EnvironmentConfig {
   const key = 'advertised.listeners'
   return {
     ...unresolved,

@@ -15,7 +15,7 @@ import {
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import { type ListenerProtocols, resolveProtocols } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
-import { controllerListener, controllerNames, defaultNodePort } from './quorum-config.ts'
+import { controllerListener, controllerListenerNames, defaultInterNodePort } from './quorum-config.ts'
 import { checkTlsKeys } from './tls-keys.ts'
 
 const defaultBrokerPort = 9092
@@ -34,7 +34,7 @@ interface NodeTopology {
   readonly nodeId: NodeId
   readonly roles: { readonly broker: boolean }
   readonly voters: readonly VoterAddress[] | null
-  readonly joins: readonly HostPort[]
+  readonly joinAddresses: readonly HostPort[]
   /** The node is configured as a single-node cluster. */
   readonly isStandalone: boolean
 }
@@ -50,7 +50,7 @@ export function resolveAddresses(
     'listeners',
     properties.get('listeners') ?? legacyListener(properties),
   )
-  const names = controllerNames(properties)
+  const names = controllerListenerNames(properties)
   const isClientListener = ({ name }: NamedAddress): boolean => !names.includes(name)
   const listeners = topology.roles.broker ? allListeners.filter(isClientListener) : []
   if (topology.roles.broker && listeners.length === 0) {
@@ -80,7 +80,7 @@ export function resolveAddresses(
       : { bind: explicitBindAddress, advertisedHost: routableHost(explicitBindAddress.host) }
   const nodeListener = {
     ...bind,
-    port: explicitBindAddress?.port ?? voter?.port ?? freeNodePort(allListeners),
+    port: explicitBindAddress?.port ?? voter?.port ?? freeInterNodePort(allListeners),
   }
   requireDistinctPort(properties, nodeListener, listeners)
   if (explicitBindAddress === null) notices.push(...loopbackNotices(nodeListener, topology))
@@ -97,12 +97,12 @@ function loopbackNotices(
   topology: NodeTopology,
 ): ConfigNotice[] {
   const otherVoters = (topology.voters ?? []).filter(({ nodeId }) => nodeId !== topology.nodeId)
-  const remote = [...otherVoters, ...topology.joins].find(peer => !isLoopbackHost(peer.host))
+  const remote = [...otherVoters, ...topology.joinAddresses].find(peer => !isLoopbackHost(peer.host))
   if (remote === undefined || ![host, extraHost].every(isLoopbackHost)) return []
-  const phrase = 'the inter-node port is bound to loopback, like the inter-broker listener'
+  const message = 'the inter-node port is bound to loopback, like the inter-broker listener'
   const hint =
     'if nodes on other hosts must connect, set inter.broker.listener.name or node.listener'
-  return [{ level: 'warn', phrase, fields: { controller: remote.host, hint } }]
+  return [{ level: 'warn', message, fields: { controller: remote.host, hint } }]
 }
 
 /**
@@ -140,8 +140,8 @@ function legacyPort(text: string): number {
  * Returns the default inter-node port, or a higher one if a listener uses it, as is common for
  * ZooKeeper-mode brokers.
  */
-function freeNodePort(listeners: readonly NamedAddress[]): number {
-  let port = defaultNodePort
+function freeInterNodePort(listeners: readonly NamedAddress[]): number {
+  let port = defaultInterNodePort
   while (listeners.some(listener => listener.port === port)) port += 1000
   return port
 }
@@ -202,5 +202,5 @@ export function withLegacyDefaultPort(listeners: readonly NamedAddress[]): reado
   const hasPort = listeners.some(({ port }) => port === defaultBrokerPort)
   const plain = listeners.find(({ name }) => name === 'PLAINTEXT')
   if (hasPort || plain === undefined) return listeners
-  return [...listeners, { ...plain, port: defaultBrokerPort, isSpare: true }]
+  return [...listeners, { ...plain, port: defaultBrokerPort, isDefaultPort: true }]
 }

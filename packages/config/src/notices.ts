@@ -3,7 +3,7 @@ import { ClusterError } from '@trimaran/common'
 /** A log message about a configuration problem that does not prevent startup. */
 export interface ConfigNotice {
   readonly level: 'info' | 'warn'
-  readonly phrase: string
+  readonly message: string
   readonly fields: Readonly<Record<string, unknown>>
 }
 

@@ -3,7 +3,7 @@ import { join, resolve, sep } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { type ConfigDef, parseConfigValue, parseTable, Settings } from '@trimaran/metadata'
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
-import { findClosestMatch, storeKeyPrefix } from './known-keys.ts'
+import { findClosestMatch, objectStoreKeyPrefix } from './known-keys.ts'
 import { isLoopbackHost } from './listeners.ts'
 import { canonicalPath } from './log-dirs.ts'
 import type { MergedSources } from './merge-sources.ts'
@@ -96,8 +96,8 @@ export function resolveObjectStore(
   { properties, isBroker, logDirs, notices }: NodeContext,
 ): ObjectStoreConfig | null {
   const keys = new ObjectStoreKeys(sources)
-  const warn = (phrase: string, fields: ConfigNotice['fields']): void =>
-    void notices.push({ level: 'warn', phrase, fields })
+  const warn = (message: string, fields: ConfigNotice['fields']): void =>
+    void notices.push({ level: 'warn', message, fields })
   if (properties.get(enableKey)?.trim().toLowerCase() !== 'true') {
     const fields = { keys: keys.names.map(name => keys.keyOf(name)), hint: `set ${enableKey}=true` }
     if (keys.names.length > 0)
@@ -141,7 +141,7 @@ function fitTieringToMemory(properties: Map<string, string>): ConfigNotice[] {
   lowerDefault('remote.log.manager.copier.thread.pool.size', budgetBytes / uploadBytes)
   if (limitBytes >= memoryMibMin * 1024 * 1024) return []
   const hint = `give a node with tiered storage ${memoryMibMin} MiB or more`
-  return [{ level: 'warn', phrase: 'memory limit may be too low', fields: { hint } }]
+  return [{ level: 'warn', message: 'memory limit may be too low', fields: { hint } }]
 }
 
 /** Reads keys by their names after the prefix. Errors omit values, which may be secrets. */
@@ -152,7 +152,7 @@ class ObjectStoreKeys {
 
   constructor(sources: MergedSources) {
     this.#sources = sources
-    this.#prefix = storeKeyPrefix(sources.resolved)
+    this.#prefix = objectStoreKeyPrefix(sources.resolved)
     this.names = [...sources.original]
       .filter(([key, text]) => key.startsWith(this.#prefix) && text.trim() !== '')
       .map(([key]) => key.slice(this.#prefix.length))

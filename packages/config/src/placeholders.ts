@@ -15,7 +15,7 @@ export function dropPlaceholders(properties: Map<string, string>): ConfigNotice[
     const fields = { key, placeholder: host, hint }
     notices.push({
       level: 'warn',
-      phrase: 'ignoring unresolved placeholder in advertised address',
+      message: 'ignoring unresolved placeholder in advertised address',
       fields,
     })
     return true

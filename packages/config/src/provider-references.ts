@@ -28,7 +28,7 @@ const credentialVariable = /^KAFKA_(?:CLIENT|INTER_BROKER|CONTROLLER)_(?:USER|PA
 /**
  * Resolves config provider references in the static configuration. Its methods throw BAD_CONFIG.
  */
-export class StaticResolver {
+export class StaticConfigResolver {
   readonly #unresolved: Properties
   readonly #providers: ConfigProviders
   readonly #literalCredentials = new Set<string>()
@@ -105,15 +105,15 @@ export class StaticResolver {
   }
 }
 
-const warnAboutKeys = (phrase: string, keys: readonly string[]): ConfigNotice[] =>
-  keys.length === 0 ? [] : [{ level: 'warn', phrase, fields: { keys } }]
+const warnAboutKeys = (message: string, keys: readonly string[]): ConfigNotice[] =>
+  keys.length === 0 ? [] : [{ level: 'warn', message, fields: { keys } }]
 
 /**
  * Resolves the secrets of dynamically configured TLS stores. Only the static configuration defines
  * providers. Other keys are not resolved, because their errors would return the value to the
  * client. Throws BAD_CONFIG.
  */
-export function resolveDynamicStores(staticConfig: Properties, dynamic: Properties): Properties {
+export function resolveDynamicTlsSecrets(staticConfig: Properties, dynamic: Properties): Properties {
   const references = [...dynamic].filter(
     ([key, text]) => isDynamicTlsKey(key) && hasReference(text),
   )

@@ -17,12 +17,12 @@ export interface QuorumConfig {
    * Addresses of an existing quorum. If there are any, this node joins as an observer and does not
    * become a voter automatically.
    */
-  readonly joins: readonly HostPort[]
+  readonly joinAddresses: readonly HostPort[]
 }
 
 const votersKey = 'controller.quorum.voters'
 const serversKey = 'controller.quorum.bootstrap.servers'
-export const defaultNodePort = 9093
+export const defaultInterNodePort = 9093
 
 /**
  * `controller.quorum.voters` lists the voters of a new quorum. Without it,
@@ -39,14 +39,14 @@ export function resolveQuorum(
     formatArguments,
     'KAFKA_INITIAL_CONTROLLERS or STORAGE_FORMAT_ARGS',
   )
-  if (initial !== null) return { voters: initial, joins: [] }
+  if (initial !== null) return { voters: initial, joinAddresses: [] }
   const text = properties.get(votersKey)
-  if (text !== undefined && text !== '') return { voters: parseVoters(text), joins: [] }
+  if (text !== undefined && text !== '') return { voters: parseVoters(text), joinAddresses: [] }
   const servers = splitList(properties.get(serversKey) ?? '').map(item =>
     parseHostPort(serversKey, item),
   )
   const [first] = servers
-  if (first === undefined) return { voters: null, joins: [] }
+  if (first === undefined) return { voters: null, joinAddresses: [] }
   const roles = properties.get('process.roles') ?? ''
   const isController = roles === '' || roles.includes('controller')
   // The --initial-controllers stored by `kafka-storage format` apply only until the node has joined
@@ -58,11 +58,11 @@ export function resolveQuorum(
           'kafka-storage format --initial-controllers',
         )
       : null
-  if (formatted?.some(voter => voter.nodeId === nodeId)) return { voters: formatted, joins: [] }
+  if (formatted?.some(voter => voter.nodeId === nodeId)) return { voters: formatted, joinAddresses: [] }
   const isStandalone = isController && servers.length === 1 && isSelfAddress(first, properties)
   return isStandalone
-    ? { voters: [{ nodeId, ...first }], joins: [] }
-    : { voters: null, joins: servers }
+    ? { voters: [{ nodeId, ...first }], joinAddresses: [] }
+    : { voters: null, joinAddresses: servers }
 }
 
 /**
@@ -112,7 +112,7 @@ function readSelfAddress(properties: ReadonlyMap<string, string>): {
   const host = advertised?.host ?? listener?.host ?? ''
   return {
     host: isWildcardHost(host) ? null : host,
-    port: advertised?.port ?? listener?.port ?? defaultNodePort,
+    port: advertised?.port ?? listener?.port ?? defaultInterNodePort,
   }
 }
 
@@ -123,12 +123,12 @@ export function controllerListener(
 ): HostPort | null {
   const text = properties.get(key) ?? ''
   if (text === '') return null
-  const names = controllerNames(properties)
+  const names = controllerListenerNames(properties)
   const found = parseListeners(key, text).find(({ name }) => names.includes(name))
   return found === undefined ? null : { host: found.host, port: found.port }
 }
 
-export const controllerNames = (properties: ReadonlyMap<string, string>): readonly string[] =>
+export const controllerListenerNames = (properties: ReadonlyMap<string, string>): readonly string[] =>
   (properties.get('controller.listener.names') ?? 'CONTROLLER')
     .split(',')
     .map(name => name.trim().toUpperCase())

@@ -42,8 +42,8 @@ export function parseRegistryListener(
       each =>
         each.startsWith('schema.registry.') && each !== usedKey && properties.get(each) !== '',
     )
-    const phrase = `configuration keys without effect: the registry needs ${key} and the broker role`
-    if (keys.length > 0) notices.push({ level: 'warn', phrase, fields: { keys } })
+    const message = `configuration keys without effect: the registry needs ${key} and the broker role`
+    if (keys.length > 0) notices.push({ level: 'warn', message, fields: { keys } })
     return null
   }
   const hasTls = hasRegistryTls(properties)

@@ -1,6 +1,6 @@
 /** Parses the settings with which a listener verifies OAUTHBEARER tokens. */
 import { type JvmTrustStore, readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { badSetting } from '@trimaran/security/settings'
+import { configError } from '@trimaran/security/settings'
 import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
 import type { MechanismSettings } from './sasl.ts'
@@ -11,14 +11,14 @@ interface ClaimSettings {
   readonly skewMs: number
 }
 
-export interface SignedTokens extends ClaimSettings {
+export interface SignedTokenConfig extends ClaimSettings {
   readonly kind: 'signed'
-  readonly keys: KeySource
+  readonly keys: JwksConfig
   readonly audiences: readonly string[]
   readonly issuer: string | null
 }
 
-export interface KeySource {
+export interface JwksConfig {
   /** The config key of the URL. Messages use it because the URL itself may contain a password. */
   readonly key: string
   readonly url: string
@@ -30,13 +30,13 @@ export interface KeySource {
   readonly jvmTrustStore?: JvmTrustStore | undefined
 }
 
-export interface UnsignedTokens extends ClaimSettings {
+export interface UnsignedTokenConfig extends ClaimSettings {
   readonly kind: 'unsigned'
   readonly scopeClaim: string
   readonly requiredScopes: readonly string[]
 }
 
-export type BearerConfig = SignedTokens | UnsignedTokens
+export type BearerConfig = SignedTokenConfig | UnsignedTokenConfig
 
 const oauth = 'org.apache.kafka.common.security.oauthbearer'
 export const bearerHandlers = {
@@ -107,7 +107,7 @@ function checkUrl(
 ): void {
   const protocol = URL.parse(url.value)?.protocol
   if (protocol === 'https:' || protocol === 'file:') return
-  if (protocol !== 'http:') throw badSetting(url, 'the URL must start with https:// or file:/')
+  if (protocol !== 'http:') throw configError(url, 'the URL must start with https:// or file:/')
   if (!splitList(systemProperties.get(allowedUrlsProperty) ?? '').includes(url.value)) {
     throw new UnusableMechanism(
       `${url.key}: keys fetched over HTTP can be forged; use https, or on a trusted network allow the URL with KAFKA_OPTS=-D${allowedUrlsProperty}=URL`,
@@ -116,7 +116,7 @@ function checkUrl(
   warn('OAUTHBEARER keys are fetched over HTTP and can be forged', { key: url.key })
 }
 
-function unsignedTokenConfig({ options, jaasKey, warn }: MechanismSettings): UnsignedTokens {
+function unsignedTokenConfig({ options, jaasKey, warn }: MechanismSettings): UnsignedTokenConfig {
   const option = (name: string): string => options.get(`unsecuredValidator${name}`)?.trim() ?? ''
   const skewMs = Number(option('AllowableClockSkewMs'))
   if (!Number.isInteger(skewMs) || skewMs < 0)

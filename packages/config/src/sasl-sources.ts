@@ -14,10 +14,10 @@ import {
 } from '@trimaran/security/jaas'
 import { createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
-import { formatCredentialText } from './initial-users.ts'
+import { formatCredentialForPassword } from './initial-users.ts'
 import { splitList } from './listeners.ts'
 import { badConfig } from './notices.ts'
-import { controllerNames } from './quorum-config.ts'
+import { controllerListenerNames } from './quorum-config.ts'
 
 const kafkaSecurity = 'org.apache.kafka.common.security'
 /** The supported mechanisms and their login modules. */
@@ -49,7 +49,7 @@ export function jaasMechanismsOf(
   properties: ReadonlyMap<string, string>,
   listener: string,
 ): readonly string[] {
-  const controllerMechanism = controllerNames(properties).includes(listener)
+  const controllerMechanism = controllerListenerNames(properties).includes(listener)
     ? properties.get('sasl.mechanism.controller.protocol')
     : undefined
   return [...readEnabledMechanisms(properties, listener), ...splitList(controllerMechanism ?? '')]
@@ -76,7 +76,7 @@ export function addJaasKeys(
   )
   let file: JaasFile | undefined
   for (const [listener] of listeners) {
-    const isController = controllerNames(properties).includes(listener)
+    const isController = controllerListenerNames(properties).includes(listener)
     const nodeUsers = isController
       ? users.controller
       : isInterBroker(properties, listener)
@@ -118,7 +118,7 @@ function addScramUsers(
         : []),
     ])
     return [...userPasswords].map(([name, password]) =>
-      formatCredentialText(mechanism, name, password),
+      formatCredentialForPassword(mechanism, name, password),
     )
   })
   const key = 'initial.scram.credentials'
@@ -130,7 +130,7 @@ export function nodeMechanismOf(
   properties: ReadonlyMap<string, string>,
   listener: string,
 ): string | undefined {
-  if (controllerNames(properties)[0] === listener)
+  if (controllerListenerNames(properties)[0] === listener)
     return properties.get('sasl.mechanism.controller.protocol')
   return isInterBroker(properties, listener)
     ? properties.get('sasl.mechanism.inter.broker.protocol')

@@ -3,9 +3,9 @@ import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { ScramMechanism } from '@trimaran/protocol'
 import { parseJaasConfig, parseSystemProperties } from '@trimaran/security/jaas'
-import { filled, type Settings as Lookup, createSettingsLookup } from '@trimaran/security/settings'
+import { nonBlank, type Settings as Lookup, createSettingsLookup } from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
-import { inertKind, saslKey } from './inert-keys.ts'
+import { classifyIneffectiveKey, saslKey } from './inert-keys.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { type BearerConfig, parseBearerConfig, bearerHandlers } from './sasl-oauth.ts'
@@ -49,7 +49,7 @@ export interface MechanismSettings {
   readonly systemProperties: ReadonlyMap<string, string>
   readonly setting: Lookup
   number(key: string): number
-  warn(phrase: string, fields: ConfigNotice['fields']): void
+  warn(message: string, fields: ConfigNotice['fields']): void
 }
 
 const kafkaSecurity = 'org.apache.kafka.common.security'
@@ -71,17 +71,17 @@ const shortSessionMs = 60_000
 export function resolveSaslListeners(
   properties: Map<string, string>,
   environment: Environment,
-  { securityProtocols, listeners, nodePortListenerName }: NodeAddresses,
+  { securityProtocols, listeners, interNodePortListenerName }: NodeAddresses,
   notices: ConfigNotice[],
 ): ReadonlyMap<string, SaslListenerConfig> {
   addJaasKeys(properties, environment, securityProtocols)
   const configs = new Map<string, SaslListenerConfig>()
   for (const [listener, protocol] of securityProtocols) {
     const isServed =
-      listener === nodePortListenerName || listeners.some(({ name }) => name === listener)
+      listener === interNodePortListenerName || listeners.some(({ name }) => name === listener)
     if (!isServed || !usesSasl(protocol)) continue
-    const warn: MechanismSettings['warn'] = (phrase, fields) =>
-      void notices.push({ level: 'warn', phrase, fields: { listener, ...fields } })
+    const warn: MechanismSettings['warn'] = (message, fields) =>
+      void notices.push({ level: 'warn', message, fields: { listener, ...fields } })
     const config = saslListenerConfig(listener, properties, environment, warn)
     configs.set(listener, config)
     const cleartextMechanisms = config.mechanisms
@@ -114,7 +114,7 @@ function unusedKeyNotices(
 ): ConfigNotice[] {
   const isUnused = (key: string): boolean => {
     const { listener, mechanism, name } = saslKey.exec(key)?.groups ?? {}
-    if (name === undefined || properties.get(key) === '' || inertKind(key) !== null) return false
+    if (name === undefined || properties.get(key) === '' || classifyIneffectiveKey(key) !== null) return false
     if (name === 'sasl.jaas.config' && mechanism === undefined) return true
     const matchingListeners = [...protocols].filter(
       ([listenerName, protocol]) =>
@@ -128,10 +128,10 @@ function unusedKeyNotices(
   }
   const keys = [...properties.keys()].filter(isUnused)
   if (keys.length === 0) return []
-  const phrase =
+  const message =
     'configuration keys without effect: they apply to no enabled mechanism of a SASL listener'
   const hint = `check listener.security.protocol.map and ${mechanismsKey}; a JAAS config needs a key like ${jaasKeyOf('out', 'plain')}`
-  return [{ level: 'warn', phrase, fields: { keys, hint } }]
+  return [{ level: 'warn', message, fields: { keys, hint } }]
 }
 
 const numberSetting = (setting: Lookup, key: string): number => {
@@ -167,7 +167,7 @@ function resolveListenerMechanisms(
         jaasKey,
         options: parseLoginModuleOptions(name, jaasKey, properties.get(jaasKey) ?? ''),
         systemProperties: parseSystemProperties(environment),
-        setting: key => filled(mechanismLookup(key)),
+        setting: key => nonBlank(mechanismLookup(key)),
         number: key => numberSetting(mechanismLookup, key),
         warn,
       }

@@ -21,14 +21,14 @@ import { parseInitialSecurity } from './initial-security.ts'
 import { type InitialTopic, parseInitialTopics } from './initial-topics.ts'
 import { jmxNotices } from './jmx-notice.ts'
 import { checkKeys } from './known-keys.ts'
-import { type LinkPlan, buildLinkPlan } from './link-plan.ts'
+import { type LinkSecurityConfig, buildLinkSecurityConfig } from './link-plan.ts'
 import { splitList, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import { type MemoryBudgets, memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { fitToMemory } from './fit-to-memory.ts'
 import { type MergedSources, mergeSources } from './merge-sources.ts'
 import { resolveAddresses, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
-import { resolveCordon, resolveLogDirs } from './log-dirs.ts'
+import { resolveCordonedLogDirs, resolveLogDirs } from './log-dirs.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 import { type ObjectStoreConfig, resolveObjectStore } from './object-store-config.ts'
 import { applyOrdinal } from './ordinal.ts'
@@ -59,7 +59,7 @@ export interface ServerConfig extends NodeAddresses {
    */
   readonly sharedListenerName: string | null
   /** The security settings of the links (connections) between nodes. */
-  readonly links: LinkPlan
+  readonly links: LinkSecurityConfig
   readonly httpListener: BindAddress | null
   /** Null if this node serves no schema registry. */
   readonly registryListener: RegistryListener | null
@@ -149,10 +149,10 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const { given, fromEnvironment, areListenersDerived, isHttpGiven, givenId, notices } =
     readSources(sources, merged)
   const nodeId = givenId ?? 1
-  const { voters, joins } = resolveQuorum(given, nodeId, fromEnvironment.formatArguments)
-  const roles = parseRoles(given, nodeId, { voters, joins }, notices)
-  const isStandalone = voters === null && joins.length === 0
-  const addresses = resolveAddresses(given, { nodeId, roles, voters, joins, isStandalone }, notices)
+  const { voters, joinAddresses } = resolveQuorum(given, nodeId, fromEnvironment.formatArguments)
+  const roles = parseRoles(given, nodeId, { voters, joinAddresses }, notices)
+  const isStandalone = voters === null && joinAddresses.length === 0
+  const addresses = resolveAddresses(given, { nodeId, roles, voters, joinAddresses, isStandalone }, notices)
   const { listeners, isSecured } = addresses
   const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
   const voterSet = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])
@@ -161,7 +161,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   properties.set('node.id', String(nodeId))
   notices.push(...fitToMemory(properties, sources.constrainedBytes ?? 0))
   const directories = resolveDirectories(given)
-  notices.push(...resolveCordon(properties, directories.logDirs))
+  notices.push(...resolveCordonedLogDirs(properties, directories.logDirs))
   const node = { properties, isBroker: roles.broker, logDirs: directories.logDirs, notices }
   const objectStore = hasObjectStoreKeys(given) ? resolveObjectStore(merged, node) : null
   const settings = new Settings(properties)
@@ -179,16 +179,16 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     clusterId: resolveClusterId(givenClusterId, voters),
     isClusterIdGiven: givenClusterId !== null,
     voters: voterSet,
-    bootstrapServers: joins,
+    bootstrapServers: joinAddresses,
     discovery,
     sharedListenerName: null,
     ...addresses,
     listeners: areListenersDerived && !isSecured ? withLegacyDefaultPort(listeners) : listeners,
-    links: buildLinkPlan(given, {
+    links: buildLinkSecurityConfig(given, {
       ...addresses,
       discovery,
       isSoleVoter,
-      controllers: [...voterSet, ...joins],
+      controllers: [...voterSet, ...joinAddresses],
     }),
     httpListener,
     sasl,
@@ -262,11 +262,11 @@ function parseNodeId(given: ReadonlyMap<string, string>): NodeId | null {
 function parseRoles(
   given: ReadonlyMap<string, string>,
   nodeId: NodeId,
-  { voters, joins }: QuorumConfig,
+  { voters, joinAddresses }: QuorumConfig,
   notices: ConfigNotice[],
 ): ServerConfig['roles'] {
   const isVoter =
-    voters === null ? joins.length === 0 : voters.some(voter => voter.nodeId === nodeId)
+    voters === null ? joinAddresses.length === 0 : voters.some(voter => voter.nodeId === nodeId)
   const text = given.get('process.roles') ?? ''
   if (text === '') return { broker: true, controller: isVoter }
   const roleNames = splitList(text)
@@ -275,12 +275,12 @@ function parseRoles(
     controller: roleNames.includes('controller'),
   }
   // A joining node is an observer. With the controller role, it can be promoted to a voter.
-  if (joins.length > 0) return roles
+  if (joinAddresses.length > 0) return roles
   // All pods of a StatefulSet share one configuration, including the pods that are not voters.
   if (roles.controller && roles.broker && !isVoter) {
     notices.push({
       level: given.has('node.ordinal') ? 'info' : 'warn',
-      phrase: 'controller.quorum.voters does not include this node, so it runs as a broker only',
+      message: 'controller.quorum.voters does not include this node, so it runs as a broker only',
       fields: {
         hint: 'to add this node as a voter later, set controller.quorum.bootstrap.servers instead',
       },
@@ -378,7 +378,7 @@ function readListenerLimits(settings: Settings, memory: MemoryBudgets): Listener
   return {
     requestMaxBytes: settings.number('socket.request.max.bytes'),
     queuedMaxBytes: queued <= 0 ? memory.requestBytes : Math.max(queued, queuedBytesMin),
-    unreadMaxBytes: memory.responseBytes,
+    unreadResponseMaxBytes: memory.responseBytes,
     connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
   }
 }

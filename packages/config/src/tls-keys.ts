@@ -74,7 +74,7 @@ export function checkTlsKeys(
   return [
     {
       level: 'warn',
-      phrase: 'configuration keys without effect: they apply to no TLS listener',
+      message: 'configuration keys without effect: they apply to no TLS listener',
       fields: { keys: unused, hint },
     },
   ]

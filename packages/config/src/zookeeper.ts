@@ -7,14 +7,14 @@ import { isIP } from 'node:net'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import type { HostPort, NodeId } from '@trimaran/common'
-import { type DiscoveryRole, storedIdentity, storedRole } from './data-directory.ts'
+import { type DiscoveryRole, storedIdentity, storedDiscoveryRole } from './data-directory.ts'
 import { splitList, type NamedAddress } from './listeners.ts'
 import type { NodeAddresses } from './node-addresses.ts'
 import type { ConfigNotice } from './notices.ts'
 import { controllerListener } from './quorum-config.ts'
 
 /** Matches the host name that Docker generates for a container by default. */
-export const isGeneratedHost = (host: string): boolean => /^[0-9a-f]{12}$/.test(host)
+export const isDockerGeneratedHost = (host: string): boolean => /^[0-9a-f]{12}$/.test(host)
 
 export interface EnsembleAddress {
   readonly servers: readonly HostPort[]
@@ -44,7 +44,7 @@ export interface DiscoveryConfig {
    */
   readonly mayHaveStandalonePeer: boolean
   /** A suggested `controller.quorum.voters` setting that would replace ZooKeeper. */
-  readonly votersLine: string
+  readonly suggestedVotersSetting: string
   /**
    * The client listener that also accepts inter-node connections; null if a separate inter-node
    * port is configured.
@@ -104,7 +104,7 @@ export function resolveDiscovery(
     multiBrokerHint:
       replicationKey === undefined ? idHint : `${replicationKey}=${properties.get(replicationKey)}`,
     mayHaveStandalonePeer: replicationKey === undefined && idHint !== null,
-    votersLine: votersLine(properties, context),
+    suggestedVotersSetting: suggestedVotersSetting(properties, context),
     ...interBrokerAddresses(properties, context),
     properties: multiNodeProperties,
   }
@@ -193,7 +193,7 @@ export function storedDiscoveryState(context: {
   readonly dataDirectory: string
   readonly metadataDirectory: string
 }): StoredDiscoveryState {
-  const role = storedRole(context.dataDirectory)
+  const role = storedDiscoveryRole(context.dataDirectory)
   const { nodeId = null, clusterId = null } = storedIdentity(context.dataDirectory) ?? {}
   // Every LevelDB database has this file.
   const hasStore = existsSync(join(context.metadataDirectory, 'CURRENT'))
@@ -213,16 +213,16 @@ export function zookeeperNotices(
   const removable = { ignored, hint: 'these keys can be removed' }
   if (used.length > 0)
     return [
-      { level: 'info', phrase: 'ZooKeeper is used only for broker discovery', fields: removable },
+      { level: 'info', message: 'ZooKeeper is used only for broker discovery', fields: removable },
     ]
-  const phrase = 'ZooKeeper is not used: metadata is stored in the controller quorum'
+  const message = 'ZooKeeper is not used: metadata is stored in the controller quorum'
   if (discovery === null || discovery.connect === '')
-    return [{ level: 'info', phrase, fields: removable }]
+    return [{ level: 'info', message, fields: removable }]
   const hint = `'${discovery.connect}' is not host:port,…/path, so this node cannot discover other brokers`
-  return [{ level: 'warn', phrase, fields: { ignored, hint } }]
+  return [{ level: 'warn', message, fields: { ignored, hint } }]
 }
 
-function votersLine(properties: ReadonlyMap<string, string>, context: NodeContext): string {
+function suggestedVotersSetting(properties: ReadonlyMap<string, string>, context: NodeContext): string {
   const { nodeId, isContainer } = context
   const count = Math.max(
     voterCountMin,
@@ -250,7 +250,7 @@ function votersLine(properties: ReadonlyMap<string, string>, context: NodeContex
  */
 function reachableHostName({ advertised }: NodeContext): string {
   const machine = hostname()
-  if (!isGeneratedHost(machine)) return machine
+  if (!isDockerGeneratedHost(machine)) return machine
   const named = advertised.find(
     ({ host }) => host !== 'localhost' && host !== machine && isIP(host) === 0,
   )

@@ -45,7 +45,7 @@ describe('listeners', () => {
     const { listeners } = started({ KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://localhost:19092' })
     expect(listeners).toEqual([
       { name: 'PLAINTEXT', host: '', port: 19092 },
-      { name: 'PLAINTEXT', host: '', port: 9092, isSpare: true },
+      { name: 'PLAINTEXT', host: '', port: 9092, isDefaultPort: true },
     ])
   })
 
@@ -170,7 +170,7 @@ describe('variables as editors save them', () => {
     expect(config.notices).toEqual([
       {
         level: 'info',
-        phrase: 'removed surrounding quotes from environment variables',
+        message: 'removed surrounding quotes from environment variables',
         fields: { names: ['KAFKA_PROCESS_ROLES', 'KAFKA_CONTROLLER_QUORUM_VOTERS', 'CLUSTER_ID'] },
       },
     ])
@@ -219,7 +219,7 @@ describe('ZooKeeper-mode configurations', () => {
     { KAFKA_BROKER_ID: '1', KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: '3' },
     { KAFKA_CFG_MIN_INSYNC_REPLICAS: '2' },
   ])('of several brokers suggest the voters setting that replaces ZooKeeper: %j', environment => {
-    expect(started({ ...zookeeper, ...environment }).discovery?.votersLine).toMatch(
+    expect(started({ ...zookeeper, ...environment }).discovery?.suggestedVotersSetting).toMatch(
       /^KAFKA_CONTROLLER_QUORUM_VOTERS=1@[^,]+:9193,2@[^,]+:9193,3@[^,]+:9193$/,
     )
   })

@@ -12,7 +12,7 @@ import {
   trimaranConfigs,
   topicConfigs,
 } from '@trimaran/metadata'
-import { inertKind } from '../src/inert-keys.ts'
+import { classifyIneffectiveKey } from '../src/inert-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const load = overrides => loadConfig({ overrides })
@@ -41,7 +41,7 @@ test('every key is read by a part of the node, or is on the list of those withou
     // properties.
     .filter(
       path =>
-        !/(?:-table|inert-keys|ignored-security|topic-config|empty-values|cordon)\.ts$/.test(path),
+        !/(?:-table|ineffective-keys|ignored-security|topic-config|empty-values|cordon)\.ts$/.test(path),
     )
     .map(path => readFileSync(join(packages, path), 'utf8'))
     .join()
@@ -53,8 +53,8 @@ test('every key is read by a part of the node, or is on the list of those withou
   const readByGroups = keysReadByGroups()
   const isRead = key =>
     sources.includes(`'${key}'`) || readByTopics.has(key) || readByGroups.has(key)
-  expect(keys.filter(key => !isRead(key) && inertKind(key) === null)).toEqual([])
-  expect(keys.filter(key => isRead(key) && inertKind(key) !== null)).toEqual([])
+  expect(keys.filter(key => !isRead(key) && classifyIneffectiveKey(key) === null)).toEqual([])
+  expect(keys.filter(key => isRead(key) && classifyIneffectiveKey(key) !== null)).toEqual([])
 })
 
 test.each([
@@ -79,7 +79,7 @@ test('an empty value is kept as a value, or named in a warning, and a node start
   for (const key of keys.filter(each => !/^log\.dirs?$/.test(each))) {
     const { properties, notices } = load({ [key]: '' })
     const isNamed = notices.some(
-      ({ phrase, fields }) => /cannot be empty/.test(phrase) && fields.keys.includes(key),
+      ({ message, fields }) => /cannot be empty/.test(message) && fields.keys.includes(key),
     )
     expect([key, isNamed]).toEqual([key, properties.get(key) !== ''])
     expect(brokerConfig(properties, { endpoints: [] }).rack).toBe(null)
@@ -97,7 +97,7 @@ test.each(['advertised.host.name', 'advertised.port', 'port', 'metadata.log.dir'
 test('an empty log.cleanup.policy neither deletes nor compacts, and logs a warning', () => {
   const { properties, notices } = loadConfig({ file: 'log.cleanup.policy=' })
   expect(effectiveTopicConfig(emptyImage, properties, 'orders').cleanupPolicy).toEqual([])
-  expect(notices).toMatchObject([{ level: 'warn', phrase: expect.stringContaining('forever') }])
+  expect(notices).toMatchObject([{ level: 'warn', message: expect.stringContaining('forever') }])
 })
 
 test.each([

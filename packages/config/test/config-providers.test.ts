@@ -8,7 +8,7 @@ import {
   trimaranConfigs,
 } from '@trimaran/metadata'
 import { afterAll, expect, test } from 'vitest'
-import { resolveDynamicStores } from '../src/provider-references.ts'
+import { resolveDynamicTlsSecrets } from '../src/provider-references.ts'
 import { readSecrets } from '../src/secrets.ts'
 import { loadConfig } from '../src/server-config.ts'
 
@@ -176,7 +176,7 @@ test('a dynamic config resolves only store secrets, within a static allowlist', 
       [key, inRoot(text)],
       ['config.providers.file.param.allowed.paths', root],
     ])
-    return resolveDynamicStores(load({}).properties, dynamic).get(key)
+    return resolveDynamicTlsSecrets(load({}).properties, dynamic).get(key)
   }
   expect(resolve('key.password', '${file:DIR/all:admin}')).toBe(secret)
   expect(() => resolve('key.password', '${file:DIR-other:admin}')).toThrow('outside')

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { Prng } from '@trimaran/common'
 import { type ConfigSources, loadConfig } from '../src/server-config.ts'
-import { claimDirectory } from '../src/data-directory.ts'
+import { formatOrVerifyDirectory } from '../src/data-directory.ts'
 import { readEnvironment } from '../src/environment.ts'
 import { parseProperties } from '../src/properties-file.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
@@ -204,7 +204,7 @@ describe('a node', () => {
     expect(() => load({ 'num.partitions': '"3"' })).toThrow(/num\.partitions.*without the quotes/)
     expect(load({ 'log.dirs': '"/data"' }).notices).toContainEqual({
       level: 'warn',
-      phrase: 'configuration value is quoted; the quotes are treated as part of the value',
+      message: 'configuration value is quoted; the quotes are treated as part of the value',
       fields: { key: 'log.dirs' },
     })
   })
@@ -322,7 +322,7 @@ test.each([
   expect(notices).toEqual([
     {
       level: 'warn',
-      phrase: 'unknown configuration key ignored',
+      message: 'unknown configuration key ignored',
       fields: { key, didYouMean: meant },
     },
   ])
@@ -398,7 +398,7 @@ describe('a data directory', () => {
 
   test("is claimed once, in Kafka's format, and recognized afterwards", () => {
     const directory = join(scratch, 'one')
-    const first = claimDirectory(directory, { clusterId: null, nodeId: 3 }, prng)
+    const first = formatOrVerifyDirectory(directory, { clusterId: null, nodeId: 3 }, prng)
     expect(readFileSync(join(directory, 'meta.properties'), 'utf8').split('\n')).toEqual([
       '#',
       'version=1',
@@ -407,17 +407,17 @@ describe('a data directory', () => {
       `directory.id=${first.directoryId}`,
       '',
     ])
-    expect(claimDirectory(directory, { clusterId: first.clusterId, nodeId: 3 }, prng)).toEqual(
+    expect(formatOrVerifyDirectory(directory, { clusterId: first.clusterId, nodeId: 3 }, prng)).toEqual(
       first,
     )
-    expect(claimDirectory(directory, { clusterId: null, nodeId: 3 }, prng)).toEqual(first)
+    expect(formatOrVerifyDirectory(directory, { clusterId: null, nodeId: 3 }, prng)).toEqual(first)
   })
 
   test('of another node or cluster is rejected (F14)', () => {
     const directory = join(scratch, 'two')
-    claimDirectory(directory, { clusterId: 'cluster-a', nodeId: 1 }, prng)
+    formatOrVerifyDirectory(directory, { clusterId: 'cluster-a', nodeId: 1 }, prng)
     const claim = (clusterId: string, nodeId: number) => () =>
-      claimDirectory(directory, { clusterId, nodeId }, prng)
+      formatOrVerifyDirectory(directory, { clusterId, nodeId }, prng)
     expect(claim('cluster-a', 2)).toThrow(/data belongs to node 1, but this is node 2/)
     expect(claim('cluster-b', 1)).toThrow(/data belongs to cluster cluster-a/)
   })
@@ -430,7 +430,7 @@ describe('a data directory', () => {
     const directory = join(scratch, `kafka ${name}`)
     mkdirSync(directory)
     writeFileSync(join(directory, name), text)
-    expect(() => claimDirectory(directory, { clusterId: null, nodeId: 1 }, prng)).toThrow(
+    expect(() => formatOrVerifyDirectory(directory, { clusterId: null, nodeId: 1 }, prng)).toThrow(
       /holds data of Apache Kafka.*empty directory/,
     )
     expect(readdirSync(directory)).toEqual([name])
@@ -449,7 +449,7 @@ test('keys without effect are reported once at startup, unless they have their d
   expect(notices).toEqual([
     {
       level: 'warn',
-      phrase: 'configuration keys without effect: the feature is not supported',
+      message: 'configuration keys without effect: the feature is not supported',
       fields: {
         keys: ['transaction.two.phase.commit.enable'],
         instead: ['producers cannot use two-phase commit'],
@@ -457,7 +457,7 @@ test('keys without effect are reported once at startup, unless they have their d
     },
     {
       level: 'info',
-      phrase: 'configuration keys without effect: they tune components that Trimaran does not have',
+      message: 'configuration keys without effect: they tune components that Trimaran does not have',
       fields: { keys: ['num.network.threads', 'socket.send.buffer.bytes'] },
     },
   ])
@@ -470,7 +470,7 @@ test('a JMX configuration gets a notice about where the same MBeans are served',
   const asked = { JMX_PORT: '9999', KAFKA_JMX_OPTS: '-Dcom.sun.management.jmxremote' }
   const [unserved, ...others] = notices({}, asked)
   expect(others).toEqual([])
-  expect(unserved?.phrase).toContain('JMX is not supported')
+  expect(unserved?.message).toContain('JMX is not supported')
   expect(unserved?.fields['ignored']).toEqual(['JMX_PORT', 'KAFKA_JMX_OPTS'])
   expect(unserved?.fields['hint']).toContain('http.listener')
   for (const everywhere of ['0.0.0.0', '[::]']) {

@@ -1,6 +1,6 @@
 import { brokerConfigs, trimaranConfigs } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { inertKind } from '../src/inert-keys.ts'
+import { classifyIneffectiveKey } from '../src/inert-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
@@ -29,7 +29,7 @@ test('the only security keys without effect are those reviewed here', () => {
   ]
   const security = /ssl|sasl|secur|auth|principal|token|provider|acl|users|policy|node\.link/
   const unreviewed = [...brokerConfigs.keys(), ...trimaranConfigs.keys()]
-    .filter(key => security.test(key) && inertKind(key) !== null)
+    .filter(key => security.test(key) && classifyIneffectiveKey(key) !== null)
     .filter(key => !reviewed.some(pattern => pattern.test(key)))
   expect(unreviewed).toEqual([])
 })

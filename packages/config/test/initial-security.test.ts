@@ -5,12 +5,12 @@ import { expect, test } from 'vitest'
 import { parseInitialAcls } from '../src/initial-acls.ts'
 import {
   extractAddScramValues,
-  credentialText,
-  formatCredentialText,
+  formatCredential,
+  formatCredentialForPassword,
   parseCredential,
   parseCredentials,
 } from '../src/initial-users.ts'
-import { isPublic } from '../src/known-keys.ts'
+import { isSafeToDisplay } from '../src/known-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const seeded = { seed: 37, numRuns: 300 }
@@ -58,7 +58,7 @@ test('users come from the key, from the arguments of format, and from --add-scra
 })
 
 test('bundles and status pages do not show the key with the users', () => {
-  expect(['initial.scram.credentials', 'initial.acls'].map(isPublic)).toEqual([false, true])
+  expect(['initial.scram.credentials', 'initial.acls'].map(isSafeToDisplay)).toEqual([false, true])
 })
 
 test('a salted password gives the keys of its password', () => {
@@ -72,10 +72,10 @@ test('a salted password gives the keys of its password', () => {
 
 test('any password can be formatted as a credential, which does not contain the password', () => {
   const password = 'MARK",];\n SCRAM-SHA-256=['
-  const text = formatCredentialText('SCRAM-SHA-512', 'a,b="c"', password)
+  const text = formatCredentialForPassword('SCRAM-SHA-512', 'a,b="c"', password)
   const [credential] = parseCredentials('x', text)
   expect([credential.name, isPasswordOf(credential, password)]).toEqual(['a,b="c"', true])
-  expect(credentialText(credential)).toBe(text)
+  expect(formatCredential(credential)).toBe(text)
   expect(text).not.toContain('MARK')
 })
 

@@ -16,7 +16,7 @@ test('each listener has the protocol of the map, or that of its name', () => {
     IN: 'PLAINTEXT',
     CONTROLLER: 'SSL',
   })
-  expect(config.nodePortListenerName).toBe('CONTROLLER')
+  expect(config.interNodePortListenerName).toBe('CONTROLLER')
 })
 
 test('a name without an entry is PLAINTEXT with a warning where nothing is secured', () => {
@@ -44,7 +44,7 @@ test.each([
 })
 
 test('a secured node serves clients only on configured ports', () => {
-  expect([configOf({}).nodePortListenerName, configOf(secured).nodePortListenerName]).toEqual([
+  expect([configOf({}).interNodePortListenerName, configOf(secured).interNodePortListenerName]).toEqual([
     'CONTROLLER',
     null,
   ])

@@ -6,7 +6,7 @@ const under = (limitMiB, overrides = {}) =>
   loadConfig({ constrainedBytes: limitMiB * MiB, overrides })
 const warningsOf = ({ notices }) =>
   notices
-    .filter(({ phrase }) => phrase === 'memory limit may be too low')
+    .filter(({ message }) => message === 'memory limit may be too low')
     .map(({ fields }) => fields.hint)
 
 test.each([0, 2 ** 64, 2 ** 63 - 4096, 2048 * MiB])(
@@ -16,7 +16,7 @@ test.each([0, 2 ** 64, 2 ** 63 - 4096, 2048 * MiB])(
     expect(config.limits).toMatchObject({
       requestMaxBytes: 100 * MiB,
       queuedMaxBytes: 256 * MiB,
-      unreadMaxBytes: 275 * MiB,
+      unreadResponseMaxBytes: 275 * MiB,
     })
     expect(config.memory).toMatchObject({ tailBytes: 64 * MiB, heapGrowthPercent: 150 })
     expect(config.properties.has('log.cleaner.dedupe.buffer.size')).toBe(false)
@@ -31,7 +31,7 @@ test.each([192, 256, 512, 1024, 2048])(
     const { limits, memory, properties } = config
     const keyBytes = Number(properties.get('log.cleaner.dedupe.buffer.size') ?? 128 * MiB)
     const ofLogs = memory.tailBytes + 2 * memory.indexBytes + 2 * memory.unwrittenBytes + keyBytes
-    const sum = limits.queuedMaxBytes + limits.unreadMaxBytes + ofLogs
+    const sum = limits.queuedMaxBytes + limits.unreadResponseMaxBytes + ofLogs
     expect(sum).toBeLessThan(((limitMiB - 128) * MiB * 2) / 3)
     expect(warningsOf(config)).toEqual([])
   },

@@ -1,6 +1,6 @@
 import { inspect } from 'node:util'
 import { expect, test } from 'vitest'
-import { isPublic } from '../src/known-keys.ts'
+import { isSafeToDisplay } from '../src/known-keys.ts'
 import { objectStoreConfigs } from '../src/object-store-config.ts'
 import { loadConfig } from '../src/server-config.ts'
 
@@ -39,7 +39,7 @@ rsm.config.storage.aws.secret.access.key=\${env:KEY}`)
   expect(warningsOf(config)).toMatchObject([{ fields: { key: 'rsm.config.chunk.size' } }])
   expect(inspect(config, { depth: null })).not.toContain('SECRET')
   expect(
-    [...objectStoreConfigs.values()].filter(def => def.sensitive && isPublic(def.name)),
+    [...objectStoreConfigs.values()].filter(def => def.sensitive && isSafeToDisplay(def.name)),
   ).toEqual([])
 })
 

@@ -34,7 +34,7 @@ test('one template serves both voter and non-voter pods', () => {
 test('a node with an explicit id that is not a voter runs as a broker, with a warning', () => {
   const config = pod({ KAFKA_NODE_ID: '3' })
   expect(config.roles).toEqual({ broker: true, controller: false })
-  expect(warningsOf(config)).toMatchObject([{ phrase: expect.stringContaining('broker only') }])
+  expect(warningsOf(config)).toMatchObject([{ message: expect.stringContaining('broker only') }])
 })
 
 test.each([{ KAFKA_NODE_ORDINAL: 'k-1.k.ns.svc' }, { KAFKA_NODE_ID: '101' }])(
@@ -71,7 +71,7 @@ test('the rack is read from a file, and an empty file logs a warning', () => {
     return pod({ KAFKA_NODE_ID: '0', KAFKA_BROKER_RACK_FILE: file })
   }
   expect(load('zone-a\n').properties.get('broker.rack')).toBe('zone-a')
-  expect(warningsOf(load(''))).toMatchObject([{ phrase: expect.stringContaining('no rack') }])
+  expect(warningsOf(load(''))).toMatchObject([{ message: expect.stringContaining('no rack') }])
 })
 
 test('the variables that Kubernetes sets for a service kafka-0 are ignored', () => {

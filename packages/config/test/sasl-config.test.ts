@@ -23,7 +23,7 @@ const usersOf = (config, listener: string) =>
 const warningsOf = ({ notices }) =>
   notices
     .filter(({ level }) => level === 'warn')
-    .map(({ phrase }) => phrase)
+    .map(({ message }) => message)
     .join('\n')
 
 function withFile(text: string, more = '') {
@@ -53,7 +53,7 @@ test("a listener's key wins over its section of the JAAS file, and that over Kaf
     { all: 'x', more: 'y' },
     { all: 'x', more: 'y' },
   ])
-  expect(config.notices.map(({ phrase, fields }) => [phrase, fields.listener])).toContainEqual([
+  expect(config.notices.map(({ message, fields }) => [message, fields.listener])).toContainEqual([
     'passwords or tokens are sent unencrypted',
     'SASL_HOST',
   ])
@@ -216,9 +216,9 @@ test.each<[object, string, object?]>([
     'are fetched over HTTP',
     { KAFKA_OPTS: '-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=http://localhost/k' },
   ],
-])('%j logs a warning', (overrides, phrase, environment = {}) => {
-  expect(warningsOf(load(withPlain))).not.toContain(phrase)
-  expect(warningsOf(load({ ...withPlain, ...overrides }, environment))).toContain(phrase)
+])('%j logs a warning', (overrides, message, environment = {}) => {
+  expect(warningsOf(load(withPlain))).not.toContain(message)
+  expect(warningsOf(load({ ...withPlain, ...overrides }, environment))).toContain(message)
 })
 
 test('a node without SASL does not read the JAAS file, which may be for ZooKeeper', () => {

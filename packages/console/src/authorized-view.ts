@@ -6,7 +6,7 @@
 import { ResponseError } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
-import { isDenial } from '@trimaran/client/outcome'
+import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import { type NodeId, redactOverrideWarnings } from '@trimaran/common'
 import { isUnderMinIsr } from '@trimaran/diagnostics/partition-health'
 import { aclOperations, apis, errorCodes } from '@trimaran/protocol'
@@ -181,7 +181,7 @@ export class AuthorizedView {
     return this.#sample.brokers
   }
 
-  get unresponsive(): readonly NodeId[] {
+  get unresponsiveNodes(): readonly NodeId[] {
     return this.#sample.unresponsive
   }
 
@@ -191,17 +191,17 @@ export class AuthorizedView {
    * accept requests that another node's console relays.
    */
   get downNodes(): readonly NodeId[] {
-    const { nodes, unresponsive, quorum, timeMs } = this.#sample
-    if (unresponsive.length === 0) return unresponsive
+    const { nodes, unresponsive: unresponsiveNodes, quorum, timeMs } = this.#sample
+    if (unresponsiveNodes.length === 0) return unresponsiveNodes
     const facts = [...nodes.values()].flatMap(node =>
       node.isUnresponsive ? [] : (node.facts ?? []),
     )
     const quorumContacts = collectQuorumContacts(facts, quorum, timeMs)
-    return unresponsive.filter(nodeId => !quorumContacts.has(nodeId))
+    return unresponsiveNodes.filter(nodeId => !quorumContacts.has(nodeId))
   }
 
   /** The nodes that respond, but whose metadata lags behind another node's. */
-  get stale(): readonly NodeId[] {
+  get staleNodes(): readonly NodeId[] {
     return this.seesCluster ? this.#sample.stale : []
   }
 
@@ -234,7 +234,7 @@ export class AuthorizedView {
       ...new Set(newest.deletions.map(each => each.topicName)),
     ])
     const visibleNames = new Set(
-      topics.filter(each => !isDenial(each.errorCode)).map(each => each.name),
+      topics.filter(each => !isAuthorizationErrorCode(each.errorCode)).map(each => each.name),
     )
     return newest.deletions.filter(each => visibleNames.has(each.topicName))
   }
@@ -293,12 +293,12 @@ export class AuthorizedView {
       // Trust only the current leader's report, since an isolated node may still act as leader. If
       // the minimum is visible, compare it with the ISR from Metadata instead, which is more recent
       // than the sample.
-      const isBelowMinimum =
+      const isReportedUnderMinIsr =
         !isMinIsrVisible &&
         nodeSamples.some(
           each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex),
         )
-      const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
+      const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isReportedUnderMinIsr }
       if (isUnderMinIsr(partition, isMinIsrVisible ? minimum : null))
         underMinIsr.add(partitionIndex)
     }

@@ -3,9 +3,9 @@
  * so that existing monitoring scripts keep working. The console serves a single cluster, so any
  * cluster name is accepted.
  */
-import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
-import { NodeRound } from '@trimaran/admin/node-round'
-import { partitionsWithLeaders, logBounds } from '@trimaran/admin/leader-queries'
+import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
+import { RequestRound } from '@trimaran/admin/request-round'
+import { partitionsWithLeaders, fetchOffsetBounds } from '@trimaran/admin/leader-queries'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
@@ -13,7 +13,7 @@ import { requireGroup } from './groups/detail.ts'
 import { topicsOf } from './groups/rows.ts'
 import { startGroupMonitor, type GroupSnapshot } from './groups/watch.ts'
 import { oneOf, text } from './input.ts'
-import { nodeIdsOf, listPartitionPlacements, type PlacedPartition } from './reassignments/status.ts'
+import { nodeIdsOf, listPartitionPlacements, type PartitionPlacement } from './reassignments/status.ts'
 import { HttpError } from './http-error.ts'
 import { get } from './route.ts'
 
@@ -27,16 +27,16 @@ const groupFields = { ...clusterFields, group: text(), type: oneOf('KF') }
 
 const percentOf = (part: number, total: number): number =>
   total === 0 ? 0 : Math.floor((100 * part) / total)
-const toPartitionNumbers = (partitions: readonly PlacedPartition[]): number[] =>
+const toPartitionNumbers = (partitions: readonly PartitionPlacement[]): number[] =>
   partitions.map(each => each.partition)
-const isUnderReplicated = ({ isr, replicas }: PlacedPartition): boolean =>
+const isUnderReplicated = ({ isr, replicas }: PartitionPlacement): boolean =>
   isr.length < replicas.length
 
 /**
  * CMAK counts a broker's in-sync replicas, and considers it skewed if it has more than an even
  * share, rounded up.
  */
-function partitionsByBroker(partitions: readonly PlacedPartition[], replicationFactor: number) {
+function partitionsByBroker(partitions: readonly PartitionPlacement[], replicationFactor: number) {
   const ids = [...new Set(partitions.flatMap(each => each.isr))].toSorted((a, b) => a - b)
   return ids.map(id => {
     const brokerPartitions = toPartitionNumbers(partitions.filter(each => each.isr.includes(id)))
@@ -88,9 +88,9 @@ function buildTopicIdentity(
 }
 
 async function topicIdentities(client: ClusterClient) {
-  const round = new NodeRound(client)
+  const round = new RequestRound(client)
   const { brokers, topics } = await round.metadata(null)
-  const endOffsets = await logBounds(round, [...partitionsWithLeaders(topics).values()], 'end')
+  const endOffsets = await fetchOffsetBounds(round, [...partitionsWithLeaders(topics).values()], 'end')
   return topics
     .toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
     .map(topic => buildTopicIdentity(topic, brokers.length, endOffsets))
@@ -101,7 +101,7 @@ async function topicIdentities(client: ClusterClient) {
  * offset is −1.
  */
 function topicSummary(
-  group: SurveyedGroup,
+  group: GroupWithOffsets,
   topic: string,
   partitionCount: number,
   endOffsets?: ReadonlyMap<string, number>,
@@ -126,12 +126,12 @@ function topicSummary(
 }
 
 async function buildSummaries(
-  group: SurveyedGroup,
+  group: GroupWithOffsets,
   snapshot: GroupSnapshot,
   names: readonly string[],
 ) {
   const topics = snapshot.topics.filter(({ name }) => names.includes(name ?? ''))
-  const endOffsets = await logBounds(
+  const endOffsets = await fetchOffsetBounds(
     snapshot.round,
     [...partitionsWithLeaders(topics).values()],
     'end',
@@ -147,7 +147,7 @@ async function buildSummaries(
 const partitionsWhere = async (
   client: ClusterClient,
   topic: string,
-  predicate: (partition: PlacedPartition) => boolean,
+  predicate: (partition: PartitionPlacement) => boolean,
 ) => toPartitionNumbers(listPartitionPlacements([await client.topic(topic)]).filter(predicate))
 
 export const cmakRoutes = {

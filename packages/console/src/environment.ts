@@ -5,7 +5,7 @@
 import type { ClientOptions, ClientSecurity } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import type { RegistryTransport } from '@trimaran/registry/rest-client'
-import type { PermissionCeiling } from './permissions.ts'
+import type { PermissionLimit } from './permissions.ts'
 import type { ConsoleSettings, RouteTable } from './route.ts'
 
 /** The identity under which a Kafka client acts. */
@@ -13,7 +13,7 @@ export interface Identity {
   readonly principal: string
   readonly address: string
   /** The most that this identity may do, regardless of its ACLs. Null means no limit. */
-  readonly ceiling: PermissionCeiling
+  readonly ceiling: PermissionLimit
   /**
    * A standalone console authenticates every connection with this. The embedded console needs no
    * password after login.
@@ -37,7 +37,7 @@ export interface Account {
  */
 export interface AuthPolicy {
   /** The clients that have guest access without logging in. */
-  readonly admits: 'anybody' | 'this machine' | 'nobody'
+  readonly anonymousAccess: 'anybody' | 'this machine' | 'nobody'
   /** Requests addressed to localhost have full access without a login. */
   readonly hasAnonymousWrite?: boolean
   /** The principal of guests, and of users who authenticate with the key or the account. */
@@ -83,16 +83,16 @@ export type Assets = ReadonlyMap<string, Asset>
 export interface ConsoleEnvironment {
   readonly settings: ConsoleSettings
   readonly policy: AuthPolicy
-  readonly memory: SessionStore
+  readonly sessionStore: SessionStore
   /** Called after each change to the session store, so that the caller can persist it. */
-  remember?(): void
+  onSessionsChanged?(): void
   assets(): Promise<Assets>
   /**
    * The identity with which the console samples the cluster in the background, on behalf of all
    * users. Null if the console has no credentials of its own.
    */
-  readonly observer: Identity | null
-  optionsOf(identity: Identity): ClientOptions
+  readonly pollerIdentity: Identity | null
+  clientOptionsFor(identity: Identity): ClientOptions
   /**
    * Returns a transport to the node's built-in schema registry, or null if it has none. The
    * registry authorizes each request as `identity`.
@@ -105,7 +105,7 @@ export interface ConsoleEnvironment {
   /** Reports an internal error, which indicates a bug in the console. */
   onInternalError(path: string, error: unknown): void
   /** The routes and fault injection events that `trimaran lab` adds. */
-  readonly moreRoutes?: RouteTable | undefined
-  readonly moreEvents?: (() => readonly ClusterEvent[]) | undefined
+  readonly extraRoutes?: RouteTable | undefined
+  readonly extraEvents?: (() => readonly ClusterEvent[]) | undefined
   readonly isLab?: boolean | undefined
 }

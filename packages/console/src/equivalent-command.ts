@@ -1,4 +1,4 @@
-import { printableWord } from '@trimaran/common/printable'
+import { printableShellQuote } from '@trimaran/common/printable'
 import type { Scope } from './route.ts'
 
 /**
@@ -31,5 +31,5 @@ export function equivalentCommand(
   flags.push('-b', settings.bootstrapServers)
   const looksLikeOption = operands.some(each => each.startsWith('-'))
   const words = looksLikeOption ? [...flags, '--', ...operands] : [...operands, ...flags]
-  return ['trimaran', command, ...words.map(printableWord)].join(' ')
+  return ['trimaran', command, ...words.map(printableShellQuote)].join(' ')
 }

@@ -25,7 +25,7 @@ export interface HttpRequest {
    * True if the browser uses HTTPS or localhost, so a password does not cross the network in
    * cleartext.
    */
-  readonly isPrivate: boolean
+  readonly isSecureTransport: boolean
 }
 
 export interface HttpResponse {
@@ -41,7 +41,7 @@ export type RequestHandler = (request: HttpRequest, signal: AbortSignal) => Prom
  * The content type of streamed responses (newline-delimited JSON). Each chunk of such a body
  * consists of complete lines. Empty lines are keep-alives.
  */
-export const linesType = 'application/x-ndjson'
+export const ndjsonContentType = 'application/x-ndjson'
 
 export const jsonText = (value: unknown): string =>
   JSON.stringify(value, (_key, each: unknown) => (typeof each === 'bigint' ? String(each) : each))

@@ -4,12 +4,12 @@
  */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { isAddressedToLocalhost, isEncrypted, isLocalRequest } from '@trimaran/security/sites'
+import { isAddressedToLocalhost, isEncrypted, isLocalRequest } from '@trimaran/security/origin-checks'
 import {
   type RequestHandler,
   errorResponse,
   isBuffered,
-  linesType,
+  ndjsonContentType,
   type HttpRequest,
   type HttpResponse,
 } from './exchange.ts'
@@ -104,7 +104,7 @@ export class HttpAdapter {
  * True if the client uses HTTPS or localhost, so a password does not cross the network in
  * cleartext.
  */
-function isPrivate(request: IncomingMessage): boolean {
+function isSecureTransport(request: IncomingMessage): boolean {
   const { headers } = request
   // A client that forges these headers exposes only its own password.
   const isHttps =
@@ -134,7 +134,7 @@ async function toHttpRequest(
     ),
     isLocal: trustsLoopback && isLocalRequest(request),
     isAddressedToLocalhost: isAddressedToLocalhost(request),
-    isPrivate: isPrivate(request),
+    isSecureTransport: isSecureTransport(request),
   }
 }
 
@@ -153,7 +153,7 @@ export async function send(
   })
   if (!isBuffered(body)) {
     response.flushHeaders()
-    if (headers['content-type'] === linesType) {
+    if (headers['content-type'] === ndjsonContentType) {
       const keepAlive = setInterval(
         () => response.writableEnded || response.write('\n'),
         keepAliveMs,

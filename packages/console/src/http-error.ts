@@ -1,13 +1,13 @@
 /** Maps errors to the HTTP error responses of the console's API. */
 import { ResponseError } from '@trimaran/admin/client'
-import { detailsOf } from '@trimaran/client/error-details'
+import { errorDetailsOf } from '@trimaran/client/error-details'
 import { ClientError, ConnectionError, RetriableError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { type Permission, permissionText, type ResourceType } from './permissions.ts'
 
 /** The body of every error response, and the last line of a failed stream. */
-export interface Failure {
+export interface ErrorBody {
   /** A message for the user. */
   readonly error: string
   readonly status: number
@@ -71,7 +71,7 @@ export function toHttpError(
   const isExpected =
     error instanceof CliError || error instanceof ConnectionError || error instanceof RetriableError
   if (!isExpected) return null
-  const { errorCode = errorCodes.NONE, topic } = detailsOf(error) ?? {}
+  const { errorCode = errorCodes.NONE, topic } = errorDetailsOf(error) ?? {}
   const type = deniedTypes.get(errorCode)
   if (type === undefined) return new HttpError(toHttpStatus(error), error.message)
   const candidates = permissions.filter(permission => permission[1] === type)
@@ -84,7 +84,7 @@ export function toHttpError(
   return new HttpError(403, `Not authorized: this requires ${missing}.`, missing)
 }
 
-export const toErrorBody = ({ message, status, missing }: HttpError): Failure => ({
+export const toErrorBody = ({ message, status, missing }: HttpError): ErrorBody => ({
   error: message,
   status,
   ...(missing !== undefined && { missing }),

@@ -71,8 +71,8 @@ export interface LabState {
  */
 export interface LabControls {
   readonly state: LabState
-  act(action: LabAction, node: number): void
-  setPace(pace: LoadSettings): void
+  runAction(action: LabAction, node: number): void
+  setLoad(pace: LoadSettings): void
   beginLesson(number: number): void
   nextStep(): void
   /** Ends the lesson and clears all faults. */
@@ -99,11 +99,11 @@ const labAction = <F extends Fields>(input: F, execute: (input: Input<F>) => voi
 export const labRoutes = (lab: LabControls) => ({
   lab: get({ input: {}, handle: async () => lab.state }),
   'actions/lab-act': labAction({ action: oneOf(...labActions), node: integer() }, given =>
-    lab.act(given.action, given.node),
+    lab.runAction(given.action, given.node),
   ),
   'actions/lab-pace': labAction(
     { recordsPerSecond: integer({ max: recordsPerSecondMax }), acks: oneOf('all', '1') },
-    pace => lab.setPace(pace),
+    pace => lab.setLoad(pace),
   ),
   'actions/lab-lesson': labAction({ number: integer() }, ({ number }) => lab.beginLesson(number)),
   'actions/lab-step': labAction({}, () => lab.nextStep()),

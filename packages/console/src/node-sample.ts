@@ -8,7 +8,7 @@ import { describeLogDirs, type LogDir } from '@trimaran/admin/log-dirs'
 import {
   describeNode,
   type NodeDescription,
-  type NodeFacts,
+  type NodeInfo,
   type NodeTopic,
   type Traffic,
 } from '@trimaran/admin/nodes'
@@ -38,7 +38,7 @@ export interface TopicSample extends Pick<
 export interface NodeSample {
   readonly timeMs: number
   /** The node's own status, such as its uptime and quorum role. Only DescribeNode reports it. */
-  readonly facts: NodeFacts | null
+  readonly facts: NodeInfo | null
   readonly disk: { readonly totalBytes: number; readonly usableBytes: number } | null
   readonly traffic: Traffic | null
   readonly topics: ReadonlyMap<string, TopicSample>
@@ -87,8 +87,8 @@ export async function sampleBroker(
   }))
   const [directories, starts, ends] = await Promise.all([
     logDirsIfPermitted(connection),
-    offsetsAt(connection, ledPartitions, earliest),
-    offsetsAt(connection, ledPartitions, latest),
+    listOffsetsFromLeader(connection, ledPartitions, earliest),
+    listOffsetsFromLeader(connection, ledPartitions, latest),
   ])
   const stored = Map.groupBy(currentReplicas(directories ?? []), each => each.topic)
   const buildTopicSample = ({ name: given, topicId }: TopicMetadata): [string, TopicSample] => {
@@ -149,7 +149,7 @@ async function logDirsIfPermitted(connection: KafkaConnection): Promise<LogDir[]
 }
 
 /** Requests offsets from one leader, by topic and partition. Partitions with errors are omitted. */
-export async function offsetsAt(
+export async function listOffsetsFromLeader(
   leader: KafkaConnection,
   requested: readonly { readonly name: string; readonly partitions: readonly number[] }[],
   timestamp: number,

@@ -14,21 +14,21 @@ export type Permission = readonly [operation: Operation, type: ResourceType, nam
  * An upper bound on a user's permissions, regardless of ACLs. Each entry allows an operation on all
  * resources or on one type. Null means no limit.
  */
-export type PermissionCeiling = readonly (Operation | `${Operation} ${ResourceType}`)[] | null
+export type PermissionLimit = readonly (Operation | `${Operation} ${ResourceType}`)[] | null
 
-export const ceilings = {
+export const permissionLimits = {
   /** A remote guest on an unsecured cluster sees only names and metrics. */
   guest: ['describe'],
   /** Excludes READ on groups, which would allow offset commits. */
   reader: ['describe', 'describeConfigs', 'read topic'],
-} as const satisfies Record<string, PermissionCeiling>
+} as const satisfies Record<string, PermissionLimit>
 
 /** True if the limit allows the permission. The cluster's ACLs may still deny it. */
-export const isBelowCeiling = (
-  ceiling: PermissionCeiling,
+export const isWithinPermissionLimit = (
+  limit: PermissionLimit,
   [operation, type]: Permission,
 ): boolean =>
-  ceiling === null || ceiling.includes(operation) || ceiling.includes(`${operation} ${type}`)
+  limit === null || limit.includes(operation) || limit.includes(`${operation} ${type}`)
 
 /** Returns, for example, `READ on topic orders`. */
 export function permissionText([operation, type, name]: Permission): string {
@@ -46,7 +46,7 @@ const notReported = -2_147_483_648
  * and the cluster, since querying a group could create the offsets topic. Anything else is
  * authorized when the actual request is made.
  */
-export async function firstDenied(
+export async function firstDeniedPermission(
   client: ClusterClient,
   permissions: readonly Permission[],
 ): Promise<Permission | null> {

@@ -16,7 +16,7 @@ import type { ClusterClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import type { RegistryTransport } from '@trimaran/registry/rest-client'
 import type { Fields, Input, Sent } from './input.ts'
-import type { PermissionCeiling, Permission } from './permissions.ts'
+import type { PermissionLimit, Permission } from './permissions.ts'
 
 export interface ConsoleSettings {
   /** The node that serves the page; null for a standalone console. */
@@ -48,7 +48,7 @@ export interface Scope {
   /** False for other Kafka implementations, which lack DescribeEvents and DescribeNode. */
   isTrimaran(): Promise<boolean>
   /** Events from outside the nodes, such as faults injected by the lab. */
-  moreEvents(): readonly ClusterEvent[]
+  extraEvents(): readonly ClusterEvent[]
 }
 
 /** The context of one request by one user. */
@@ -64,7 +64,7 @@ export interface RequestContext extends Scope {
   readonly signal: AbortSignal
   readonly principal: string
   /** The most that this user may do, regardless of ACLs. Null means no limit. */
-  readonly ceiling: PermissionCeiling
+  readonly permissionLimit: PermissionLimit
   /** Sends requests to the node's schema registry as this user; null if it has none. */
   readonly builtInRegistry: RegistryTransport | null
   /**
@@ -142,7 +142,7 @@ export interface ActionResult {
 }
 
 /**
- * `POST actions/NAME` accepts `{input, preview: true}` and responds with a `Previewed`, or accepts
+ * `POST actions/NAME` accepts `{input, preview: true}` and responds with a `PreviewResponse`, or accepts
  * `{input, confirm}` and responds with the result. The router runs `preview` before every `run`, so
  * input that `preview` rejects is never run.
  */
@@ -156,7 +156,7 @@ export interface Action<F extends Fields, P extends Preview, O extends ActionRes
 }
 
 /** `refusal` is the reason, if any, why this user cannot run the action. */
-export type Previewed<P extends Preview = Preview> = P & { readonly refusal: string | null }
+export type PreviewResponse<P extends Preview = Preview> = P & { readonly refusal: string | null }
 
 export type Route =
   | Get<Fields, unknown>
@@ -202,5 +202,5 @@ export type ResponseFrom<R> = R extends { handle(...given: never): Promise<infer
 export type PreviewFrom<R> = R extends {
   preview(...given: never): Promise<infer P extends Preview>
 }
-  ? Previewed<P>
+  ? PreviewResponse<P>
   : never

@@ -7,7 +7,7 @@ import { productVersion } from '@trimaran/common/tool'
 import {
   jsonResponse,
   jsonText,
-  linesType,
+  ndjsonContentType,
   type HttpRequest,
   type HttpResponse,
 } from './exchange.ts'
@@ -16,15 +16,15 @@ import { type Field, flag, optional, shape, text } from './input.ts'
 import { staticFileResponse } from './page-files.ts'
 import {
   permissionDenied,
-  type Failure,
+  type ErrorBody,
   toErrorBody,
   HttpError,
   toHttpError,
 } from './http-error.ts'
 import { apiPrefix, parseBody, mergeRawInput, findRoute } from './requests.ts'
-import { firstDenied, isBelowCeiling, type Permission, permissionText } from './permissions.ts'
+import { firstDeniedPermission, isWithinPermissionLimit, type Permission, permissionText } from './permissions.ts'
 import type { ConcurrencyLimit, Route, RouteTable, RequestContext } from './route.ts'
-import { alwaysOn, routes } from './routes.ts'
+import { backgroundSamplers, routes } from './routes.ts'
 import { createClient, Scopes } from './scopes.ts'
 import { type Session, sessionHasEnded, Sessions, type RequestUser } from './sessions.ts'
 
@@ -56,11 +56,11 @@ export class Router {
 
   constructor(environment: ConsoleEnvironment) {
     this.#environment = environment
-    this.#routes = { ...routes, ...environment.moreRoutes }
+    this.#routes = { ...routes, ...environment.extraRoutes }
     this.#sessions = new Sessions(environment)
     this.#scopes = new Scopes(environment)
     if (environment.settings.isAlwaysOn)
-      for (const create of alwaysOn) this.#scopes.observer?.shared(create)
+      for (const create of backgroundSamplers) this.#scopes.pollerScope?.shared(create)
   }
 
   readonly handleRequest = async (
@@ -85,7 +85,7 @@ export class Router {
     return this.#scopes.close()
   }
 
-  #errorToFailure({ path, permissions, signal }: RequestState, error: unknown): Failure {
+  #errorToFailure({ path, permissions, signal }: RequestState, error: unknown): ErrorBody {
     const httpError = toHttpError(error, permissions)
     if (httpError !== null) return toErrorBody(httpError)
     if (!signal.aborted) this.#environment.onInternalError(path, error)
@@ -115,7 +115,7 @@ export class Router {
     if (route.kind === 'get') {
       const context = this.#createRequestContext(
         identity,
-        this.#scopes.of(identity).client,
+        this.#scopes.forUser(identity).client,
         call.signal,
       )
       return jsonResponse(200, await route.handle(context, input))
@@ -178,7 +178,7 @@ export class Router {
     permissions: readonly Permission[],
     isChange = false,
   ): HttpError | null {
-    const permission = permissions.find(each => !isBelowCeiling(identity.ceiling, each))
+    const permission = permissions.find(each => !isWithinPermissionLimit(identity.ceiling, each))
     if (identity.ceiling === null || (permission === undefined && !isChange)) return null
     const missing = permission && permissionText(permission)
     if (this.#environment.settings.isReadOnly && (isChange || identity.isLoggedIn))
@@ -195,21 +195,21 @@ export class Router {
     client: ClusterClient,
     signal: AbortSignal,
   ): RequestContext {
-    const scope = () => this.#scopes.observer ?? this.#scopes.of(identity)
+    const scope = () => this.#scopes.pollerScope ?? this.#scopes.forUser(identity)
     return {
       client,
       signal,
       settings: this.#environment.settings,
       principal: identity.principal,
-      ceiling: identity.ceiling,
+      permissionLimit: identity.ceiling,
       builtInRegistry: this.#environment.builtInRegistry?.(identity) ?? null,
       isTrimaran: () => scope().isTrimaran(),
-      moreEvents: () => scope().moreEvents(),
+      extraEvents: () => scope().extraEvents(),
       shared: create => scope().shared(create),
       denialReason: async permissions => {
         const limitError = this.#checkPermissionLimit(identity, permissions)
         if (limitError !== null) return limitError.message
-        const permission = await firstDenied(client, permissions)
+        const permission = await firstDeniedPermission(client, permissions)
         return permission && permissionDenied(permission).message
       },
     }
@@ -270,7 +270,7 @@ export class Router {
     // The route's `finally` must run even if the body is never read.
     call.signal.addEventListener('abort', () => void iterator.return?.().catch(() => {}))
     const first = await iterator.next()
-    const failed = (error: unknown): Failure => this.#errorToFailure(call, error)
+    const failed = (error: unknown): ErrorBody => this.#errorToFailure(call, error)
     async function* body(): AsyncGenerator<string> {
       try {
         for (let line = first; line.done !== true; line = await iterator.next()) {
@@ -282,7 +282,7 @@ export class Router {
       }
     }
     // Disable nginx's response buffering, which would delay the lines.
-    const headers = { 'content-type': linesType, 'x-accel-buffering': 'no' }
+    const headers = { 'content-type': ndjsonContentType, 'x-accel-buffering': 'no' }
     return { status: 200, headers, body: body() }
   }
 

@@ -4,7 +4,7 @@
  * `loadAuthorizedView`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { queryAllNodes, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/every-node'
+import { queryAllNodes, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/query-all-nodes'
 import { describeQuorum, type Quorum } from '@trimaran/admin/quorum'
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'

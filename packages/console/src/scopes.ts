@@ -23,13 +23,13 @@ export const createClient = (
   new ClusterClient({
     clientId,
     ...(isForChange ? {} : readTimeouts),
-    ...environment.optionsOf(identity),
+    ...environment.clientOptionsFor(identity),
   })
 
 export class OpenScope implements Scope {
   readonly client: ClusterClient
   readonly settings: Scope['settings']
-  readonly moreEvents: Scope['moreEvents']
+  readonly extraEvents: Scope['extraEvents']
   readonly #closed = new AbortController()
   readonly #instances = new Map<unknown, unknown>()
   usedMs = performance.now()
@@ -37,7 +37,7 @@ export class OpenScope implements Scope {
   constructor(environment: ConsoleEnvironment, identity: Identity) {
     this.client = createClient(environment, identity)
     this.settings = environment.settings
-    this.moreEvents = environment.moreEvents ?? (() => [])
+    this.extraEvents = environment.extraEvents ?? (() => [])
   }
 
   get signal(): AbortSignal {
@@ -68,14 +68,14 @@ export class Scopes {
   readonly #userScopes = new Map<string, OpenScope>()
   readonly #sweeper = setInterval(() => this.#sweep(), idleMs / 5).unref()
   /** The console's own scope, shared by all users. Null if the console has no credentials. */
-  readonly observer: OpenScope | null
+  readonly pollerScope: OpenScope | null
 
   constructor(environment: ConsoleEnvironment) {
     this.#environment = environment
-    this.observer = environment.observer && new OpenScope(environment, environment.observer)
+    this.pollerScope = environment.pollerIdentity && new OpenScope(environment, environment.pollerIdentity)
   }
 
-  of(identity: Identity): OpenScope {
+  forUser(identity: Identity): OpenScope {
     const { principal, address, ceiling, security } = identity
     const key = JSON.stringify([principal, address, ceiling, security?.sasl])
     const scope = this.#userScopes.get(key) ?? new OpenScope(this.#environment, identity)
@@ -96,6 +96,6 @@ export class Scopes {
 
   async close(): Promise<void> {
     clearInterval(this.#sweeper)
-    await Promise.all([this.observer, ...this.#userScopes.values()].map(scope => scope?.close()))
+    await Promise.all([this.pollerScope, ...this.#userScopes.values()].map(scope => scope?.close()))
   }
 }

@@ -5,9 +5,9 @@ import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
 import { type ClientSecurity, parseBootstrap } from '@trimaran/client'
 import type { Dial } from '@trimaran/client/channel'
-import { anonymous, userPrincipal } from '@trimaran/common'
+import { anonymousPrincipal, userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { isCrossSiteRequest, isLoopback, isAllowedHost, type Sites } from '@trimaran/security/sites'
+import { isCrossSiteRequest, isLoopback, isAllowedHost, type Sites } from '@trimaran/security/origin-checks'
 import { errorResponse, type HttpResponse } from './exchange.ts'
 import { HttpAdapter, send } from './http-adapter.ts'
 import {
@@ -18,14 +18,14 @@ import {
   newSessionStore,
   type AuthPolicy,
 } from './environment.ts'
-import { createLoginLink, newSecret } from '@trimaran/security/link-codes'
+import { createLoginLink, generateSecret } from '@trimaran/security/login-codes'
 import { verifyPassword, passwordMechanisms } from './password-login.ts'
 import type { ConsoleSettings } from './route.ts'
 import { Router } from './router.ts'
 
 export interface ConsoleOptions extends Pick<
   ConsoleEnvironment,
-  'moreRoutes' | 'moreEvents' | 'isLab'
+  'extraRoutes' | 'extraEvents' | 'isLab'
 > {
   readonly bootstrapServers: string
   /** The default is 127.0.0.1. */
@@ -75,9 +75,9 @@ function createAuthPolicy({
   // permissions.
   const isOpen = !hasSasl && !isLab && (account ?? sasl ?? tls) === undefined
   return {
-    admits: isOpen ? 'this machine' : 'nobody',
-    principal: sasl !== undefined && 'username' in sasl ? userPrincipal(sasl.username) : anonymous,
-    key: hasSasl ? null : newSecret(),
+    anonymousAccess: isOpen ? 'this machine' : 'nobody',
+    principal: sasl !== undefined && 'username' in sasl ? userPrincipal(sasl.username) : anonymousPrincipal,
+    key: hasSasl ? null : generateSecret(),
     account: account ?? null,
     hasSasl,
   }
@@ -94,7 +94,7 @@ async function logIn(options: ConsoleOptions, account: Account): Promise<Login |
 }
 
 function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
-  const { bootstrapServers, dial, moreRoutes, moreEvents, isLab } = options
+  const { bootstrapServers, dial, extraRoutes, extraEvents, isLab } = options
   const policy = createAuthPolicy(options)
   return {
     settings: {
@@ -109,17 +109,17 @@ function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
       ...options.settings,
     },
     policy,
-    memory: newSessionStore(),
+    sessionStore: newSessionStore(),
     assets: options.assets ?? (async () => new Map()),
-    observer: policy.hasSasl ? null : { principal: policy.principal, address: '', ceiling: null },
-    optionsOf: ({ security = options.security }) => ({ bootstrapServers, security, dial }),
+    pollerIdentity: policy.hasSasl ? null : { principal: policy.principal, address: '', ceiling: null },
+    clientOptionsFor: ({ security = options.security }) => ({ bootstrapServers, security, dial }),
     logIn: account => logIn(options, account),
     onInternalError:
       options.onInternalError ??
       ((path, error) =>
         process.stderr.write(`${path}: ${(error as Error).stack ?? String(error)}\n`)),
-    moreRoutes,
-    moreEvents,
+    extraRoutes,
+    extraEvents,
     isLab,
   }
 }

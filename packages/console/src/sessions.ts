@@ -3,10 +3,10 @@ import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HttpRequest } from './exchange.ts'
 import type { Account, ConsoleEnvironment, Identity, Login } from './environment.ts'
-import { verifiedCreationMs, newSecret } from '@trimaran/security/link-codes'
+import { verifiedCreationMs, generateSecret } from '@trimaran/security/login-codes'
 import { LoginThrottle } from './login-throttle.ts'
 import { HttpError } from './http-error.ts'
-import { type PermissionCeiling, ceilings } from './permissions.ts'
+import { type PermissionLimit, permissionLimits } from './permissions.ts'
 
 const sessionsMax = 100
 const sessionLifetimeMs = 12 * 3_600_000
@@ -20,7 +20,7 @@ export interface Session {
   readonly principal: string | null
   readonly isLoggedIn: boolean
   /** The most that the user may do, regardless of ACLs. Null means no limit. */
-  readonly ceiling: PermissionCeiling
+  readonly ceiling: PermissionLimit
   /**
    * `link`: only with the link that `trimaran console` prints. `none`: login is unavailable at this
    * address.
@@ -85,13 +85,13 @@ export class Sessions {
       : 'Run "trimaran console" on the host of this node, or in its container, and open the link that it prints.'
   }
 
-  get #userPermissionLimit(): PermissionCeiling {
-    return this.#environment.settings.isReadOnly ? ceilings.reader : null
+  get #userPermissionLimit(): PermissionLimit {
+    return this.#environment.settings.isReadOnly ? permissionLimits.reader : null
   }
 
   /** @throws HttpError with status 401 or 429 */
   async authenticate(request: HttpRequest): Promise<RequestUser> {
-    const { policy, memory } = this.#environment
+    const { policy, sessionStore } = this.#environment
     const { authorization, address } = request
     if (authorization === '') return this.#resolveGuestUser(request)
     const [scheme, value] = parseAuthorization(authorization)
@@ -106,9 +106,9 @@ export class Sessions {
     if (scheme !== 'bearer' && (scheme !== 'basic' || this.login !== 'password'))
       return this.#resolveGuestUser(request)
     const id = hashText(`${scheme} ${value}`)
-    const hasEnded = (): boolean => (memory.sessions.get(id)?.endsMs ?? 0) <= this.#now()
+    const hasEnded = (): boolean => (sessionStore.sessions.get(id)?.endsMs ?? 0) <= this.#now()
     if (scheme === 'basic' && hasEnded()) await this.#logInByBasic(id, value, request)
-    const login = memory.sessions.get(id)
+    const login = sessionStore.sessions.get(id)
     if (login === undefined || hasEnded()) throw sessionHasEnded()
     const { principal, security } = login
     if (scheme === 'bearer') return { ...user, principal, security, hasEnded }
@@ -118,10 +118,10 @@ export class Sessions {
   }
 
   #resolveGuestUser({ isLocal, isAddressedToLocalhost, address }: HttpRequest): RequestUser {
-    const { admits, principal, hasAnonymousWrite = false } = this.#environment.policy
-    if (admits === 'nobody' || (admits === 'this machine' && !isLocal))
+    const { anonymousAccess, principal, hasAnonymousWrite = false } = this.#environment.policy
+    if (anonymousAccess === 'nobody' || (anonymousAccess === 'this machine' && !isLocal))
       throw new HttpError(401, this.howToLogIn)
-    const guestLimit = isLocal ? ceilings.reader : ceilings.guest
+    const guestLimit = isLocal ? permissionLimits.reader : permissionLimits.guest
     const ceiling =
       hasAnonymousWrite && isAddressedToLocalhost ? this.#userPermissionLimit : guestLimit
     return { principal, address, ceiling, isLoggedIn: false, hasEnded: () => false }
@@ -146,41 +146,41 @@ export class Sessions {
 
   /** Returns the token of a new session. */
   logInByCode(code: string): string {
-    const { policy, memory } = this.#environment
+    const { policy, sessionStore } = this.#environment
     const nowMs = this.#now()
     const createdMs = policy.key === null ? null : verifiedCreationMs(code, policy.key)
     if (createdMs === null)
       throw new HttpError(401, `This login link is not valid for this console. ${this.howToLogIn}`)
-    for (const [used, endsMs] of memory.usedCodes)
-      if (endsMs <= nowMs) memory.usedCodes.delete(used)
+    for (const [used, endsMs] of sessionStore.usedCodes)
+      if (endsMs <= nowMs) sessionStore.usedCodes.delete(used)
     if (
-      createdMs < memory.sinceMs ||
+      createdMs < sessionStore.sinceMs ||
       createdMs + codeLifetimeMs <= nowMs ||
-      memory.usedCodes.has(code)
+      sessionStore.usedCodes.has(code)
     )
       throw new HttpError(
         401,
         `This login link has already been used or has expired. ${this.howToLogIn}`,
       )
-    memory.usedCodes.set(code, createdMs + codeLifetimeMs)
+    sessionStore.usedCodes.set(code, createdMs + codeLifetimeMs)
     return this.#createSession({ principal: policy.principal, endsMs: Infinity })
   }
 
   logOut({ authorization }: HttpRequest): void {
     if (
-      this.#environment.memory.sessions.delete(
+      this.#environment.sessionStore.sessions.delete(
         hashText(parseAuthorization(authorization).join(' ')),
       )
     )
-      this.#environment.remember?.()
+      this.#environment.onSessionsChanged?.()
   }
 
   async #verifyAccount(given: Account, request: HttpRequest): Promise<Login> {
-    const { address, isPrivate } = request
+    const { address, isSecureTransport } = request
     const { account, hasSasl, principal } = this.#environment.policy
     if (this.login !== 'password')
       throw new HttpError(401, `This console does not accept passwords. ${this.howToLogIn}`)
-    if (hasSasl && !isPrivate) {
+    if (hasSasl && !isSecureTransport) {
       throw new HttpError(
         403,
         'Logging in as a Kafka user requires HTTPS or loopback. Use a node with http.ssl.enable=true, a TLS proxy, or a tunnel to localhost.',
@@ -201,13 +201,13 @@ export class Sessions {
   }
 
   #createSession(login: Login): string {
-    const token = newSecret()
+    const token = generateSecret()
     this.#storeSession(hashText(`bearer ${token}`), login, sessionLifetimeMs)
     return token
   }
 
   #storeSession(id: string, login: Login, lifetimeMs: number): void {
-    const { sessions } = this.#environment.memory
+    const { sessions } = this.#environment.sessionStore
     const nowMs = this.#now()
     for (const [each, { endsMs }] of sessions) if (endsMs <= nowMs) sessions.delete(each)
     sessions.set(id, { ...login, endsMs: Math.min(login.endsMs, nowMs + lifetimeMs) })
@@ -218,7 +218,7 @@ export class Sessions {
       const [largest = []] = byUser.toSorted((a, b) => b.length - a.length)
       sessions.delete(largest[0]?.[0] ?? id)
     }
-    this.#environment.remember?.()
+    this.#environment.onSessionsChanged?.()
   }
 }
 

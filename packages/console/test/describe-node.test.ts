@@ -52,8 +52,8 @@ test('a node reports its state, its clients and its replicas', async () => {
     includeClients: true,
     range: { first: 0, count: 2 },
   }
-  const { nodes, silent, unable } = await describeNodes(await clientOf(), question)
-  expect([silent, unable]).toEqual([[], []])
+  const { nodes, unresponsive, unsupported } = await describeNodes(await clientOf(), question)
+  expect([unresponsive, unsupported]).toEqual([[], []])
   expect(nodes.get(1)).toMatchObject({
     node: { brokerState: 'RUNNING', quorum: { role: 'leader', voters: [{ nodeId: 1 }] } },
     topics: [
@@ -181,7 +181,7 @@ test('a node lists its 2,000 busiest clients, with truncated IDs', () => {
     caller: { isAllowed: () => true },
     clock: { monotonicMs: () => 0 },
     image: () => ({ topicsByName: new Map(), deletions: new Map() }),
-    inspection: { facts: () => ({}), connections: () => connections, tier: () => undefined },
+    inspection: { nodeDetails: () => ({}), connections: () => connections, tier: () => undefined },
     metrics: { trafficOf: () => null },
   }
   const { clients, omittedClientCount } = handler.handle(

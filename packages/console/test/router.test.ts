@@ -23,7 +23,7 @@ async function start(options = {}) {
     }
   }
   const fail = (error: Error) => async () => Promise.reject(error)
-  const moreRoutes = {
+  const extraRoutes = {
     numbers: get({ input: paging, handle: async (_, page) => paginate([1, 2, 2n ** 63n], page) }),
     '/api/test/:name/echo': get({ input: { name: text() }, handle: async (_, input) => input }),
     denied: get({
@@ -72,7 +72,7 @@ async function start(options = {}) {
     dial: fail(new ConnectionError('kafka:9092: connection refused')),
     assets: async () => new Map([['index.html', { type: 'text/html', body: '<p>page' }]]),
     onInternalError: path => seen.mistakes.push(path),
-    moreRoutes,
+    extraRoutes,
     ...options,
   })
   return { ...served, seen }

@@ -1,4 +1,4 @@
-import { newCode } from '@trimaran/security/link-codes'
+import { createLoginCode } from '@trimaran/security/login-codes'
 import { expect, test } from 'vitest'
 import { newSessionStore } from '../src/environment.ts'
 import { Sessions } from '../src/sessions.ts'
@@ -76,11 +76,11 @@ test('console.anonymous.write applies to localhost only, and yields to console.r
 
 test('a login code works once, for 12 hours, and only for the process that was running when it was issued', async () => {
   const { world, sessions, ceilingOf } = start()
-  const [code, late] = [newCode(key, world.nowMs), newCode(key, world.nowMs)]
-  expect(() => sessions.logInByCode(newCode('another key', world.nowMs))).toThrow(
+  const [code, late] = [createLoginCode(key, world.nowMs), createLoginCode(key, world.nowMs)]
+  expect(() => sessions.logInByCode(createLoginCode('another key', world.nowMs))).toThrow(
     /not valid for this console/,
   )
-  expect(() => sessions.logInByCode(newCode(key, world.nowMs - 1))).toThrow(/has expired/)
+  expect(() => sessions.logInByCode(createLoginCode(key, world.nowMs - 1))).toThrow(/has expired/)
   expect(await ceilingOf(bearer(sessions.logInByCode(code)))).toBeNull()
   expect(() => sessions.logInByCode(code)).toThrow(/already been used/)
   world.nowMs += 12 * hourMs

@@ -6,9 +6,9 @@ import { dirname, join } from 'node:path'
 import { loadConfig } from '@trimaran/config/server-config'
 import { expect, onTestFinished, test } from 'vitest'
 import { findBitnamiJaasFile } from '../src/image/environment.ts'
-import { dataDirectory } from '../src/image/mounts.ts'
+import { defaultDataDirectory } from '../src/image/mounts.ts'
 import { extractRedpandaArguments, translateRedpanda } from '../src/image/redpanda.ts'
-import { configure } from '../src/image/start.ts'
+import { loadContainerConfig } from '../src/image/start.ts'
 
 function rootWith(files: Record<string, string> = {}): string {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-image-'))
@@ -118,7 +118,7 @@ test.each([
 
 async function configWith(options: string, environment, defaultRegistryPort: number) {
   const command = { ...translate(options, environment), configFile: null, defaultRegistryPort }
-  return (await configure(command, environment)).config
+  return (await loadContainerConfig(command, environment)).config
 }
 
 test.each([
@@ -169,5 +169,5 @@ test.each<[string, string, object?, object?]>([
 
 test("data goes to a volume at Redpanda's path", () => {
   const path = '/var/lib/redpanda/data'
-  expect(dataDirectory(new Set([path]), { hasData: () => false })).toBe(path)
+  expect(defaultDataDirectory(new Set([path]), { hasData: () => false })).toBe(path)
 })

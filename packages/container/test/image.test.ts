@@ -23,7 +23,7 @@ import {
   takeOwnership,
   takeSecondaryOwnership,
 } from '../src/image/owner.ts'
-import { dataDirectory, mountedConfig, readMountPoints } from '../src/image/mounts.ts'
+import { defaultDataDirectory, mountedConfig, readMountPoints } from '../src/image/mounts.ts'
 import { readEnvironment } from '@trimaran/config/environment'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'
 
@@ -40,7 +40,7 @@ function file(path: string, text: string): string {
 
 describe('the data directory', () => {
   const place = (mounts: readonly string[], withData = ''): string =>
-    dataDirectory(new Set(mounts), { machine: 'box', hasData: path => path === withData })
+    defaultDataDirectory(new Set(mounts), { machine: 'box', hasData: path => path === withData })
 
   test.each([
     [['/bitnami'], '/bitnami/kafka/data'],

@@ -1,5 +1,5 @@
 import { randomUuid, type Uuid } from '@trimaran/common'
-import { aclFilterProblem, aclProblem, matchesAcl, soleNameOf } from '@trimaran/metadata'
+import { aclFilterProblem, aclProblem, matchesAcl, exactResourceNameOf } from '@trimaran/metadata'
 import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
 import {
   type Cluster,
@@ -73,7 +73,7 @@ export function deleteAcls(
       results.push({ ...failure('INVALID_REQUEST', problem), acls: [] })
       continue
     }
-    const name = soleNameOf(filter)
+    const name = exactResourceNameOf(filter)
     const candidates = name === null ? all : (byName.get(name) ?? [])
     comparisonCount += candidates.length
     if (comparisonCount > comparisonsMax) return rejectRequest(tooManyFilters)

@@ -17,7 +17,7 @@ import {
   isFailure,
   success,
 } from './cluster.ts'
-import { changePartition, type PartitionTarget, defaultTarget } from './partition-changes.ts'
+import { changePartition, type PartitionChangeOptions, defaultChangeOptions } from './partition-changes.ts'
 
 type AlterPartition = ControllerRequests['alterPartition']
 type PartitionRequest = AlterPartition['request']['partitions'][number]
@@ -50,7 +50,7 @@ function validateIsrChange(
   if (item.partitionEpoch < partition.partitionEpoch) return 'INVALID_UPDATE_VERSION'
   const isr = item.newIsr.map(member => member.brokerId)
   const isPartOfReplicas = isr.every(
-    (id, at) => partition.replicas.includes(id) && isr.indexOf(id) === at,
+    (id, index) => partition.replicas.includes(id) && isr.indexOf(id) === index,
   )
   if (!isPartOfReplicas) return 'INVALID_REQUEST'
   if (isSelfRemoval) {
@@ -61,7 +61,7 @@ function validateIsrChange(
   if (item.recovering && (isr.length > 1 || !partition.recovering)) return 'INVALID_REQUEST'
   // A broker that is shutting down still fetches, so leaders would add it back to the ISR as fast
   // as the controller removes it.
-  if (isr.some(id => cluster.isLeaving(id) && !partition.isr.includes(id)))
+  if (isr.some(id => cluster.isBeingRemovedFromIsrs(id) && !partition.isr.includes(id)))
     return 'INELIGIBLE_REPLICA'
   if (isr.some(id => isInOfflineLogDir(cluster.image, id, item.topicId, item.partition)))
     return 'INELIGIBLE_REPLICA'
@@ -111,19 +111,19 @@ function decidePartition(
   const error = validateIsrChange(cluster, brokerId, item, partition)
   if (error !== 'NONE') return errorResult(error)
   const isAlive = isAliveIn(cluster)
-  const withoutLeader: PartitionTarget = {
-    ...defaultTarget(cluster, topic.name, id => id !== brokerId && isAlive(id)),
+  const withoutLeader: PartitionChangeOptions = {
+    ...defaultChangeOptions(cluster, topic.name, id => id !== brokerId && isAlive(id)),
     lostReplica: brokerId,
   }
-  const requested: PartitionTarget = {
+  const requested: PartitionChangeOptions = {
     // Ignore broker sessions: these replicas have fetched from the leader, even if they have not
     // yet sent a heartbeat to a new controller.
-    ...defaultTarget(cluster, topic.name, isActiveIn(cluster.image)),
+    ...defaultChangeOptions(cluster, topic.name, isActiveIn(cluster.image)),
     isr: item.newIsr.map(member => member.brokerId),
     recovering: item.recovering,
   }
-  const target = removesItself(brokerId, item) ? withoutLeader : requested
-  let record = changePartition(item.topicId, partition, target)
+  const changeOptions = removesItself(brokerId, item) ? withoutLeader : requested
+  let record = changePartition(item.topicId, partition, changeOptions)
   const successor = item.successor ?? null
   if (successor !== null) {
     if (brokerId !== partition.leader || !removesItself(brokerId, item))

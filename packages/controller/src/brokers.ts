@@ -229,7 +229,7 @@ export function heartbeat(
       isCaughtUp: false,
       isFenced: true,
       shouldShutDown: false,
-      allowsIdleInterval: false,
+      allowsLongHeartbeatInterval: false,
     }
     return {
       records: [],
@@ -253,7 +253,7 @@ export function heartbeat(
       isCaughtUp,
       isFenced,
       shouldShutDown,
-      allowsIdleInterval: allowsLongHeartbeatInterval,
+      allowsLongHeartbeatInterval,
       requiredMetadataOffset: requiredOffset(step),
       logDirStateVersion: broker.logDirState?.version ?? 0,
     },

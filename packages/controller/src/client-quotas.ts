@@ -1,7 +1,7 @@
 import {
-  inResponseOrder,
+  sortQuotaComponents,
   isIpAddress,
-  isTooLong,
+  isNameTooLong,
   nameTooLong,
   quotaEntityFields,
   quotaEntityKey,
@@ -61,7 +61,7 @@ export function alterClientQuotas(
     if (typeof decided !== 'string') records.push(...decided)
     const outcome =
       typeof decided === 'string' ? failure('INVALID_REQUEST', truncateMessage(decided)) : success
-    results.push({ ...outcome, entity: inResponseOrder(entry.entity) })
+    results.push({ ...outcome, entity: sortQuotaComponents(entry.entity) })
   }
   if (records.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const keys = new Set(records.map(({ entity }) => quotaEntityKey(entity)))
@@ -107,7 +107,7 @@ function validateEntity(components: readonly QuotaComponent[]): QuotaEntity | st
     if (!quotaEntityFields.has(entityType))
       return `Unhandled client quota entity type: ${entityType}`
     if (entityName === '') return `Empty ${entityType} not supported`
-    if (isTooLong(entityName)) return nameTooLong
+    if (isNameTooLong(entityName)) return nameTooLong
   }
   const [duplicate] = findDuplicates(components.map(({ entityType }) => entityType))
   if (duplicate !== undefined)

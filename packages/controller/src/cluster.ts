@@ -98,7 +98,7 @@ export interface Cluster {
    * True while the broker is being removed from its ISRs. It stays active in the metadata until the
    * last step.
    */
-  readonly isLeaving: (brokerId: BrokerId) => boolean
+  readonly isBeingRemovedFromIsrs: (brokerId: BrokerId) => boolean
   /** The pending I/O that the broker reported in its last heartbeat. */
   readonly diskStallOf: (brokerId: BrokerId) => DiskStall | null
 }

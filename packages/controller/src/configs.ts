@@ -9,8 +9,8 @@ import {
   type ConfigRecord,
   connectionLimitProblem,
   type ControllerRequests,
-  cordonKey,
-  cordonProblem,
+  cordonedLogDirsKey,
+  cordonedLogDirsProblem,
   Delta,
   dynamicSecurityProblem,
   effectiveBrokerConfig,
@@ -38,7 +38,7 @@ import {
   changePartition,
   electionsFor,
   resolvePartitions,
-  defaultTarget,
+  defaultChangeOptions,
 } from './partition-changes.ts'
 import { checkEnablingOnLiveTopic, checkTieredTopic, tierDefaultsProblem } from './tier-configs.ts'
 import { topicNameError } from './topic-names.ts'
@@ -208,8 +208,8 @@ function checkBrokerKey(
     return problem === null ? success : reject(`${name}: ${problem}`)
   }
   const cordonError =
-    name === cordonKey
-      ? cordonProblem(value, image.brokers.get(Number(resource.resourceName)))
+    name === cordonedLogDirsKey
+      ? cordonedLogDirsProblem(value, image.brokers.get(Number(resource.resourceName)))
       : null
   if (cordonError !== null) return reject(`${name}: ${cordonError}`)
   const parsed = parseConfigValue(def, value)
@@ -331,7 +331,7 @@ function withPartitionChanges(
     minInsyncKey,
     configs,
   )) {
-    const record = changePartition(topicId, partition, defaultTarget(changed, topicName))
+    const record = changePartition(topicId, partition, defaultChangeOptions(changed, topicName))
     if (record === null) continue
     changedKeys.add(toPartitionKey(topicId, partition.partition))
     elrChanges.push(record)

@@ -20,7 +20,7 @@ import {
   isBrokerActive,
   type MetadataRecord,
   Settings,
-  type Stamp,
+  type AuditHeader,
 } from '@trimaran/metadata'
 import { alterPartition } from './alter-partition.ts'
 import {
@@ -64,17 +64,17 @@ import { decideSecurity, securityOperations } from './security.ts'
 import {
   type FenceTrigger,
   type WriteTrigger,
-  type StampedLog,
-  Stamper,
+  type AuditedLog,
+  AuditHeaderBuilder,
   PeerObservations,
 } from './stamps/stamper.ts'
-import type { Kind, ParkedResponse, RequestOf, ResponseOf, Term } from './term.ts'
+import type { RequestKind, DelayedResponse, RequestOf, ResponseOf, Term } from './term.ts'
 import { decideTier, newTierRecords } from './tier.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'
 import { UnfinishedChanges } from './unfinished-changes.ts'
 
 /** User operations, each of which is written as one atomic entry. */
-const userOperations: ReadonlySet<Kind> = new Set([
+const userOperations: ReadonlySet<RequestKind> = new Set([
   'createTopics',
   'deleteTopics',
   'createPartitions',
@@ -87,16 +87,16 @@ const userOperations: ReadonlySet<Kind> = new Set([
 ])
 
 /** The leader's interface to the metadata log. An entry's header says why it was written. */
-export interface MetadataLog extends StampedLog {
+export interface MetadataLog extends AuditedLog {
   /** Appends one entry atomically. Returns null if this node is not the leader. */
   append(
     records: readonly MetadataRecord[],
-    stamp: Stamp,
+    header: AuditHeader,
   ): { readonly offset: Offset; readonly endOffset: Offset } | null
 }
 
 /** Limits the responses (about 1 kB each) that await a commit. Only a stuck quorum reaches it. */
-const parkedResponsesMax = 10_000
+const delayedResponsesMax = 10_000
 
 /**
  * A timer that fires late by this fraction of the session timeout means that the process stalled.
@@ -111,7 +111,7 @@ const stallFractionOfSession = 1 / 4
 const firstHeartbeatsMaxMs = 100
 
 const maintenanceTrigger: WriteTrigger = { kind: 'maintenance' }
-const failoverTrigger: WriteTrigger = { kind: 'takeOver' }
+const failoverTrigger: WriteTrigger = { kind: 'failover' }
 
 const notController = (): ClusterError =>
   new ClusterError('NOT_CONTROLLER', 'this node is not the active controller')
@@ -198,12 +198,12 @@ export class Controller {
       isBootstrapping: isNewCluster(image),
       sessions,
       replicaReports: new ReplicaReports(),
-      stamper: new Stamper(this.#clock, this.#log, this.#observations, epoch),
+      auditHeaders: new AuditHeaderBuilder(this.#clock, this.#log, this.#observations, epoch),
       expired: new Set(),
-      hasTakenOver: false,
-      takeOverAtMs: nowMs + firstHeartbeatsMaxMs,
-      cancelTakeOverTimer: null,
-      waiters: new OffsetWaiters<ParkedResponse>((response, outcome) => {
+      hasCompletedFailover: false,
+      failoverDeadlineMs: nowMs + firstHeartbeatsMaxMs,
+      cancelFailoverTimer: null,
+      waiters: new OffsetWaiters<DelayedResponse>((response, outcome) => {
         if (outcome === 'passed') response.resolve(response.response)
         else response.reject(leadershipLost())
       }),
@@ -212,7 +212,7 @@ export class Controller {
       nextRebalanceMs: this.#config.autoLeaderRebalanceEnable
         ? nowMs + this.#config.leaderImbalanceCheckIntervalMs
         : Infinity,
-      nextSweepMs: nowMs,
+      nextTokenSweepMs: nowMs,
     }
     this.#term = term
     const records = bootstrapSecurity(this.#cluster(term))
@@ -233,7 +233,7 @@ export class Controller {
     this.#timer = null
     this.#unfinished.clear()
     if (term === null) return
-    term.cancelTakeOverTimer?.()
+    term.cancelFailoverTimer?.()
     term.waiters.failAll()
   }
 
@@ -261,8 +261,8 @@ export class Controller {
   }
 
   /** Records a committed event, so that later events can reference it as their cause. */
-  learn(event: ClusterEvent): void {
-    this.#observations.committed.add(event)
+  onCommittedEvent(event: ClusterEvent): void {
+    this.#observations.committedEvents.add(event)
   }
 
   /**
@@ -271,10 +271,10 @@ export class Controller {
    * meanwhile, in which case the outcome is unknown. Throws AssertionError if the records are
    * inconsistent with the metadata: nothing was written, and the node must stop.
    */
-  request<K extends Kind>(kind: K, request: RequestOf<K>): Promise<ResponseOf<K>> {
+  request<K extends RequestKind>(kind: K, request: RequestOf<K>): Promise<ResponseOf<K>> {
     const term = this.#term
     if (term === null) return Promise.reject(notController())
-    if (term.waiters.count >= parkedResponsesMax) {
+    if (term.waiters.count >= delayedResponsesMax) {
       const error = new ClusterError(
         'RPC_UNAVAILABLE',
         'too many requests are waiting for the quorum',
@@ -294,17 +294,17 @@ export class Controller {
       return Promise.resolve(decision.response as ResponseOf<K>)
     }
     return new Promise((resolve, reject) => {
-      const delayed = { response: decision.response, resolve, reject } as unknown as ParkedResponse
-      term.waiters.park(end, delayed)
+      const delayed = { response: decision.response, resolve, reject } as unknown as DelayedResponse
+      term.waiters.add(end, delayed)
     })
   }
 
   /** Called when a node's connections broke and reconnecting failed. Fences the broker at once. */
-  peerGone(nodeId: NodeId): void {
+  peerDisconnected(nodeId: NodeId): void {
     if (!this.#disconnected.has(nodeId))
       this.#observations.disconnectedAtMs.set(nodeId, this.#clock.monotonicMs())
     this.#disconnected.add(nodeId)
-    this.#fence(nodeId, 'peerGone')
+    this.#fence(nodeId, 'peerDisconnected')
   }
 
   /**
@@ -313,7 +313,7 @@ export class Controller {
    */
   peersUnresponsive(suspects: PeerObservations['suspects']): void {
     this.#observations.suspects = new Map(suspects)
-    if (this.#term?.hasTakenOver)
+    if (this.#term?.hasCompletedFailover)
       for (const id of suspects.keys()) this.#fence(id, 'peerUnresponsive')
   }
 
@@ -336,11 +336,11 @@ export class Controller {
         this.#disconnected.has(id) || this.#observations.suspects.has(id) || term.expired.has(id),
       hasContacted: id => term.sessions.hasContacted(id, term.view.brokers.get(id)?.epoch),
       diskStallOf: id => term.sessions.diskStallOf(id),
-      isLeaving: id => this.#unfinished.isLeaving(id, term.view.brokers.get(id)?.epoch),
+      isBeingRemovedFromIsrs: id => this.#unfinished.isBeingRemovedFromIsrs(id, term.view.brokers.get(id)?.epoch),
     }
   }
 
-  #decide(term: Term, command: Command): Decision<ResponseOf<Kind>> {
+  #decide(term: Term, command: Command): Decision<ResponseOf<RequestKind>> {
     const cluster = this.#cluster(term)
     switch (command.kind) {
       case 'registerBroker':
@@ -423,7 +423,7 @@ export class Controller {
       if (records.length > 0) this.#write(term, { kind: 'logDirState', request }, { records })
       // A broker can be elected only after it has contacted this controller, so elections may be
       // waiting for this heartbeat.
-      if (isFirst && !term.hasTakenOver) this.#completeFailover(term)
+      if (isFirst && !term.hasCompletedFailover) this.#completeFailover(term)
       else if (isFirst && isBrokerActive(before)) {
         this.#writeStep(term, failoverTrigger, electAfterUnfence(this.#cluster(term), brokerId))
       }
@@ -440,16 +440,16 @@ export class Controller {
 
   #sweepTokens(term: Term): void {
     const nowMs = this.#clock.monotonicMs()
-    if (nowMs < term.nextSweepMs) return
+    if (nowMs < term.nextTokenSweepMs) return
     const settings = new Settings(this.#config.staticBrokerConfig)
-    term.nextSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
+    term.nextTokenSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
     this.#write(term, maintenanceTrigger, { records: sweepDelegationTokens(this.#cluster(term)) })
   }
 
   #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {
     const nowMs = this.#clock.monotonicMs()
     this.#disconnected.delete(brokerId)
-    term.stamper.recordContact(brokerId)
+    term.auditHeaders.recordContact(brokerId)
     term.sessions.touch(brokerId, epoch, nowMs, metadataOffset)
     const expiresAtMs = nowMs + this.#config.sessionTimeoutMs
     if (this.#timer === null || this.#timer.atMs > expiresAtMs) this.#armTimer(expiresAtMs)
@@ -469,20 +469,20 @@ export class Controller {
    * waits briefly for a heartbeat from every unfenced broker, which they send immediately.
    */
   #completeFailover(term: Term): void {
-    if (this.#term !== term || term.hasTakenOver) return
+    if (this.#term !== term || term.hasCompletedFailover) return
     const { brokers } = term.view
     const isAwaited = ({ id, epoch, fenced }: BrokerImage): boolean =>
       !fenced && !this.#cluster(term).isUnreachable(id) && !term.sessions.hasContacted(id, epoch)
     const nowMs = this.#clock.monotonicMs()
-    if (nowMs < term.takeOverAtMs && [...brokers.values()].some(isAwaited)) {
-      term.cancelTakeOverTimer ??= this.#clock.wakeAt(term.takeOverAtMs, () =>
+    if (nowMs < term.failoverDeadlineMs && [...brokers.values()].some(isAwaited)) {
+      term.cancelFailoverTimer ??= this.#clock.wakeAt(term.failoverDeadlineMs, () =>
         this.#completeFailover(term),
       )
       return
     }
-    term.hasTakenOver = true
-    term.cancelTakeOverTimer?.()
-    for (const nodeId of this.#disconnected) this.#fence(nodeId, 'peerGone')
+    term.hasCompletedFailover = true
+    term.cancelFailoverTimer?.()
+    for (const nodeId of this.#disconnected) this.#fence(nodeId, 'peerDisconnected')
     this.peersUnresponsive(this.#observations.suspects)
     this.#writeStep(term, failoverTrigger, electLeaderless(this.#cluster(term)))
   }
@@ -515,8 +515,8 @@ export class Controller {
     if (records.length === 0) {
       if (trigger.kind === 'nextStep' && step.unfinished !== undefined) return true
       // An entry with only an audit header changes no metadata, so no response waits for it.
-      const stamp = term.stamper.stampEmptyEntry(term.view, trigger)
-      if (stamp !== null) this.#log.append([], stamp)
+      const header = term.auditHeaders.headerForEmptyEntry(term.view, trigger)
+      if (header !== null) this.#log.append([], header)
       return true
     }
     const delta = new Delta(term.view)
@@ -524,11 +524,11 @@ export class Controller {
       assertReadable(delta.view.formatVersion, record)
       delta.replay(record)
     }
-    const stampForRange = term.stamper.stampStep(term.view, trigger, step)
+    const headerForRange = term.auditHeaders.headersForStep(term.view, trigger, step)
     let endOffset = term.pendingEnd
-    for (let at = 0; at < records.length; at += entryMax) {
-      const entry = records.slice(at, at + entryMax)
-      const appended = this.#log.append(entry, stampForRange(at, at + entry.length))
+    for (let position = 0; position < records.length; position += entryMax) {
+      const entry = records.slice(position, position + entryMax)
+      const appended = this.#log.append(entry, headerForRange(position, position + entry.length))
       if (appended === null) {
         this.resign()
         return false

@@ -1,4 +1,4 @@
-import { isTooLong, nameTooLong } from '@trimaran/metadata'
+import { isNameTooLong, nameTooLong } from '@trimaran/metadata'
 import type {
   ControllerRequests,
   DelegationToken,
@@ -49,7 +49,7 @@ export function createDelegationToken(
 ): TokenDecision {
   const existing = image.delegationTokens.get(names.tokenId)
   if (existing !== undefined) return respond(existing, [])
-  if (isTooLong(names.owner) || isTooLong(names.requester))
+  if (isNameTooLong(names.owner) || isNameTooLong(names.requester))
     return rejection(failure('INVALID_REQUEST', nameTooLong))
   if (names.renewers.join('').length > renewersLengthMax) {
     return rejection(

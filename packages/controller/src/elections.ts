@@ -22,7 +22,7 @@ import {
   electionsFor,
   resolvePartitions,
   electionRules,
-  defaultTarget,
+  defaultChangeOptions,
 } from './partition-changes.ts'
 import { electLeader } from './partition-state-machine.ts'
 
@@ -38,7 +38,7 @@ function isLedByCorruptReplica(
   const { leader, isr, elr = [] } = partition
   if (leader === noLeader || isr.length > 1 || elr.some(isAliveIn(cluster))) return false
   return (
-    cluster.replicaReports.reportedLog(cluster.image, topicId, partition, leader)?.isDamaged ===
+    cluster.replicaReports.reportedLog(cluster.image, topicId, partition, leader)?.isCorrupt ===
     true
   )
 }
@@ -81,9 +81,9 @@ function elect(
     const message = 'Leader election not needed for topic partition.'
     return { record: null, outcome: failure('ELECTION_NOT_NEEDED', message) }
   }
-  const target = { ...defaultTarget(cluster, topicName), preferred: kind === 'preferred' }
+  const changeOptions = { ...defaultChangeOptions(cluster, topicName), preferred: kind === 'preferred' }
   const record = changePartition(topicId, partition, {
-    ...target,
+    ...changeOptions,
     unclean: kind === 'unclean',
   })
   const leader = record?.leader ?? partition.leader
@@ -170,7 +170,7 @@ export function reportReplicas(
   const blockers = leaderless.flatMap(({ topicId, topicName, partition }) => {
     const election = electLeader(
       partition,
-      electionRules(topicId, partition, defaultTarget(cluster, topicName)),
+      electionRules(topicId, partition, defaultChangeOptions(cluster, topicName)),
     )
     if (election.kind !== 'offline') return []
     return { topicId, partition: partition.partition, ...election.blocker }

@@ -6,7 +6,7 @@ import {
   type MetadataRecord,
   type CallOutcome,
   Settings,
-  switchedFeatures,
+  toggleableFeatures,
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, findDuplicates, success } from './cluster.ts'
@@ -29,8 +29,8 @@ function validateUpdate(
   if (feature === undefined) return 'The cluster does not support this feature.'
   if (level < minVersion || level > maxVersion)
     return `The cluster only supports versions ${minVersion}-${maxVersion}.`
-  if (!switchedFeatures.some(each => each === name)) {
-    return `It is fixed at ${finalizedVersion}; only ${switchedFeatures.join(' and ')} can be changed.`
+  if (!toggleableFeatures.some(each => each === name)) {
+    return `It is fixed at ${finalizedVersion}; only ${toggleableFeatures.join(' and ')} can be changed.`
   }
   if (level < finalizedVersion && !allowsDowngrade)
     return 'It is lower than the current version, so the request must allow a downgrade.'

@@ -5,7 +5,7 @@ import {
   brokerConfigLayers,
   groupOverridesProblem,
   groupsFormatVersion,
-  groupsWithSettings,
+  groupIdsWithConfigs,
   type Image,
   type CallOutcome,
   untilAllAreUpgraded,
@@ -62,7 +62,7 @@ export class GroupConfigBudget {
   }
 
   reserve(groupId: string): CallOutcome {
-    this.#usedBytes ??= groupsWithSettings(this.#image).reduce(
+    this.#usedBytes ??= groupIdsWithConfigs(this.#image).reduce(
       (sum, id) => sum + estimatedBytes(id),
       0,
     )

@@ -1,7 +1,7 @@
 import { type BrokerId, noLeader } from '@trimaran/common'
 import type { MetadataRecord } from '@trimaran/metadata'
 import { type Cluster, isAliveIn, partitionsPerStepMax } from './cluster.ts'
-import { changePartition, resolvePartitions, defaultTarget } from './partition-changes.ts'
+import { changePartition, resolvePartitions, defaultChangeOptions } from './partition-changes.ts'
 
 /**
  * Moves leadership away from a broker whose disk is hung, where another in-sync replica has a
@@ -22,8 +22,8 @@ export function failOverHungDisk(cluster: Cluster, brokerId: BrokerId): Metadata
   const led = resolvePartitions(cluster, cluster.index.partitionsWithRole(brokerId, 'leading'))
   for (const { topicId, topicName, partition } of led) {
     if (!partition.isr.some(isHealthy)) continue
-    const target = { ...defaultTarget(cluster, topicName, isHealthy), unclean: false }
-    const record = changePartition(topicId, partition, target)
+    const changeOptions = { ...defaultChangeOptions(cluster, topicName, isHealthy), unclean: false }
+    const record = changePartition(topicId, partition, changeOptions)
     if (record !== null && (record.leader ?? noLeader) !== noLeader) records.push(record)
     if (records.length === partitionsPerStepMax) break
   }

@@ -14,7 +14,7 @@ import {
   tooManyRecords,
 } from './cluster.ts'
 import { isNewCluster } from './format-version.ts'
-import { buildCredentialRecord, missingDecoyKey } from './scram-credentials.ts'
+import { buildCredentialRecord, decoyKeyRecordIfMissing } from './scram-credentials.ts'
 
 /**
  * Adds the users and ACLs from a node's configuration, unless that was already done. Existing
@@ -29,7 +29,7 @@ export function recordInitialSecurity(
   const records: MetadataRecord[] = []
   const initializesUsers = credentials.length > 0 || acls.length === 0
   if (initializesUsers && !initialized.includes('scramCredentials')) {
-    records.push({ kind: 'initialized', subject: 'scramCredentials' }, ...missingDecoyKey(cluster))
+    records.push({ kind: 'initialized', subject: 'scramCredentials' }, ...decoyKeyRecordIfMissing(cluster))
     for (const record of credentials.map(buildCredentialRecord)) {
       if (!('kind' in record)) return { records: [], response: record }
       if (scramCredentials.get(record.user)?.has(record.mechanism) !== true) records.push(record)

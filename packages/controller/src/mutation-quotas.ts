@@ -1,12 +1,12 @@
 import { type Clock, TokenBucket, TokenBuckets } from '@trimaran/common'
-import { type MutatingClient, type CallOutcome, quotaInForce, Settings } from '@trimaran/metadata'
+import { type MutationQuotaClient, type CallOutcome, effectiveQuota, Settings } from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 /**
  * Charges the quota for the partitions that a request creates or deletes in one topic, or rejects
  * the topic.
  */
-export type CountMutations = (partitionCount: number) => CallOutcome
+export type ChargeMutationQuota = (partitionCount: number) => CallOutcome
 
 /**
  * Enforces `controller_mutation_rate` (KIP-599) on the active controller, so the rate is
@@ -22,16 +22,16 @@ export class MutationQuotas {
   }
 
   /** Runs `decide` under the client's quota and adds the throttle time to the response. */
-  decide<Q extends { readonly client: MutatingClient | null; readonly validateOnly?: boolean }, R>(
+  decide<Q extends { readonly client: MutationQuotaClient | null; readonly validateOnly?: boolean }, R>(
     cluster: Cluster,
     request: Q,
-    decide: (cluster: Cluster, request: Q, chargeQuota?: CountMutations) => Decision<R>,
+    decide: (cluster: Cluster, request: Q, chargeQuota?: ChargeMutationQuota) => Decision<R>,
   ): Decision<R & { readonly throttleTimeMs: number }> {
     const { client, validateOnly = false } = request
     const nowMs = this.#clock.monotonicMs()
     const bucket = client && !validateOnly ? this.#getTokenBucket(cluster, client, nowMs) : null
     let throttleTimeMs = 0
-    const chargeQuota: CountMutations = partitionCount => {
+    const chargeQuota: ChargeMutationQuota = partitionCount => {
       if (bucket === null) return success
       const isRejected = client?.isStrict === true && bucket.waitMs(nowMs) > 0
       if (!isRejected) bucket.take(partitionCount, nowMs)
@@ -47,10 +47,10 @@ export class MutationQuotas {
 
   #getTokenBucket(
     { image, config }: Cluster,
-    client: MutatingClient,
+    client: MutationQuotaClient,
     nowMs: number,
   ): TokenBucket | null {
-    const quota = quotaInForce(image, 'controller_mutation_rate', client)
+    const quota = effectiveQuota(image, 'controller_mutation_rate', client)
     if (quota === null) return null
     const settings = new Settings(config.staticBrokerConfig)
     const burst =

@@ -36,7 +36,7 @@ import { completedAssignment, type ReplicaAssignment } from './replica-assignmen
  */
 
 /** The inputs from which a partition's next leader, ISR and ELR are computed. */
-export interface PartitionTarget {
+export interface PartitionChangeOptions {
   /** Whether a broker may lead and stay in the ISR. Most callers pass `isAliveIn`. */
   readonly isActive: (brokerId: BrokerId) => boolean
   /** A replica in an offline log directory counts as down, even if its broker is active. */
@@ -77,7 +77,7 @@ export interface PartitionTarget {
 }
 
 const sameBrokers = (a: readonly BrokerId[], b: readonly BrokerId[]): boolean =>
-  a.length === b.length && a.every((id, at) => id === b[at])
+  a.length === b.length && a.every((id, position) => id === b[position])
 
 /**
  * Removes offline brokers from the ISR. If all members are offline they all stay, because only they
@@ -100,7 +100,7 @@ function liveIsr(
 function removeLossyReplica(
   isr: readonly BrokerId[],
   { elr = [], lastKnownElr = [] }: PartitionImage,
-  { uncleanShutdown, lostReplica }: PartitionTarget,
+  { uncleanShutdown, lostReplica }: PartitionChangeOptions,
 ): readonly BrokerId[] {
   const lost = lostReplica ?? uncleanShutdown
   if (lost === undefined || !isr.includes(lost)) return isr
@@ -122,7 +122,7 @@ function nextLastKnownElr(
   after: Pick<PartitionImage, 'leader' | 'isr' | 'replicas'> & {
     readonly isLeaderComplete: boolean
   },
-  { uncleanShutdown, lostReplica }: PartitionTarget,
+  { uncleanShutdown, lostReplica }: PartitionChangeOptions,
 ): readonly BrokerId[] {
   const { isr, leader, replicas, isLeaderComplete } = after
   if (leader !== noLeader && (isLeaderComplete || isr.length > 1)) return []
@@ -144,9 +144,9 @@ function nextElr(
   before: PartitionImage,
   replicas: readonly BrokerId[],
   isr: readonly BrokerId[],
-  target: PartitionTarget,
+  changeOptions: PartitionChangeOptions,
 ): readonly BrokerId[] {
-  if (isr.length >= Math.min(target.minInsyncReplicas, replicas.length)) return []
+  if (isr.length >= Math.min(changeOptions.minInsyncReplicas, replicas.length)) return []
   const { elr = [], lastKnownElr = [] } = before
   const wasComplete = [...before.isr, ...elr]
   return replicas.filter(
@@ -154,8 +154,8 @@ function nextElr(
       wasComplete.includes(id) &&
       !isr.includes(id) &&
       !lastKnownElr.includes(id) &&
-      id !== target.uncleanShutdown &&
-      id !== target.lostReplica,
+      id !== changeOptions.uncleanShutdown &&
+      id !== changeOptions.lostReplica,
   )
 }
 
@@ -184,36 +184,36 @@ function assignmentFields(
 function demoteLaggingReplica(
   topicId: TopicId,
   before: PartitionImage,
-  target: PartitionTarget,
-): PartitionTarget {
+  changeOptions: PartitionChangeOptions,
+): PartitionChangeOptions {
   const { leader, replicas, isr, elr = [], lastKnownElr = [] } = before
-  if (leader !== noLeader || (target.lostReplica ?? target.uncleanShutdown) !== undefined)
-    return target
-  const reportedLog = (id: BrokerId): ReplicaLog | null => target.reportedLog(topicId, before, id)
+  if (leader !== noLeader || (changeOptions.lostReplica ?? changeOptions.uncleanShutdown) !== undefined)
+    return changeOptions
+  const reportedLog = (id: BrokerId): ReplicaLog | null => changeOptions.reportedLog(topicId, before, id)
   const behind = [...isr, ...elr].find(
     id =>
       !lastKnownElr.includes(id) &&
       checkAgainstHighWatermarks(id, replicas, reportedLog) === 'behind',
   )
-  return behind === undefined ? target : { ...target, uncleanShutdown: behind }
+  return behind === undefined ? changeOptions : { ...changeOptions, uncleanShutdown: behind }
 }
 
 /** Returns whether a broker's replica of this partition may lead and stay in the ISR. */
 export const isReplicaActive =
-  (topicId: TopicId, { partition }: PartitionImage, { isActive, isOffline }: PartitionTarget) =>
+  (topicId: TopicId, { partition }: PartitionImage, { isActive, isOffline }: PartitionChangeOptions) =>
   (id: BrokerId): boolean =>
     isActive(id) && isOffline?.(id, topicId, partition) !== true
 
 export const electionRules = (
   topicId: TopicId,
   partition: PartitionImage,
-  target: PartitionTarget,
+  changeOptions: PartitionChangeOptions,
 ): ElectionRules => ({
-  isActive: isReplicaActive(topicId, partition, target),
-  unclean: target.unclean,
-  preferred: target.preferred ?? false,
-  reportedLog: id => target.reportedLog(topicId, partition, id),
-  remoteLog: target.remoteLogs?.get(partitionKey(topicId, partition.partition)),
+  isActive: isReplicaActive(topicId, partition, changeOptions),
+  unclean: changeOptions.unclean,
+  preferred: changeOptions.preferred ?? false,
+  reportedLog: id => changeOptions.reportedLog(topicId, partition, id),
+  remoteLog: changeOptions.remoteLogs?.get(partitionKey(topicId, partition.partition)),
 })
 
 /**
@@ -223,21 +223,21 @@ export const electionRules = (
 export function changePartition(
   topicId: TopicId,
   before: PartitionImage,
-  requestedTarget: PartitionTarget,
+  requestedOptions: PartitionChangeOptions,
 ): PartitionChangeRecord | null {
-  const target = demoteLaggingReplica(topicId, before, requestedTarget)
+  const changeOptions = demoteLaggingReplica(topicId, before, requestedOptions)
   const elrBefore = before.elr ?? []
-  const requested = liveIsr(target.isr ?? before.isr, isReplicaActive(topicId, before, target))
-  let isr = removeLossyReplica(requested, before, target)
-  let assignment: ReplicaAssignment = target.assignment ?? before
+  const requested = liveIsr(changeOptions.isr ?? before.isr, isReplicaActive(topicId, before, changeOptions))
+  let isr = removeLossyReplica(requested, before, changeOptions)
+  let assignment: ReplicaAssignment = changeOptions.assignment ?? before
   assignment = completedAssignment(assignment, isr) ?? assignment
   if (assignment !== before) isr = restrictToAssignment(isr, assignment)
   const election = electLeader(
     { ...before, ...assignment, isr },
-    electionRules(topicId, before, target),
+    electionRules(topicId, before, changeOptions),
   )
   let leader = before.leader
-  let recovering = target.recovering ?? before.recovering
+  let recovering = changeOptions.recovering ?? before.recovering
   let elr: readonly BrokerId[] | null = null
   let lastKnownElr: readonly BrokerId[] | null = null
   if (election.kind === 'offline') leader = noLeader
@@ -255,14 +255,14 @@ export function changePartition(
       lastKnownElr = []
     }
   }
-  elr ??= nextElr(before, assignment.replicas, isr, target)
+  elr ??= nextElr(before, assignment.replicas, isr, changeOptions)
   const { replicas } = assignment
   // Record the data loss, because an empty log on a new disk looks like one that never had records.
-  if (target.hasNewDisk === true && leader === noLeader && isr[0] === target.lostReplica) {
+  if (changeOptions.hasNewDisk === true && leader === noLeader && isr[0] === changeOptions.lostReplica) {
     recovering = true
   }
   const isLeaderComplete = election.kind === 'elected' && election.from !== 'compared'
-  lastKnownElr ??= nextLastKnownElr(before, { leader, isr, replicas, isLeaderComplete }, target)
+  lastKnownElr ??= nextLastKnownElr(before, { leader, isr, replicas, isLeaderComplete }, changeOptions)
   const hasNewAssignment = assignment !== before
   // The replica set only grows within a leader epoch. When a replica is removed, the record repeats
   // the leader to bump the epoch.
@@ -297,11 +297,11 @@ export function* resolvePartitions(
 }
 
 /** Builds the default change options for a topic's partitions from its configuration. */
-export function defaultTarget(
+export function defaultChangeOptions(
   cluster: Cluster,
   topicName: string,
   isActive: (brokerId: BrokerId) => boolean = isAliveIn(cluster),
-): PartitionTarget {
+): PartitionChangeOptions {
   const config = resolveTopicConfig(cluster, topicName)
   return {
     isActive,
@@ -355,7 +355,7 @@ export function removeFromLeaderAndIsr(
         (lossKind !== undefined && isInAnyElr(partition, brokerId))
       if (!isInvolved) continue
       const record = changePartition(topicId, partition, {
-        ...defaultTarget(cluster, topicName, isActive),
+        ...defaultChangeOptions(cluster, topicName, isActive),
         ...(lossKind === undefined ? {} : { [lossKind]: brokerId, hasNewDisk }),
       })
       if (record !== null) records.push(record)
@@ -389,7 +389,7 @@ export function electionsFor(
 ): MetadataRecord[] {
   const records: MetadataRecord[] = []
   for (const { topicId, topicName, partition } of partitions) {
-    const record = changePartition(topicId, partition, defaultTarget(cluster, topicName, isActive))
+    const record = changePartition(topicId, partition, defaultChangeOptions(cluster, topicName, isActive))
     if (record !== null) records.push(record)
   }
   return records

@@ -32,9 +32,9 @@ interface Candidate {
 const fixedRingBrokersMax = 6
 
 function shuffle(items: unknown[], random: Random): void {
-  for (let at = items.length - 1; at > 0; at--) {
-    const other = random.between(0, at)
-    ;[items[at], items[other]] = [items[other], items[at]]
+  for (let index = items.length - 1; index > 0; index--) {
+    const other = random.between(0, index)
+    ;[items[index], items[other]] = [items[other], items[index]]
   }
 }
 
@@ -61,8 +61,8 @@ function rackAlternatingRing(image: Image, random: Random): Candidate[] {
   const byRack = [...racks.values()]
   if (image.brokers.size > fixedRingBrokersMax) for (const rack of byRack) shuffle(rack, random)
   const longest = Math.max(0, ...byRack.map(rack => rack.length))
-  const alternating = Array.from({ length: longest }, (_, at) =>
-    byRack.flatMap(rack => rack[at] ?? []),
+  const alternating = Array.from({ length: longest }, (_, index) =>
+    byRack.flatMap(rack => rack[index] ?? []),
   )
   const brokers = alternating.flat()
   if (brokers.length === 0) return brokers
@@ -137,12 +137,12 @@ export function placePartitions(
     return { ok: false, error }
   }
   const byId = new Map(brokers.map(broker => [broker.id, broker]))
-  const count = (broker: Candidate | undefined, at: number): void => {
+  const count = (broker: Candidate | undefined, index: number): void => {
     if (broker === undefined) return
     broker.replicaCount++
-    if (at === 0) broker.leaderCount++
+    if (index === 0) broker.leaderCount++
   }
-  for (const replicas of request.existing) replicas.forEach((id, at) => count(byId.get(id), at))
+  for (const replicas of request.existing) replicas.forEach((id, index) => count(byId.get(id), index))
   const partitionsMax = request.existing.length + partitionCount
   const assignments: BrokerId[][] = []
   for (let rotation = 0; rotation < partitionCount; rotation++) {

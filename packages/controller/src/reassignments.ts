@@ -20,8 +20,8 @@ import {
 import {
   changePartition,
   isReplicaActive,
-  type PartitionTarget,
-  defaultTarget,
+  type PartitionChangeOptions,
+  defaultChangeOptions,
 } from './partition-changes.ts'
 import { isReassigning, originalReplicas, intermediateAssignment } from './replica-assignment.ts'
 import { checkReplicas } from './topic-assignments.ts'
@@ -49,11 +49,11 @@ function startReassignment(
     const message = `The replication factor is changed from ${factor} to ${replicas.length}`
     return reject(failure('INVALID_REPLICATION_FACTOR', message))
   }
-  const target = {
-    ...defaultTarget(cluster, topicName),
+  const changeOptions = {
+    ...defaultChangeOptions(cluster, topicName),
     assignment: intermediateAssignment(partition, replicas),
   }
-  return { record: changePartition(topicId, partition, target), outcome: success }
+  return { record: changePartition(topicId, partition, changeOptions), outcome: success }
 }
 
 /**
@@ -70,30 +70,30 @@ function cancelReassignment(
   }
   const replicas = originalReplicas(partition)
   const isr = partition.isr.filter(id => replicas.includes(id))
-  const target: PartitionTarget = {
-    ...defaultTarget(cluster, topicName),
+  const changeOptions: PartitionChangeOptions = {
+    ...defaultChangeOptions(cluster, topicName),
     assignment: { replicas, addingReplicas: [], removingReplicas: [] },
     isr,
   }
   if (isr.length > 0) {
-    return { record: changePartition(topicId, partition, target), outcome: success }
+    return { record: changePartition(topicId, partition, changeOptions), outcome: success }
   }
-  const isActive = isReplicaActive(topicId, partition, target)
+  const isActive = isReplicaActive(topicId, partition, changeOptions)
   const eligible = replicas.filter(id => partition.elr?.includes(id) === true)
   const successor = eligible.find(isActive) ?? eligible[0]
   if (successor !== undefined) {
-    const record = changePartition(topicId, partition, { ...target, isr: [successor] })
+    const record = changePartition(topicId, partition, { ...changeOptions, isr: [successor] })
     return { record, outcome: success }
   }
   const name = `${topicName}:${partition.partition}`
-  if (!target.unclean || !replicas.some(isActive)) {
-    const reason = target.unclean
+  if (!changeOptions.unclean || !replicas.some(isActive)) {
+    const reason = changeOptions.unclean
       ? 'none of its original replicas is alive.'
       : 'it would require an unclean leader election.'
     const message = `Unable to revert partition assignment for ${name} because ${reason}`
     return reject(failure('INVALID_REPLICA_ASSIGNMENT', message))
   }
-  return { record: changePartition(topicId, partition, target), outcome: success }
+  return { record: changePartition(topicId, partition, changeOptions), outcome: success }
 }
 
 function decide(

@@ -34,7 +34,7 @@ function reportedCandidates(
 const idsOf = (candidates: readonly Candidate[]): BrokerId[] => candidates.map(({ id }) => id)
 
 const hasRecords = (log: ComparedLog): boolean =>
-  !log.isDamaged && (log.supersededEndOffset ?? log.logEndOffset) > 0
+  !log.isCorrupt && (log.supersededEndOffset ?? log.logEndOffset) > 0
 
 /**
  * True if the local log is behind or conflicts with tiered storage, and would restart at the tiered
@@ -71,13 +71,13 @@ export function recoveryElection(
 
   const inDoubt = all.filter(log => log.isInDoubt)
   const isDiskLost = partition.recovering === true && !inDoubt.some(hasRecords)
-  if (isDiskLost && all.some(log => !log.isInDoubt && (log.isDamaged || hasRecords(log))))
+  if (isDiskLost && all.some(log => !log.isInDoubt && (log.isCorrupt || hasRecords(log))))
     return { reason: 'diskLost', nodes: idsOf(inDoubt) }
 
   const diverging = best && ranked.find(log => divergenceOffset(best, log) !== null)
   if (best && diverging) return { reason: 'diverged', nodes: idsOf([best, diverging]) }
 
-  const corrupt = all.filter(log => log.isDamaged)
+  const corrupt = all.filter(log => log.isCorrupt)
   return (
     electAmongCorruptLogs(all, corrupt, best)?.id ?? { reason: 'corrupt', nodes: idsOf(corrupt) }
   )
@@ -86,7 +86,7 @@ export function recoveryElection(
 /** True if the last ISR member never had a record, and no replica contradicts that. */
 const isNothingCommitted = (all: readonly Candidate[]): boolean =>
   all.some(log => log.isLastIsrMember && log.isKnownEmpty) &&
-  all.every(log => log.highWatermark === 0 && !log.isDamaged)
+  all.every(log => log.highWatermark === 0 && !log.isCorrupt)
 
 /**
  * Returns the replicas that are down and may have committed records that are missing from `best`.
@@ -103,14 +103,14 @@ function replicasToWaitFor(
 
   const restoredEnd = best && isVerified(best, all) ? best.logEndOffset : 0
   const showsLoss = (log: Candidate): boolean =>
-    log.isDamaged || (log.isInDoubt && log.previousEndOffset > restoredEnd)
+    log.isCorrupt || (log.isInDoubt && log.previousEndOffset > restoredEnd)
   if (all.some(appearsComplete) && !all.some(showsLoss)) return null
   return { reason: 'recordsMayBeMissing', nodes: down }
 }
 
 /** Returns the intact logs that may lead, best first. */
 function rankIntactLogs(all: readonly Candidate[]): Candidate[] {
-  const intact = all.filter(log => !log.isDamaged)
+  const intact = all.filter(log => !log.isCorrupt)
   let viable = intact
   // Apply the most trusted logs first, because a log that is ruled out must not rule out others.
   for (const reference of intact.toSorted((a, b) => trustRank(b) - trustRank(a))) {
@@ -202,13 +202,13 @@ function electAmongCorruptLogs(
 
 /** Returns true if `b` ends within the intact part of `a`. */
 const contains = (a: ReplicaLog, b: ReplicaLog): boolean =>
-  (!b.isDamaged || b.gaps !== null) &&
+  (!b.isCorrupt || b.gaps !== null) &&
   b.latestEpoch <= a.latestEpoch &&
   b.logEndOffset <= (a.gaps?.firstOffset ?? a.logEndOffset)
 
 /** The number of offsets that a log covers, including deleted ones, or −1 if that is unknown. */
-const coveredOffsetCount = ({ isDamaged, logEndOffset, gaps }: ReplicaLog): number =>
-  !isDamaged ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
+const coveredOffsetCount = ({ isCorrupt, logEndOffset, gaps }: ReplicaLog): number =>
+  !isCorrupt ? logEndOffset : gaps === null ? -1 : logEndOffset - gaps.offsetCount
 
 /**
  * Picks the best active replica for an unclean election. A corrupt log wins only if it still covers
@@ -223,7 +223,7 @@ export function uncleanElection(
   const all = reportedCandidates(partition, rules)
   let [best] = rankIntactLogs(all)
   for (const log of all) {
-    if (log.isDamaged && (best === undefined || coveredOffsetCount(log) > coveredOffsetCount(best)))
+    if (log.isCorrupt && (best === undefined || coveredOffsetCount(log) > coveredOffsetCount(best)))
       best = log
   }
   const established = replicas.filter(id => !addingReplicas.includes(id))

@@ -41,7 +41,7 @@ export class ReplicaReports {
     for (const { topicId, partition, ...replicaLog } of partitions) {
       const leader = partitionOf(image, topicId, partition)?.leader
       const key = partitionKey(topicId, partition)
-      if (leader === brokerId && replicaLog.isDamaged)
+      if (leader === brokerId && replicaLog.isCorrupt)
         this.#corruptLeaders.set(key, { topicId, partition })
       else if (leader !== noLeader) continue
       let byBroker = this.#reports.get(key)

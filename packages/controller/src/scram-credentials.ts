@@ -50,7 +50,7 @@ export function alterScramCredentials(
   )
   if (image.scramCredentials.size + added.length > securityItemsMax)
     return rejectRequest(tooManyItems('users'))
-  if (added.length > 0) records.push(...missingDecoyKey(cluster))
+  if (added.length > 0) records.push(...decoyKeyRecordIfMissing(cluster))
   if (records.length > recordsPerOperationMax) return rejectRequest(tooManyRecords)
   const results = [...byUser].map(([user, change]) => ({
     ...('kind' in change ? success : change),
@@ -65,7 +65,7 @@ export function alterScramCredentials(
  * random: if it were derived from a credential, unauthenticated clients could brute-force that
  * password offline.
  */
-export const missingDecoyKey = ({ image, random }: Cluster): SecurityRecord[] =>
+export const decoyKeyRecordIfMissing = ({ image, random }: Cluster): SecurityRecord[] =>
   image.scramDecoyKey === null ? [{ kind: 'scramDecoyKey', key: random.bytes(32) }] : []
 
 function removalRecord(

@@ -1,4 +1,4 @@
-import { securityFormatVersion, securityNotInFormat } from '@trimaran/metadata'
+import { securityFormatVersion, securityUnsupportedMessage } from '@trimaran/metadata'
 import type { ControllerRequests, SecurityCall } from '@trimaran/metadata'
 import { createAcls, deleteAcls } from './acls.ts'
 import { alterClientQuotas } from './client-quotas.ts'
@@ -31,7 +31,7 @@ export const securityOperations = Object.keys(decisions) as readonly SecurityCal
 
 /** Has the fields of every security response type. */
 const unsupportedFormatResponse = {
-  ...failure('UNSUPPORTED_VERSION', securityNotInFormat),
+  ...failure('UNSUPPORTED_VERSION', securityUnsupportedMessage),
   results: [],
   times: null,
 }

@@ -2,16 +2,16 @@ import type { BrokerId, ClusterError, Offset, OffsetWaiters, QuorumEpoch } from 
 import type { ControllerRequests, Image } from '@trimaran/metadata'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { ReplicaReports } from './replica-reports.ts'
-import type { Stamper } from './stamps/stamper.ts'
+import type { AuditHeaderBuilder } from './stamps/stamper.ts'
 
-export type Kind = keyof ControllerRequests
-export type RequestOf<K extends Kind> = ControllerRequests[K]['request']
-export type ResponseOf<K extends Kind> = ControllerRequests[K]['response']
+export type RequestKind = keyof ControllerRequests
+export type RequestOf<K extends RequestKind> = ControllerRequests[K]['request']
+export type ResponseOf<K extends RequestKind> = ControllerRequests[K]['response']
 
 /** A response that is delayed until its records are committed. */
-export interface ParkedResponse {
-  readonly response: ResponseOf<Kind>
-  readonly resolve: (response: ResponseOf<Kind>) => void
+export interface DelayedResponse {
+  readonly response: ResponseOf<RequestKind>
+  readonly resolve: (response: ResponseOf<RequestKind>) => void
   readonly reject: (error: ClusterError) => void
 }
 
@@ -28,17 +28,17 @@ export interface Term {
   readonly sessions: BrokerSessions
   readonly replicaReports: ReplicaReports
   /** Builds the audit header of each metadata log entry, for the cluster's event journal. */
-  readonly stamper: Stamper
+  readonly auditHeaders: AuditHeaderBuilder
   /**
    * False while a new controller waits for the first heartbeats, until `failoverDeadlineMs` at the
    * latest.
    */
-  hasTakenOver: boolean
-  readonly takeOverAtMs: number
-  cancelTakeOverTimer: (() => void) | null
+  hasCompletedFailover: boolean
+  readonly failoverDeadlineMs: number
+  cancelFailoverTimer: (() => void) | null
   /** Brokers whose sessions have expired and that are being fenced. */
   readonly expired: Set<BrokerId>
-  readonly waiters: OffsetWaiters<ParkedResponse>
+  readonly waiters: OffsetWaiters<DelayedResponse>
   /**
    * The entries below this offset are committed, so responses that rely only on them need not wait.
    */
@@ -50,5 +50,5 @@ export interface Term {
   pendingEnd: Offset
   nextRebalanceMs: number
   /** The first heartbeat after this time removes the delegation tokens that have expired. */
-  nextSweepMs: number
+  nextTokenSweepMs: number
 }

@@ -16,7 +16,7 @@ export interface ComparedLog extends ReplicaLog {
  * offset. In an election, every intact replica therefore counts as having all tiered records.
  */
 export function withRemoteRecords(log: ReplicaLog, remote: RemoteLog): ComparedLog {
-  if (log.isDamaged || !hasRemoteRecords(remote)) return log
+  if (log.isCorrupt || !hasRemoteRecords(remote)) return log
   const { endOffset } = remote
   const epochStarts = remote.epochs.filter(({ startOffset }) => startOffset < endOffset)
   const latestEpoch = epochStarts.at(-1)?.epoch ?? -1

@@ -176,8 +176,8 @@ function topicRecords({ image, random }: Cluster, topic: RestoreRequest['topics'
   if (partitionCount > recordsPerOperationMax) return tooManyRecords
   const placed = placePartitions(image, random, { partitionCount, replicationFactor, existing })
   if (!placed.ok) return failure('INVALID_REPLICATION_FACTOR', placed.error)
-  const partitions = placed.assignments.map((replicas, at) => ({
-    ...newPartitionRecord(image, topicId, existing.length + at, replicas),
+  const partitions = placed.assignments.map((replicas, index) => ({
+    ...newPartitionRecord(image, topicId, existing.length + index, replicas),
     leaderEpoch,
   }))
   if (existingTopic !== undefined) return partitions

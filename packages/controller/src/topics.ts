@@ -2,7 +2,7 @@ import { type BrokerId, type TopicId, randomUuid, zeroUuid } from '@trimaran/com
 import {
   type CallOutcome,
   type ControllerRequests,
-  epochMargin,
+  recoveryEpochMargin,
   type Image,
   type MetadataRecord,
   type TopicImage,
@@ -20,7 +20,7 @@ import {
 import { collisionKey } from './cluster-index.ts'
 import { checkTopicConfigs } from './configs.ts'
 import { removalRecordCount, removeTopic } from './deletion.ts'
-import type { CountMutations } from './mutation-quotas.ts'
+import type { ChargeMutationQuota } from './mutation-quotas.ts'
 import { placePartitions, type PlacementRequest } from './placement.ts'
 import { checkAssignment, newPartitionRecord } from './topic-assignments.ts'
 import { topicNameError } from './topic-names.ts'
@@ -32,7 +32,7 @@ type DeleteTopics = ControllerRequests['deleteTopics']
 
 type Topics<Call extends { response: { topics: unknown } }> = Pick<Call['response'], 'topics'>
 
-const noQuota: CountMutations = () => success
+const noQuota: ChargeMutationQuota = () => success
 const metadataTopic = '__cluster_metadata'
 const restoreInProgress = failure('POLICY_VIOLATION', 'Wait until the cluster has been restored.')
 
@@ -69,10 +69,10 @@ function planManual(cluster: Cluster, topic: NewTopic): AssignmentPlan {
   }
   const sorted = topic.assignments.toSorted((a, b) => a.partition - b.partition)
   const replicationFactor = sorted[0]?.brokerIds.length ?? 0
-  for (const [at, { partition, brokerIds }] of sorted.entries()) {
-    if (partition !== at) {
+  for (const [position, { partition, brokerIds }] of sorted.entries()) {
+    if (partition !== position) {
       const message =
-        sorted[at - 1]?.partition === partition
+        sorted[position - 1]?.partition === partition
           ? `Found multiple manual partition assignments for partition ${partition}`
           : 'partitions should be a consecutive 0-based integer sequence'
       return { outcome: failure('INVALID_REPLICA_ASSIGNMENT', message) }
@@ -220,8 +220,8 @@ function planNewPartitions(
         'assignment(s) were specified.'
       return { outcome: failure('INVALID_REPLICA_ASSIGNMENT', message) }
     }
-    for (const [at, brokerIds] of assignments.entries()) {
-      const outcome = checkAssignment(cluster.image, current + at, brokerIds, replicationFactor)
+    for (const [position, brokerIds] of assignments.entries()) {
+      const outcome = checkAssignment(cluster.image, current + position, brokerIds, replicationFactor)
       if (isFailure(outcome)) return { outcome }
     }
     return { outcome: success, assignments }
@@ -238,7 +238,7 @@ function planNewPartitions(
  */
 const firstLeaderEpoch = ({ tier }: Image, { partitions }: TopicImage): number =>
   tier?.state === 'adopting'
-    ? partitions.reduce((highest, each) => Math.max(highest, each.leaderEpoch), epochMargin)
+    ? partitions.reduce((highest, each) => Math.max(highest, each.leaderEpoch), recoveryEpochMargin)
     : 0
 
 export function createPartitions(
@@ -265,8 +265,8 @@ export function createPartitions(
       outcomes.set(name, quotaOutcome)
       if (isFailure(quotaOutcome)) continue
       const leaderEpoch = firstLeaderEpoch(cluster.image, topic)
-      for (const [at, replicas] of assignments.entries()) {
-        const partitionIndex = topic.partitions.length + at
+      for (const [position, replicas] of assignments.entries()) {
+        const partitionIndex = topic.partitions.length + position
         records.push({
           ...newPartitionRecord(cluster.image, topic.id, partitionIndex, replicas),
           leaderEpoch,

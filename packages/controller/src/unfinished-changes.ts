@@ -30,7 +30,7 @@ export class UnfinishedChanges {
     this.#scheduleStep()
   }
 
-  isLeaving(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
+  isBeingRemovedFromIsrs(brokerId: BrokerId, epoch: BrokerEpoch | undefined): boolean {
     if (this.#queue.size === 0 || epoch === undefined) return false
     return ['fence', 'shutdown'].some(kind => this.#queue.has(toChangeKey(kind, brokerId, epoch)))
   }

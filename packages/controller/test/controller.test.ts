@@ -100,8 +100,8 @@ test('a new controller fences disconnected brokers as soon as the others have se
   const cluster = await TestCluster.withOrders([1, 2])
   cluster.controller.resign()
   const next = new TestCluster({ after: cluster })
-  next.controller.peerGone(1)
-  next.controller.peerGone(2)
+  next.controller.peerDisconnected(1)
+  next.controller.peerDisconnected(2)
   next.controller.peerReachable(2)
   next.activate()
   expect(next.describe('orders')).toBe('1/1,2')
@@ -114,7 +114,7 @@ test('a new controller does not wait long for an unresponsive broker', async () 
   const cluster = await TestCluster.withOrders([1, 2, 3])
   cluster.controller.resign()
   const next = new TestCluster({ after: cluster })
-  next.controller.peerGone(1)
+  next.controller.peerDisconnected(1)
   next.activate()
   await next.beat(3)
   next.clock.advance(99)
@@ -163,7 +163,7 @@ function recordsByTurn(cluster: TestCluster): number[] {
     counts.push(cluster.log.appended.length)
     cluster.log.appended = []
     cluster.commit()
-    if (!cluster.clock.turn()) return counts.filter(count => count > 0)
+    if (!cluster.clock.runIteration()) return counts.filter(count => count > 0)
   }
 }
 
@@ -171,7 +171,7 @@ test('fencing a broker with many partitions is split into steps and entries, eac
   const cluster = await largeCluster()
   const entries = cluster.log.entries.length
   cluster.log.appended = []
-  cluster.controller.peerGone(1)
+  cluster.controller.peerDisconnected(1)
   expect(cluster.log.entries.length - entries).toBe(partitionsPerStepMax / recordsPerEntryMax)
   // The broker's own record is the last one.
   expect(recordsByTurn(cluster)).toEqual([partitionsPerStepMax, partitionsPerStepMax, 401])
@@ -192,7 +192,7 @@ test('a fenced broker loses its leaderships before it leaves other ISRs', async 
   const cluster = await largeCluster()
   await cluster.topic('led', [[2, 1]])
   cluster.log.appended = []
-  cluster.controller.peerGone(2)
+  cluster.controller.peerDisconnected(2)
   expect(cluster.log.appended[0]).toMatchObject({ kind: 'partitionChange', leader: 1 })
 })
 
@@ -212,7 +212,7 @@ test('a controlled shutdown transfers leadership in steps, and the broker is not
 test('a returning broker is elected in steps, and a new controller continues the remainder', async () => {
   const cluster = await largeCluster()
   for (const brokerId of [1, 2]) {
-    cluster.controller.peerGone(brokerId)
+    cluster.controller.peerDisconnected(brokerId)
     recordsByTurn(cluster)
   }
   const previousBrokerEpoch = cluster.epoch(2)
@@ -223,7 +223,7 @@ test('a returning broker is elected in steps, and a new controller continues the
   expect(cluster.log.appended).toHaveLength(1 + partitionsPerStepMax)
   cluster.commit()
   cluster.controller.resign()
-  expect(cluster.clock.turn()).toBe(false)
+  expect(cluster.clock.runIteration()).toBe(false)
   const next = new TestCluster({ after: cluster })
   next.log.appended = []
   next.activate()
@@ -260,7 +260,7 @@ test('brokers that return together are both elected in steps', async () => {
 
 test('an unfinished change for a broker does not affect its next incarnation', async () => {
   const cluster = await largeCluster()
-  cluster.controller.peerGone(1)
+  cluster.controller.peerDisconnected(1)
   cluster.commit()
   const { brokerEpoch } = await cluster.register(1)
   await cluster.beat(1, { brokerEpoch })

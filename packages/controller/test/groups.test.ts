@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/common/error-codes'
-import { featureLevelOf, groupsWithSettings } from '@trimaran/metadata'
+import { featureLevelOf, groupIdsWithConfigs } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { groupSettingsBytesMax } from '../src/group-configs.ts'
 import { TestCluster } from './harness.ts'
@@ -59,14 +59,14 @@ describe('group configs', () => {
     expect(await alter(cluster, 'g', { 'share.delivery.count.limit': '3' })).toMatchObject({
       errorCode: NONE,
     })
-    expect(groupsWithSettings(cluster.image)).toEqual(['g'])
+    expect(groupIdsWithConfigs(cluster.image)).toEqual(['g'])
     expect(cluster.journal.at(-1)).toMatchObject({
       kind: 'config.changed',
       about: { group: 'g' },
       facts: { resource: 'group', changes: [{ from: null, to: '3' }] },
     })
     await alter(cluster, 'g', { 'share.delivery.count.limit': null })
-    expect(groupsWithSettings(cluster.image)).toEqual([])
+    expect(groupIdsWithConfigs(cluster.image)).toEqual([])
   })
 
   test.for([
@@ -95,7 +95,7 @@ describe('group configs', () => {
       errorCode: INVALID_CONFIG,
       errorMessage: expect.stringContaining(message),
     })
-    expect(groupsWithSettings(cluster.image)).toEqual([])
+    expect(groupIdsWithConfigs(cluster.image)).toEqual([])
   })
 
   test('there is no default group', async () => {

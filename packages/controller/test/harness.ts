@@ -7,13 +7,13 @@ import {
   type ControllerRequests,
   encodeRecords,
   type Image,
-  type IsrProblem,
+  type IsrShrinkReason,
   type MetadataEntry,
   MetadataLoader,
   type MetadataRecord,
   type PartitionImage,
   type ReplicaReport,
-  type Stamp,
+  type AuditHeader,
   type Transition,
 } from '@trimaran/metadata'
 
@@ -35,7 +35,7 @@ export class SimulatedLog implements MetadataLog {
 
   append(
     records: readonly MetadataRecord[],
-    stamp: Stamp,
+    stamp: AuditHeader,
   ): { offset: number; endOffset: number } | null {
     if (!this.isLeading) return null
     const offset = this.nextOffset++
@@ -77,7 +77,7 @@ export class TestCluster {
       onTransition: transition => this.transitions.push(transition),
       observer: new EventDeriver(event => {
         this.journal.push(event)
-        this.controller.learn(event)
+        this.controller.onCommittedEvent(event)
       }),
     })
     this.#incarnation = options.after === undefined ? 0 : 1000
@@ -232,7 +232,7 @@ export class TestCluster {
           latestEpoch: 0,
           logStartOffset: 0,
           logEndOffset: 100,
-          isDamaged: false,
+          isCorrupt: false,
           highWatermark: 0,
           previousEndOffset: 0,
           gaps: null,
@@ -250,7 +250,7 @@ export class TestCluster {
   /** The processes die one after the other, and the controller notices each. */
   kill(...brokerIds: readonly number[]): void {
     for (const brokerId of brokerIds) {
-      this.controller.peerGone(brokerId)
+      this.controller.peerDisconnected(brokerId)
       this.commit()
     }
   }
@@ -302,7 +302,7 @@ export class TestCluster {
       readonly recovering?: boolean
       readonly number?: number
       readonly successor?: number
-      readonly trouble?: IsrProblem
+      readonly shrinkReason?: IsrShrinkReason
     } = {},
   ): Promise<string> {
     const image = this.partition(name, change.number ?? 0)
@@ -322,7 +322,7 @@ export class TestCluster {
           })),
           recovering: change.recovering ?? false,
           successor: change.successor ?? null,
-          trouble: change.trouble ?? null,
+          shrinkReason: change.shrinkReason ?? null,
         },
       ],
     })

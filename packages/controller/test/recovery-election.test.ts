@@ -9,7 +9,7 @@ const electUncleanly = async (cluster: TestCluster) =>
 
 /** A log of 100 offsets with a gap of ten at offset 40. */
 const holed = (needsUncleanElection: boolean): Partial<ReplicaReport> => ({
-  isDamaged: true,
+  isCorrupt: true,
   gaps: { firstOffset: 40, offsetCount: 10, needsUncleanElection },
 })
 

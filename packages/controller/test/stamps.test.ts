@@ -92,7 +92,7 @@ test.each([10_000, 1_200])('a fencing of %i partitions is one event of each kind
   const cluster = await large(count)
   const events = await during(cluster, () => {
     cluster.kill(3)
-    cluster.controller.peerGone(3)
+    cluster.controller.peerDisconnected(3)
     finish(cluster)
   })
   expect(events.map(({ kind }) => kind)).toEqual([
@@ -144,7 +144,7 @@ test('a new controller reports its election with the fencing, and writes no entr
   const cluster = await TestCluster.withOrders([3, 1, 2])
   const next = new TestCluster({ after: cluster })
   const lostAtMs = next.clock.monotonicMs()
-  next.controller.peerGone(3)
+  next.controller.peerDisconnected(3)
   next.clock.advance(40)
   next.log.changes = [election({ lostAtMs, wonAtMs: lostAtMs + 38 })]
   const { nextOffset } = next.log
@@ -200,10 +200,10 @@ test('a broker that comes back explains the ISRs that it joins, also to a later 
 test('a lagging follower has the reason and the lag that its leader gives, and its slow disk as a probable cause', async () => {
   const cluster = await TestCluster.withOrders([1, 2, 3])
   const disk = { state: 'slow', usableBytes: null, totalBytes: null, waitMs: 4000 }
-  const trouble = { reason: 'lagging', lagMs: 31_000, lagRecords: 12 }
+  const shrinkReason = { reason: 'lagging', lagMs: 31_000, lagRecords: 12 }
   const events = await during(cluster, async () => {
     for (const _ of [1, 2]) await cluster.beat(3, { disk })
-    await cluster.alterIsr('orders', [1, 2], { trouble })
+    await cluster.alterIsr('orders', [1, 2], { shrinkReason })
     await cluster.alterIsr('orders', [1, 2, 3])
     await cluster.alterIsr('orders', [1, 3])
   })
@@ -216,7 +216,7 @@ test('a lagging follower has the reason and the lag that its leader gives, and i
     'replica.failing unknown',
     'isr.shrunk unknown < replica.failing',
   ])
-  expect(events[1]).toMatchObject({ about: { nodes: [3] }, certainty: 'probable', facts: trouble })
+  expect(events[1]).toMatchObject({ about: { nodes: [3] }, certainty: 'probable', facts: shrinkReason })
 })
 
 test('partitions that lose different nodes are in different events', async () => {
@@ -231,7 +231,7 @@ test('partitions that lose different nodes are in different events', async () =>
     topicId: cluster.image.topicsByName.get('orders').id,
     newIsr: isr.map(member),
     recovering: false,
-    trouble: null,
+    shrinkReason: null,
   }))
   const events = await during(cluster, () =>
     cluster.ask('alterPartition', { ...member(1), partitions }),

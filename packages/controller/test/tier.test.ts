@@ -387,7 +387,7 @@ describe('recovery elections with offsets 0 to 99 tiered in epoch 0', () => {
   }
   const corrupt = logEndOffset => ({
     logEndOffset,
-    isDamaged: true,
+    isCorrupt: true,
     gaps: { firstOffset: 10, offsetCount: 1, needsUncleanElection: true },
   })
 

@@ -78,7 +78,7 @@ export const instanceIdLengthMax = 249
  * kB each, they use 10 MB while replicas are missing. With 5 ms replication latency, this allows
  * two million commits per second.
  */
-export const pendingCommitsMax = 10_000
+export const pendingAppendsMax = 10_000
 
 /**
  * Limits the pending transactional offsets per partition. At about 500 bytes each plus metadata,

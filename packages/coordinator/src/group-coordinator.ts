@@ -10,9 +10,9 @@ import { join, joinRequestError, removePendingMember } from './group/join.ts'
 import type { Reply } from './group/member.ts'
 import { heartbeat, leave, sync } from './group/membership.ts'
 import {
-  admitCommit,
-  admitFetch,
-  admitTransactionalCommit,
+  validateOffsetCommit,
+  validateOffsetFetch,
+  validateTransactionalOffsetCommit,
   commitError,
   commitRecords,
   deleteOffsetsDecision,
@@ -29,7 +29,7 @@ import type {
   ModernGroup,
   ModernGroupContext,
 } from './modern/group-type.ts'
-import { typeNamed } from './modern/group-types.ts'
+import { groupTypeByName } from './modern/group-types.ts'
 import type {
   CommitOffsetsRequest,
   CommitOffsetsResponse,
@@ -110,21 +110,21 @@ export class GroupCoordinator {
 
   /** Returns NONE if this broker is the coordinator and the shard is loaded. */
   #availabilityOf(shard: GroupShard | undefined): number {
-    return shard?.availability ?? errorCodes.NOT_COORDINATOR
+    return shard?.availabilityErrorCode ?? errorCodes.NOT_COORDINATOR
   }
 
   /**
    * Runs one operation in the group's operation queue. `errorResponse` builds the response for an
    * error code.
    */
-  #runInMailbox<R>(
+  #runInGroupQueue<R>(
     groupId: string,
     errorResponse: (errorCode: number) => R,
     operate: GroupOperation<R>,
     conditions: Pick<Operation<ClassicGroup>, 'waitsForWrites' | 'requester'> = {},
   ): Promise<R> {
     return new Promise(resolve => {
-      const shard = this.#shards.of(groupId)
+      const shard = this.#shards.forKey(groupId)
       if (shard === undefined) {
         resolve(errorResponse(errorCodes.NOT_COORDINATOR))
         return
@@ -146,7 +146,7 @@ export class GroupCoordinator {
     decide: (context: ModernGroupContext) => Decision<R>,
   ): Promise<R> {
     if (isTooLong(groupId)) return Promise.resolve(errorResponse(errorCodes.INVALID_GROUP_ID))
-    const context = this.#shards.of(groupId)?.decisions
+    const context = this.#shards.forKey(groupId)?.decisionExecutor
     if (context === undefined) return Promise.resolve(errorResponse(errorCodes.NOT_COORDINATOR))
     return context.run(groupId, errorResponse, () => decide(context))
   }
@@ -165,17 +165,17 @@ export class GroupCoordinator {
       group: ModernGroup,
     ) => Decision<R>,
   ): Promise<R> {
-    return this.#runInMailbox(groupId, errorResponse, (shard, group, reply) => {
-      const { modern } = group.stored
-      const members = modern === null ? undefined : typeNamed(modern.type).classicMembers
+    return this.#runInGroupQueue(groupId, errorResponse, (shard, group, reply) => {
+      const { modernGroup } = group.stored
+      const members = modernGroup === null ? undefined : groupTypeByName(modernGroup.type).classicMembers
       const reject = (code: number) => reply(errorResponse(code))
-      if (modern === null || members === undefined) {
+      if (modernGroup === null || members === undefined) {
         inClassic(shard, group, reply)
-      } else if (modern.isEmpty) {
+      } else if (modernGroup.isEmpty) {
         runWhenCommitted(shard, groupId, () => inClassic(shard, group, reply), reject)
       } else {
-        const decision = inModern(members, shard.decisions, modern)
-        shard.decisions.execute(groupId, decision, reply, reject)
+        const decision = inModern(members, shard.decisionExecutor, modernGroup)
+        shard.decisionExecutor.execute(groupId, decision, reply, reject)
       }
     })
   }
@@ -237,7 +237,7 @@ export class GroupCoordinator {
   commitOffsets(request: CommitOffsetsRequest): Promise<CommitOffsetsResponse> {
     if (isTooLong(request.groupId))
       return Promise.resolve({ topics: failedCommit(request, errorCodes.INVALID_GROUP_ID) })
-    return this.#commit(request, (shard, group) => admitCommit(shard, group, request))
+    return this.#commit(request, (shard, group) => validateOffsetCommit(shard, group, request))
   }
 
   /**
@@ -248,7 +248,7 @@ export class GroupCoordinator {
     request: Pick<TransactionalCommitRequest, 'groupId' | 'producerId' | 'producerEpoch'>,
   ): number {
     const { groupId } = request
-    const errorCode = groupIdError(groupId) || this.#availabilityOf(this.#shards.of(groupId))
+    const errorCode = groupIdError(groupId) || this.#availabilityOf(this.#shards.forKey(groupId))
     if (errorCode !== errorCodes.NONE) return errorCode
     // No marker could end a transaction with a negative producer ID or epoch. Check here, because
     // transaction verification may be disabled.
@@ -261,7 +261,7 @@ export class GroupCoordinator {
     const errorCode = this.transactionalCommitError(request)
     if (errorCode !== errorCodes.NONE)
       return Promise.resolve({ topics: failedCommit(request, errorCode) })
-    return this.#commit(request, (shard, group) => admitTransactionalCommit(shard, group, request))
+    return this.#commit(request, (shard, group) => validateTransactionalOffsetCommit(shard, group, request))
   }
 
   #commit(
@@ -277,8 +277,8 @@ export class GroupCoordinator {
         const reject = (code: number) => reply(errorResponse(code || errorCode))
         // The state of a consumer or share group may be ahead of the committed log, and a member
         // must not be fenced by a record that could still be lost.
-        if (group.stored.modern === null) reject(errorCode)
-        else shard.whenCommitted(group.groupId, { settled: reject, stalled: reject })
+        if (group.stored.modernGroup === null) reject(errorCode)
+        else shard.whenCommitted(group.groupId, { onComplete: reject, onTimeout: reject })
         return
       }
       const { records, topics } = commitRecords(request, config, clock.wallMs())
@@ -294,7 +294,7 @@ export class GroupCoordinator {
         ),
       )
     }
-    return this.#runInMailbox(request.groupId, errorResponse, operate, {
+    return this.#runInGroupQueue(request.groupId, errorResponse, operate, {
       requester: transaction?.requester,
     })
   }
@@ -306,54 +306,54 @@ export class GroupCoordinator {
    */
   writeMarker(partition: number, marker: TransactionMarker): Promise<MarkerResult> {
     return new Promise(resolve => {
-      const shard = this.#shards.at(partition)
-      if (shard?.availability === errorCodes.NONE) shard.writeMarker(marker, resolve)
+      const shard = this.#shards.forPartition(partition)
+      if (shard?.availabilityErrorCode === errorCodes.NONE) shard.writeMarker(marker, resolve)
       else resolve({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
     })
   }
 
   fetchOffsets(request: FetchOffsetsRequest): FetchOffsetsResponse {
-    const shard = this.#shards.of(request.groupId)
+    const shard = this.#shards.forKey(request.groupId)
     const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return { errorCode, topics: [] }
-    const pending = shard.stored.pendingOf(request.groupId)
+    const pending = shard.stored.pendingOffsetsOf(request.groupId)
     const idOf = this.#options.config.topicIdOf
     const stored = shard.stored.get(request.groupId)
-    const rejection = admitFetch(stored, request)
+    const rejection = validateOffsetFetch(stored, request)
     if (rejection !== errorCodes.NONE) return { errorCode: rejection, topics: [] }
     return { errorCode, topics: fetchOffsets(stored, request, { idOf, pending }) }
   }
 
   describeGroup(groupId: string): DescribeGroupResponse {
-    const shard = this.#shards.of(groupId)
+    const shard = this.#shards.forKey(groupId)
     const errorCode = this.#availabilityOf(shard)
     if (shard === undefined || errorCode !== errorCodes.NONE) return groupError(groupId, errorCode)
     const group = shard.peek(groupId)
-    if (group.stored.modern !== null)
+    if (group.stored.modernGroup !== null)
       return groupError(
         groupId,
         errorCodes.GROUP_ID_NOT_FOUND,
         `Group ${groupId} is not a classic group.`,
       )
-    if (!group.isVacant) return describeGroup(group)
+    if (!group.isNonexistent) return describeGroup(group)
     return groupError(groupId, errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
   }
 
   /** Returns the summary of a group of any type, or null if it is not coordinated here. */
   summaryOf(groupId: string): GroupSummary | null {
-    const shard = this.#shards.of(groupId)
-    return shard?.availability === errorCodes.NONE ? shard.decisions.summaryOf(groupId) : null
+    const shard = this.#shards.forKey(groupId)
+    return shard?.availabilityErrorCode === errorCodes.NONE ? shard.decisionExecutor.summaryOf(groupId) : null
   }
 
   assignmentsOf(groupId: string): MemberAssignment[] {
-    const shard = this.#shards.of(groupId)
-    return shard?.availability === errorCodes.NONE ? assignmentsOf(shard, groupId) : []
+    const shard = this.#shards.forKey(groupId)
+    return shard?.availabilityErrorCode === errorCodes.NONE ? assignmentsOf(shard, groupId) : []
   }
 
   /** The topics that a group has offsets for, and those that its members subscribe to. */
   topicsOf(groupId: string): ReadonlySet<string> {
-    const shard = this.#shards.of(groupId)
-    if (shard?.availability !== errorCodes.NONE) return new Set()
+    const shard = this.#shards.forKey(groupId)
+    if (shard?.availabilityErrorCode !== errorCodes.NONE) return new Set()
     const group = shard.peek(groupId)
     return new Set([
       ...group.stored.offsets.keys(),
@@ -366,11 +366,11 @@ export class GroupCoordinator {
     const matchesFilter = listFilter(request)
     const groups: ListGroupsResponse['groups'][number][] = []
     for (const shard of this.#shards.values()) {
-      const errorCode = shard.availability
+      const errorCode = shard.availabilityErrorCode
       if (errorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) return { errorCode, groups: [] }
       if (errorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
-        if (!group.isVacant && matchesFilter(group.summary))
+        if (!group.isNonexistent && matchesFilter(group.summary))
           groups.push(toListedGroup(group.summary))
       }
     }
@@ -379,15 +379,15 @@ export class GroupCoordinator {
 
   async deleteGroup(groupId: string): Promise<{ readonly errorCode: number }> {
     if (isTooLong(groupId)) return { errorCode: errorCodes.INVALID_GROUP_ID }
-    const shard = this.#shards.of(groupId)
-    const modern = shard?.availability === errorCodes.NONE ? shard.stored.get(groupId).modern : null
-    const deletion = modern?.isEmpty === true ? typeNamed(modern.type).deletion : undefined
+    const shard = this.#shards.forKey(groupId)
+    const modernGroup = shard?.availabilityErrorCode === errorCodes.NONE ? shard.stored.get(groupId).modernGroup : null
+    const deletion = modernGroup?.isEmpty === true ? groupTypeByName(modernGroup.type).deletion : undefined
     if (shard !== undefined && deletion !== undefined) {
-      const errorCode = await deletion.prepare(shard.decisions, groupId)
+      const errorCode = await deletion.prepare(shard.decisionExecutor, groupId)
       if (errorCode !== errorCodes.NONE) return { errorCode }
     }
     const errorResponse = (errorCode: number) => ({ errorCode })
-    return this.#runInMailbox(groupId, errorResponse, deleteGroup, { waitsForWrites: true })
+    return this.#runInGroupQueue(groupId, errorResponse, deleteGroup, { waitsForWrites: true })
   }
 
   deleteOffsets(request: DeleteOffsetsRequest): Promise<DeleteOffsetsResponse> {
@@ -400,15 +400,15 @@ export class GroupCoordinator {
         reply({ errorCode: decision.errorCode, topics: decision.topics })
         return
       }
-      const settled = (code: number) =>
+      const onComplete = (code: number) =>
         reply(
           code === errorCodes.NONE
             ? { errorCode: code, topics: decision.topics }
             : errorResponse(coordinatorError(code)),
         )
-      shard.write(group.groupId, decision.records, { settled, stalled: settled })
+      shard.write(group.groupId, decision.records, { onComplete, onTimeout: onComplete })
     }
-    return this.#runInMailbox(request.groupId, errorResponse, operate, { waitsForWrites: true })
+    return this.#runInGroupQueue(request.groupId, errorResponse, operate, { waitsForWrites: true })
   }
 
   /** Deletes all groups' offsets for the topic, because its name may be reused. */
@@ -421,7 +421,7 @@ export class GroupCoordinator {
    */
   *committed(): Generator<GroupOffsets> {
     for (const shard of this.#shards.values()) {
-      if (shard.availability !== errorCodes.NONE) continue
+      if (shard.availabilityErrorCode !== errorCodes.NONE) continue
       for (const group of shard.groups()) {
         const { summary } = group
         yield {
@@ -448,8 +448,8 @@ export class GroupCoordinator {
     }
     let loadingPartitions = 0
     for (const shard of this.#shards.values()) {
-      if (shard.availability === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) loadingPartitions++
-      if (shard.availability !== errorCodes.NONE) continue
+      if (shard.availabilityErrorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) loadingPartitions++
+      if (shard.availabilityErrorCode !== errorCodes.NONE) continue
       for (const {
         summary: { type, state },
       } of shard.groups())
@@ -475,12 +475,12 @@ function runWhenCommitted(
     return
   }
   let hasTimedOut = false
-  shard.holdUntilCommitted(groupId, {
-    stalled: errorCode => {
+  shard.blockKeyUntilCommitted(groupId, {
+    onTimeout: errorCode => {
       hasTimedOut = true
       reject(errorCode)
     },
-    settled: errorCode => {
+    onComplete: errorCode => {
       if (errorCode !== errorCodes.NONE) reject(errorCode)
       else if (!hasTimedOut) operate()
     },
@@ -494,16 +494,16 @@ function runWhenCommitted(
 function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: string): number {
   const {
     groupId,
-    stored: { modern },
+    stored: { modernGroup },
   } = group
-  if (modern !== null && (!modern.isEmpty || modern.commitRules === null))
+  if (modernGroup !== null && (!modernGroup.isEmpty || modernGroup.offsetValidator === null))
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL
-  if (memberId !== '' && (modern !== null || group.isVacant)) return errorCodes.UNKNOWN_MEMBER_ID
-  if (modern === null) return errorCodes.NONE
+  if (memberId !== '' && (modernGroup !== null || group.isNonexistent)) return errorCodes.UNKNOWN_MEMBER_ID
+  if (modernGroup === null) return errorCodes.NONE
   // Offset retention counts from this record's timestamp. Without it, old offsets would expire at
   // once if the join did not complete.
   const record = generationRecord(shard, group, { generation: 0, protocolName: null, members: [] })
-  const errorCode = shard.decisions.apply(groupId, [record])
+  const errorCode = shard.decisionExecutor.apply(groupId, [record])
   if (errorCode === errorCodes.NONE)
     shard.logEvent('info', 'group converted', { groupId, direction: 'empty', type: 'classic' })
   return errorCode
@@ -512,11 +512,11 @@ function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: stri
 const deleteGroup: GroupOperation<{ readonly errorCode: number }> = (shard, group, reply) => {
   const {
     groupId,
-    stored: { modern },
+    stored: { modernGroup },
   } = group
   const isPrepared =
-    modern === null || (typeNamed(modern.type).deletion?.isPrepared(modern) ?? true)
-  if (group.isVacant) {
+    modernGroup === null || (groupTypeByName(modernGroup.type).deletion?.isPrepared(modernGroup) ?? true)
+  if (group.isNonexistent) {
     reply({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
   } else if (!group.summary.isEmpty) {
     reply({ errorCode: errorCodes.NON_EMPTY_GROUP })
@@ -526,12 +526,12 @@ const deleteGroup: GroupOperation<{ readonly errorCode: number }> = (shard, grou
   } else {
     for (const memberId of group.pendingMembers.keys()) removePendingMember(shard, group, memberId)
     const records = groupTombstones(group)
-    const settled = (errorCode: number) => {
-      shard.decisions.onDeleted(groupId)
+    const onComplete = (errorCode: number) => {
+      shard.decisionExecutor.onDeleted(groupId)
       reply({ errorCode: coordinatorError(errorCode) })
     }
-    if (records.length === 0) settled(errorCodes.NONE)
-    else shard.write(groupId, records, { settled, stalled: settled })
+    if (records.length === 0) onComplete(errorCodes.NONE)
+    else shard.write(groupId, records, { onComplete, onTimeout: onComplete })
   }
 }
 

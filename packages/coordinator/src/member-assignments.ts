@@ -18,7 +18,7 @@ export interface MemberAssignment {
 }
 
 export function assignmentsOf(shard: GroupShard, groupId: string): MemberAssignment[] {
-  const context = shard.decisions
+  const context = shard.decisionExecutor
   const summary = context.summaryOf(groupId)
   if (summary?.type === 'consumer')
     return describe(context, groupId).members.map(({ memberId, assignment, targetAssignment }) => ({

@@ -111,7 +111,7 @@ export interface CommitOffsetsRequest {
    * True from v9 on. Such clients support member epochs, and get GROUP_ID_NOT_FOUND where older
    * ones get ILLEGAL_GENERATION.
    */
-  readonly knowsGroupIdNotFound: boolean
+  readonly supportsMemberEpoch: boolean
   /** The caller has checked that these topics exist. */
   readonly topics: readonly {
     readonly name: string
@@ -130,7 +130,7 @@ export interface CommitOffsetsRequest {
 }
 export interface TransactionalCommitRequest extends Omit<
   CommitOffsetsRequest,
-  'retentionTimeMs' | 'knowsGroupIdNotFound'
+  'retentionTimeMs' | 'supportsMemberEpoch'
 > {
   readonly producerId: number
   readonly producerEpoch: number

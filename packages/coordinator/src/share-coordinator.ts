@@ -44,7 +44,7 @@ export class ShareCoordinator {
   serve(operation: ShareStateOperation): Promise<ShareStateResult> {
     const name = sharePartitionName(operation)
     return (
-      this.#shards.of(name)?.serve(name, operation) ??
+      this.#shards.forKey(name)?.serve(name, operation) ??
       Promise.resolve(shareStateError(errorCodes.NOT_COORDINATOR))
     )
   }
@@ -54,8 +54,8 @@ export class ShareCoordinator {
    */
   deliveryStateOf(key: SharePartitionKey): ShareProgress | null {
     const name = sharePartitionName(key)
-    const shard = this.#shards.of(name)
-    if (shard?.availability !== errorCodes.NONE) return null
+    const shard = this.#shards.forKey(name)
+    if (shard?.availabilityErrorCode !== errorCodes.NONE) return null
     return shard.stored.byName.get(name)?.value ?? { startOffset: -1, stateBatches: [] }
   }
 

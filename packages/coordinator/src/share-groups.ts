@@ -1,4 +1,4 @@
-import { type Clock, within } from '@trimaran/common'
+import { type Clock, waitAtMost } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { GroupCoordinator } from './group-coordinator.ts'
 import type { ModernGroupContext } from './modern/group-type.ts'
@@ -13,7 +13,7 @@ import {
 import { initialize } from './share/initialization.ts'
 import {
   alterOffsets,
-  changeError,
+  offsetChangeError,
   deleteOffsets,
   describeError,
   describeOffsets,
@@ -62,7 +62,7 @@ export class ShareGroups {
     const initialized = initialize(context, groupId).then(() =>
       isStateMissing(context, groupId) ? initialize(context, groupId) : undefined,
     )
-    await within(this.#clock, initializationWaitMsMax, initialized)
+    await waitAtMost(this.#clock, initializationWaitMsMax, initialized)
     return context.run(groupId, heartbeatError, () => resumeHeartbeat(context, request))
   }
 
@@ -79,11 +79,11 @@ export class ShareGroups {
   }
 
   alterOffsets(request: AlterShareOffsetsRequest): Promise<AlterShareOffsetsResponse> {
-    return this.#withGroupContext(request, changeError, alterOffsets)
+    return this.#withGroupContext(request, offsetChangeError, alterOffsets)
   }
 
   deleteOffsets(request: DeleteShareOffsetsRequest): Promise<DeleteShareOffsetsResponse> {
-    return this.#withGroupContext(request, changeError, deleteOffsets)
+    return this.#withGroupContext(request, offsetChangeError, deleteOffsets)
   }
 
   /** Calls `serve` with the context of the group's shard, if this broker coordinates the group. */

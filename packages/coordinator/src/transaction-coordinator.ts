@@ -2,13 +2,13 @@ import type { LeaderEpoch } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { storedStringLengthMax } from './config.ts'
 import { Shards } from './shard/shards.ts'
-import { listingsMax } from './transaction/config.ts'
+import { concurrentListingsMax } from './transaction/config.ts'
 import {
   decideAdd,
   decideEnd,
   decideInit,
   hasAllPartitions,
-  identityError,
+  producerIdErrorResponse,
 } from './transaction/decisions.ts'
 import { listTransactionsError, listTransactions } from './transaction/listing.ts'
 import { noPartitions, withPartitions } from './transaction/partition-set.ts'
@@ -18,7 +18,7 @@ import type {
   AddPartitionsResponse,
   DescribeTransactionResponse,
   EndTransactionRequest,
-  IdentityResponse,
+  ProducerIdResponse,
   InitProducerIdRequest,
   ListTransactionsRequest,
   ListTransactionsResponse,
@@ -66,22 +66,22 @@ export class TransactionCoordinator {
    * Gives the producer a new ID or epoch, which fences all earlier producers. An ongoing
    * transaction is aborted first.
    */
-  async initProducerId(request: InitProducerIdRequest): Promise<IdentityResponse> {
+  async initProducerId(request: InitProducerIdRequest): Promise<ProducerIdResponse> {
     const { transactionalId, transactionTimeoutMs } = request
     if (
       isValidId(transactionalId) &&
       (transactionTimeoutMs <= 0 || transactionTimeoutMs > this.#options.config.maxTimeoutMs)
     ) {
-      return identityError(errorCodes.INVALID_TRANSACTION_TIMEOUT)
+      return producerIdErrorResponse(errorCodes.INVALID_TRANSACTION_TIMEOUT)
     }
     const shard = this.#shardOf(transactionalId)
-    if (typeof shard === 'number') return identityError(shard)
-    if (shard.stored.get(transactionalId) === null && !shard.admitsNewId())
-      return identityError(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    if (typeof shard === 'number') return producerIdErrorResponse(shard)
+    if (shard.stored.get(transactionalId) === null && !shard.hasCapacityForNewId())
+      return producerIdErrorResponse(errorCodes.COORDINATOR_NOT_AVAILABLE)
     return shard.serve(
       request,
       (current, context) => decideInit(current, request, context),
-      identityError,
+      producerIdErrorResponse,
     )
   }
 
@@ -109,13 +109,13 @@ export class TransactionCoordinator {
   }
 
   /** Responds once the outcome is committed. The markers are written afterwards. */
-  async endTransaction(request: EndTransactionRequest): Promise<IdentityResponse> {
+  async endTransaction(request: EndTransactionRequest): Promise<ProducerIdResponse> {
     const shard = this.#shardOf(request.transactionalId)
-    if (typeof shard === 'number') return identityError(shard)
+    if (typeof shard === 'number') return producerIdErrorResponse(shard)
     return shard.serve(
       request,
       (current, context) => decideEnd(current, request, context),
-      identityError,
+      producerIdErrorResponse,
     )
   }
 
@@ -125,7 +125,7 @@ export class TransactionCoordinator {
     const transaction = shard.stored.get(transactionalId)
     if (transaction === null)
       return describeTransactionError(transactionalId, errorCodes.TRANSACTIONAL_ID_NOT_FOUND)
-    const pendingPartitions = shard.subjectOf(transactionalId)?.completion?.pendingPartitions
+    const pendingPartitions = shard.keyStateOf(transactionalId)?.completion?.pendingPartitions
     const topics =
       pendingPartitions === undefined
         ? transaction.partitions
@@ -145,18 +145,18 @@ export class TransactionCoordinator {
   /** Describes the transactions that are ongoing or wait for their markers. */
   describeOpen(): DescribeTransactionResponse[] {
     return [...this.#shards.values()]
-      .flatMap(shard => [...shard.subjects()])
+      .flatMap(shard => [...shard.keyStates()])
       .filter(({ stored }) => stored !== null && !isIdleState(stored))
-      .map(active => this.describe(active.transactionalId))
+      .map(stateMachine => this.describe(stateMachine.transactionalId))
   }
 
   async list(request: ListTransactionsRequest): Promise<ListTransactionsResponse> {
     const shards = [...this.#shards.values()]
     // Tools treat a transaction as hanging if its ID is not listed, so never return a partial list.
-    const missing = shards.find(shard => shard.availability !== errorCodes.NONE)
-    if (missing?.availability === errorCodes.NOT_COORDINATOR)
+    const missing = shards.find(shard => shard.availabilityErrorCode !== errorCodes.NONE)
+    if (missing?.availabilityErrorCode === errorCodes.NOT_COORDINATOR)
       return listTransactionsError(errorCodes.COORDINATOR_NOT_AVAILABLE)
-    if (missing !== undefined || this.#listingCount >= listingsMax)
+    if (missing !== undefined || this.#listingCount >= concurrentListingsMax)
       return listTransactionsError(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
     this.#listingCount++
     const ids = shards.map(shard => shard.stored.byId)
@@ -170,7 +170,7 @@ export class TransactionCoordinator {
     const counts = { ids: 0, ongoing: 0, completing: 0, oldestCompletingMs: 0 }
     for (const shard of this.#shards.values()) {
       counts.ids += shard.stored.byId.size
-      for (const { stored, completion } of shard.subjects()) {
+      for (const { stored, completion } of shard.keyStates()) {
         if (stored?.state === 'Ongoing') counts.ongoing++
         if (completion === null) continue
         counts.completing++
@@ -183,9 +183,9 @@ export class TransactionCoordinator {
   /** Returns an error code if the ID is invalid or not currently served by this broker. */
   #shardOf(transactionalId: string): TransactionShard | number {
     if (!isValidId(transactionalId)) return errorCodes.INVALID_REQUEST
-    const shard = this.#shards.of(transactionalId)
+    const shard = this.#shards.forKey(transactionalId)
     if (shard === undefined) return errorCodes.NOT_COORDINATOR
-    return shard.availability === errorCodes.NONE ? shard : shard.availability
+    return shard.availabilityErrorCode === errorCodes.NONE ? shard : shard.availabilityErrorCode
   }
 }
 

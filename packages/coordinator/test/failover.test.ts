@@ -145,7 +145,7 @@ test('a coordinator that loses an append and keeps the partition loads it again'
   const world = await new World().start()
   world.log.faults.delayMs = () => null
   const committed = world.coordinator.commitOffsets(committing(1))
-  for (const waiting of world.log.waiting.splice(0)) waiting.settle({ kind: 'lost' })
+  for (const waiting of world.log.waiting.splice(0)) waiting.settle({ kind: 'unknown' })
   expect(commitCode(await world.wait(committed))).toBe(errorCodes.NOT_COORDINATOR)
   expect(fetched(world)).toBe(errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
   world.log.replicate()

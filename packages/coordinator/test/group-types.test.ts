@@ -185,7 +185,7 @@ test("a partition's next owner reads the last commit of the one before, however 
   await first.beat()
   const moving = [0, 1, 2, 3].find(each => !first.owns.includes(`orders-${each}`))
   world.log.faults.delayMs = () => 50
-  const as = { memberId: 'a', generationId: first.epoch, knowsGroupIdNotFound: true }
+  const as = { memberId: 'a', generationId: first.epoch, supportsMemberEpoch: true }
   void world.coordinator.commitOffsets(committing(9, { ...as, partition: moving }))
   void world.sendBeat(first.request())
   await second.beat()

@@ -120,7 +120,7 @@ test.each([
   ],
   [
     'of a generation of a group that is not there (v9)',
-    { groupId: 'other', generationId: 1, memberId: 'm', knowsGroupIdNotFound: true },
+    { groupId: 'other', generationId: 1, memberId: 'm', supportsMemberEpoch: true },
     errorCodes.GROUP_ID_NOT_FOUND,
   ],
   ['of an unknown member', { generationId: 1, memberId: 'stranger' }, errorCodes.UNKNOWN_MEMBER_ID],

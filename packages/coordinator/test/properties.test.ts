@@ -1,5 +1,5 @@
 import { Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { StoredGroups } from '../src/group/stored-groups.ts'
@@ -284,7 +284,7 @@ async function life(
     }
     await world.clock.run(random.between(50, 3000))
     if (random.chance(2, 3)) world.log.replicate()
-    await settled()
+    await flushMicrotasks()
     checkOffsets(world, history, `step ${step}`)
   }
   isHealed = true

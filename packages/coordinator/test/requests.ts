@@ -55,7 +55,7 @@ export const committing = (
     memberId: '',
     groupInstanceId: null,
     retentionTimeMs: -1,
-    knowsGroupIdNotFound: false,
+    supportsMemberEpoch: false,
     topics: [{ name: 'orders', partitions: [{ partition, offset, leaderEpoch: 3, metadata }] }],
     ...rest,
   }

@@ -8,16 +8,16 @@ import { SimLog } from './world.ts'
 const { NONE, NOT_COORDINATOR, COORDINATOR_NOT_AVAILABLE, NOT_ENOUGH_REPLICAS, MESSAGE_TOO_LARGE } =
   errorCodes
 
-/** The smallest coordinator: a record is a word, and the subject of a key is the key. */
+/** The smallest coordinator: a record is a word, and the state of a key is the key. */
 class WordShard extends Shard<string, string> {
-  protected newSubject(key: string): string {
+  protected createKeyState(key: string): string {
     return key
   }
   protected isEvictable(): boolean {
     return true
   }
   protected onLoaded(): void {}
-  protected onStalled(): void {}
+  protected onWriteTimeout(): void {}
   protected onClosed(): void {}
 }
 
@@ -42,7 +42,7 @@ beforeEach(async () => {
     loadBufferBytes: 4096,
     writeTimeoutMs: 5000,
     logEvent: () => {},
-    onLost: () => note('lost'),
+    onUnknownOutcome: () => note('lost'),
   })
   await shard.load()
 })
@@ -51,7 +51,7 @@ beforeEach(async () => {
 function held(requester = { closed: false }): (result: string) => void {
   const { promise, resolve } = Promise.withResolvers<string>()
   const next = { run: (_key: string, result: string) => note(result), reject: note, requester }
-  shard.enqueue('a', { run: key => shard.holdDuring(key, promise, next), reject: null })
+  shard.enqueue('a', { run: key => shard.blockKeyDuring(key, promise, next), reject: null })
   return resolve
 }
 
@@ -62,7 +62,7 @@ test('an asynchronous step holds its own key and no other', async () => {
   finish('result')
   await log.clock.run(1)
   expect(trace).toEqual(['other key', 'result', 'same key'])
-  expect([...shard.subjects()]).toEqual([])
+  expect([...shard.keyStates()]).toEqual([])
 })
 
 test('a shard that closes during a step responds immediately, and ignores the result', async () => {
@@ -86,11 +86,11 @@ test('queued operations whose connection has closed are rejected, and others run
 })
 
 test('a write that follows from a settled one comes before any waiting operation', async () => {
-  const settled = () => {
+  const onComplete = () => {
     shard.enqueue('a', noting('waiting'))
-    shard.write('a', ['second'], { settled: note })
+    shard.write('a', ['second'], { onComplete: note })
   }
-  shard.enqueue('a', { run: key => shard.write(key, ['first'], { settled }), reject: null })
+  shard.enqueue('a', { run: key => shard.write(key, ['first'], { onComplete }), reject: null })
   await log.clock.run(1)
   expect(trace).toEqual(['first', 'second', NONE, 'waiting'])
 })
@@ -100,7 +100,7 @@ test('records of many long keys go into batches that the log accepts (KAFKA-1309
   shard.writeEach(new Map(keys.map(key => [key, key])), note)
   await log.clock.run(1)
   expect(trace).toEqual([...keys, NONE])
-  expect([...shard.subjects()]).toEqual([])
+  expect([...shard.keyStates()]).toEqual([])
 })
 
 test('a stalled write of many keys rejects their requests, keeps their deadlines, and still takes effect', async () => {
@@ -113,26 +113,26 @@ test('a stalled write of many keys rejects their requests, keeps their deadlines
 })
 
 /**
- * Calls `writeAhead` for the key, and traces the error, or the word in capitals once it is
+ * Calls `writePipelined` for the key, and traces the error, or the word in capitals once it is
  * committed.
  */
-function writeAhead(key: string, ...words: string[]): void {
-  const errorCode = shard.writeAhead(key, words)
+function writePipelined(key: string, ...words: string[]): void {
+  const errorCode = shard.writePipelined(key, words)
   if (errorCode !== NONE) note(errorCode)
   else answer(key, words.join().toUpperCase())
 }
 
 const answer = (key: string, what: string) =>
-  shard.whenCommitted(key, { settled: code => note(code || what), stalled: note })
+  shard.whenCommitted(key, { onComplete: code => note(code || what), onTimeout: note })
 const batchSizes = () => log.batches.map(({ baseOffset, endOffset }) => endOffset - baseOffset)
 
 test('a pipelined write is replayed immediately, and every response for its key waits for its commit', async () => {
   log.faults.delayMs = () => 5
-  writeAhead('a', 'one')
+  writePipelined('a', 'one')
   answer('a', 'read of a')
   answer('b', 'read of b')
   await log.clock.run(2)
-  writeAhead('a', 'two')
+  writePipelined('a', 'two')
   await log.clock.run(4)
   expect(trace).toEqual(['one', 'read of b', 'two', 'ONE', 'read of a'])
   await log.clock.run(2)
@@ -141,26 +141,26 @@ test('a pipelined write is replayed immediately, and every response for its key 
 })
 
 test('writes after the first in an event loop iteration share batches, and none is split', async () => {
-  for (let count = 0; count < 700; count++) writeAhead(`key ${count}`, 'x', 'y', 'z')
+  for (let count = 0; count < 700; count++) writePipelined(`key ${count}`, 'x', 'y', 'z')
   await log.clock.run(1)
   expect(batchSizes()).toEqual([3, 999, 999, 99])
   expect(trace.filter(each => each === 'X,Y,Z')).toHaveLength(700)
 })
 
 test('a write that holds its key comes behind the shared batch that it was decided after', async () => {
-  writeAhead('a', 'one')
-  writeAhead('a', 'two', 'three')
-  shard.write('a', ['four'], { settled: note })
+  writePipelined('a', 'one')
+  writePipelined('a', 'two', 'three')
+  shard.write('a', ['four'], { onComplete: note })
   await log.clock.run(1)
   expect(batchSizes()).toEqual([1, 2, 1])
 })
 
 test('a pipelined write that the log rejects changes nothing (KAFKA-20845)', async () => {
   log.faults.refuse = () => NOT_ENOUGH_REPLICAS
-  writeAhead('a', 'one', 'two')
+  writePipelined('a', 'one', 'two')
   log.faults.refuse = () => NONE
-  writeAhead('a', 'three')
-  writeAhead('a', 'x'.repeat(600_000), 'y'.repeat(600_000))
+  writePipelined('a', 'three')
+  writePipelined('a', 'x'.repeat(600_000), 'y'.repeat(600_000))
   await log.clock.run(1)
   expect(trace).toEqual([NOT_ENOUGH_REPLICAS, 'three', MESSAGE_TOO_LARGE, 'THREE'])
 })
@@ -168,10 +168,10 @@ test('a pipelined write that the log rejects changes nothing (KAFKA-20845)', asy
 test('a shared batch that the log rejects closes the shard, and no later decision is written', async () => {
   const refusals = [NONE, NOT_ENOUGH_REPLICAS]
   log.faults.refuse = () => refusals.shift() ?? NONE
-  writeAhead('a', 'one')
-  writeAhead('a', 'two')
-  shard.write('b', ['three'], { settled: note })
-  writeAhead('a', 'four')
+  writePipelined('a', 'one')
+  writePipelined('a', 'two')
+  shard.write('b', ['three'], { onComplete: note })
+  writePipelined('a', 'four')
   await log.clock.run(1)
   expect(trace).toEqual([
     'one',
@@ -187,19 +187,19 @@ test('a shared batch that the log rejects closes the shard, and no later decisio
 
 test('records that exceed a batch are split only where that is allowed', async () => {
   const words = ['head', ...Array.from({ length: 1500 }, () => 'target'), 'tail', 'tail']
-  shard.writeAhead('a', words, (before, after) => before === 'target' && after === 'target')
+  shard.writePipelined('a', words, (before, after) => before === 'target' && after === 'target')
   await log.clock.run(1)
-  shard.writeAhead('a', words)
+  shard.writePipelined('a', words)
   await log.clock.run(1)
   expect(batchSizes()).toEqual([1000, 503, 1503])
 })
 
 test('while a pipelined write is stalled, requests fail and nothing more is written', async () => {
   log.faults.delayMs = () => 6000
-  writeAhead('a', 'one')
+  writePipelined('a', 'one')
   await log.clock.run(5500)
   answer('a', 'read')
-  writeAhead('b', 'two')
+  writePipelined('b', 'two')
   await log.clock.run(1000)
   answer('a', 'later read')
   const unavailable = COORDINATOR_NOT_AVAILABLE
@@ -207,21 +207,21 @@ test('while a pipelined write is stalled, requests fail and nothing more is writ
 })
 
 test('a closing shard fails requests that wait for a batch, even one that is not appended yet', () => {
-  writeAhead('a', 'one')
-  writeAhead('a', 'two')
+  writePipelined('a', 'one')
+  writePipelined('a', 'two')
   shard.close()
   expect(trace).toEqual(['one', 'two', NOT_COORDINATOR, NOT_COORDINATOR])
 })
 
 test('split records are accepted together or not at all', async () => {
   const large = 'x'.repeat(400_000)
-  expect(shard.writeAhead('a', ['head', large, large.repeat(3)], () => true)).toBe(
+  expect(shard.writePipelined('a', ['head', large, large.repeat(3)], () => true)).toBe(
     MESSAGE_TOO_LARGE,
   )
   expect(trace).toEqual([])
   const refusals = [NONE, NOT_ENOUGH_REPLICAS]
   log.faults.refuse = () => refusals.shift() ?? NONE
-  shard.writeAhead('a', [large, large, large], () => true)
+  shard.writePipelined('a', [large, large, large], () => true)
   await log.clock.run(1)
   expect([batchSizes(), trace.at(-1)]).toEqual([[1], 'lost'])
 })

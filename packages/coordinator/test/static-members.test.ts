@@ -58,7 +58,7 @@ test('the old id of a static member is fenced everywhere', async () => {
     await world.heartbeat(old),
     (await world.sync(old)).errorCode,
     (await world.join(old)).errorCode,
-    await world.commit(1, { ...old, knowsGroupIdNotFound: true }),
+    await world.commit(1, { ...old, supportsMemberEpoch: true }),
     (await world.leave([old])).members[0]?.errorCode,
   ]
   expect(new Set(codes)).toEqual(new Set([errorCodes.FENCED_INSTANCE_ID]))

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { beforeEach, expect, test } from 'vitest'
-import { pendingCommitsMax, pendingOffsetsMax } from '../src/config.ts'
+import { pendingAppendsMax, pendingOffsetsMax } from '../src/config.ts'
 import { commitCode, committing, deletedOrders, marking, transacting } from './requests.ts'
 import { joinedPair, stableGroup, World } from './world.ts'
 
@@ -249,7 +249,7 @@ test('a commit of many offsets is one batch, and pending offsets are bounded (bo
 
 test('markers count towards the bound on what waits for the log', async () => {
   world.log.faults.delayMs = () => null
-  for (let each = 0; each < pendingCommitsMax; each++)
+  for (let each = 0; each < pendingAppendsMax; each++)
     void world.coordinator.commitOffsets(committing(each))
   expect(await end(true)).toBe(errorCodes.NOT_ENOUGH_REPLICAS)
 })

@@ -1,16 +1,16 @@
 import { concatBytes, type LogEvent, must, Prng, uuidFromBytes } from '@trimaran/common'
-import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks, SimClock } from '@trimaran/common/testing/sim-clock'
 import {
   decodeBatch,
   encodeMarkerBatch,
   errorCodes,
   forEachBatch,
   readBatchHeader,
-  stampBatch,
+  assignOffsetAndEpoch,
 } from '@trimaran/protocol'
 import { decodeGroupRecord, type GroupRecord } from '../src/group/records.ts'
 import {
-  type Appending,
+  type AppendOutcomeOrPromise,
   type AppendOutcome,
   type GroupConfig,
   GroupCoordinator,
@@ -80,7 +80,7 @@ export class SimLog {
     this.highWatermark = Math.min(options.knownTo ?? this.highWatermark, this.highWatermark)
     this.leader = node
     this.epoch++
-    for (const { settle: done } of this.waiting.splice(0)) done({ kind: 'lost' })
+    for (const { settle: done } of this.waiting.splice(0)) done({ kind: 'unknown' })
     return this.epoch
   }
 
@@ -99,7 +99,7 @@ export class SimLog {
   }
 
   put(bytes: Uint8Array, baseOffset: number = this.endOffset()): void {
-    stampBatch(bytes, 0, baseOffset, this.epoch)
+    assignOffsetAndEpoch(bytes, 0, baseOffset, this.epoch)
     forEachBatch(bytes, header => {
       this.batches.push({ baseOffset, endOffset: header.lastOffset + 1, bytes })
     })
@@ -115,11 +115,11 @@ export class SimLog {
     }
   }
 
-  #append(node: number, epoch: number, batch: Uint8Array): Appending {
-    if (this.leader !== node || this.epoch !== epoch) return { kind: 'lost' }
+  #append(node: number, epoch: number, batch: Uint8Array): AppendOutcomeOrPromise {
+    if (this.leader !== node || this.epoch !== epoch) return { kind: 'unknown' }
     const errorCode =
       batch.length > messageBytesMax ? errorCodes.MESSAGE_TOO_LARGE : this.faults.refuse()
-    if (errorCode !== errorCodes.NONE) return { kind: 'refused', errorCode }
+    if (errorCode !== errorCodes.NONE) return { kind: 'rejected', errorCode }
     this.#abortOlderEpoch(batch)
     const baseOffset = this.endOffset()
     this.put(batch, baseOffset)
@@ -317,7 +317,7 @@ export class World {
   async wait<T>(promise: Promise<T>, maxMs = 600_000): Promise<T> {
     let outcome: { readonly value: T } | undefined
     void promise.then(value => (outcome = { value }))
-    await settled()
+    await flushMicrotasks()
     for (let leftMs = maxMs; outcome === undefined && leftMs > 0; leftMs -= 5)
       await this.clock.run(5)
     return must(outcome, 'an answer in time').value

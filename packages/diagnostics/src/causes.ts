@@ -68,7 +68,7 @@ function findNewest<Item>(
   return items.slice(Math.max(0, end - lookBackMax), end).findLast(test)
 }
 
-export class Causes {
+export class CauseInference {
   readonly #conditionsByKind: ReadonlyMap<ConditionKind, readonly Condition[]>
   readonly #events: ReadonlyMap<string, readonly HistoryEvent[]>
   readonly #startEventByEnd = new Map<EventId, EventId>()

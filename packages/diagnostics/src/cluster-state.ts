@@ -13,7 +13,7 @@ import type {
 import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { EventHistory } from './event-history.ts'
-import { sortedUnique, isInternal } from './words.ts'
+import { sortedUnique, isInternalTopic } from './words.ts'
 
 /** The input of each health rule. */
 export interface ClusterState {
@@ -36,7 +36,7 @@ export interface ClusterState {
 }
 
 export const activeConditions = ({ conditions }: EventHistory, kind: ConditionKind): Condition[] =>
-  conditions.open.filter(each => each.kind === kind)
+  conditions.active.filter(each => each.kind === kind)
 
 export const partitionsWhere = (
   { topics }: HealthSnapshot,
@@ -81,7 +81,7 @@ function findRejectingWrites(snapshot: HealthSnapshot): TopicPartitions[] {
     (each, { name, minInSync }) =>
       isUnderMinIsr(each, minInSync) ||
       (each.leader >= 0 &&
-        !isInternal(name) &&
+        !isInternalTopic(name) &&
         each.isr.some(
           id =>
             full.has(id) ||
@@ -93,8 +93,8 @@ function findRejectingWrites(snapshot: HealthSnapshot): TopicPartitions[] {
 export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapshot): ClusterState {
   const { voters = [], hasLeader = true, missing = [] } = snapshot.quorum ?? {}
   const nodesWithOutage = new Set(activeConditions(history, 'nodeDown').map(({ node }) => node))
-  const isDown = ({ id, answers }: NodeSnapshot): boolean =>
-    answers !== true && (nodesWithOutage.has(id) || missing.includes(id))
+  const isDown = ({ id, isResponsive }: NodeSnapshot): boolean =>
+    isResponsive !== true && (nodesWithOutage.has(id) || missing.includes(id))
   const downVoters = snapshot.nodes.filter(each => voters.includes(each.id) && isDown(each))
   // A leader that has lost its majority takes a few seconds to notice.
   const lacksQuorum = !hasLeader || (voters.length > 0 && downVoters.length * 2 >= voters.length)
@@ -103,7 +103,7 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
   const downNodes = snapshot.nodes
     .filter(
       each =>
-        each.isFenced || (each.answers === null ? isDown(each) : lacksQuorum && !each.answers),
+        each.isFenced || (each.isResponsive === null ? isDown(each) : lacksQuorum && !each.isResponsive),
     )
     .map(({ id }) => id)
   const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>

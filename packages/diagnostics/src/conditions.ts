@@ -84,7 +84,7 @@ export class Conditions {
     }
   }
 
-  get open(): Condition[] {
+  get active(): Condition[] {
     return [...this.#affectedCounts.keys()]
   }
 
@@ -290,7 +290,7 @@ export class Conditions {
   }
 
   #endWhere(event: HistoryEvent, isEnded: (condition: Condition) => boolean): void {
-    if (!this.open.some(isEnded)) return
+    if (!this.active.some(isEnded)) return
     for (const topics of this.#activeByKey.values())
       for (const byPartition of topics.values())
         for (const [partition, condition] of byPartition)

@@ -1,7 +1,7 @@
 /** Identifies the disk or log directory that a journal event concerns, and names it in messages. */
 import type { NodeId } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
-import { abbreviatedList, capital, displayName, nodes } from './words.ts'
+import { abbreviatedList, capitalizeFirst, displayName, formatNodeList } from './words.ts'
 
 export interface NodeDisk {
   readonly node: NodeId
@@ -37,7 +37,7 @@ export const diskName = ({ node, path }: NodeDisk): string =>
 export function diskStateText(disks: readonly NodeDisk[], state: string): string {
   const subject =
     disks.length > 1 && disks.every(({ path }) => path === null)
-      ? `the disks of ${nodes(disks.map(({ node }) => node))}`
+      ? `the disks of ${formatNodeList(disks.map(({ node }) => node))}`
       : abbreviatedList(disks.map(diskName))
-  return `${capital(subject)} ${disks.length === 1 ? 'is' : 'are'} ${state}.`
+  return `${capitalizeFirst(subject)} ${disks.length === 1 ? 'is' : 'are'} ${state}.`
 }

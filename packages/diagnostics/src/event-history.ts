@@ -3,7 +3,7 @@
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { detectNodeOutages, affectedNodeOf, type HistoryEvent } from './node-outages.ts'
-import { Causes } from './causes.ts'
+import { CauseInference } from './causes.ts'
 import { Conditions } from './conditions.ts'
 import { diskOf } from './disk-names.ts'
 import { causesFirst, mergeJournals } from './merge.ts'
@@ -43,7 +43,7 @@ export class EventHistory {
     const byId = new Map(ordered.map(event => [event.id, event]))
     const ids = new Set(events.map(({ id }) => id))
     this.conditions = new Conditions(events)
-    const causes = new Causes(events, this.conditions.all)
+    const causes = new CauseInference(events, this.conditions.all)
     const linked = events.map((event): HistoryEvent => {
       // A completed rebalance inherits the cause of the event that started it.
       const first = replacedBy.get(event.cause ?? '') === event.id && byId.get(event.cause ?? '')

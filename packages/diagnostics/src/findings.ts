@@ -3,18 +3,18 @@
  * on clients and lists the journal events behind it.
  */
 import { recordsLost } from './findings/data-loss.ts'
-import { diskFull, diskHung, slowDisk, soonFull } from './findings/disks.ts'
-import type { HealthRule, Finding, Rule } from './findings/finding.ts'
+import { diskFull, diskHung, slowDisk, diskAlmostFull } from './findings/disks.ts'
+import type { HealthRule, Finding, HealthRuleName } from './findings/finding.ts'
 import { offline } from './findings/offline.ts'
 import { logDirOffline } from './findings/offline-log-dirs.ts'
-import { hangingTransactions, retention, stalledGroups } from './findings/records.ts'
-import { corrupt, quarantined } from './findings/replicas.ts'
+import { hangingTransactions, retentionDeletions, stalledGroups } from './findings/records.ts'
+import { corruptReplicas, quarantinedRecords } from './findings/replicas.ts'
 import {
   isolatedNode,
   reducedRedundancy,
   noQuorum,
   unresponsiveNodes,
-  warning,
+  nodeWarnings,
   writesRejected,
 } from './findings/service.ts'
 import { tierConflict, tierFailing, tierLag, tierUnavailable } from './findings/tier.ts'
@@ -22,7 +22,7 @@ import type { Remedies } from './remedies.ts'
 import type { ClusterState } from './cluster-state.ts'
 
 /** In order of precedence. */
-const rules: Readonly<Record<Rule, HealthRule>> = {
+const rules: Readonly<Record<HealthRuleName, HealthRule>> = {
   cutOff: isolatedNode,
   recordsLost,
   noQuorum,
@@ -30,8 +30,8 @@ const rules: Readonly<Record<Rule, HealthRule>> = {
   offline,
   writesRefused: writesRejected,
   logDirOffline,
-  corrupt,
-  quarantined,
+  corrupt: corruptReplicas,
+  quarantined: quarantinedRecords,
   unanswered: unresponsiveNodes,
   diskFull,
   tierUnavailable,
@@ -39,15 +39,15 @@ const rules: Readonly<Record<Rule, HealthRule>> = {
   hanging: hangingTransactions,
   stuck: stalledGroups,
   tierFailing,
-  soonFull,
+  soonFull: diskAlmostFull,
   slowDisk,
-  retention,
+  retention: retentionDeletions,
   fragile: reducedRedundancy,
   tierLag,
-  warning,
+  warning: nodeWarnings,
 }
 
-export const ruleNames = Object.keys(rules) as Rule[]
+export const ruleNames = Object.keys(rules) as HealthRuleName[]
 
 export type HealthStatus = 'healthy' | 'unhealthy' | 'unknown'
 

@@ -10,7 +10,7 @@ export interface HealthSnapshot {
   /**
    * The node through which the cluster is observed, for example the one that serves the console.
    */
-  readonly via: NodeId | null
+  readonly viaNodeId: NodeId | null
   readonly nodes: readonly NodeSnapshot[]
   /** Null if the cluster does not describe its quorum to the caller. */
   readonly quorum: QuorumSnapshot | null
@@ -43,7 +43,7 @@ export interface NodeSnapshot {
    * Whether the node responded. Null for a node that was not queried, such as a controller without
    * a client listener.
    */
-  readonly answers: boolean | null
+  readonly isResponsive: boolean | null
   readonly unchecked: UncheckedReason | null
   /** False if the node reports that it has no contact with a quorum leader. */
   readonly hasController: boolean
@@ -104,9 +104,9 @@ export interface PartitionSnapshot {
   /** The replicas in an offline log directory. It may include those of fenced nodes. */
   readonly offlineReplicas?: readonly NodeId[]
   /** The leader's own report, for callers that are not authorized to read `minInSync`. */
-  readonly isBelowMinimum?: boolean
+  readonly isReportedUnderMinIsr?: boolean
   /** Why the controller elects no leader, as last reported to each replica (`ElectionBlocker`). */
-  readonly blockers?: readonly { readonly reason: string; readonly nodes: readonly NodeId[] }[]
+  readonly electionBlockers?: readonly { readonly reason: string; readonly nodes: readonly NodeId[] }[]
 }
 
 /**

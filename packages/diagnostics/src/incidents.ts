@@ -8,7 +8,7 @@ import { describeEvent, type Severity, type EventDescription } from './sentences
 import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
 import { sortedUnique } from './words.ts'
 
-export interface Step extends EventDescription {
+export interface IncidentStep extends EventDescription {
   readonly event: HistoryEvent
   /** The root cause has depth 0. */
   readonly depth: number
@@ -35,7 +35,7 @@ export interface Incident {
   readonly tellers: readonly NodeId[]
   readonly eventCount: number
   /** The tree in depth-first order: each step is followed by its effects. */
-  readonly steps: readonly Step[]
+  readonly steps: readonly IncidentStep[]
 }
 
 /** The topic, node or group to filter by. */
@@ -44,7 +44,7 @@ export type Subject =
   | { readonly node: NodeId }
   | { readonly group: string }
 
-export interface Selection {
+export interface IncidentFilter {
   /** Selects the events about this subject, together with their causes. */
   readonly about?: Subject | undefined
   /** Selects the incidents that were active at or after this time. */
@@ -69,13 +69,13 @@ const stepsMax = 200
 /** Returns the incidents, sorted by start time. */
 export function buildIncidents(
   events: EventHistory | Iterable<ClusterEvent>,
-  { about, sinceMs = -Infinity, event: selectedEventId }: Selection = {},
+  { about, sinceMs = -Infinity, event: selectedEventId }: IncidentFilter = {},
 ): Incident[] {
   const history = toEventHistory(events)
   const selected = about === undefined ? history.events : withCauses(history, about)
   const rootByEvent = new Map<EventId, EventId>()
   for (const { id, cause } of selected) rootByEvent.set(id, rootByEvent.get(cause ?? '') ?? id)
-  const ongoing = new Set(history.conditions.open.map(({ event }) => event.id))
+  const ongoing = new Set(history.conditions.active.map(({ event }) => event.id))
   const retainedIds = new Set(history.chainOf(selectedEventId ?? '').map(({ id }) => id))
   return [...Map.groupBy(selected, ({ id }) => rootByEvent.get(id) ?? id)]
     .filter(([id, members]) =>
@@ -117,7 +117,7 @@ function buildIncident(
 ): Incident {
   const root = members[0] as HistoryEvent
   const effects = Map.groupBy(members.slice(1), ({ cause }) => cause)
-  const steps: Step[] = []
+  const steps: IncidentStep[] = []
   const stack = [{ events: [root], depth: 0, omitted: 0 }]
   for (let next = stack.pop(); next !== undefined; next = stack.pop()) {
     const { events, depth, omitted } = next
@@ -130,7 +130,7 @@ function buildIncident(
     )
     for (const row of rows.reverse()) stack.push({ ...row, depth: depth + 1 })
   }
-  const main = (steps.find(({ severity }) => severity === 'bad') ?? steps[0]) as Step
+  const main = (steps.find(({ severity }) => severity === 'bad') ?? steps[0]) as IncidentStep
   const worst = Math.max(...steps.map(({ severity }) => severities.indexOf(severity)))
   return {
     id: root.id,
@@ -148,7 +148,7 @@ function buildIncident(
   }
 }
 
-export const buildStep = (event: HistoryEvent, depth: number, isOngoing: boolean): Step => ({
+export const buildStep = (event: HistoryEvent, depth: number, isOngoing: boolean): IncidentStep => ({
   ...describeEvent(event),
   event,
   depth,

@@ -11,7 +11,7 @@ import { toEventHistory, type EventHistory, type HistoryEvent } from './event-hi
 import { sortedUnique, toClause, formatNumber, displayName, partitionCount } from './words.ts'
 
 /** A point in time. */
-export interface Mark {
+export interface TimelineMarker {
   readonly eventId: EventId
   readonly time: number
   readonly label: string
@@ -21,20 +21,20 @@ export interface Mark {
 /**
  * The duration of a condition. Spans in a lane may overlap, and are sorted by ascending severity.
  */
-export interface Span extends Mark {
+export interface TimelineSpan extends TimelineMarker {
   /** Null while the condition is active. */
   readonly endMs: number | null
 }
 
-export interface Lane {
+export interface TimelineLane {
   readonly key: string
   readonly name: string
-  readonly spans: readonly Span[]
+  readonly spans: readonly TimelineSpan[]
   /** Events shown as points on the timeline. */
-  readonly marks: readonly Mark[]
+  readonly marks: readonly TimelineMarker[]
 }
 
-export interface LaneOptions {
+export interface TimelineOptions {
   readonly sinceMs?: number | undefined
   readonly untilMs?: number | undefined
   readonly about?: Subject | undefined
@@ -64,10 +64,10 @@ const outageLabels = {
 
 type LaneItem<Item> = readonly [lane: string, item: Item]
 
-export function buildLanes(
+export function buildTimelineLanes(
   events: EventHistory | Iterable<ClusterEvent>,
-  options: LaneOptions = {},
-): Lane[] {
+  options: TimelineOptions = {},
+): TimelineLane[] {
   const { sinceMs = -Infinity, untilMs = Infinity, about } = options
   const history = toEventHistory(events)
   // Node and quorum events are relevant to every subject.
@@ -102,7 +102,7 @@ export function buildLanes(
 }
 
 /** Returns one span per quorum leader epoch. */
-function leaderEpochSpans({ events }: EventHistory): LaneItem<Span>[] {
+function leaderEpochSpans({ events }: EventHistory): LaneItem<TimelineSpan>[] {
   const elections = events.filter(event => event.kind === 'quorum.leader')
   return elections.map(({ id, time, facts }, at) => [
     'quorum',
@@ -116,7 +116,7 @@ function leaderEpochSpans({ events }: EventHistory): LaneItem<Span>[] {
   ])
 }
 
-function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<Span> {
+function toLaneSpan({ kind, node, event, endMs }: Condition): LaneItem<TimelineSpan> {
   const count = formatNumber(partitionCount(event.about.topics))
   const nodeLane = `node-${node}`
   const [lane, label] = {
@@ -147,7 +147,7 @@ const markLanes: readonly (readonly [RegExp, string | null])[] = [
   [/^(topic|config|acl|user|quota|token|election)\.|^broker\.unregistered$/, 'changes'],
 ]
 
-function toLaneMarks(event: HistoryEvent): LaneItem<Mark>[] {
+function toLaneMarks(event: HistoryEvent): LaneItem<TimelineMarker>[] {
   const found = markLanes.find(([kinds]) => kinds.test(event.kind))
   if (found === undefined) return []
   const { sentence, severity } = describeEvent(event)

@@ -3,7 +3,7 @@
  * independent of the server, because the CLI also uses it for other Kafka clusters. A replica is
  * complete if it has every committed record.
  */
-import { type BrokerId, type Offset, shellWord } from '@trimaran/common'
+import { type BrokerId, type Offset, shellQuote } from '@trimaran/common'
 import { capitalize, formatList, formatNodes } from '@trimaran/common/format'
 import { formatNumber } from '@trimaran/common/tool'
 import type { ElectionBlocker } from '@trimaran/metadata'
@@ -24,11 +24,11 @@ export interface LeaderlessPartition {
   /** False if there is no active controller, in which case no leader can be elected. */
   readonly hasController?: boolean
   /** The replicas that their nodes have reported. */
-  readonly replicaReports: readonly KnownReplica[]
+  readonly replicaReports: readonly ReportedReplica[]
 }
 
 /** A node's report of its own replica, available even without contact with the controller. */
-export interface KnownReplica {
+export interface ReportedReplica {
   readonly nodeId: BrokerId
   /** Absent if only the size is known, as over the Kafka protocol. */
   readonly logEndOffset?: Offset
@@ -116,7 +116,7 @@ export function explainCorruptLeader(
 }
 
 /** Explains a partition from what nodes report on /status; null if it has a leader. */
-export function explainStatus(options: {
+export function explainLeaderlessFromStatus(options: {
   readonly partition: Omit<LeaderlessPartition, 'liveBrokers' | 'replicaReports'> & {
     readonly leader: BrokerId
   }
@@ -126,7 +126,7 @@ export function explainStatus(options: {
     readonly inControlledShutdown: boolean
   }[]
   readonly hasController: boolean
-  readonly replicaReports: readonly KnownReplica[]
+  readonly replicaReports: readonly ReportedReplica[]
   readonly bootstrapServers: string
 }): LeaderlessReport | null {
   const { partition, brokers, bootstrapServers, ...known } = options
@@ -197,9 +197,9 @@ function electCommand(
 ): string {
   return [
     'trimaran elect --type unclean --topic',
-    shellWord(topic),
+    shellQuote(topic),
     ...(partition === null ? [] : [`--partition ${partition}`]),
-    ...(bootstrapServers === null ? [] : [`-b ${shellWord(bootstrapServers)}`]),
+    ...(bootstrapServers === null ? [] : [`-b ${shellQuote(bootstrapServers)}`]),
   ].join(' ')
 }
 
@@ -437,7 +437,7 @@ function describeElectionEffect(partition: LeaderlessPartition, loss: string): s
 const findReplica = (
   { replicaReports }: LeaderlessPartition,
   id: BrokerId,
-): KnownReplica | undefined => replicaReports.find(({ nodeId }) => nodeId === id)
+): ReportedReplica | undefined => replicaReports.find(({ nodeId }) => nodeId === id)
 
 /** Returns null if it is unknown whether the replica has records. */
 function hasRecords(partition: LeaderlessPartition, id: BrokerId): boolean | null {
@@ -458,7 +458,7 @@ function otherReplicasText(partition: LeaderlessPartition, except: readonly Brok
   return descriptions.length === 0 ? '' : ` ${capitalize(formatList(descriptions))}.`
 }
 
-function replicaContentText({ logEndOffset, sizeBytes, missingCount = 0 }: KnownReplica): string {
+function replicaContentText({ logEndOffset, sizeBytes, missingCount = 0 }: ReportedReplica): string {
   if (missingCount > 0) return `a replica that is missing ${missingOffsetsText(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined

@@ -1,6 +1,6 @@
 /** Merges the events of several nodes into one ordered list. */
 import type { ClusterEvent, EventId } from '@trimaran/common'
-import { lastTimeOf, offsetOf } from '@trimaran/journal/file-format'
+import { lastTimeOf, metadataOffsetOf } from '@trimaran/journal/file-format'
 
 interface Linked {
   readonly id: EventId
@@ -15,7 +15,7 @@ function sequencePositionOf(
   id: EventId,
 ): readonly [sequence: string, major: number, minor: number] {
   const dot = id.lastIndexOf('.')
-  const offset = offsetOf(id)
+  const offset = metadataOffsetOf(id)
   return [offset === null ? id.slice(0, dot) : 'm', offset ?? 0, Number(id.slice(dot + 1))]
 }
 

@@ -17,7 +17,7 @@ export const isUnderReplicated = ({ isr, replicas }: Partition): boolean =>
 export const isUnderMinIsr = (partition: Partition, minInSync: number | null): boolean =>
   partition.leader >= 0 &&
   isUnderReplicated(partition) &&
-  (minInSync === null ? partition.isBelowMinimum === true : partition.isr.length < minInSync)
+  (minInSync === null ? partition.isReportedUnderMinIsr === true : partition.isr.length < minInSync)
 
 /** True if the partition accepts `acks=all` now, but not after one more failure. */
 export const isAtMinIsr = (partition: Partition, minInSync: number | null): boolean =>

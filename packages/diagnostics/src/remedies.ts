@@ -1,6 +1,6 @@
 /** Suggested fixes, with commands that match how the cluster was started. */
 import type { NodeId } from '@trimaran/common'
-import { printableWord } from '@trimaran/common/printable'
+import { printableShellQuote } from '@trimaran/common/printable'
 import { diskName, diskOf, type NodeDisk, type OfflineLogDir } from './disk-names.ts'
 import type { HistoryEvent } from './event-history.ts'
 import { findLinkRejection, activeConditions, type ClusterState } from './cluster-state.ts'
@@ -20,11 +20,11 @@ export interface RemedyContext {
   /** The `--dir` of `trimaran cluster`, if it needs one. */
   readonly directory?: string | undefined
   /** The arguments that select the cluster in a client command, such as `-b` and an address. */
-  readonly clientWords?: readonly string[] | undefined
+  readonly connectionArgs?: readonly string[] | undefined
 }
 
 const formatCommand = (words: readonly (string | number)[]): string =>
-  words.map(word => printableWord(String(word))).join(' ')
+  words.map(word => printableShellQuote(String(word))).join(' ')
 
 export class Remedies {
   readonly #cluster: ClusterState
@@ -41,7 +41,7 @@ export class Remedies {
     name: string | null,
     ...options: readonly (string | number)[]
   ): string {
-    const words = [...options, ...(this.#context.clientWords ?? [])]
+    const words = [...options, ...(this.#context.connectionArgs ?? [])]
     const rest =
       name === null ? words : name.startsWith('-') ? [...words, '--', name] : [name, ...words]
     return formatCommand(['trimaran', ...subcommand.split(' '), ...rest])
@@ -118,7 +118,7 @@ export class Remedies {
       return [{ text: `Resume node ${node}.`, command: this.#nodeCommand('resume', node) }]
     if (
       failureMode !== 'silent' &&
-      snapshot.nodes.some(({ id, answers }) => id === node && answers === true)
+      snapshot.nodes.some(({ id, isResponsive }) => id === node && isResponsive === true)
     )
       return [
         {
@@ -142,7 +142,7 @@ export class Remedies {
     const setting =
       id === null
         ? "replaced.log.dir.ids set to the directory id from the node's log"
-        : `replaced.log.dir.ids=${printableWord(id)}`
+        : `replaced.log.dir.ids=${printableShellQuote(id)}`
     return [
       {
         text: `Repair or mount ${diskName(dir)}, then restart the node. Its log has the error.`,

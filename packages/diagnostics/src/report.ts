@@ -4,12 +4,12 @@
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { printableLines } from '@trimaran/common/printable'
-import { buildIncidents, type Incident, type Selection, type Step } from './incidents.ts'
-import { buildLanes, type Lane, type Mark } from './lanes.ts'
+import { buildIncidents, type Incident, type IncidentFilter, type IncidentStep } from './incidents.ts'
+import { buildTimelineLanes, type TimelineLane, type TimelineMarker } from './lanes.ts'
 import { reportStyle } from './report-style.ts'
 import type { Severity } from './sentences.ts'
 import { toEventHistory, type EventHistory } from './event-history.ts'
-import { counted, duration, formatNumber } from './words.ts'
+import { pluralize, formatDuration, formatNumber } from './words.ts'
 
 export interface ReportTable {
   readonly title: string
@@ -17,7 +17,7 @@ export interface ReportTable {
   readonly rows: readonly (readonly string[])[]
 }
 
-export interface Report extends Pick<Selection, 'about'> {
+export interface Report extends Pick<IncidentFilter, 'about'> {
   /** For example `Chaos run leader-kill, seed 7`. */
   readonly title: string
   readonly headline: string
@@ -89,7 +89,7 @@ export function renderReport(report: Report): string {
   )
   const incidents = all.slice(-incidentsMax)
   const shown = new Set(incidents.flatMap(({ steps }) => steps.map(({ event }) => event.id)))
-  const period = `${formatTimestamp(sinceMs).slice(0, 19)} UTC, for ${duration(untilMs - sinceMs)}`
+  const period = `${formatTimestamp(sinceMs).slice(0, 19)} UTC, for ${formatDuration(untilMs - sinceMs)}`
   const omittedCount = all.length - incidents.length
   return markup`<!doctype html>
 <html lang="en">
@@ -105,9 +105,9 @@ export function renderReport(report: Report): string {
 ${paragraphs.map(text => markup`<p class="lead">${text}</p>`)}
 </header>
 ${figures.length > 0 && markup`<dl class="card figures">${figures.map(([label, value, isBad]) => markup`<div><dt>${label}</dt><dd class="${isBad === true && 'bad'}">${value}</dd></div>`)}</dl>`}
-${renderTimeline(buildLanes(history, report), report, shown)}
+${renderTimeline(buildTimelineLanes(history, report), report, shown)}
 ${tables.map(renderTable)}
-<section class="card"><h2>What happened <small>${counted(all.length, 'incident')}, times in UTC${omittedCount > 0 && `; the first ${formatNumber(omittedCount)} are omitted`}</small></h2>
+<section class="card"><h2>What happened <small>${pluralize(all.length, 'incident')}, times in UTC${omittedCount > 0 && `; the first ${formatNumber(omittedCount)} are omitted`}</small></h2>
 ${incidents.map(renderIncident)}
 </section>
 </main>
@@ -116,14 +116,14 @@ ${incidents.map(renderIncident)}
 }
 
 function renderTimeline(
-  lanes: readonly Lane[],
+  lanes: readonly TimelineLane[],
   { sinceMs, untilMs }: Report,
   shown: ReadonlySet<EventId>,
 ): Markup {
   const spanMs = Math.max(untilMs - sinceMs, 1)
   const percentAt = (timeMs: number): number =>
     Math.min(Math.max((timeMs - sinceMs) / spanMs, 0), 1) * 100
-  const item = ({ eventId, time, label, severity }: Mark, endMs: number | null): Markup => {
+  const item = ({ eventId, time, label, severity }: TimelineMarker, endMs: number | null): Markup => {
     const width = endMs !== null && `;width:${(percentAt(endMs) - percentAt(time)).toFixed(2)}%`
     const tooltip = `${formatTimeOfDay(time)} ${label}`
     const link = shown.has(eventId) && markup` href="#${eventId}" aria-label="${tooltip}"`
@@ -155,7 +155,7 @@ function renderStep({
   isOngoing,
   omitted,
   ...description
-}: Step): Markup {
+}: IncidentStep): Markup {
   const more = Object.entries({
     Rule: description.rule,
     Lost: description.loss,

@@ -3,10 +3,10 @@
  * cause with the tree of its effects, and a step is one journal event in that tree.
  */
 import type { ClusterEvent } from '@trimaran/common'
-import { buildIncidents, type Incident, type Selection, type Step } from './incidents.ts'
+import { buildIncidents, type Incident, type IncidentFilter, type IncidentStep } from './incidents.ts'
 import type { Severity } from './sentences.ts'
 import type { EventHistory } from './event-history.ts'
-import { toClause, counted, duration, formatNumber } from './words.ts'
+import { toClause, pluralize, formatDuration, formatNumber } from './words.ts'
 
 export interface TextStyle {
   readonly columns?: number
@@ -41,7 +41,7 @@ const indentedDepthMax = 8
 const relativeTimeMaxMs = 10_000
 
 /** Renders steps as a tree: time, sentence, and the detail aligned to the right. */
-export function treeLines(steps: readonly Step[], style: TextStyle = {}): string[] {
+export function treeLines(steps: readonly IncidentStep[], style: TextStyle = {}): string[] {
   const { columns = 80, clock = utcClock, paint = text => text } = style
   const baseTimes: number[] = []
   return steps.flatMap(step => {
@@ -49,7 +49,7 @@ export function treeLines(steps: readonly Step[], style: TextStyle = {}): string
     const baseTime = baseTimes[step.depth - 1] ?? Infinity
     const isNear = time >= baseTime && time - baseTime < relativeTimeMaxMs
     baseTimes[step.depth] = isNear ? baseTime : time
-    const when = (isNear ? `+${duration(time - baseTime)}` : clock(time)).padStart(timeWidth)
+    const when = (isNear ? `+${formatDuration(time - baseTime)}` : clock(time)).padStart(timeWidth)
     const depth = Math.min(step.depth, indentedDepthMax)
     const branch = depth === 0 ? '' : `${'  '.repeat(depth - 1)}└ `
     const margin = ' '.repeat(timeWidth + 2 + branch.length)
@@ -94,11 +94,11 @@ export function incidentLines(incidents: readonly Incident[], style: TextStyle =
 /** Renders the latest incidents with their causes, in 80 columns. Empty if there are no events. */
 export function renderIncidents(
   events: EventHistory | Iterable<ClusterEvent>,
-  options: TextStyle & Selection & { readonly incidentsMax?: number } = {},
+  options: TextStyle & IncidentFilter & { readonly incidentsMax?: number } = {},
 ): string {
   const incidents = buildIncidents(events, options)
   const shown = incidents.slice(-(options.incidentsMax ?? incidents.length))
   const omittedCount = incidents.length - shown.length
-  const note = omittedCount === 0 ? [] : [`(${counted(omittedCount, 'earlier incident')} omitted)`]
+  const note = omittedCount === 0 ? [] : [`(${pluralize(omittedCount, 'earlier incident')} omitted)`]
   return [...note, ...incidentLines(shown, options)].join('\n')
 }

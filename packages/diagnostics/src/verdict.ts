@@ -5,14 +5,14 @@
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { affectedNodeOf, type NodeOutage } from './node-outages.ts'
-import { offsetOf } from '@trimaran/journal/file-format'
+import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { collectFindings, deriveHealthStatus, type HealthStatus } from './findings.ts'
-import { rackRiskText, failureRiskText, type Finding, type Rule } from './findings/finding.ts'
+import { rackRiskText, failureRiskText, type Finding, type HealthRuleName } from './findings/finding.ts'
 import { offlineLogDirsText } from './findings/offline-log-dirs.ts'
 import { diskOf, includesDisk } from './disk-names.ts'
 import { listUnchecked } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
-import { buildStep, mergeEvents, type Step } from './incidents.ts'
+import { buildStep, mergeEvents, type IncidentStep } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
 import { describeEvent, type Severity } from './sentences.ts'
 import { EventHistory, toEventHistory, type HistoryEvent } from './event-history.ts'
@@ -23,7 +23,7 @@ import {
   type ClusterState,
   findLinkRejection,
 } from './cluster-state.ts'
-import { toClause, counted, partitionCount, displayName } from './words.ts'
+import { toClause, pluralize, partitionCount, displayName } from './words.ts'
 
 export type { Remedy, RemedyContext } from './remedies.ts'
 
@@ -36,7 +36,7 @@ export interface HealthVerdict {
   /**
    * The first rule that applies. `well` means that none does, and `status` is healthy or unknown.
    */
-  readonly rule: Rule | 'well'
+  readonly rule: HealthRuleName | 'well'
   readonly severity: Severity
   /** Two or three words for the console's status bar. */
   readonly label: string
@@ -51,7 +51,7 @@ export interface HealthVerdict {
   readonly atMs: number
   readonly sinceMs: number | null
   /** The causal chain from the root cause to the symptom. */
-  readonly chain: readonly Step[]
+  readonly chain: readonly IncidentStep[]
   /** The incident that contains the chain. */
   readonly incidentId: EventId | null
   readonly remedies: readonly Remedy[]
@@ -99,7 +99,7 @@ function finalShutdownTime(
     history.events.filter(({ kind }) => kind === 'broker.fenced').map(({ cause }) => cause),
   )
   const downIds = new Set(outages.map(({ about }) => about.nodes?.[0]))
-  const areAllDown = events.every(({ id, node }) => offsetOf(id) !== null || downIds.has(node))
+  const areAllDown = events.every(({ id, node }) => metadataOffsetOf(id) !== null || downIds.has(node))
   // A node with a full disk may exit with an error during its shutdown.
   const stopping = new Set(
     events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => history.find(id)?.id),
@@ -126,14 +126,14 @@ const wasQuorumLossReported = (history: EventHistory, timeMs: number): boolean =
   activeConditions(history, 'noQuorum').some(({ event }) => event.time >= timeMs)
 
 /** These rules follow from a node being down, and add nothing to a more severe finding. */
-const impliedRules: ReadonlySet<Rule> = new Set(['fragile', 'unanswered'])
-const outageRules: ReadonlySet<Rule> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
+const impliedRules: ReadonlySet<HealthRuleName> = new Set(['fragile', 'unanswered'])
+const outageRules: ReadonlySet<HealthRuleName> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
 
 /** Returns true if `other` adds nothing to the first finding and its causal chain. */
 function isImplied(
   other: Finding,
   first: Finding,
-  chain: readonly Step[],
+  chain: readonly IncidentStep[],
   { downNodes }: ClusterState,
 ): boolean {
   // Neither an offline directory nor the object store explains a node that is down.
@@ -205,7 +205,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
 
 const remediesMax = 4
 /** These rules have no start time: their sentence includes it, or describes a single event. */
-const untimedRules: ReadonlySet<Rule> = new Set([
+const untimedRules: ReadonlySet<HealthRuleName> = new Set([
   'recordsLost',
   'hanging',
   'stuck',
@@ -247,7 +247,7 @@ function withoutFindings(
     why:
       total === 0
         ? null
-        : `${counted(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.`,
+        : `${pluralize(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.`,
     safe: null,
     risk: snapshot === null ? null : risks.filter(each => each !== null).join(' ') || null,
     atMs: nowMs,
@@ -260,10 +260,10 @@ function withoutFindings(
 }
 
 /** The last step summarizes all symptoms with the same kind and cause. */
-function causalChainTo(symptoms: readonly HistoryEvent[], history: EventHistory): Step[] {
+function causalChainTo(symptoms: readonly HistoryEvent[], history: EventHistory): IncidentStep[] {
   const [first] = symptoms
   if (first === undefined) return []
-  const ongoing = new Set(history.conditions.open.map(({ event }) => event.id))
+  const ongoing = new Set(history.conditions.active.map(({ event }) => event.id))
   const sameCause = symptoms.filter(
     each =>
       each.kind === first.kind && each.cause === first.cause && each.kind === 'writes.refused',
@@ -281,7 +281,7 @@ function causalChainTo(symptoms: readonly HistoryEvent[], history: EventHistory)
 
 const causesMax = 3
 const reasonLengthMax = 500
-const causedByNodeOutage: ReadonlySet<Rule> = new Set([
+const causedByNodeOutage: ReadonlySet<HealthRuleName> = new Set([
   'noQuorum',
   'offline',
   'writesRefused',
@@ -395,7 +395,7 @@ const repeatsFinding = ({ rule }: Finding, root: HistoryEvent, symptom: HistoryE
       !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
 
 /** The rules for which an operator may suspect data loss. */
-const rulesWithSafetyNote: ReadonlySet<Rule> = new Set([
+const rulesWithSafetyNote: ReadonlySet<HealthRuleName> = new Set([
   'writesRefused',
   'logDirOffline',
   'diskFull',
@@ -411,7 +411,7 @@ const rulesWithSafetyNote: ReadonlySet<Rule> = new Set([
 function dataSafetyText(
   { history, snapshot, downNodes, offline, lacksQuorum }: ClusterState,
   finding: Finding,
-  chain: readonly Step[],
+  chain: readonly IncidentStep[],
 ): string | null {
   const [root] = chain
   if (

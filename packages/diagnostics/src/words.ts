@@ -7,14 +7,14 @@ import { countInRanges } from '@trimaran/journal/partition-ranges'
 
 export { formatNumber }
 
-export const counted = (value: number, singular: string, plural = `${singular}s`): string =>
+export const pluralize = (value: number, singular: string, plural = `${singular}s`): string =>
   `${formatNumber(value)} ${value === 1 ? singular : plural}`
 
-export const listed = formatList
+export const joinWithAnd = formatList
 
 /** Lists the first items, and counts the others. */
 export const abbreviatedList = (items: readonly (string | number)[], max = 3): string =>
-  listed(
+  joinWithAnd(
     items.length > max
       ? [...items.slice(0, max), `${formatNumber(items.length - max)} more`]
       : items,
@@ -23,7 +23,7 @@ export const abbreviatedList = (items: readonly (string | number)[], max = 3): s
 export const sortedUnique = (ids: Iterable<number>): number[] =>
   [...new Set(ids)].sort((a, b) => a - b)
 
-export function nodes(ids: readonly NodeId[], word = 'and'): string {
+export function formatNodeList(ids: readonly NodeId[], word = 'and'): string {
   if (ids.length === 0) return 'no node'
   return formatNodes(sortedUnique(ids), word)
 }
@@ -36,7 +36,7 @@ export const displayName = (name: string, lengthMax = nameLengthMax): string =>
   printable(name.length > lengthMax ? `${name.slice(0, lengthMax - 1).toWellFormed()}…` : name)
 
 /** Capitalizes the first letter. Not for user-supplied names, which are case-sensitive. */
-export const capital = capitalize
+export const capitalizeFirst = capitalize
 
 const lowercasableFirstWord = /^(?:A|An|The|No|Nodes?|Groups?|Topics?|Log|Retention|Transaction) /
 
@@ -45,7 +45,7 @@ export const toClause = (sentence: string): string =>
   sentence.replace(lowercasableFirstWord, word => word.toLowerCase()).replace(/\.$/, '')
 
 /** Formats a duration as `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min` or `12 days`. */
-export function duration(ms: number): string {
+export function formatDuration(ms: number): string {
   if (ms < 999.5) return `${Math.max(0, Math.round(ms))} ms`
   if (ms < 9950) return `${Number((ms / 1000).toFixed(1))} s`
   const seconds = Math.round(ms / 1000)
@@ -62,24 +62,24 @@ const withRemainder = (large: string, rest: number, unit: string): string =>
   rest === 0 ? large : `${large} ${rest} ${unit}`
 
 /** Formats only the largest unit, for estimates. */
-export const roughDuration = (ms: number): string =>
-  duration(Math.max(1000, Math.round(ms / 1000) * 1000))
+export const formatApproximateDuration = (ms: number): string =>
+  formatDuration(Math.max(1000, Math.round(ms / 1000) * 1000))
     .split(' ', 2)
     .join(' ')
 
-export const sizeText = (bytes: number): string => formatBytes(Math.max(0, bytes), 'prose')
+export const formatSize = (bytes: number): string => formatBytes(Math.max(0, bytes), 'prose')
 
-export const isInternal = (topic: string): boolean => topic.startsWith('__')
+export const isInternalTopic = (topic: string): boolean => topic.startsWith('__')
 
 /** Sorts user topics before internal topics. */
 export const userTopicsFirst = <Topic extends { readonly name: string }>(
   topics: readonly Topic[],
-): Topic[] => topics.toSorted((a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)))
+): Topic[] => topics.toSorted((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
 
 export const partitionCount = (topics: readonly TopicPartitions[] = []): number =>
   topics.reduce((sum, { partitions: ranges = [] }) => sum + countInRanges(ranges), 0)
 
-export const topicNames = (topics: readonly TopicPartitions[] = [], max = 3): string =>
+export const formatTopicNames = (topics: readonly TopicPartitions[] = [], max = 3): string =>
   topics.length === 0
     ? 'a topic'
     : abbreviatedList(
@@ -94,14 +94,14 @@ const expandRanges = (ranges: readonly PartitionRange[]): number[] =>
   ranges.flatMap(([first, last]) => Array.from({ length: last - first + 1 }, (_, at) => first + at))
 
 /** Returns `orders-3`, `orders 0 and 1`, `8 partitions of orders` or `35 partitions`. */
-export function partitions(topics: readonly TopicPartitions[] = []): string {
+export function formatPartitions(topics: readonly TopicPartitions[] = []): string {
   const count = partitionCount(topics)
   const [only] = topics
-  if (count === 0) return topicNames(topics)
-  if (only === undefined || topics.length > 1) return counted(count, 'partition')
+  if (count === 0) return formatTopicNames(topics)
+  if (only === undefined || topics.length > 1) return pluralize(count, 'partition')
   const name = displayName(only.name)
-  if (count > numbersMax) return `${counted(count, 'partition')} of ${name}`
-  return `${name}${count === 1 ? '-' : ' '}${listed(expandRanges(only.partitions ?? []))}`
+  if (count > numbersMax) return `${pluralize(count, 'partition')} of ${name}`
+  return `${name}${count === 1 ? '-' : ' '}${joinWithAnd(expandRanges(only.partitions ?? []))}`
 }
 
 /** Like `formatPartitions`, followed by the singular or plural verb. */
@@ -111,16 +111,16 @@ export function partitionsWithVerb(
   plural: string,
 ): string {
   const count = partitionCount(topics) || (topics?.length ?? 0)
-  return `${partitions(topics)} ${count > 1 ? plural : singular}`
+  return `${formatPartitions(topics)} ${count > 1 ? plural : singular}`
 }
 
 /** Returns `clicks (8) · orders 1, 4 · 20 more topics`. */
-export function partitionList(topics: readonly TopicPartitions[] = [], max = 6): string {
+export function formatPartitionList(topics: readonly TopicPartitions[] = [], max = 6): string {
   const items = userTopicsFirst(topics).map(({ name, partitions: ranges = [] }) => {
     const count = countInRanges(ranges)
     if (count === 0) return displayName(name)
     return `${displayName(name)} ${count > 4 ? `(${formatNumber(count)})` : expandRanges(ranges).join(', ')}`
   })
-  const rest = items.length > max ? [counted(items.length - max, 'more topic')] : []
+  const rest = items.length > max ? [pluralize(items.length - max, 'more topic')] : []
   return [...items.slice(0, max), ...rest].join(' · ')
 }

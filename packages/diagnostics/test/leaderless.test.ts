@@ -2,20 +2,20 @@ import { uuidFromBytes } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import {
   explainLeaderless,
-  explainStatus,
+  explainLeaderlessFromStatus,
   leaderlessLines,
-  type KnownReplica,
+  type ReportedReplica,
   type LeaderlessPartition,
 } from '../src/leaderless.ts'
 import type { PartitionStatus } from '../../server/src/node/node-status.ts'
 
-const ends = (of: Readonly<Record<number, number>>): readonly KnownReplica[] =>
+const ends = (of: Readonly<Record<number, number>>): readonly ReportedReplica[] =>
   Object.entries(of).map(([id, logEndOffset]) => ({
     nodeId: Number(id),
     logEndOffset,
     sizeBytes: logEndOffset * 70,
   }))
-const sizes = (of: Readonly<Record<number, number>>): readonly KnownReplica[] =>
+const sizes = (of: Readonly<Record<number, number>>): readonly ReportedReplica[] =>
   Object.entries(of).map(([id, sizeBytes]) => ({ nodeId: Number(id), sizeBytes }))
 
 const orders = (what: Partial<LeaderlessPartition>): LeaderlessPartition => ({
@@ -211,7 +211,7 @@ test('handles the smaller /status of 0.1.0, and does not explain a partition tha
     local: null,
   }
   const explain = (partition: object) =>
-    explainStatus({
+    explainLeaderlessFromStatus({
       partition: partition as PartitionStatus,
       brokers: [],
       hasController: true,

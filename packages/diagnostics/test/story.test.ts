@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { lossEvidenceAt } from '../src/findings/unchecked.ts'
+import { dataLossEventFilter } from '../src/findings/unchecked.ts'
 import { mergeEvents } from '../../journal/src/merging.ts'
 import { buildIncidents } from '../src/incidents.ts'
-import { buildLanes } from '../src/lanes.ts'
+import { buildTimelineLanes } from '../src/lanes.ts'
 import { mergeJournals } from '../src/merge.ts'
 import { describeEvent } from '../src/sentences.ts'
 import { EventHistory } from '../src/event-history.ts'
@@ -84,7 +84,7 @@ function viewOf({
   })
   const isr = [1, 2, 3].filter(id => !down.includes(id))
   const partitions = [
-    { partition: 0, leader: 1, replicas: [1, 2, 3], isr, isBelowMinimum: false, ...partition },
+    { partition: 0, leader: 1, replicas: [1, 2, 3], isr, isReportedUnderMinIsr: false, ...partition },
   ]
   const quorum = { voters: [1, 2, 3], hasLeader }
   return {
@@ -191,7 +191,7 @@ describe('the event history', () => {
     events.push(joined(1, 62 * second), ...fencing(tell, 2, hour))
     expect(buildIncidents(events).map(each => each.isOngoing)).toEqual([false, true])
     expect(buildIncidents(events, { sinceMs: 2 * hour })).toHaveLength(1)
-    expect(buildLanes(events).find(({ name }) => name === 'Node 2').spans).toMatchObject([
+    expect(buildTimelineLanes(events).find(({ name }) => name === 'Node 2').spans).toMatchObject([
       { label: 'down', time: 0, endMs: 60 * second },
       { label: 'down', time: hour, endMs: null },
     ])
@@ -310,7 +310,7 @@ describe('the verdict', () => {
       facts,
     )
     expect(
-      evaluateRunningCluster(viewOf(), [stalled], { clientWords: ['-b', 'a:1'] }).remedies[0]
+      evaluateRunningCluster(viewOf(), [stalled], { connectionArgs: ['-b', 'a:1'] }).remedies[0]
         .command,
     ).toBe(String.raw`trimaran groups describe -b a:1 -- $'--x;\x1b'`)
   })
@@ -322,7 +322,7 @@ describe('the verdict', () => {
       { down: [2], leader: -1, replicas: [2], isr: [] },
       'orders-0 has no leader. It is waiting for node 2.',
     ],
-    [{ down: [2], isr: [1], isBelowMinimum: true }, 'orders rejects writes.'],
+    [{ down: [2], isr: [1], isReportedUnderMinIsr: true }, 'orders rejects writes.'],
     [
       { silent: [2, 3], hasLeader: false },
       'No quorum leader can be elected: 1 of 3 voters is available.',
@@ -376,7 +376,7 @@ describe('the verdict', () => {
     const truncation = emit(2, 2, 'log.truncated', about, facts, { cause: election.id })
     const all = [offline, election, truncation]
     // Beyond its limit, a collector keeps only the events that its search matches.
-    for (const events of [all, all.filter(lossEvidenceAt(second).matches)])
+    for (const events of [all, all.filter(dataLossEventFilter(second).matches)])
       expect(evaluateRunningCluster(viewOf({ nowMs: second }), events).status).toBe(status)
   })
 
@@ -403,7 +403,7 @@ describe('the verdict', () => {
       })
       const all = [failover, offline, election, truncation]
       const nowMs = outageMs + second
-      for (const events of [all, all.filter(lossEvidenceAt(nowMs).matches)])
+      for (const events of [all, all.filter(dataLossEventFilter(nowMs).matches)])
         expect(evaluateRunningCluster(viewOf({ nowMs }), events).status).toBe(status)
     },
   )
@@ -433,7 +433,7 @@ describe('the verdict', () => {
       ...restarts.map(previous => emit(1, 2, 'node.started', 1, { previous })),
       emit('m', 3, 'partition.leader', of('orders'), { from: [], to: [1], rule: 'compared' }),
     ]
-    for (const events of [all, all.filter(lossEvidenceAt(second).matches)])
+    for (const events of [all, all.filter(dataLossEventFilter(second).matches)])
       expect(evaluateRunningCluster(viewOf({ nowMs: second }), events).status).toBe(status)
   })
 

@@ -1,4 +1,4 @@
-import { plausibleHeader, positionOfBatchAfter } from '@trimaran/log/formats'
+import { readPlausibleHeader, positionOfBatchAfter } from '@trimaran/log/formats'
 import { BATCH_OVERHEAD, verifyBatchCrc, type BatchHeader } from '@trimaran/protocol'
 import type { ReadOnlyFile } from './read-only-file.ts'
 
@@ -45,7 +45,7 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
  */
 function headerAt(file: ReadOnlyFile, position: number): BatchHeader | string {
   const remainingBytes = file.sizeBytes - position
-  return plausibleHeader(file.view(position, BATCH_OVERHEAD), 0, { nextOffset: 0, remainingBytes })
+  return readPlausibleHeader(file.view(position, BATCH_OVERHEAD), 0, { nextOffset: 0, remainingBytes })
 }
 
 const outOfOrder = (position: number, header: BatchHeader, nextOffset: number): WalkStep => ({

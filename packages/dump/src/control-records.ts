@@ -1,6 +1,6 @@
 /** Formats control records as `kafka-dump-log.sh` does. */
 import { ProtocolError, Reader, type Message, type RecordCursor } from '@trimaran/protocol'
-import { messageText } from './message-text.ts'
+import { formatMessage } from './message-text.ts'
 import {
   kRaftVersionRecord,
   leaderChangeMessage,
@@ -21,16 +21,16 @@ const controlMessages: ReadonlyMap<number, readonly [string, Message]> = new Map
 const markerNames = ['ABORT', 'COMMIT']
 
 /** @throws ProtocolError if it is not a control record */
-export function controlText({
+export function formatControlRecord({
   bytes,
-  keyAt,
+  keyPosition,
   keyLength,
-  valueAt,
+  valuePosition,
   valueLength,
 }: RecordCursor): string {
   if (keyLength < 4) throw new ProtocolError('a control record has no type')
-  const type = bufferView(bytes, keyAt, keyLength).readInt16BE(2)
-  const value = bufferView(bytes, valueAt, Math.max(0, valueLength))
+  const type = bufferView(bytes, keyPosition, keyLength).readInt16BE(2)
+  const value = bufferView(bytes, valuePosition, Math.max(0, valueLength))
   const marker = markerNames[type]
   if (marker !== undefined) {
     if (value.length < 6) throw new ProtocolError('a transaction marker is truncated')
@@ -40,5 +40,5 @@ export function controlText({
   if (found === undefined) return ` controlType: UNKNOWN(${type})`
   const [name, definition] = found
   // The first field of the message is its version.
-  return name + messageText(definition, new Reader(value).int16(), new Reader(value))
+  return name + formatMessage(definition, new Reader(value).int16(), new Reader(value))
 }

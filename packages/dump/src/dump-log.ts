@@ -5,9 +5,9 @@ import { parsePartitionDirectoryName } from '@trimaran/log/formats'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printWarning } from '@trimaran/terminal/output'
 import { walkBatches } from './batch-walk.ts'
-import { DumpRun, type DumpLogOptions } from './dump-run.ts'
+import { DumpContext, type DumpLogOptions } from './dump-run.ts'
 import { dumpIndex } from './index-dump.ts'
-import { attempt, ReadOnlyFile } from './read-only-file.ts'
+import { withReadErrors, ReadOnlyFile } from './read-only-file.ts'
 import { parseBaseOffset } from './script-log.ts'
 import { dumpSegment } from './segment-dump.ts'
 import { dumpSmallFile } from './small-files.ts'
@@ -26,7 +26,7 @@ export async function dumpLog(
   stdout: Writable = process.stdout,
 ): Promise<void> {
   const output = new TextOutput(stdout)
-  const run = new DumpRun(options, output)
+  const run = new DumpContext(options, output)
   try {
     try {
       for (const path of paths) {
@@ -46,12 +46,12 @@ export async function dumpLog(
   }
 }
 
-async function dumpPath(path: string, run: DumpRun): Promise<void> {
+async function dumpPath(path: string, run: DumpContext): Promise<void> {
   if (run.options.metadata === true)
     return (await import('./metadata-dump.ts')).dumpMetadata(path, run)
-  const stats = attempt(path, () => statSync(path))
+  const stats = withReadErrors(path, () => statSync(path))
   if (!stats.isDirectory()) return dumpFile(path, run)
-  const names = attempt(path, () => readdirSync(path)).toSorted()
+  const names = withReadErrors(path, () => readdirSync(path)).toSorted()
   const segments = names.filter(name => name.endsWith('.log')).map(name => join(path, name))
   const partitions = names.filter(name => parsePartitionDirectoryName(name) !== null)
   if (segments.length > 0) return dumpPartition(segments, run)
@@ -73,7 +73,7 @@ async function dumpPath(path: string, run: DumpRun): Promise<void> {
   }
 }
 
-async function dumpPartition(segments: readonly string[], run: DumpRun): Promise<void> {
+async function dumpPartition(segments: readonly string[], run: DumpContext): Promise<void> {
   const { fromOffset = 0 } = run.options
   for (const [index, segment] of segments.entries()) {
     const next = segments[index + 1]
@@ -91,14 +91,14 @@ async function dumpPartition(segments: readonly string[], run: DumpRun): Promise
  */
 async function continueOnError(
   path: string,
-  run: DumpRun,
+  run: DumpContext,
   action: () => Promise<void>,
 ): Promise<void> {
   try {
     await action()
   } catch (error) {
     if (!(error instanceof CliError)) throw error
-    if (!isDeleted(path)) run.problem(path, null, error.message)
+    if (!isDeleted(path)) run.reportProblem(path, null, error.message)
   }
 }
 
@@ -114,14 +114,14 @@ function isDeleted(path: string): boolean {
 /**
  * Dumps the index files that exist. A running node keeps the active segment's indexes in memory.
  */
-async function dumpSegmentIndexes(segment: string, run: DumpRun): Promise<void> {
+async function dumpSegmentIndexes(segment: string, run: DumpContext): Promise<void> {
   for (const suffix of ['.index', '.timeindex']) {
     const path = segment.replace(/\.log$/, suffix)
     if (existsSync(path)) await dumpIndex(path, run)
   }
 }
 
-async function dumpFile(path: string, run: DumpRun): Promise<void> {
+async function dumpFile(path: string, run: DumpContext): Promise<void> {
   if (indexSuffix.test(path)) return dumpIndex(path, run)
   if (/\.(log|checkpoint)(\.\w+)?$/.test(path)) {
     return run.checksIndexes ? dumpSegmentIndexes(path, run) : dumpSegment(path, run)
@@ -132,11 +132,11 @@ async function dumpFile(path: string, run: DumpRun): Promise<void> {
 }
 
 /** Prints one summary line for the partition, and one line per corrupt location. */
-async function checkPartition(directory: string, run: DumpRun): Promise<void> {
-  const names = attempt(directory, () => readdirSync(directory)).toSorted()
+async function checkPartition(directory: string, run: DumpContext): Promise<void> {
+  const names = withReadErrors(directory, () => readdirSync(directory)).toSorted()
   const segments = names.filter(name => name.endsWith('.log')).map(name => join(directory, name))
   const problemsBefore = run.problemCount
-  const sum: SegmentSum = {
+  const sum: PartitionTotals = {
     firstOffset: null,
     endOffset: null,
     batchCount: 0,
@@ -148,11 +148,11 @@ async function checkPartition(directory: string, run: DumpRun): Promise<void> {
     if (run.needsFlush) await run.flush()
   }
   const problemCount = run.problemCount - problemsBefore
-  run.put({ kind: 'partition', directory, segmentCount: segments.length, ...sum, problemCount })
+  run.print({ kind: 'partition', directory, segmentCount: segments.length, ...sum, problemCount })
   await run.flush()
 }
 
-interface SegmentSum {
+interface PartitionTotals {
   firstOffset: number | null
   endOffset: number | null
   batchCount: number
@@ -160,12 +160,12 @@ interface SegmentSum {
   sizeBytes: number
 }
 
-function addSegment(path: string, sum: SegmentSum, run: DumpRun): void {
+function addSegment(path: string, sum: PartitionTotals, run: DumpContext): void {
   const file = new ReadOnlyFile(path)
   try {
     sum.sizeBytes += file.sizeBytes
     for (const step of walkBatches(file, parseBaseOffset(path))) {
-      if (step.kind === 'corrupt') run.problem(path, step.position, step.problem)
+      if (step.kind === 'corrupt') run.reportProblem(path, step.position, step.problem)
       else {
         sum.batchCount++
         sum.recordCount += step.header.recordCount

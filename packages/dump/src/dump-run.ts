@@ -17,7 +17,7 @@ export interface DumpLogOptions {
 }
 
 /** The state of one dump: its options, its output, and the batches and problems so far. */
-export class DumpRun {
+export class DumpContext {
   readonly options: DumpLogOptions
   problemCount = 0
   #batchesLeft: number
@@ -39,7 +39,7 @@ export class DumpRun {
     return this.#batchesLeft <= 0
   }
 
-  put(item: DumpItem): void {
+  print(item: DumpItem): void {
     if (item.kind === 'batch') this.countBatch()
     if (item.kind === 'problem') this.problemCount++
     this.#output.line(this.#line(item))
@@ -50,8 +50,8 @@ export class DumpRun {
     this.#batchesLeft--
   }
 
-  problem(path: string, position: number | null, problem: string): void {
-    this.put({ kind: 'problem', path, position, problem })
+  reportProblem(path: string, position: number | null, problem: string): void {
+    this.print({ kind: 'problem', path, position, problem })
   }
 
   /** True if the caller must wait for the output to drain, to keep memory use bounded. */

@@ -186,7 +186,7 @@ interface TimeEntry {
  * Returns the number of entries.
  * @throws CliError with the same message as Kafka's tool
  */
-export function checkSanity(path: string): number {
+export function checkIndexSanity(path: string): number {
   const isTimeIndex = path.endsWith('.timeindex')
   const entryBytes = isTimeIndex ? timeEntryBytes : offsetEntryBytes
   const baseOffset = parseBaseOffset(path)

@@ -1,5 +1,5 @@
 /** Formats the items of a dump as human-readable lines. */
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { printable, printableJson } from '@trimaran/common/printable'
 import { dim, red } from '@trimaran/terminal/output'
 import type {
@@ -110,8 +110,8 @@ function partitionLine(partition: PartitionItem): string {
   const { firstOffset, endOffset, segmentCount, batchCount, recordCount, sizeBytes } = partition
   const offsets = firstOffset === null ? 'empty' : `offsets ${firstOffset} to ${endOffset! - 1}`
   const { problemCount } = partition
-  const status = problemCount === 0 ? 'good' : red(count(problemCount, 'corrupt location'))
-  return `${partition.directory}  ${offsets}, ${count(recordCount, 'record')} in ${count(batchCount, 'batch', 'batches')}, ${count(segmentCount, 'segment')}, ${count(sizeBytes, 'byte')}: ${status}`
+  const status = problemCount === 0 ? 'good' : red(formatCount(problemCount, 'corrupt location'))
+  return `${partition.directory}  ${offsets}, ${formatCount(recordCount, 'record')} in ${formatCount(batchCount, 'batch', 'batches')}, ${formatCount(segmentCount, 'segment')}, ${formatCount(sizeBytes, 'byte')}: ${status}`
 }
 
 function metadataLine({ offset, epoch, record }: MetadataItem): string {

@@ -2,7 +2,7 @@
  * Formats a number like Java's `Double.toString`: always with a decimal point, and with an exponent
  * below 0.001 or from 10,000,000 up.
  */
-export function javaDecimal(value: number, shortest: string = String(value)): string {
+export function formatJavaDouble(value: number, shortest: string = String(value)): string {
   const size = Math.abs(value)
   if (!Number.isFinite(value) || Number.isNaN(value)) return String(value)
   if (value === 0) return Object.is(value, -0) ? '-0.0' : '0.0'

@@ -6,7 +6,7 @@ import {
   type Message,
   type Struct,
 } from '@trimaran/protocol'
-import { javaDecimal } from './java-decimal.ts'
+import { formatJavaDouble } from './java-decimal.ts'
 
 /**
  * Formats a message as the JSON that Kafka's tools print: fields in schema order, bytes in Base64,
@@ -14,7 +14,7 @@ import { javaDecimal } from './java-decimal.ts'
  * an int64 may not fit in a JavaScript number.
  * @throws ProtocolError if the bytes do not match the schema
  */
-export function messageText(definition: Message, version: number, reader: Reader): string {
+export function formatMessage(definition: Message, version: number, reader: Reader): string {
   if (!inVersions(definition.versions, version)) {
     throw new ProtocolError(`there is no version ${version} of ${definition.name}`)
   }
@@ -101,7 +101,7 @@ function valueText(field: Field, context: Context): string {
 }
 
 const doubleText = (value: number): string =>
-  Number.isFinite(value) ? javaDecimal(value) : `"${value}"`
+  Number.isFinite(value) ? formatJavaDouble(value) : `"${value}"`
 
 function nullText(mayBeNull: boolean): string {
   if (!mayBeNull) throw new ProtocolError('a non-nullable field is null')

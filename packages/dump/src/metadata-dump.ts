@@ -4,10 +4,10 @@ import { ClusterError } from '@trimaran/common'
 import { brokerConfigDef, decodeRecords, type MetadataRecord } from '@trimaran/metadata'
 import { readQuorum, type QuorumItem } from '@trimaran/storage/quorum-store/quorum-reader'
 import { CliError } from '@trimaran/common/tool'
-import type { DumpRun } from './dump-run.ts'
+import type { DumpContext } from './dump-run.ts'
 
 /** Prints the snapshot and the log of the metadata quorum, one record per line. */
-export async function dumpMetadata(path: string, run: DumpRun): Promise<void> {
+export async function dumpMetadata(path: string, run: DumpContext): Promise<void> {
   const directory = [join(path, 'quorum'), path].find(each => existsSync(join(each, 'level')))
   if (directory === undefined) {
     throw new CliError(
@@ -15,12 +15,12 @@ export async function dumpMetadata(path: string, run: DumpRun): Promise<void> {
     )
   }
   for await (const item of readQuorum(directory)) {
-    if (item.kind === 'problem') run.problem(directory, null, item.message)
+    if (item.kind === 'problem') run.reportProblem(directory, null, item.message)
     else if (item.kind === 'snapshot') {
       const { endOffset, epoch } = item.id
       const snapshot = { kind: 'snapshot', endOffset }
-      run.put({ kind: 'metadata', offset: null, epoch, record: snapshot })
-      run.put({
+      run.print({ kind: 'metadata', offset: null, epoch, record: snapshot })
+      run.print({
         kind: 'metadata',
         offset: null,
         epoch,
@@ -36,13 +36,13 @@ export async function dumpMetadata(path: string, run: DumpRun): Promise<void> {
 async function putEntry(
   directory: string,
   { offset, entry }: Extract<QuorumItem, { readonly kind: 'entry' }>,
-  run: DumpRun,
+  run: DumpContext,
 ): Promise<void> {
   if (offset < (run.options.fromOffset ?? 0)) return
   const { epoch, kind, payload } = entry
   run.countBatch()
   if (kind === 'data') return putRecords(directory, { offset, epoch }, payload, run)
-  run.put({ kind: 'metadata', offset, epoch, record: controlRecord(kind, payload) })
+  run.print({ kind: 'metadata', offset, epoch, record: controlRecord(kind, payload) })
 }
 
 interface EntryPosition {
@@ -54,7 +54,7 @@ async function putRecords(
   directory: string,
   position: EntryPosition,
   payload: Uint8Array,
-  run: DumpRun,
+  run: DumpContext,
 ): Promise<void> {
   let records: readonly MetadataRecord[]
   try {
@@ -62,10 +62,10 @@ async function putRecords(
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     const where = position.offset === null ? 'the snapshot' : `entry ${position.offset}`
-    return run.problem(directory, null, `${where}: ${error.message}`)
+    return run.reportProblem(directory, null, `${where}: ${error.message}`)
   }
   for (const record of records) {
-    run.put({ kind: 'metadata', ...position, record: withoutSecrets(record) })
+    run.print({ kind: 'metadata', ...position, record: withoutSecrets(record) })
     if (run.needsFlush) await run.flush()
   }
 }

@@ -3,7 +3,7 @@
  * compacted segment can have millions of gaps, so they are stored as plain numbers, 16 bytes per
  * pair.
  */
-export class OffsetPairs {
+export class OffsetGaps {
   readonly #numbers: number[] = []
   #isAscending = true
 

@@ -18,8 +18,8 @@ export class ReadOnlyFile {
 
   constructor(path: string) {
     this.path = path
-    this.#descriptor = attempt(path, () => openSync(path, 'r'))
-    const stats = attempt(path, () => fstatSync(this.#descriptor))
+    this.#descriptor = withReadErrors(path, () => openSync(path, 'r'))
+    const stats = withReadErrors(path, () => fstatSync(this.#descriptor))
     if (!stats.isFile()) {
       closeSync(this.#descriptor)
       throw new CliError(`${path} is not a file.`)
@@ -50,7 +50,7 @@ export class ReadOnlyFile {
    * corruption.
    */
   hasGrown(): boolean {
-    return attempt(this.path, () => fstatSync(this.#descriptor)).size > this.sizeBytes
+    return withReadErrors(this.path, () => fstatSync(this.#descriptor)).size > this.sizeBytes
   }
 
   close(): void {
@@ -65,7 +65,7 @@ export class ReadOnlyFile {
     while (this.#windowLength < availableBytes) {
       const from = position + this.#windowLength
       const freeBytes = Math.min(this.#window.length - this.#windowLength, this.sizeBytes - from)
-      const count = attempt(this.path, () =>
+      const count = withReadErrors(this.path, () =>
         readSync(this.#descriptor, this.#window, this.#windowLength, freeBytes, from),
       )
       if (count === 0) break
@@ -81,7 +81,7 @@ const reasons: Readonly<Record<string, string>> = {
 }
 
 /** Runs `action` and converts file system errors to readable messages. */
-export function attempt<T>(path: string, action: () => T): T {
+export function withReadErrors<T>(path: string, action: () => T): T {
   try {
     return action()
   } catch (cause) {

@@ -28,10 +28,10 @@ export function classDecoder(keyClass?: string, valueClass?: string): RecordDeco
   const decodeKey = resolveDecoder(keyClass)
   const decodeValue = resolveDecoder(valueClass)
   return cursor => {
-    const { bytes, keyAt, keyLength, valueAt, valueLength } = cursor
+    const { bytes, keyPosition, keyLength, valuePosition, valueLength } = cursor
     return {
-      key: keyLength < 0 ? null : decodeKey(bufferView(bytes, keyAt, keyLength)),
-      value: valueLength < 0 ? null : decodeValue(bufferView(bytes, valueAt, valueLength)),
+      key: keyLength < 0 ? null : decodeKey(bufferView(bytes, keyPosition, keyLength)),
+      value: valueLength < 0 ? null : decodeValue(bufferView(bytes, valuePosition, valueLength)),
     }
   }
 }

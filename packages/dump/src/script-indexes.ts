@@ -4,10 +4,10 @@ import {
   siblingPath,
   checkedOffsetEntries,
   checkedTimeEntries,
-  checkSanity,
+  checkIndexSanity,
 } from './index-checks.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
-import type { ScriptReport } from './script-report.ts'
+import type { DumpLogErrors } from './script-report.ts'
 import type { TextOutput } from './text-output.ts'
 
 export interface IndexScriptOptions {
@@ -20,12 +20,12 @@ export async function dumpIndexAsKafka(
   path: string,
   options: IndexScriptOptions,
   output: TextOutput,
-  report: ScriptReport,
+  report: DumpLogErrors,
 ): Promise<void> {
   const { sanityOnly, verifyOnly, maxMessageSize } = options
   new ReadOnlyFile(siblingPath(path, '.log')).close()
   if (sanityOnly) {
-    const verdict = checkSanity(path) === 0 ? 'is empty' : 'passed sanity check'
+    const verdict = checkIndexSanity(path) === 0 ? 'is empty' : 'passed sanity check'
     return output.line(`${path} ${verdict}.`)
   }
   let isEmpty = true
@@ -47,10 +47,10 @@ export async function dumpTimeIndexAsKafka(
   path: string,
   options: IndexScriptOptions,
   output: TextOutput,
-  report: ScriptReport,
+  report: DumpLogErrors,
 ): Promise<void> {
   if (options.sanityOnly) {
-    checkSanity(path)
+    checkIndexSanity(path)
     return output.line(`${path} passed sanity check.`)
   }
   let previousMs = -1n

@@ -15,8 +15,8 @@ import {
   type RecordCursor,
 } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
-import { controlText } from './control-records.ts'
-import { OffsetPairs } from './offset-pairs.ts'
+import { formatControlRecord } from './control-records.ts'
+import { OffsetGaps } from './offset-pairs.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { bufferView, type RecordDecoder } from './record-decoders.ts'
 import { batchAt, isValid, readLastOffset, type StoredBatch } from './script-batches.ts'
@@ -39,8 +39,8 @@ export async function dumpLogAsKafka(
   path: string,
   options: LogScriptOptions,
   output: TextOutput,
-): Promise<OffsetPairs> {
-  const gaps = new OffsetPairs()
+): Promise<OffsetGaps> {
+  const gaps = new OffsetGaps()
   const file = new ReadOnlyFile(path)
   try {
     output.line(formatTitle(path))
@@ -92,7 +92,7 @@ function formatTitle(path: string): string {
 }
 
 /** Writes a value as Java prints an OptionalLong. */
-export const optional = (value: bigint | number | null): string =>
+export const formatOptionalLong = (value: bigint | number | null): string =>
   value === null ? 'OptionalLong.empty' : `OptionalLong[${value}]`
 
 function batchLine(batch: StoredBatch): string {
@@ -112,7 +112,7 @@ function batchLine(batch: StoredBatch): string {
     ` baseSequence: ${baseSequence} lastSequence: ${lastSequence} producerId: ${bytes.readBigInt64BE(43)}` +
     ` producerEpoch: ${bytes.readInt16BE(51)} partitionLeaderEpoch: ${bytes.readInt32BE(12)}` +
     ` isTransactional: ${(attributes & transactionalBit) !== 0} isControl: ${(attributes & controlBit) !== 0}` +
-    ` deleteHorizonMs: ${optional(deleteHorizonMs)} position: ${position}` +
+    ` deleteHorizonMs: ${formatOptionalLong(deleteHorizonMs)} position: ${position}` +
     ` ${timestampType(attributes)}: ${bytes.readBigInt64BE(35)} size: ${sizeBytes} magic: ${bytes.readInt8(16)}` +
     ` compresscodec: ${compression} crc: ${bytes.readUInt32BE(17)} isvalid: ${isValid(batch)}`
   )
@@ -184,7 +184,7 @@ class RecordMetadata {
       `| offset: ${baseOffset + cursor.offsetDelta} ${this.#timestampName}: ${this.#timestampMs(cursor)}` +
       ` keySize: ${cursor.keyLength} valueSize: ${cursor.valueLength} sequence: ${sequence}` +
       ` headerKeys: [${cursor.headerCount === 0 ? '' : headerKeys(cursor)}]`
-    return isControl ? text + controlText(cursor) : text
+    return isControl ? text + formatControlRecord(cursor) : text
   }
 
   /** Some clients store nanoseconds, which a JavaScript number cannot hold exactly. */

@@ -1,17 +1,17 @@
 import { resolve } from 'node:path'
-import type { OffsetPairs } from './offset-pairs.ts'
+import type { OffsetGaps } from './offset-pairs.ts'
 import type { TextOutput } from './text-output.ts'
 
 /**
  * The inconsistencies that `kafka-dump-log.sh` prints to standard error after the last file, in
  * this order.
  */
-export class ScriptReport {
+export class DumpLogErrors {
   readonly #indexMismatches = new Map<string, Map<number, number>>()
   readonly #timeMismatches = new Map<string, string[]>()
   readonly #timesOutOfOrder = new Map<string, string[]>()
   readonly #notFound = new Map<string, string[]>()
-  readonly #gaps: [string, OffsetPairs][] = []
+  readonly #gaps: [string, OffsetGaps][] = []
 
   indexMismatch(path: string, indexOffset: number, logOffset: number): void {
     getOrCreate(this.#indexMismatches, path, () => new Map()).set(indexOffset, logOffset)
@@ -32,7 +32,7 @@ export class ScriptReport {
     getOrCreate(this.#notFound, path, () => []).push(text)
   }
 
-  gaps(path: string, gaps: OffsetPairs): void {
+  gaps(path: string, gaps: OffsetGaps): void {
     if (!gaps.isEmpty) this.#gaps.push([path, gaps])
   }
 

@@ -2,7 +2,7 @@
 import { abortedEntryBytes } from '@trimaran/log/formats'
 import { crc32c } from '@trimaran/protocol'
 import { ReadOnlyFile } from './read-only-file.ts'
-import { optional } from './script-log.ts'
+import { formatOptionalLong } from './script-log.ts'
 import type { TextOutput } from './text-output.ts'
 
 export async function dumpAbortedAsKafka(path: string, output: TextOutput): Promise<void> {
@@ -77,7 +77,7 @@ function producerLine(entry: Buffer): string {
   const producer =
     `producerId: ${entry.readBigInt64BE(0)} producerEpoch: ${entry.readInt16BE(8)}` +
     ` coordinatorEpoch: ${entry.readInt32BE(34)}` +
-    ` currentTxnFirstOffset: ${optional(transactionStart < 0n ? null : transactionStart)}` +
+    ` currentTxnFirstOffset: ${formatOptionalLong(transactionStart < 0n ? null : transactionStart)}` +
     ` lastTimestamp: ${lastTimestamp}`
   if (lastOffset < 0n) return producer
   const difference = lastSequence - offsetDelta

@@ -8,7 +8,7 @@ import {
   type IndexScriptOptions,
 } from './script-indexes.ts'
 import { dumpLogAsKafka, type LogScriptOptions } from './script-log.ts'
-import { ScriptReport } from './script-report.ts'
+import { DumpLogErrors } from './script-report.ts'
 import { dumpAbortedAsKafka, dumpProducersAsKafka } from './script-state-files.ts'
 import { OutputClosedError, TextOutput } from './text-output.ts'
 
@@ -60,7 +60,7 @@ export async function dumpLogScript(
   const output = new TextOutput(stdout)
   const errors = new TextOutput(stderr)
   try {
-    const report = new ScriptReport()
+    const report = new DumpLogErrors()
     const log = await logOptions(options)
     try {
       for (const path of options.files) {
@@ -90,7 +90,7 @@ interface FileOptions {
 interface Outputs {
   readonly output: TextOutput
   readonly errors: TextOutput
-  readonly report: ScriptReport
+  readonly report: DumpLogErrors
 }
 
 async function dumpFile(

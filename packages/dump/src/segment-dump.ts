@@ -7,9 +7,9 @@ import {
   type RecordCursor,
 } from '@trimaran/protocol'
 import { walkBatches, type WalkStep } from './batch-walk.ts'
-import { controlText } from './control-records.ts'
+import { formatControlRecord } from './control-records.ts'
 import type { BatchItem, RecordItem } from './dump-items.ts'
-import type { DumpRun } from './dump-run.ts'
+import type { DumpContext } from './dump-run.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { bufferView, classDecoder, type RecordDecoder } from './record-decoders.ts'
 import { decompressedBytesMax } from './script-log.ts'
@@ -17,18 +17,18 @@ import { decompressedBytesMax } from './script-log.ts'
 type WalkedBatch = Extract<WalkStep, { readonly kind: 'batch' }>
 
 /** Prints the batches of one segment, and their records if requested. */
-export async function dumpSegment(path: string, run: DumpRun): Promise<void> {
+export async function dumpSegment(path: string, run: DumpContext): Promise<void> {
   const { deep, printData, fromOffset = 0 } = run.options
   const isDeep = deep === true || printData === true
   const file = new ReadOnlyFile(path)
   try {
     const decoder = await decoderFor(path)
-    run.put({ kind: 'file', path, sizeBytes: file.sizeBytes })
+    run.print({ kind: 'file', path, sizeBytes: file.sizeBytes })
     for (const step of walkBatches(file, minOffsetOf(path))) {
       if (run.isDone) return
-      if (step.kind === 'corrupt') run.problem(path, step.position, step.problem)
+      if (step.kind === 'corrupt') run.reportProblem(path, step.position, step.problem)
       else if (step.header.lastOffset >= fromOffset) {
-        run.put(batchItem(step))
+        run.print(batchItem(step))
         if (isDeep) await dumpRecords(path, step, decoder, run)
       }
       if (run.needsFlush) await run.flush()
@@ -42,7 +42,7 @@ async function dumpRecords(
   path: string,
   { position, header, bytes }: WalkedBatch,
   decoder: RecordDecoder,
-  run: DumpRun,
+  run: DumpContext,
 ): Promise<void> {
   try {
     const cursor = recordCursor(bytes, 0, header, decompressedBytesMax, true)
@@ -50,12 +50,12 @@ async function dumpRecords(
       cursor.next()
       const offset = header.baseOffset + cursor.offsetDelta
       if (offset < (run.options.fromOffset ?? 0)) continue
-      run.put(recordItem(cursor, header, decoder, run))
+      run.print(recordItem(cursor, header, decoder, run))
       if (run.needsFlush) await run.flush()
     }
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error
-    run.problem(path, position, `the records cannot be read: ${error.message}`)
+    run.reportProblem(path, position, `the records cannot be read: ${error.message}`)
   }
 }
 
@@ -82,7 +82,7 @@ function recordItem(
   cursor: RecordCursor,
   header: BatchHeader,
   decoder: RecordDecoder,
-  { options }: DumpRun,
+  { options }: DumpContext,
 ): RecordItem {
   const offset = header.baseOffset + cursor.offsetDelta
   const timestampMs =
@@ -94,7 +94,7 @@ function recordItem(
       ? {}
       : { offset, timestampMs, keyBytes: cursor.keyLength, valueBytes: cursor.valueLength }
   if (header.isControl) {
-    return { kind: 'record', ...metadata, control: controlText(cursor).trimStart() }
+    return { kind: 'record', ...metadata, control: formatControlRecord(cursor).trimStart() }
   }
   const contents =
     options.printData === true ? { ...decoder(cursor, offset), headers: readHeaders(cursor) } : {}

@@ -9,8 +9,8 @@ import {
 } from '@trimaran/log/formats'
 import { int64At } from '@trimaran/protocol'
 import type { DumpItem } from './dump-items.ts'
-import type { DumpRun } from './dump-run.ts'
-import { attempt } from './read-only-file.ts'
+import type { DumpContext } from './dump-run.ts'
+import { withReadErrors } from './read-only-file.ts'
 
 /** Parses an auxiliary log file. Returns null if its contents are invalid. */
 type Parse = (bytes: Uint8Array) => readonly DumpItem[] | null
@@ -24,14 +24,14 @@ const parsers: readonly (readonly [RegExp, Parse])[] = [
 ]
 
 /** Prints an auxiliary log file, such as a checkpoint. Returns false for other file types. */
-export function dumpSmallFile(path: string, run: DumpRun): boolean {
+export function dumpSmallFile(path: string, run: DumpContext): boolean {
   const parse = parsers.find(([pattern]) => pattern.test(basename(path)))?.[1]
   if (parse === undefined) return false
-  const bytes = attempt(path, () => readFileSync(path))
-  run.put({ kind: 'file', path, sizeBytes: bytes.length })
+  const bytes = withReadErrors(path, () => readFileSync(path))
+  run.print({ kind: 'file', path, sizeBytes: bytes.length })
   const items = parse(bytes)
-  if (items === null) run.problem(path, null, 'invalid contents or checksum')
-  else for (const item of items) run.put(item)
+  if (items === null) run.reportProblem(path, null, 'invalid contents or checksum')
+  else for (const item of items) run.print(item)
   return true
 }
 

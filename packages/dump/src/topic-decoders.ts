@@ -7,7 +7,7 @@ import {
   type Message,
   type RecordCursor,
 } from '@trimaran/protocol'
-import { messageText } from './message-text.ts'
+import { formatMessage } from './message-text.ts'
 import { groupMessages } from './messages/group-messages.ts'
 import type { KeyedMessages } from './messages/keyed-messages.ts'
 import { readMetadataFrame } from './messages/metadata-messages.ts'
@@ -21,18 +21,18 @@ const coordinatorDecoder =
     finishValue: (type: number, value: string) => string = (_, value) => value,
   ): RecordDecoder =>
   (cursor, offset) => {
-    const { bytes, keyAt, keyLength, valueAt, valueLength } = cursor
+    const { bytes, keyPosition, keyLength, valuePosition, valueLength } = cursor
     if (keyLength < 0) throw new ProtocolError(`the record of offset ${offset} has no key`)
     try {
-      const reader = new Reader(bufferView(bytes, keyAt, keyLength))
+      const reader = new Reader(bufferView(bytes, keyPosition, keyLength))
       const type = reader.int16()
       const found = messages.get(type)
       if (found === undefined) {
         return keyOnly(`Unknown record type ${type} at offset ${offset}, skipping.`)
       }
-      const key = `{"type":"${type}","data":${messageText(found.key, 0, reader)}}`
+      const key = `{"type":"${type}","data":${formatMessage(found.key, 0, reader)}}`
       if (valueLength < 0) return { key, value: '<DELETE>' }
-      const value = versionedText(found.value, bufferView(bytes, valueAt, valueLength))
+      const value = versionedText(found.value, bufferView(bytes, valuePosition, valueLength))
       return { key, value: finishValue(type, value) }
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
@@ -45,7 +45,7 @@ const keyOnly = (key: string): RecordText => ({ key, value: null })
 function versionedText(definition: Message, bytes: Uint8Array): string {
   const reader = new Reader(bytes)
   const version = reader.int16()
-  return `{"version":"${version}","data":${messageText(definition, version, reader)}}`
+  return `{"version":"${version}","data":${formatMessage(definition, version, reader)}}`
 }
 
 const groupMetadataType = 2
@@ -60,7 +60,7 @@ function decodeMembers(type: number, value: string): string {
   return value.replaceAll(/"(subscription|assignment)":"([^"]*)"/g, (encoded, name, base64) => {
     try {
       const reader = new Reader(Buffer.from(base64, 'base64'))
-      return `"${name}":${messageText(memberFields.get(name)!, reader.int16(), reader)}`
+      return `"${name}":${formatMessage(memberFields.get(name)!, reader.int16(), reader)}`
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       return encoded
@@ -85,10 +85,10 @@ export const clusterMetadataDecoder: RecordDecoder = (cursor, offset) => {
 /** Kafka's tool prints SCRAM keys. They are redacted here, because dumps end up in bug reports. */
 const scramKeys = /(,"(?:salt|storedKey|serverKey)":)"[^"]*"/g
 
-function metadataText({ bytes, valueAt, valueLength }: RecordCursor): string {
-  const reader = new Reader(bufferView(bytes, valueAt, Math.max(0, valueLength)))
+function metadataText({ bytes, valuePosition, valueLength }: RecordCursor): string {
+  const reader = new Reader(bufferView(bytes, valuePosition, Math.max(0, valueLength)))
   const { definition, version } = readMetadataFrame(reader)
   const name = definition.name.replaceAll(/(?<=.)(?=[A-Z])/g, '_').toUpperCase()
-  const data = messageText(definition, version, reader).replaceAll(scramKeys, '$1"[hidden]"')
+  const data = formatMessage(definition, version, reader).replaceAll(scramKeys, '$1"[hidden]"')
   return `{"type":"${name}","version":${version},"data":${data}}`
 }

@@ -9,7 +9,7 @@ import {
   Writer,
   type Message,
 } from '@trimaran/protocol'
-import { messageText, quoted } from '../src/message-text.ts'
+import { formatMessage, quoted } from '../src/message-text.ts'
 import { groupMessages } from '../src/messages/group-messages.ts'
 import { metadataMessages } from '../src/messages/metadata-messages.ts'
 import { shareMessages } from '../src/messages/share-messages.ts'
@@ -32,7 +32,7 @@ test('whatever the bytes are, a message is JSON or a ProtocolError', () => {
         .bytes(random.between(0, 80))
         .map(byte => (random.chance(2, 3) ? 0 : byte))
       try {
-        JSON.parse(messageText(definition, random.between(min, max), new Reader(bytes)))
+        JSON.parse(formatMessage(definition, random.between(min, max), new Reader(bytes)))
         readCount++
       } catch (error) {
         if (!(error instanceof ProtocolError)) throw error
@@ -57,7 +57,7 @@ test('the JSON matches the encoded message', () => {
     const version = random.between(2, 4)
     const writer = new Writer()
     codecOf(groupMetadataValue, version).encode(writer, value)
-    const text = messageText(groupMetadataValue, version, new Reader(writer.finishOne()))
+    const text = formatMessage(groupMetadataValue, version, new Reader(writer.finishAsBytes()))
     expect(JSON.parse(text)).toEqual(value)
   }
 })

@@ -17,7 +17,7 @@ import {
   type ChangeOrigin,
   type RecordCause,
   replicatedEventId,
-  type Stamp,
+  type AuditHeader,
 } from '@trimaran/metadata'
 import { toPartitionRanges } from './partition-ranges.ts'
 
@@ -127,7 +127,7 @@ export class EventDrafts {
   }
 
   /** Appends the drafts to the events of the entry at `offset`, causes before their effects. */
-  appendEvents({ time, node }: Stamp, offset: Offset, events: ClusterEvent[]): void {
+  appendEvents({ time, node }: AuditHeader, offset: Offset, events: ClusterEvent[]): void {
     const drafts = [...this.#drafts.values()]
     const configChanges = drafts.filter(({ kind }) => kind === 'config.changed')
     const ids = new Map<EventDraft, EventId>()

@@ -8,7 +8,7 @@ import {
   type Image,
   type MetadataRecord,
   replicatedEventId,
-  type Stamp,
+  type AuditHeader,
 } from '@trimaran/metadata'
 import { EventDrafts } from './derive-drafts.ts'
 import { derivePartitionChange } from './derive-partitions.ts'
@@ -21,7 +21,7 @@ import { TopicChanges } from './derive-topics.ts'
  * epoch and causes.
  */
 interface Change {
-  readonly stamp: Stamp
+  readonly stamp: AuditHeader
   readonly drafts: EventDrafts
   readonly topics: TopicChanges
 }
@@ -42,7 +42,7 @@ export class EventDeriver implements EntryObserver {
    * two per broker.
    */
   readonly #unfinishedChanges = new Map<Offset, Change>()
-  #entry: { readonly stamp: Stamp; readonly change: Change; index: number } | null = null
+  #entry: { readonly stamp: AuditHeader; readonly change: Change; index: number } | null = null
 
   constructor(emit: (event: ClusterEvent) => void) {
     this.#emit = emit
@@ -51,7 +51,7 @@ export class EventDeriver implements EntryObserver {
   /**
    * True between the entries of one change. A node that started reading here would miss part of it.
    */
-  get isInChange(): boolean {
+  get hasUnfinishedChange(): boolean {
     return this.#unfinishedChanges.size > 0
   }
 
@@ -101,7 +101,7 @@ export class EventDeriver implements EntryObserver {
     for (const event of events) this.#emit(event)
   }
 
-  #startEntry(stamp: Stamp): void {
+  #startEntry(stamp: AuditHeader): void {
     let change = stamp.first === undefined ? undefined : this.#unfinishedChanges.get(stamp.first)
     if (change === undefined) {
       const drafts = new EventDrafts(stamp.asker ?? null)
@@ -111,7 +111,7 @@ export class EventDeriver implements EntryObserver {
   }
 }
 
-const eventsInHeader = ({ events = [], time, node }: Stamp, offset: Offset): ClusterEvent[] =>
+const eventsInHeader = ({ events = [], time, node }: AuditHeader, offset: Offset): ClusterEvent[] =>
   events.map(
     (event, index) =>
       ({

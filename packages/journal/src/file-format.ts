@@ -6,28 +6,28 @@ import type { ClusterEvent, EventId, Offset } from '@trimaran/common'
  * and events about groups and transactions. Each has its own size limit, so that 10,000 rebalancing
  * groups cannot evict node events.
  */
-export const streams = ['metadata', 'node', 'clients'] as const
-export type Stream = (typeof streams)[number]
+export const journalStreams = ['metadata', 'node', 'clients'] as const
+export type JournalStream = (typeof journalStreams)[number]
 
-export function streamOf({ id, about }: Pick<ClusterEvent, 'id' | 'about'>): Stream {
-  if (offsetOf(id) !== null) return 'metadata'
+export function journalStreamOf({ id, about }: Pick<ClusterEvent, 'id' | 'about'>): JournalStream {
+  if (metadataOffsetOf(id) !== null) return 'metadata'
   return about.group === undefined && about.transactionalId === undefined ? 'node' : 'clients'
 }
 
 /** Returns the offset in the metadata log of a replicated event, and null for a local one. */
-export const offsetOf = (id: EventId): Offset | null =>
+export const metadataOffsetOf = (id: EventId): Offset | null =>
   id.startsWith('m') ? Number.parseInt(id.slice(1), 10) : null
 
 export const lastTimeOf = (event: ClusterEvent): number => event.lastTime ?? event.time
 
 export const serializeEvent = (event: ClusterEvent): string => `${JSON.stringify(event)}\n`
 
-export const fileNameOf = (stream: Stream, number: number): string =>
+export const fileNameOf = (stream: JournalStream, number: number): string =>
   `${stream}.${String(number).padStart(6, '0')}.jsonl`
 
-export function parseFileName(name: string): { stream: Stream; number: number } | null {
+export function parseFileName(name: string): { stream: JournalStream; number: number } | null {
   const [, prefix, digits] = /^([a-z]+)\.(\d{6,15})\.jsonl$/.exec(name) ?? []
-  const stream = streams.find(each => each === prefix)
+  const stream = journalStreams.find(each => each === prefix)
   return stream === undefined ? null : { stream, number: Number(digits) }
 }
 

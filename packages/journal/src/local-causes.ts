@@ -13,13 +13,13 @@ import type {
   NodeId,
   TopicPartitions,
 } from '@trimaran/common'
-import type { Stream } from './file-format.ts'
+import type { JournalStream } from './file-format.ts'
 
 export interface EventHistory {
   readonly nodeId: NodeId
   readonly time: number
   /** Returns the newest event of a stream that matches the predicate. */
-  find(stream: Stream, predicate: (event: ClusterEvent) => boolean): ClusterEvent | undefined
+  find(stream: JournalStream, predicate: (event: ClusterEvent) => boolean): ClusterEvent | undefined
 }
 
 export type Cause = { readonly id: EventId; readonly certainty: ClusterEvent['certainty'] } | null
@@ -35,7 +35,7 @@ const retentionKey = /(?<!local\.)retention\.(ms|bytes)$/
 export function findCause(event: NewEvent, history: EventHistory): Cause {
   const lastNodeEvent = (...kinds: EventKind[]): ClusterEvent | undefined =>
     history.find('node', ({ kind, about }) => kinds.includes(kind) && hasNode(about, event.about))
-  const lastPartitionEvent = (stream: Stream, ...kinds: EventKind[]): ClusterEvent | undefined =>
+  const lastPartitionEvent = (stream: JournalStream, ...kinds: EventKind[]): ClusterEvent | undefined =>
     history.find(stream, each => kinds.includes(each.kind) && hasPartition(each, event.about))
   switch (event.kind) {
     case 'node.stopped':

@@ -6,7 +6,7 @@ import {
   serializeEvent,
   parseFileName,
   parseLines,
-  streamOf,
+  journalStreamOf,
 } from '../src/file-format.ts'
 
 const seeded = { seed: 38, numRuns: 100 }
@@ -85,7 +85,7 @@ test('the latest version of an event wins, and a reused offset is a separate eve
 
 test('events and files belong to streams', () => {
   const of = [{ id: 'm7.0' }, {}, { about: { group: '' } }, { about: { transactionalId: 't' } }]
-  expect(of.map(each => streamOf({ ...base, ...each }))).toEqual([
+  expect(of.map(each => journalStreamOf({ ...base, ...each }))).toEqual([
     'metadata',
     'node',
     'clients',

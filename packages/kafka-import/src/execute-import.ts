@@ -4,22 +4,22 @@ import { chmod, copyFile, mkdir, open, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { assert, must, uuidFromBytes } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { primaryKey, storeSecondaryIds, writeIdentity } from '@trimaran/config/data-directory'
+import { primaryDirectoryIdKey, storeSecondaryIds, writeIdentity } from '@trimaran/config/data-directory'
 import { formatOffsets } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
 import { formatPlacementFile } from '@trimaran/log/placement-file'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import { LevelQuorumStore } from '@trimaran/storage/quorum-store/level-quorum-store'
-import { copyOwnership } from '@trimaran/storage/quorum-store/survivor-files'
+import { copyOwnership } from '@trimaran/storage/quorum-store/recovery-files'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from '@trimaran/storage/sync-directory'
 import type { ImportPlan } from './import-plan.ts'
 import { checkpointFileNames, filesToCopy } from './partition-folders.ts'
 import { importedDirectoryId } from './quorum-log.ts'
 import { fingerprintOf } from './source.ts'
-import { findLeftovers, lockFolderName, rootsOf } from './targets.ts'
-import type { Placement } from './targets.ts'
-import { markerFileName, ownDirectory, writeMarker } from './unfinished-marker.ts'
+import { findLeftovers, lockDirectoryName, targetRoots } from './targets.ts'
+import type { LogDirAssignment } from './targets.ts'
+import { markerFileName, ownDirectoryKey, writeMarker } from './unfinished-marker.ts'
 
 /** Twice Node's default thread pool, so that a thread never waits for the event loop. */
 const concurrentCopies = 8
@@ -34,18 +34,18 @@ export async function executeImport(
 ): Promise<void> {
   assert(plan.errors.length === 0, 'cannot execute a plan with errors')
   const { source, targets } = plan
-  const roots = rootsOf(targets)
+  const roots = targetRoots(targets)
   const first = must(roots[0], 'there is no log directory')
   for (const root of roots) createDurably(root)
   // Excludes a concurrent import. The kernel releases LevelDB's lock if the process is killed.
-  const lockFolder = join(first, lockFolderName)
-  const lock = await LevelQuorumStore.open({ directory: lockFolder, onFailure: () => {} })
+  const lockDirectory = join(first, lockDirectoryName)
+  const lock = await LevelQuorumStore.open({ directory: lockDirectory, onFailure: () => {} })
   try {
     await removeDurably(findLeftovers(targets))
-    for (const root of roots) writeMarker(root, new Map([[ownDirectory, folderNames(plan, root)]]))
+    for (const root of roots) writeMarker(root, new Map([[ownDirectoryKey, partitionDirectoryNames(plan, root)]]))
     await writeQuorumStore(plan)
     writeQuorumCheckpoint(first, plan)
-    await copyFolders(plan.placements, onProgress)
+    await copyPartitions(plan.placements, onProgress)
     for (const placement of plan.placements) writeCheckpoints(placement, plan.cleanShutdownMarker)
     if (fingerprintOf(source) !== plan.fingerprint)
       throw new CliError("Kafka's files changed during the import. Check that it is stopped.")
@@ -54,7 +54,7 @@ export async function executeImport(
     // too, in case the import is interrupted in between.
     writeMarker(
       first,
-      new Map(roots.map(root => [root === first ? ownDirectory : root, folderNames(plan, root)])),
+      new Map(roots.map(root => [root === first ? ownDirectoryKey : root, partitionDirectoryNames(plan, root)])),
     )
     for (const root of roots) copyOwnership(root, root)
     // A node cannot start without its first directory, so that one is released last.
@@ -67,8 +67,8 @@ export async function executeImport(
   }
 }
 
-const folderNames = ({ placements }: ImportPlan, root: string): string[] =>
-  placements.find(({ path }) => path === root)?.folders.map(({ name }) => name) ?? []
+const partitionDirectoryNames = ({ placements }: ImportPlan, root: string): string[] =>
+  placements.find(({ path }) => path === root)?.partitionDirectories.map(({ name }) => name) ?? []
 
 /**
  * Removes the files of an interrupted import. They must not reappear after a crash, because the new
@@ -105,18 +105,18 @@ function writeQuorumCheckpoint(root: string, { source, quorumCheckpoint }: Impor
   new NodeDisk(root).writeFileAtomic(quorumCheckpointFileName, Buffer.from(text))
 }
 
-async function copyFolders(
-  placements: readonly Placement[],
+async function copyPartitions(
+  placements: readonly LogDirAssignment[],
   onProgress: (copiedBytes: number) => void,
 ): Promise<void> {
   // Copy the largest partitions first. They were assigned to directories in the same order, so
   // consecutive partitions are on different disks.
-  const folders = placements
-    .flatMap(target => target.folders.map(each => ({ ...each, to: join(target.path, each.name) })))
+  const partitionDirectories = placements
+    .flatMap(target => target.partitionDirectories.map(each => ({ ...each, to: join(target.path, each.name) })))
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
-  await forEachConcurrently(folders.values(), ({ to }) => mkdir(to))
+  await forEachConcurrently(partitionDirectories.values(), ({ to }) => mkdir(to))
   function* files(): Generator<[from: string, to: string]> {
-    for (const { path, to } of folders)
+    for (const { path, to } of partitionDirectories)
       for (const name of filesToCopy(path)) yield [join(path, name), join(to, name)]
   }
   let copiedBytes = 0
@@ -124,7 +124,7 @@ async function copyFolders(
     const sizeBytes = await copyDurably(from, to)
     onProgress((copiedBytes += sizeBytes))
   })
-  await forEachConcurrently(folders.values(), ({ to }) => syncDirectoryAsyncAt(to))
+  await forEachConcurrently(partitionDirectories.values(), ({ to }) => syncDirectoryAsyncAt(to))
 }
 
 /** After a failure it waits for the running actions, which must not outlive the lock. */
@@ -160,10 +160,10 @@ async function copyDurably(from: string, to: string): Promise<number> {
 }
 
 /** Each write also syncs the directory, and with it the entries of the partition directories. */
-function writeCheckpoints({ path, folders }: Placement, cleanShutdown: Uint8Array | null): void {
+function writeCheckpoints({ path, partitionDirectories }: LogDirAssignment, cleanShutdown: Uint8Array | null): void {
   const disk = new NodeDisk(path)
   for (const file of checkpointFileNames) {
-    const entries = folders.flatMap(({ topicName, partition, checkpoints }) => {
+    const entries = partitionDirectories.flatMap(({ topicName, partition, checkpoints }) => {
       const offset = checkpoints.get(file)
       return offset === undefined ? [] : [{ topicName, partition, offset }]
     })
@@ -185,15 +185,15 @@ function formatDirectories({ source, placements, configuredLogDirs }: ImportPlan
   const [first, secondaries] = [must(all[0], 'there is no log directory').path, all.slice(1)]
   if (secondaries.length === 0) return writeIdentity(first, primary, [])
   for (const { path, id } of secondaries)
-    writeIdentity(path, { ...primary, directoryId: id }, [`${primaryKey}=${primary.directoryId}`])
+    writeIdentity(path, { ...primary, directoryId: id }, [`${primaryDirectoryIdKey}=${primary.directoryId}`])
   const content = formatPlacementFile({
     directories: all.map(({ id, path }, index) => ({
       id,
       path: configuredLogDirs[index] ?? path,
       hasFailed: false,
     })),
-    replicas: all.flatMap(({ id, folders }) =>
-      folders.map(({ topicId, partition }) => ({
+    replicas: all.flatMap(({ id, partitionDirectories }) =>
+      partitionDirectories.map(({ topicId, partition }) => ({
         topicId: must(topicId, 'an imported partition has no topic ID'),
         partition,
         directoryId: id,

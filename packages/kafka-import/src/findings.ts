@@ -1,8 +1,8 @@
 /** Something that the import cannot carry over. An error prevents the import. */
-export interface Finding {
+export interface ImportIssue {
   readonly level: 'error' | 'warning'
   readonly message: string
 }
 
-export const rejection = (message: string): Finding => ({ level: 'error', message })
-export const warning = (message: string): Finding => ({ level: 'warning', message })
+export const importError = (message: string): ImportIssue => ({ level: 'error', message })
+export const importWarning = (message: string): ImportIssue => ({ level: 'warning', message })

@@ -6,16 +6,16 @@ import { parseCleanShutdown } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName } from '@trimaran/log/directory/file-names'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
-import { type Finding, rejection, warning } from './findings.ts'
+import { type ImportIssue, importError, importWarning } from './findings.ts'
 import { type KafkaLog, latestVoters, readKafkaLog } from './kafka-log.ts'
-import { findPartitionFolders, type PartitionFolder, segmentPaths } from './partition-folders.ts'
+import { findPartitionDirectories, type PartitionDirectory, segmentPaths } from './partition-folders.ts'
 import { completeReplicas } from './partition-state.ts'
 import { convertLog } from './quorum-log.ts'
 import { checkSegmentGaps } from './segment-gaps.ts'
-import { fingerprintOf, isKafkaRunning, openSource, readIfPresent, type Source } from './source.ts'
+import { fingerprintOf, isKafkaRunning, openSource, readIfPresent, type KafkaNodeFiles } from './source.ts'
 import { findStreamsGroups } from './streams-groups.ts'
-import { findLeftovers, measureVolumes, placeFolders, resolveTargets } from './targets.ts'
-import type { Placement, Targets } from './targets.ts'
+import { findLeftovers, measureVolumes, assignPartitionsToLogDirs, resolveTargets } from './targets.ts'
+import type { LogDirAssignment, Targets } from './targets.ts'
 import type { Translator } from './translator.ts'
 
 export type ImportConfig = Targets &
@@ -25,13 +25,13 @@ export type ImportConfig = Targets &
   >
 
 export interface ImportPlan {
-  readonly source: Source
+  readonly source: KafkaNodeFiles
   /** Taken before the source was read, to detect a change during the import. */
   readonly fingerprint: string
   readonly targets: Targets
   /** The entries of `log.dirs` as configured. In `targets`, symbolic links are resolved. */
   readonly configuredLogDirs: readonly string[]
-  readonly placements: readonly Placement[]
+  readonly placements: readonly LogDirAssignment[]
   /** The metadata as this node last knew it. */
   readonly image: Image
   readonly quorumWrites: readonly QuorumWrite[]
@@ -54,22 +54,22 @@ export async function planImport(
   const leftovers = findLeftovers(targets)
   const fingerprint = fingerprintOf(source)
   const isRunning = await isKafkaRunning(source)
-  const log = readKafkaLog(source.metadataFolder)
+  const log = readKafkaLog(source.metadataLogPath)
   const { writes, checkpoint, translator } = convertLog(log, source.clusterId, config)
   const { image } = translator
-  const findings = [...translator.findings, ...checkVoters(log, config)]
+  const issues = [...translator.issues, ...checkVoters(log, config)]
   if (isRunning)
-    findings.unshift(rejection(`Kafka is running on ${log.folder}. Stop all its nodes first.`))
-  const folders = findPartitionFolders(source, findings)
-  const used = [...folders.values()].filter(({ isUnused }) => !isUnused)
+    issues.unshift(importError(`Kafka is running on ${log.directory}. Stop all its nodes first.`))
+  const partitionDirectories = findPartitionDirectories(source, issues)
+  const used = [...partitionDirectories.values()].filter(({ isUnused }) => !isUnused)
   if (!config.roles.broker && used[0] !== undefined)
-    findings.push(rejection(`${used[0].path} has records. Add broker to process.roles.`))
-  const placements = placeFolders(used, measureVolumes(targets.logDirs, leftovers), findings)
+    issues.push(importError(`${used[0].path} has records. Add broker to process.roles.`))
+  const placements = assignPartitionsToLogDirs(used, measureVolumes(targets.logDirs, leftovers), issues)
   const unlisted = checkDirectories(source, translator)
-  const missing = unlisted.length > 0 ? unlisted : checkReplicas(source, translator, folders)
-  const marker = readCleanShutdownMarker(source, folders)
-  if (marker === null && config.roles.broker && !isRunning) findings.push(uncleanShutdown)
-  const all = findings.concat(
+  const missing = unlisted.length > 0 ? unlisted : checkReplicas(source, translator, partitionDirectories)
+  const marker = readCleanShutdownMarker(source, partitionDirectories)
+  if (marker === null && config.roles.broker && !isRunning) issues.push(uncleanShutdown)
+  const all = issues.concat(
     missing,
     checkSegments(image, config, used),
     checkLeaderCandidates(translator),
@@ -77,7 +77,7 @@ export async function planImport(
     checkAuthorizer(image, config),
     checkGroups(translator, used),
   )
-  const messages = (level: Finding['level']): string[] => [
+  const messages = (level: ImportIssue['level']): string[] => [
     ...new Set(all.filter(each => each.level === level).map(({ message }) => message)),
   ]
   return {
@@ -95,22 +95,22 @@ export async function planImport(
   }
 }
 
-const uncleanShutdown = warning(
+const uncleanShutdown = importWarning(
   'Kafka did not shut down cleanly on this node. The partitions that it led stay offline until all their in-sync replicas have started.',
 )
 
 function requireSameNode(
-  { metadataFolder, nodeId, clusterId }: Source,
+  { metadataLogPath, nodeId, clusterId }: KafkaNodeFiles,
   config: ImportConfig,
 ): void {
   if (config.nodeId !== nodeId) {
     throw new CliError(
-      `${metadataFolder} belongs to node ${nodeId}, but node.id is ${config.nodeId}. Pass that node's server.properties with --config.`,
+      `${metadataLogPath} belongs to node ${nodeId}, but node.id is ${config.nodeId}. Pass that node's server.properties with --config.`,
     )
   }
   if (config.isClusterIdGiven && config.clusterId !== clusterId) {
     throw new CliError(
-      `${metadataFolder} belongs to cluster ${clusterId}, but the configured cluster ID is ${config.clusterId}. Change or remove that setting.`,
+      `${metadataLogPath} belongs to cluster ${clusterId}, but the configured cluster ID is ${config.clusterId}. Change or remove that setting.`,
     )
   }
 }
@@ -119,24 +119,24 @@ function requireSameNode(
  * Checks that the configured voters are Kafka's. Only a majority of Kafka's own voters is sure to
  * have all committed metadata.
  */
-function checkVoters(log: KafkaLog, { nodeId, roles, voters }: ImportConfig): Finding[] {
+function checkVoters(log: KafkaLog, { nodeId, roles, voters }: ImportConfig): ImportIssue[] {
   const stored = latestVoters(log)
   const voterIds = stored?.map(({ voterId }) => voterId) ?? log.staticVoterIds
   if (!roles.controller) {
     const message = `Node ${nodeId} is a voter in Kafka. Add controller to process.roles.`
-    return voterIds.includes(nodeId) ? [rejection(message)] : []
+    return voterIds.includes(nodeId) ? [importError(message)] : []
   }
   const listOf = (ids: readonly number[]): string => ids.toSorted((a, b) => a - b).join(', ')
   if (stored !== null || listOf(voterIds) === listOf(voters.map(voter => voter.nodeId))) return []
   const message = `Kafka's quorum has the voters [${listOf(voterIds)}]. List exactly these in controller.quorum.voters; you can change them after the import.`
-  return [rejection(message)]
+  return [importError(message)]
 }
 
-function checkDirectories({ nodeId, directories }: Source, translator: Translator): Finding[] {
+function checkDirectories({ nodeId, directories }: KafkaNodeFiles, translator: Translator): ImportIssue[] {
   return (translator.kafkaDirectoryIds.get(nodeId) ?? [])
     .filter(id => !directories.some(({ directoryId }) => directoryId === id))
     .map(id =>
-      rejection(
+      importError(
         `Broker ${nodeId} has another log directory, with directory.id=${id} in its meta.properties. List all of Kafka's log.dirs.`,
       ),
     )
@@ -147,66 +147,66 @@ function checkDirectories({ nodeId, directories }: Source, translator: Translato
  * unclean, so that the replica is not trusted to lead.
  */
 function checkReplicas(
-  { nodeId }: Source,
+  { nodeId }: KafkaNodeFiles,
   translator: Translator,
-  folders: ReadonlyMap<string, PartitionFolder>,
-): Finding[] {
+  partitionDirectories: ReadonlyMap<string, PartitionDirectory>,
+): ImportIssue[] {
   return [...translator.kafkaPartitions()].flatMap(([name, state]) => {
     if (!state.replicas.includes(nodeId)) return []
-    const folder = folders.get(name)
-    if (folder !== undefined && (folder.topicId ?? state.topicId) === state.topicId) {
-      const isEmpty = folder.isUnused && segmentPaths(folder.path).length === 0
-      return isEmpty ? [warning(`${folder.path} has no segments. The replica starts empty.`)] : []
+    const partitionDirectory = partitionDirectories.get(name)
+    if (partitionDirectory !== undefined && (partitionDirectory.topicId ?? state.topicId) === state.topicId) {
+      const isEmpty = partitionDirectory.isUnused && segmentPaths(partitionDirectory.path).length === 0
+      return isEmpty ? [importWarning(`${partitionDirectory.path} has no segments. The replica starts empty.`)] : []
     }
     const problem = `Partition ${name} has no directory on this node`
     if (completeReplicas(state).some(id => id !== nodeId))
-      return [warning(`${problem}. It is replicated from other nodes.`)]
+      return [importWarning(`${problem}. It is replicated from other nodes.`)]
     const override =
-      folder === undefined
+      partitionDirectory === undefined
         ? `create the empty directory ${name} in one of Kafka's log directories`
-        : `replace ${folder.path}, which has another topic ID, with an empty directory`
+        : `replace ${partitionDirectory.path}, which has another topic ID, with an empty directory`
     const message = `${problem}, and no other replica is in the ISR or ELR. Check that all of Kafka's log.dirs are listed and mounted, or restore the partition's directory. To accept the loss of its records, ${override}.`
-    return [rejection(message)]
+    return [importError(message)]
   })
 }
 
 function checkSegments(
   image: Image,
   { properties }: ImportConfig,
-  folders: readonly PartitionFolder[],
-): Finding[] {
-  return folders.flatMap(folder => {
-    if (image.topicsByName.get(folder.topicName)?.id !== folder.topicId) return []
-    const { cleanupPolicy } = effectiveTopicConfig(image, properties, folder.topicName)
-    return cleanupPolicy.includes('compact') ? [] : checkSegmentGaps(folder)
+  partitionDirectories: readonly PartitionDirectory[],
+): ImportIssue[] {
+  return partitionDirectories.flatMap(partitionDirectory => {
+    if (image.topicsByName.get(partitionDirectory.topicName)?.id !== partitionDirectory.topicId) return []
+    const { cleanupPolicy } = effectiveTopicConfig(image, properties, partitionDirectory.topicName)
+    return cleanupPolicy.includes('compact') ? [] : checkSegmentGaps(partitionDirectory)
   })
 }
 
-function checkLeaderCandidates(translator: Translator): Finding[] {
+function checkLeaderCandidates(translator: Translator): ImportIssue[] {
   return [...translator.kafkaPartitions()]
     .filter(([, state]) => completeReplicas(state).length === 0)
     .map(([name]) =>
-      warning(
+      importWarning(
         `Partition ${name} has an empty ISR and ELR, so its next leader may lack committed records.`,
       ),
     )
 }
 
-function checkAuthorizer({ acls }: Image, { roles, links }: ImportConfig): Finding[] {
+function checkAuthorizer({ acls }: Image, { roles, links }: ImportConfig): ImportIssue[] {
   if (acls.size === 0 || !roles.broker || links.authorizer !== null) return []
   return [
-    warning(
+    importWarning(
       'The imported ACLs will not be enforced. Set authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer.',
     ),
   ]
 }
 
-function checkElections(image: Image, { properties }: ImportConfig): Finding[] {
+function checkElections(image: Image, { properties }: ImportConfig): ImportIssue[] {
   return [...image.topicsById.values()]
     .filter(({ partitions }) => partitions.some(({ replicas }) => replicas.length > 1))
     .filter(({ name }) => effectiveTopicConfig(image, properties, name).uncleanLeaderElectionEnable)
     .map(({ name }) =>
-      warning(
+      importWarning(
         `Topic ${name} allows unclean leader elections, so it loses records if a lagging replica starts first. To prevent that, disable them in Kafka first.`,
       ),
     )
@@ -214,14 +214,14 @@ function checkElections(image: Image, { properties }: ImportConfig): Finding[] {
 
 function checkGroups(
   { featureLevels }: Translator,
-  folders: readonly PartitionFolder[],
-): Finding[] {
+  partitionDirectories: readonly PartitionDirectory[],
+): ImportIssue[] {
   if ((featureLevels.get('streams.version') ?? 0) === 0) return []
-  return folders
+  return partitionDirectories
     .filter(({ topicName }) => topicName === '__consumer_offsets')
     .flatMap(({ path }) => findStreamsGroups(path))
     .map(id =>
-      warning(
+      importWarning(
         `Streams group ${id} is not supported, so only its committed offsets are imported. Run its application with group.protocol=classic.`,
       ),
     )
@@ -229,13 +229,13 @@ function checkGroups(
 
 /** A shutdown was clean only if all directories with partitions record the same broker epoch. */
 function readCleanShutdownMarker(
-  { directories }: Source,
-  folders: ReadonlyMap<string, PartitionFolder>,
+  { directories }: KafkaNodeFiles,
+  partitionDirectories: ReadonlyMap<string, PartitionDirectory>,
 ): Uint8Array | null {
   const markers = directories.flatMap(({ path }) => {
     const marker = readIfPresent(join(path, cleanShutdownFileName))
-    const hasFolders = [...folders.values()].some(each => each.path === join(path, each.name))
-    return marker === null && !hasFolders ? [] : [marker]
+    const hasPartitions = [...partitionDirectories.values()].some(each => each.path === join(path, each.name))
+    return marker === null && !hasPartitions ? [] : [marker]
   })
   const epochs = new Set(markers.map(each => (each && parseCleanShutdown(each))?.brokerEpoch))
   return epochs.size === 1 && !epochs.has(undefined) ? (markers[0] ?? null) : null

@@ -6,7 +6,7 @@ import { CliError } from '@trimaran/common/tool'
 import { walkBatches } from '@trimaran/dump/batch-walk'
 import { votersRecord } from '@trimaran/dump/messages/control-messages'
 import { decodeMetadataRecord, type KafkaRecord } from '@trimaran/dump/messages/metadata-messages'
-import { attempt, ReadOnlyFile } from '@trimaran/dump/read-only-file'
+import { withReadErrors, ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import { parseSegmentFileName } from '@trimaran/log/formats'
 import { codecOf, decodeBatch, ProtocolError, Reader } from '@trimaran/protocol'
 import type { Decoded, DecodedBatch } from '@trimaran/protocol'
@@ -26,7 +26,7 @@ export interface KafkaBatch extends Content {
 }
 
 export interface KafkaLog {
-  readonly folder: string
+  readonly directory: string
   /** Empty, with end offset 0, if Kafka has not taken a snapshot yet. */
   readonly snapshot: KafkaBatch
   readonly batches: readonly KafkaBatch[]
@@ -47,12 +47,12 @@ const corruption = (path: string, problem: string): CliError =>
   )
 
 /** @throws CliError if the log is corrupt or has a record of a newer Kafka release */
-export function readKafkaLog(folder: string): KafkaLog {
-  const names = attempt(folder, () => readdirSync(folder)).toSorted()
-  const snapshot = readSnapshot(folder, names)
+export function readKafkaLog(directory: string): KafkaLog {
+  const names = withReadErrors(directory, () => readdirSync(directory)).toSorted()
+  const snapshot = readSnapshot(directory, names)
   const segments = names.flatMap(name => {
     const parsed = parseSegmentFileName(name)
-    return parsed?.kind === 'log' ? [{ path: join(folder, name), ...parsed }] : []
+    return parsed?.kind === 'log' ? [{ path: join(directory, name), ...parsed }] : []
   })
   const first = segments.findLastIndex(({ baseOffset }) => baseOffset <= snapshot.endOffset)
   const batches: KafkaBatch[] = []
@@ -73,14 +73,14 @@ export function readKafkaLog(folder: string): KafkaLog {
       batches.push({ epoch, endOffset: lastOffset + 1, ...decodeContent(path, batch) })
     }
   }
-  return { folder, snapshot, batches, ...readQuorumState(join(folder, 'quorum-state')) }
+  return { directory, snapshot, batches, ...readQuorumState(join(directory, 'quorum-state')) }
 }
 
-function readSnapshot(folder: string, names: readonly string[]): KafkaBatch {
+function readSnapshot(directory: string, names: readonly string[]): KafkaBatch {
   const name = names.findLast(each => /^\d{20}-\d{10}\.checkpoint$/.test(each))
   if (name === undefined) return { epoch: 0, endOffset: 0, records: [], voters: null }
   const [endOffset = 0, epoch = 0] = name.split(/[-.]/).map(Number)
-  const path = join(folder, name)
+  const path = join(directory, name)
   const contents: Content[] = []
   let hasFooter = false
   for (const batch of readBatches(path, { mayBeTorn: false })) {
@@ -143,7 +143,7 @@ function decodeContent(path: string, batch: DecodedBatch): Content {
 }
 
 function readQuorumState(path: string): Pick<KafkaLog, 'quorumEpoch' | 'staticVoterIds'> {
-  const text = attempt(path, () => readFileSync(path, 'utf8'))
+  const text = withReadErrors(path, () => readFileSync(path, 'utf8'))
   const epoch = /"leaderEpoch":(\d{1,10})[,}]/.exec(text)?.[1]
   if (epoch === undefined) throw corruption(path, 'it has no leader epoch')
   return {

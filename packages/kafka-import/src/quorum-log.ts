@@ -1,7 +1,7 @@
 /** Converts a node's Kafka metadata log to the content of its quorum store. See the README. */
 import { createHash } from 'node:crypto'
 import { must, type NodeId, type Uuid, uuidFromBytes, type Voter } from '@trimaran/common'
-import { controllerNames } from '@trimaran/config/quorum-config'
+import { controllerListenerNames } from '@trimaran/config/quorum-config'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { KafkaRecord } from '@trimaran/dump/messages/metadata-messages'
 import { encodeRecords } from '@trimaran/metadata'
@@ -24,7 +24,7 @@ export const importedDirectoryId = (clusterId: string, nodeId: NodeId): Uuid =>
  * quorum. It has the earliest possible timestamp, so it takes precedence over a quorum that empty
  * nodes bootstrap by mistake.
  */
-const importedHistory = (clusterId: string): string =>
+const importedHistoryId = (clusterId: string): string =>
   `19700101T000000000Z_${deriveId(clusterId).slice(0, 8)}`
 
 /**
@@ -69,7 +69,7 @@ export function convertLog(log: KafkaLog, clusterId: string, config: QuorumSetti
     if (voters === null) entries.push({ epoch, kind: 'data', payload })
     else entries.push({ epoch, kind: 'voters', payload: encodeVoterSet(voters) })
   }
-  const history = importedHistory(clusterId)
+  const history = importedHistoryId(clusterId)
   const vote = { epoch: 0, votedFor: null, led: false, history }
   // A broker-only node may not know the voters. It fetches the metadata from them instead.
   if (!config.roles.controller)
@@ -90,7 +90,7 @@ export function convertLog(log: KafkaLog, clusterId: string, config: QuorumSetti
 }
 
 function toVoters(stored: KafkaVoters | null, clusterId: string, config: QuorumSettings): Voter[] {
-  const [listener] = controllerNames(config.properties)
+  const [listener] = controllerListenerNames(config.properties)
   const addresses =
     stored?.map(({ voterId, endpoints }) => {
       const endpoint = endpoints.find(({ name }) => name === listener) ?? endpoints[0]

@@ -3,14 +3,14 @@ import { join } from 'node:path'
 import type { Offset } from '@trimaran/common'
 import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
-import { plausibleHeader } from '@trimaran/log/formats'
+import { readPlausibleHeader } from '@trimaran/log/formats'
 import { BATCH_OVERHEAD } from '@trimaran/protocol'
-import { type Finding, warning } from './findings.ts'
-import { filesToCopy, type PartitionFolder } from './partition-folders.ts'
+import { type ImportIssue, importWarning } from './findings.ts'
+import { filesToCopy, type PartitionDirectory } from './partition-folders.ts'
 import { readIfPresent } from './source.ts'
 
 /** Reports the first gap. It is only a warning, because the topic may once have been compacted. */
-export function checkSegmentGaps({ path, checkpoints }: PartitionFolder): Finding[] {
+export function checkSegmentGaps({ path, checkpoints }: PartitionDirectory): ImportIssue[] {
   const logStartOffset = checkpoints.get(names.logStartOffsetsFileName) ?? 0
   const baseOffsets = filesToCopy(path).flatMap(name => {
     const parsed = names.parseSegmentFileName(name)
@@ -22,7 +22,7 @@ export function checkSegmentGaps({ path, checkpoints }: PartitionFolder): Findin
     const endOffset = readEndOffset(path, baseOffset)
     if (endOffset === null || endOffset >= next) continue
     const message = `${path} has no segment for offsets ${endOffset} to ${next - 1}. Unless the topic was compacted earlier, records are missing: restore the directory from another replica, and import again.`
-    return [warning(message)]
+    return [importWarning(message)]
   }
   return []
 }
@@ -49,7 +49,7 @@ function scanHeaders(file: ReadOnlyFile, start: number, baseOffset: Offset): Off
   let nextOffset = baseOffset
   for (let position = start; position < file.sizeBytes;) {
     const expected = { nextOffset, remainingBytes: file.sizeBytes - position }
-    const header = plausibleHeader(file.view(position, BATCH_OVERHEAD), 0, expected)
+    const header = readPlausibleHeader(file.view(position, BATCH_OVERHEAD), 0, expected)
     if (typeof header === 'string') return null
     position += header.sizeBytes
     nextOffset = header.lastOffset + 1

@@ -6,10 +6,10 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import type { NodeId, Uuid } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { parseProperties } from '@trimaran/config/properties-file'
-import { attempt } from '@trimaran/dump/read-only-file'
+import { withReadErrors } from '@trimaran/dump/read-only-file'
 import { parsePartitionDirectoryName } from '@trimaran/log/formats'
 
-export const metadataFolderName = '__cluster_metadata-0'
+export const metadataLogDirectoryName = '__cluster_metadata-0'
 
 export interface SourceDirectory {
   /** Absolute, without symbolic links. */
@@ -19,24 +19,24 @@ export interface SourceDirectory {
   readonly directoryId: Uuid | undefined
 }
 
-export interface Source extends Pick<SourceDirectory, 'clusterId' | 'nodeId'> {
+export interface KafkaNodeFiles extends Pick<SourceDirectory, 'clusterId' | 'nodeId'> {
   readonly directories: readonly SourceDirectory[]
-  readonly metadataFolder: string
+  readonly metadataLogPath: string
 }
 
 export const listNames = (path: string): string[] =>
-  attempt(path, () => fs.readdirSync(path)).toSorted()
+  withReadErrors(path, () => fs.readdirSync(path)).toSorted()
 
 export const statOf = (path: string): fs.Stats | undefined =>
-  attempt(path, () => fs.statSync(path, { throwIfNoEntry: false }))
+  withReadErrors(path, () => fs.statSync(path, { throwIfNoEntry: false }))
 
 export const readIfPresent = (path: string): Buffer | null =>
-  statOf(path) === undefined ? null : attempt(path, () => fs.readFileSync(path))
+  statOf(path) === undefined ? null : withReadErrors(path, () => fs.readFileSync(path))
 
 /** @throws CliError unless the paths are directories of one KRaft node, with its metadata log */
-export function openSource(paths: readonly string[]): Source {
+export function openSource(paths: readonly string[]): KafkaNodeFiles {
   // `metadata.log.dir` is often one of `log.dirs`, so a path may be listed twice.
-  const distinct = new Set(paths.map(path => attempt(path, () => fs.realpathSync(path))))
+  const distinct = new Set(paths.map(path => withReadErrors(path, () => fs.realpathSync(path))))
   const directories = Array.from(distinct, identifyDirectory)
   const [first] = directories
   if (first === undefined) throw new CliError("List at least one of Kafka's log directories.")
@@ -47,20 +47,20 @@ export function openSource(paths: readonly string[]): Source {
       `${first.path} belongs to node ${nodeId} of cluster ${clusterId}, but ${foreign.path} belongs to node ${foreign.nodeId} of cluster ${foreign.clusterId}. Import one node at a time.`,
     )
   }
-  const [metadataFolder, second] = directories
-    .map(({ path }) => join(path, metadataFolderName))
+  const [metadataLogPath, second] = directories
+    .map(({ path }) => join(path, metadataLogDirectoryName))
     .filter(path => statOf(path) !== undefined)
-  if (metadataFolder === undefined) {
+  if (metadataLogPath === undefined) {
     throw new CliError(
-      `There is no ${metadataFolderName} in ${[...distinct].join(' or ')}. List all log.dirs and the metadata.log.dir of a Kafka node that has run in KRaft mode.`,
+      `There is no ${metadataLogDirectoryName} in ${[...distinct].join(' or ')}. List all log.dirs and the metadata.log.dir of a Kafka node that has run in KRaft mode.`,
     )
   }
   if (second !== undefined) {
     throw new CliError(
-      `Both ${metadataFolder} and ${second} exist. Move away the one that is not in Kafka's metadata.log.dir.`,
+      `Both ${metadataLogPath} and ${second} exist. Move away the one that is not in Kafka's metadata.log.dir.`,
     )
   }
-  return { clusterId, nodeId, directories, metadataFolder }
+  return { clusterId, nodeId, directories, metadataLogPath }
 }
 
 function identifyDirectory(path: string): SourceDirectory {
@@ -91,19 +91,19 @@ const idleAppendWaitMs = 1200
  * would need write access, so it is looked up in /proc/locks. That does not show the locks of other
  * containers or hosts, where a growing metadata log reveals the process instead.
  */
-export async function isKafkaRunning({ directories, metadataFolder }: Source): Promise<boolean> {
+export async function isKafkaRunning({ directories, metadataLogPath }: KafkaNodeFiles): Promise<boolean> {
   const lockFiles = directories.map(({ path }) => join(path, '.lock')).filter(fs.existsSync)
   if (lockFiles.length === 0) return false
   const locks = readIfPresent('/proc/locks')?.toString() ?? ''
   if (lockFiles.some(path => locks.includes(` ${lockIdOf(path)} `))) return true
-  const before = describeFiles(metadataFolder)
+  const before = describeFiles(metadataLogPath)
   await sleep(idleAppendWaitMs)
-  return describeFiles(metadataFolder) !== before
+  return describeFiles(metadataLogPath) !== before
 }
 
 /** Returns `MAJOR:MINOR:INODE`, as /proc/locks identifies a file. */
 function lockIdOf(path: string): string {
-  const { dev, ino } = attempt(path, () => fs.statSync(path, { bigint: true }))
+  const { dev, ino } = withReadErrors(path, () => fs.statSync(path, { bigint: true }))
   const device = [(dev >> 8n) & 0xfffn, (dev & 0xffn) | ((dev >> 12n) & 0xfff00n)]
   return [...device.map(deviceNumber => deviceNumber.toString(16).padStart(2, '0')), ino].join(':')
 }
@@ -117,7 +117,7 @@ const describeFiles = (directory: string): string =>
     .join('\n')
 
 /** Returns a digest of the names, sizes and modification times of Kafka's files. */
-export function fingerprintOf({ directories }: Source): string {
+export function fingerprintOf({ directories }: KafkaNodeFiles): string {
   const hash = createHash('sha256')
   for (const { path } of directories) {
     hash.update(describeFiles(path))

@@ -6,16 +6,16 @@ import { formatBytes } from '@trimaran/common/format'
 import { CliError } from '@trimaran/common/tool'
 import { identityFile } from '@trimaran/config/data-directory'
 import { canonicalPath } from '@trimaran/config/log-dirs'
-import { attempt } from '@trimaran/dump/read-only-file'
+import { withReadErrors } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
-import { storeNames } from '@trimaran/storage/quorum-store/survivor-files'
-import { type Finding, rejection } from './findings.ts'
-import { checkpointFileNames, type PartitionFolder } from './partition-folders.ts'
-import { listNames, type Source, statOf } from './source.ts'
-import { markerFileName, ownDirectory, readMarker } from './unfinished-marker.ts'
+import { quorumStoreFileNames } from '@trimaran/storage/quorum-store/recovery-files'
+import { type ImportIssue, importError } from './findings.ts'
+import { checkpointFileNames, type PartitionDirectory } from './partition-folders.ts'
+import { listNames, type KafkaNodeFiles, statOf } from './source.ts'
+import { markerFileName, ownDirectoryKey, readMarker } from './unfinished-marker.ts'
 
-export const lockFolderName = '.lock'
+export const lockDirectoryName = '.lock'
 
 export interface Targets {
   readonly logDirs: readonly string[]
@@ -29,18 +29,18 @@ const contains = (outer: string, inner: string): boolean =>
   join(inner, sep).startsWith(join(outer, sep))
 
 /** Returns the log directories, and the metadata directory unless it is inside one of them. */
-export const rootsOf = ({ logDirs, metadataDirectory }: Targets): readonly string[] =>
+export const targetRoots = ({ logDirs, metadataDirectory }: Targets): readonly string[] =>
   logDirs.some(path => contains(path, metadataDirectory))
     ? logDirs
     : [...logDirs, metadataDirectory]
 
 /** @throws CliError if a directory overlaps the source or another target, or is not writable */
-export function resolveTargets(given: Targets, source: Source): Targets {
+export function resolveTargets(given: Targets, source: KafkaNodeFiles): Targets {
   const targets = {
     logDirs: given.logDirs.map(path => canonicalPath(resolve(path))),
     metadataDirectory: canonicalPath(resolve(given.metadataDirectory)),
   }
-  const roots = rootsOf(targets)
+  const roots = targetRoots(targets)
   for (const [index, path] of roots.entries()) {
     const overlaps = (other: string): boolean => contains(other, path) || contains(path, other)
     const key = index < targets.logDirs.length ? 'log.dirs' : 'metadata.log.dir'
@@ -72,10 +72,10 @@ function requireWritable(path: string, key: string): void {
   }
 }
 
-const ignoredNames = ['lost+found', lockFolderName, `${markerFileName}.tmp`]
+const ignoredNames = ['lost+found', lockDirectoryName, `${markerFileName}.tmp`]
 const writtenNames = [
   ...checkpointFileNames,
-  ...storeNames,
+  ...quorumStoreFileNames,
   names.cleanShutdownFileName,
   names.placementFileName,
   identityFile,
@@ -87,18 +87,18 @@ const writtenNames = [
  * @throws CliError if a target has any other content
  */
 export function findLeftovers(targets: Targets): string[] {
-  const roots = rootsOf(targets)
+  const roots = targetRoots(targets)
   const primaryMarker = readMarker(must(roots[0], 'there is no log directory'))
   return roots.flatMap(root => {
-    const own = readMarker(root).get(ownDirectory)
+    const own = readMarker(root).get(ownDirectoryKey)
     const planned = own ?? primaryMarker.get(root)
-    const folders = new Set(planned?.map(name => join(root, name)))
+    const partitionDirectories = new Set(planned?.map(name => join(root, name)))
     const visit = (directory: string): string[] =>
       (statOf(directory) === undefined ? [] : listNames(directory)).flatMap(name => {
         const path = join(directory, name)
         if (ignoredNames.includes(name) || (own !== undefined && name === markerFileName)) return []
         if (contains(path, targets.metadataDirectory)) return visit(path)
-        const isWritten = folders.has(path) || writtenNames.includes(name.replace(/\.tmp$/, ''))
+        const isWritten = partitionDirectories.has(path) || writtenNames.includes(name.replace(/\.tmp$/, ''))
         if (planned !== undefined && isWritten) return [path]
         throw new CliError(
           `The target ${directory} is not empty: it contains ${name}. If this node was already imported, do not import it again. Otherwise use empty directories.`,
@@ -114,19 +114,19 @@ interface Volume {
 }
 
 /** A target log directory, and the partitions that are copied to it. */
-export interface Placement {
+export interface LogDirAssignment {
   readonly path: string
-  readonly folders: PartitionFolder[]
+  readonly partitionDirectories: PartitionDirectory[]
   sizeBytes: number
 }
 
 /** For the metadata (a snapshot and about 20 MiB of log) and the node's first start. */
 const headroomBytes = 64 * 2 ** 20
 /** Indexes take 20 bytes per 4 KiB of records, and a partition's small files about eight blocks. */
-const spaceFor = ({ sizeBytes }: PartitionFolder): number => sizeBytes * 1.005 + 32 * 1024
+const spaceFor = ({ sizeBytes }: PartitionDirectory): number => sizeBytes * 1.005 + 32 * 1024
 
 function sizeOfTree(path: string): number {
-  const stats = attempt(path, () => fs.lstatSync(path))
+  const stats = withReadErrors(path, () => fs.lstatSync(path))
   if (!stats.isDirectory()) return stats.size
   return listNames(path).reduce((sum, name) => sum + sizeOfTree(join(path, name)), 0)
 }
@@ -150,22 +150,22 @@ export function measureVolumes(
 }
 
 /** Places the largest partitions first, each in the least used directory that has space for it. */
-export function placeFolders(
-  folders: readonly PartitionFolder[],
+export function assignPartitionsToLogDirs(
+  partitionDirectories: readonly PartitionDirectory[],
   volumes: ReadonlyMap<string, Volume>,
-  issues: Finding[],
-): Placement[] {
-  const placements = Array.from(volumes.keys(), (path): Placement => ({
+  issues: ImportIssue[],
+): LogDirAssignment[] {
+  const placements = Array.from(volumes.keys(), (path): LogDirAssignment => ({
     path,
-    folders: [],
+    partitionDirectories: [],
     sizeBytes: 0,
   }))
-  const volumeOf = ({ path }: Placement): Volume => must(volumes.get(path), 'unknown directory')
-  for (const partition of folders.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) {
+  const volumeOf = ({ path }: LogDirAssignment): Volume => must(volumes.get(path), 'unknown directory')
+  for (const partition of partitionDirectories.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) {
     const ranked = placements.toSorted((a, b) => a.sizeBytes - b.sizeBytes)
     const fitting = ranked.find(each => volumeOf(each).freeBytes >= spaceFor(partition))
     const target = must(fitting ?? ranked[0], 'there is no log directory')
-    target.folders.push(partition)
+    target.partitionDirectories.push(partition)
     target.sizeBytes += partition.sizeBytes
     volumeOf(target).freeBytes -= spaceFor(partition)
   }
@@ -173,7 +173,7 @@ export function placeFolders(
     if (freeBytes >= 0) continue
     const paths = sharing.map(({ path }) => path).join(', ')
     const message = `Not enough space in ${paths}. Free another ${formatBytes(-freeBytes, 'prose')}, or use a larger volume.`
-    issues.push(rejection(message))
+    issues.push(importError(message))
   }
   return placements
 }

@@ -12,8 +12,8 @@ import {
   securityFormatVersion,
   toQuotaEntity,
 } from '@trimaran/metadata'
-import { configFinding, configResourceTypes } from './config-rules.ts'
-import { type Finding, rejection } from './findings.ts'
+import { checkConfig, configResourceTypes } from './config-rules.ts'
+import { type ImportIssue, importError } from './findings.ts'
 import { applyChange, offlineState } from './partition-state.ts'
 import type { KafkaChange, KafkaPartition } from './partition-state.ts'
 
@@ -24,7 +24,7 @@ const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as 
 /** Kafka's ZkMigrationState NONE and POST_MIGRATION. */
 const statesWithoutZookeeper = [0, 3]
 
-const unfinishedMigration = rejection(
+const unfinishedMigration = importError(
   'The metadata is still being migrated from ZooKeeper. Finalize the migration to KRaft first.',
 )
 
@@ -41,7 +41,7 @@ export class Translator {
   readonly #delta = new Delta(emptyImage)
   readonly #partitions = new Map<TopicId, KafkaPartition[]>()
   /** By resource and key, so that a later record can resolve an issue. */
-  readonly #issues = new Map<string, Map<string, Finding>>()
+  readonly #issues = new Map<string, Map<string, ImportIssue>>()
   /**
    * Configs without a topic, which a migration from ZooKeeper can leave behind. Kafka applies them
    * to the next topic of that name, and its later snapshots show them as that topic's configs.
@@ -62,7 +62,7 @@ export class Translator {
     return this.#delta.view
   }
 
-  get findings(): Finding[] {
+  get issues(): ImportIssue[] {
     return [...this.#issues.values()].flatMap(byKey => [...byKey.values()])
   }
 
@@ -94,8 +94,8 @@ export class Translator {
     this.#output.push(record)
   }
 
-  #report(resource: string, key: string, issue: Finding | null): void {
-    const byKey = this.#issues.get(resource) ?? new Map<string, Finding>()
+  #report(resource: string, key: string, issue: ImportIssue | null): void {
+    const byKey = this.#issues.get(resource) ?? new Map<string, ImportIssue>()
     if (issue === null) byKey.delete(key)
     else this.#issues.set(resource, byKey.set(key, issue))
   }
@@ -253,7 +253,7 @@ export class Translator {
       this.#orphanedConfigs.set(resourceName, value === null ? others : [...others, record])
       return
     }
-    const issue = value === null ? null : configFinding(resourceType, resourceName, key, value)
+    const issue = value === null ? null : checkConfig(resourceType, resourceName, key, value)
     this.#report(`${resourceType ?? record.resourceType}:${resourceName}`, key, issue)
     if (resourceType === undefined) return
     this.#emit({ kind: 'config', resourceType, resourceName, key, value: issue ? null : value })
@@ -263,7 +263,7 @@ export class Translator {
     const problem = aclProblem(record)
     if (problem === null) return this.#emit({ ...record, kind: 'acl' })
     const message = `The ACL of ${record.principal} on ${record.resourceName} is not supported (${problem}). Delete it in Kafka first.`
-    this.#report('acls', record.id, rejection(message))
+    this.#report('acls', record.id, importError(message))
   }
 
   #changeCredential(

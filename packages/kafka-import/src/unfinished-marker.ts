@@ -14,7 +14,7 @@ const heading = 'An import into this directory has not finished. Run trimaran im
  * In a `Marker`, the key for the directory that contains it. It is not an absolute path, because
  * the directory may be mounted elsewhere when the import is rerun.
  */
-export const ownDirectory = '.'
+export const ownDirectoryKey = '.'
 
 /** The names of the planned partition directories, by target directory. */
 export type Marker = ReadonlyMap<string, readonly string[]>

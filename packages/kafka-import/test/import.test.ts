@@ -2,19 +2,19 @@ import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { basename, join } from 'node:path'
 import { Prng } from '@trimaran/common'
-import { claimDirectory, readSecondaryIdentity } from '@trimaran/config/data-directory'
+import { formatOrVerifyDirectory, readSecondaryIdentity } from '@trimaran/config/data-directory'
 import { loadConfig } from '@trimaran/config/server-config'
 import { segmentFileName } from '@trimaran/log/directory/file-names'
 import { parsePlacementFile } from '@trimaran/log/placement-file'
 import { encodeBatch } from '@trimaran/protocol'
 import { NodeDisk } from '@trimaran/storage/node-disk'
-import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
+import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { importNode } from '../../cli/src/commands/import.ts'
 import { openDiskStorage } from '../../server/src/node-storage.ts'
 import { verifiedCheckpoint } from '../../server/src/node/quorum-checkpoint.ts'
 import { executeImport, planImport } from '../src/index.ts'
-import { placeFolders } from '../src/targets.ts'
+import { assignPartitionsToLogDirs } from '../src/targets.ts'
 import * as kafka from './support/kafka-node.ts'
 
 const { config, firstSegment, record, writeFiles } = kafka
@@ -41,7 +41,7 @@ function createNode(records: Uint8Array[] = []) {
       ...loadConfig({ overrides: { 'log.dirs': target } }),
       ...changes,
     })
-  const claim = () => claimDirectory(target, { clusterId: null, nodeId: 1 }, new Prng(1))
+  const claim = () => formatOrVerifyDirectory(target, { clusterId: null, nodeId: 1 }, new Prng(1))
   return { root, a, b, metadata, log, target, plan, claim }
 }
 
@@ -258,7 +258,7 @@ test('placement skips a full volume, and counts a shared volume once', () => {
   const folders = [{ sizeBytes: 4e9 }, { sizeBytes: 4e9 }]
   const findings = []
   const place = (volumes: object) =>
-    placeFolders(folders, new Map(Object.entries(volumes)), findings)
+    assignPartitionsToLogDirs(folders, new Map(Object.entries(volumes)), findings)
   expect(place({ a: { freeBytes: 1e9 }, b: { freeBytes: 9e9 } })).toMatchObject([
     { sizeBytes: 0 },
     { sizeBytes: 8e9 },

@@ -36,7 +36,7 @@ export function selectSubcommand<T extends ActionTable>(
   commands: T,
 ): keyof T & string {
   const names = Object.keys(commands)
-  const [word, ...others] = options.rest
+  const [word, ...others] = options.positionals
   const choice = `choose from ${names.map(each => `'${each}'`).join(', ')}`
   if (word === undefined) throw new UsageError(`too few arguments: ${choice}`)
   if (!names.includes(word)) throw new UsageError(`invalid choice: '${word}' (${choice})`)
@@ -74,8 +74,8 @@ export function checkedOptions(script: Script, parsedOptions: ScriptOptions): Sc
       )
     if (hasNoEffect === true) printNotice(`--${name} has no effect. ${help}`)
   }
-  if (options.rest.length > 0 && commands === undefined && script.takesPositionals !== true) {
-    const words = options.rest.join(' ')
+  if (options.positionals.length > 0 && commands === undefined && script.takesPositionals !== true) {
+    const words = options.positionals.join(' ')
     if (script.lastValueWins === true) throw new UsageError(`unrecognized arguments: '${words}'`)
     printNotice(`"${words}" is not the value of any option and has no effect.`)
   }

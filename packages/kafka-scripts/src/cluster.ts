@@ -7,14 +7,14 @@ import { BrokersDownError, isSecurityError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import {
   readClientProperties,
-  readFoundProperties,
+  readClusterClientProperties,
   loadClientSecurity,
   type ClientProperties,
 } from '@trimaran/terminal/client-properties'
 import { formatErrorMessage } from '@trimaran/terminal/output'
 import {
-  clientPropertiesIn,
-  kafkaDefault,
+  findClientPropertiesFile,
+  defaultKafkaAddress,
   findRunningBootstrapServers,
 } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { atMostOneOf } from './actions.ts'
@@ -39,7 +39,7 @@ export const clusterOptions: OptionTable = {
 export const controllerOption: OptionTable = {
   'bootstrap-controller': {
     ...hosts('The controllers to connect to, in place of brokers.'),
-    letter: 'C',
+    shortName: 'C',
   },
 }
 
@@ -62,13 +62,13 @@ export interface ScriptCluster {
  * this machine, since there is no ZooKeeper to discover brokers from. `settings` holds all of the
  * script's client properties.
  */
-export async function clusterFor(
+export async function resolveScriptCluster(
   options: ScriptOptions,
   context: ScriptContext,
-  settings = clientSettings(options.value('command-config')),
+  settings = readCommandConfig(options.value('command-config')),
 ): Promise<ScriptCluster> {
   const explicitServers = bootstrapServersFromOptions(options) ?? settings.get('bootstrap.servers')
-  if (explicitServers !== undefined) return clusterAt(explicitServers, settings)
+  if (explicitServers !== undefined) return scriptClusterAt(explicitServers, settings)
   const directory = context.environment['TRIMARAN_CLUSTER_DIR']
   const discoveredServers =
     context.environment['TRIMARAN_BOOTSTRAP_SERVER'] ??
@@ -76,7 +76,7 @@ export async function clusterFor(
       .map(({ bootstrapServer }) => bootstrapServer)
       .join(',')
   const local = discoveredServers === '' ? findRunningBootstrapServers(directory) : null
-  const bootstrapServers = local ?? (discoveredServers || kafkaDefault)
+  const bootstrapServers = local ?? (discoveredServers || defaultKafkaAddress)
   if (options.has('zookeeper')) {
     process.stderr.write(
       `notice: there is no ZooKeeper; connecting to ${bootstrapServers}. Use --bootstrap-server for other brokers.\n`,
@@ -89,11 +89,11 @@ export async function clusterFor(
   if (createsUser && discoveredServers === '' && local === null)
     process.stderr.write(`notice: ${zookeeperAdvice}\n`)
   const usesExplicitSecurity = local === null || settings.has('security.protocol')
-  const inherited = readFoundProperties(usesExplicitSecurity ? null : clientPropertiesIn(directory))
-  return clusterAt(bootstrapServers, new Map([...inherited, ...settings]))
+  const inherited = readClusterClientProperties(usesExplicitSecurity ? null : findClientPropertiesFile(directory))
+  return scriptClusterAt(bootstrapServers, new Map([...inherited, ...settings]))
 }
 
-export const clusterAt = async (
+export const scriptClusterAt = async (
   servers: string,
   settings: ClientProperties,
 ): Promise<ScriptCluster> => ({
@@ -114,7 +114,7 @@ function bootstrapServersFromOptions(options: ScriptOptions): string | undefined
 }
 
 /** Reads a properties file, as given to --command-config and its older names. */
-export const clientSettings = (path: string | undefined): ClientProperties =>
+export const readCommandConfig = (path: string | undefined): ClientProperties =>
   path === undefined ? new Map() : readClientProperties(path)
 
 export function readText(path: string): string {
@@ -142,7 +142,7 @@ export async function withCluster<T>(
   work: (client: ClusterClient) => Promise<T>,
   { waitMs, cluster }: { readonly waitMs?: number; readonly cluster?: ScriptCluster } = {},
 ): Promise<T> {
-  const { bootstrapServers, security } = cluster ?? (await clusterFor(options, context))
+  const { bootstrapServers, security } = cluster ?? (await resolveScriptCluster(options, context))
   return withClient(
     {
       bootstrapServer: bootstrapServers,

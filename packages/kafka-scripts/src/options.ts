@@ -11,7 +11,7 @@ export interface ScriptOption {
   /** The value is a host list, which users often type with spaces after the commas. */
   readonly isHosts?: boolean
   /** The short form, such as `-c` for `--config`. */
-  readonly letter?: string
+  readonly shortName?: string
   /** The name in other releases, such as `--admin.config` for `--command-config`. */
   readonly alias?: string
   /**
@@ -46,7 +46,7 @@ export class ScriptOptions {
   readonly #table: OptionTable
   readonly #values: ReadonlyMap<string, readonly string[]>
   /** The positional arguments. */
-  readonly rest: readonly string[]
+  readonly positionals: readonly string[]
 
   constructor(
     table: OptionTable,
@@ -55,7 +55,7 @@ export class ScriptOptions {
   ) {
     this.#table = table
     this.#values = values
-    this.rest = rest
+    this.positionals = rest
   }
 
   /** The names of the options that are given, in the order of the command line. */
@@ -65,7 +65,7 @@ export class ScriptOptions {
 
   without(names: readonly string[]): ScriptOptions {
     const remaining = [...this.#values].filter(([name]) => !names.includes(name))
-    return new ScriptOptions(this.#table, new Map(remaining), this.rest)
+    return new ScriptOptions(this.#table, new Map(remaining), this.positionals)
   }
 
   isDeclared(name: string): boolean {
@@ -195,7 +195,7 @@ function looksLikeOption(table: OptionTable, text: string): boolean {
 function candidates(table: OptionTable, word: string): string[] {
   if (Object.hasOwn(table, word)) return [word]
   const names = Object.keys(table)
-  const others = names.filter(name => table[name]?.letter === word || table[name]?.alias === word)
+  const others = names.filter(name => table[name]?.shortName === word || table[name]?.alias === word)
   return others.length > 0 ? others : names.filter(name => name.startsWith(word))
 }
 

@@ -52,7 +52,7 @@ const directory = (): string => join(tmpdir(), 'trimaran-nodes')
 const nodeFilePath = (pid: number): string => join(directory(), `${pid}.json`)
 
 /** Registers this process's node until it exits, so that scripts on this machine can find it. */
-export function announceNode(node: RunningNode): void {
+export function writeRunningNodeFile(node: RunningNode): void {
   try {
     createDirectory()
     const entry: Entry = { ...node, startedAt: processStartTime(node.pid) }

@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, mkdirSync, statSync, writeFileSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { shellWord } from '@trimaran/common'
-import { count, CliError } from '@trimaran/common/tool'
+import { shellQuote } from '@trimaran/common'
+import { formatCount, CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { nohupProbe } from './nohup.ts'
 import { sampleFiles } from './samples.ts'
@@ -26,7 +26,7 @@ export function writeScripts(directory: string): void {
   } catch (error) {
     throw new CliError(`The scripts cannot be written to ${directory}: ${(error as Error).message}`)
   }
-  printLine(`${count(Object.keys(scripts).length, 'script')} in ${resolve(directory)}.`)
+  printLine(`${formatCount(Object.keys(scripts).length, 'script')} in ${resolve(directory)}.`)
   if (basename(resolve(directory)) === 'bin')
     writeSamples(join(dirname(resolve(directory)), 'config'))
 }
@@ -62,8 +62,8 @@ function wrapper(name: string): string {
 TRIMARAN_SCRIPT_DIRECTORY=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
 export TRIMARAN_SCRIPT_DIRECTORY
 ${nohupProbe}
-node=${shellWord(process.execPath)}
-program=${shellWord(program)}
+node=${shellQuote(process.execPath)}
+program=${shellQuote(program)}
 [ -x "$node" ] || node=$(command -v node) || {
   echo "${name}: there is no node on the PATH. Install Node.js." >&2
   exit 1

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { describe, expect, test, vi } from 'vitest'
 import { GroupMember, Producer, withClient } from '@trimaran/client'
-import { javaDecimal } from '@trimaran/dump/java-decimal'
+import { formatJavaDouble } from '@trimaran/dump/java-decimal'
 import { resolveDeserializer } from '../src/data/deserializers.ts'
 import { lineReader } from '../src/data/line-reader.ts'
 import { startTrimaran, type Outcome } from '../../cli/test/support/local-cli.ts'
@@ -216,7 +216,7 @@ describe('bytes of records', () => {
     )
     expect(printed('FloatDeserializer', '3dcccccd')).toBe('0.1')
     expect(printed('BytesDeserializer', '41005c')).toBe(String.raw`A\x00\x5C`)
-    expect([0, 1, 1e7, 12_345_678, 0.0001, 0.5].map(value => javaDecimal(value))).toEqual([
+    expect([0, 1, 1e7, 12_345_678, 0.0001, 0.5].map(value => formatJavaDouble(value))).toEqual([
       '0.0',
       '1.0',
       '1.0E7',

@@ -14,7 +14,7 @@ const table = {
   list: flag('List.'),
   topic: single('The topic.'),
   'topic-id': single('Its id.'),
-  config: { ...repeatable('A setting.'), letter: 'f' },
+  config: { ...repeatable('A setting.'), shortName: 'f' },
   'broker-list': hosts('The brokers.'),
   'compression-codec': optional('The codec.'),
   time: single('The time.'),
@@ -41,7 +41,7 @@ describe('options of scripts', () => {
     expect(options.wholeNumber('time')).toBe(-1)
     expect(options.all('config')).toEqual(['a=b=c', 'x=1,2'])
     expect(options.value('broker-list')).toBe('a:1,b:2,c:3')
-    expect(options.rest).toEqual(['rest'])
+    expect(options.positionals).toEqual(['rest'])
   })
 
   test('may omit their value where Kafka allows it', () => {
@@ -69,7 +69,7 @@ describe('options of scripts', () => {
         const options = parseOptions(table, args)
         expect(options.value('topic')).toBe(topic)
         expect(options.all('config')).toEqual(configs)
-        expect(options.rest).toEqual([])
+        expect(options.positionals).toEqual([])
       }),
       { seed: 20 },
     )

@@ -4,7 +4,7 @@ import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { nodePortOf, unusedRemoteZookeeperWarning } from '../src/server/zookeeper-mode.ts'
+import { defaultInterNodePort, unusedRemoteZookeeperWarning } from '../src/server/zookeeper-mode.ts'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { trimaran, type Outcome } from '../../cli/test/support/local-cli.ts'
 
@@ -171,7 +171,7 @@ describe('scripts for nodes', () => {
       [9092, 19_092, 29_092],
       [27_000, 28_000, 30_000],
     ]) {
-      const nodePorts = ports.map(port => nodePortOf(new Map([['listeners', `A://:${port}`]])))
+      const nodePorts = ports.map(port => defaultInterNodePort(new Map([['listeners', `A://:${port}`]])))
       expect(new Set([...ports, ...nodePorts]).size).toBe(2 * ports.length)
       expect(Math.max(...nodePorts)).toBeLessThan(32_768)
     }

@@ -1,9 +1,9 @@
 import type { Socket } from 'node:net'
 import { apis } from '@trimaran/protocol'
 import type { BacklogThrottle } from './backlog-pace.ts'
-import type { ByteBudget } from './byte-budget.ts'
-import type { FirstFetches } from './first-fetches.ts'
-import { Reservation, type ResponseBudget } from './response-budget.ts'
+import type { RequestBudget } from './byte-budget.ts'
+import type { FirstFetchDelayer } from './first-fetches.ts'
+import { FetchReservation, type ResponseBudget } from './response-budget.ts'
 
 /** Maximum in-flight requests per connection. */
 const inFlightMax = 64
@@ -50,7 +50,7 @@ const slowReaderTimeoutMs = 10_000
 const slowSenderTimeoutMs = 5_000
 const progressBytes = 64 * 1024
 /**
- * When request memory is short, `ByteBudget` lets one privileged connection keep reading to finish
+ * When request memory is short, `RequestBudget` lets one privileged connection keep reading to finish
  * its frame. The connection loses that privilege if its client sends nothing for this long.
  */
 const privilegedIdleMs = 50
@@ -92,10 +92,10 @@ const budgetExemptApiKeys: ReadonlySet<number> = new Set(
 
 /** The node-wide budgets and throttles that all client connections share. */
 export interface SharedLimits {
-  readonly requests: ByteBudget
+  readonly requests: RequestBudget
   readonly responses: ResponseBudget
   readonly backlogThrottle: BacklogThrottle
-  readonly firstFetches: FirstFetches
+  readonly firstFetchDelayer: FirstFetchDelayer
   /** In-flight requests beyond each connection's guaranteed number. */
   pipelinedCount: number
 }
@@ -104,7 +104,7 @@ export interface SharedLimits {
 export interface RequestInFlight {
   readonly apiKey: number
   /** Bytes of the request's frame, including its size field. */
-  readonly heldBytes: number
+  readonly frameBytes: number
   /** Whether the request counts in `pipelinedCount`. */
   isPipelined: boolean
 }
@@ -117,8 +117,8 @@ export interface RequestInFlight {
  * A response's size is unknown until it is built, so fifty concurrent fetches could use fifty times
  * `fetch.max.bytes`. (In Kafka, every request waits for the previous response.)
  */
-export class Admission {
-  readonly recordReservation: Reservation
+export class ConnectionBackpressure {
+  readonly fetchReservation: FetchReservation
   readonly #socket: Socket
   readonly #shared: SharedLimits
   readonly #nowMs: () => number
@@ -146,7 +146,7 @@ export class Admission {
   #bytesSinceProgress = 0
   #privilegeTimer: NodeJS.Timeout | null = null
   #isClosed = false
-  /** True once `FirstFetches` no longer delays this connection's first fetch. */
+  /** True once `FirstFetchDelayer` no longer delays this connection's first fetch. */
   #mayFetch = false
   /**
    * Since when the client has continuously been at its in-flight limit with more requests waiting;
@@ -165,10 +165,10 @@ export class Admission {
     this.#nowMs = nowMs
     this.#recheck = recheck
     this.#lastResponseReadMs = nowMs()
-    this.recordReservation = new Reservation(shared.responses)
+    this.fetchReservation = new FetchReservation(shared.responses)
   }
 
-  get readMs(): number {
+  get lastResponseReadMs(): number {
     return this.#lastResponseReadMs
   }
 
@@ -241,7 +241,7 @@ export class Admission {
     if (change < 0 || this.#unreadBytes === 0) this.#lastResponseReadMs = this.#nowMs()
     this.#unreadBytes = unreadBytes
     this.#queuedResponseBytes -= writtenBytes
-    this.#shared.responses.change(change - writtenBytes)
+    this.#shared.responses.adjustUsedBytes(change - writtenBytes)
   }
 
   /**
@@ -316,10 +316,10 @@ export class Admission {
   }
 
   #mustDelayFirstFetch(): boolean {
-    const { firstFetches } = this.#shared
-    this.#mayFetch = !firstFetches.mustWait
+    const { firstFetchDelayer } = this.#shared
+    this.#mayFetch = !firstFetchDelayer.mustWait
     if (this.#mayFetch) return false
-    firstFetches.wait(this, () => {
+    firstFetchDelayer.wait(this, () => {
       this.#mayFetch = true
       this.#recheck()
     })
@@ -334,7 +334,7 @@ export class Admission {
     const nowMs = this.#nowMs()
     this.#backlogSinceMs ??= nowMs
     if (nowMs - this.#backlogSinceMs < backloggedAfterMs) return
-    const waitMs = this.#shared.backlogThrottle.waitMs()
+    const waitMs = this.#shared.backlogThrottle.nextDelayMs()
     this.#isThrottled = waitMs > 0
     if (!this.#isThrottled) return
     this.#throttleTimer = setTimeout(() => {
@@ -354,7 +354,7 @@ export class Admission {
    */
   begin(request: RequestInFlight, inFlightCount: number, nowMs: number): void {
     if (this.#backlogSinceMs === null) this.#shared.backlogThrottle.recordOtherClientRequest(nowMs)
-    this.#inFlightBytes += request.heldBytes
+    this.#inFlightBytes += request.frameBytes
     request.isPipelined = inFlightCount >= guaranteedInFlight
     if (request.isPipelined) this.#shared.pipelinedCount++
   }
@@ -364,13 +364,13 @@ export class Admission {
     if (request.isPipelined) this.#shared.pipelinedCount--
     if (this.#isClosed) return
     this.#queuedResponseBytes += responseBytes
-    this.#shared.responses.change(responseBytes)
+    this.#shared.responses.adjustUsedBytes(responseBytes)
     // The response is now counted itself, so shrink the fetch's reservation to zero.
-    if (isFetch(request.apiKey)) this.recordReservation.keep(0)
-    this.#inFlightBytes -= request.heldBytes
-    this.#usedRequestBytes -= request.heldBytes
-    this.#completeBytes -= request.heldBytes
-    this.#shared.requests.release(request.heldBytes, request.heldBytes)
+    if (isFetch(request.apiKey)) this.fetchReservation.keep(0)
+    this.#inFlightBytes -= request.frameBytes
+    this.#usedRequestBytes -= request.frameBytes
+    this.#completeBytes -= request.frameBytes
+    this.#shared.requests.release(request.frameBytes, request.frameBytes)
   }
 
   /**
@@ -380,14 +380,14 @@ export class Admission {
   close(pendingProduce?: Promise<void>): void {
     this.#isClosed = true
     if (this.#throttleTimer !== null) clearTimeout(this.#throttleTimer)
-    const { requests, responses, firstFetches } = this.#shared
-    firstFetches.remove(this)
+    const { requests, responses, firstFetchDelayer } = this.#shared
+    firstFetchDelayer.remove(this)
     requests.remove(this)
     const keptBytes = pendingProduce === undefined ? 0 : this.#inFlightBytes
     requests.release(this.#usedRequestBytes - keptBytes, this.#completeBytes - keptBytes)
     void pendingProduce?.then(() => requests.release(keptBytes, keptBytes))
     responses.remove(this)
-    this.recordReservation.close()
+    this.fetchReservation.close()
     this.updateUnreadBytes(this.#queuedResponseBytes)
   }
 }

@@ -4,7 +4,7 @@
  */
 interface ThrottleLimits {
   /** Backlogged clients are delayed while event loop utilization exceeds this fraction. */
-  readonly busyShare: number
+  readonly loopUtilization: number
   readonly delayMaxMs: number
 }
 
@@ -12,8 +12,8 @@ interface ThrottleLimits {
  * Throttling applies even without other active clients, because this node may be a follower for a
  * leader whose clients are waiting.
  */
-const limitsWithoutOtherClients: ThrottleLimits = { busyShare: 0.5, delayMaxMs: 20 }
-const limitsWithOtherClients: ThrottleLimits = { busyShare: 0.25, delayMaxMs: 50 }
+const limitsWithoutOtherClients: ThrottleLimits = { loopUtilization: 0.5, delayMaxMs: 20 }
+const limitsWithOtherClients: ThrottleLimits = { loopUtilization: 0.25, delayMaxMs: 50 }
 /**
  * Minimum interval between adjustments of the delay. Event loop utilization is too noisy over a
  * shorter one.
@@ -44,14 +44,14 @@ export class BacklogThrottle {
   #delayMs = 0
 
   /** `loopUtilization` returns the event loop utilization since its last call, from 0 to 1. */
-  constructor(nowMs: () => number, busyShare: () => number) {
+  constructor(nowMs: () => number, loopUtilization: () => number) {
     this.#nowMs = nowMs
-    this.#utilization = busyShare
+    this.#utilization = loopUtilization
     this.#adjustedMs = nowMs()
   }
 
   /** Returns the current delay; 0 if no client is being delayed. */
-  get currentWaitMs(): number {
+  get currentDelayMs(): number {
     return this.#isExpired(this.#nowMs()) ? 0 : this.#delayMs
   }
 
@@ -60,7 +60,7 @@ export class BacklogThrottle {
   }
 
   /** Returns the delay for a backlogged client's next request; 0 if there is none. */
-  waitMs(): number {
+  nextDelayMs(): number {
     const nowMs = this.#nowMs()
     if (nowMs - this.#adjustedMs >= adjustIntervalMs) {
       if (this.#isExpired(nowMs)) this.#delayMs = 0
@@ -74,8 +74,8 @@ export class BacklogThrottle {
     return this.#delayMs
   }
 
-  #adjust({ busyShare, delayMaxMs }: ThrottleLimits): void {
-    const isBusy = this.#utilization() > busyShare
+  #adjust({ loopUtilization, delayMaxMs }: ThrottleLimits): void {
+    const isBusy = this.#utilization() > loopUtilization
     if (isBusy)
       this.#delayMs = Math.min(Math.max(this.#delayMs * growthFactor, delayMinMs), delayMaxMs)
     else

@@ -24,7 +24,7 @@ const preallocationShare = 1 / 8
  * would deadlock. They may therefore use only half of the limit. Beyond that, one connection at a
  * time is privileged to finish its frame, as long as complete frames do not fill the rest.
  */
-export class ByteBudget {
+export class RequestBudget {
   readonly #limitBytes: number
   readonly #waiting = new Map<object, () => void>()
   #usedBytes = 0
@@ -36,7 +36,7 @@ export class ByteBudget {
     this.#limitBytes = limitBytes
   }
 
-  get heldBytes(): number {
+  get usedBytes(): number {
     return this.#usedBytes
   }
 

@@ -1,16 +1,16 @@
 import type { Socket } from 'node:net'
 import { type LogEvent, TokenBucket, TokenBuckets } from '@trimaran/common'
-import { plainAddress } from '@trimaran/runtime/addresses'
+import { normalizeIpAddress } from '@trimaran/runtime/addresses'
 import type { ConnectionRules, ConnectionLimit } from '@trimaran/config/connection-rules'
 
 const noLimit: ConnectionLimit = { count: Infinity, perSecond: Infinity }
-export const noRules: ConnectionRules = {
+export const unlimitedRules: ConnectionRules = {
   broker: noLimit,
   forListener: () => noLimit,
   defaultPerIp: noLimit,
   countByIp: new Map(),
   rateByIp: new Map(),
-  reservedListener: '',
+  protectedListener: '',
   burstSeconds: 1,
 }
 
@@ -18,12 +18,12 @@ export const noRules: ConnectionRules = {
  * How many connections the inter-broker listener may have beyond `max.connections`; enough for a
  * few admin tools.
  */
-export const reservedCount = 16
+export const protectedListenerExtraConnections = 16
 /**
  * Maximum connections waiting on a rate limit, equal to the listen backlog. Further ones are
  * closed.
  */
-export const waitingMax = 1024
+export const delayedConnectionsMax = 1024
 /**
  * A connection over its IP address's rate is closed after a delay of at most this long, which slows
  * its client's retries.
@@ -39,7 +39,7 @@ const rejectionLogIntervalMs = 10_000
  * over a count limit is closed immediately, one over its IP address's rate is closed after a delay,
  * and one over the broker or listener rate waits.
  */
-export class ConnectionGate {
+export class ConnectionLimiter {
   rejectedCount = 0
   delayedCount = 0
   readonly #rules: () => ConnectionRules
@@ -66,9 +66,9 @@ export class ConnectionGate {
   }
 
   /** Calls `serve` now or later, or closes the socket. */
-  admit(socket: Socket, listenerName: string, serve: () => void): void {
+  accept(socket: Socket, listenerName: string, serve: () => void): void {
     const rules = this.#rules()
-    const ip = plainAddress(socket.remoteAddress ?? '')
+    const ip = normalizeIpAddress(socket.remoteAddress ?? '')
     // `close` follows every error.
     socket.on('error', () => {})
     const exceededLimit = this.#exceededCountLimit(rules, listenerName, ip)
@@ -76,7 +76,7 @@ export class ConnectionGate {
     const rateDelayMs = this.#acquireIpRate(rules, ip)
     if (rateDelayMs > 0) return this.#reject(socket, ip, 'connection_creation_rate', rateDelayMs)
     const mustWait = this.#waiting.has(listenerName) || this.#acquireRate(rules, listenerName) > 0
-    if (mustWait && this.#delayed.size >= waitingMax)
+    if (mustWait && this.#delayed.size >= delayedConnectionsMax)
       return this.#reject(socket, ip, 'max.connection.creation.rate')
     this.#adjustCounts(listenerName, ip, 1)
     socket.once('close', () => this.#adjustCounts(listenerName, ip, -1))
@@ -91,7 +91,7 @@ export class ConnectionGate {
 
   /** Returns the config key of the count limit that has been reached, or null. */
   #exceededCountLimit(rules: ConnectionRules, listenerName: string, ip: string): string | null {
-    const extraCount = listenerName === rules.reservedListener ? reservedCount : 0
+    const extraCount = listenerName === rules.protectedListener ? protectedListenerExtraConnections : 0
     if (this.#count >= rules.broker.count + extraCount) return 'max.connections'
     if ((this.#countByListener.get(listenerName) ?? 0) >= rules.forListener(listenerName).count)
       return `listener.name.${listenerName.toLowerCase()}.max.connections`
@@ -130,7 +130,7 @@ export class ConnectionGate {
   #acquireRate(rules: ConnectionRules, listenerName: string): number {
     const nowMs = this.#nowMs()
     const rates = [
-      ['', listenerName === rules.reservedListener ? Infinity : rules.broker.perSecond],
+      ['', listenerName === rules.protectedListener ? Infinity : rules.broker.perSecond],
       [listenerName, rules.forListener(listenerName).perSecond],
     ] as const
     const buckets = rates
@@ -192,7 +192,7 @@ export class ConnectionGate {
   #reject(socket: Socket, ip: string, limit: string, afterMs = 0): void {
     // Delayed closes use at most half of the wait slots, so that one address cannot crowd out the
     // others.
-    if (afterMs === 0 || this.#delayed.size >= waitingMax / 2) socket.destroy()
+    if (afterMs === 0 || this.#delayed.size >= delayedConnectionsMax / 2) socket.destroy()
     else {
       this.#trackDelayed(socket)
       setTimeout(() => socket.destroy(), Math.min(afterMs, closeDelayMaxMs)).unref()

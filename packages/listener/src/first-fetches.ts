@@ -10,7 +10,7 @@ const acceptsPerFetch = 16
  * milliseconds. Without this, a client that connects after many consumers would not be accepted
  * until all of them had their records.
  */
-export class FirstFetches {
+export class FirstFetchDelayer {
   readonly #waiting = new Map<object, () => void>()
   #isTicking = false
   #hasAccepted = false

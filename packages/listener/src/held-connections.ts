@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { waitingMax } from './connection-gate.ts'
+import { delayedConnectionsMax } from './connection-gate.ts'
 
 /**
  * How often to check whether the load has finished. A snapshot is loaded in slices of about this
@@ -12,7 +12,7 @@ const pollIntervalMs = 20
  * Delays new connections while a metadata snapshot loads, because the dynamic connection limits and
  * trust stores are stale until it has finished.
  */
-export class HeldConnections {
+export class DelayedConnections {
   readonly #isLoading: () => boolean
   readonly #whenStoresLoaded: () => Promise<unknown> | undefined
   readonly #delayed = new Map<Socket, () => void>()
@@ -28,7 +28,7 @@ export class HeldConnections {
     if (!this.#isPolling && !this.#isLoading()) return proceed()
     const destroy = (): void => void socket.destroy()
     socket.on('error', destroy)
-    if (this.#delayed.size >= waitingMax) return destroy()
+    if (this.#delayed.size >= delayedConnectionsMax) return destroy()
     // A paused socket emits `end` only if its client has sent nothing.
     socket.once('end', destroy).once('close', () => this.#delayed.delete(socket))
     this.#delayed.set(socket, () => {

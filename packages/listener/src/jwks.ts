@@ -4,9 +4,9 @@ import { get as getHttps, type RequestOptions } from 'node:https'
 import type { Readable } from 'node:stream'
 import { backoffMs, type Clock, type LogEvent } from '@trimaran/common'
 import { withJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { badSetting, createSettingsLookup } from '@trimaran/security/settings'
+import { configError, createSettingsLookup } from '@trimaran/security/settings'
 import { createLocalJWKSet, type JSONWebKeySet } from 'jose'
-import type { KeySource } from '@trimaran/config/sasl-oauth'
+import type { JwksConfig } from '@trimaran/config/sasl-oauth'
 
 const documentBytesMax = 1024 * 1024
 /**
@@ -28,7 +28,7 @@ type KeySet = ReturnType<typeof createLocalJWKSet>
  * is down.
  */
 export class Jwks {
-  readonly #source: KeySource
+  readonly #source: JwksConfig
   readonly #clock: Clock
   readonly #logEvent: LogEvent
   readonly #closed = new AbortController()
@@ -43,14 +43,14 @@ export class Jwks {
    * Throws BAD_CONFIG for an unusable file. Startup does not wait for an HTTP endpoint, which may
    * come up later.
    */
-  static async open(source: KeySource, clock: Clock, logEvent: LogEvent): Promise<Jwks> {
+  static async open(source: JwksConfig, clock: Clock, logEvent: LogEvent): Promise<Jwks> {
     // Errors in the login module's own TLS options stop startup, as in Kafka.
     await buildRequestOptions({ tls: source.tls })
     const jwks = new Jwks(source, clock, logEvent)
     if (new URL(source.url).protocol !== 'file:') void jwks.#refresh()
     else {
       jwks.#keys = await jwks.#load().catch((error: unknown) => {
-        throw badSetting(
+        throw configError(
           source,
           `${describeError(error)}; specify a readable file that contains a JSON Web Key Set`,
         )
@@ -60,7 +60,7 @@ export class Jwks {
     return jwks
   }
 
-  private constructor(source: KeySource, clock: Clock, logEvent: LogEvent) {
+  private constructor(source: JwksConfig, clock: Clock, logEvent: LogEvent) {
     this.#source = source
     this.#clock = clock
     this.#logEvent = logEvent
@@ -169,7 +169,7 @@ const describeError = (error: unknown): string =>
 async function buildRequestOptions({
   tls,
   jvmTrustStore,
-}: Pick<KeySource, 'tls' | 'jvmTrustStore'>): Promise<RequestOptions> {
+}: Pick<JwksConfig, 'tls' | 'jvmTrustStore'>): Promise<RequestOptions> {
   if (tls.size === 0 && jvmTrustStore === undefined) return {}
   const { loadTls } = await import('@trimaran/security/tls-options')
   const settings = withJvmTrustStore(createSettingsLookup(tls), jvmTrustStore)

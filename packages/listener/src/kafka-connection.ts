@@ -7,9 +7,9 @@ import {
   type SaslSession,
 } from '@trimaran/broker'
 import {
-  anonymous,
+  anonymousPrincipal,
   ClusterError,
-  free,
+  freeBuffer,
   isBytes,
   isOwned,
   type LogEvent,
@@ -21,15 +21,15 @@ import {
   usesSasl,
   withOpenRegions,
 } from '@trimaran/common'
-import { apis, FrameReader, FramingError, tlsOnPlaintext } from '@trimaran/protocol'
-import { Admission, type RequestInFlight, type SharedLimits } from './admission.ts'
+import { apis, FrameReader, FramingError, tlsOnPlaintextMessage } from '@trimaran/protocol'
+import { ConnectionBackpressure, type RequestInFlight, type SharedLimits } from './admission.ts'
 import {
   ConnectionAuthenticator,
   type AuthenticationLimits,
   waitsForSasl,
 } from './connection-authenticator.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
-import { Mute } from './mute.ts'
+import { ConnectionMuter } from './mute.ts'
 import { readSocket } from './socket-reads.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 
@@ -92,17 +92,17 @@ interface ResponseSlot extends RequestInFlight {
 
 /**
  * One client connection. Requests are handled without waiting for earlier responses, and responses
- * are written in request order. `Admission` decides when the next request may start.
+ * are written in request order. `ConnectionBackpressure` decides when the next request may start.
  */
 export class KafkaConnection {
-  readonly context: ClosableContext
+  readonly context: ClosableConnectionContext
   readonly #socket: Socket
   readonly #listener: ListenerContext
   readonly #frames: FrameReader
-  readonly #backpressure: Admission
+  readonly #backpressure: ConnectionBackpressure
   /** Receives all input until the client has authenticated. Null afterwards, and without SASL. */
   #authenticator: ConnectionAuthenticator | null = null
-  readonly #muter: Mute
+  readonly #muter: ConnectionMuter
   readonly #slots: ResponseSlot[] = []
   /** Buffers whose write has failed. */
   readonly #failedWriteBuffers: Uint8Array[] = []
@@ -125,7 +125,7 @@ export class KafkaConnection {
 
   constructor(
     socket: Socket,
-    context: ClosableContext,
+    context: ClosableConnectionContext,
     listener: ListenerContext,
     authentication?: AuthenticationLimits,
   ) {
@@ -137,12 +137,12 @@ export class KafkaConnection {
     )
     this.#openedMs = listener.nowMs()
     this.#lastActiveMs = this.#openedMs
-    this.#backpressure = new Admission(socket, listener.shared, listener.nowMs, () =>
+    this.#backpressure = new ConnectionBackpressure(socket, listener.shared, listener.nowMs, () =>
       this.#processFrames(),
     )
-    this.#muter = new Mute(context, () => this.#afterMute())
+    this.#muter = new ConnectionMuter(context, () => this.#afterMute())
     // Fetch handlers reserve memory for their records through `recordRoom`.
-    context.recordRoom = this.#backpressure.recordReservation
+    context.recordRoom = this.#backpressure.fetchReservation
     if (authentication !== undefined) {
       this.#authenticator = new ConnectionAuthenticator(socket, context, listener, authentication, {
         succeeded: rest => this.#onAuthenticated(rest),
@@ -176,8 +176,8 @@ export class KafkaConnection {
     if (this.#inputEndedMs !== null) {
       // A half-closed client is either waiting for a request to complete, or has not read a
       // response.
-      const { readMs } = this.#backpressure
-      const sinceMs = isBusy ? this.#inputEndedMs : Math.max(this.#inputEndedMs, readMs)
+      const { lastResponseReadMs } = this.#backpressure
+      const sinceMs = isBusy ? this.#inputEndedMs : Math.max(this.#inputEndedMs, lastResponseReadMs)
       if (nowMs - sinceMs > halfClosedMaxMs) return true
     }
     const reason = this.#backpressure.stallReason(nowMs)
@@ -281,7 +281,7 @@ export class KafkaConnection {
       if (!(error instanceof FramingError)) throw error
       // Queue the error like a response, so that the responses to earlier requests are still
       // written.
-      const ended = { heldBytes: 0, isPipelined: false, response: null, closeReason: error.message }
+      const ended = { frameBytes: 0, isPipelined: false, response: null, closeReason: error.message }
       this.#slots.push({ apiKey: -1, responseBytes: 0, ...ended })
       this.finish()
       return null
@@ -301,7 +301,7 @@ export class KafkaConnection {
   #handle(frame: Uint8Array): void {
     const slot: ResponseSlot = {
       apiKey: readApiKey(frame),
-      heldBytes: sizeFieldBytes + frame.length,
+      frameBytes: sizeFieldBytes + frame.length,
       isPipelined: false,
       response: undefined,
       responseBytes: 0,
@@ -403,7 +403,7 @@ export class KafkaConnection {
    * socket is closed.
    */
   #freeAfterWrite(part: Uint8Array, error: Error | null | undefined): void {
-    if (error === null || error === undefined || this.context.closed) free(part)
+    if (error === null || error === undefined || this.context.closed) freeBuffer(part)
     else this.#failedWriteBuffers.push(part)
   }
 
@@ -444,7 +444,7 @@ export class KafkaConnection {
 
   #logClose(reason: string): void {
     const [message, fields] = ['connection closed by this broker', { ...this.#logFields(), reason }]
-    if (reason === tlsOnPlaintext) {
+    if (reason === tlsOnPlaintextMessage) {
       const hint =
         "set the client's security.protocol to PLAINTEXT or SASL_PLAINTEXT, or connect to a TLS listener"
       this.#listener.rateLimitedLogger.warn(message, this.context.listenerName, { ...fields, hint })
@@ -478,7 +478,7 @@ export class KafkaConnection {
     this.#backpressure.close(this.context.pendingProduce)
     this.#muter.stop()
     this.#slots.length = 0
-    for (const part of this.#failedWriteBuffers.splice(0)) free(part)
+    for (const part of this.#failedWriteBuffers.splice(0)) freeBuffer(part)
     this.context.close()
     this.#listener.closed(this)
   }
@@ -501,7 +501,7 @@ const mustWaitForProduce = ({ pendingProduce }: ConnectionContext, apiKey: numbe
   pendingProduce !== undefined && apiKey !== apis.produce.key
 
 /** The view of a connection that request handlers get. They can register close callbacks. */
-export class ClosableContext implements ConnectionContext {
+export class ClosableConnectionContext implements ConnectionContext {
   readonly id: number
   readonly listenerName: string
   readonly securityProtocol: SecurityProtocol
@@ -526,7 +526,7 @@ export class ClosableContext implements ConnectionContext {
   ) {
     this.id = id
     this.securityProtocol = securityProtocol
-    this.principal = usesSasl(securityProtocol) ? null : anonymous
+    this.principal = usesSasl(securityProtocol) ? null : anonymousPrincipal
     this.listenerName = listenerName
     this.remoteAddress = remoteAddress
   }

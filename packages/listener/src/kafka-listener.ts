@@ -10,19 +10,19 @@ import {
 } from '@trimaran/common'
 import type { ConnectionContext, OpenConnection } from '@trimaran/broker'
 import type { NamedAddress } from '@trimaran/config/listeners'
-import { plainAddress } from '@trimaran/runtime/addresses'
+import { normalizeIpAddress } from '@trimaran/runtime/addresses'
 import { BacklogThrottle } from './backlog-pace.ts'
-import { ByteBudget } from './byte-budget.ts'
-import { ConnectionGate, noRules } from './connection-gate.ts'
+import { RequestBudget } from './byte-budget.ts'
+import { ConnectionLimiter, unlimitedRules } from './connection-gate.ts'
 import type { ConnectionRules } from '@trimaran/config/connection-rules'
-import { FirstFetches } from './first-fetches.ts'
-import { HeldConnections } from './held-connections.ts'
-import { Reservation, ResponseBudget } from './response-budget.ts'
-import { ClosableContext, KafkaConnection } from './kafka-connection.ts'
+import { FirstFetchDelayer } from './first-fetches.ts'
+import { DelayedConnections } from './held-connections.ts'
+import { FetchReservation, ResponseBudget } from './response-budget.ts'
+import { ClosableConnectionContext, KafkaConnection } from './kafka-connection.ts'
 import type { ListenerContext, SendRegions } from './kafka-connection.ts'
 import { repeat, systemClock } from '@trimaran/runtime/clock'
-import { eventLoopBusyShare } from '@trimaran/runtime/event-loop'
-import { NodePort } from './node-port.ts'
+import { eventLoopUtilizationSampler } from '@trimaran/runtime/event-loop'
+import { InterNodePort } from './node-port.ts'
 import { RateLimitedLogger } from './rate-limited-logger.ts'
 import type { SaslListeners } from './sasl-listeners.ts'
 import type { TlsListeners } from './tls-listeners.ts'
@@ -46,7 +46,7 @@ export interface KafkaListenerOptions {
   /** Defaults to the system clock. */
   readonly clock?: Pick<Clock, 'monotonicMs'>
   /** Returns the event loop utilization since the last call. Tests override the measurement. */
-  readonly busyShare?: () => number
+  readonly loopUtilization?: () => number
   /** The listener whose port is shared with inter-node connections, which are passed to `grpc`. */
   readonly nodes?: { readonly listenerName: string; readonly grpc: (socket: Socket) => void }
   /** Enables zero-copy fetch on connections without TLS. */
@@ -59,7 +59,7 @@ export interface KafkaListenerOptions {
 const sweepIntervalMs = 1_000
 
 /** An optional port is only a default, and is skipped if it is in use. */
-const isRequired = ({ isSpare }: NamedAddress): boolean => isSpare !== true
+const isRequired = ({ isDefaultPort }: NamedAddress): boolean => isDefaultPort !== true
 
 /**
  * The socket server for Kafka clients. It owns the ports and connections of all of a node's
@@ -69,12 +69,12 @@ export class KafkaListener {
   readonly #options: KafkaListenerOptions
   readonly #listener: ListenerContext
   readonly #ports: TcpPorts
-  readonly #interNodePort: NodePort | null
+  readonly #interNodePort: InterNodePort | null
   readonly #connections = new Set<KafkaConnection>()
   readonly #handshakes = new Set<Socket>()
   readonly #rateLimitedLogger: RateLimitedLogger
-  readonly #limiter: ConnectionGate
-  readonly #delayedConnections = new HeldConnections(
+  readonly #limiter: ConnectionLimiter
+  readonly #delayedConnections = new DelayedConnections(
     () => this.#options.isLoadingMetadata?.() === true,
     () => this.tls?.whenStoresLoaded(),
   )
@@ -91,23 +91,23 @@ export class KafkaListener {
     this.#interNodePort =
       nodes === undefined
         ? null
-        : new NodePort({
+        : new InterNodePort({
             logEvent,
             grpc: nodes.grpc,
             clients: socket => this.accept(socket, nodes.listenerName),
           })
-    const { limits, clock = systemClock, busyShare = eventLoopBusyShare() } = options
+    const { limits, clock = systemClock, loopUtilization = eventLoopUtilizationSampler() } = options
     const nowMs = (): number => clock.monotonicMs()
     this.#rateLimitedLogger = new RateLimitedLogger(logEvent, nowMs)
-    this.#limiter = new ConnectionGate(options.connectionRules ?? (() => noRules), nowMs, logEvent)
+    this.#limiter = new ConnectionLimiter(options.connectionRules ?? (() => unlimitedRules), nowMs, logEvent)
     this.#listener = {
       ...options,
       rateLimitedLogger: this.#rateLimitedLogger,
       shared: {
-        requests: new ByteBudget(limits.queuedMaxBytes),
-        responses: new ResponseBudget(limits.unreadMaxBytes),
-        backlogThrottle: new BacklogThrottle(nowMs, busyShare),
-        firstFetches: new FirstFetches(),
+        requests: new RequestBudget(limits.queuedMaxBytes),
+        responses: new ResponseBudget(limits.unreadResponseMaxBytes),
+        backlogThrottle: new BacklogThrottle(nowMs, loopUtilization),
+        firstFetchDelayer: new FirstFetchDelayer(),
         pipelinedCount: 0,
       },
       nowMs,
@@ -123,9 +123,9 @@ export class KafkaListener {
    * Returns the handler and a memory reservation for in-process requests, which have no socket.
    * They use the same handler and response budget as other requests.
    */
-  forInnerRequest(): Pick<ListenerContext, 'handle' | 'failed'> & { readonly room: Reservation } {
+  forInProcessRequest(): Pick<ListenerContext, 'handle' | 'failed'> & { readonly reservation: FetchReservation } {
     const { handle, failed, shared } = this.#listener
-    return { handle, failed, room: new Reservation(shared.responses) }
+    return { handle, failed, reservation: new FetchReservation(shared.responses) }
   }
 
   get connectionCount(): number {
@@ -140,15 +140,15 @@ export class KafkaListener {
     return this.#options.tls ?? null
   }
 
-  get accepted(): number {
+  get acceptedCount(): number {
     return this.#nextId - 1
   }
 
-  get refused(): number {
+  get rejectedCount(): number {
     return this.#limiter.rejectedCount
   }
 
-  get delayed(): number {
+  get delayedCount(): number {
     return this.#limiter.delayedCount
   }
 
@@ -157,16 +157,16 @@ export class KafkaListener {
   }
 
   get requestBytes(): number {
-    return this.#listener.shared.requests.heldBytes
+    return this.#listener.shared.requests.usedBytes
   }
 
   /** Bytes of responses that are being built, or that clients have not read yet. */
   get unreadBytes(): number {
-    return this.#listener.shared.responses.heldBytes
+    return this.#listener.shared.responses.usedBytes
   }
 
-  get backlogWaitMs(): number {
-    return this.#listener.shared.backlogThrottle.currentWaitMs
+  get backlogDelayMs(): number {
+    return this.#listener.shared.backlogThrottle.currentDelayMs
   }
 
   /**
@@ -246,32 +246,32 @@ export class KafkaListener {
       socket.destroy()
       return
     }
-    this.#listener.shared.firstFetches.onConnectionAccepted()
+    this.#listener.shared.firstFetchDelayer.onConnectionAccepted()
     if (this.#isClosed) socket.on('error', () => {}).destroy()
     else
       this.#delayedConnections.afterLoad(socket, () =>
-        this.#limiter.admit(socket, listenerName, () => this.#onWithinLimits(socket, listenerName)),
+        this.#limiter.accept(socket, listenerName, () => this.#onWithinLimits(socket, listenerName)),
       )
   }
 
   #onWithinLimits(socket: Socket, listenerName: string): void {
-    const ip = plainAddress(socket.remoteAddress ?? '')
+    const ip = normalizeIpAddress(socket.remoteAddress ?? '')
     const protocol = this.#options.securityProtocols?.get(listenerName)
-    const context = new ClosableContext(this.#nextId++, listenerName, ip, protocol)
+    const context = new ClosableConnectionContext(this.#nextId++, listenerName, ip, protocol)
     const isEncrypted = usesTls(context.securityProtocol)
     context.acceptsFileRegions = !isEncrypted && this.#options.sendRegions !== undefined
     if (isEncrypted) this.#startTlsHandshake(socket, context)
     else this.#serve(socket, context)
   }
 
-  #serve(socket: Socket, context: ClosableContext): void {
+  #serve(socket: Socket, context: ClosableConnectionContext): void {
     const authentication = usesSasl(context.securityProtocol)
       ? this.#options.sasl?.startSession(context)
       : undefined
     this.#connections.add(new KafkaConnection(socket, context, this.#listener, authentication))
   }
 
-  #startTlsHandshake(socket: Socket, context: ClosableContext): void {
+  #startTlsHandshake(socket: Socket, context: ClosableConnectionContext): void {
     const { tls } = this
     assert(tls !== null, 'a TLS listener has no certificate')
     this.#handshakes.add(socket)

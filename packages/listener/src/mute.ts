@@ -4,7 +4,7 @@ import type { ConnectionContext } from '@trimaran/broker'
 const checkMs = 1_000
 
 /** Delays the requests of a connection whose client has exceeded a quota. */
-export class Mute {
+export class ConnectionMuter {
   readonly #context: ConnectionContext
   readonly #recheck: () => void
   #timer: NodeJS.Timeout | null = null

@@ -23,7 +23,7 @@ const unclassifiedMax = 256
 /** On close, how long the last frames to other nodes have to be flushed. */
 const flushTimeoutMs = 250
 
-export interface NodePortOptions {
+export interface InterNodePortOptions {
   readonly logEvent: LogEvent
   /** Receives the connections from other nodes. */
   readonly grpc: (socket: Socket) => void
@@ -35,8 +35,8 @@ export interface NodePortOptions {
  * The inter-node port, which is also Kafka's controller listener. The first bytes of a connection
  * identify its protocol, and the socket is then handed to the server for that protocol.
  */
-export class NodePort {
-  readonly #options: NodePortOptions
+export class InterNodePort {
+  readonly #options: InterNodePortOptions
   readonly #ports: TcpPorts
   /**
    * Connections that have sent nothing yet, oldest first. Calling the function classifies one as a
@@ -45,7 +45,7 @@ export class NodePort {
   readonly #unclassified = new Map<Socket, () => void>()
   readonly #grpcSockets = new Set<Socket>()
 
-  constructor(options: NodePortOptions) {
+  constructor(options: InterNodePortOptions) {
     this.#options = options
     this.#ports = new TcpPorts(options.logEvent)
   }

@@ -5,11 +5,11 @@ import type { TlsListeners } from './tls-listeners.ts'
 
 /** Returns null, without loading the TLS modules, if no listener uses TLS. Throws BAD_CONFIG. */
 export async function openTlsListeners(
-  { listeners, nodePortListenerName, securityProtocols, properties, jvmTrustStore }: ServerConfig,
+  { listeners, interNodePortListenerName, securityProtocols, properties, jvmTrustStore }: ServerConfig,
   logEvent: LogEvent,
 ): Promise<TlsListeners | null> {
   const isServed = (name: string): boolean =>
-    name === nodePortListenerName || listeners.some(listener => listener.name === name)
+    name === interNodePortListenerName || listeners.some(listener => listener.name === name)
   const protocols = new Map(
     [...securityProtocols].filter(([name, protocol]) => isServed(name) && usesTls(protocol)),
   )
@@ -19,15 +19,15 @@ export async function openTlsListeners(
 }
 
 /** Passes this node's dynamic config to its listeners or links on every change. Never resolves. */
-export async function followDynamicStores(
-  tls: Pick<TlsListeners, 'follow'>,
+export async function watchDynamicTlsConfig(
+  tls: Pick<TlsListeners, 'applyDynamicConfig'>,
   node: { readonly image: Image; whenImage(isMet: (image: Image) => boolean): Promise<unknown> },
   nodeId: NodeId,
 ): Promise<never> {
   const key = configKey('broker', String(nodeId))
   for (;;) {
     const dynamic = node.image.configs.get(key)
-    tls.follow(dynamic ?? noConfigs)
+    tls.applyDynamicConfig(dynamic ?? noConfigs)
     await node.whenImage(image => image.configs.get(key) !== dynamic)
   }
 }

@@ -17,7 +17,7 @@ export class PreAuthMemoryPool {
     this.#limitBytes = limitBytes
   }
 
-  get heldBytes(): number {
+  get usedBytes(): number {
     return this.#usedBytes
   }
 

@@ -3,15 +3,15 @@
  * stores.
  */
 import { ClusterError, type LogEvent } from '@trimaran/common'
-import { resolveDynamicStores } from '@trimaran/config/provider-references'
+import { resolveDynamicTlsSecrets } from '@trimaran/config/provider-references'
 import type { TlsListeners } from './tls-listeners.ts'
 
 type Properties = ReadonlyMap<string, string>
-type DynamicConfigTarget = Pick<TlsListeners, 'follow'>
+type DynamicConfigTarget = Pick<TlsListeners, 'applyDynamicConfig'>
 
 function tryResolve(staticConfig: Properties, dynamic: Properties): Properties | ClusterError {
   try {
-    return resolveDynamicStores(staticConfig, dynamic)
+    return resolveDynamicTlsSecrets(staticConfig, dynamic)
   } catch (error) {
     if (error instanceof ClusterError) return error
     throw error
@@ -19,27 +19,27 @@ function tryResolve(staticConfig: Properties, dynamic: Properties): Properties |
 }
 
 /** Returns a validator of dynamic configs that resolves their references first. */
-export const resolvingCheck =
-  (tls: TlsListeners, staticConfig: Properties): TlsListeners['check'] =>
+export const validatorWithProviders =
+  (tls: TlsListeners, staticConfig: Properties): TlsListeners['validateDynamicConfig'] =>
   (dynamic, listenerNames) => {
     const resolved = tryResolve(staticConfig, dynamic)
     return resolved instanceof ClusterError
       ? Promise.resolve(resolved.message)
-      : tls.check(resolved, listenerNames)
+      : tls.validateDynamicConfig(resolved, listenerNames)
   }
 
 /** Wraps `stores`, so that references are resolved before a dynamic config is applied. */
-export const resolvingFollower = (
+export const configTargetWithProviders = (
   stores: DynamicConfigTarget,
   staticConfig: Properties,
   logEvent: LogEvent,
 ): DynamicConfigTarget => ({
-  follow(dynamic) {
+  applyDynamicConfig(dynamic) {
     const resolved = tryResolve(staticConfig, dynamic)
     if (resolved instanceof ClusterError)
       logEvent('error', 'dynamic TLS key store or trust store config not applied', {
         problem: resolved.message,
       })
-    else stores.follow(resolved)
+    else stores.applyDynamicConfig(resolved)
   },
 })

@@ -19,14 +19,14 @@ const batchShare = 1 / 4
 
 /**
  * Limits the response bytes that a node holds, from before a response is built until the client has
- * read it. Fetches reserve memory for their records through a `Reservation`. Other responses are
+ * read it. Fetches reserve memory for their records through a `FetchReservation`. Other responses are
  * counted once they exist.
  */
 export class ResponseBudget {
   readonly #limitBytes: number
   readonly #recordBytesMax: number
   /** Fetches that wait for memory for their records. */
-  readonly #waitingFetches = new Set<Reservation>()
+  readonly #waitingFetches = new Set<FetchReservation>()
   /** Connections whose next request, other than a fetch, waits for memory. */
   readonly #waitingConnections = new Map<object, () => void>()
   #usedBytes = 0
@@ -37,7 +37,7 @@ export class ResponseBudget {
     this.#recordBytesMax = limitBytes * recordShare
   }
 
-  get heldBytes(): number {
+  get usedBytes(): number {
     return this.#usedBytes
   }
 
@@ -50,7 +50,7 @@ export class ResponseBudget {
   }
 
   /** Adds `count` to the held bytes. A negative count releases bytes. */
-  change(count: number): void {
+  adjustUsedBytes(count: number): void {
     this.#usedBytes += count
     if (count >= 0) return
     if (this.#waitingConnections.size > 0) this.#resumeNextConnection()
@@ -58,7 +58,7 @@ export class ResponseBudget {
     for (const fetch of this.#waitingFetches) {
       if (!this.hasCapacityForRecords) return
       this.#waitingFetches.delete(fetch)
-      fetch.admit()
+      fetch.grant()
     }
   }
 
@@ -72,11 +72,11 @@ export class ResponseBudget {
     return Math.floor(this.#recordBytesMax * batchShare)
   }
 
-  enqueue(fetch: Reservation): void {
+  enqueue(fetch: FetchReservation): void {
     this.#waitingFetches.add(fetch)
   }
 
-  dequeue(fetch: Reservation): void {
+  dequeue(fetch: FetchReservation): void {
     this.#waitingFetches.delete(fetch)
   }
 
@@ -111,7 +111,7 @@ export class ResponseBudget {
  * The memory for fetched records that is reserved by one connection, which has at most one fetch in
  * flight.
  */
-export class Reservation implements RecordMemory {
+export class FetchReservation implements RecordMemory {
   readonly #budget: ResponseBudget
   #usedBytes = 0
   #grantedBytes = 0
@@ -144,7 +144,7 @@ export class Reservation implements RecordMemory {
   }
 
   /** Called by the budget when this queued fetch may proceed. */
-  admit(): void {
+  grant(): void {
     this.#acquire()
     this.#onGranted()
   }
@@ -162,6 +162,6 @@ export class Reservation implements RecordMemory {
   #resize(sizeBytes: number): void {
     const deltaBytes = sizeBytes - this.#usedBytes
     this.#usedBytes = sizeBytes
-    this.#budget.change(deltaBytes)
+    this.#budget.adjustUsedBytes(deltaBytes)
   }
 }

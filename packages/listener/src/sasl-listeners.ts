@@ -98,8 +98,8 @@ export class SaslListeners {
       secretKey === '' ? null : new DelegationTokens(secretKey, sequentialPasswordSalter())
   }
 
-  get heldBytes(): number {
-    return this.#pool.heldBytes
+  get usedBytes(): number {
+    return this.#pool.usedBytes
   }
 
   /**
@@ -135,7 +135,7 @@ export class SaslListeners {
     const help = 'Bytes buffered for unauthenticated connections'
     registry.gauge(
       bean('kafka.network', 'SocketServer', 'LoginPoolUsed', help),
-      () => this.heldBytes,
+      () => this.usedBytes,
     )
   }
 

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import type { Server, TLSSocket } from 'node:tls'
-import { anonymous, type Principal } from '@trimaran/common'
+import { anonymousPrincipal, type Principal } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { readSubjectName } from '@trimaran/security/distinguished-name'
 import { type MappingRules, principalOfCertificate } from '@trimaran/security/principal-mapping'
@@ -131,7 +131,7 @@ export class TlsHandshakes {
     const { rules } = this.#options
     // `authorized` alone proves nothing: it is true for a resumed session that had no certificate.
     const certificate = socket.getPeerX509Certificate()
-    let principal: Principal | null = anonymous
+    let principal: Principal | null = anonymousPrincipal
     if (certificate !== undefined) {
       if (!socket.authorized) return rejectCertificate(handshake, socket)
       try {

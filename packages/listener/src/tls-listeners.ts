@@ -102,7 +102,7 @@ export class TlsListeners {
   }
 
   /** Applies this broker's dynamic config. */
-  follow(dynamic: Properties): void {
+  applyDynamicConfig(dynamic: Properties): void {
     this.#dynamicConfig = dynamic
     this.#refreshSoon()
   }
@@ -116,7 +116,7 @@ export class TlsListeners {
    * Validates dynamic TLS store configs, and returns the problem or null. As in Kafka, setting the
    * same file name again reloads the file.
    */
-  check(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
+  validateDynamicConfig(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
     return this.#enqueue(async () => {
       try {
         for (const name of listenerNames) {

@@ -9,7 +9,7 @@ import {
   type JWTVerifyOptions,
   UnsecuredJWT,
 } from 'jose'
-import type { BearerConfig, SignedTokens, UnsignedTokens } from '@trimaran/config/sasl-oauth'
+import type { BearerConfig, SignedTokenConfig, UnsignedTokenConfig } from '@trimaran/config/sasl-oauth'
 import { Jwks } from './jwks.ts'
 
 /**
@@ -76,7 +76,7 @@ const clockOptions = ({ skewMs }: BearerConfig, clock: Clock) => ({
 
 async function signedClaims(
   token: string,
-  config: SignedTokens,
+  config: SignedTokenConfig,
   jwks: Jwks,
   clock: Clock,
 ): Promise<JWTPayload> {
@@ -139,7 +139,7 @@ const keyResolver =
     }
   }
 
-function unsignedClaims(token: string, config: UnsignedTokens, clock: Clock): JWTPayload {
+function unsignedClaims(token: string, config: UnsignedTokenConfig, clock: Clock): JWTPayload {
   // Kafka also accepts a token without the dot before the empty signature.
   const fullToken = token.split('.', 3).length === 2 ? `${token}.` : token
   const { payload } = UnsecuredJWT.decode(fullToken, {

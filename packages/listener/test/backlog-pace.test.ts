@@ -12,7 +12,7 @@ function pacing() {
   )
   const after = (ms: number): number => {
     state.nowMs += ms
-    return pace.waitMs()
+    return pace.nextDelayMs()
   }
   return { state, pace, after }
 }
@@ -43,7 +43,7 @@ test('backlogged clients are delayed sooner and longer while other clients are a
     pace.recordOtherClientRequest(state.nowMs)
     after(20)
   }
-  expect(pace.currentWaitMs).toBe(50)
+  expect(pace.currentDelayMs).toBe(50)
   // The other clients have been idle long enough to count as inactive.
   state.nowMs += 251
   state.share = 0.5
@@ -54,9 +54,9 @@ test('a delay that no client has queried recently is reported as 0', () => {
   const { state, pace, after } = pacing()
   state.share = 0.9
   for (let at = 0; at < 12; at++) after(20)
-  expect(pace.currentWaitMs).toBe(20)
+  expect(pace.currentDelayMs).toBe(20)
   state.nowMs += 251
-  expect(pace.currentWaitMs).toBe(0)
+  expect(pace.currentDelayMs).toBe(0)
   state.share = 0.1
   expect(after(0)).toBe(0)
 })

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { ByteBudget } from '../src/byte-budget.ts'
+import { RequestBudget } from '../src/byte-budget.ts'
 
 test('over the budget no client is read until bytes are released, and the oldest waiter resumes first', () => {
-  const budget = new ByteBudget(100)
+  const budget = new RequestBudget(100)
   const [a, b, c] = [{}, {}, {}]
   const resumed: object[] = []
   budget.acquire(100)
@@ -16,7 +16,7 @@ test('over the budget no client is read until bytes are released, and the oldest
 })
 
 test('when partial frames fill their half, they complete one at a time, even with a long poll open', () => {
-  const budget = new ByteBudget(100)
+  const budget = new RequestBudget(100)
   const [a, b, polling] = [{}, {}, {}]
   const resumed: object[] = []
   budget.acquire(51)
@@ -31,7 +31,7 @@ test('when partial frames fill their half, they complete one at a time, even wit
 })
 
 test('any number of waiters is resumed, although each calls back', () => {
-  const budget = new ByteBudget(100)
+  const budget = new RequestBudget(100)
   budget.acquire(100)
   budget.onFrameComplete({}, 100)
   let resumed = 0
@@ -47,7 +47,7 @@ test('any number of waiters is resumed, although each calls back', () => {
 })
 
 test('endless long polls do not keep partial frames from completing', () => {
-  const budget = new ByteBudget(100)
+  const budget = new RequestBudget(100)
   const producer = {}
   budget.acquire(100)
   budget.onFrameComplete({}, 40)

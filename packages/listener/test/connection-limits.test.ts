@@ -3,7 +3,7 @@ import { emptyImage, quotaEntityKey } from '@trimaran/metadata'
 import { afterEach, expect, test, vi } from 'vitest'
 import { connectionRules as rulesOf } from '../../config/src/connection-rules.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { ConnectionGate, reservedCount, waitingMax } from '../src/connection-gate.ts'
+import { ConnectionLimiter, protectedListenerExtraConnections, delayedConnectionsMax } from '../src/connection-gate.ts'
 import { echo, framed, limitedBy, listening, text } from './support/listening.ts'
 
 afterEach(() => void vi.useRealTimers())
@@ -13,7 +13,7 @@ function gateWith(properties: Record<string, string>, image = () => emptyImage) 
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] })
   const lines: unknown[] = []
   const { connectionRules } = limitedBy(properties, image)
-  const gate = new ConnectionGate(
+  const gate = new ConnectionLimiter(
     connectionRules,
     () => Date.now(),
     (_level, _phrase, fields) => lines.push(fields),
@@ -21,7 +21,7 @@ function gateWith(properties: Record<string, string>, image = () => emptyImage) 
   const dial = (count: number, { ip = '10.0.0.1', listener = 'PLAINTEXT' } = {}) =>
     Array.from({ length: count }, () => {
       const socket = Object.assign(new PassThrough(), { remoteAddress: ip, isServed: false })
-      gate.admit(socket, listener, () => (socket.isServed = true))
+      gate.accept(socket, listener, () => (socket.isServed = true))
       return socket
     })
   return { dial, lines }
@@ -75,7 +75,7 @@ test('a listener has a limit of its own, and that between brokers has places tha
   await new Promise(setImmediate)
   expect(served(dial(10))).toBe(1)
   expect(served(dial(10, { listener: 'CONTROLLER' }))).toBe(2)
-  expect(served(dial(100, { listener: 'INSIDE' }))).toBe(reservedCount)
+  expect(served(dial(100, { listener: 'INSIDE' }))).toBe(protectedListenerExtraConnections)
 })
 
 test('a limit in the metadata wins over the file, from the next connection on', () => {
@@ -90,7 +90,7 @@ test.each(['max.connection.creation.rate', 'listener.name.plaintext.max.connecti
   'over %s connections wait for their turn (bound: connections that wait for a rate)',
   key => {
     const { dial } = gateWith({ [key]: '10', 'inter.broker.listener.name': 'INSIDE' })
-    const sockets = dial(100 + waitingMax + 7)
+    const sockets = dial(100 + delayedConnectionsMax + 7)
     expect([served(sockets), closed(sockets)]).toEqual([100, 7])
     expect(served(dial(3, { listener: 'INSIDE' }))).toBe(3)
     vi.advanceTimersByTime(5000)
@@ -122,7 +122,7 @@ test('a connection that has waited is served with what it sent meanwhile', async
   const clients = Array.from({ length: 11 }, dial)
   for (const client of clients) client.send(text('a'))
   await Promise.all(clients.map(client => client.receive(5)))
-  expect(listener.delayed).toBe(1)
+  expect(listener.delayedCount).toBe(1)
 })
 
 /** A clock that stands still for its first 300 ms. */

@@ -1,16 +1,16 @@
 import { Socket } from 'node:net'
 import { expect, test, vi } from 'vitest'
-import { waitingMax } from '../src/connection-gate.ts'
-import { HeldConnections } from '../src/held-connections.ts'
+import { delayedConnectionsMax } from '../src/connection-gate.ts'
+import { DelayedConnections } from '../src/held-connections.ts'
 
 test('held connections are bounded, and closed on shutdown', () => {
-  const held = new HeldConnections(
+  const held = new DelayedConnections(
     () => true,
     () => Promise.resolve(),
   )
-  const sockets = Array.from({ length: waitingMax + 1 }, () => new Socket())
+  const sockets = Array.from({ length: delayedConnectionsMax + 1 }, () => new Socket())
   for (const socket of sockets) held.afterLoad(socket, expect.unreachable)
-  expect(sockets.findIndex(socket => socket.destroyed)).toBe(waitingMax)
+  expect(sockets.findIndex(socket => socket.destroyed)).toBe(delayedConnectionsMax)
   held.close()
   expect(sockets.every(socket => socket.destroyed)).toBe(true)
 })
@@ -19,7 +19,7 @@ test('open connections are admitted once the trust stores of the snapshot are lo
   let isLoading = true
   const stores = Promise.withResolvers<void>()
   const whenStoresLoaded = vi.fn<() => Promise<void>>(() => stores.promise)
-  const held = new HeldConnections(() => isLoading, whenStoresLoaded)
+  const held = new DelayedConnections(() => isLoading, whenStoresLoaded)
   const sockets = [new Socket(), new Socket(), new Socket()]
   const admitted = []
   for (const [at, socket] of sockets.entries()) held.afterLoad(socket, () => admitted.push(at))

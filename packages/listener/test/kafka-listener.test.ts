@@ -4,7 +4,7 @@ import { AssertionError, markOwned, Prng } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { CloseConnection } from '@trimaran/broker'
-import { processMetricsText, watchNode } from '../../server/src/metrics.ts'
+import { processMetricsText, startListenerMetrics } from '../../server/src/metrics.ts'
 import { echo, framed, limitedBy, listening, text } from './support/listening.ts'
 
 test('a size that is negative, zero or above the limit closes the connection, and no other (K1, K2, K4) (bound: size of a request)', async () => {
@@ -115,7 +115,7 @@ test(
       return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
     })
     const registry = new MetricsRegistry()
-    const unwatch = watchNode(registry, listener)
+    const unwatch = startListenerMetrics(registry, listener)
     const read = (name: string, label = 'requests'): number =>
       readPrometheusText(registry.prometheusText())
         .get(name)
@@ -154,7 +154,7 @@ test('the delay of the event loop is measured while a node runs, even between sc
     return of('_count') - of('_bucket', '0.128')
   }
   const before = delayed()
-  const unwatch = watchNode(new MetricsRegistry(), listener)
+  const unwatch = startListenerMetrics(new MetricsRegistry(), listener)
   await new Promise(resolve => setTimeout(resolve, 20))
   const stallUntilMs = performance.now() + 300
   while (performance.now() < stallUntilMs);
@@ -191,7 +191,7 @@ test('unread responses are bounded across all connections', async () => {
       handled++
       return Promise.resolve([framed(big)])
     },
-    { unreadMaxBytes: 10 * 1024 * 1024 },
+    { unreadResponseMaxBytes: 10 * 1024 * 1024 },
   )
   const slow = Array.from({ length: 20 }, dial)
   for (const client of slow) {

@@ -1,7 +1,7 @@
 import { type ClientHttp2Session, connect, createServer } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
-import { NodePort } from '../src/node-port.ts'
+import { InterNodePort } from '../src/node-port.ts'
 import { Client, echo, limitedBy, listening, text } from './support/listening.ts'
 
 const open = new Set<() => void>()
@@ -14,7 +14,7 @@ afterEach(() => {
 async function shared(properties = {}) {
   const { listener, log } = await listening(echo, {}, limitedBy(properties))
   const http2 = createServer()
-  const ports = new NodePort({
+  const ports = new InterNodePort({
     logEvent: (level, phrase, fields) => level === 'trace' || log.push({ phrase, fields }),
     grpc: socket => http2.emit('connection', socket),
     clients: socket => listener.accept(socket, 'CONTROLLER'),
@@ -106,7 +106,7 @@ test('max.connections applies to clients on this port, and never to nodes (bound
   second.send(text('second'))
   await second.ended
   expect(second.received).toHaveLength(0)
-  expect(listener.refused).toBe(1)
+  expect(listener.rejectedCount).toBe(1)
   expect(await answersPing(await node())).toBe(true)
 })
 
@@ -123,7 +123,7 @@ test('a connection that closes without sending anything leaks nothing', async ()
   const probe = client()
   probe.socket.end()
   await probe.ended
-  expect([log.length, listener.accepted]).toEqual([0, 0])
+  expect([log.length, listener.acceptedCount]).toEqual([0, 0])
 })
 
 test('a connection that its peer has forgotten does not outlive the port', async () => {

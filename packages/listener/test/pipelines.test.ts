@@ -18,7 +18,7 @@ test('produce requests are handled without waiting for earlier responses, at mos
       }),
     )
   }
-  const { dial } = await listening(handle, {}, { busyShare: () => 0 })
+  const { dial } = await listening(handle, {}, { loopUtilization: () => 0 })
   const client = dial()
   const count = 10_000
   client.send(Buffer.concat(Array.from({ length: count }, () => produce)))
@@ -85,7 +85,7 @@ describe('a backlogged client', () => {
    * Connects a client that has its first requests in flight, and a hundred times as many behind
    * them.
    */
-  async function flooded(busyShare: number) {
+  async function flooded(loopUtilization: number) {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] })
     onTestFinished(() => void vi.useRealTimers())
     let nowMs = 0
@@ -97,7 +97,7 @@ describe('a backlogged client', () => {
         return new Promise(resolve => responses.push(() => resolve([framed(frame)])))
       },
       {},
-      { clock: { monotonicMs: () => nowMs }, busyShare: () => busyShare },
+      { clock: { monotonicMs: () => nowMs }, loopUtilization: () => loopUtilization },
     )
     const settle = async (): Promise<number> => {
       for (let turn = 0; turn < 50; turn++) await nextTurn()
@@ -132,7 +132,7 @@ describe('a backlogged client', () => {
     pass(100)
     const underWay = await answerAll()
     expect(underWay).toBeGreaterThan(inBurst)
-    expect(listener.backlogWaitMs).toBe(1)
+    expect(listener.backlogDelayMs).toBe(1)
     // The requests in flight are done, and the next ones wait.
     expect(await answerAll()).toBe(underWay)
     vi.advanceTimersByTime(1)
@@ -144,13 +144,13 @@ describe('a backlogged client', () => {
     const { listener, answerAll, settle, pass, dial } = await flooded(0.3)
     pass(300)
     await answerAll()
-    expect(listener.backlogWaitMs).toBe(0)
+    expect(listener.backlogDelayMs).toBe(0)
     const before = await settle()
     dial().send(produce)
     while ((await settle()) === before);
     pass(100)
     await answerAll()
-    expect(listener.backlogWaitMs).toBe(1)
+    expect(listener.backlogDelayMs).toBe(1)
   })
 
   test('delays no other client, and can disconnect at any time', async () => {

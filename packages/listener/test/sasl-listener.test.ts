@@ -155,18 +155,18 @@ test('unauthenticated clients stalled in large frames hold a separate 8 MiB, and
     () => expect(stalled.filter(({ socket }) => socket.destroyed).length).toBeGreaterThan(20),
     10_000,
   )
-  expect(host.listener.sasl.heldBytes).toBeLessThanOrEqual(8 * 1024 * 1024)
+  expect(host.listener.sasl.usedBytes).toBeLessThanOrEqual(8 * 1024 * 1024)
   expect(host.listener.requestBytes).toBe(0)
   expect(await answersTo([asA, produce], { ends: true })).toHaveLength(3)
   for (const { socket } of stalled) socket.destroy()
-  await expect.poll(() => host.listener.sasl.heldBytes).toBe(0)
+  await expect.poll(() => host.listener.sasl.usedBytes).toBe(0)
 })
 
 test('a frame size announced before authentication allocates no memory (CVE-2022-34917)', async () => {
   const before = process.memoryUsage().arrayBuffers
   for (let count = 0; count < 200; count++) new Client(port).send(Buffer.from([0, 8, 0, 0, 0]))
   await expect
-    .poll(() => host.listener.sasl.heldBytes, { timeout: 10_000 })
+    .poll(() => host.listener.sasl.usedBytes, { timeout: 10_000 })
     .toBeGreaterThan(200 * 256)
   expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(20 * 1024 * 1024)
 })
@@ -226,7 +226,7 @@ test('a new connection waits while the node loads a metadata snapshot', async ()
   onTestFinished(() => node.raft.endSnapshotLoad())
   const responses = answersTo([asA], { ends: true })
   await sleep(200)
-  expect(host.listener.accepted).toBe(accepted)
+  expect(host.listener.acceptedCount).toBe(accepted)
   node.raft.endSnapshotLoad()
   expect(await responses).toHaveLength(2)
 })

@@ -5,14 +5,14 @@ import { text } from 'node:stream/consumers'
 import { setTimeout } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest'
-import { free } from '@trimaran/common'
+import { freeBuffer } from '@trimaran/common'
 import { FrameReader } from '@trimaran/protocol'
 import { type Client, framed, type Handle, listening } from './support/listening.ts'
 import { tlsListening } from './support/tls-listening.ts'
 
 const echoAndFree: Handle = (_connection, frame) => {
   const response = framed(frame)
-  free(frame)
+  freeBuffer(frame)
   return Promise.resolve([response])
 }
 

@@ -2,7 +2,7 @@ import { createHash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect } from 'node:tls'
 import { markOwned } from '@trimaran/common'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { echo, framed, listening, text } from './support/listening.ts'
 import { authority, showing, tlsListening } from './support/tls-listening.ts'
@@ -17,7 +17,7 @@ const alice = certificateOf([
 ])
 const bad = {
   'self-signed': showing(issueCertificate(undefined, { subject: 'admin' })),
-  foreign: showing(issueCertificate(createAuthority(), { subject: 'admin' })),
+  foreign: showing(issueCertificate(createCertificateAuthority(), { subject: 'admin' })),
   expired: certificateOf('admin', { notBefore: new Date(0), notAfter: new Date(1000) }),
   'only for servers': certificateOf('admin', { usages: ['server'] }),
 }
@@ -56,7 +56,7 @@ test('a client without a required certificate is rejected and logged', async () 
 })
 
 test('as in Java, a trust store may hold an intermediate authority alone, or the certificate of one client', async () => {
-  const issuer = createAuthority({ issuer: authority })
+  const issuer = createCertificateAuthority({ issuer: authority })
   const [bob, eve] = ['bob', 'eve'].map(subject => issueCertificate(issuer, { subject }))
   const trusting = ({ certificate }) =>
     tlsListening({ ...required, 'ssl.truststore.certificates': certificate })
@@ -82,7 +82,7 @@ test('without private APIs, concurrent clients get their own principals and bad 
     'User:CN=alice,O=Shop',
     'User:CN=bob',
   ])
-  const issuer = createAuthority({ issuer: authority })
+  const issuer = createCertificateAuthority({ issuer: authority })
   const withoutRoot = await tlsListening({
     ...required,
     'ssl.truststore.certificates': issuer.certificate,

@@ -7,7 +7,7 @@ import { Prng } from '@trimaran/common'
 import { configKey } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { NodeHost } from '../../server/src/node-host.ts'
@@ -73,7 +73,7 @@ test('new connections use a changed file, existing ones stay open, and a bad fil
 })
 
 test('certificates of a CA removed from the trust store are rejected, even on a resumed session', async () => {
-  const former = createAuthority()
+  const former = createCertificateAuthority()
   const location = place('trusted', authority.certificate + former.certificate)
   const settings = {
     'listener.name.out.ssl.truststore.location': location,
@@ -89,7 +89,7 @@ test('certificates of a CA removed from the trust store are rejected, even on a 
 })
 
 test('a listener with an expired certificate still authenticates clients and reloads stores', async () => {
-  const former = createAuthority()
+  const former = createCertificateAuthority()
   const settings = {
     'listener.name.out.ssl.keystore.location': place('expired', storeOf(expired).text),
     'listener.name.out.ssl.truststore.location': place('revoked', former.certificate),
@@ -118,7 +118,7 @@ test('a certificate that expires while the listener runs is reported', async () 
 })
 
 test('the JVM trust store applies to client certificates unless the listener has its own', async () => {
-  const company = createAuthority()
+  const company = createCertificateAuthority()
   const jvm = path => ({
     jvmTrustStore: readJvmTrustStore(new Map([['javax.net.ssl.trustStore', path]])),
   })

@@ -7,12 +7,12 @@ import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { openTokenVerifier } from '../src/token-verifier.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 
 const directory = scratchDirectory()
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 const { key, certificate: cert } = issueCertificate(authority, {
   subject: 'provider',
   hosts: ['127.0.0.1'],

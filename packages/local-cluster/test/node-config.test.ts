@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import {
   nodeSettings,
   settingsInFile,
-  withEdits,
+  withUserEdits,
   writeNodeConfig,
 } from '../src/processes/node-config.ts'
 import { mergeNodeSettings } from '../src/processes/settings.ts'
@@ -34,7 +34,7 @@ async function regenerate(edit: (text: string, directory: string) => string, set
   const original = await settingsInFile(directory, 1)
   writeFileSync(file, edit(readFileSync(file, 'utf8'), directory))
   const edited = await settingsInFile(directory, 1)
-  const { state, warnings } = await withEdits(directory, cluster)
+  const { state, warnings } = await withUserEdits(directory, cluster)
   write(state)
   return { original, edited, warnings, regenerated: await settingsInFile(directory, 1) }
 }

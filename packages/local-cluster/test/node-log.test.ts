@@ -1,4 +1,4 @@
-import { logText } from '@trimaran/runtime/log-text'
+import { formatTextLogLine } from '@trimaran/runtime/log-text'
 import { expect, test } from 'vitest'
 import { fatalMessage } from '../src/processes/node-log.ts'
 
@@ -16,5 +16,5 @@ test.each([
 test('a text log escapes the control characters of an error', () => {
   const event = { level: 40, time: '2026-01-01T10:00:00.000Z', msg: 'refused' }
   const json = JSON.stringify({ ...event, err: { message: 'group \u001b[2J' } })
-  expect(logText(json, [])).toBe('10:00:00.000 WARN  refused: group \\x1b[2J\n')
+  expect(formatTextLogLine(json, [])).toBe('10:00:00.000 WARN  refused: group \\x1b[2J\n')
 })

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { shownSettings } from '../src/processes/settings.ts'
+import { redactSettings } from '../src/processes/settings.ts'
 
 test('settings are shown, except the values of passwords and of unknown keys', async () => {
   const settings = {
@@ -9,7 +9,7 @@ test('settings are shown, except the values of passwords and of unknown keys', a
     'ssl.key.pasword': 'secret',
     'zookeeper.ssl.keystore.password': 'secret',
   }
-  expect(await shownSettings(settings)).toEqual({
+  expect(await redactSettings(settings)).toEqual({
     'log.level': 'debug',
     'num.io.threads': '4',
     'ssl.key.password': '[hidden]',

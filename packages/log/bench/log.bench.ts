@@ -14,10 +14,10 @@ import type {
   BenchmarkComparison,
   BenchmarkEnvironment,
   Measure,
-} from '@trimaran/common/testing/measure'
+} from '@trimaran/common/testing/microbenchmark'
 import { crc32c, encodeBatch, readBatchHeader, setInt32 } from '@trimaran/protocol'
 import { type LogConfig, LogDirectory, type PartitionLog } from '../src/index.ts'
-import { defaultLogConfig, unwritten } from '../src/testing/index.ts'
+import { defaultLogConfig, discardingDisk } from '../src/testing/index.ts'
 
 const topicId = 'ordersAAAAAAAAAAAAAAAA'
 const topicName = 'orders'
@@ -76,7 +76,7 @@ function appender(batch: Uint8Array, log: () => PartitionLog): () => void {
  * tail cache's.
  */
 function appendUnwritten(lab: BenchmarkEnvironment, batch: Uint8Array): BenchmarkComparison {
-  const directory = openDirectory({ ...lab, disk: unwritten(lab.disk) })
+  const directory = openDirectory({ ...lab, disk: discardingDisk(lab.disk) })
   const log = newLog(directory, { segmentBytes: 2 ** 31 - 1 })
   let block = Buffer.allocUnsafeSlow(mib / 4)
   let used = 0

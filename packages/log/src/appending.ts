@@ -8,8 +8,8 @@ import {
   errorCodes,
   mayAppendAt,
   readBatchHeader,
-  stampAppendTime,
-  stampBatch,
+  setLogAppendTime,
+  assignOffsetAndEpoch,
   type StoredMarker,
 } from '@trimaran/protocol'
 import type { LogState } from './log-state.ts'
@@ -84,17 +84,17 @@ export function appendAsLeader(
     if (incomingHeader.isTransactional && marker === null)
       abortOlderTransaction(state, incomingHeader, leaderEpoch)
   }
-  stampBatch(batch, 0, state.logEndOffset, leaderEpoch)
+  assignOffsetAndEpoch(batch, 0, state.logEndOffset, leaderEpoch)
   let logAppendTimeMs = -1
   if (state.log.config.timestampType === 'LogAppendTime') {
     logAppendTimeMs = state.context.clock.wallMs()
-    stampAppendTime(batch, 0, logAppendTimeMs)
+    setLogAppendTime(batch, 0, logAppendTimeMs)
   }
   const header = readBatchHeader(batch, 0)
   writeBatches(state, batch, [{ header, marker }])
   if (marker !== null) state.producers.recordMarker(header, options?.markerVersion ?? 0)
-  state.tail ??= new TailCache(state.context.tails)
-  state.tail.append(header.baseOffset, state.logEndOffset, batch)
+  state.tailCache ??= new TailCache(state.context.tailCacheBudget)
+  state.tailCache.append(header.baseOffset, state.logEndOffset, batch)
   return {
     kind: 'appended',
     baseOffset: header.baseOffset,
@@ -150,7 +150,7 @@ export function writeBatches(
     maxTimestampMs,
     nowWallMs,
   }
-  if (needsRoll(state.segments.active, state.log.config, incoming, state.context.room))
+  if (needsRoll(state.segments.active, state.log.config, incoming, state.context.diskCapacity))
     state.log.roll()
   const segment = state.segments.active
   // Loading may rebuild the indexes, which can fail, so do it before the write.
@@ -172,6 +172,6 @@ export function writeBatches(
     applyBatch(state.producers, header, marker, indexes)
   }
   state.sizeBytes += bytes.length
-  state.written.onAppend(state.logEndOffset, segment.file.unwritten)
+  state.writtenOffset.onAppend(state.logEndOffset, segment.file.pendingWrite)
   state.flusher.onAppend(state.logEndOffset)
 }

@@ -12,10 +12,10 @@ export interface HighWatermarkEntry extends CheckpointEntry {
   readonly topicId: TopicId
 }
 
-type Lifecycle = 'wasCleanShutdown' | 'beginIncarnation' | 'distrustPageCache' | 'close'
+type Lifecycle = 'wasCleanShutdown' | 'beginIncarnation' | 'invalidateIncarnationMarker' | 'close'
 type Access = 'log' | 'logs' | 'create' | 'delete' | 'checkpointRecoveryPoints' | 'reclaimSpace'
 type Corruption = 'corruptLog' | 'corruptLogs' | 'onCorruption' | 'salvage'
-type Strays = 'quarantine' | 'strayFolders'
+type Strays = 'quarantine' | 'strayDirectories'
 type Losses = 'losses' | 'lossOf' | 'acceptLoss' | 'resumeAfterLoss' | 'lostPartitions'
 type Completeness = 'previousBrokerEpoch' | 'isKnownEmpty' | 'trackFirstWrites'
 
@@ -26,7 +26,7 @@ export interface BrokerLogs extends Pick<
 > {
   readonly missingPrefixes: Pick<
     MissingPrefixes,
-    'of' | 'all' | 'setDeletedBelow' | 'findDeleted' | 'dropDeleted'
+    'get' | 'all' | 'setIntentionallyDeletedBelow' | 'findManuallyDeleted' | 'dropManuallyDeleted'
   >
   highWatermark(topicName: string, partition: number, topicId: TopicId): Offset
   checkpointHighWatermarks(entries: Iterable<HighWatermarkEntry>): void

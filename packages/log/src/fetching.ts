@@ -10,8 +10,8 @@ import {
   readBatchHeader,
 } from '@trimaran/protocol'
 import type { LogState } from './log-state.ts'
-import { abortedBetween } from './segment/aborted-lookup.ts'
-import type { Reading } from './segment/reading.ts'
+import { findAbortedTransactions } from './segment/aborted-lookup.ts'
+import type { ReadTask } from './segment/reading.ts'
 import { regionFinderFor } from './segment/region-finder.ts'
 import { regionBytesMin, type SegmentRegion } from './segment/segment-region.ts'
 import type { ReadLimits } from './segment/segment.ts'
@@ -37,7 +37,7 @@ export interface Fetched {
   readonly abortedTransactions: { producerId: ProducerId; firstOffset: Offset }[] | null
 }
 
-export const nothingFetched = ({ reader }: Pick<FetchLimits, 'reader'>): Fetched => ({
+export const emptyFetchResult = ({ reader }: Pick<FetchLimits, 'reader'>): Fetched => ({
   records: emptyBytes,
   abortedTransactions: reader === 'readCommitted' ? [] : null,
 })
@@ -51,11 +51,11 @@ export function isInMemory(
   offset: Offset,
   reader: FetchLimits['reader'],
 ): boolean {
-  if (state.tail?.contains(offset) !== true) return false
+  if (state.tailCache?.contains(offset) !== true) return false
   const { segments } = state
   if (reader !== 'readCommitted') return true
   for (
-    let segmentIndex = segments.floor(offset);
+    let segmentIndex = segments.floorIndex(offset);
     segmentIndex < segments.all.length - 1;
     segmentIndex++
   )
@@ -63,23 +63,23 @@ export function isInMemory(
   return true
 }
 
-export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits): Reading<Fetched> {
+export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits): ReadTask<Fetched> {
   const { segments } = state
   const region = limits.allowsRegion === true ? yield* findRegion(state, offset, limits) : null
   if (region !== null) {
     const isReadCommitted = limits.reader === 'readCommitted'
     const aborted = isReadCommitted
-      ? yield* abortedBetween(segments, offset, region.nextOffset)
+      ? yield* findAbortedTransactions(segments, offset, region.nextOffset)
       : null
     return { records: emptyBytes, region, abortedTransactions: aborted }
   }
-  let records = state.tail?.read(offset, limits) ?? (yield* segments.read(offset, limits))
+  let records = state.tailCache?.read(offset, limits) ?? (yield* segments.read(offset, limits))
   if (limits.reader === 'replica') return { records, abortedTransactions: null }
   // Some clients, such as kafkajs, resume after the last record they received, so batches without
   // records would stall them forever. Skip such batches unless nothing follows them.
   let next = endOffsetIfAllEmpty(records)
   for (; next !== null && next < limits.endOffset; next = endOffsetIfAllEmpty(records)) {
-    const nextRecords = state.tail?.read(next, limits) ?? (yield* segments.read(next, limits))
+    const nextRecords = state.tailCache?.read(next, limits) ?? (yield* segments.read(next, limits))
     if (nextRecords.length === 0) break
     records = nextRecords
   }
@@ -87,7 +87,7 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
   // Many clients default to read_committed, so avoid the index lookup for non-transactional
   // batches.
   const last = lastTransactionalOffset(records)
-  const abortedTransactions = last < 0 ? [] : yield* abortedBetween(segments, offset, last + 1)
+  const abortedTransactions = last < 0 ? [] : yield* findAbortedTransactions(segments, offset, last + 1)
   return { records, abortedTransactions }
 }
 
@@ -95,10 +95,10 @@ function* findRegion(
   { segments, log }: LogState,
   offset: Offset,
   limits: ReadLimits,
-): Reading<SegmentRegion | null> {
+): ReadTask<SegmentRegion | null> {
   // With a sparse index, finding the end of a region would read most of it.
   if (log.config.indexIntervalBytes > regionBytesMin) return null
-  const finder = regionFinderFor(segments, segments.at(Math.max(0, segments.floor(offset))))
+  const finder = regionFinderFor(segments, segments.at(Math.max(0, segments.floorIndex(offset))))
   return finder && (yield* finder.find(offset, limits))
 }
 

@@ -1,4 +1,4 @@
-import { SharedSync } from '@trimaran/common'
+import { GroupCommit } from '@trimaran/common'
 import type { Offset } from '@trimaran/common'
 import type { LogConfig } from './config.ts'
 import { formatEpochs } from './directory/checkpoints.ts'
@@ -44,7 +44,7 @@ export class Flusher {
   /** The in-flight directory fsync. Every flush waits for it, not only the one that started it. */
   #directorySyncInFlight: Promise<void> | null = null
   /** Null until the first flush. */
-  #flushes: SharedSync | null = null
+  #flushes: GroupCommit | null = null
 
   constructor(segments: Segments, epochs: LeaderEpochs, logEndOffset: Offset, durable: Durability) {
     this.#context = segments.context
@@ -82,14 +82,14 @@ export class Flusher {
     this.#isDirectoryDirty = true
   }
 
-  isDue(config: LogConfig, nowMonotonicMs: number): boolean {
+  isFlushRequired(config: LogConfig, nowMonotonicMs: number): boolean {
     if (this.#logEndOffset - this.#recoveryPoint >= config.flushMessages) return true
     const sinceMs = this.#unflushedSinceMs
     return sinceMs !== null && nowMonotonicMs - sinceMs >= config.flushMs
   }
 
   flush(): Promise<void> {
-    this.#flushes ??= new SharedSync(() => this.flushTo(this.#logEndOffset))
+    this.#flushes ??= new GroupCommit(() => this.flushTo(this.#logEndOffset))
     return this.#flushes.request()
   }
 
@@ -99,11 +99,11 @@ export class Flusher {
    */
   async flushTo(target: Offset): Promise<void> {
     if (this.#context.failed !== null) throw this.#context.failed
-    if (!this.#segments.isOnDisk && this.#segments.unwritten === null) return
+    if (!this.#segments.isOnDisk && this.#segments.pendingWrite === null) return
     const flush = { end: target }
     this.#inFlightFlushes = [...this.#inFlightFlushes, flush]
     try {
-      if (this.#segments.unwritten !== null) await this.#segments.unwritten
+      if (this.#segments.pendingWrite !== null) await this.#segments.pendingWrite
       if (this.#isAbandoned) return
       await this.#awaitDirectorySync()
       const startedMs = this.#context.clock.monotonicMs()

@@ -5,11 +5,11 @@ import {
   type StoredMarker,
   verifyBatchCrc,
 } from '@trimaran/protocol'
-import { corrupt, plausibleHeader } from './segment/batch-scan.ts'
+import { corruptionError, readPlausibleHeader } from './segment/batch-scan.ts'
 
 export interface FollowerBatch {
   readonly header: BatchHeader
-  readonly at: number
+  readonly position: number
   readonly marker: StoredMarker | null
 }
 
@@ -31,37 +31,37 @@ interface ExpectedBatch {
 export function readFollowerBatches(records: Uint8Array, expected: ExpectedBatch): FollowerBatch[] {
   const batches: FollowerBatch[] = []
   let { nextOffset, latestEpoch } = expected
-  let at = 0
-  while (at < records.length) {
-    const header = nextBatch(records, at, { ...expected, nextOffset, latestEpoch })
+  let position = 0
+  while (position < records.length) {
+    const header = nextBatch(records, position, { ...expected, nextOffset, latestEpoch })
     if (typeof header === 'string')
-      throw corrupt(`${expected.path} fetched from the leader`, header, at)
-    const end = at + header.sizeBytes
+      throw corruptionError(`${expected.path} fetched from the leader`, header, position)
+    const end = position + header.sizeBytes
     batches.push({
       header,
-      at,
-      marker: header.isControl ? decodeMarkerBatch(records.subarray(at, end)) : null,
+      position,
+      marker: header.isControl ? decodeMarkerBatch(records.subarray(position, end)) : null,
     })
     nextOffset = header.lastOffset + 1
     latestEpoch = Math.max(latestEpoch, header.partitionLeaderEpoch)
-    at = end
+    position = end
   }
   return batches
 }
 
 /** Returns the header of the next batch, or a description of the problem. */
-function nextBatch(records: Uint8Array, at: number, expected: ExpectedBatch): BatchHeader | string {
+function nextBatch(records: Uint8Array, position: number, expected: ExpectedBatch): BatchHeader | string {
   const { nextOffset, latestEpoch } = expected
-  const header = plausibleHeader(records, at, {
-    nextOffset: at === 0 && expected.allowsEarlierBaseOffset ? 0 : nextOffset,
-    remainingBytes: records.length - at,
+  const header = readPlausibleHeader(records, position, {
+    nextOffset: position === 0 && expected.allowsEarlierBaseOffset ? 0 : nextOffset,
+    remainingBytes: records.length - position,
   })
   if (typeof header === 'string') return header
   if (header.lastOffset < nextOffset) return 'batch is below the log end offset'
   if (header.partitionLeaderEpoch >= 0 && header.partitionLeaderEpoch < latestEpoch) {
     return `leader epoch ${header.partitionLeaderEpoch} after ${latestEpoch}`
   }
-  return verifyBatchCrc(records, at, header.sizeBytes) ? header : 'checksum mismatch'
+  return verifyBatchCrc(records, position, header.sizeBytes) ? header : 'checksum mismatch'
 }
 
 /** Groups the batches into as few writes as the segment size allows. */

@@ -1,12 +1,12 @@
 /** Parsers for tools that inspect the files of a data directory without opening its logs. */
-export { plausibleHeader, positionOfBatchAfter } from './segment/batch-scan.ts'
+export { readPlausibleHeader, positionOfBatchAfter } from './segment/batch-scan.ts'
 export { parseEpochs, parseOffsets } from './directory/checkpoints.ts'
 export {
   isMarkedForDeletion,
   parsePartitionDirectoryName,
   parsePartitionMetadata,
   parseSegmentFileName,
-  retiredDirectoryName,
+  suffixedDirectoryName,
 } from './directory/file-names.ts'
 export { parseInventory } from './directory/inventory-file.ts'
 export { decodeProducerSnapshot } from './producers/producer-snapshot.ts'

@@ -3,7 +3,7 @@ export type { LogDirectoryOptions } from './directory/context.ts'
 export type { LogDirs } from './jbod/log-dirs.ts'
 export type { LogConfig } from './config.ts'
 export { type CorruptionListener, LogDirectory } from './directory/log-directory.ts'
-export type { CorruptLog, Loss } from './directory/losses.ts'
+export type { CorruptLog, DataLoss } from './directory/losses.ts'
 export type { MissingPrefix } from './directory/missing-prefixes.ts'
 
 export type { RecordPosition } from './segment/lookups.ts'
@@ -23,7 +23,7 @@ export {
   fetchedBytes,
   type Fetched,
   type FetchLimits,
-  nothingFetched,
+  emptyFetchResult,
 } from './fetching.ts'
 export { deletedSuffix, isMarkerPath, placementFileName } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
@@ -32,5 +32,5 @@ export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'
 export type { TruncationOptions, QuarantinedTail } from './quarantine/quarantined-tail.ts'
 export type { Stray } from './quarantine/stray-folders.ts'
-export { expires, isLoss, type StrayReason } from './quarantine/stray-metadata.ts'
+export { isExpirable, containsLostRecords, type StrayReason } from './quarantine/stray-metadata.ts'
 export type { EpochStart } from './leader-epochs.ts'

@@ -1,17 +1,17 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
 import { formatEpochs } from './directory/checkpoints.ts'
-import type { LogContext, LogOwner } from './directory/context.ts'
+import type { LogContext, PartitionLogView } from './directory/context.ts'
 import { type Durability, Flusher } from './flusher.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
 import { ProducerStates } from './producers/producer-state.ts'
 import { removeSnapshots, writeSnapshot } from './producers/snapshots.ts'
 import { ReadError } from './segment/read-error.ts'
-import type { Reading } from './segment/reading.ts'
+import type { ReadTask } from './segment/reading.ts'
 import { Segments } from './segment/segments.ts'
 import type { TailCache } from './tail-cache.ts'
 import type { TruncationPlan } from './truncation.ts'
-import { WrittenEnd } from './written-end.ts'
+import { WrittenOffsetTracker } from './written-end.ts'
 
 /** The result of recovering a log after an unclean shutdown. */
 export interface RecoveryReport {
@@ -48,12 +48,12 @@ interface LogContent {
 export interface LogState extends LogContent {
   /** `context` and `flusher` are replaced when the log moves to another directory. */
   context: LogContext
-  readonly log: LogOwner
+  readonly log: PartitionLogView
   flusher: Flusher
   /** The offset up to which appends have reached the files. */
-  readonly written: WrittenEnd
+  readonly writtenOffset: WrittenOffsetTracker
   /** Null until the first append as leader. */
-  tail: TailCache | null
+  tailCache: TailCache | null
   sizeBytes: number
   /**
    * Sequence number of the latest compaction pass. Truncation and retention also increment it,
@@ -73,7 +73,7 @@ export interface LogState extends LogContent {
  * The shared state of all logs that never had a record. Most partitions are idle, so they have no
  * directory, file or segment. `newLogState` gives a log its own state.
  */
-export const noFiles = Object.freeze({
+export const emptyLogState = Object.freeze({
   segments: null,
   epochs: new LeaderEpochs([], false),
   producers: new ProducerStates(),
@@ -82,7 +82,7 @@ export const noFiles = Object.freeze({
   firstDirtyOffset: 0,
   recovery: null,
   flusher: null,
-  written: new WrittenEnd(0),
+  writtenOffset: new WrittenOffsetTracker(0),
   sizeBytes: 0,
 })
 
@@ -90,14 +90,14 @@ export const noFiles = Object.freeze({
  * Prepares a log for its first record. The append creates the file, possibly after a short delay
  * (pending-files.ts).
  */
-export function newLogState(context: LogContext, log: LogOwner): LogState {
+export function newLogState(context: LogContext, log: PartitionLogView): LogState {
   const segments = new Segments(context, log)
   segments.createPending()
   const epochs = new LeaderEpochs([], false)
-  const content = { ...noFiles, segments, epochs, producers: new ProducerStates() }
+  const content = { ...emptyLogState, segments, epochs, producers: new ProducerStates() }
   const state = createLogState(content, { recoveryPoint: 0, isNew: true })
   const placementSaved = context.observer?.beforeFirstAppend(log)
-  if (placementSaved) state.written.holdUntil(placementSaved)
+  if (placementSaved) state.writtenOffset.delayWrittenOffsetUntil(placementSaved)
   return state
 }
 
@@ -115,8 +115,8 @@ export function createLogState(content: LogContent, durability: Durability): Log
     firstDirtyOffset: content.firstDirtyOffset,
     recovery: content.recovery,
     flusher: new Flusher(segments, epochs, logEndOffset, durability),
-    written: new WrittenEnd(logEndOffset),
-    tail: null,
+    writtenOffset: new WrittenOffsetTracker(logEndOffset),
+    tailCache: null,
     sizeBytes: segments.sizeBytes,
     compactionPass: 0,
     compactionSteps: null,
@@ -145,7 +145,7 @@ export function failDirectoryOnError<T>(state: LogState, work: () => T): T {
  * run without blocking. Returns null if no read is needed. Errors are handled as in
  * `failDirectoryOnError`, and ignored if the log was closed in the meantime.
  */
-export function prefetch(state: LogState, begin: () => Reading<unknown>): Promise<void> | null {
+export function prefetch(state: LogState, begin: () => ReadTask<unknown>): Promise<void> | null {
   if (state.log.isClosed || state.context.failed !== null) return null
   const result = failDirectoryOnError(state, () => state.segments.readAsync(begin))
   if (!(result instanceof Promise)) return null
@@ -164,7 +164,7 @@ export function prefetch(state: LogState, begin: () => Reading<unknown>): Promis
  * Writes the indexes and snapshot that let the next startup skip scanning the active segment. The
  * log must already be flushed.
  */
-export function writeCaches({
+export function writeIndexesAndSnapshot({
   context,
   segments,
   epochs,

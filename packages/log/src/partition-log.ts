@@ -14,12 +14,12 @@ import {
   planCompaction,
 } from './compaction/compaction.ts'
 import type { LogConfig } from './config.ts'
-import type { LogContext, LogOwner, NewLog } from './directory/context.ts'
+import type { LogContext, PartitionLogView, LogDescriptor } from './directory/context.ts'
 import {
   type Fetched,
   type FetchLimits,
   isInMemory,
-  nothingFetched,
+  emptyFetchResult,
   readFetch,
 } from './fetching.ts'
 import { type FollowerBatch, readFollowerBatches, groupIntoWrites } from './follower-batches.ts'
@@ -27,23 +27,23 @@ import {
   failDirectoryOnError,
   type LogState,
   newLogState,
-  noFiles,
+  emptyLogState,
   prefetch,
   type RecoveryReport,
-  writeCaches,
+  writeIndexesAndSnapshot,
 } from './log-state.ts'
 import type { AppendOptions, ProducerEntry, ProducerStates } from './producers/producer-state.ts'
 import { writeSnapshot } from './producers/snapshots.ts'
-import { removableCount, removeOldest } from './retention.ts'
-import { isRollDue } from './rolling.ts'
-import { abortedBetween } from './segment/aborted-lookup.ts'
+import { countDeletableSegments, removeOldest } from './retention.ts'
+import { shouldRollByAge } from './rolling.ts'
+import { findAbortedTransactions } from './segment/aborted-lookup.ts'
 import { findMaxTimestamp, findTimestamp, isCold, type RecordPosition } from './segment/lookups.ts'
-import { type Reading, readSync } from './segment/reading.ts'
+import { type ReadTask, readSync } from './segment/reading.ts'
 import type { ReadLimits } from './segment/segment.ts'
 import {
   type TruncationOptions,
   type QuarantinedTail,
-  keepTail,
+  quarantineTail,
 } from './quarantine/quarantined-tail.ts'
 import { truncateAt, prepareTruncation, truncateFully } from './truncation.ts'
 
@@ -63,10 +63,10 @@ export class PartitionLog {
   config: LogConfig
   #context: LogContext
   #isClosed = false
-  #state: LogState | typeof noFiles = noFiles
+  #state: LogState | typeof emptyLogState = emptyLogState
 
   /** `open` loads an existing log from its files. It is null for a new log. */
-  constructor(context: LogContext, log: NewLog, open: ((log: LogOwner) => LogState) | null) {
+  constructor(context: LogContext, log: LogDescriptor, open: ((log: PartitionLogView) => LogState) | null) {
     this.topicId = log.topicId
     this.topicName = log.topicName
     this.partition = log.partition
@@ -89,7 +89,7 @@ export class PartitionLog {
   }
 
   get directory(): string {
-    return this.#state.segments?.directory ?? this.#context.names.pathOf(this)
+    return this.#state.segments?.directory ?? this.#context.directoryNames.pathOf(this)
   }
 
   /** The entry of `log.dirs` that holds this log. */
@@ -98,8 +98,8 @@ export class PartitionLog {
   }
 
   /** The free space of the log's volume. */
-  get room(): DiskCapacity {
-    return this.#context.room
+  get diskCapacity(): DiskCapacity {
+    return this.#context.diskCapacity
   }
 
   /** For moves between log directories and for tiering. Null until the first append. */
@@ -125,14 +125,14 @@ export class PartitionLog {
    * Later records are briefly in memory only: they can be read, but must not be acknowledged.
    */
   get writtenEndOffset(): Offset {
-    return this.#state.written.end
+    return this.#state.writtenOffset.end
   }
 
   /**
    * Resolves when everything appended so far has been written to the files. Null if it already has.
    */
-  get unwritten(): Promise<void> | null {
-    return this.#state.written.unwritten
+  get pendingWrite(): Promise<void> | null {
+    return this.#state.writtenOffset.unwritten
   }
 
   /** True once the log is closed, deleted or quarantined. Nothing more is appended or flushed. */
@@ -250,9 +250,9 @@ export class PartitionLog {
     }
     for (const run of groupIntoWrites(batches, this.config.segmentBytes)) {
       const [head, last] = [run[0] as FollowerBatch, run.at(-1) as FollowerBatch]
-      writeBatches(state, records.subarray(head.at, last.at + last.header.sizeBytes), run)
+      writeBatches(state, records.subarray(head.position, last.position + last.header.sizeBytes), run)
     }
-    state.tail?.clear()
+    state.tailCache?.clear()
     return { firstOffset: first.header.baseOffset, endOffset: state.logEndOffset }
   }
 
@@ -270,14 +270,14 @@ export class PartitionLog {
     )
     const isAtEnd = offset >= limits.endOffset || offset === state.logEndOffset
     if (isAtEnd || state.segments === null) return emptyBytes
-    return state.tail?.read(offset, limits) ?? readSync(state.segments.read(offset, limits))
+    return state.tailCache?.read(offset, limits) ?? readSync(state.segments.read(offset, limits))
   }
 
   /** Like `read`, for a fetch request. Blocks on the disk unless `isInMemory` is true. */
   fetch(offset: Offset, limits: FetchLimits): Fetched {
     const state = this.#state
     if (state.segments === null || offset >= Math.min(limits.endOffset, state.logEndOffset))
-      return nothingFetched(limits)
+      return emptyFetchResult(limits)
     assert(offset >= state.logStartOffset, 'cannot fetch below the log start offset')
     return readSync(readFetch(state, offset, limits))
   }
@@ -288,11 +288,11 @@ export class PartitionLog {
    */
   async fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched> {
     const state = this.#state
-    if (state.segments === null) return nothingFetched(limits)
+    if (state.segments === null) return emptyFetchResult(limits)
     const { version } = this
     return state.segments.readAsync(function* () {
       const isAvailable = offset >= state.logStartOffset && state.segments.version === version
-      return isAvailable ? yield* readFetch(state, offset, limits) : nothingFetched(limits)
+      return isAvailable ? yield* readFetch(state, offset, limits) : emptyFetchResult(limits)
     })
   }
 
@@ -359,11 +359,11 @@ export class PartitionLog {
    * Starts to copy the records that a prepared truncation will remove into a stray directory
    * (`…-stray`), from which an operator can restore them. Returns null if it removes none.
    */
-  keepTail(options: TruncationOptions): QuarantinedTail | null {
+  quarantineTail(options: TruncationOptions): QuarantinedTail | null {
     const state = this.#state
     return state.segments === null
       ? null
-      : failDirectoryOnError(state, () => keepTail(state, options))
+      : failDirectoryOnError(state, () => quarantineTail(state, options))
   }
 
   /**
@@ -395,7 +395,7 @@ export class PartitionLog {
     return this.#state.segments?.readAsync(() => this.#find(timestampMs)) ?? null
   }
 
-  *#find(timestampMs: number | 'largest'): Reading<RecordPosition | null> {
+  *#find(timestampMs: number | 'largest'): ReadTask<RecordPosition | null> {
     const { segments, logStartOffset: from } = this.#state
     if (segments === null) return null
     if (timestampMs === 'largest') return yield* findMaxTimestamp(segments, from)
@@ -411,14 +411,14 @@ export class PartitionLog {
   /** Returns aborted transactions that overlap [from, to), ascending by first offset. */
   abortedTransactions(from: Offset, to: Offset): { producerId: number; firstOffset: Offset }[] {
     const { segments } = this.#state
-    return segments === null ? [] : readSync(abortedBetween(segments, from, to))
+    return segments === null ? [] : readSync(findAbortedTransactions(segments, from, to))
   }
 
   /**
    * Advances the log start offset, for DeleteRecords or to follow the leader. `to` must not exceed
    * the high watermark. With `retainsPreviousEpoch`, `leaderEpochAt(to - 1)` remains known.
    */
-  incrementLogStartOffset(to: Offset, { keepsPreviousEpoch = false } = {}): void {
+  incrementLogStartOffset(to: Offset, { retainsPreviousEpoch = false } = {}): void {
     const state = this.#state
     assert(to <= state.logEndOffset, 'the log start offset must not exceed the log end offset')
     if (state.segments === null || to <= state.logStartOffset) return
@@ -427,7 +427,7 @@ export class PartitionLog {
       const fields = { directory: this.directory, logStartOffset: to }
       this.#context.logEvent('debug', 'log starts inside an open transaction', fields)
     }
-    state.epochs.truncateFromStart(keepsPreviousEpoch ? to - 1 : to)
+    state.epochs.truncateFromStart(retainsPreviousEpoch ? to - 1 : to)
     if (this.startsInsideSegment) this.#context.events.startOffsetAdvanced()
   }
 
@@ -441,7 +441,7 @@ export class PartitionLog {
     if (state.segments === null) return 0
     if (this.#context.failed !== null) return 0
     return failDirectoryOnError(state, () => {
-      const count = readSync(removableCount(state, highWatermark, nowWallMs))
+      const count = readSync(countDeletableSegments(state, highWatermark, nowWallMs))
       if (count === 0) return 0
       if (count === state.segments.all.length) this.roll()
       removeOldest(state, count)
@@ -460,7 +460,7 @@ export class PartitionLog {
   prepareRetention(highWatermark: Offset, nowWallMs: number): Promise<void> | null {
     const state = this.#state
     if (state.segments === null) return null
-    return prefetch(state, () => removableCount(state, highWatermark, nowWallMs))
+    return prefetch(state, () => countDeletableSegments(state, highWatermark, nowWallMs))
   }
 
   /** Like `prepareTruncation`, for `startCompaction`. */
@@ -488,7 +488,7 @@ export class PartitionLog {
     nowWallMs: number,
     canRemoveTombstones = true,
     config = this.config,
-    evenIfClean = false,
+    includeCleanLog = false,
   ): CompactionPass | null {
     const state = this.#state
     if (state.segments === null || state.segments.isMoving) return null
@@ -498,14 +498,14 @@ export class PartitionLog {
       nowWallMs,
       canRemoveTombstones,
     })
-    const plan = readSync(planCompaction(state, limits, evenIfClean))
+    const plan = readSync(planCompaction(state, limits, includeCleanLog))
     return plan && new Compaction(state, limits, plan)
   }
 
-  rollIfDue(nowWallMs: number): void {
+  maybeRollByAge(nowWallMs: number): void {
     const { segments } = this.#state
     if (segments === null || this.#context.failed !== null) return
-    if (isRollDue(segments.active, this.config, nowWallMs)) this.roll()
+    if (shouldRollByAge(segments.active, this.config, nowWallMs)) this.roll()
   }
 
   /**
@@ -529,8 +529,8 @@ export class PartitionLog {
   }
 
   /** Returns true when `flush.messages` or `flush.ms` requires a flush. */
-  flushDue(nowMonotonicMs: number): boolean {
-    return this.#state.flusher?.isDue(this.config, nowMonotonicMs) ?? false
+  isFlushRequired(nowMonotonicMs: number): boolean {
+    return this.#state.flusher?.isFlushRequired(this.config, nowMonotonicMs) ?? false
   }
 
   /**
@@ -551,7 +551,7 @@ export class PartitionLog {
     const state = this.#state
     if (this.#context.failed === null && !this.#isClosed) {
       await this.flush()
-      if (state.segments !== null) failDirectoryOnError(state, () => writeCaches(state))
+      if (state.segments !== null) failDirectoryOnError(state, () => writeIndexesAndSnapshot(state))
     }
     this.abandon()
   }
@@ -562,7 +562,7 @@ export class PartitionLog {
     const state = this.#state
     if (state.segments === null) return
     state.flusher.abandon()
-    state.tail?.clear()
+    state.tailCache?.clear()
     state.segments.close()
   }
 }

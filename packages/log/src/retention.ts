@@ -1,7 +1,7 @@
 /** Time-based and size-based retention: selects and deletes a log's oldest segments. */
 import type { Offset } from '@trimaran/common'
 import type { LogState } from './log-state.ts'
-import type { Reading } from './segment/reading.ts'
+import type { ReadTask } from './segment/reading.ts'
 import type { Segment } from './segment/segment.ts'
 import type { Segments } from './segment/segments.ts'
 
@@ -20,12 +20,12 @@ const unlimited: RetentionLimits = { retentionMs: -1, retentionBytes: -1 }
  * or the log start offset. None of them extends past the high watermark. If all can be deleted, the
  * caller must roll the active segment first.
  */
-export function* removableCount(
+export function* countDeletableSegments(
   state: LogState,
   highWatermark: Offset,
   nowWallMs: number,
   limits: RetentionLimits = state.log.config.cleanupDelete ? state.log.config : unlimited,
-): Reading<number> {
+): ReadTask<number> {
   const { segments } = state
   let excessBytes = limits.retentionBytes >= 0 ? segments.sizeBytes - limits.retentionBytes : 0
   let count = 0
@@ -52,7 +52,7 @@ function* isExpired(
   segment: Segment,
   nowWallMs: number,
   limits: RetentionLimits,
-): Reading<boolean> {
+): ReadTask<boolean> {
   if (limits.retentionMs < 0) return false
   const largestMs = yield* segments.largestTimestampMs(segment)
   const isUsable = largestMs >= 0 && (largestMs <= nowWallMs || !limits.ignoresFutureTimestamps)

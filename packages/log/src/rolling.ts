@@ -27,7 +27,7 @@ export function needsRoll(
  * Returns whether the active segment should be rolled because of its age. It must also be that old
  * by the wall clock, or a replica catching up on old records would roll at every check.
  */
-export function isRollDue(segment: Segment, config: LogConfig, nowWallMs: number): boolean {
+export function shouldRollByAge(segment: Segment, config: LogConfig, nowWallMs: number): boolean {
   if (segment.isEmpty) return false
   const isYoung =
     nowWallMs - segment.openedAtWallMs <= maxSegmentAgeMs(config) - jitterMs(segment, config)

@@ -1,11 +1,11 @@
 import {
   emptyBytes,
   isOwned,
-  lend,
+  lendView,
   markOwned,
-  release,
-  retain,
-  share,
+  releaseBuffer,
+  retainBuffer,
+  markShared,
   type Offset,
 } from '@trimaran/common'
 import type { ReadLimits } from './segment/segment.ts'
@@ -44,7 +44,7 @@ interface TailBatch {
   readonly baseOffset: Offset
   readonly endOffset: Offset
   readonly block: Block
-  readonly at: number
+  readonly position: number
   readonly sizeBytes: number
 }
 
@@ -56,7 +56,7 @@ const evictedBatch: TailBatch = {
   baseOffset: -1,
   endOffset: -1,
   block: { bytes: emptyBytes, used: 0 },
-  at: 0,
+  position: 0,
   sizeBytes: 0,
 }
 
@@ -96,7 +96,7 @@ export class TailCache {
     this.#hasRecentAppend = true
     const block = this.#blockFor(bytes)
     const at = block.used - sizeBytes
-    this.#batches.push({ baseOffset, endOffset, block, at, sizeBytes })
+    this.#batches.push({ baseOffset, endOffset, block, position: at, sizeBytes })
     this.#trim()
     this.#budget.onAppend(this)
   }
@@ -159,9 +159,9 @@ export class TailCache {
     }
     const end = this.#findEndIndex(low, limits)
     if (end === low) return emptyBytes
-    const { block, at } = batches[low] as TailBatch
+    const { block, position } = batches[low] as TailBatch
     const last = batches[end - 1] as TailBatch
-    if (last.block === block) return lend(block.bytes.subarray(at, last.at + last.sizeBytes))
+    if (last.block === block) return lendView(block.bytes.subarray(position, last.position + last.sizeBytes))
     return this.#join(low, end)
   }
 
@@ -187,11 +187,11 @@ export class TailCache {
     const parts: Uint8Array[] = []
     let sizeBytes = 0
     for (let at = first; at < end;) {
-      const { block, at: from } = this.#batches[at] as TailBatch
+      const { block, position: from } = this.#batches[at] as TailBatch
       while (at < end && (this.#batches[at] as TailBatch).block === block) at++
       const last = this.#batches[at - 1] as TailBatch
-      parts.push(block.bytes.subarray(from, last.at + last.sizeBytes))
-      sizeBytes += last.at + last.sizeBytes - from
+      parts.push(block.bytes.subarray(from, last.position + last.sizeBytes))
+      sizeBytes += last.position + last.sizeBytes - from
     }
     const joined = Buffer.allocUnsafeSlow(sizeBytes)
     let to = 0
@@ -228,7 +228,7 @@ export class TailCache {
   /** A log's first block is small. Later blocks are allocated at full size. */
   #copyToNewBlock(last: Block | undefined, batch: Uint8Array): Block {
     const defaultBytes = last === undefined ? firstBlockBytes : blockBytesMax
-    const bytes = share(Buffer.allocUnsafeSlow(Math.max(defaultBytes, batch.length)))
+    const bytes = markShared(Buffer.allocUnsafeSlow(Math.max(defaultBytes, batch.length)))
     bytes.set(batch)
     return { bytes, used: batch.length }
   }
@@ -248,7 +248,7 @@ export class TailCache {
     this.#batches[this.#first++] = evictedBatch
     if (this.#batches[this.#first]?.block !== block) {
       this.#sizeBytes -= block.bytes.length
-      release(block.bytes)
+      releaseBuffer(block.bytes)
     }
     // Compact the list only occasionally, because shifting a long array for every batch would be
     // too expensive.
@@ -265,7 +265,7 @@ export class TailCache {
 function referenceAsBlock(batch: Uint8Array): Block | null {
   if (batch.length < blockBytesMax || !isOwned(batch)) return null
   if (batch.length < batch.buffer.byteLength * referencedFractionMin) return null
-  retain(batch)
+  retainBuffer(batch)
   return { bytes: Buffer.from(batch.buffer), used: batch.byteOffset + batch.length }
 }
 

@@ -8,10 +8,10 @@ import type { PartitionLog } from './partition-log.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts'
 import { ProducerStates } from './producers/producer-state.ts'
 import { writeDurableSnapshot } from './producers/snapshots.ts'
-import { removableCount, removeOldest, type RetentionLimits } from './retention.ts'
+import { countDeletableSegments, removeOldest, type RetentionLimits } from './retention.ts'
 import { abortedInMarkerOrder } from './segment/aborted-lookup.ts'
-import { corrupt } from './segment/batch-scan.ts'
-import type { Reading } from './segment/reading.ts'
+import { corruptionError } from './segment/batch-scan.ts'
+import type { ReadTask } from './segment/reading.ts'
 import type { AbortedTransaction } from './segment/transaction-index.ts'
 
 const stateOf = (log: PartitionLog): LogState => must(log.fileState, 'the log has no segments')
@@ -20,9 +20,9 @@ export const epochStartsOf = (log: PartitionLog): readonly EpochStart[] =>
   log.fileState?.epochs.starts ?? []
 
 /** Returns the first end offset of a sealed segment that is above `offset`, or null. */
-export function sealedEndAbove(log: PartitionLog, offset: Offset): Offset | null {
+export function nextSealedEndOffset(log: PartitionLog, offset: Offset): Offset | null {
   const segments = log.fileState?.segments
-  return segments?.all[Math.max(0, segments.floor(offset)) + 1]?.baseOffset ?? null
+  return segments?.all[Math.max(0, segments.floorIndex(offset)) + 1]?.baseOffset ?? null
 }
 
 interface TailSize {
@@ -41,7 +41,7 @@ export function measureTail(log: PartitionLog, offset: Offset): TailSize {
   const segments = log.fileState?.segments
   if (segments === undefined) return size
   for (
-    let segmentIndex = Math.max(0, segments.floor(offset));
+    let segmentIndex = Math.max(0, segments.floorIndex(offset));
     segmentIndex < segments.all.length;
     segmentIndex++
   ) {
@@ -113,7 +113,7 @@ function isContiguous(batches: Uint8Array, from: Offset): boolean {
  * Distinguishes the gaps that compaction left in [from, to) from a wrong base offset, which
  * overlaps a neighboring batch or the next segment. The scan rejects offsets that do not ascend.
  */
-function* verifyOffsets(state: LogState, from: Offset, to: Offset): Reading<void> {
+function* verifyOffsets(state: LogState, from: Offset, to: Offset): ReadTask<void> {
   const { segments } = state
   for (const segment of segments.from(from)) {
     if (segment.baseOffset >= to) return
@@ -122,15 +122,15 @@ function* verifyOffsets(state: LogState, from: Offset, to: Offset): Reading<void
     let beyondCount = 0
     const start = yield* segment.positionOf(Math.max(from - 1, segment.baseOffset))
     yield* segment.scan({ from: start }, ({ header: { lastOffset }, position }) => {
-      if (lastOffset >= segments.endOffset(segments.floor(segment.baseOffset), state.logEndOffset))
-        throw corrupt(segment.file.path, 'offset beyond the end of the segment', position)
+      if (lastOffset >= segments.endOffset(segments.floorIndex(segment.baseOffset), state.logEndOffset))
+        throw corruptionError(segment.file.path, 'offset beyond the end of the segment', position)
       return lastOffset < to || ++beyondCount < 2
     })
   }
 }
 
 /** Returns the aborted transactions that overlap [from, to), ascending by first offset. */
-export async function readAborted(
+export async function readAbortedTransactions(
   log: PartitionLog,
   from: Offset,
   to: Offset,
@@ -177,7 +177,7 @@ export async function expiredEndOffset(
   const { segments, context } = state
   return segments.readAsync(function* () {
     const { first } = segments
-    const count = yield* removableCount(state, endOffset, context.clock.wallMs(), limits)
+    const count = yield* countDeletableSegments(state, endOffset, context.clock.wallMs(), limits)
     // The count is meaningless if segments were removed during a read.
     if (count === 0 || segments.first !== first) return null
     const offset = segments.endOffset(count - 1, state.logEndOffset)
@@ -199,13 +199,13 @@ export async function deleteSegmentsBelow(
   const isUnchanged = (): boolean => !log.isClosed && state.context.failed === null && isStillSafe()
   if (!isUnchanged()) return
   if (offset === log.logEndOffset) log.roll()
-  if (segments.floor(offset) <= 0) return
-  const { baseOffset } = segments.at(segments.floor(offset))
-  const snapshot = await segments.readAsync(() => segments.preservedSnapshotAt(baseOffset))
-  if (!isUnchanged() || segments.floor(baseOffset) <= 0) return
+  if (segments.floorIndex(offset) <= 0) return
+  const { baseOffset } = segments.at(segments.floorIndex(offset))
+  const snapshot = await segments.readAsync(() => segments.snapshotContentAt(baseOffset))
+  if (!isUnchanged() || segments.floorIndex(baseOffset) <= 0) return
   failDirectoryOnError(state, () => {
     writeDurableSnapshot(state.context.disk, snapshot)
-    removeOldest(state, segments.floor(baseOffset))
+    removeOldest(state, segments.floorIndex(baseOffset))
   })
   log.incrementLogStartOffset(baseOffset)
 }

@@ -7,7 +7,7 @@ import { type LogState, prefetch } from './log-state.ts'
 import { ProducerStates } from './producers/producer-state.ts'
 import { removeSnapshots, writeDurableSnapshot } from './producers/snapshots.ts'
 import { withTruncationMarker } from './recovery/truncation-marker.ts'
-import { type Reading, readSync } from './segment/reading.ts'
+import { type ReadTask, readSync } from './segment/reading.ts'
 import type { Segment, SegmentTruncation } from './segment/segment.ts'
 import type { QuarantineTarget } from './segment/segments.ts'
 
@@ -28,14 +28,14 @@ export interface TruncationPlan {
  * Plans the removal of the batches from `offset` onward, without side effects. `offset` must be
  * within the log.
  */
-function* planTruncation(state: LogState, offset: Offset): Reading<TruncationPlan> {
+function* planTruncation(state: LogState, offset: Offset): ReadTask<TruncationPlan> {
   const { segments, logEndOffset } = state
   const { version } = segments
-  const segment = segments.at(segments.floor(offset))
+  const segment = segments.at(segments.floorIndex(offset))
   const position = yield* segment.positionOf(offset)
   const endOffset = Math.min(offset, (yield* segment.headerAt(position))?.baseOffset ?? offset)
   const segmentTruncation = yield* segment.planTruncation(position)
-  const isUntouched = state.producers.changedAt <= endOffset
+  const isUntouched = state.producers.lastChangeEndOffset <= endOffset
   const producers = isUntouched ? null : yield* segments.producersAt(endOffset)
   // The snapshot with the index checksums is removed with the next segment, so load the indexes
   // first.
@@ -85,7 +85,7 @@ export function truncateAt(state: LogState, offset: Offset, quarantine?: Quarant
     return truncateFully(state, state.logStartOffset, quarantine)
   withTruncationMarker(segments, () => {
     segments.removeFrom(
-      segments.floor(plan.offset) + 1,
+      segments.floorIndex(plan.offset) + 1,
       state.log.config.fileDeleteDelayMs,
       quarantine,
     )
@@ -125,7 +125,7 @@ export function truncateFully(
     truncateDerivedState(state, offset)
   })
   state.flusher.restartedAt(offset)
-  state.written.restartedAt(offset, context.disk.settled(segments.directory))
+  state.writtenOffset.restartedAt(offset, context.disk.settled(segments.directory))
   context.logEvent('info', 'log emptied', { directory: segments.directory, startOffset: offset })
 }
 
@@ -135,11 +135,11 @@ function truncateDerivedState(state: LogState, endOffset: Offset): void {
   state.logEndOffset = endOffset
   state.sizeBytes = segments.sizeBytes
   state.flusher.truncatedTo(endOffset)
-  state.written.truncatedTo(endOffset)
+  state.writtenOffset.truncatedTo(endOffset)
   state.compactionPass++
   state.firstDirtyOffset = Math.min(state.firstDirtyOffset, endOffset)
   state.epochs.truncateFromEnd(endOffset)
-  state.tail?.clear()
+  state.tailCache?.clear()
   // The removal must be durable, or a power loss could bring back a snapshot of truncated records.
   removeSnapshots(context.disk, segments.directory, offset => offset > endOffset)
   // Recovery trusts the leader epoch file and the checkpoints, so both are corrected before the

@@ -10,7 +10,7 @@ interface WriteGroup {
  * Tracks the offset up to which a log has been written to its files. Later records are in memory
  * only: they can be read, but must not be acknowledged.
  */
-export class WrittenEnd {
+export class WrittenOffsetTracker {
   #end: Offset
   readonly #inFlight = new Set<WriteGroup>()
   #last: WriteGroup | null = null
@@ -24,7 +24,7 @@ export class WrittenEnd {
     return this.#end
   }
 
-  get unwritten(): Promise<void> | null {
+  get pendingWrite(): Promise<void> | null {
     return this.#last?.written ?? null
   }
 
@@ -48,7 +48,7 @@ export class WrittenEnd {
    * Later appends count as written only after `done` resolves. Use this while a restart would not
    * yet look for the log in its current directory.
    */
-  holdUntil(done: Promise<void>): void {
+  delayWrittenOffsetUntil(done: Promise<void>): void {
     this.#writeBarrier = done
     void done.then(() => {
       if (this.#writeBarrier === done) this.#writeBarrier = null

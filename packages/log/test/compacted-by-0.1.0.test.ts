@@ -10,7 +10,7 @@ import { type Bench, tenBatches, topicId, topicName } from './support.ts'
  */
 function shortened(): Bench {
   const bench = tenBatches()
-  bench.disk.damage(bench.path(), content => content.subarray(0, 100))
+  bench.disk.corruptFile(bench.path(), content => content.subarray(0, 100))
   bench.disk.removeFile(`${bench.logDirectory}/.trimaran_start_${'0'.repeat(20)}`)
   return bench
 }

@@ -1,6 +1,6 @@
 import { Prng } from '@trimaran/common'
-import { HeldThreads, runOnClones } from '@trimaran/common/testing/held-threads'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { ManualThreads, runOnClones } from '@trimaran/common/testing/manual-threads'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { digestKeys, keyWords } from '../src/compaction/batch-jobs.ts'
@@ -58,7 +58,7 @@ test('a pass writes the same bytes with and without worker threads', async () =>
 })
 
 test('truncating a log while a worker has its batches aborts the pass and discards its output', async () => {
-  const threads = new HeldThreads()
+  const threads = new ManualThreads()
   const bench = benchWith([batchOf(['a', 'b']), batchOf(['a']), batchOf(['b'])], { threads })
   const hasCopy = () => bench.disk.list(bench.logDirectory).some(name => name.endsWith('.cleaned'))
   const pass = passOf(bench)
@@ -66,7 +66,7 @@ test('truncating a log while a worker has its batches aborts the pass and discar
     while (await pass.stepAsync());
   })()
   for (;;) {
-    while (threads.heldCount === 0) await settled()
+    while (threads.pendingCount === 0) await flushMicrotasks()
     if (hasCopy()) break
     threads.finish()
   }

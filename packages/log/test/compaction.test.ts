@@ -1,5 +1,5 @@
 import { Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import {
   BATCH_OVERHEAD,
   decodeBatch,
@@ -128,8 +128,8 @@ test('a pass counts the bytes that it reads, for the keys and for the copy, and 
   const beforeBytes = bench.log.sizeBytes
   const pass = bench.log.startCompaction(bench.log.logEndOffset, startMs)
   while (pass.step());
-  expect(pass.movedBytes).toBeGreaterThanOrEqual(2 * beforeBytes + bench.log.sizeBytes)
-  expect(pass.movedBytes).toBeLessThan(4 * beforeBytes)
+  expect(pass.processedBytes).toBeGreaterThanOrEqual(2 * beforeBytes + bench.log.sizeBytes)
+  expect(pass.processedBytes).toBeLessThan(4 * beforeBytes)
 })
 
 test('a full key table ends a pass inside a batch, and the next pass resumes there, even after a restart (bound: keys per compaction pass)', async () => {
@@ -411,10 +411,10 @@ test('with max.compaction.lag.ms a record is compacted in time, however little t
   bench.log.roll()
   expect(compact(bench)).toBe(true)
   append(bench, [put('0', null)])
-  bench.log.rollIfDue(startMs + lagMs)
+  bench.log.maybeRollByAge(startMs + lagMs)
   expect(compact(bench, startMs + lagMs)).toBe(false)
   expect(brief(bench)).toContain('0:0=x')
-  bench.log.rollIfDue(startMs + lagMs + 1)
+  bench.log.maybeRollByAge(startMs + lagMs + 1)
   expect(compact(bench, startMs + lagMs + 1)).toBe(true)
   expect(brief(bench)).not.toContain('0:0=x')
 })
@@ -435,7 +435,7 @@ test('a pass ends and leaves no file if its log is truncated or deleted', async 
     const names = bench.disk.list(bench.logDirectory)
     expect(names.filter(name => name.endsWith('.cleaned'))).toEqual([])
     expect(bench.directory.failed).toBe(null)
-    await settled()
+    await flushMicrotasks()
   }
 })
 
@@ -554,7 +554,7 @@ test('corrupt data is not rewritten with a valid checksum', async () => {
   appendAndRoll(bench, [put('a', 'three')])
   append(bench, [put('c', 'four')])
   await bench.restart()
-  bench.disk.damage(bench.path(), content => content.with(80, (content[80] ?? 0) ^ 1))
+  bench.disk.corruptFile(bench.path(), content => content.with(80, (content[80] ?? 0) ^ 1))
   expect(() => compact(bench)).toThrow('checksum mismatch')
   expect(() => bench.readAll()).toThrow('checksum mismatch')
 })

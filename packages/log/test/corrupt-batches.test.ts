@@ -58,12 +58,12 @@ test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async n
     if (!isChecked(byte)) continue
     for (let bit = 0; bit < 8; bit++) {
       const turned = ((number - segmentBase) * sizeBytes + byte) * 8 + bit
-      bench.disk.flip(path, turned)
+      bench.disk.flipBit(path, turned)
       // The second reader starts inside the batch, with a limit that fits more than one.
       const isTold =
         readOn(bench, 0, 1) === damagedAt && readOn(bench, damagedAt + 2, 10_000) === damagedAt + 2
       if (!isTold) unnoticed.push(`byte ${byte}, bit ${bit}`)
-      bench.disk.flip(path, turned)
+      bench.disk.flipBit(path, turned)
     }
   }
   expect(unnoticed).toEqual([])
@@ -73,7 +73,7 @@ test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async n
 test('a corrupt batch does not block later appends, so that another replica can join the ISR and this one can be rebuilt', async () => {
   const bench = await filled()
   const lengthAt = 8
-  bench.disk.flip(bench.path(6 * recordsPerBatch), lengthAt * 8 + 5)
+  bench.disk.flipBit(bench.path(6 * recordsPerBatch), lengthAt * 8 + 5)
   expect(bench.append({ count: recordsPerBatch, valueBytes: 3 })).toBe(end)
-  bench.log.rollIfDue(bench.clock.wallMs())
+  bench.log.maybeRollByAge(bench.clock.wallMs())
 })

@@ -181,7 +181,7 @@ test('file names match Kafka’s, and other names are not parsed as such', () =>
     expect(names.parsePartitionDirectoryName(name)).toBe(null)
   }
   expect(
-    names.retiredDirectoryName({
+    names.suffixedDirectoryName({
       topicName: 'x'.repeat(249),
       partition: 3,
       unique: 'u'.repeat(22),

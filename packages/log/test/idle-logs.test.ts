@@ -1,5 +1,5 @@
 import { ClusterError, must, Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { newLogsPerIteration } from '../src/segment/pending-files.ts'
 import { defaultLogConfig, type DiskOperation, SimDisk } from '../src/testing/index.ts'
@@ -29,7 +29,7 @@ test('an empty log does no disk I/O on creation, flush, retention, close or dele
   const logs = createMany(bench)
   for (const log of logs) {
     await log.flush()
-    log.rollIfDue(bench.clock.wallMs())
+    log.maybeRollByAge(bench.clock.wallMs())
     expect(log.enforceRetention(0, bench.clock.wallMs())).toBe(0)
     expect(log.offsetForTimestamp(0)).toBe(null)
     expect(log.maxTimestamp()).toBe(null)
@@ -101,19 +101,19 @@ test('no flush raises the recovery point before the names of the files are durab
   const { log } = bench
   void log.flush()
   log.roll()
-  await settled()
+  await flushMicrotasks()
   const names = syncs.splice(0)
   expect(names).toHaveLength(3)
   for (const complete of names.slice(0, 2)) complete()
-  await settled()
+  await flushMicrotasks()
   expect(syncs).toHaveLength(0)
   expect(log.recoveryPoint).toBe(0)
   names[2]?.()
   for (let round = 0; round < 5; round++) {
-    await settled()
+    await flushMicrotasks()
     for (const complete of syncs.splice(0)) complete()
   }
-  await settled()
+  await flushMicrotasks()
   expect(log.recoveryPoint).toBe(1)
   bench.kill('lose-all')
   expect(bench.directory.log(topicId, 0)).toMatchObject({ logEndOffset: 1 })
@@ -134,11 +134,11 @@ test('new logs create their files in order, a few per event loop iteration, and 
   const logs = createMany(bench, 3 * newLogsPerIteration)
   for (const log of logs) log.appendAsLeader(batch(), 0)
   for (const log of logs) log.appendAsLeader(batch(), 0)
-  const written = (): number => logs.filter(log => log.unwritten === null).length
+  const written = (): number => logs.filter(log => log.pendingWrite === null).length
   expect(written()).toBe(newLogsPerIteration)
   expect(bench.listed()).toHaveLength(newLogsPerIteration)
-  expect(logs.slice(0, newLogsPerIteration).every(log => log.unwritten === null)).toBe(true)
-  const waits = logs.map(log => log.unwritten)
+  expect(logs.slice(0, newLogsPerIteration).every(log => log.pendingWrite === null)).toBe(true)
+  const waits = logs.map(log => log.pendingWrite)
   expect(logs.map(log => log.logEndOffset)).toEqual(logs.map(() => 2))
   bench.clock.advance(0)
   await Promise.all(waits)
@@ -184,7 +184,7 @@ test('a flush of a waiting log waits for its turn and then makes it durable', as
   const bench = new Bench()
   const log = lateLog(bench)
   const flushed = log.flush()
-  await settled()
+  await flushMicrotasks()
   expect(log).toMatchObject({ recoveryPoint: 0, isOnDisk: false })
   bench.clock.advance(0)
   await flushed
@@ -196,7 +196,7 @@ test('a flush of a waiting log waits for its turn and then makes it durable', as
 test('a waiting log that is deleted is never created, and its promises resolve', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
-  const [flushed, written] = [log.flush(), log.unwritten]
+  const [flushed, written] = [log.flush(), log.pendingWrite]
   bench.directory.delete(log.topicId, log.partition)
   await Promise.all([flushed, written])
   bench.clock.advance(0)
@@ -206,7 +206,7 @@ test('a waiting log that is deleted is never created, and its promises resolve',
 test('a waiting log that is fully truncated starts at the given offset, and its promises resolve', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
-  const written = log.unwritten
+  const written = log.pendingWrite
   expect(written).not.toBe(null)
   log.truncateFullyAndStartAt(9)
   await written
@@ -219,7 +219,7 @@ test('a waiting log that is fully truncated starts at the given offset, and its 
 test('a waiting log that cannot be created rejects `unwritten` and fails the directory', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
-  const written = log.unwritten
+  const written = log.pendingWrite
   bench.disk.fault = operation => (operation === 'makeDirectory' ? 'DISK_FULL' : null)
   bench.clock.advance(0)
   await expect(written).rejects.toMatchObject({ code: 'DISK_FULL' })
@@ -238,7 +238,7 @@ test('a log without files behaves like an empty log with files', async () => {
   expect(logs.map(log => log.segmentCount)).toEqual([0, 1])
   const [mine, other] = logs.map(log => ({
     isOnDisk: log.isOnDisk,
-    unwritten: log.unwritten,
+    unwritten: log.pendingWrite,
     directory: log.directory,
     latestEpoch: log.latestEpoch,
     recovery: log.recovery,
@@ -254,7 +254,7 @@ test('a log without files behaves like an empty log with files', async () => {
     aborted: log.abortedTransactions(0, 10),
     retained: log.enforceRetention(0, 1e15),
     compaction: log.startCompaction(0, 1e15),
-    flushDue: log.flushDue(1e15),
+    isFlushRequired: log.isFlushRequired(1e15),
   }))
   expect(mine).toEqual(other)
   for (const log of logs) {

@@ -36,7 +36,7 @@ test.each([3, 5, 7])(
 test('the recovery point from before an interrupted truncation does not cover later appends', () =>
   afterEachKill(7, bench => {
     bench.append({}, 1)
-    bench.disk.damage(bench.path(5), content => content.subarray(0, 230))
+    bench.disk.corruptFile(bench.path(5), content => content.subarray(0, 230))
     bench.kill('process')
     expect([...bench.directory.corruptLogs()]).toEqual([])
     expect(bench.log.logEndOffset).toBe(7)

@@ -1,5 +1,5 @@
 import { must, Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { describe, expect, test } from 'vitest'
 import { parsePartitionDirectoryName } from '../src/formats.ts'
 import { SimDisk } from '../src/testing/index.ts'
@@ -34,7 +34,7 @@ describe.each([
     expect([
       ...directory.losses(),
       ...directory.corruptLogs(),
-      ...directory.strayFolders(),
+      ...directory.strayDirectories(),
     ]).toEqual([])
     return topicNames.map(
       name => [...directory.logs()].find(log => log.topicName === name)?.logEndOffset,
@@ -56,7 +56,7 @@ describe.each([
   test.each([0, 1])('the deletion of topic %i leaves the other one alone', async number => {
     const bench = twoTopics()
     bench.directory.delete(must(ids[number], 'an id'), 0)
-    await settled()
+    await flushMicrotasks()
     write(bench, 2)
     bench.clock.advance(60_000)
     await bench.restart()

@@ -1,5 +1,5 @@
 import type { Uuid } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { beforeEach, expect, test } from 'vitest'
 import { defaultLogConfig } from '../src/testing/index.ts'
 import { batch, Bench, errorWith, topicId, topicName } from './support.ts'
@@ -116,10 +116,10 @@ test('logs that are not in the metadata are quarantined and never served', () =>
 test('a directory without a topic id is quarantined if it has records, and otherwise removed', () => {
   bench.append()
   create(bench, 'empty', 0).appendAsLeader(batch(), 0)
-  bench.disk.damage('data/empty-0/00000000000000000000.log', () => new Uint8Array(0))
+  bench.disk.corruptFile('data/empty-0/00000000000000000000.log', () => new Uint8Array(0))
   bench.disk.removeFile('data/orders-0/partition.metadata')
   bench.disk.removeFile('data/.trimaran_logs')
-  bench.disk.damage('data/empty-0/partition.metadata', () => new Uint8Array(60))
+  bench.disk.corruptFile('data/empty-0/partition.metadata', () => new Uint8Array(60))
   bench.kill('process')
   expect([...bench.directory.logs()]).toEqual([])
   expect(bench.listed()).toEqual(['orders-0.unknown-stray'])
@@ -128,7 +128,7 @@ test('a directory without a topic id is quarantined if it has records, and other
 test('an empty directory, left by a power loss, is removed', async () => {
   bench.disk.makeDirectory('data/orders-0')
   bench.kill('process')
-  await settled()
+  await flushMicrotasks()
   expect(bench.listed()).toEqual([])
 })
 
@@ -187,15 +187,15 @@ test('a killed broker loses nothing as long as its machine stays up', async () =
   bench.kill('subset')
   expect(previous()).toBe(-1)
   bench.directory.beginIncarnation(70)
-  bench.directory.distrustPageCache()
+  bench.directory.invalidateIncarnationMarker()
   bench.kill('process')
   expect(previous()).toBe(-1)
   bench.directory.beginIncarnation(80)
-  bench.disk.damage('data/.trimaran_life', content => content.subarray(0, 9))
+  bench.disk.corruptFile('data/.trimaran_life', content => content.subarray(0, 9))
   bench.kill('process')
   expect(previous()).toBe(-1)
   bench.directory.beginIncarnation(90)
-  bench.disk.damage(bench.path(), content => content.subarray(0, content.length - 1))
+  bench.disk.corruptFile(bench.path(), content => content.subarray(0, content.length - 1))
   bench.kill('process')
   // The truncated bytes may have been acknowledged.
   expect(previous()).toBe(-1)
@@ -233,7 +233,7 @@ test('a failed background flush after a roll fails the next append', async () =>
   bench.append()
   bench.disk.fault = operation => (operation === 'sync' ? 'DISK_FAILED' : null)
   bench.log.roll()
-  await settled()
+  await flushMicrotasks()
   expect(bench.directory.failed).toMatchObject({ code: 'DISK_FAILED' })
   expect(() => bench.append()).toThrow(errorWith('DISK_FAILED'))
 })

@@ -1,4 +1,4 @@
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { Bench } from './support.ts'
 
 export const brokerEpoch = 7
@@ -13,7 +13,7 @@ export async function fourSegments(bench = new Bench()): Promise<Bench> {
     bench.log.roll()
     for (let at = 0; at < 5; at++) bench.append({ valueBytes: 32 }, number)
   }
-  await settled()
+  await flushMicrotasks()
   bench.clock.advance(100)
   return bench
 }
@@ -36,10 +36,10 @@ export function remove(bench: Bench, pattern: RegExp, directory = bench.logDirec
 }
 
 export const shorten = (bench: Bench, baseOffset: number, sizeBytes: number): void =>
-  bench.disk.damage(bench.path(baseOffset), content => content.subarray(0, sizeBytes))
+  bench.disk.corruptFile(bench.path(baseOffset), content => content.subarray(0, sizeBytes))
 
 export const zero = (bench: Bench, baseOffset: number, from: number, to: number): void =>
-  bench.disk.damage(bench.path(baseOffset), content => content.fill(0, from, to))
+  bench.disk.corruptFile(bench.path(baseOffset), content => content.fill(0, from, to))
 
 /**
  * What startup found: the previous broker epoch that it reports, and the logs with missing data.
@@ -50,7 +50,7 @@ export const findings = ({ directory }: Bench) => ({
   gaps: [
     ...Array.from(
       directory.corruptLogs(),
-      ({ survivingData: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
+      ({ readableState: { gaps } }) => `${gaps.offsetCount} from ${gaps.firstOffset}`,
     ),
     ...directory.missingPrefixes
       .all()

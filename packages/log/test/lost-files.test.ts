@@ -1,5 +1,5 @@
 import { Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
@@ -37,7 +37,7 @@ const harms: [string, (bench: Bench) => unknown, object][] = [
     'an emptied first segment that is looked into for the epochs',
     bench => {
       const path = `${bench.logDirectory}/leader-epoch-checkpoint`
-      bench.disk.damage(path, () => Buffer.from('0\n1\n1 7\n'))
+      bench.disk.corruptFile(path, () => Buffer.from('0\n1\n1 7\n'))
       remove(bench, /recovery-point/, 'data')
       shorten(bench, 0, 0)
     },
@@ -86,7 +86,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
     const bench = await fourSegments()
     await stop(bench)
     const snapshot = encodeProducerSnapshot(new ProducerStates(), { summary: null, epochsCrc: 0 })
-    bench.disk.damage(bench.path(10).replace('.log', '.snapshot'), () => snapshot)
+    bench.disk.corruptFile(bench.path(10).replace('.log', '.snapshot'), () => snapshot)
     shorten(bench, 5, 0)
     bench.open()
     expect(findings(bench)).toEqual(holed('5 from 5'))
@@ -105,7 +105,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
   test('a log gets its lost topic id back from the inventory', async () => {
     const bench = await fourSegments()
     await stop(bench)
-    bench.disk.damage(`${bench.logDirectory}/partition.metadata`, () => new Uint8Array())
+    bench.disk.corruptFile(`${bench.logDirectory}/partition.metadata`, () => new Uint8Array())
     bench.open()
     expect(findings(bench)).toEqual(whole)
     expect(bench.readAll()).toHaveLength(2000)
@@ -175,11 +175,11 @@ test('a first record that was not written because of a kill is not treated as co
   bench.disk.crash('process')
   shorten(bench, 0, 0)
   bench.open()
-  expect([...bench.directory.losses()]).toMatchObject([{ isOfUnsyncedTail: true }])
+  expect([...bench.directory.losses()]).toMatchObject([{ isUnsyncedTailLoss: true }])
 })
 
 describe('a loss that has not been accepted', () => {
-  const verdicts = ({ directory }: Bench) => Array.from(directory.losses(), l => l.isOfUnsyncedTail)
+  const verdicts = ({ directory }: Bench) => Array.from(directory.losses(), l => l.isUnsyncedTailLoss)
 
   /** The inventory has reached the disk, and the last two batches have not. */
   async function afterLossOfPower(): Promise<Bench> {
@@ -382,7 +382,7 @@ test.each(changes)('%s raises no alarm, wherever a crash interrupts it', async (
       bench.directory.checkpointRecoveryPoints()
       bench.disk.writeBack()
       bench.kill('process')
-      await settled()
+      await flushMicrotasks()
       isDead = await crashAt(bench.disk, { stopAt, mode }, () => change(bench))
       bench.open()
       const { losses, gaps } = findings(bench)

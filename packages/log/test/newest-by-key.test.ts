@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { NewestByKey } from '../src/compaction/newest-by-key.ts'
+import { OffsetMap } from '../src/compaction/newest-by-key.ts'
 import { SipHash } from '../src/compaction/sip-hash.ts'
 
 const secret = Uint8Array.from({ length: 16 }, (_, at) => at)
@@ -27,7 +27,7 @@ function keyOf(number: number) {
 
 test('the table grows with its keys up to its bound, at 25 bytes a key, and forgets none', () => {
   const bytesMax = 2 * 1024 * 1024
-  const table = new NewestByKey(bytesMax)
+  const table = new OffsetMap(bytesMax)
   const base = 2 ** 40
   let count = 0
   for (; count < 1000; count++) table.set(...keyOf(count), base + count)
@@ -42,13 +42,13 @@ test('the table grows with its keys up to its bound, at 25 bytes a key, and forg
   }
   expect(wrong).toBe(0)
   expect(table.set(...keyOf(5), base + count)).toBe(true)
-  expect(table.firstSuperseded).toBe(base + 5)
+  expect(table.firstSupersededOffset).toBe(base + 5)
 })
 
 test('a table of repeated keys takes ten times the keys in the same memory, and misses no repeat', () => {
   const bytesMax = 512 * 1024
-  const table = new NewestByKey(bytesMax)
-  table.keepOnlyRepeated()
+  const table = new OffsetMap(bytesMax)
+  table.enableBloomFilter()
   const count = (10 * bytesMax) / 25
   let offset = 0
   let refused = 0
@@ -67,7 +67,7 @@ test('a table of repeated keys takes ten times the keys in the same memory, and 
 })
 
 test('an offset too far from the base to fit in a slot is rejected', () => {
-  const table = new NewestByKey(1000)
+  const table = new OffsetMap(1000)
   const fits = [0, 2 ** 31 - 2, 2 ** 31 - 1].map(offset => table.set(...keyOf(0), offset))
   expect(fits).toEqual([true, true, false])
 })

@@ -1,7 +1,7 @@
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { formatBlock } from '../src/directory/inventory-file.ts'
-import { isLoss } from '../src/index.ts'
+import { containsLostRecords } from '../src/index.ts'
 import { brokerEpoch, findings, fourSegments, remove, stops } from './lost-files-support.ts'
 import { batch, Bench, topicId, topicName } from './support.ts'
 
@@ -24,7 +24,7 @@ function write({ disk }: Bench, folder: string, files: Iterable<[string, Uint8Ar
 }
 
 const strayReasons = ({ directory }: Bench) =>
-  Array.from(directory.strayFolders(), one => one.reason)
+  Array.from(directory.strayDirectories(), one => one.reason)
 const phrases = ({ events }: Bench) => events.map(({ phrase }) => phrase)
 
 function appendSegment(bench: Bench, count: number, leaderEpoch: number): void {
@@ -335,12 +335,12 @@ describe('after an earlier release has served a copy', () => {
   test('newer records stay, and the original is reported as a loss', async () => {
     const bench = await mistaken(copy => copy.append({}, 4))
     expect(bench.log).toMatchObject({ topicName, logEndOffset: 21 })
-    expect(Array.from(bench.directory.strayFolders(), isLoss)).toEqual([true])
+    expect(Array.from(bench.directory.strayDirectories(), containsLostRecords)).toEqual([true])
   })
 
   test('a copy that replication has completed is no loss', async () => {
     const bench = await mistaken(copy => appendSegment(copy, 7, 3))
     expect(bench.log).toMatchObject({ topicName, logEndOffset: 27 })
-    expect(Array.from(bench.directory.strayFolders(), isLoss)).toEqual([false])
+    expect(Array.from(bench.directory.strayDirectories(), containsLostRecords)).toEqual([false])
   })
 })

@@ -1,5 +1,5 @@
-import { free } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { freeBuffer } from '@trimaran/common'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { BATCH_OVERHEAD, encodeBatch, readBatchHeader, updateCrc } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { collectGarbage } from '../../common/test/collect-garbage.ts'
@@ -158,11 +158,11 @@ test('a block that has left the tail is freed as soon as its last reader is done
   const read = () => bench.read(0, { minOneBatch: true })
   const [first, second] = [read(), read()]
   const before = Buffer.from(second)
-  free(first)
+  freeBuffer(first)
   for (let number = 0; number < 5; number++) bench.append({ valueBytes: 300_000 })
   expect(second.length).toBeGreaterThan(300_000)
   expect(before.equals(second)).toBe(true)
-  free(second)
+  freeBuffer(second)
   expect(second.buffer.byteLength).toBe(0)
 })
 
@@ -220,7 +220,7 @@ test('a segment is rolled by the time span of its records, minus the jitter', ()
   const startMs = jittered.clock.wallMs()
   jittered.append({ timestampMs: startMs })
   const rolledAt = Array.from({ length: 1001 }, (_, ms) => ms).find(ms => {
-    jittered.log.rollIfDue(startMs + ms)
+    jittered.log.maybeRollByAge(startMs + ms)
     return jittered.log.segmentCount === 2
   })
   expect(rolledAt).toBeLessThan(1000)
@@ -355,7 +355,7 @@ test('a truncation during a flush limits the recovery point that the flush sets'
 
 test('a flush is due after flush.messages or flush.ms', async () => {
   const bench = new Bench({ config: { flushMessages: 3, flushMs: 100 } })
-  const due = () => bench.log.flushDue(bench.clock.monotonicMs())
+  const due = () => bench.log.isFlushRequired(bench.clock.monotonicMs())
   expect(due()).toBe(false)
   bench.append({ count: 2 })
   expect(due()).toBe(false)
@@ -371,7 +371,7 @@ test('a sealed segment is flushed in the background', async () => {
   const bench = new Bench()
   bench.append()
   bench.log.roll()
-  await settled()
+  await flushMicrotasks()
   expect(bench.log.recoveryPoint).toBe(1)
 })
 
@@ -423,7 +423,7 @@ test('a read returns the valid batches before a corrupt one, and the next read f
   const bench = new Bench()
   bench.appendMany(4, { valueBytes: 32 })
   await bench.restart()
-  bench.disk.damage(bench.path(), content => content.with(280, (content[280] ?? 0) ^ 4))
+  bench.disk.corruptFile(bench.path(), content => content.with(280, (content[280] ?? 0) ^ 4))
   expect(offsetsIn(bench.read(0))).toEqual([0, 1])
   for (const limits of [{}, { maxBytes: 1, minOneBatch: true }]) {
     expect(() => bench.read(2, limits)).toThrow('checksum mismatch')

@@ -1,4 +1,4 @@
-import { conditionalProducer, readBatchHeader } from '@trimaran/protocol'
+import { conditionalAppendFields, readBatchHeader } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { decodeProducerSnapshot } from '../src/index.ts'
 import { encodeProducerSnapshot } from '../src/producers/producer-snapshot.ts'
@@ -291,15 +291,15 @@ test('a conditional batch is appended only at its offset', () => {
   const bench = new Bench()
   produce(bench, { baseSequence: 0, count: 2 })
   for (const offset of [0, 1, 3])
-    expect(produce(bench, conditionalProducer(offset))).toMatchObject(outOfOrder)
-  expect(produce(bench, conditionalProducer(2))).toMatchObject({ kind: 'appended', baseOffset: 2 })
-  expect(produce(bench, conditionalProducer(2))).toMatchObject({ kind: 'duplicate', baseOffset: 2 })
+    expect(produce(bench, conditionalAppendFields(offset))).toMatchObject(outOfOrder)
+  expect(produce(bench, conditionalAppendFields(2))).toMatchObject({ kind: 'appended', baseOffset: 2 })
+  expect(produce(bench, conditionalAppendFields(2))).toMatchObject({ kind: 'duplicate', baseOffset: 2 })
 })
 
 test('a large producer ID or the conditional epoch alone does not make a batch conditional', () => {
   const bench = new Bench()
   for (const ordinary of [{ producerEpoch: 0 }, { producerId: 9 }])
-    expect(produce(bench, { ...conditionalProducer(50), ...ordinary })).toMatchObject({
+    expect(produce(bench, { ...conditionalAppendFields(50), ...ordinary })).toMatchObject({
       kind: 'appended',
     })
 })

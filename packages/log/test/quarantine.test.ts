@@ -1,6 +1,6 @@
 import { setImmediate } from 'node:timers/promises'
 import { must } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import type { TruncationOptions } from '../src/index.ts'
 import { Bench, crashAt, headersIn, tenBatches, topicId } from './support.ts'
@@ -17,7 +17,7 @@ const termsOf = (terms: Partial<TruncationOptions>): TruncationOptions => ({
 
 async function cut({ log }: Bench, some: Partial<TruncationOptions> = {}): Promise<void> {
   const terms = termsOf(some)
-  const kept = log.keepTail(terms)
+  const kept = log.quarantineTail(terms)
   await kept?.done
   kept?.statusFor(terms)
   if (terms.toOffset === null) log.truncateFullyAndStartAt(terms.leaderLogStartOffset, kept)
@@ -31,7 +31,7 @@ async function passMinute({ clock }: Bench): Promise<void> {
   }
 }
 
-const straysOf = (bench: Bench) => [...bench.directory.strayFolders()]
+const straysOf = (bench: Bench) => [...bench.directory.strayDirectories()]
 const foldersOf = ({ disk }: Bench) => disk.list('data').filter(name => name.endsWith('-stray'))
 
 const offsetsAside = (bench: Bench): number[] =>
@@ -68,7 +68,7 @@ test.each([0, 3, 5, 7, null])(
         await bench.restart()
         wasKilled = await crashAt(bench.disk, { stopAt, mode }, () => cut(bench, { toOffset }))
         bench.open()
-        await settled()
+        await flushMicrotasks()
         const inLog = headersIn(bench.readAll()).map(({ baseOffset }) => baseOffset)
         expect(new Set([...inLog, ...offsetsAside(bench)]).size, `${mode} at ${stopAt}`).toBe(10)
       }
@@ -91,7 +91,7 @@ test('a disk that fills up during the copy leaves the log intact', async () => {
   await expect(cut(bench)).rejects.toMatchObject({ code: 'DISK_FULL' })
   bench.disk.fault = () => null
   bench.kill('process')
-  await settled()
+  await flushMicrotasks()
   expect(bench.log.logEndOffset).toBe(10)
   expect(foldersOf(bench)).toEqual([])
 })
@@ -110,7 +110,7 @@ test.each([true, false])(
   'a copy is removed if its truncation is abandoned (done: %s)',
   async isDone => {
     const bench = tenBatches()
-    const kept = must(bench.log.keepTail(termsOf({})), 'there is a tail')
+    const kept = must(bench.log.quarantineTail(termsOf({})), 'there is a tail')
     if (isDone) await kept.done
     bench.append()
     expect(kept.statusFor(termsOf({}))).toBe('outdated')

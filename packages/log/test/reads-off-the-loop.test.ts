@@ -1,5 +1,5 @@
 import { must, Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { batchesWithin, type FetchLimits, type PartitionLog } from '../src/index.ts'
 import { SimDisk } from '../src/testing/index.ts'
@@ -98,7 +98,7 @@ test('aborted transactions are looked up off the loop, with the records that the
 test('an append after a clean start reads nothing', async () => {
   const { bench, disk } = await filled()
   bench.appendMany(10, { valueBytes: 50 })
-  bench.log.rollIfDue(firstMs)
+  bench.log.maybeRollByAge(firstMs)
   expect(disk.waits).toEqual([])
 })
 
@@ -202,7 +202,7 @@ test('a log whose active indexes exceed the budget is rolled, so that no append 
   const segmentCount = log.segmentCount
   for (let count = 0; count < 3; count++) other.appendAsLeader(batch(), 0)
   bench.clock.advance(0)
-  await settled()
+  await flushMicrotasks()
   expect(log.segmentCount).toBe(segmentCount + 1)
   bench.append()
   expect(disk.waits).toEqual([])
@@ -227,7 +227,7 @@ test('a log that cannot be opened leaves no index that is written later', async 
 })
 
 test('only offsets far from the end count as cold', async () => {
-  const { log } = await filled({ warmBytes: 1000 })
+  const { log } = await filled({ pageCacheBytes: 1000 })
   expect([0, 38, 45, 49].map(offset => log.isCold(offset))).toEqual([true, true, false, false])
 })
 

@@ -1,5 +1,5 @@
 import { Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import { crashModes, SimDisk } from '../src/testing/index.ts'
 import {
@@ -24,7 +24,7 @@ const tails: [string, (content: Uint8Array) => Uint8Array][] = [
 for (const [what, change] of tails) {
   test(`a torn tail (${what}) is truncated to the last valid batch and reported`, () => {
     const bench = tenBatches()
-    bench.disk.damage(bench.path(5), change)
+    bench.disk.corruptFile(bench.path(5), change)
     bench.kill('process')
     expect(bench.log).toMatchObject({ logStartOffset: 0, logEndOffset: 9 })
     expect(bench.log.recovery).toMatchObject({ logEndOffset: 9, lostBelowHighWatermark: false })
@@ -42,7 +42,7 @@ for (const [what, change] of tails) {
 test('a torn tail below the high watermark is also truncated, and reported as data loss', () => {
   const bench = tenBatches()
   bench.checkpointHighWatermark(10)
-  bench.disk.damage(bench.path(5), content => content.subarray(0, 450))
+  bench.disk.corruptFile(bench.path(5), content => content.subarray(0, 450))
   bench.kill('process')
   expect(bench.log.recovery).toMatchObject({ logEndOffset: 9, lostBelowHighWatermark: true })
   expect(bench.directory.highWatermark(topicName, 0)).toBe(9)
@@ -51,7 +51,7 @@ test('a torn tail below the high watermark is also truncated, and reported as da
 test('corruption below the high watermark followed by valid batches is not truncated: the log is not served', () => {
   const bench = tenBatches()
   bench.checkpointHighWatermark(8)
-  bench.disk.flip(bench.path(5), (200 + 70) * 8)
+  bench.disk.flipBit(bench.path(5), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.directory.log(topicId, 0)).toBe(undefined)
   const [damaged] = bench.directory.corruptLogs()
@@ -71,7 +71,7 @@ test('corruption found by a read is reported to the listener, and the open log c
   bench.kill('process')
   const told: unknown[] = []
   bench.directory.onCorruption((...damage) => told.push(damage))
-  bench.disk.flip(bench.path(5), (200 + 70) * 8)
+  bench.disk.flipBit(bench.path(5), (200 + 70) * 8)
   const read = (): unknown => bench.log.read(7, { maxBytes: 1e6, endOffset: 10, minOneBatch: true })
   for (const at of [1, 2]) {
     expect(read).toThrow(errorWith('CORRUPT'))
@@ -88,7 +88,7 @@ test('corruption found by a read is reported to the listener, and the open log c
 test('corruption above the high watermark is truncated with everything after it', () => {
   const bench = tenBatches()
   bench.checkpointHighWatermark(7)
-  bench.disk.flip(bench.path(5), (200 + 70) * 8)
+  bench.disk.flipBit(bench.path(5), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.log.logEndOffset).toBe(7)
   expect(bench.log.recovery).toMatchObject({ truncatedBytes: 300, problem: 'checksum mismatch' })
@@ -96,7 +96,7 @@ test('corruption above the high watermark is truncated with everything after it'
 
 test('corruption in a segment also removes the later segments, if none of it was replicated', () => {
   const bench = tenBatches()
-  bench.disk.flip(bench.path(), (200 + 70) * 8)
+  bench.disk.flipBit(bench.path(), (200 + 70) * 8)
   bench.kill('process')
   expect(bench.log).toMatchObject({ logEndOffset: 2, segmentCount: 1 })
   expect(bench.log.recovery).toMatchObject({ truncatedBytes: 800 })
@@ -107,14 +107,14 @@ test('durable data is never truncated, torn or not', async () => {
   const bench = tenBatches()
   await bench.log.flush()
   bench.directory.checkpointRecoveryPoints()
-  bench.disk.damage(bench.path(5), content => content.with(480, 0xee))
+  bench.disk.corruptFile(bench.path(5), content => content.with(480, 0xee))
   bench.kill('process')
   expect([...bench.directory.corruptLogs()]).toHaveLength(1)
 })
 
 test('recovery begins with the segment of the recovery point', async () => {
   const bench = tenBatches()
-  await settled()
+  await flushMicrotasks()
   expect(bench.log.recoveryPoint).toBe(5)
   bench.directory.checkpointRecoveryPoints()
   bench.kill('process')
@@ -126,8 +126,8 @@ test('recovery begins with the segment of the recovery point', async () => {
 test('a log whose files changed after a clean stop is recovered', async () => {
   const bench = tenBatches()
   await bench.directory.close({ brokerEpoch: 1 })
-  bench.disk.damage(bench.path(5), content => content.subarray(0, 450))
-  bench.disk.damage(`data/recovery-point-offset-checkpoint`, () =>
+  bench.disk.corruptFile(bench.path(5), content => content.subarray(0, 450))
+  bench.disk.corruptFile(`data/recovery-point-offset-checkpoint`, () =>
     Buffer.from('0\n1\norders 0 5\n'),
   )
   bench.kill('process')
@@ -140,7 +140,7 @@ test('a decreasing epoch inside the log is corruption', () => {
   bench.append({ valueBytes: 32 }, 3)
   bench.append({ valueBytes: 32 }, 3)
   // The checksum does not cover the epoch.
-  bench.disk.damage(bench.path(), content => content.with(115, 2))
+  bench.disk.corruptFile(bench.path(), content => content.with(115, 2))
   bench.kill('process')
   expect(bench.log.logEndOffset).toBe(1)
   expect(bench.log.recovery?.problem).toBe('leader epoch decreased')
@@ -229,7 +229,7 @@ for (const kind of cacheKinds) {
   test(`no corruption of ${kind} files changes what a client sees, after a clean shutdown or a kill`, async () => {
     const original = eventfulLog()
     const before = original.disk
-    await settled()
+    await flushMicrotasks()
     const expected = visible(new Bench({ disk: before.clone(), config: original.config }))
     expect(expected).toMatchObject({
       retries: ['rejected', 'rejected', 5, 6, 10, 11, 12],
@@ -247,7 +247,7 @@ for (const kind of cacheKinds) {
           damagedCount++
           const path = `${original.logDirectory}/${name}`
           if (change === null) disk.removeFile(path)
-          else disk.damage(path, content => change(content, prng))
+          else disk.corruptFile(path, content => change(content, prng))
         }
         const bench = new Bench({ disk, config: original.config })
         expect([...bench.directory.corruptLogs()]).toEqual([])
@@ -293,7 +293,7 @@ for (const name of checkpointFiles) {
 
 test('checkpoints ahead of the log are clamped to its end', async () => {
   const bench = tenBatches()
-  await settled()
+  await flushMicrotasks()
   for (const name of ['recovery-point-offset-checkpoint', 'replication-offset-checkpoint']) {
     bench.disk.writeFileAtomic(`data/${name}`, Buffer.from('0\n1\norders 0 99\n'))
   }
@@ -329,7 +329,7 @@ async function scenario(bench: Bench, seen: { flushed: number }): Promise<void> 
   bench.log.incrementLogStartOffset(3)
   bench.log.enforceRetention(3, bench.clock.wallMs())
   bench.clock.advance(100_000)
-  await settled()
+  await flushMicrotasks()
   bench.append({}, 3)
   await bench.directory.close({ brokerEpoch: 1 })
   seen.flushed = 5
@@ -366,9 +366,9 @@ test('invalid stored bytes fail the read, and the log stays usable', () => {
   bench.kill('process')
   const readAt = (offset: number) => () =>
     bench.log.read(offset, { maxBytes: 1000, endOffset: 10, minOneBatch: true })
-  bench.disk.damage(bench.path(), content => content.with(208, 0x7f))
+  bench.disk.corruptFile(bench.path(), content => content.with(208, 0x7f))
   expect(readAt(2)).toThrow(errorWith('CORRUPT'))
-  bench.disk.damage(bench.path(), content => content.with(216, 9))
+  bench.disk.corruptFile(bench.path(), content => content.with(216, 9))
   expect(readAt(2)).toThrow(errorWith('CORRUPT'))
   expect(readAt(5)()).toHaveLength(500)
   expect(bench.append()).toBe(10)

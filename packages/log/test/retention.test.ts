@@ -1,5 +1,5 @@
 import type { Disk } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import type { LogConfig } from '../src/index.ts'
 import { Bench } from './support.ts'
@@ -66,7 +66,7 @@ test('an expired active segment is rolled first, and the end of the log stays', 
   })
   expect(bench.log.enforceRetention(10, startMs * 2)).toBe(0)
   expect(bench.append()).toBe(10)
-  await settled()
+  await flushMicrotasks()
   bench.kill('process')
   expect(bench.log).toMatchObject({ logStartOffset: 10, logEndOffset: 11 })
 })
@@ -127,14 +127,14 @@ test('records of last year fill segments like any others, however often the roll
   const append = () => bench.append({ timestampMs: startMs - 365 * 86_400_000 })
   for (let minutes = 0; minutes <= 60; minutes += 5) {
     append()
-    bench.log.rollIfDue(bench.clock.wallMs())
+    bench.log.maybeRollByAge(bench.clock.wallMs())
     bench.clock.advance(300_000)
   }
   expect(bench.log.segmentCount).toBe(1)
-  bench.log.rollIfDue(bench.clock.wallMs())
+  bench.log.maybeRollByAge(bench.clock.wallMs())
   expect(bench.log.segmentCount).toBe(2)
   append()
   await bench.restart()
-  bench.log.rollIfDue(bench.clock.wallMs())
+  bench.log.maybeRollByAge(bench.clock.wallMs())
   expect(bench.log.segmentCount).toBe(3)
 })

@@ -1,5 +1,5 @@
 import { must } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { findings, fourSegments, remove, shorten, stops, zero } from './lost-files-support.ts'
@@ -17,7 +17,7 @@ function offsetsOf(bench: Bench): number[] {
 }
 
 const asideBytes = ({ directory, disk }: Bench): number =>
-  [...directory.strayFolders()]
+  [...directory.strayDirectories()]
     .flatMap(({ path }) =>
       disk
         .list(path)
@@ -69,7 +69,7 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
       await harm(bench)
       bench.open()
       await goOn(bench)
-      bench.directory.missingPrefixes.setDeletedBelow(bench.log, bench.log.logStartOffset)
+      bench.directory.missingPrefixes.setIntentionallyDeletedBelow(bench.log, bench.log.logStartOffset)
       expect(offsetsOf(bench)).toEqual(left)
       expect(asideBytes(bench)).toBe(badBytes)
       expect(bench.append({}, leaderEpoch)).toBe(20)
@@ -89,7 +89,7 @@ test('only corruption in unsynced bytes needs no unclean election', async () => 
     await stops[stop](bench)
     harm(bench)
     bench.open()
-    return bench.directory.corruptLog(topicId, 0)?.survivingData.gaps.needsUncleanElection
+    return bench.directory.corruptLog(topicId, 0)?.readableState.gaps.needsUncleanElection
   }
   expect(await needsElection('kill -9', bench => zero(bench, 15, 150, 250))).toBe(false)
   expect(await needsElection('kill -9', bench => shorten(bench, 5, 0))).toBe(true)
@@ -169,7 +169,7 @@ test('a salvage that a crash interrupts loses no valid batch', async () => {
       isDead = await crashAt(bench.disk, { stopAt, mode }, () => goOn(bench))
       bench.open()
       await goOn(bench)
-      await settled()
+      await flushMicrotasks()
       expect({ mode, stopAt, left: offsetsOf(bench) }).toEqual({
         mode,
         stopAt,

@@ -1,14 +1,14 @@
 import {
   type ClusterErrorCode,
   must,
-  noThreads,
+  inlineThreads,
   type Offset,
   Prng,
   type ServingDisk,
   type Threads,
   writeThrough,
 } from '@trimaran/common'
-import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks, SimClock } from '@trimaran/common/testing/sim-clock'
 import {
   type BatchHeader,
   encodeBatch,
@@ -75,7 +75,7 @@ interface BenchOptions {
   config?: Partial<LogConfig>
   seed?: number
   disk?: SimDisk
-  warmBytes?: number
+  pageCacheBytes?: number
   indexBytesMax?: number
   compactionKeyBytesMax?: number
   threads?: Threads
@@ -88,7 +88,7 @@ export class Bench {
   events: { level: string; phrase: string; fields: unknown }[] = []
   readonly flushesMs: number[] = []
   config: LogConfig
-  readonly warmBytes: number | undefined
+  readonly pageCacheBytes: number | undefined
   readonly indexBytesMax: number | undefined
   readonly compactionKeyBytesMax: number | undefined
   readonly threads: Threads
@@ -97,10 +97,10 @@ export class Bench {
   servingDisk!: ServingDisk
 
   constructor(options: BenchOptions = {}) {
-    this.warmBytes = options.warmBytes
+    this.pageCacheBytes = options.pageCacheBytes
     this.indexBytesMax = options.indexBytesMax
     this.compactionKeyBytesMax = options.compactionKeyBytesMax
-    this.threads = options.threads ?? noThreads
+    this.threads = options.threads ?? inlineThreads
     this.disk = options.disk ?? new SimDisk({ random: new Prng(options.seed ?? 1) })
     this.config = { ...defaultLogConfig, ...options.config }
     this.open()
@@ -116,7 +116,7 @@ export class Bench {
       clock: this.clock,
       threads: this.threads,
       configFor: () => this.config,
-      ...(this.warmBytes !== undefined && { warmBytes: this.warmBytes }),
+      ...(this.pageCacheBytes !== undefined && { pageCacheBytes: this.pageCacheBytes }),
       ...(this.indexBytesMax !== undefined && { indexBytesMax: this.indexBytesMax }),
       compactionKeyBytesMax: () => this.compactionKeyBytesMax ?? 128 * 1024 * 1024,
       flushed: elapsedMs => this.flushesMs.push(elapsedMs),
@@ -248,7 +248,7 @@ export async function crashAt(
   } catch (error) {
     if (!(error instanceof Stop)) throw error
   }
-  await settled()
+  await flushMicrotasks()
   disk.crash(mode)
   disk.fault = () => null
   return operations > stopAt
@@ -268,7 +268,7 @@ export async function firstFailure(
     const history = begin(seed)
     try {
       for (let step = 0; step < counts.steps; step++) await history.step()
-      await settled()
+      await flushMicrotasks()
     } catch (error) {
       const events = history.bench.events.slice(-4).map(event => JSON.stringify(event))
       const cause = error instanceof Error ? error.stack : String(error)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { free, markOwned } from '@trimaran/common'
+import { freeBuffer, markOwned } from '@trimaran/common'
 import { TailBudget, TailCache } from '../src/tail-cache.ts'
 
 const MiB = 1024 * 1024
@@ -11,7 +11,7 @@ test('a large batch is cached without a copy, and freed after eviction and its l
   const cache = newCache()
   const request = markOwned(Buffer.alloc(600_000))
   cache.append(0, 1, request.subarray(100, 599_000).fill(7))
-  free(request)
+  freeBuffer(request)
   expect(cache.sizeBytes).toBe(600_000)
   const read = readOne(cache, 0)
   expect(read.buffer === request.buffer).toBe(true)
@@ -21,7 +21,7 @@ test('a large batch is cached without a copy, and freed after eviction and its l
   cache.append(2, 3, Buffer.alloc(MiB))
   expect(cache.contains(0)).toBe(false)
   expect(Buffer.alloc(598_900, 7).equals(read)).toBe(true)
-  free(read)
+  freeBuffer(read)
   expect(request.length).toBe(0)
 })
 

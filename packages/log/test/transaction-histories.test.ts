@@ -1,6 +1,6 @@
 /* oxlint-disable vitest/no-standalone-expect -- the driver class runs inside the test */
 import { must, type Offset, Prng } from '@trimaran/common'
-import { settled } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { decodeMarkerBatch, encodeBatch, forEachBatch } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { Bench, firstFailure, forgetProducers, marker } from './support.ts'
@@ -64,7 +64,7 @@ class History {
     this.#nowMs++
     if (this.#model.length === 0 || this.#prng.chance(3, 5)) this.#write()
     else await this.#disturb()
-    await settled()
+    await flushMicrotasks()
     this.#model.length = this.bench.log.logEndOffset
     this.#check(this.bench)
   }

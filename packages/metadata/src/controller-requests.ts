@@ -18,7 +18,7 @@ import {
   nullable,
   text,
   texts,
-  word,
+  enumField,
 } from '@trimaran/common/message-fields'
 import type { Fields, MessageOf } from '@trimaran/common/message-fields'
 import { errorCodes } from '@trimaran/protocol'
@@ -42,19 +42,19 @@ const voter = {
   directoryId: text<Uuid>(3),
 }
 
-const mutatingClient = {
+const mutationQuotaClient = {
   user: text(1),
   clientId: text(2),
   /** If true, mutations over the quota are rejected instead of only throttled. */
   isStrict: bool(3),
 }
-export type MutatingClient = MessageOf<typeof mutatingClient>
+export type MutationQuotaClient = MessageOf<typeof mutationQuotaClient>
 /** The client whose `controller_mutation_rate` a request counts against; null if it has none. */
-const client = nullable(message(20, mutatingClient))
+const client = nullable(message(20, mutationQuotaClient))
 const throttleTimeMs = int(20)
 
 const diskReport = {
-  state: word(1, ['low', 'full', 'slow']),
+  state: enumField(1, ['low', 'full', 'slow']),
   usableBytes: nullable(int(2)),
   totalBytes: nullable(int(3)),
   /** How long a pending write to a slow disk has waited. */
@@ -71,14 +71,14 @@ const diskStall = {
 }
 export type DiskStall = MessageOf<typeof diskStall>
 
-const isrProblem = {
+const isrShrinkReason = {
   /** These values also appear in events. `damaged` means that the log is corrupt. */
-  reason: word(1, ['lagging', 'lostLog', 'diskFull', 'damaged']),
+  reason: enumField(1, ['lagging', 'lostLog', 'diskFull', 'damaged']),
   /** The time since the replica was last caught up, and its lag in records. Null if unknown. */
   lagMs: nullable(int(2)),
   lagRecords: nullable(int(3)),
 }
-export type IsrProblem = MessageOf<typeof isrProblem>
+export type IsrShrinkReason = MessageOf<typeof isrShrinkReason>
 
 const replicaReport = {
   topicId: text<TopicId>(1),
@@ -89,7 +89,7 @@ const replicaReport = {
   latestEpoch: int<LeaderEpoch>(4),
   logEndOffset: int<Offset>(5),
   /** True if the log is corrupt, so its original end offset is unknown. */
-  isDamaged: bool(6),
+  isCorrupt: bool(6),
   /** All records below this offset are deleted. */
   logStartOffset: int<Offset>(7),
   /** The broker knows that the records below this offset are committed. */
@@ -153,7 +153,7 @@ export interface ControllerCall {
    * Errors that count as success on a retry, because they mean that the first attempt succeeded and
    * its response was lost.
    */
-  readonly doneIf?: readonly number[]
+  readonly successOnRetryErrors?: readonly number[]
 }
 
 /**
@@ -172,7 +172,7 @@ export const controllerCalls = {
         listener: text(1),
         host: text(2),
         port: int(3),
-        securityProtocol: word(4, ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']),
+        securityProtocol: enumField(4, ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL']),
       }),
       nodeHost: text(5),
       nodePort: int(6),
@@ -231,7 +231,7 @@ export const controllerCalls = {
        * True if the broker may send heartbeats less often, because the controller uses fast failure
        * detection and Kafka's default session timeout.
        */
-      allowsIdleInterval: bool(6),
+      allowsLongHeartbeatInterval: bool(6),
       /**
        * Set if the broker's disk is hung. Until the broker has applied the metadata up to this
        * offset, it may have missed a failover of its partitions.
@@ -261,7 +261,7 @@ export const controllerCalls = {
          * For the cluster's event journal: why the first member missing from `newIsr` is being
          * removed.
          */
-        trouble: nullable(message(20, isrProblem)),
+        shrinkReason: nullable(message(20, isrShrinkReason)),
         /**
          * The next leader, if the current one is leaving the ISR. Null lets the controller choose.
          */
@@ -334,7 +334,7 @@ export const controllerCalls = {
       topics: list(1, { ...outcome, name: nullable(text(3)), topicId: text<TopicId>(4) }),
       throttleTimeMs,
     },
-    doneIf: [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorCodes.UNKNOWN_TOPIC_ID],
+    successOnRetryErrors: [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorCodes.UNKNOWN_TOPIC_ID],
   },
   createPartitions: {
     number: 9,
@@ -357,11 +357,11 @@ export const controllerCalls = {
     request: {
       validateOnly: bool(1),
       resources: list(2, {
-        resourceType: word(1, resourceTypes),
+        resourceType: enumField(1, resourceTypes),
         resourceName: text(2),
         changes: list(3, {
           name: text(1),
-          operation: word(2, ['set', 'delete', 'append', 'subtract']),
+          operation: enumField(2, ['set', 'delete', 'append', 'subtract']),
           value: nullable(text(3)),
         }),
       }),
@@ -370,7 +370,7 @@ export const controllerCalls = {
     response: {
       resources: list(1, {
         ...outcome,
-        resourceType: word(3, resourceTypes),
+        resourceType: enumField(3, resourceTypes),
         resourceName: text(4),
       }),
     },
@@ -378,7 +378,7 @@ export const controllerCalls = {
   electLeaders: {
     number: 11,
     request: {
-      kind: word(1, ['preferred', 'unclean']),
+      kind: enumField(1, ['preferred', 'unclean']),
       /** Null means all partitions that need an election. */
       partitions: nullable(list(2, { topic: text(1), partition: int(2) })),
       asker,
@@ -389,7 +389,7 @@ export const controllerCalls = {
     number: 12,
     request: { brokerId: int<BrokerId>(1), asker },
     response: outcome,
-    doneIf: [errorCodes.BROKER_ID_NOT_REGISTERED],
+    successOnRetryErrors: [errorCodes.BROKER_ID_NOT_REGISTERED],
   },
   describeQuorum: {
     number: 13,
@@ -434,14 +434,14 @@ export const controllerCalls = {
       asker,
     },
     response: outcome,
-    doneIf: [errorCodes.DUPLICATE_VOTER],
+    successOnRetryErrors: [errorCodes.DUPLICATE_VOTER],
   },
   /** A leader that removes itself from the quorum may resign before it responds. */
   removeRaftVoter: {
     number: 17,
     request: { ...voter, asker },
     response: outcome,
-    doneIf: [errorCodes.VOTER_NOT_FOUND],
+    successOnRetryErrors: [errorCodes.VOTER_NOT_FOUND],
   },
   /**
    * Reports the state of a broker's replicas of offline partitions. If no replica is known to have

@@ -61,7 +61,7 @@ export function* deltaBetweenInSteps(from: Image, to: Image): Steps<Delta> {
     if (!to.topicsById.has(id)) removedTopics.set(id, topic)
     yield
   }
-  return Delta.of(from, to, {
+  return Delta.fromComparison(from, to, {
     topics,
     partitions,
     removedTopics,

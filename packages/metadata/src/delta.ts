@@ -4,7 +4,7 @@ import { computeLocalChanges } from './local-changes.ts'
 import { configKey, createEditor, isTieredTopic, noConfigs, partitionOf } from './image.ts'
 import type {
   BrokerImage,
-  Changes,
+  ImageChanges,
   Image,
   LocalChanges,
   PartitionImage,
@@ -15,7 +15,7 @@ import { changedPartition, checkPartition, newPartition } from './partition-rule
 import type { MapEditor } from './persistent-map.ts'
 import type { MetadataRecord, PartitionChangeRecord, ReplicaDeletionRecord } from './records.ts'
 import { deletionKey, replicaStateOfDeletion } from './replica-states.ts'
-import { LiveSecurity } from './security-image.ts'
+import { MutableSecurityImage } from './security-image.ts'
 import { internOverrides } from './intern.ts'
 import { StateChangeLog, type TransitionListener } from './state-change-log.ts'
 import { emptyRemoteLog, type RemoteLog, type Tier } from './tier-types.ts'
@@ -24,7 +24,7 @@ import { emptyRemoteLog, type RemoteLog, type Tier } from './tier-types.ts'
  * The image under construction: the base plus everything replayed so far. Reads are as cheap as on
  * an image.
  */
-class LiveView extends LiveSecurity implements Image {
+class MutableImage extends MutableSecurityImage implements Image {
   endOffset: Offset
   formatVersion: number
   readonly featureLevels: MapEditor<string, number>
@@ -85,9 +85,9 @@ interface TopicBuilder extends TopicImage {
  */
 export class Delta {
   readonly base: Image
-  readonly #mutableImage: LiveView
+  readonly #mutableImage: MutableImage
   readonly #stateChangeLog: StateChangeLog
-  #changes: Changes = {
+  #changes: ImageChanges = {
     topics: new Set(),
     partitions: new Map(),
     removedTopics: new Map(),
@@ -104,7 +104,7 @@ export class Delta {
 
   constructor(base: Image, listener?: TransitionListener) {
     this.base = base
-    this.#mutableImage = new LiveView(base)
+    this.#mutableImage = new MutableImage(base)
     this.#stateChangeLog = new StateChangeLog(listener)
   }
 
@@ -223,7 +223,7 @@ export class Delta {
   }
 
   /** Creates an already applied delta from the comparison of two images. */
-  static of(base: Image, image: Image, changes: Changes): Delta {
+  static fromComparison(base: Image, image: Image, changes: ImageChanges): Delta {
     const delta = new Delta(base)
     delta.#changes = changes
     delta.#image = image
@@ -418,7 +418,7 @@ export class Delta {
     assert(partitions !== undefined, `${key} does not belong to a removed topic`)
     const isSame =
       partitions.length === record.partitions.length &&
-      partitions.every((partition, at) => partition === record.partitions[at])
+      partitions.every((partition, index) => partition === record.partitions[index])
     assert(isSame, 'the partitions of a replica deletion must not change')
     // A removed topic's replicas are offline until their first deletion record.
     const from = before === undefined ? 'offline' : replicaStateOfDeletion(before)

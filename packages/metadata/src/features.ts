@@ -14,14 +14,14 @@ export interface Feature {
  * UpdateFeatures turns these on (1) and off (0): consumer groups (KIP-848) and share groups
  * (KIP-932).
  */
-export const switchedFeatures = ['group.version', 'share.version'] as const
-export type SwitchedFeature = (typeof switchedFeatures)[number]
+export const toggleableFeatures = ['group.version', 'share.version'] as const
+export type ToggleableFeature = (typeof toggleableFeatures)[number]
 
 /**
  * A feature is enabled automatically once all nodes support its records, unless an operator has
  * disabled it.
  */
-export const featureLevelOf = (image: Image, name: SwitchedFeature): number =>
+export const featureLevelOf = (image: Image, name: ToggleableFeature): number =>
   image.featureLevels.get(name) ?? (image.formatVersion >= groupsFormatVersion ? 1 : 0)
 
 /**
@@ -49,7 +49,7 @@ export const collectFeatures = (image: Image, settings: Settings): readonly Feat
     maxVersion: 2,
     finalizedVersion: transactionVersionOf(settings),
   },
-  ...switchedFeatures.map(name => ({
+  ...toggleableFeatures.map(name => ({
     name,
     minVersion: 0,
     maxVersion: 1,

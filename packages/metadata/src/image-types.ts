@@ -139,7 +139,7 @@ export interface Image extends SecurityImage {
   readonly deletedTieredTopics: ImageMap<TopicId, string>
 }
 
-export interface Changes {
+export interface ImageChanges {
   readonly topics: Set<TopicId>
   readonly partitions: Map<TopicId, Set<number>>
   readonly removedTopics: Map<TopicId, TopicImage>

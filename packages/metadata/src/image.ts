@@ -54,7 +54,7 @@ export function parseConfigResource(key: string): {
 }
 
 /** Returns the IDs of the groups that have config overrides, whether or not those groups exist. */
-export function groupsWithSettings({ configs }: Image): string[] {
+export function groupIdsWithConfigs({ configs }: Image): string[] {
   const prefix = configKey('group', '')
   const groupIds: string[] = []
   for (const key of configs.keys())

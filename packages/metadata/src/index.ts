@@ -11,7 +11,7 @@ export {
   parseConfigResource,
   emptyImage,
   enablesTiering,
-  groupsWithSettings,
+  groupIdsWithConfigs,
   isTieredTopic,
   noConfigs,
   partitionOf,
@@ -22,7 +22,7 @@ export * from './partition-states.ts'
 export { type MapKey, PersistentMap } from './persistent-map.ts'
 export { decodeRecords, encodeRecords } from './record-codec.ts'
 export * from './quota-precedence.ts'
-export { inResponseOrder } from './quota-entity-order.ts'
+export { sortQuotaComponents } from './quota-entity-order.ts'
 export * from './records.ts'
 export * from './replica-states.ts'
 export { isRestorable } from './restorable-records.ts'
@@ -35,7 +35,7 @@ export {
   encodeSnapshotInSlices,
   snapshotRecords,
 } from './snapshot.ts'
-export { type RecordCause, replicatedEventId, type Stamp, type StampedEvent } from './stamp.ts'
+export { type RecordCause, replicatedEventId, type AuditHeader, type AuditEvent } from './stamp.ts'
 export type { Transition } from './state-change-log.ts'
 
 export * from './configs/advertised-listeners.ts'

@@ -3,14 +3,14 @@
  * LocalReplicaChanges.
  */
 import type { BrokerId, Steps } from '@trimaran/common'
-import type { Changes, Image, LocalChanges, LocalPartition } from './image-types.ts'
+import type { ImageChanges, Image, LocalChanges, LocalPartition } from './image-types.ts'
 
 /** Scans only the changes, so the cost does not grow with the image. */
 export function* computeLocalChanges(
   brokerId: BrokerId,
   base: Image,
   view: Image,
-  changes: Changes,
+  changes: ImageChanges,
 ): Steps<LocalChanges> {
   const leaders: LocalPartition[] = []
   const followers: LocalPartition[] = []

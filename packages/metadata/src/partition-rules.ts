@@ -55,7 +55,7 @@ export function changedPartition(
 }
 
 const isSubset = (subset: readonly BrokerId[], superset: readonly BrokerId[]): boolean =>
-  subset.every((id, at) => superset.includes(id) && subset.indexOf(id) === at)
+  subset.every((id, index) => superset.includes(id) && subset.indexOf(id) === index)
 
 /** Asserts the partition invariants that hold after every record (KIP-841, KIP-966). */
 export function checkPartition(topicName: string, partition: PartitionImage, view: Image): void {

@@ -47,7 +47,7 @@ function hashKey(key: MapKey): number {
   if (typeof key === 'number') {
     hash = Math.imul(hash ^ (key | 0), 0x01000193) ^ Math.trunc(key / 0x100000000)
   } else {
-    for (let at = 0; at < key.length; at++) hash = Math.imul(hash ^ key.charCodeAt(at), 0x01000193)
+    for (let index = 0; index < key.length; index++) hash = Math.imul(hash ^ key.charCodeAt(index), 0x01000193)
   }
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)
@@ -235,22 +235,22 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
 
   #setIn(branch: Branch<K, V>, shift: number, leaf: Leaf<K, V>): Branch<K, V> {
     const bit = bitAt(leaf.hash, shift)
-    const at = rank(branch.bitmap, bit)
+    const index = rank(branch.bitmap, bit)
     if ((branch.bitmap & bit) === 0) {
       const owned = this.#ensureOwned(branch)
       owned.bitmap |= bit
-      owned.slots.splice(at, 0, leaf)
+      owned.slots.splice(index, 0, leaf)
       this.count++
       return owned
     }
-    const old = branch.slots[at] as Slot<K, V>
+    const old = branch.slots[index] as Slot<K, V>
     const next =
       old.kind === 'branch'
         ? this.#setIn(old, shift + bitsPerLevel, leaf)
         : this.#join(old, leaf, shift)
     if (next === old) return branch
     const owned = this.#ensureOwned(branch)
-    owned.slots[at] = next
+    owned.slots[index] = next
     return owned
   }
 
@@ -278,8 +278,8 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
   #deleteIn(branch: Branch<K, V>, shift: number, hash: number, key: K): Slot<K, V> | undefined {
     const bit = bitAt(hash, shift)
     if ((branch.bitmap & bit) === 0) return branch
-    const at = rank(branch.bitmap, bit)
-    const old = branch.slots[at] as Slot<K, V>
+    const index = rank(branch.bitmap, bit)
+    const old = branch.slots[index] as Slot<K, V>
     const remaining =
       old.kind === 'branch'
         ? this.#deleteIn(old, shift + bitsPerLevel, hash, key)
@@ -287,10 +287,10 @@ export class MapEditor<K extends MapKey, V> extends TrieMap<K, V> {
     if (remaining === old) return branch
     const owned = this.#ensureOwned(branch)
     if (remaining !== undefined) {
-      owned.slots[at] = remaining
+      owned.slots[index] = remaining
     } else {
       owned.bitmap &= ~bit
-      owned.slots.splice(at, 1)
+      owned.slots.splice(index, 1)
     }
     if (owned.slots.length === 0) return undefined
     const only = owned.slots[0] as Slot<K, V>

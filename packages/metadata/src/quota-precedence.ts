@@ -2,7 +2,7 @@ import type { Image } from './image-types.ts'
 import { type QuotaEntity, quotaEntityKey } from './security-records.ts'
 
 /** The quota of one kind that applies to a client. */
-export interface QuotaInForce {
+export interface EffectiveQuota {
   readonly value: number
   /** The key of the entity that has the quota. */
   readonly entityKey: string
@@ -21,11 +21,11 @@ const clientIdLengthMax = 128
  * quota is shared by all of that user's client IDs, and a client ID quota by all users. A default
  * quota applies to each name separately.
  */
-export function quotaInForce(
+export function effectiveQuota(
   { clientQuotas }: Pick<Image, 'clientQuotas'>,
   key: string,
   client: { readonly user: string; readonly clientId: string },
-): QuotaInForce | null {
+): EffectiveQuota | null {
   const { user, clientId } = client
   const entities: readonly QuotaEntity[] = [
     { user, clientId },

@@ -17,7 +17,7 @@ import type {
   ReplicaDeletionRecord,
 } from './records.ts'
 import { initialSubjects, toQuotaComponents, toQuotaEntity } from './security-records.ts'
-import { decodeStamp, encodeStamp } from './stamp.ts'
+import { decodeAuditHeader, encodeAuditHeader } from './stamp.ts'
 import { tierStates } from './tier-types.ts'
 
 /**
@@ -325,8 +325,8 @@ const codecs: Readonly<Record<Kind, Codec>> = {
   // `stamp` is the entry's audit header: when and why the entry was written.
   noOp: codec<'noOp', (typeof schemas.noOp)['request']>(
     schemas.noOp,
-    ({ stamp }) => (stamp === undefined ? {} : { stamp: encodeStamp(stamp) }),
-    value => ({ kind: 'noOp', ...optional('stamp', decodeStamp(value.stamp)) }),
+    ({ stamp }) => (stamp === undefined ? {} : { stamp: encodeAuditHeader(stamp) }),
+    value => ({ kind: 'noOp', ...optional('stamp', decodeAuditHeader(value.stamp)) }),
   ),
 }
 
@@ -334,8 +334,8 @@ const codecByKey: ReadonlyMap<number, Codec> = new Map(
   Object.values(codecs).map(each => [each.key, each]),
 )
 
-function enumValueAt<T>(values: readonly T[], at: number, description: string): T {
-  return values[at] ?? throwUnknown(`${description} ${at}`)
+function enumValueAt<T>(values: readonly T[], index: number, description: string): T {
+  return values[index] ?? throwUnknown(`${description} ${index}`)
 }
 
 function throwUnknown(description: string): never {
@@ -346,7 +346,7 @@ function throwUnknown(description: string): never {
 export function encodeRecords(records: readonly MetadataRecord[]): Uint8Array {
   const writer = beginFrame(records.length)
   for (const record of records) encodeRecord(writer, record)
-  return writer.finishOne()
+  return writer.finishAsBytes()
 }
 
 export function beginFrame(recordCount: number): Writer {
@@ -375,7 +375,7 @@ export function* recordsIn(payload: Uint8Array): Generator<MetadataRecord, void>
     const count = reader.uvarint()
     if (count > reader.remaining)
       throw new ProtocolError(`the payload is too short for ${count} records`)
-    for (let at = 0; at < count; at++) yield requireSupportedFormat(decodeRecord(reader))
+    for (let index = 0; index < count; index++) yield requireSupportedFormat(decodeRecord(reader))
     if (reader.remaining > 0) throw new ProtocolError(`${reader.remaining} trailing bytes`)
   } catch (error) {
     if (error instanceof AssertionError || error instanceof ClusterError) throw error

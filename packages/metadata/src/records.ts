@@ -8,7 +8,7 @@ import type {
 } from '@trimaran/common'
 import type { LogDirState } from './log-dir-state.ts'
 import type { SecurityRecord } from './security-records.ts'
-import type { Stamp } from './stamp.ts'
+import type { AuditHeader } from './stamp.ts'
 import type { TierRecord } from './tier-types.ts'
 
 /**
@@ -37,7 +37,7 @@ export type MetadataRecord =
   /** An operator has set the level of a feature that can be turned off. */
   | { readonly kind: 'featureLevel'; readonly name: string; readonly level: number }
   /** Changes no metadata. `stamp` is the entry's audit header, if there is one. */
-  | { readonly kind: 'noOp'; readonly stamp?: Stamp }
+  | { readonly kind: 'noOp'; readonly stamp?: AuditHeader }
 
 export interface Endpoint {
   readonly listener: string

@@ -3,6 +3,6 @@
  * metadata never saw. All epochs therefore jump by this margin, which corresponds to hours of
  * continuous elections.
  */
-export const epochMargin = 10_000
+export const recoveryEpochMargin = 10_000
 /** The equivalent margin for producer IDs, which brokers get in blocks of 1,000. */
-export const producerIdMargin = 10_000_000
+export const recoveryProducerIdMargin = 10_000_000

@@ -30,7 +30,7 @@ function withEntry<K extends string, V>(
 }
 
 /** The security state of an image under construction. */
-export class LiveSecurity implements SecurityImage {
+export class MutableSecurityImage implements SecurityImage {
   readonly acls: MapEditor<Uuid, Acl>
   readonly scramCredentials: MapEditor<string, ReadonlyMap<ScramMechanism, ScramCredential>>
   readonly clientQuotas: MapEditor<string, ClientQuota>

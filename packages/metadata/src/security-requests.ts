@@ -94,7 +94,7 @@ export const securityCalls = {
       asker,
     },
     response: { ...outcome, results: list(3, { ...outcome, user: text(3) }) },
-    doneIf: [errorCodes.RESOURCE_NOT_FOUND],
+    successOnRetryErrors: [errorCodes.RESOURCE_NOT_FOUND],
   },
   /**
    * Submits the users and ACLs from a node's configuration. The cluster accepts only the first
@@ -126,6 +126,6 @@ export const securityCalls = {
     number: 37,
     request: tokenChange,
     response: tokenOutcome,
-    doneIf: [errorCodes.DELEGATION_TOKEN_NOT_FOUND],
+    successOnRetryErrors: [errorCodes.DELEGATION_TOKEN_NOT_FOUND],
   },
 }

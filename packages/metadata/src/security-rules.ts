@@ -17,7 +17,7 @@ export { scramMechanismOf } from '@trimaran/protocol'
 /** The format that introduced security records. */
 export const securityFormatVersion = 2
 
-export const securityNotInFormat =
+export const securityUnsupportedMessage =
   'The metadata format of the cluster does not support ACLs, users, quotas or tokens yet. It is upgraded when all voters and registered brokers are up and run this release.'
 
 /**
@@ -33,7 +33,7 @@ const saltBytesMax = 1024
 
 export const nameTooLong = `A name may have ${securityNameLengthMax} characters at most.`
 
-export const isTooLong = (name: string | null): boolean =>
+export const isNameTooLong = (name: string | null): boolean =>
   name !== null && name.length > securityNameLengthMax
 
 type Codes = Readonly<Record<string, number>>
@@ -52,7 +52,7 @@ export function aclProblem(acl: Acl): string | null {
     return `The only valid name for the CLUSTER resource is ${clusterResourceName}`
   }
   if (resourceName === '') return 'Invalid empty resource name'
-  if ([resourceName, principal, host].some(isTooLong)) return nameTooLong
+  if ([resourceName, principal, host].some(isNameTooLong)) return nameTooLong
   if (!principal.includes(':')) {
     return `Could not parse principal from \`${principal}\` (no colon is present separating the principal type from the principal name)`
   }
@@ -83,7 +83,7 @@ export function aclFilterProblem(filter: AclFilter): string | null {
  * Returns the resource name that all matching ACLs must have, or null if the filter can match
  * several.
  */
-export const soleNameOf = (filter: AclFilter): string | null =>
+export const exactResourceNameOf = (filter: AclFilter): string | null =>
   filter.patternTypeFilter === patternTypes.match ? null : filter.resourceNameFilter
 
 /** Filters match literally: `User:*` and the operation ALL match only themselves. */
@@ -119,7 +119,7 @@ export function credentialProblem(credential: {
 }): string | null {
   const { name, iterations, salt, storedKey } = credential
   if (name === '') return 'Username must not be empty'
-  if (isTooLong(name)) return nameTooLong
+  if (isNameTooLong(name)) return nameTooLong
   if (iterations < scramIterationsMin) return 'Too few iterations'
   if (iterations > scramIterationsMax) return 'Too many iterations'
   if (salt.length > saltBytesMax) return `A salt may have ${saltBytesMax} bytes at most.`

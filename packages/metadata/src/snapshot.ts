@@ -73,7 +73,7 @@ export function* encodeSnapshotInSlices(
   }
   const frame = beginFrame(count)
   for (const chunk of body.finish()) frame.raw(chunk)
-  return frame.finishOne()
+  return frame.finishAsBytes()
 }
 
 export const encodeSnapshot = (image: Image): Uint8Array =>

@@ -16,7 +16,7 @@ import type { ChangeOrigin } from './change-origin.ts'
  * tagged field `stamp` of a `noOp` record, which earlier releases skip, so its field names are part
  * of the stored format.
  */
-export interface Stamp {
+export interface AuditHeader {
   readonly time: number
   readonly node: NodeId
   readonly epoch: QuorumEpoch
@@ -26,7 +26,7 @@ export interface Stamp {
    * Events that cannot be derived from the records, such as a lost node. The event at index n has
    * the ID `m<offset>.<n>`.
    */
-  readonly events?: readonly StampedEvent[]
+  readonly events?: readonly AuditEvent[]
   /** The distinct causes of the entry's records. */
   readonly motives?: readonly RecordCause[]
   /** For each record, the index of its cause in `motives`. If absent, all records use the first. */
@@ -38,7 +38,7 @@ export interface Stamp {
 }
 
 /** An event without the fields that its audit header provides. */
-export type StampedEvent = {
+export type AuditEvent = {
   [Kind in keyof ReplicatedFacts]: Pick<EventOf<Kind>, 'kind' | 'about' | 'facts'> &
     Partial<Pick<EventOf<Kind>, 'time' | 'cause' | 'certainty' | 'by' | 'cost'>>
 }[keyof ReplicatedFacts]
@@ -64,18 +64,18 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
 /** The header is JSON, so that a later release can add to it. */
-export const encodeStamp = (header: Stamp): Uint8Array => encoder.encode(JSON.stringify(header))
+export const encodeAuditHeader = (header: AuditHeader): Uint8Array => encoder.encode(JSON.stringify(header))
 
 /**
  * Returns null for a malformed header. Metadata does not depend on headers, so a bad one must not
  * stop a node.
  */
-export function decodeStamp(bytes: Uint8Array): Stamp | null {
+export function decodeAuditHeader(bytes: Uint8Array): AuditHeader | null {
   if (bytes.length === 0) return null
   try {
-    const header = JSON.parse(decoder.decode(bytes)) as Partial<Stamp> | null
+    const header = JSON.parse(decoder.decode(bytes)) as Partial<AuditHeader> | null
     return [header?.time, header?.node, header?.epoch].every(Number.isFinite)
-      ? (header as Stamp)
+      ? (header as AuditHeader)
       : null
   } catch {
     return null

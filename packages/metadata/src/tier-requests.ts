@@ -14,7 +14,7 @@ import {
   nullable,
   text,
   texts,
-  word,
+  enumField,
 } from '@trimaran/common/message-fields'
 import type { FieldsOf } from '@trimaran/common/message-fields'
 import { outcome } from './call-outcome.ts'
@@ -36,7 +36,7 @@ const remoteLog: FieldsOf<RemoteLog> = {
 
 const tier: FieldsOf<Tier> = {
   id: text(1),
-  state: word(2, tierStates),
+  state: enumField(2, tierStates),
   inherited: list(3, { id: text(1), isTakenOver: bool(2) }),
   lease: message(4, { counter: int(1), token: nullable(text(2)), nextToken: nullable(text(3)) }),
 }

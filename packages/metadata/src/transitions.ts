@@ -27,8 +27,8 @@ function legalPath<State extends string>(
   const states = Object.keys(table) as State[]
   const pathTo = new Map<State, readonly State[]>([[from, []]])
   const queue: State[] = [from]
-  for (let at = 0; at < queue.length; at++) {
-    const here = queue[at] as State
+  for (let index = 0; index < queue.length; index++) {
+    const here = queue[index] as State
     const path = pathTo.get(here) as readonly State[]
     for (const next of states) {
       if (pathTo.has(next) || !isLegal(table, here, next)) continue

@@ -11,7 +11,7 @@ import {
   formatVersionOf,
   resolveGroupSettings,
   groupSettingsWarnings,
-  groupsWithSettings,
+  groupIdsWithConfigs,
   type Image,
   type MetadataRecord,
 } from '../src/index.ts'
@@ -148,7 +148,7 @@ test('group configs and feature levels need format 2, and survive a snapshot', (
     encodeSnapshot(after([{ kind: 'formatVersion', version: 2 }, ...records])),
     1,
   )
-  expect(groupsWithSettings(image)).toEqual(['topic:a:b'])
+  expect(groupIdsWithConfigs(image)).toEqual(['topic:a:b'])
   expect([featureLevelOf(image, 'group.version'), featureLevelOf(image, 'share.version')]).toEqual([
     1, 0,
   ])

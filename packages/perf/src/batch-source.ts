@@ -1,7 +1,7 @@
 /** Supplies the load generator's producers with batches, at an unlimited or a fixed rate. */
 import { encodeBatch, type Compression } from '@trimaran/protocol'
 import { recordOverheadBytes } from './payload.ts'
-import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'
+import type { PreparedBatch, ProducerIdAndEpoch } from './prepared-batch.ts'
 
 export interface LoadBatch {
   readonly recordCount: number
@@ -11,7 +11,7 @@ export interface LoadBatch {
   readonly prepared: PreparedBatch | null
   readonly body: Buffer
   /** The scheduled send time of each record, or null if the rate is unlimited. */
-  readonly dueMs: readonly number[] | null
+  readonly scheduledMs: readonly number[] | null
 }
 
 export interface BatchSource {
@@ -67,7 +67,7 @@ const loadBatch = (prepared: PreparedBatch): LoadBatch => ({
   sizeBytes: prepared.sizeBytes,
   prepared,
   body: prepared.body,
-  dueMs: null,
+  scheduledMs: null,
 })
 
 export interface ScheduleOptions {
@@ -78,8 +78,8 @@ export interface ScheduleOptions {
   readonly records: number
   readonly values: readonly Buffer[]
   /** Generates each record's value, instead of cycling through `values`. */
-  readonly createRecord?: ((dueMs: number) => Buffer) | undefined
-  readonly identity: ProducerIdentity
+  readonly createRecord?: ((scheduledMs: number) => Buffer) | undefined
+  readonly identity: ProducerIdAndEpoch
   readonly compression: Compression
   readonly batchBytes: number
   readonly lingerMs: number
@@ -97,7 +97,7 @@ const waitingBytesMax = 32 * 1024 * 1024
 const bufferFullBackoffMs = 5
 
 interface Queue {
-  readonly dueMs: number[]
+  readonly scheduledMs: number[]
   readonly values: Buffer[]
   bytes: number
 }
@@ -119,7 +119,7 @@ export class ScheduledSource implements BatchSource {
     this.#options = options
     this.#recordsMax = options.records
     this.#queues = Array.from({ length: options.partitions }, () => ({
-      dueMs: [],
+      scheduledMs: [],
       values: [],
       bytes: 0,
     }))
@@ -143,27 +143,27 @@ export class ScheduledSource implements BatchSource {
    */
   advance(nowMs: number): number {
     const { intervalMs, values, createRecord } = this.#options
-    let dueMs = this.#startMs + this.#scheduledCount * intervalMs
+    let scheduledMs = this.#startMs + this.#scheduledCount * intervalMs
     while (
-      dueMs <= nowMs &&
+      scheduledMs <= nowMs &&
       this.#scheduledCount < this.#recordsMax &&
       this.#waitingBytes < waitingBytesMax
     ) {
       const value =
-        createRecord?.(dueMs) ?? (values[this.#scheduledCount % values.length] as Buffer)
+        createRecord?.(scheduledMs) ?? (values[this.#scheduledCount % values.length] as Buffer)
       const queue = this.#queues[this.#choosePartition(value.length)] as Queue
-      queue.dueMs.push(dueMs)
+      queue.scheduledMs.push(scheduledMs)
       queue.values.push(value)
       queue.bytes += value.length + recordOverheadBytes
       this.#waitingBytes += value.length + recordOverheadBytes
       this.#scheduledCount++
-      dueMs = this.#startMs + this.#scheduledCount * intervalMs
+      scheduledMs = this.#startMs + this.#scheduledCount * intervalMs
     }
-    let nextMs = this.#scheduledCount < this.#recordsMax ? dueMs : Infinity
+    let nextMs = this.#scheduledCount < this.#recordsMax ? scheduledMs : Infinity
     if (this.#waitingBytes >= waitingBytesMax) nextMs = nowMs + bufferFullBackoffMs
     if (this.#options.lingerMs > 0 && this.#waitingBytes > 0) {
       for (const queue of this.#queues) {
-        const lingerEndMs = (queue.dueMs[0] ?? Infinity) + this.#options.lingerMs
+        const lingerEndMs = (queue.scheduledMs[0] ?? Infinity) + this.#options.lingerMs
         if (lingerEndMs > nowMs && lingerEndMs < nextMs) nextMs = lingerEndMs
       }
     }
@@ -185,7 +185,7 @@ export class ScheduledSource implements BatchSource {
   take(partitionIndex: number, sequence: number, nowMs: number): LoadBatch | null {
     const queue = this.#queues[partitionIndex] as Queue
     const { lingerMs, batchBytes, compression, identity } = this.#options
-    const firstMs = queue.dueMs[0]
+    const firstMs = queue.scheduledMs[0]
     if (firstMs === undefined) return null
     if (queue.bytes < batchBytes && nowMs - firstMs < lingerMs) return null
     let count = 0
@@ -214,7 +214,7 @@ export class ScheduledSource implements BatchSource {
       sizeBytes: encoded.length,
       prepared: null,
       body: Buffer.from(encoded.buffer, encoded.byteOffset, encoded.length),
-      dueMs: queue.dueMs.splice(0, count),
+      scheduledMs: queue.scheduledMs.splice(0, count),
     }
   }
 }

@@ -8,29 +8,29 @@ import {
   type FetchSettings,
 } from './fetch-format.ts'
 import { GroupReader } from './group-reader.ts'
-import { LoadCluster } from './load-cluster.ts'
+import { ClusterMetadataCache } from './load-cluster.ts'
 import { LoadConsumer, type ConsumerContext } from './load-consumer.ts'
-import type { CheckedConsume } from './options.ts'
-import { Tally, type ProgressSample } from './tally.ts'
+import type { ValidatedConsumeOptions } from './options.ts'
+import { LoadStats, type ProgressSample } from './tally.ts'
 import {
   assignedIndexes,
   type Membership,
   type WorkShare,
-  type Work,
-  type WorkOutcome,
+  type Workload,
+  type WorkloadResult,
 } from './work.ts'
 
 /**
  * The consumer load of one thread: one consumer with a direct assignment, or this thread's share of
  * the group members.
  */
-export class ConsumeWork implements Work {
+export class ConsumerWorkload implements Workload {
   readonly done: Promise<void>
-  readonly #options: CheckedConsume
+  readonly #options: ValidatedConsumeOptions
   readonly #share: WorkShare
   readonly #onJoined: (membership: Membership) => void
-  readonly #tally = new Tally()
-  readonly #cluster: LoadCluster
+  readonly #tally = new LoadStats()
+  readonly #cluster: ClusterMetadataCache
   readonly #completion: PromiseWithResolvers<void>
   readonly #members: GroupReader[] = []
   #consumer: LoadConsumer | null = null
@@ -40,14 +40,14 @@ export class ConsumeWork implements Work {
   #ends: Map<string, number> | null = null
 
   constructor(
-    options: CheckedConsume,
+    options: ValidatedConsumeOptions,
     share: WorkShare,
     onJoined: (membership: Membership) => void,
   ) {
     this.#options = options
     this.#share = share
     this.#onJoined = onJoined
-    this.#cluster = new LoadCluster(options)
+    this.#cluster = new ClusterMetadataCache(options)
     this.#completion = Promise.withResolvers<void>()
     this.done = this.#completion.promise
     this.done.catch(() => {})
@@ -57,7 +57,7 @@ export class ConsumeWork implements Work {
     const { topics, group, fromBeginning, untilEnd } = this.#options
     await this.#cluster.open(topics)
     this.#settings = {
-      version: await this.#cluster.version(apis.fetch, fetchVersionMin),
+      version: await this.#cluster.negotiateVersion(apis.fetch, fetchVersionMin),
       clientId: this.#options.clientId,
       security: this.#options.security,
       maxWaitMs: this.#options.fetchMaxWaitMs,
@@ -112,13 +112,13 @@ export class ConsumeWork implements Work {
 
   #createContext(settings: FetchSettings): ConsumerContext {
     return {
-      layout: topic => this.#cluster.layout(topic),
+      topicLeaders: topic => this.#cluster.topicLeaders(topic),
       refresh: () => this.#cluster.refresh(),
       resetOffset: position => this.#resetOffset(position),
       onFatal: error => this.#completion.reject(error),
       onRead: (records, bytes) => this.#onRead(records, bytes),
       onThrottled: ms => (this.#tally.throttledMs += ms),
-      onError: name => this.#tally.error(name),
+      onError: name => this.#tally.countError(name),
       reader: (events: FetchEvents) => new FetchParser(settings.version, events),
     }
   }
@@ -148,15 +148,15 @@ export class ConsumeWork implements Work {
   }
 
   #onRead(records: number, bytes: number): void {
-    this.#tally.count(records, bytes, performance.now())
+    this.#tally.addRecords(records, bytes, performance.now())
     this.#tally.requests++
     const { numRecords } = this.#options
     if (numRecords !== undefined) {
-      const { readTotal } = this.#share
+      const { sharedReadCount } = this.#share
       const total =
-        readTotal === null
+        sharedReadCount === null
           ? this.#tally.totalRecords
-          : Number(Atomics.add(readTotal, 0, BigInt(records))) + records
+          : Number(Atomics.add(sharedReadCount, 0, BigInt(records))) + records
       if (total >= numRecords) this.#completion.resolve()
     }
     if (this.#isAtEnd()) this.#completion.resolve()
@@ -192,10 +192,10 @@ export class ConsumeWork implements Work {
   /** Starts the measurement window. */
   #startMeasurement(): void {
     if (this.#stopTimer !== null) return
-    this.#tally.fromMs = performance.now()
+    this.#tally.windowStartMs = performance.now()
     const { durationMs } = this.#options
     if (durationMs !== undefined) {
-      this.#tally.untilMs = this.#tally.fromMs + durationMs
+      this.#tally.windowEndMs = this.#tally.windowStartMs + durationMs
       this.#stopTimer = setTimeout(() => this.#completion.resolve(), durationMs)
     }
     if (this.#consumer !== null && this.#isAtEnd()) this.#completion.resolve()
@@ -223,8 +223,8 @@ export class ConsumeWork implements Work {
     await this.#cluster.client.close()
   }
 
-  outcome(): WorkOutcome {
-    return { tally: this.#tally.outcome(), consumed: null }
+  outcome(): WorkloadResult {
+    return { stats: this.#tally.snapshot(), consumerStats: null }
   }
 }
 

@@ -3,11 +3,11 @@ import { apis } from '@trimaran/protocol'
 import { latest, listOffsets } from '@trimaran/client'
 import { fetchVersionMin } from './fetch-format.ts'
 import { LoadConsumer } from './load-consumer.ts'
-import { stampBytes, type CheckedEndToEnd } from './options.ts'
-import { ProduceWork } from './produce-work.ts'
+import { valuePrefixBytes, type ValidatedEndToEndOptions } from './options.ts'
+import { ProducerWorkload } from './produce-work.ts'
 import { RecordReader } from './record-reader.ts'
-import { Tally, type ProgressSample } from './tally.ts'
-import type { WorkShare, Work, WorkOutcome } from './work.ts'
+import { LoadStats, type ProgressSample } from './tally.ts'
+import type { WorkShare, Workload, WorkloadResult } from './work.ts'
 
 /** An acknowledged record that is not read within this time counts as lost. */
 const readTimeoutMs = 10_000
@@ -18,11 +18,11 @@ const sendTimePosition = 8
  * Measures end-to-end latency. It produces and consumes records in the same thread, so that both
  * timestamps come from one clock.
  */
-export class EndToEndWork implements Work {
+export class EndToEndWorkload implements Workload {
   readonly done: Promise<void>
-  readonly #options: CheckedEndToEnd
-  readonly #produce: ProduceWork
-  readonly #tally = new Tally()
+  readonly #options: ValidatedEndToEndOptions
+  readonly #produce: ProducerWorkload
+  readonly #tally = new LoadStats()
   readonly #completion: PromiseWithResolvers<void>
   /** Each value starts with this random run id, followed by its scheduled send time. */
   readonly #runId = randomBytes(sendTimePosition)
@@ -30,11 +30,11 @@ export class EndToEndWork implements Work {
   #isProduced = false
   #readTimer: NodeJS.Timeout | null = null
 
-  constructor(options: CheckedEndToEnd, share: WorkShare) {
+  constructor(options: ValidatedEndToEndOptions, share: WorkShare) {
     this.#options = options
-    this.#produce = new ProduceWork(options, share, {
-      createRecord: dueMs => this.#createValue(dueMs),
-      isIdle: () => this.#tally.totalRecords >= this.#produce.tally.totalRecords,
+    this.#produce = new ProducerWorkload(options, share, {
+      createRecord: scheduledMs => this.#createValue(scheduledMs),
+      isIdle: () => this.#tally.totalRecords >= this.#produce.stats.totalRecords,
     })
     this.#completion = Promise.withResolvers<void>()
     this.done = this.#completion.promise
@@ -45,10 +45,10 @@ export class EndToEndWork implements Work {
     )
   }
 
-  #createValue(dueMs: number): Buffer {
-    const value = Buffer.alloc(this.#options.recordSizeBytes ?? stampBytes, 65)
+  #createValue(scheduledMs: number): Buffer {
+    const value = Buffer.alloc(this.#options.recordSizeBytes ?? valuePrefixBytes, 65)
     this.#runId.copy(value)
-    value.writeDoubleBE(dueMs, sendTimePosition)
+    value.writeDoubleBE(scheduledMs, sendTimePosition)
     return value
   }
 
@@ -56,7 +56,7 @@ export class EndToEndWork implements Work {
     await this.#produce.open()
     const { cluster } = this.#produce
     const { topic, clientId, security } = this.#options
-    const version = await cluster.version(apis.fetch, fetchVersionMin)
+    const version = await cluster.negotiateVersion(apis.fetch, fetchVersionMin)
     const partitions = this.#options.partitions ?? cluster.partitions(topic)
     const ends = await listOffsets(cluster.client, topic, partitions, latest)
     this.#consumer = new LoadConsumer(
@@ -70,12 +70,12 @@ export class EndToEndWork implements Work {
         partitionMaxBytes: 1024 * 1024,
       },
       {
-        layout: name => cluster.layout(name),
+        topicLeaders: name => cluster.topicLeaders(name),
         refresh: () => cluster.refresh(),
         onFatal: error => this.#completion.reject(error),
         onRead: () => this.#tally.requests++,
         onThrottled: ms => (this.#tally.throttledMs += ms),
-        onError: name => this.#tally.error(name),
+        onError: name => this.#tally.countError(name),
         reader: events =>
           new RecordReader(version, events, (bytes, position, length) =>
             this.#onValue(bytes, position, length),
@@ -93,23 +93,23 @@ export class EndToEndWork implements Work {
 
   /** Counts a record if it belongs to this run. */
   #onValue(bytes: Uint8Array, position: number, length: number): void {
-    if (length < stampBytes) return
+    if (length < valuePrefixBytes) return
     for (let index = 0; index < sendTimePosition; index++)
       if (bytes[position + index] !== this.#runId[index]) return
-    const dueMs = new DataView(bytes.buffer, bytes.byteOffset + position).getFloat64(
+    const scheduledMs = new DataView(bytes.buffer, bytes.byteOffset + position).getFloat64(
       sendTimePosition,
     )
     const nowMs = performance.now()
-    this.#tally.count(1, length, dueMs)
+    this.#tally.addRecords(1, length, scheduledMs)
     this.#tally.lastMs = nowMs
-    this.#tally.recordLatency(nowMs - dueMs, 1, dueMs)
+    this.#tally.recordLatency(nowMs - scheduledMs, 1, scheduledMs)
     this.#finishIfAllRead()
   }
 
   #onProduceDone(): void {
     this.#isProduced = true
     this.#readTimer = setTimeout(() => {
-      const missing = this.#produce.tally.totalRecords - this.#tally.totalRecords
+      const missing = this.#produce.stats.totalRecords - this.#tally.totalRecords
       this.#completion.reject(
         new Error(`${missing} acknowledged records were not read within ${readTimeoutMs} ms.`),
       )
@@ -118,15 +118,15 @@ export class EndToEndWork implements Work {
   }
 
   #finishIfAllRead(): void {
-    if (this.#isProduced && this.#tally.totalRecords >= this.#produce.tally.totalRecords)
+    if (this.#isProduced && this.#tally.totalRecords >= this.#produce.stats.totalRecords)
       this.#completion.resolve()
   }
 
   start(): void {
     this.#consumer?.start()
     this.#produce.start()
-    this.#tally.fromMs = this.#produce.tally.fromMs
-    this.#tally.untilMs = this.#produce.tally.untilMs
+    this.#tally.windowStartMs = this.#produce.stats.windowStartMs
+    this.#tally.windowEndMs = this.#produce.stats.windowEndMs
   }
 
   stop(): void {
@@ -150,7 +150,7 @@ export class EndToEndWork implements Work {
     await this.#produce.close()
   }
 
-  outcome(): WorkOutcome {
-    return { tally: this.#produce.outcome().tally, consumed: this.#tally.outcome() }
+  outcome(): WorkloadResult {
+    return { stats: this.#produce.outcome().stats, consumerStats: this.#tally.snapshot() }
   }
 }

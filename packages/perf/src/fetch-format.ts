@@ -2,7 +2,7 @@
  * Encodes Fetch requests and parses their responses for the load generator, with minimal copying.
  */
 import {
-  attributesAt,
+  ATTRIBUTES_OFFSET,
   BATCH_OVERHEAD,
   controlBit,
   Writer,
@@ -98,7 +98,7 @@ export class FetchRequest {
     writer.compactArrayLength(0)
     writer.compactString('')
     writer.uvarint(0)
-    const bytes = writer.finishOne()
+    const bytes = writer.finishAsBytes()
     this.bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
     this.#offsetFieldPositions = offsetFieldPositions
     setInt32(this.bytes, 0, this.bytes.length - 4)
@@ -344,7 +344,7 @@ export class FetchParser {
       throw new ConnectionError('malformed Fetch response: a batch is shorter than its header')
     if (sizeBytes <= this.#recordsLeft) {
       const baseOffset = int32At(bytes, position) * 4294967296 + uint32At(bytes, position + 4)
-      const isControl = ((bytes[position + attributesAt + 1] as number) & controlBit) !== 0
+      const isControl = ((bytes[position + ATTRIBUTES_OFFSET + 1] as number) & controlBit) !== 0
       this.#pendingBatch = {
         baseOffset,
         lastOffset: baseOffset + int32At(bytes, position + 23),

@@ -2,16 +2,16 @@ import { errorCodes, type Api } from '@trimaran/protocol'
 import { ClusterClient, ClientError } from '@trimaran/client'
 import { newProducerId } from '@trimaran/client/producer-id'
 import type { FetchTopic } from './fetch-format.ts'
-import type { Layout } from './load-producer.ts'
-import { notIdempotent, type ProducerIdentity } from './prepared-batch.ts'
+import type { TopicLeaders } from './load-producer.ts'
+import { notIdempotent, type ProducerIdAndEpoch } from './prepared-batch.ts'
 import type { ClientSettings } from './raw-socket.ts'
 
-const noLeaders: Layout = { leaders: new Map(), addresses: new Map() }
+const noLeaders: TopicLeaders = { leaders: new Map(), addresses: new Map() }
 
 /** A load generator thread's cached cluster metadata: leaders, addresses and API versions. */
-export class LoadCluster {
+export class ClusterMetadataCache {
   readonly client: ClusterClient
-  readonly #leadersByTopic = new Map<string, Layout>()
+  readonly #leadersByTopic = new Map<string, TopicLeaders>()
   readonly #topics = new Map<string, FetchTopic>()
   #refreshing: Promise<void> | null = null
 
@@ -36,19 +36,19 @@ export class LoadCluster {
     return this.#topics.get(name) ?? { topic: name, topicId: '' }
   }
 
-  layout(topic: string): Layout {
+  topicLeaders(topic: string): TopicLeaders {
     return this.#leadersByTopic.get(topic) ?? noLeaders
   }
 
   partitions(topic: string): number[] {
-    return [...this.layout(topic).leaders.keys()].toSorted((a, b) => a - b)
+    return [...this.topicLeaders(topic).leaders.keys()].toSorted((a, b) => a - b)
   }
 
   /**
    * Validates and returns the partitions, by default all of the topic's.
    * @throws ClientError if a partition does not exist
    */
-  chosenPartitions(
+  resolvePartitions(
     topic: string,
     partitions: readonly number[] = this.partitions(topic),
   ): readonly number[] {
@@ -84,7 +84,7 @@ export class LoadCluster {
   }
 
   /** Returns the highest API version that both sides support. */
-  async version(definition: Api, min: number): Promise<number> {
+  async negotiateVersion(definition: Api, min: number): Promise<number> {
     const broker = await this.client.anyBroker()
     const version = broker.versionOf(definition)
     if (version === null || version < min) {
@@ -95,7 +95,7 @@ export class LoadCluster {
     return version
   }
 
-  async identity(isIdempotent: boolean, topic: string): Promise<ProducerIdentity> {
+  async createProducerIdentity(isIdempotent: boolean, topic: string): Promise<ProducerIdAndEpoch> {
     return isIdempotent ? newProducerId(this.client, topic) : notIdempotent
   }
 }

@@ -10,11 +10,11 @@ import {
   type FetchedBatch,
 } from './fetch-format.ts'
 import { MetadataRefresher } from './metadata-refresher.ts'
-import type { Layout } from './load-producer.ts'
+import type { TopicLeaders } from './load-producer.ts'
 import { openChannel } from './raw-socket.ts'
 
 export interface ConsumerContext {
-  readonly layout: (topic: string) => Layout
+  readonly topicLeaders: (topic: string) => TopicLeaders
   readonly refresh: () => Promise<void>
   /**
    * Returns the offset to resume from after OFFSET_OUT_OF_RANGE (auto.offset.reset). If this
@@ -125,7 +125,7 @@ export class LoadConsumer {
   #assignToLeaders(): void {
     for (const connection of this.#connections.values()) connection.positions = []
     for (const position of this.#positions) {
-      const { leaders } = this.#context.layout(position.topic.topic)
+      const { leaders } = this.#context.topicLeaders(position.topic.topic)
       const nodeId = leaders.get(position.partition) ?? -1
       if (nodeId < 0) {
         this.#refresher.request()
@@ -156,14 +156,14 @@ export class LoadConsumer {
     connection.isOpening = true
     try {
       const [first] = connection.positions as [FetchPosition]
-      const address = this.#context.layout(first.topic.topic).addresses.get(connection.nodeId)
+      const address = this.#context.topicLeaders(first.topic.topic).addresses.get(connection.nodeId)
       if (address === undefined)
         throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
       const reader = this.#context.reader(this.#events(connection))
       const socket = await openChannel(address, this.#settings, {
         onBytes: (bytes, end) => reader.push(bytes, end),
         onWritable: () => this.#fetch(connection),
-        onBroken: () => this.#onDisconnect(connection),
+        onConnectionLost: () => this.#onDisconnect(connection),
       })
       if (this.#refresher.isClosed) socket.close()
       else connection.socket = socket

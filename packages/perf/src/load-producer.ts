@@ -6,10 +6,10 @@ import type { BatchSource, LoadBatch } from './batch-source.ts'
 import { MetadataRefresher } from './metadata-refresher.ts'
 import { ProduceFormat } from './produce-format.ts'
 import { FrameAssembler, openChannel, type ClientSettings } from './raw-socket.ts'
-import type { Tally } from './tally.ts'
+import type { LoadStats } from './tally.ts'
 
 /** The leader of each partition of a topic, and the address of each broker. */
-export interface Layout {
+export interface TopicLeaders {
   readonly leaders: ReadonlyMap<number, number>
   readonly addresses: ReadonlyMap<number, HostPort>
 }
@@ -28,8 +28,8 @@ export interface LoadProducerOptions extends ClientSettings {
 }
 
 export interface ProducerContext {
-  readonly tally: Tally
-  readonly layout: () => Layout
+  readonly stats: LoadStats
+  readonly topicLeaders: () => TopicLeaders
   readonly refresh: () => Promise<void>
   readonly onDone: () => void
   readonly onFatal: (error: Error) => void
@@ -149,7 +149,7 @@ export class LoadProducer {
 
   /** Assigns each partition to the connection of its leader. */
   #assignToLeaders(): void {
-    const { leaders } = this.#context.layout()
+    const { leaders } = this.#context.topicLeaders()
     for (const connection of this.#connections.values()) connection.partitions = []
     for (const state of this.#partitions) {
       const leader = leaders.get(state.partition) ?? -1
@@ -183,7 +183,7 @@ export class LoadProducer {
       return
     connection.isOpening = true
     try {
-      const address = this.#context.layout().addresses.get(connection.nodeId)
+      const address = this.#context.topicLeaders().addresses.get(connection.nodeId)
       if (address === undefined)
         throw new ConnectionError(`broker ${connection.nodeId} is not in the list of live brokers`)
       const frames = new FrameAssembler((bytes, position, end) =>
@@ -195,7 +195,7 @@ export class LoadProducer {
           this.sendAvailable()
         },
         onWritable: () => this.sendAvailable(),
-        onBroken: error => this.#onDisconnect(connection, error),
+        onConnectionLost: error => this.#onDisconnect(connection, error),
       })
       if (this.#refresher.isClosed) {
         socket.close()
@@ -208,7 +208,7 @@ export class LoadProducer {
       )
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error
-      this.#context.tally.error('disconnected')
+      this.#context.stats.countError('disconnected')
       this.#refresher.request()
     } finally {
       connection.isOpening = false
@@ -291,7 +291,7 @@ export class LoadProducer {
       state.inFlight++
       state.nodeId = connection.nodeId
       position = format.beginPartition(head, position, state.partition, batch.sizeBytes)
-      if (batch.prepared !== null) position = batch.prepared.writeHead(head, position, sequence)
+      if (batch.prepared !== null) position = batch.prepared.writeHeader(head, position, sequence)
       parts.push(head.subarray(from, position), batch.body)
       bodyBytes += batch.body.length
       from = position
@@ -299,7 +299,7 @@ export class LoadProducer {
     }
     position = format.end(head, position, bodyBytes)
     parts.push(head.subarray(from, position))
-    this.#context.tally.requests++
+    this.#context.stats.requests++
     connection.inFlightSlots.push(slot)
     if (acks === 0) socket.write(parts, error => void (error ?? this.#onWritten(connection, slot)))
     else socket.write(parts)
@@ -343,7 +343,7 @@ export class LoadProducer {
     if (resultCount !== batches.length) {
       this.#context.onFatal(new ClientError('A Produce response is missing a requested partition.'))
     }
-    this.#context.tally.throttledMs += throttleMs
+    this.#context.stats.throttledMs += throttleMs
     connection.socket?.throttle(throttleMs)
     this.#release(connection, slot)
   }
@@ -352,21 +352,21 @@ export class LoadProducer {
     const { state, batch } = pending
     state.inFlight--
     if (code === errorCodes.NONE || code === errorCodes.DUPLICATE_SEQUENCE_NUMBER) {
-      const { tally } = this.#context
-      if (batch.dueMs === null) {
-        tally.count(batch.recordCount, batch.payloadBytes, nowMs)
-        tally.recordLatency(nowMs - pending.firstSentMs, batch.recordCount, nowMs)
+      const { stats } = this.#context
+      if (batch.scheduledMs === null) {
+        stats.addRecords(batch.recordCount, batch.payloadBytes, nowMs)
+        stats.recordLatency(nowMs - pending.firstSentMs, batch.recordCount, nowMs)
       } else {
         const recordBytes = batch.payloadBytes / batch.recordCount
-        for (const dueMs of batch.dueMs) {
-          tally.count(1, recordBytes, dueMs)
-          tally.recordLatency(nowMs - dueMs, 1, dueMs)
+        for (const scheduledMs of batch.scheduledMs) {
+          stats.addRecords(1, recordBytes, scheduledMs)
+          stats.recordLatency(nowMs - scheduledMs, 1, scheduledMs)
         }
-        tally.lastMs = Math.max(tally.lastMs, nowMs)
+        stats.lastMs = Math.max(stats.lastMs, nowMs)
       }
       return
     }
-    this.#context.tally.error(errorInfo(code).name)
+    this.#context.stats.countError(errorInfo(code).name)
     // OUT_OF_ORDER_SEQUENCE_NUMBER is expected, and retriable, if an earlier batch awaits a retry.
     const followsRetriedBatch =
       code === errorCodes.OUT_OF_ORDER_SEQUENCE_NUMBER &&
@@ -389,7 +389,7 @@ export class LoadProducer {
       )
       return
     }
-    this.#context.tally.retries++
+    this.#context.stats.retries++
     let index = retryQueue.length
     while (
       index > 0 &&
@@ -403,7 +403,7 @@ export class LoadProducer {
   #onDisconnect(connection: BrokerConnection, error: Error): void {
     connection.socket?.close()
     connection.socket = null
-    this.#context.tally.error('disconnected')
+    this.#context.stats.countError('disconnected')
     const nowMs = performance.now()
     for (const slot of connection.inFlightSlots.splice(0)) {
       for (const pending of slot.batches) {

@@ -143,17 +143,17 @@ type WithoutDefault =
   | 'numRecords'
   | 'durationMs'
   | 'transactions'
-export type CheckedProduce = Required<
+export type ValidatedProduceOptions = Required<
   Omit<ProduceOptions, 'signal' | 'onProgress' | WithoutDefault>
 > &
   Pick<ProduceOptions, WithoutDefault>
 
 /** @throws ClientError naming the invalid option */
-export function checkProduce(options: ProduceOptions): CheckedProduce {
+export function checkProduce(options: ProduceOptions): ValidatedProduceOptions {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
   const acks = options.acks ?? -1
-  const validated: CheckedProduce = {
+  const validated: ValidatedProduceOptions = {
     clientId: 'trimaran-perf',
     workers: 1,
     payloadDelimiter: '\n',
@@ -194,7 +194,7 @@ export function checkProduce(options: ProduceOptions): CheckedProduce {
   return validated
 }
 
-function checkSizes(validated: CheckedProduce): void {
+function checkSizes(validated: ValidatedProduceOptions): void {
   const { recordSizeBytes, payloadFile } = validated
   requireInteger('recordSizeBytes', recordSizeBytes, 1, batchBytesMax)
   requireInteger('numRecords', validated.numRecords, 1, Number.MAX_SAFE_INTEGER)
@@ -217,7 +217,7 @@ function checkSizes(validated: CheckedProduce): void {
     fail(`The payload file ${payloadFile} does not exist.`)
 }
 
-function checkTransactions({ transactions, idempotence, producers }: CheckedProduce): void {
+function checkTransactions({ transactions, idempotence, producers }: ValidatedProduceOptions): void {
   if (transactions === undefined) return
   if (transactions.id === '') fail('The transactional id must not be empty.')
   requireInteger('transactions.durationMs', transactions.durationMs, 1)
@@ -234,16 +234,16 @@ function requireStopCondition(
     fail(`The test needs a stop condition: set ${optionNames}.`)
 }
 
-export type CheckedConsume = Required<
+export type ValidatedConsumeOptions = Required<
   Omit<ConsumeOptions, 'signal' | 'onProgress' | 'security' | 'group' | 'numRecords' | 'durationMs'>
 > &
   Pick<ConsumeOptions, 'security' | 'group' | 'numRecords' | 'durationMs'>
 
 /** @throws ClientError naming the invalid option */
-export function checkConsume(options: ConsumeOptions): CheckedConsume {
+export function checkConsume(options: ConsumeOptions): ValidatedConsumeOptions {
   checkLoad(options)
   const { signal: _, onProgress: __, ...plain } = options
-  const validated: CheckedConsume = {
+  const validated: ValidatedConsumeOptions = {
     clientId: 'trimaran-perf',
     workers: 1,
     members: 1,
@@ -277,19 +277,19 @@ export function checkConsume(options: ConsumeOptions): CheckedConsume {
 }
 
 /** Each end-to-end value starts with an 8-byte run id and an 8-byte timestamp. */
-export const stampBytes = 16
+export const valuePrefixBytes = 16
 
-export type CheckedEndToEnd = CheckedProduce & { readonly fetchMaxWaitMs: number }
+export type ValidatedEndToEndOptions = ValidatedProduceOptions & { readonly fetchMaxWaitMs: number }
 
 /** @throws ClientError naming the invalid option */
-export function checkEndToEnd(options: EndToEndOptions): CheckedEndToEnd {
+export function checkEndToEnd(options: EndToEndOptions): ValidatedEndToEndOptions {
   const validated = checkProduce(options)
   if (validated.throughput === -1)
     fail('throughput must be above 0: at an unlimited rate, latency would only measure queueing.')
   if (validated.acks === 0)
     fail('acks must not be 0: there would be no acknowledgement to measure.')
-  if ((validated.recordSizeBytes ?? 0) < stampBytes)
-    fail(`recordSizeBytes must be at least ${stampBytes}: each value contains a timestamp.`)
+  if ((validated.recordSizeBytes ?? 0) < valuePrefixBytes)
+    fail(`recordSizeBytes must be at least ${valuePrefixBytes}: each value contains a timestamp.`)
   requireInteger('fetchMaxWaitMs', options.fetchMaxWaitMs, 0)
   return { ...validated, fetchMaxWaitMs: options.fetchMaxWaitMs ?? 500 }
 }

@@ -20,13 +20,13 @@ const sequencePosition = 53
 /** Sequence numbers are non-negative 32-bit integers. */
 const sequenceBits = 31
 
-export interface ProducerIdentity {
+export interface ProducerIdAndEpoch {
   /** The id is −1 if the producer is not idempotent. */
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-export const notIdempotent: ProducerIdentity = { producerId: -1, producerEpoch: -1 }
+export const notIdempotent: ProducerIdAndEpoch = { producerId: -1, producerEpoch: -1 }
 
 export class PreparedBatch {
   readonly recordCount: number
@@ -44,7 +44,7 @@ export class PreparedBatch {
     bytes: Uint8Array,
     body: Buffer,
     flips: Int32Array,
-    identity: ProducerIdentity,
+    identity: ProducerIdAndEpoch,
     counts: { readonly recordCount: number; readonly payloadBytes: number },
   ) {
     this.recordCount = counts.recordCount
@@ -76,7 +76,7 @@ export class PreparedBatch {
   }
 
   /** Returns this batch with another producer id and epoch. The body is shared. */
-  withIdentity(identity: ProducerIdentity): PreparedBatch {
+  withIdentity(identity: ProducerIdAndEpoch): PreparedBatch {
     const bytes = new Uint8Array(this.sizeBytes)
     bytes.set(this.#header)
     bytes.set(this.body, BATCH_OVERHEAD)
@@ -91,7 +91,7 @@ export class PreparedBatch {
   }
 
   /** Writes the batch's header as it is sent with this sequence, and returns where it ends. */
-  writeHead(buffer: Uint8Array, position: number, sequence: number): number {
+  writeHeader(buffer: Uint8Array, position: number, sequence: number): number {
     buffer.set(this.#header, position)
     if (this.#isIdempotent) {
       setInt32(buffer, position + sequencePosition, sequence)

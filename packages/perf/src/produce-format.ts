@@ -44,7 +44,7 @@ export class ProduceFormat {
     if (target.version >= topicIdVersion) writer.uuid(target.topicId)
     else writer.compactString(target.topic)
     this.#topicNameBytes = writer.sizeBytes - topicPosition
-    this.#prefix = writer.finishOne()
+    this.#prefix = writer.finishAsBytes()
     this.#version = target.version
   }
 

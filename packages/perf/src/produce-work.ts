@@ -1,31 +1,31 @@
 import { apis } from '@trimaran/protocol'
 import { PreparedSource, ScheduledSource, type BatchSource } from './batch-source.ts'
-import { LoadCluster } from './load-cluster.ts'
+import { ClusterMetadataCache } from './load-cluster.ts'
 import { LoadProducer } from './load-producer.ts'
-import type { CheckedProduce } from './options.ts'
+import type { ValidatedProduceOptions } from './options.ts'
 import { payloads, prepareBatches, prepareFinalBatch } from './payload.ts'
-import type { PreparedBatch, ProducerIdentity } from './prepared-batch.ts'
+import type { PreparedBatch, ProducerIdAndEpoch } from './prepared-batch.ts'
 import { ProduceFormat, produceVersionMin } from './produce-format.ts'
-import { Tally, type ProgressSample } from './tally.ts'
-import { assignedIndexes, type WorkShare, type Work, type WorkOutcome } from './work.ts'
+import { LoadStats, type ProgressSample } from './tally.ts'
+import { assignedIndexes, type WorkShare, type Workload, type WorkloadResult } from './work.ts'
 
 /** The Produce request's `timeout_ms`: how long the broker waits for replication. */
 const replicationTimeoutMs = 30_000
 
-export interface ProduceExtras {
-  readonly createRecord?: (dueMs: number) => Buffer
+export interface ProducerHooks {
+  readonly createRecord?: (scheduledMs: number) => Buffer
   /** Returns true if this thread expects no other I/O, so that it may block. */
   readonly isIdle?: () => boolean
 }
 
 /** The producers of one load generator thread, at a fixed or unlimited rate. */
-export class ProduceWork implements Work {
-  readonly tally = new Tally()
-  readonly cluster: LoadCluster
+export class ProducerWorkload implements Workload {
+  readonly stats = new LoadStats()
+  readonly cluster: ClusterMetadataCache
   readonly done: Promise<void>
-  readonly #options: CheckedProduce
+  readonly #options: ValidatedProduceOptions
   readonly #share: WorkShare
-  readonly #hooks: ProduceExtras
+  readonly #hooks: ProducerHooks
   readonly #completion: PromiseWithResolvers<void>
   readonly #producers: LoadProducer[] = []
   readonly #scheduled: ScheduledSource[] = []
@@ -37,11 +37,11 @@ export class ProduceWork implements Work {
   /** No other thread shares this memory, so `Atomics.wait` on it is a precise sleep. */
   readonly #sleeper = new Int32Array(new SharedArrayBuffer(4))
 
-  constructor(options: CheckedProduce, share: WorkShare, hooks: ProduceExtras = {}) {
+  constructor(options: ValidatedProduceOptions, share: WorkShare, hooks: ProducerHooks = {}) {
     this.#options = options
     this.#share = share
     this.#hooks = hooks
-    this.cluster = new LoadCluster(options)
+    this.cluster = new ClusterMetadataCache(options)
     this.#completion = Promise.withResolvers<void>()
     this.done = this.#completion.promise
     this.done.catch(() => {})
@@ -50,10 +50,10 @@ export class ProduceWork implements Work {
   async open(): Promise<void> {
     const { topic } = this.#options
     await this.cluster.open([topic])
-    const partitions = this.cluster.chosenPartitions(topic, this.#options.partitions)
+    const partitions = this.cluster.resolvePartitions(topic, this.#options.partitions)
     const { clientId, acks } = this.#options
     const format = new ProduceFormat({
-      version: await this.cluster.version(apis.produce, produceVersionMin),
+      version: await this.cluster.negotiateVersion(apis.produce, produceVersionMin),
       clientId,
       acks,
       topic,
@@ -66,7 +66,7 @@ export class ProduceWork implements Work {
       ? []
       : prepareBatches(values, this.#options.batchBytes, this.#options.compression)
     for (const producer of assignedIndexes(this.#options.producers, this.#share)) {
-      const identity = await this.cluster.identity(this.#options.idempotence, topic)
+      const identity = await this.cluster.createProducerIdentity(this.#options.idempotence, topic)
       const source = isThrottled
         ? this.#scheduledSource(producer, identity, values, partitions.length)
         : this.#preparedSource(producer, identity, values, batches)
@@ -84,7 +84,7 @@ export class ProduceWork implements Work {
 
   #preparedSource(
     producer: number,
-    identity: ProducerIdentity,
+    identity: ProducerIdAndEpoch,
     values: readonly Buffer[],
     batches: readonly PreparedBatch[],
   ): BatchSource {
@@ -97,7 +97,7 @@ export class ProduceWork implements Work {
 
   #scheduledSource(
     producer: number,
-    identity: ProducerIdentity,
+    identity: ProducerIdAndEpoch,
     values: readonly Buffer[],
     partitions: number,
   ): BatchSource {
@@ -129,8 +129,8 @@ export class ProduceWork implements Work {
     return new LoadProducer(
       { ...options, topic, format, isIdempotent: idempotence },
       {
-        tally: this.tally,
-        layout: () => this.cluster.layout(topic),
+        stats: this.stats,
+        topicLeaders: () => this.cluster.topicLeaders(topic),
         refresh: () => this.cluster.refresh(),
         onDone: () => {
           if (--this.#activeProducers === 0) this.#completion.resolve()
@@ -145,9 +145,9 @@ export class ProduceWork implements Work {
   start(): void {
     const nowMs = performance.now()
     const { warmUpMs, durationMs } = this.#options
-    this.tally.fromMs = nowMs + warmUpMs
+    this.stats.windowStartMs = nowMs + warmUpMs
     if (durationMs !== undefined) {
-      this.tally.untilMs = this.tally.fromMs + durationMs
+      this.stats.windowEndMs = this.stats.windowStartMs + durationMs
       this.#stopTimer = setTimeout(() => this.stop(), warmUpMs + durationMs)
     }
     for (const source of this.#scheduled) source.begin(nowMs)
@@ -200,7 +200,7 @@ export class ProduceWork implements Work {
   }
 
   sample(): ProgressSample {
-    return this.tally.sample()
+    return this.stats.sample()
   }
 
   async close(): Promise<void> {
@@ -211,8 +211,8 @@ export class ProduceWork implements Work {
     await this.cluster.client.close()
   }
 
-  outcome(): WorkOutcome {
-    return { tally: this.tally.outcome(), consumed: null }
+  outcome(): WorkloadResult {
+    return { stats: this.stats.snapshot(), consumerStats: null }
   }
 }
 

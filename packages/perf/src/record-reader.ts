@@ -63,7 +63,7 @@ export class RecordReader {
       for (let left = recordCount; left > 0; left--) {
         cursor.next()
         if (baseOffset + cursor.offsetDelta >= from)
-          this.#onValue(cursor.bytes, cursor.valueAt, cursor.valueLength)
+          this.#onValue(cursor.bytes, cursor.valuePosition, cursor.valueLength)
       }
     })
   }

@@ -1,5 +1,5 @@
 import { LatencyHistogram, type LatencySummary } from './histogram.ts'
-import type { TallyData } from './tally.ts'
+import type { LoadStatsSnapshot } from './tally.ts'
 
 /** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
 export const MEGABYTE = 1024 * 1024
@@ -82,9 +82,9 @@ export function computeThroughput(records: number, bytes: number, elapsedMs: num
   }
 }
 
-export function summarizeLatency(tallies: readonly TallyData[]): LatencySummary {
+export function summarizeLatency(workerStats: readonly LoadStatsSnapshot[]): LatencySummary {
   const all = new LatencyHistogram()
-  for (const { latency } of tallies) all.merge(latency)
+  for (const { latency } of workerStats) all.merge(latency)
   return all.summary()
 }
 
@@ -93,28 +93,28 @@ export function summarizeLatency(tallies: readonly TallyData[]): LatencySummary 
  * last record.
  */
 export function loadReport(
-  tallies: readonly TallyData[],
+  workerStats: readonly LoadStatsSnapshot[],
   extra: { readonly cpuMs: number; readonly aborted: boolean },
   fixedMs?: number,
 ): LoadReport {
-  const fromMs = Math.min(...tallies.map(each => each.fromMs))
-  const lastMs = Math.max(...tallies.map(each => each.lastMs))
+  const fromMs = Math.min(...workerStats.map(each => each.windowStartMs))
+  const lastMs = Math.max(...workerStats.map(each => each.lastMs))
   const errors: Record<string, number> = {}
-  for (const tally of tallies) {
-    for (const [name, times] of Object.entries(tally.errors))
+  for (const stats of workerStats) {
+    for (const [name, times] of Object.entries(stats.errors))
       errors[name] = (errors[name] ?? 0) + times
   }
-  const total = (pick: (tally: TallyData) => number): number => sum(tallies.map(pick))
+  const total = (pick: (stats: LoadStatsSnapshot) => number): number => sum(workerStats.map(pick))
   return {
     ...computeThroughput(
-      total(tally => tally.records),
-      total(tally => tally.bytes),
-      tallies.length === 0 ? 0 : (fixedMs ?? Math.max(0, lastMs - fromMs)),
+      total(stats => stats.records),
+      total(stats => stats.bytes),
+      workerStats.length === 0 ? 0 : (fixedMs ?? Math.max(0, lastMs - fromMs)),
     ),
-    totalRecords: total(tally => tally.totalRecords),
-    totalBytes: total(tally => tally.totalBytes),
-    requests: total(tally => tally.requests),
-    throttledMs: total(tally => tally.throttledMs),
+    totalRecords: total(stats => stats.totalRecords),
+    totalBytes: total(stats => stats.totalBytes),
+    requests: total(stats => stats.requests),
+    throttledMs: total(stats => stats.throttledMs),
     errors,
     ...extra,
   }

@@ -16,11 +16,11 @@ import {
 } from './report.ts'
 import type { WorkShare } from './work.ts'
 
-const shares = (count: number, readTotal: BigInt64Array | null = null): WorkShare[] =>
-  Array.from({ length: count }, (_, index) => ({ index, count, readTotal }))
+const shares = (count: number, sharedReadCount: BigInt64Array | null = null): WorkShare[] =>
+  Array.from({ length: count }, (_, index) => ({ index, count, readTotal: sharedReadCount }))
 
-const sumRetries = (tallies: readonly { readonly retries: number }[]): number =>
-  tallies.reduce((total, { retries }) => total + retries, 0)
+const sumRetries = (workerStats: readonly { readonly retries: number }[]): number =>
+  workerStats.reduce((total, { retries }) => total + retries, 0)
 
 /**
  * Runs a producer load test against any Kafka cluster. An aborted test still resolves with its
@@ -33,19 +33,19 @@ export async function runProduce(options: ProduceOptions): Promise<ProduceReport
     options,
     shares(validated.workers).map(share => ({ kind: 'produce', share, options: validated })),
   ).run()
-  const tallies = result.outcomes.map(({ tally }) => tally)
+  const workerStats = result.outcomes.map(({ stats }) => stats)
   // At a fixed rate, the measurement lasts until the last record is acknowledged, however late that
   // is.
   const isFixed =
     validated.throughput === -1 && validated.numRecords === undefined && !result.aborted
   return {
     ...loadReport(
-      tallies,
+      workerStats,
       { cpuMs: result.cpuMs, aborted: result.aborted },
       isFixed ? validated.durationMs : undefined,
     ),
-    retries: sumRetries(tallies),
-    latency: summarizeLatency(tallies),
+    retries: sumRetries(workerStats),
+    latency: summarizeLatency(workerStats),
   }
 }
 
@@ -57,10 +57,10 @@ export async function runProduce(options: ProduceOptions): Promise<ProduceReport
 export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport> {
   const validated = checkConsume(options)
   const isShared = validated.workers > 1 && validated.numRecords !== undefined
-  const readTotal = isShared ? new BigInt64Array(new SharedArrayBuffer(8)) : null
+  const sharedReadCount = isShared ? new BigInt64Array(new SharedArrayBuffer(8)) : null
   const result = await new WorkerPool(
     options,
-    shares(validated.workers, readTotal).map(share => ({
+    shares(validated.workers, sharedReadCount).map(share => ({
       kind: 'consume',
       share,
       options: validated,
@@ -70,11 +70,11 @@ export async function runConsume(options: ConsumeOptions): Promise<ConsumeReport
       stopsTogether: validated.numRecords !== undefined,
     },
   ).run()
-  const tallies = result.outcomes.map(({ tally }) => tally)
-  const fromMs = Math.min(...tallies.map(tally => tally.fromMs))
-  const firstMs = Math.min(...tallies.map(tally => tally.firstMs ?? Infinity))
+  const workerStats = result.outcomes.map(({ stats }) => stats)
+  const fromMs = Math.min(...workerStats.map(stats => stats.windowStartMs))
+  const firstMs = Math.min(...workerStats.map(stats => stats.firstMs ?? Infinity))
   return {
-    ...loadReport(tallies, { cpuMs: result.cpuMs, aborted: result.aborted }),
+    ...loadReport(workerStats, { cpuMs: result.cpuMs, aborted: result.aborted }),
     firstRecordMs: Number.isFinite(firstMs) ? firstMs - fromMs : null,
     groupFormedMs: result.groupFormedMs,
   }
@@ -92,8 +92,8 @@ export async function runEndToEnd(options: EndToEndOptions): Promise<EndToEndRep
     options,
     shares(1).map(share => ({ kind: 'e2e', share, options: validated })),
   ).run()
-  const produced = result.outcomes.map(({ tally }) => tally)
-  const consumed = result.outcomes.flatMap(outcome => outcome.consumed ?? [])
+  const produced = result.outcomes.map(({ stats }) => stats)
+  const consumed = result.outcomes.flatMap(outcome => outcome.consumerStats ?? [])
   const extra = { cpuMs: result.cpuMs, aborted: result.aborted }
   return {
     ...loadReport(produced, extra),

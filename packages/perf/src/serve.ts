@@ -4,34 +4,34 @@
  */
 import type { MessagePort } from 'node:worker_threads'
 import { ClientError } from '@trimaran/client'
-import { ConsumeWork } from './consume-work.ts'
-import { EndToEndWork } from './end-to-end-work.ts'
-import type { CheckedConsume, CheckedEndToEnd, CheckedProduce } from './options.ts'
-import { ProduceWork } from './produce-work.ts'
-import { TransactionWork } from './transaction-work.ts'
-import type { WorkShare, Work, WorkCommand, WorkMessage } from './work.ts'
+import { ConsumerWorkload } from './consume-work.ts'
+import { EndToEndWorkload } from './end-to-end-work.ts'
+import type { ValidatedConsumeOptions, ValidatedEndToEndOptions, ValidatedProduceOptions } from './options.ts'
+import { ProducerWorkload } from './produce-work.ts'
+import { TransactionalWorkload } from './transaction-work.ts'
+import type { WorkShare, Workload, WorkerCommand, WorkerMessage } from './work.ts'
 
-export type Assignment = { readonly share: WorkShare } & (
-  | { readonly kind: 'produce'; readonly options: CheckedProduce }
-  | { readonly kind: 'consume'; readonly options: CheckedConsume }
-  | { readonly kind: 'e2e'; readonly options: CheckedEndToEnd }
+export type WorkerAssignment = { readonly share: WorkShare } & (
+  | { readonly kind: 'produce'; readonly options: ValidatedProduceOptions }
+  | { readonly kind: 'consume'; readonly options: ValidatedConsumeOptions }
+  | { readonly kind: 'e2e'; readonly options: ValidatedEndToEndOptions }
 )
 
 const tickMs = 1000
 
-function createWork(assignment: Assignment, post: (message: WorkMessage) => void): Work {
+function createWork(assignment: WorkerAssignment, post: (message: WorkerMessage) => void): Workload {
   const { share } = assignment
   switch (assignment.kind) {
     case 'produce':
       return assignment.options.transactions === undefined
-        ? new ProduceWork(assignment.options, share)
-        : new TransactionWork(assignment.options, assignment.options.transactions)
+        ? new ProducerWorkload(assignment.options, share)
+        : new TransactionalWorkload(assignment.options, assignment.options.transactions)
     case 'consume':
-      return new ConsumeWork(assignment.options, share, membership =>
+      return new ConsumerWorkload(assignment.options, share, membership =>
         post({ type: 'joined', membership }),
       )
     case 'e2e':
-      return new EndToEndWork(assignment.options, share)
+      return new EndToEndWorkload(assignment.options, share)
   }
 }
 
@@ -44,12 +44,12 @@ const cpuMs = (): number => {
   return (user + system) / 1000
 }
 
-export async function serve(port: MessagePort, assignment: Assignment): Promise<void> {
-  const post = (message: WorkMessage): void => port.postMessage(message)
+export async function runWorker(port: MessagePort, assignment: WorkerAssignment): Promise<void> {
+  const post = (message: WorkerMessage): void => port.postMessage(message)
   const work = createWork(assignment, post)
   const aborted = Promise.withResolvers<void>()
   const started = Promise.withResolvers<void>()
-  port.on('message', (command: WorkCommand) => {
+  port.on('message', (command: WorkerCommand) => {
     if (command === 'start') started.resolve()
     else if (command === 'sample') post({ type: 'sample', sample: work.sample() })
     else if (command === 'formed') work.onGroupFormed()

@@ -16,10 +16,10 @@ export interface ProgressSample {
  * The counters of one load generator thread. The measurement window is `[windowStartMs,
  * windowEndMs)`.
  */
-export class Tally {
+export class LoadStats {
   readonly latency = new LatencyHistogram()
-  fromMs = 0
-  untilMs = Infinity
+  windowStartMs = 0
+  windowEndMs = Infinity
   /** `records`, `bytes`, `firstMs` and `lastMs` cover only the measurement window. */
   records = 0
   bytes = 0
@@ -36,10 +36,10 @@ export class Tally {
   #latencySumMs = 0
   #latencyCount = 0
 
-  count(records: number, bytes: number, nowMs: number): void {
+  addRecords(records: number, bytes: number, nowMs: number): void {
     this.totalRecords += records
     this.totalBytes += bytes
-    if (nowMs < this.fromMs || nowMs >= this.untilMs) return
+    if (nowMs < this.windowStartMs || nowMs >= this.windowEndMs) return
     this.records += records
     this.bytes += bytes
     if (nowMs < this.firstMs) this.firstMs = nowMs
@@ -51,10 +51,10 @@ export class Tally {
     this.#latencySumMs += latencyMs * records
     this.#latencyCount += records
     if (latencyMs > this.#maxLatencyMs) this.#maxLatencyMs = latencyMs
-    if (atMs >= this.fromMs && atMs < this.untilMs) this.latency.record(latencyMs, records)
+    if (atMs >= this.windowStartMs && atMs < this.windowEndMs) this.latency.record(latencyMs, records)
   }
 
-  error(name: string): void {
+  countError(name: string): void {
     this.errors[name] = (this.errors[name] ?? 0) + 1
   }
 
@@ -70,7 +70,7 @@ export class Tally {
     }
   }
 
-  outcome(): TallyData {
+  snapshot(): LoadStatsSnapshot {
     const { records, bytes, totalRecords, totalBytes, requests, retries, throttledMs, errors } =
       this
     return {
@@ -83,7 +83,7 @@ export class Tally {
       throttledMs,
       errors,
       latency: this.latency.data(),
-      fromMs: performance.timeOrigin + Math.max(this.fromMs, 0),
+      windowStartMs: performance.timeOrigin + Math.max(this.windowStartMs, 0),
       firstMs: this.firstMs === Infinity ? null : performance.timeOrigin + this.firstMs,
       lastMs: performance.timeOrigin + this.lastMs,
     }
@@ -94,7 +94,7 @@ export class Tally {
  * The serializable form of `LoadStats`. Times are Unix times, since each thread's clock has its own
  * origin.
  */
-export interface TallyData {
+export interface LoadStatsSnapshot {
   readonly records: number
   readonly bytes: number
   readonly totalRecords: number
@@ -104,7 +104,7 @@ export interface TallyData {
   readonly throttledMs: number
   readonly errors: Readonly<Record<string, number>>
   readonly latency: HistogramData
-  readonly fromMs: number
+  readonly windowStartMs: number
   readonly firstMs: number | null
   readonly lastMs: number
 }

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TransactionalProducer } from '@trimaran/client'
-import { LoadCluster } from './load-cluster.ts'
-import type { CheckedProduce } from './options.ts'
+import { ClusterMetadataCache } from './load-cluster.ts'
+import type { ValidatedProduceOptions } from './options.ts'
 import { valuesForBatch, payloads } from './payload.ts'
-import { Tally, type ProgressSample } from './tally.ts'
-import type { Work, WorkOutcome } from './work.ts'
+import { LoadStats, type ProgressSample } from './tally.ts'
+import type { Workload, WorkloadResult } from './work.ts'
 
-type Transactions = NonNullable<CheckedProduce['transactions']>
+type Transactions = NonNullable<ValidatedProduceOptions['transactions']>
 
 /**
  * How long a stopped test may take to abort its transaction. After that, the transaction is left to
@@ -18,13 +18,13 @@ const abortMsMax = 2000
  * One transactional producer that writes to all partitions concurrently and commits at a fixed
  * interval.
  */
-export class TransactionWork implements Work {
+export class TransactionalWorkload implements Workload {
   readonly #completion = Promise.withResolvers<void>()
   readonly done = this.#completion.promise
-  readonly #tally = new Tally()
-  readonly #options: CheckedProduce
+  readonly #tally = new LoadStats()
+  readonly #options: ValidatedProduceOptions
   readonly #transactions: Transactions
-  readonly #cluster: LoadCluster
+  readonly #cluster: ClusterMetadataCache
   #producer: TransactionalProducer | null = null
   #values: readonly Buffer[] = []
   #partitions: readonly number[] = []
@@ -32,10 +32,10 @@ export class TransactionWork implements Work {
   #sentCount = 0
   #isStopped = false
 
-  constructor(options: CheckedProduce, transactions: Transactions) {
+  constructor(options: ValidatedProduceOptions, transactions: Transactions) {
     this.#options = options
     this.#transactions = transactions
-    this.#cluster = new LoadCluster(options)
+    this.#cluster = new ClusterMetadataCache(options)
     this.done.catch(() => {})
   }
 
@@ -43,7 +43,7 @@ export class TransactionWork implements Work {
     const { topic, partitions } = this.#options
     const { id, timeoutMs } = this.#transactions
     await this.#cluster.open([topic])
-    this.#partitions = this.#cluster.chosenPartitions(topic, partitions)
+    this.#partitions = this.#cluster.resolvePartitions(topic, partitions)
     this.#values = payloads(this.#options)
     this.#producer = await TransactionalProducer.open(this.#cluster.client, {
       ...this.#options,
@@ -55,13 +55,13 @@ export class TransactionWork implements Work {
   start(): void {
     if (this.#producer === null) return
     this.#startedMs = performance.now()
-    this.#tally.fromMs = this.#startedMs + this.#options.warmUpMs
-    this.#tally.untilMs = this.#tally.fromMs + (this.#options.durationMs ?? Infinity)
+    this.#tally.windowStartMs = this.#startedMs + this.#options.warmUpMs
+    this.#tally.windowEndMs = this.#tally.windowStartMs + (this.#options.durationMs ?? Infinity)
     this.#completion.resolve(this.#run(this.#producer))
   }
 
   get #recordsLeft(): number {
-    if (this.#isStopped || performance.now() >= this.#tally.untilMs) return 0
+    if (this.#isStopped || performance.now() >= this.#tally.windowEndMs) return 0
     return (this.#options.numRecords ?? Infinity) - this.#sentCount
   }
 
@@ -82,12 +82,12 @@ export class TransactionWork implements Work {
       const nowMs = performance.now()
       const left = this.#recordsLeft
       if (left === 0 || nowMs >= untilMs) return
-      const dueMs = throughput > 0 ? this.#startedMs + this.#sentCount * intervalMs : nowMs
-      if (dueMs > nowMs) {
-        await sleep(Math.min(dueMs, untilMs) - nowMs)
+      const scheduledMs = throughput > 0 ? this.#startedMs + this.#sentCount * intervalMs : nowMs
+      if (scheduledMs > nowMs) {
+        await sleep(Math.min(scheduledMs, untilMs) - nowMs)
         continue
       }
-      const scheduledCount = throughput > 0 ? Math.floor((nowMs - dueMs) / intervalMs) + 1 : left
+      const scheduledCount = throughput > 0 ? Math.floor((nowMs - scheduledMs) / intervalMs) + 1 : left
       const values = valuesForBatch(this.#values, this.#sentCount, batchBytes).slice(
         0,
         Math.min(scheduledCount, left),
@@ -101,8 +101,8 @@ export class TransactionWork implements Work {
       )
       const ackedMs = performance.now()
       for (const [index, { length }] of values.entries()) {
-        this.#tally.count(1, length, ackedMs)
-        this.#tally.recordLatency(ackedMs - dueMs - index * intervalMs, 1, ackedMs)
+        this.#tally.addRecords(1, length, ackedMs)
+        this.#tally.recordLatency(ackedMs - scheduledMs - index * intervalMs, 1, ackedMs)
       }
     }
   }
@@ -130,7 +130,7 @@ export class TransactionWork implements Work {
     await this.#cluster.client.close()
   }
 
-  outcome(): WorkOutcome {
-    return { tally: this.#tally.outcome(), consumed: null }
+  outcome(): WorkloadResult {
+    return { stats: this.#tally.snapshot(), consumerStats: null }
   }
 }

@@ -1,11 +1,11 @@
 import type { ClientProblem } from '@trimaran/client'
-import type { TallyData, ProgressSample } from './tally.ts'
+import type { LoadStatsSnapshot, ProgressSample } from './tally.ts'
 
 /**
  * The workload of one load generator thread. `WorkerPool` opens all of them, then starts them
  * together.
  */
-export interface Work {
+export interface Workload {
   open(): Promise<void>
   start(): void
   /** Stops sending new requests. */
@@ -18,13 +18,13 @@ export interface Work {
   /** Resolves when the work is complete, and rejects on a fatal error. */
   readonly done: Promise<void>
   close(): Promise<void>
-  outcome(): WorkOutcome
+  outcome(): WorkloadResult
 }
 
-export interface WorkOutcome {
-  readonly tally: TallyData
+export interface WorkloadResult {
+  readonly stats: LoadStatsSnapshot
   /** The consumer-side counters of an end-to-end test, otherwise null. */
-  readonly consumed: TallyData | null
+  readonly consumerStats: LoadStatsSnapshot | null
 }
 
 /** Reports that a group member has joined a generation, and how many partitions it was assigned. */
@@ -36,26 +36,26 @@ export interface Membership {
   readonly atMs: number
 }
 
-export type WorkMessage =
+export type WorkerMessage =
   | { readonly type: 'ready' }
   | { readonly type: 'sample'; readonly sample: ProgressSample }
   | { readonly type: 'joined'; readonly membership: Membership }
   | { readonly type: 'failed'; readonly message: string; readonly problem: ClientProblem | null }
   | {
       readonly type: 'done'
-      readonly outcome: WorkOutcome
+      readonly outcome: WorkloadResult
       readonly sample: ProgressSample
       readonly cpuMs: number
     }
 
-export type WorkCommand = 'start' | 'sample' | 'formed' | 'stop' | 'abort'
+export type WorkerCommand = 'start' | 'sample' | 'formed' | 'stop' | 'abort'
 
 /** Identifies a thread's share of the work: `index` out of `count`. */
 export interface WorkShare {
   readonly index: number
   readonly count: number
   /** The number of records that all threads have read, or null if this thread counts alone. */
-  readonly readTotal: BigInt64Array | null
+  readonly sharedReadCount: BigInt64Array | null
 }
 
 export const assignedIndexes = (total: number, { index, count }: WorkShare): number[] =>

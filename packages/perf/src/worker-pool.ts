@@ -4,15 +4,15 @@ import { ClientError } from '@trimaran/client'
 import type { LoadOptions } from './options.ts'
 import { computeThroughput } from './report.ts'
 import type { ProgressSample } from './tally.ts'
-import type { Assignment } from './serve.ts'
-import type { Membership, WorkCommand, WorkMessage, WorkOutcome } from './work.ts'
+import type { WorkerAssignment } from './serve.ts'
+import type { Membership, WorkerCommand, WorkerMessage, WorkloadResult } from './work.ts'
 
 const progressMs = 1000
 /** How long a worker has to close its sockets and leave its group before it is terminated. */
 const shutdownTimeoutMs = 2000
 
 export interface WorkerPoolResult {
-  readonly outcomes: readonly WorkOutcome[]
+  readonly outcomes: readonly WorkloadResult[]
   readonly cpuMs: number
   readonly aborted: boolean
   readonly groupFormedMs: number | null
@@ -36,7 +36,7 @@ interface Thread {
 export class WorkerPool {
   readonly #options: LoadOptions
   readonly #threads: readonly Thread[]
-  readonly #outcomes: WorkOutcome[] = []
+  readonly #outcomes: WorkloadResult[] = []
   readonly #memberships = new Map<number, Membership>()
   readonly #members: number
   readonly #stopsTogether: boolean
@@ -47,7 +47,7 @@ export class WorkerPool {
 
   constructor(
     options: LoadOptions,
-    assignments: readonly Assignment[],
+    assignments: readonly WorkerAssignment[],
     group: { readonly members: number; readonly stopsTogether: boolean } = {
       members: 0,
       stopsTogether: false,
@@ -59,7 +59,7 @@ export class WorkerPool {
     this.#threads = assignments.map(assignment => this.#spawnThread(assignment))
   }
 
-  #spawnThread(assignment: Assignment): Thread {
+  #spawnThread(assignment: WorkerAssignment): Thread {
     const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'worker')), {
       workerData: assignment,
       execArgv: [],
@@ -80,13 +80,13 @@ export class WorkerPool {
       thread.ready.reject(error)
       thread.done.reject(error)
     }
-    worker.on('message', (message: WorkMessage) => this.#onMessage(thread, message, fail))
+    worker.on('message', (message: WorkerMessage) => this.#onMessage(thread, message, fail))
     worker.on('error', error => fail(error instanceof Error ? error : new Error(String(error))))
     worker.on('exit', () => fail(new Error('a load generator thread exited unexpectedly')))
     return thread
   }
 
-  #onMessage(thread: Thread, message: WorkMessage, fail: (error: Error) => void): void {
+  #onMessage(thread: Thread, message: WorkerMessage, fail: (error: Error) => void): void {
     switch (message.type) {
       case 'ready':
         thread.ready.resolve()
@@ -133,7 +133,7 @@ export class WorkerPool {
     this.#notifyAll('formed')
   }
 
-  #notifyAll(command: WorkCommand): void {
+  #notifyAll(command: WorkerCommand): void {
     for (const { worker } of this.#threads) worker.postMessage(command)
   }
 
@@ -189,7 +189,7 @@ export class WorkerPool {
       for (const thread of this.#threads) {
         if (thread.isDone || thread.isSamplePending) continue
         thread.isSamplePending = true
-        thread.worker.postMessage('sample' satisfies WorkCommand)
+        thread.worker.postMessage('sample' satisfies WorkerCommand)
       }
     }, progressMs)
   }

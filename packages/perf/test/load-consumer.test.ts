@@ -3,23 +3,23 @@ import { apis } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { earliest, listOffsets } from '@trimaran/client'
 import { FetchParser, type FetchPosition } from '../src/fetch-format.ts'
-import { LoadCluster } from '../src/load-cluster.ts'
+import { ClusterMetadataCache } from '../src/load-cluster.ts'
 import { LoadConsumer, type ConsumerContext } from '../src/load-consumer.ts'
 import { runProduce } from '../src/index.ts'
 
 const version = 12
 const topic = 'orders'
 let cluster: Cluster
-let load: LoadCluster
+let load: ClusterMetadataCache
 
 beforeAll(async () => {
   cluster = await startCluster({ nodes: 1 })
   const { bootstrapServers } = cluster
   await cluster.createTopic({ name: topic, partitions: 1 })
   await runProduce({ bootstrapServers, topic, recordSizeBytes: 100, numRecords: 1000 })
-  load = new LoadCluster({ bootstrapServers, clientId: 'reader' })
+  load = new ClusterMetadataCache({ bootstrapServers, clientId: 'reader' })
   await load.open([topic])
-  const leader = await load.client.broker(load.layout(topic).leaders.get(0) ?? -1)
+  const leader = await load.client.broker(load.topicLeaders(topic).leaders.get(0) ?? -1)
   const partitions = [{ partitionIndex: 0, offset: 900 }]
   await leader.request(apis.deleteRecords, {
     topics: [{ name: topic, partitions }],
@@ -46,7 +46,7 @@ async function readFromZero(host: Partial<ConsumerContext>) {
   const consumer = new LoadConsumer(
     { version, clientId: 'reader', ...limits },
     {
-      layout: name => load.layout(name),
+      topicLeaders: name => load.topicLeaders(name),
       refresh: () => load.refresh(),
       onFatal: reject,
       onRead: count => {

@@ -25,7 +25,7 @@ function random(seed: number): () => number {
 
 const whole = (batch: PreparedBatch, sequence: number): Uint8Array => {
   const bytes = new Uint8Array(batch.sizeBytes)
-  const headEnd = batch.writeHead(bytes, 0, sequence)
+  const headEnd = batch.writeHeader(bytes, 0, sequence)
   bytes.set(batch.body, headEnd)
   return bytes
 }

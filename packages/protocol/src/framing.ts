@@ -10,7 +10,7 @@ export const responseBytesMax = 256 * 1024 * 1024
  */
 const preallocateAfterBytes = 16 * 1024
 
-export const tlsOnPlaintext = 'a TLS handshake on a plaintext listener'
+export const tlsOnPlaintextMessage = 'a TLS handshake on a plaintext listener'
 
 /**
  * The input is not a Kafka frame, so the connection must be closed. `message` gives the reason for
@@ -181,7 +181,7 @@ export class FrameReader {
   }
 
   #describe(head: Buffer, size: number): string {
-    if (head[0] === 0x16 && head[1] === 3) return tlsOnPlaintext
+    if (head[0] === 0x16 && head[1] === 3) return tlsOnPlaintextMessage
     if (httpMethods.has(head.toString('latin1'))) return 'an HTTP request on a Kafka listener'
     if (size <= 0) return `a request of ${size} bytes`
     return `a request of ${size} bytes; ${this.#limitKey} is ${this.#frameBytesMax}`

@@ -221,7 +221,7 @@ export class Writer {
   /**
    * Returns the output as a single array of exactly its size, so that no larger buffer is retained.
    */
-  finishOne(): Uint8Array {
+  finishAsBytes(): Uint8Array {
     const result = new Uint8Array(this.sizeBytes)
     let position = 0
     for (const chunk of this.finish()) {

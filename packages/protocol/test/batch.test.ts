@@ -14,8 +14,8 @@ import {
   forEachBatch,
   readBatchHeader,
   sequenceAfter,
-  stampAppendTime,
-  stampBatch,
+  setLogAppendTime,
+  assignOffsetAndEpoch,
   verifyBatchCrc,
 } from '../src/index.ts'
 
@@ -154,7 +154,7 @@ describe('encodeBatch and decodeBatch', () => {
 describe('in place', () => {
   test('stamping offset and leader epoch leaves the checksum right', () => {
     const bytes = encodeBatch({ records })
-    stampBatch(bytes, 0, 5_000_000_000, 9)
+    assignOffsetAndEpoch(bytes, 0, 5_000_000_000, 9)
     expect(batchBaseOffset(bytes, 0)).toBe(5_000_000_000)
     expect(readBatchHeader(bytes, 0)).toMatchObject({
       partitionLeaderEpoch: 9,
@@ -165,7 +165,7 @@ describe('in place', () => {
 
   test('append time is one time for all records, and the checksum is renewed', () => {
     const bytes = encodeBatch({ records })
-    stampAppendTime(bytes, 0, nowMs + 77)
+    setLogAppendTime(bytes, 0, nowMs + 77)
     expect(verifyBatchCrc(bytes, 0, bytes.length)).toBe(true)
     expect(decodeBatch(bytes).records.map(record => record.timestampMs)).toEqual([
       nowMs + 77,

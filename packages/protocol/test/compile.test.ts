@@ -58,7 +58,7 @@ function encode(
 ) {
   const writer = new Writer()
   codecOf(sample, version).encode(writer, value)
-  return Uint8Array.from(writer.finishOne())
+  return Uint8Array.from(writer.finishAsBytes())
 }
 
 const decode = (version: number, bytesOf: Uint8Array) =>

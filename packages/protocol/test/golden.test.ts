@@ -273,5 +273,5 @@ describe('nullable structs', () => {
 function encoded(encode: (writer: Writer) => void): string {
   const writer = new Writer()
   encode(writer)
-  return Buffer.from(writer.finishOne()).toString('hex')
+  return Buffer.from(writer.finishAsBytes()).toString('hex')
 }

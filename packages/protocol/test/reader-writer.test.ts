@@ -4,7 +4,7 @@ import { ProtocolError, Reader, Writer } from '../src/index.ts'
 function written(write: (writer: Writer) => void): Uint8Array {
   const writer = new Writer()
   write(writer)
-  return Uint8Array.from(writer.finishOne())
+  return Uint8Array.from(writer.finishAsBytes())
 }
 
 const read = <T>(bytes: ArrayLike<number>, of: (reader: Reader) => T): T =>

@@ -2,8 +2,8 @@ import zlib from 'node:zlib'
 import { Prng } from '@trimaran/common'
 import { describe, expect, test } from 'vitest'
 import { OutputTooLargeError, ProtocolError } from '../src/errors.ts'
-import { compress, decompress, decompressByFunctions } from '../src/records/compression.ts'
-import { hasDecoder } from '../src/records/zlib-decoder.ts'
+import { compress, decompress, decompressWithPublicApi } from '../src/records/compression.ts'
+import { canUseZlibHandle } from '../src/records/zlib-decoder.ts'
 import { frameCorpus } from './frame-corpus.ts'
 
 const MiB = 1024 * 1024
@@ -20,7 +20,7 @@ function outcomeOf(unpack: () => Uint8Array): string {
 }
 
 test('the Node of the repository has the decoder', () => {
-  expect(hasDecoder).toBe(true)
+  expect(canUseZlibHandle).toBe(true)
 })
 
 describe.each(['gzip', 'zstd'] as const)('%s', codec => {
@@ -39,7 +39,7 @@ describe.each(['gzip', 'zstd'] as const)('%s', codec => {
   test('the fallback accepts and rejects the same frames', () => {
     for (const { name, batch } of frameCorpus().filter(each => each.name.startsWith(codec))) {
       const data = batch.subarray(61)
-      expect([name, outcomeOf(() => decompressByFunctions(codec, data, MiB))]).toEqual([
+      expect([name, outcomeOf(() => decompressWithPublicApi(codec, data, MiB))]).toEqual([
         name,
         outcomeOf(() => decompress(codec, data, MiB)),
       ])
@@ -67,7 +67,7 @@ describe.each(['gzip', 'zstd'] as const)('%s', codec => {
       const outcome = outcomeOf(() => decompress(codec, packed, MiB, true))
       expect([round, outcome]).toEqual([
         round,
-        outcomeOf(() => decompressByFunctions(codec, packed, MiB)),
+        outcomeOf(() => decompressWithPublicApi(codec, packed, MiB)),
       ])
       expect(Buffer.compare(decompress(codec, whole, MiB, true), content)).toBe(0)
       outcomes.add(outcome)
@@ -93,6 +93,6 @@ test('a zstd frame whose window is too large for consumers is rejected, however 
     return frame
   }
   expect(decompress('zstd', frameOf(27), MiB, true)).toHaveLength(100_000)
-  expect(() => decompressByFunctions('zstd', frameOf(28), MiB)).toThrow(ProtocolError)
+  expect(() => decompressWithPublicApi('zstd', frameOf(28), MiB)).toThrow(ProtocolError)
   expect(() => decompress('zstd', frameOf(28), MiB, true)).toThrow(ProtocolError)
 })

@@ -56,7 +56,7 @@ export class LeaderObserver {
   #recordLoss(q: Quorum, input: Input, before: Role): void {
     const leader = this.#leader
     if (leader === null) return
-    if (input.kind === 'peerGone' && input.nodeId === leader.id) {
+    if (input.kind === 'peerDisconnected' && input.nodeId === leader.id) {
       this.#loss ??= { reason: 'linkBroken', atMs: q.nowMs }
     } else if (input.kind === 'peerUnresponsive' && input.nodeId === leader.id) {
       this.#loss ??= { reason: 'silent', atMs: leader.lastContactMs }
@@ -91,7 +91,7 @@ export class LeaderObserver {
 function resignationFacts(q: Quorum, leaderRole: Leader): Resignation {
   const isUnresponsive = (id: NodeId): boolean =>
     q.nowMs - (leaderRole.replicas.get(id)?.lastFetchMs ?? -Infinity) >= q.config.fetchTimeoutMs
-  const reason = q.isLeaving
+  const reason = q.isStopping
     ? 'stopping'
     : q.role.kind !== 'resigned'
       ? 'deposed'
@@ -106,7 +106,7 @@ function resignationFacts(q: Quorum, leaderRole: Leader): Resignation {
  * reports the control entries before it, every committed change is reported exactly once, even
  * across leader changes.
  */
-export function changesAtEnd(q: Quorum, election: WonElection | null): QuorumChange[] {
+export function trailingControlChanges(q: Quorum, election: WonElection | null): QuorumChange[] {
   const { log } = q
   const changes: QuorumChange[] = []
   for (let offset = log.endOffset - 1; offset >= log.startOffset; offset--) {

@@ -11,7 +11,7 @@ import type {
   VoterChange,
   VoterChangeError,
 } from '@trimaran/common'
-import { changesAtEnd, LeaderObserver } from './causes.ts'
+import { trailingControlChanges, LeaderObserver } from './causes.ts'
 import type { Effects, Envelope, Input, Notice } from './effects.ts'
 import type { HistoryName } from './history-name.ts'
 import { isBootstrapping } from './history.ts'
@@ -165,8 +165,8 @@ export class RaftDriver {
     this.#step({ kind: 'message', from, message })
   }
 
-  peerGone(nodeId: NodeId): void {
-    this.#step({ kind: 'peerGone', nodeId })
+  peerDisconnected(nodeId: NodeId): void {
+    this.#step({ kind: 'peerDisconnected', nodeId })
   }
 
   peerUnresponsive(nodeId: NodeId): void {
@@ -186,12 +186,12 @@ export class RaftDriver {
    * A DNS lookup of the peer's or this node's host name is in progress. Call this repeatedly until
    * it finishes.
    */
-  lookingUp(nodeId: NodeId): void {
-    this.#step({ kind: 'lookingUp', nodeId })
+  dnsLookupPending(nodeId: NodeId): void {
+    this.#step({ kind: 'dnsLookupPending', nodeId })
   }
 
   /** Reports progress of a large message: a part was received from the peer or delivered to it. */
-  messageMoved(nodeId: NodeId, direction: 'incoming' | 'outgoing'): void {
+  messageProgressed(nodeId: NodeId, direction: 'incoming' | 'outgoing'): void {
     this.#step({ kind: direction === 'incoming' ? 'partReceived' : 'partDelivered', nodeId })
   }
 
@@ -318,8 +318,8 @@ export class RaftDriver {
   }
 
   /** The changes made by the control entries after the last proposal in the log. */
-  changesAtEnd(): readonly QuorumChange[] {
-    return changesAtEnd(this.#raft.state, this.#observer.election)
+  trailingControlChanges(): readonly QuorumChange[] {
+    return trailingControlChanges(this.#raft.state, this.#observer.election)
   }
 
   /** Tests and tools may read the core, but must not change its state. */
@@ -507,7 +507,7 @@ export class RaftDriver {
     const statusKey = this.#historyStatusKey
     if (statusKey === this.#lastHistoryStatusKey) return
     this.#lastHistoryStatusKey = statusKey
-    listener.problemChanged?.()
+    listener.historyStatusChanged?.()
   }
 
   #replicas(): readonly ReplicaStatus[] {

@@ -15,7 +15,7 @@ export type Input =
   /** This write and all earlier ones are durable. */
   | { readonly kind: 'persisted'; readonly writeId: number }
   /** The connection to the peer broke. */
-  | { readonly kind: 'peerGone'; readonly nodeId: NodeId }
+  | { readonly kind: 'peerDisconnected'; readonly nodeId: NodeId }
   /**
    * The peer has been unresponsive for much longer than usual, although its connection is still
    * open.
@@ -25,7 +25,7 @@ export type Input =
   /** The peer rejected the connection because it has a different cluster id. */
   | { readonly kind: 'peerOfOtherCluster'; readonly nodeId: NodeId }
   /** The first DNS lookup of this node's or a peer's host name is in progress. */
-  | { readonly kind: 'lookingUp'; readonly nodeId: NodeId }
+  | { readonly kind: 'dnsLookupPending'; readonly nodeId: NodeId }
   /** Part of a large message was received from the peer or delivered to it. */
   | { readonly kind: 'partReceived' | 'partDelivered'; readonly nodeId: NodeId }
   | { readonly kind: 'saveSnapshot'; readonly state: Uint8Array; readonly endOffset: Offset }

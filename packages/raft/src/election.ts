@@ -1,7 +1,7 @@
 import type { NodeId } from '@trimaran/common'
 import { compareLogs } from './history-name.ts'
 import { mustDelayBootstrap } from './history.ts'
-import { preVoteDeferralMs, lostElectionBackoffMs, rejectedRoundMs, staggerMs } from './limits.ts'
+import { preVoteDeferralMs, lostElectionBackoffMs, electionWaitAfterRejectionMs, electionJitterMs } from './limits.ts'
 import type { Message, MessageBody } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import {
@@ -10,7 +10,7 @@ import {
   becomeLeader,
   becomeProspective,
   becomeUnattached,
-  runAsSuccessor,
+  scheduleSuccessorElection,
 } from './transitions.ts'
 
 /**
@@ -67,7 +67,7 @@ export function onVoteResponse(q: Quorum, from: NodeId, response: VoteResponse):
     return
   }
   role.rejected.add(from)
-  const waitMs = canStillWin(q, role) ? rejectedRoundMs + q.backoffMs() : q.backoffMs()
+  const waitMs = canStillWin(q, role) ? electionWaitAfterRejectionMs + q.backoffMs() : q.backoffMs()
   role.roundEndsAtMs = Math.min(role.roundEndsAtMs, q.nowMs + waitMs)
 }
 
@@ -89,10 +89,10 @@ export function onEndQuorumEpoch(q: Quorum, from: NodeId, message: EndQuorumEpoc
   if (role.kind === 'leader' || role.kind === 'candidate' || role.kind === 'resigned') return
   if (q.leaderOfEpoch !== null && q.leaderOfEpoch !== from) return
   q.leaderOfEpoch = from
-  runAsSuccessor(q, message.preferredSuccessors)
+  scheduleSuccessorElection(q, message.preferredSuccessors)
 }
 
-export function onPeerGone(q: Quorum, nodeId: NodeId): void {
+export function onPeerDisconnected(q: Quorum, nodeId: NodeId): void {
   q.connected.delete(nodeId)
   onPeerLost(q, nodeId)
 }
@@ -107,7 +107,7 @@ export function onPeerLost(q: Quorum, nodeId: NodeId): void {
   if (role.kind === 'follower' && role.leaderId === nodeId) {
     if (!q.mayStartElection) becomeUnattached(q)
     else {
-      const soonMs = q.nowMs + q.random.between(staggerMs.min, staggerMs.max)
+      const soonMs = q.nowMs + q.random.between(electionJitterMs.min, electionJitterMs.max)
       role.timesOutAtMs = Math.min(role.timesOutAtMs, soonMs)
     }
   } else if (role.kind === 'prospective' || role.kind === 'candidate') {

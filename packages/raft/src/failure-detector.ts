@@ -5,13 +5,13 @@
  * protects records with acks=1.
  */
 import type { NodeId } from '@trimaran/common'
-import { parkedFetchMaxMs } from './limits.ts'
+import { fetchWaitMaxMs } from './limits.ts'
 
 /**
  * A peer is probed after this long without a message. An idle leader responds to each fetch within
  * `fetchWaitMaxMs`, so a healthy connection is never probed.
  */
-const probeAfterMs = 1.5 * parkedFetchMaxMs
+const probeAfterMs = 1.5 * fetchWaitMaxMs
 /**
  * Gives a probe another `probeAfterMs` to get a response, which covers a long GC pause and three
  * lost packets.
@@ -34,9 +34,9 @@ const gapsMax = 8
 
 export interface Suspicion {
   /** When the last message from the peer arrived, in monotonic time. */
-  readonly sinceMs: number
+  readonly lastContactMs: number
   /** The timeout that the peer exceeded. */
-  readonly patienceMs: number
+  readonly timeoutMs: number
 }
 
 /** The longest recent gaps between messages. Each decays exponentially with age. */
@@ -114,7 +114,7 @@ export class FailureDetector {
     return this.#suspects.delete(nodeId)
   }
 
-  gone(nodeId: NodeId): void {
+  markDisconnected(nodeId: NodeId): void {
     const peer = this.#peers.get(nodeId)
     if (peer !== undefined) peer.state = 'disconnected'
   }
@@ -172,10 +172,10 @@ export class FailureDetector {
     for (const [nodeId, peer] of this.#peers) {
       if (peer.state !== 'probed') continue
       const typicalMs = Math.max(peer.recentGaps.typicalMs(nowMs), this.#pauses.typicalMs(nowMs))
-      const patienceMs = Math.round(Math.max(suspicionTimeoutMinMs, timeoutFactor * typicalMs))
-      if (runningMs - peer.gapStartMs < patienceMs) continue
+      const timeoutMs = Math.round(Math.max(suspicionTimeoutMinMs, timeoutFactor * typicalMs))
+      if (runningMs - peer.gapStartMs < timeoutMs) continue
       peer.state = 'suspected'
-      this.#suspects.set(nodeId, { sinceMs: peer.lastContactMs, patienceMs })
+      this.#suspects.set(nodeId, { lastContactMs: peer.lastContactMs, timeoutMs })
       suspected.push(nodeId)
     }
     return suspected

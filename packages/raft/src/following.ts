@@ -3,7 +3,7 @@ import { withdrawToKeepCommitted } from './history.ts'
 import { entryOverheadBytes, leaderQueryBackoffMs, lostElectionBackoffMs } from './limits.ts'
 import type { Message, MessageBody, SnapshotId } from './messages.ts'
 import type { Quorum } from './quorum.ts'
-import { parkedFetchMs } from './replication.ts'
+import { fetchWaitMs } from './replication.ts'
 import type { Follower } from './roles.ts'
 import { becomeProspective, becomeUnattached } from './transitions.ts'
 
@@ -67,7 +67,7 @@ export function onPartReceived(q: Quorum, from: NodeId): void {
   role.timesOutAtMs = Math.max(role.timesOutAtMs, q.nowMs + role.timeoutMs)
   role.nextFetchAtMs = Math.max(
     role.nextFetchAtMs,
-    q.nowMs + role.timeoutMs - parkedFetchMs(q.config),
+    q.nowMs + role.timeoutMs - fetchWaitMs(q.config),
   )
 }
 
@@ -100,7 +100,7 @@ export function fetchIfDue(q: Quorum): void {
  * timeout.
  */
 const fetchRetryMs = (q: Quorum): number =>
-  Math.min(2 * parkedFetchMs(q.config), q.config.fetchTimeoutMs / 2)
+  Math.min(2 * fetchWaitMs(q.config), q.config.fetchTimeoutMs / 2)
 
 function appendEntries(q: Quorum, role: Follower, response: FetchResponse): void {
   const { baseOffset, entries } = response

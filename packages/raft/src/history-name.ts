@@ -13,7 +13,7 @@ export type HistoryName = string
  * The ID of a history bootstrapped with metadata format 1, which had no IDs. It sorts before all
  * others.
  */
-export const unnamedHistory: HistoryName = '0_unnamed'
+export const legacyHistoryId: HistoryName = '0_unnamed'
 
 export interface LogEnd {
   readonly lastEpoch: QuorumEpoch
@@ -24,7 +24,7 @@ export interface LogEnd {
  * Builds the history ID after a quorum recovery. `part` is a newly generated ID, and `end` is the
  * end of the surviving log.
  */
-export const recoveredName = (previous: HistoryName, part: HistoryName, end: LogEnd): HistoryName =>
+export const historyIdAfterRecovery = (previous: HistoryName, part: HistoryName, end: LogEnd): HistoryName =>
   `${previous}.${part}+${end.lastEpoch}+${end.endOffset}`
 
 /** True if `name` descends from `previous` through one or more quorum recoveries. */
@@ -33,7 +33,7 @@ export const descendsFrom = (name: HistoryName, previous: HistoryName): boolean 
 
 export const isRecoveredHistory = (name: HistoryName): boolean => name.includes('.')
 
-export const shareBootstrap = (a: HistoryName, b: HistoryName): boolean =>
+export const haveSameBootstrap = (a: HistoryName, b: HistoryName): boolean =>
   a.split('.', 1)[0] === b.split('.', 1)[0]
 
 /** Raft §5.4.1: the log with the later last epoch is more up to date, then the longer one. */

@@ -5,8 +5,8 @@ import {
   type HistoryName,
   hasEntriesDroppedByRecovery,
   takesPrecedence,
-  shareBootstrap,
-  unnamedHistory,
+  haveSameBootstrap,
+  legacyHistoryId,
 } from './history-name.ts'
 import type { Message } from './messages.ts'
 import type { Quorum, Withdrawal } from './quorum.ts'
@@ -28,19 +28,19 @@ import { becomeResigned, becomeUnattached } from './transitions.ts'
  * startup.
  */
 export function checkStore(q: Quorum): void {
-  const { recorded } = q.config
-  if (recorded === null) return
-  const isRecovered = q.history !== null && descendsFrom(q.history, recorded.history ?? q.history)
+  const { externalCheckpoint } = q.config
+  if (externalCheckpoint === null) return
+  const isRecovered = q.history !== null && descendsFrom(q.history, externalCheckpoint.history ?? q.history)
   if (isRecovered) return
   const isBehind =
-    q.epoch < recorded.epoch ||
-    q.log.endOffset < recorded.committedOffset ||
-    (q.history === null ? q.log.endOffset === 0 : q.history !== (recorded.history ?? q.history))
+    q.epoch < externalCheckpoint.epoch ||
+    q.log.endOffset < externalCheckpoint.committedOffset ||
+    (q.history === null ? q.log.endOffset === 0 : q.history !== (externalCheckpoint.history ?? q.history))
   // The store has lost a vote or acknowledged entries, so the node must not keep its voter
   // identity.
   if (isBehind) q.renewDirectoryId()
-  else q.knownCommittedOffset = recorded.committedOffset
-  if (q.history === null && recorded.history !== null) join(q, recorded.history)
+  else q.knownCommittedOffset = externalCheckpoint.committedOffset
+  if (q.history === null && externalCheckpoint.history !== null) join(q, externalCheckpoint.history)
 }
 
 /**
@@ -91,11 +91,11 @@ function mustYield(
   from: NodeId,
   localHistory: HistoryName,
   peerHistory: HistoryName,
-  { knowsReceiver }: Message,
+  { isReceiverKnownVoter }: Message,
 ): boolean {
   const isConclusive =
-    !shareBootstrap(localHistory, peerHistory) && knowsReceiver !== q.hasKnownVoter(from)
-  return isConclusive ? knowsReceiver : takesPrecedence(peerHistory, localHistory)
+    !haveSameBootstrap(localHistory, peerHistory) && isReceiverKnownVoter !== q.hasKnownVoter(from)
+  return isConclusive ? isReceiverKnownVoter : takesPrecedence(peerHistory, localHistory)
 }
 
 /**
@@ -138,7 +138,7 @@ function forgetLeader(q: Quorum): void {
 
 /** Withdraws the node from the quorum until it is restarted, leaving its log untouched. */
 function withdraw(q: Quorum, withdrawal: Withdrawal): void {
-  q.isLeaving = true
+  q.isStopping = true
   if (q.role.kind === 'leader') becomeResigned(q)
   q.withdrawal = withdrawal
   q.become({
@@ -154,7 +154,7 @@ function withdraw(q: Quorum, withdrawal: Withdrawal): void {
  * were restored from a backup. This log may be the last copy of those entries.
  */
 export function withdrawToKeepCommitted(q: Quorum, leaderId: NodeId): void {
-  const history = q.history ?? unnamedHistory
+  const history = q.history ?? legacyHistoryId
   withdraw(q, { cause: 'committedEntriesLost', peer: leaderId, history })
 }
 
@@ -182,10 +182,10 @@ export function onPeerOfOtherCluster(q: Quorum, nodeId: NodeId): void {
  * may belong to an existing quorum. A sole voter waits for others to dial it, and assumes that they
  * need as long to resolve its name as it does.
  */
-export function onLookingUp(q: Quorum, nodeId: NodeId): void {
+export function onDnsLookupPending(q: Quorum, nodeId: NodeId): void {
   const { role, config } = q
   if (!isBootstrapping(q)) return
   if (q.peers.includes(nodeId)) q.bootstrapDeadlineMs = q.nowMs + q.limits.bootstrapWaitMs
-  else if (q.peers.length === 0 && role.kind === 'unattached' && config.foundingDelayMs > 0)
-    role.electionAtMs = Math.max(role.electionAtMs, q.nowMs + 2 * config.foundingDelayMs)
+  else if (q.peers.length === 0 && role.kind === 'unattached' && config.bootstrapDelayMs > 0)
+    role.electionAtMs = Math.max(role.electionAtMs, q.nowMs + 2 * config.bootstrapDelayMs)
 }

@@ -48,7 +48,7 @@ export const entryOverheadBytes = 32
 /**
  * How long a snapshot download can delay the leader's next snapshot: 1 GiB at 10 MB/s, rounded up.
  */
-export const snapshotHoldMaxMs = 120_000
+export const snapshotDeferralMaxMs = 120_000
 
 /**
  * A snapshot is held entirely in memory: 1,000,000 partitions at about 500 bytes of state each,
@@ -63,7 +63,7 @@ export const observerSessionMs = 300_000
  * How long the leader may delay a fetch for which it has nothing new, as in Kafka. The wait is also
  * capped at a quarter of the fetch timeout.
  */
-export const parkedFetchMaxMs = 500
+export const fetchWaitMaxMs = 500
 
 /**
  * A leader resigns if a majority has not fetched from it for this many fetch timeouts (KIP-595).
@@ -74,13 +74,13 @@ export const checkQuorumFactor = 1.5
  * After startup, a voter without a leader starts an election after a random delay in this range.
  * A sole voter waits for the minimum.
  */
-export const coldStartMs = { min: 30, max: 120 } as const
+export const startupElectionDelayMs = { min: 30, max: 120 } as const
 
 /**
  * Random delay that keeps followers from starting elections simultaneously when they lose the
  * leader's connection.
  */
-export const staggerMs = { min: 0, max: 30 } as const
+export const electionJitterMs = { min: 0, max: 30 } as const
 
 /**
  * Backoff after a lost election. The range doubles with each further loss, up to
@@ -92,7 +92,7 @@ export const lostElectionBackoffMs = { min: 20, max: 80 } as const
  * How long an election continues after a rejection. It can still be won, but waiting a full
  * election timeout for unresponsive voters is pointless.
  */
-export const rejectedRoundMs = 100
+export const electionWaitAfterRejectionMs = 100
 
 /**
  * After granting a pre-vote, a node delays its own election by this long, so that the requester can
@@ -104,7 +104,7 @@ export const preVoteDeferralMs = { min: 50, max: 100 } as const
  * The delay between the election attempts of a resigned leader's preferred successors, long enough
  * for one election to complete.
  */
-export const successorStepMs = 50
+export const successorBackoffMs = 50
 
 /**
  * Initial backoff of an observer that is looking for the leader. It doubles up to

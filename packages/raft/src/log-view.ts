@@ -6,7 +6,7 @@ import {
   type QuorumEpoch,
   type Uuid,
 } from '@trimaran/common'
-import { type HistoryName, unnamedHistory } from './history-name.ts'
+import { type HistoryName, legacyHistoryId } from './history-name.ts'
 import type { Entry, SnapshotId } from './messages.ts'
 import { entryOverheadBytes } from './limits.ts'
 import { decodeLeaderChange, type LeaderChange } from './voters.ts'
@@ -64,7 +64,7 @@ export class LogView {
    */
   get proposedHistory(): HistoryName | null {
     if (this.lastEpoch === 0) return null
-    return this.#epochStarts.find(({ epoch }) => epoch > 0)?.change?.history ?? unnamedHistory
+    return this.#epochStarts.find(({ epoch }) => epoch > 0)?.change?.history ?? legacyHistoryId
   }
 
   /** The incarnation id of the epoch's leader, or null if this log does not record it. */
@@ -133,8 +133,8 @@ export class LogView {
    */
   endOffsetForEpoch(epoch: QuorumEpoch): SnapshotId | null {
     let endOffset = this.endOffset
-    for (let at = this.#epochStarts.length - 1; at >= 0; at--) {
-      const start = this.#epochStarts[at] as EpochStart
+    for (let index = this.#epochStarts.length - 1; index >= 0; index--) {
+      const start = this.#epochStarts[index] as EpochStart
       if (start.epoch <= epoch) return { epoch: start.epoch, endOffset }
       endOffset = start.startOffset
     }

@@ -4,7 +4,7 @@ import type { NodeId, Offset } from '@trimaran/common'
 export const majorityOf = (count: number): number => Math.floor(count / 2) + 1
 
 /** The largest value that more than half of `values` have reached; -Infinity if there are none. */
-export function majorityReached(values: readonly number[]): number {
+export function reachedByMajority(values: readonly number[]): number {
   const descending = [...values].sort((a, b) => b - a)
   return descending[majorityOf(values.length) - 1] ?? Number.NEGATIVE_INFINITY
 }
@@ -23,6 +23,6 @@ export function describe(
     voter =>
       `${String(voter.nodeId).padStart(4)} ${'#'.repeat(Math.ceil(voter.endOffset / scale))}> ${voter.endOffset}`,
   )
-  const reached = majorityReached(ends)
+  const reached = reachedByMajority(ends)
   return [...lines, `majority ${Number.isFinite(reached) ? reached : 'none'}`].join('\n')
 }

@@ -99,7 +99,7 @@ function fillInDirectoryIds(q: Quorum, role: Leader): VoterSet | null {
         : (role.replicas.get(voter.nodeId)?.directoryId ?? null)
     return directoryId === null ? voter : { ...voter, directoryId }
   })
-  return voters.some((voter, at) => voter !== before[at]) ? { voters, lost } : null
+  return voters.some((voter, index) => voter !== before[index]) ? { voters, lost } : null
 }
 
 /**

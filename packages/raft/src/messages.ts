@@ -37,7 +37,7 @@ export type Message = MessageBody & {
    * The sender's log lists the receiver as a voter with a directory id, so the receiver once
    * belonged to that history.
    */
-  readonly knowsReceiver: boolean
+  readonly isReceiverKnownVoter: boolean
 }
 
 /**

@@ -106,7 +106,7 @@ export interface RaftListener {
    * The node has encountered another history, stopped taking part in the quorum, or changed its
    * directory id. See `RaftStatus`.
    */
-  problemChanged?(): void
+  historyStatusChanged?(): void
   /**
    * `resigning` and `truncated` report journal events in the middle of a step, so they must not
    * call the driver.
@@ -127,14 +127,14 @@ export interface RaftConfig {
   /** Generated on every process start. */
   readonly incarnationId: Uuid
   /** The history ID to use if this node bootstraps the quorum. */
-  readonly newHistory: HistoryName
+  readonly bootstrapHistoryId: HistoryName
   /**
    * Delay before bootstrapping, which gives an existing quorum that this node belonged to time to
    * contact it.
    */
-  readonly foundingDelayMs: number
+  readonly bootstrapDelayMs: number
   /** The checkpoint found outside the store at startup, or null if there is none. */
-  readonly recorded: QuorumCheckpoint | null
+  readonly externalCheckpoint: QuorumCheckpoint | null
   /**
    * The newest entry format that the listener can read. The leader collects it from replicas, but
    * Raft itself does not use it.

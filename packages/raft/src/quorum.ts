@@ -1,7 +1,7 @@
 import { assert, backoffMs, randomUuid } from '@trimaran/common'
 import type { HostPort, NodeId, Offset, QuorumEpoch, Random, Uuid, Voter } from '@trimaran/common'
 import { type Effects, Outbox } from './effects.ts'
-import { type HistoryName, unnamedHistory } from './history-name.ts'
+import { type HistoryName, legacyHistoryId } from './history-name.ts'
 import { type Limits, lostElectionBackoffMs } from './limits.ts'
 import { LogView } from './log-view.ts'
 import { majorityOf } from './majority.ts'
@@ -48,7 +48,7 @@ export class Quorum {
   readonly config: RaftConfig
   readonly random: Random
   readonly limits: Limits
-  readonly out = new Outbox()
+  readonly outbox = new Outbox()
   readonly log: LogView
   readonly voters: VoterHistory
   /** Peers whose connection is known to be down. The node does not wait for them to time out. */
@@ -109,7 +109,7 @@ export class Quorum {
   /** Elections lost since this node last had contact with a leader. */
   lostElectionCount = 0
   /** A graceful shutdown is in progress, so this node starts no more elections. */
-  isLeaving = false
+  isStopping = false
   /** Set while the listener loads a snapshot, with the size of the entries fetched meanwhile. */
   snapshotLoad: { backlogBytes: number } | null = null
   /**
@@ -153,7 +153,7 @@ export class Quorum {
     this.voters = new VoterHistory(
       durable.snapshot === null ? noVoters : decodeVoters(durable.snapshot.voters),
     )
-    durable.entries.forEach((entry, at) => this.#trackVoters(snapshotEnd + at, entry))
+    durable.entries.forEach((entry, index) => this.#trackVoters(snapshotEnd + index, entry))
     this.highWatermark = snapshotEnd
     this.durableEndOffset = this.log.endOffset
     this.#durableEpoch = this.epoch
@@ -161,9 +161,9 @@ export class Quorum {
     this.directoryId = durable.vote.directoryId ?? config.directoryId
     // A format 1 store does not record what is committed, so its entries are assumed to be, which
     // preserves them.
-    const isUnnamed = durable.snapshot !== null || this.log.proposedHistory === unnamedHistory
+    const isUnnamed = durable.snapshot !== null || this.log.proposedHistory === legacyHistoryId
     this.history =
-      durable.vote.history ?? (isUnnamed ? (config.recorded?.history ?? unnamedHistory) : null)
+      durable.vote.history ?? (isUnnamed ? (config.externalCheckpoint?.history ?? legacyHistoryId) : null)
     this.#durableHistory = this.history
   }
 
@@ -248,8 +248,8 @@ export class Quorum {
 
   /** Sends a message as soon as its epoch is durable, which is usually immediately. */
   send(to: NodeId, message: MessageBody): void {
-    if (message.epoch <= this.#durableEpoch) this.out.send(to, this.#withHistory(to, message))
-    else this.out.sendAfterWrite(to, this.#withHistory(to, message))
+    if (message.epoch <= this.#durableEpoch) this.outbox.send(to, this.#withHistory(to, message))
+    else this.outbox.sendAfterWrite(to, this.#withHistory(to, message))
   }
 
   /**
@@ -257,11 +257,11 @@ export class Quorum {
    * durable.
    */
   sendWhenDurable(to: NodeId, message: MessageBody): void {
-    this.out.sendAfterWrite(to, this.#withHistory(to, message))
+    this.outbox.sendAfterWrite(to, this.#withHistory(to, message))
   }
 
   #withHistory(to: NodeId, message: MessageBody): Message {
-    return { ...message, history: this.history ?? '', knowsReceiver: this.hasKnownVoter(to) }
+    return { ...message, history: this.history ?? '', isReceiverKnownVoter: this.hasKnownVoter(to) }
   }
 
   /** True if the node is a current or lost voter of this history with a known directory id. */
@@ -322,9 +322,9 @@ export class Quorum {
     const before = this.role
     this.role = role
     if (before.kind !== 'leader' || role.kind === 'leader') return
-    for (const [nodeId, parked] of before.parked)
-      this.send(nodeId, this.notLeaderResponse(parked.fetchId))
-    if (before.isEpochCommitted) this.out.notice({ kind: 'resigned', epoch: before.epoch })
+    for (const [nodeId, delayedFetch] of before.delayedFetches)
+      this.send(nodeId, this.notLeaderResponse(delayedFetch.fetchId))
+    if (before.isEpochCommitted) this.outbox.notice({ kind: 'resigned', epoch: before.epoch })
   }
 
   notLeaderResponse(fetchId: number): MessageBody {
@@ -346,7 +346,7 @@ export class Quorum {
   append(entry: Entry): void {
     const offset = this.log.endOffset
     this.log.append(entry)
-    this.out.append(offset, entry)
+    this.outbox.append(offset, entry)
     this.#trackVoters(offset, entry)
   }
 
@@ -355,7 +355,7 @@ export class Quorum {
     assert(offset >= this.highWatermark, 'cannot truncate below the high watermark')
     this.log.truncate(offset)
     this.voters.truncate(offset)
-    this.out.truncate(offset)
+    this.outbox.truncate(offset)
     this.#limitDurable(offset)
   }
 
@@ -366,7 +366,7 @@ export class Quorum {
     this.snapshot = { id, voters, state }
     this.log.dropPrefix(this.snapshot.id)
     this.voters.dropPrefix(this.snapshot.id.endOffset)
-    this.out.saveSnapshot(this.snapshot)
+    this.outbox.saveSnapshot(this.snapshot)
   }
 
   /** Replaces the entire log with a snapshot from the leader. */
@@ -379,15 +379,15 @@ export class Quorum {
     )
     const voters = decodeVoters(snapshot.voters)
     // Only a leader with metadata format 1 sends a snapshot to a node without a history.
-    if (this.history === null) this.setHistory(unnamedHistory)
+    if (this.history === null) this.setHistory(legacyHistoryId)
     this.snapshot = snapshot
     this.log.restartAfter(id, snapshotIncarnationId(snapshot))
     this.voters.restart(voters)
-    this.out.truncate(id.endOffset)
-    this.out.saveSnapshot(snapshot)
+    this.outbox.truncate(id.endOffset)
+    this.outbox.saveSnapshot(snapshot)
     this.#limitDurable(0)
     this.highWatermark = id.endOffset
-    this.out.notice({ kind: 'snapshotLoaded', snapshot })
+    this.outbox.notice({ kind: 'snapshotLoaded', snapshot })
   }
 
   setHighWatermark(offset: Offset): void {
@@ -395,13 +395,13 @@ export class Quorum {
     assert(offset <= this.log.endOffset, 'the high watermark exceeds the log end offset')
     if (offset === this.highWatermark) return
     const entries: CommittedEntry[] = []
-    this.log.slice(this.highWatermark, offset).forEach(({ kind, epoch, payload }, at) => {
-      if (kind === 'data') entries.push({ offset: this.highWatermark + at, epoch, payload })
+    this.log.slice(this.highWatermark, offset).forEach(({ kind, epoch, payload }, index) => {
+      if (kind === 'data') entries.push({ offset: this.highWatermark + index, epoch, payload })
     })
     this.highWatermark = offset
     const { proposedHistory } = this.log
     if (this.history === null && proposedHistory !== null) this.setHistory(proposedHistory)
-    this.out.notice({ kind: 'committed', entries, endOffset: offset })
+    this.outbox.notice({ kind: 'committed', entries, endOffset: offset })
   }
 
   nextFetchId(): number {
@@ -443,9 +443,9 @@ export class Quorum {
     const { epoch, leaderId } = this
     if (this.#lastReported.epoch !== epoch || this.#lastReported.leaderId !== leaderId) {
       this.#lastReported = { epoch, leaderId }
-      this.out.notice({ kind: 'leaderChanged', epoch, leaderId })
+      this.outbox.notice({ kind: 'leaderChanged', epoch, leaderId })
     }
-    const effects = this.out.take(this.#nextWriteId)
+    const effects = this.outbox.take(this.#nextWriteId)
     if (effects.write !== null) {
       const { history, log } = this
       this.#outstanding.push({ id: this.#nextWriteId++, epoch, history, endOffset: log.endOffset })
@@ -460,7 +460,7 @@ export class Quorum {
 
   #persistVote(): void {
     const { epoch, votedFor, led, history, directoryId } = this
-    this.out.persistVote({
+    this.outbox.persistVote({
       epoch,
       votedFor,
       led,

@@ -5,7 +5,7 @@ import {
   countVotes,
   onElectionTimer,
   onEndQuorumEpoch,
-  onPeerGone,
+  onPeerDisconnected,
   onPeerLost,
   onPeerReachable,
   onVoteRequest,
@@ -18,10 +18,10 @@ import {
   checkStore,
   isBootstrapping,
   withdrawToKeepCommitted,
-  onLookingUp,
+  onDnsLookupPending,
   onPeerOfOtherCluster,
 } from './history.ts'
-import { coldStartMs, defaultLimits, type Limits } from './limits.ts'
+import { startupElectionDelayMs, defaultLimits, type Limits } from './limits.ts'
 import { validateVoterChange } from './membership.ts'
 import type { Message } from './messages.ts'
 import type { DurableState, RaftConfig } from './ports.ts'
@@ -110,7 +110,7 @@ export class Raft {
       case 'leader': {
         const soonest = Math.min(role.checkQuorumAtMs, role.beginEpochResendAtMs)
         // The first delayed fetch has the earliest deadline.
-        for (const parked of role.parked.values()) return Math.min(soonest, parked.deadlineMs)
+        for (const delayedFetch of role.delayedFetches.values()) return Math.min(soonest, delayedFetch.deadlineMs)
         return soonest
       }
       case 'resigned':
@@ -148,8 +148,8 @@ export class Raft {
         countVotes(q)
         advanceHighWatermark(q)
         break
-      case 'peerGone':
-        onPeerGone(q, input.nodeId)
+      case 'peerDisconnected':
+        onPeerDisconnected(q, input.nodeId)
         break
       case 'peerUnresponsive':
         onPeerLost(q, input.nodeId)
@@ -160,8 +160,8 @@ export class Raft {
       case 'peerOfOtherCluster':
         onPeerOfOtherCluster(q, input.nodeId)
         break
-      case 'lookingUp':
-        onLookingUp(q, input.nodeId)
+      case 'dnsLookupPending':
+        onDnsLookupPending(q, input.nodeId)
         break
       case 'partReceived':
         onPartReceived(q, input.nodeId)
@@ -179,7 +179,7 @@ export class Raft {
         endSnapshotLoad(q)
         break
       case 'resign':
-        q.isLeaving = true
+        q.isStopping = true
         if (q.role.kind === 'leader') becomeResigned(q)
         else if (q.role.kind !== 'follower' && q.withdrawal === null) becomeUnattached(q)
         break
@@ -192,9 +192,9 @@ export class Raft {
 }
 
 function start(q: Quorum): void {
-  const { bootstrapVoters, nodeId, foundingDelayMs } = q.config
+  const { bootstrapVoters, nodeId, bootstrapDelayMs } = q.config
   checkStore(q)
-  if (q.snapshot !== null) q.out.notice({ kind: 'snapshotLoaded', snapshot: q.snapshot })
+  if (q.snapshot !== null) q.outbox.notice({ kind: 'snapshotLoaded', snapshot: q.snapshot })
   // The configured voters of a new cluster all write the same entry 0, so that their logs name
   // voters before any election.
   const isNew = q.log.endOffset === 0 && q.history === null && !q.hasRenewedDirectoryId
@@ -203,13 +203,13 @@ function start(q: Quorum): void {
     q.append({ epoch: 0, kind: 'voters', payload: encodeVoters({ voters, lost: [] }) })
   }
   q.bootstrapDeadlineMs = q.nowMs + q.limits.bootstrapWaitMs
-  const delayMs = isBootstrapping(q) && q.peers.length === 0 ? foundingDelayMs : 0
+  const delayMs = isBootstrapping(q) && q.peers.length === 0 ? bootstrapDelayMs : 0
   // A sole voter has no leader to discover and cannot split a vote.
   const isSoleVoter = q.isVoter && q.peers.length === 0 && q.lostPeers.length === 0
-  const waitMsMax = isSoleVoter ? coldStartMs.min : coldStartMs.max
+  const waitMsMax = isSoleVoter ? startupElectionDelayMs.min : startupElectionDelayMs.max
   // Even a previous leader starts unattached. It may have sent entries that it lost in the crash,
   // and continuing to lead would write different entries with the same epoch and offsets.
-  becomeUnattached(q, q.random.between(coldStartMs.min, waitMsMax) + delayMs)
+  becomeUnattached(q, q.random.between(startupElectionDelayMs.min, waitMsMax) + delayMs)
 }
 
 /**
@@ -220,7 +220,7 @@ function endSnapshotLoad(q: Quorum): void {
   q.snapshotLoad = null
   const { role } = q
   if (role.kind !== 'unattached' || role.electionAtMs === Infinity) return
-  const soonMs = q.nowMs + q.random.between(coldStartMs.min, coldStartMs.max)
+  const soonMs = q.nowMs + q.random.between(startupElectionDelayMs.min, startupElectionDelayMs.max)
   role.electionAtMs = Math.min(role.electionAtMs, soonMs)
 }
 

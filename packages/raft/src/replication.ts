@@ -1,6 +1,6 @@
 import { nextRunMs, type NodeId, type Offset, type VoterChange } from '@trimaran/common'
-import { checkQuorumFactor, observerSessionMs, parkedFetchMaxMs } from './limits.ts'
-import { majorityReached } from './majority.ts'
+import { checkQuorumFactor, observerSessionMs, fetchWaitMaxMs } from './limits.ts'
+import { reachedByMajority } from './majority.ts'
 import { appendVoters, votersAfter, changeVotersIfDue, validateVoterChange } from './membership.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { RaftConfig } from './ports.ts'
@@ -16,8 +16,8 @@ import { becomeResigned } from './transitions.ts'
 
 type FetchRequest = Extract<Message, { kind: 'fetchRequest' }>
 
-export const parkedFetchMs = (config: RaftConfig): number =>
-  Math.min(parkedFetchMaxMs, config.fetchTimeoutMs / 4)
+export const fetchWaitMs = (config: RaftConfig): number =>
+  Math.min(fetchWaitMaxMs, config.fetchTimeoutMs / 4)
 
 /**
  * Proposals are ignored until the listener has been notified of leadership. Each payload commits
@@ -41,8 +41,8 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
   const { fetchId, fetchOffset } = request
   // A replica has at most one delayed fetch. The leader cannot know which of two the replica is
   // waiting for, so it responds to both.
-  if (role.parked.get(from)?.fetchId === fetchId) role.parked.delete(from)
-  else completeParkedFetch(q, role, from)
+  if (role.delayedFetches.get(from)?.fetchId === fetchId) role.delayedFetches.delete(from)
+  else completeDelayedFetch(q, role, from)
   const divergence =
     divergenceAtEntryZero(q, from, request) ??
     divergenceInSameEpoch(q, request) ??
@@ -68,9 +68,9 @@ export function onFetchRequest(q: Quorum, from: NodeId, request: FetchRequest): 
     respondEntries(q, from, fetchId, fetchOffset)
   } else {
     // Align the deadlines, so that an idle leader wakes only once for all delayed fetches.
-    const periodMs = parkedFetchMs(q.config)
+    const periodMs = fetchWaitMs(q.config)
     const deadlineMs = (Math.floor(q.nowMs / periodMs) + 1) * periodMs
-    role.parked.set(from, { fetchId, fetchOffset, deadlineMs })
+    role.delayedFetches.set(from, { fetchId, fetchOffset, deadlineMs })
   }
 }
 
@@ -114,7 +114,7 @@ export function advanceHighWatermark(q: Quorum): void {
   const ends = q.voters.current.map(({ nodeId }) =>
     nodeId === q.nodeId ? q.durableEndOffset : (voterProgress(q, role, nodeId)?.endOffset ?? 0),
   )
-  const reached = majorityReached(ends)
+  const reached = reachedByMajority(ends)
   // An entry of an older epoch is not safe just because a majority has it. A node that lacks it,
   // but whose log ends in a later epoch, can still be elected and replace it. Once a majority has
   // an entry of this leader's epoch, no such node can win, and all earlier entries are committed
@@ -125,9 +125,9 @@ export function advanceHighWatermark(q: Quorum): void {
   q.hasCaughtUp = true
   if (!role.isEpochCommitted) {
     role.isEpochCommitted = true
-    q.out.notice({ kind: 'leading', epoch: q.epoch })
+    q.outbox.notice({ kind: 'leading', epoch: q.epoch })
   }
-  for (const nodeId of role.parked.keys()) completeParkedFetch(q, role, nodeId)
+  for (const nodeId of role.delayedFetches.keys()) completeDelayedFetch(q, role, nodeId)
   // A leader that was removed leads until its removal is committed (KIP-853).
   if (!q.isVoter && q.voters.lastChangeOffset < q.highWatermark) becomeResigned(q)
 }
@@ -143,9 +143,9 @@ export function changeVoters(q: Quorum, change: VoterChange): void {
 export function onLeaderTimer(q: Quorum): void {
   const { role } = q
   if (role.kind !== 'leader') return
-  for (const [nodeId, parked] of role.parked) {
-    if (parked.deadlineMs > q.nowMs) break
-    completeParkedFetch(q, role, nodeId)
+  for (const [nodeId, delayedFetch] of role.delayedFetches) {
+    if (delayedFetch.deadlineMs > q.nowMs) break
+    completeDelayedFetch(q, role, nodeId)
   }
   if (q.nowMs >= role.beginEpochResendAtMs) resendBeginQuorumEpoch(q, role)
   if (q.nowMs >= role.checkQuorumAtMs) checkQuorum(q, role)
@@ -220,14 +220,14 @@ function needsSnapshot(q: Quorum, { fetchOffset, lastFetchedEpoch }: FetchReques
 }
 
 function completeVoterFetches(q: Quorum, role: Leader): void {
-  for (const nodeId of q.peers) completeParkedFetch(q, role, nodeId)
+  for (const nodeId of q.peers) completeDelayedFetch(q, role, nodeId)
 }
 
-function completeParkedFetch(q: Quorum, role: Leader, nodeId: NodeId): void {
-  const parked = role.parked.get(nodeId)
-  if (parked === undefined) return
-  role.parked.delete(nodeId)
-  respondEntries(q, nodeId, parked.fetchId, parked.fetchOffset)
+function completeDelayedFetch(q: Quorum, role: Leader, nodeId: NodeId): void {
+  const delayedFetch = role.delayedFetches.get(nodeId)
+  if (delayedFetch === undefined) return
+  role.delayedFetches.delete(nodeId)
+  respondEntries(q, nodeId, delayedFetch.fetchId, delayedFetch.fetchOffset)
 }
 
 function respondEntries(q: Quorum, to: NodeId, fetchId: number, fetchOffset: Offset): void {
@@ -290,7 +290,7 @@ function checkQuorum(q: Quorum, role: Leader): void {
   const contacts = q.voters.current.map(({ nodeId }) =>
     nodeId === q.nodeId ? q.nowMs : (voterProgress(q, role, nodeId)?.lastFetchMs ?? 0),
   )
-  role.checkQuorumAtMs = majorityReached(contacts) + timeoutMs
+  role.checkQuorumAtMs = reachedByMajority(contacts) + timeoutMs
   if (role.checkQuorumAtMs <= q.nowMs) {
     becomeResigned(q)
     return
@@ -310,5 +310,5 @@ function evictObserverIfFull(q: Quorum, role: Leader): void {
   }
   if (oldest === null) return
   role.replicas.delete(oldest.nodeId)
-  role.parked.delete(oldest.nodeId)
+  role.delayedFetches.delete(oldest.nodeId)
 }

@@ -86,7 +86,7 @@ export interface Leader {
    * Delayed fetches, which wait for new entries or commits: at most one per replica, in the order
    * of their deadlines.
    */
-  readonly parked: Map<NodeId, ParkedFetch>
+  readonly delayedFetches: Map<NodeId, DelayedFetch>
   /** When the leader next checks that a majority still fetches from it. */
   checkQuorumAtMs: number
   /** When the leader next announces its epoch to voters that do not fetch. */
@@ -151,7 +151,7 @@ export const newProgress = (
   formatVersion: 0,
 })
 
-export interface ParkedFetch {
+export interface DelayedFetch {
   readonly fetchId: number
   readonly fetchOffset: Offset
   readonly deadlineMs: number

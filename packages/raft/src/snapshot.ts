@@ -1,6 +1,6 @@
 import { assert, concatBytes, type NodeId, type Offset } from '@trimaran/common'
 import { recordLeaderContact } from './following.ts'
-import { snapshotBytesMax, snapshotHoldMaxMs } from './limits.ts'
+import { snapshotBytesMax, snapshotDeferralMaxMs } from './limits.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { Snapshot } from './ports.ts'
 import type { Quorum } from './quorum.ts'
@@ -30,7 +30,7 @@ function isBeingFetched(q: Quorum): boolean {
   if (q.role.kind !== 'leader') return false
   for (const { downloadingSinceMs, lastFetchMs } of q.role.replicas.values()) {
     if (downloadingSinceMs === null || q.nowMs - lastFetchMs > q.config.fetchTimeoutMs) continue
-    if (q.nowMs - downloadingSinceMs < snapshotHoldMaxMs) return true
+    if (q.nowMs - downloadingSinceMs < snapshotDeferralMaxMs) return true
   }
   return false
 }

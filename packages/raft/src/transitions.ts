@@ -1,5 +1,5 @@
 import { assert, type NodeId, type Offset } from '@trimaran/common'
-import { checkQuorumFactor, successorStepMs } from './limits.ts'
+import { checkQuorumFactor, successorBackoffMs } from './limits.ts'
 import type { Quorum } from './quorum.ts'
 import { newProgress } from './roles.ts'
 import { encodeLeaderChange } from './voters.ts'
@@ -7,7 +7,7 @@ import { encodeLeaderChange } from './voters.ts'
 /** Role transitions, with the actions taken on entering each role. */
 
 export function becomeUnattached(q: Quorum, electionInMs: number = q.electionTimeoutMs()): void {
-  const mayRun = q.mayStartElection && !q.isLeaving
+  const mayRun = q.mayStartElection && !q.isStopping
   q.become({
     kind: 'unattached',
     electionAtMs: mayRun ? q.nowMs + electionInMs : Infinity,
@@ -49,7 +49,7 @@ export function becomeFollower(q: Quorum, leaderId: NodeId): void {
  */
 export function becomeProspective(q: Quorum): void {
   // A node that is loading a snapshot could not act as leader until it has finished.
-  if (!q.mayStartElection || q.isLeaving || q.snapshotLoad !== null) {
+  if (!q.mayStartElection || q.isStopping || q.snapshotLoad !== null) {
     becomeUnattached(q)
     return
   }
@@ -105,15 +105,15 @@ export function becomeLeader(q: Quorum): void {
     epochStartOffset,
     isEpochCommitted: false,
     replicas,
-    parked: new Map(),
+    delayedFetches: new Map(),
     checkQuorumAtMs: q.nowMs + checkQuorumFactor * q.config.fetchTimeoutMs,
     beginEpochResendAtMs: q.nowMs + q.config.fetchTimeoutMs / 2,
   })
   // Entries of older epochs commit only together with one of this epoch, so the leader appends one
   // immediately.
-  const { nodeId: leaderId, incarnationId, newHistory } = q.config
+  const { nodeId: leaderId, incarnationId, bootstrapHistoryId } = q.config
   // The history ID identifies one bootstrap of the quorum, so only the first leader chooses it.
-  const history = q.history ?? q.log.proposedHistory ?? newHistory
+  const history = q.history ?? q.log.proposedHistory ?? bootstrapHistoryId
   const payload = encodeLeaderChange({ leaderId, history, incarnationId })
   q.append({ epoch: q.epoch, kind: 'leaderChange', payload })
   for (const peer of q.peers) q.send(peer, { kind: 'beginQuorumEpoch', epoch: q.epoch })
@@ -133,7 +133,7 @@ export function becomeResigned(q: Quorum): void {
   }
   q.become({
     kind: 'resigned',
-    electionAtMs: q.isLeaving ? Infinity : q.nowMs + q.electionTimeoutMs(),
+    electionAtMs: q.isStopping ? Infinity : q.nowMs + q.electionTimeoutMs(),
   })
 }
 
@@ -141,12 +141,12 @@ export function becomeResigned(q: Quorum): void {
  * The leader has resigned, so its first preferred successor becomes a candidate immediately,
  * without a pre-vote. The others wait according to their rank.
  */
-export function runAsSuccessor(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
+export function scheduleSuccessorElection(q: Quorum, preferredSuccessors: readonly NodeId[]): void {
   const successorIndex = preferredSuccessors.indexOf(q.nodeId)
-  if (successorIndex === 0 && q.isVoter && !q.isLeaving && q.snapshotLoad === null) {
+  if (successorIndex === 0 && q.isVoter && !q.isStopping && q.snapshotLoad === null) {
     becomeCandidate(q)
     return
   }
   const rank = successorIndex < 0 ? preferredSuccessors.length : successorIndex
-  becomeUnattached(q, rank * successorStepMs + q.random.between(0, successorStepMs))
+  becomeUnattached(q, rank * successorBackoffMs + q.random.between(0, successorBackoffMs))
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { changesAtEnd, LeaderObserver } from '../src/causes.ts'
+import { trailingControlChanges, LeaderObserver } from '../src/causes.ts'
 import { fetchTimeoutMs, Lab } from './lab.ts'
 
 /** A quorum that node 1 leads, with a watch on each node as its driver has it. */
@@ -15,7 +15,7 @@ function watched(options = {}) {
     if (resignation !== null) resignations.push(resignation)
   }
   const untold = (nodeId = lab.leaders()[0]) =>
-    changesAtEnd(lab.state(nodeId), watches.get(nodeId).election)
+    trailingControlChanges(lab.state(nodeId), watches.get(nodeId).election)
   lab.run(1000)
   const founding = untold()
   lab.propose(1, 'a')
@@ -35,7 +35,7 @@ test('a leader whose link breaks is lost from that moment', () => {
   const { lab, untold } = watched()
   const lostAtMs = lab.nowMs
   lab.crash(1)
-  for (const id of [2, 3]) lab.step(id, { kind: 'peerGone', nodeId: 1 })
+  for (const id of [2, 3]) lab.step(id, { kind: 'peerDisconnected', nodeId: 1 })
   lab.run(500)
   expect(untold()).toMatchObject([
     { isFirst: false, election: { former: 1, reason: 'linkBroken', votes: [2, 3], lostAtMs } },

@@ -70,9 +70,9 @@ function rig(
       })),
       bootstrapNodeIds: voters,
       incarnationId: 'process',
-      newHistory: 'history',
-      foundingDelayMs: 0,
-      recorded: null,
+      bootstrapHistoryId: 'history',
+      bootstrapDelayMs: 0,
+      externalCheckpoint: null,
       formatVersion: 2,
     },
     durable: disk.load(),
@@ -317,7 +317,7 @@ test('a log that does not start where its snapshot ends is rejected', () => {
 test('a follower reports which uncommitted entries it truncates, and for which leader', () => {
   const { driver, sent, told } = rig({ voters: [1, 2, 3] })
   const fromLeader = (leaderId, epoch, response) => {
-    const signed = { epoch, history: '', knowsReceiver: true }
+    const signed = { epoch, history: '', isReceiverKnownVoter: true }
     driver.receive(leaderId, { ...signed, kind: 'beginQuorumEpoch' })
     const { fetchId } = sent.findLast(({ message }) => message.kind === 'fetchRequest').message
     const empty = { highWatermark: 0, logStartOffset: 0, baseOffset: 1, entries: [], hint: null }
@@ -339,7 +339,7 @@ test('a follower reports which uncommitted entries it truncates, and for which l
 
 test('a follower has caught up when it has all that its leader has committed, and not at the first entry of that epoch', () => {
   const { driver, sent } = rig({ voters: [1, 2, 3] })
-  const signed = { epoch: 1, history: '', knowsReceiver: true }
+  const signed = { epoch: 1, history: '', isReceiverKnownVoter: true }
   const getsEntryAt = baseOffset => {
     const { fetchId, history } = sent.findLast(
       ({ message }) => message.kind === 'fetchRequest',
@@ -380,7 +380,7 @@ test('entries fetched during a snapshot load are bounded, and delivered in order
     voters: [1, 2, 3],
     loadBacklogBytesMax: 2 * entryOverheadBytes,
   })
-  const header = { epoch: 1, history: '', knowsReceiver: true }
+  const header = { epoch: 1, history: '', isReceiverKnownVoter: true }
   const receiveEntry = text => {
     const { fetchId, history, fetchOffset } = sent.findLast(
       ({ message }) => message.kind === 'fetchRequest',
@@ -412,7 +412,7 @@ test.for([
   [true, 'unattached'],
 ])('a preferred successor with isLoadingSnapshot=%s becomes %s', ([isLoading, role]) => {
   const { driver } = rig({ voters: [1, 2, 3] })
-  const header = { epoch: 1, history: '', knowsReceiver: true }
+  const header = { epoch: 1, history: '', isReceiverKnownVoter: true }
   driver.receive(2, { ...header, kind: 'beginQuorumEpoch' })
   if (isLoading) driver.beginSnapshotLoad()
   driver.receive(2, { ...header, kind: 'endQuorumEpoch', preferredSuccessors: [1, 3] })

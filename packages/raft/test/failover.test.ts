@@ -42,9 +42,9 @@ class Cluster {
         bootstrapVoters: voters.map(id => ({ nodeId: id, host: `node-${id}`, port: 9093 })),
         bootstrapNodeIds: voters,
         incarnationId: `process-${nodeId}`,
-        newHistory: `history-${nodeId}`,
-        foundingDelayMs: 0,
-        recorded: null,
+        bootstrapHistoryId: `history-${nodeId}`,
+        bootstrapDelayMs: 0,
+        externalCheckpoint: null,
         formatVersion: 2,
       },
       durable: store.durable.load(),
@@ -79,7 +79,7 @@ class Cluster {
     this.#stores.get(nodeId)?.crash()
     this.leading = null
     for (const driver of this.up.values()) {
-      this.clock.after(this.#prng.between(2, 25), () => driver.peerGone(nodeId))
+      this.clock.after(this.#prng.between(2, 25), () => driver.peerDisconnected(nodeId))
     }
   }
 

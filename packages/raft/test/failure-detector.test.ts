@@ -61,7 +61,7 @@ test('an unresponsive peer is probed once, suspected after 1.5 s, and cleared by
   expect(node.patienceFor(2)).toBe(1500)
   node.run(5000)
   expect([node.probed, node.suspected]).toEqual([[2], [2]])
-  expect([...node.detector.suspects]).toEqual([[2, { sinceMs: 2000, patienceMs: 1500 }]])
+  expect([...node.detector.suspects]).toEqual([[2, { lastContactMs: 2000, timeoutMs: 1500 }]])
   expect(node.detector.recordContact(2, node.nowMs)).toBe(true)
   expect(node.detector.suspects.size).toBe(0)
 })
@@ -107,7 +107,7 @@ test('outages, broken connections and a single outlier do not slow the next fail
   node.hush([2], 5000)
   for (let round = 0; round < 3; round++) {
     node.hush([2], 10_000)
-    node.detector.gone(2)
+    node.detector.markDisconnected(2)
     node.hush([2], 4000)
   }
   expect(node.patienceFor(2)).toBe(1500)

@@ -3,21 +3,21 @@ import {
   descendsFrom,
   hasEntriesDroppedByRecovery,
   takesPrecedence,
-  recoveredName,
-  unnamedHistory,
+  historyIdAfterRecovery,
+  legacyHistoryId,
 } from '../src/history-name.ts'
 
 const first = '20260301T090000000Z_zzzzzzzz'
 const second = '20260302T090000000Z_aaaaaaaa'
-const recovered = recoveredName(first, '20260401T000000000Z_b', { lastEpoch: 7, endOffset: 100 })
-const recoveredLater = recoveredName(first, '20260402T000000000Z_a', {
+const recovered = historyIdAfterRecovery(first, '20260401T000000000Z_b', { lastEpoch: 7, endOffset: 100 })
+const recoveredLater = historyIdAfterRecovery(first, '20260402T000000000Z_a', {
   lastEpoch: 7,
   endOffset: 120,
 })
 
 test.each([
   ['the first founding over the second', first, second],
-  ['a founding of format 1 over any other', unnamedHistory, first],
+  ['a founding of format 1 over any other', legacyHistoryId, first],
   ['a recovery over a later founding', recovered, second],
   ['the later of two recoveries', recoveredLater, recovered],
 ])('prevails: %s', (_, winner, loser) => {
@@ -36,7 +36,7 @@ test('a recovery continues what it came from, and nothing else', () => {
 })
 
 test('a log is left behind if any recovery on the way had a shorter one', () => {
-  const twice = recoveredName(recovered, '20260501T000000000Z_c', { lastEpoch: 7, endOffset: 90 })
+  const twice = historyIdAfterRecovery(recovered, '20260501T000000000Z_c', { lastEpoch: 7, endOffset: 90 })
   expect(hasEntriesDroppedByRecovery(recovered, first, { lastEpoch: 7, endOffset: 100 })).toBe(
     false,
   )

@@ -201,7 +201,7 @@ export class Lab {
     // A follower rejects vote requests until its connection to the leader breaks.
     for (const voter of by) {
       const { leaderId } = this.state(voter)
-      if (leaderId !== null) this.step(voter, { kind: 'peerGone', nodeId: leaderId })
+      if (leaderId !== null) this.step(voter, { kind: 'peerDisconnected', nodeId: leaderId })
     }
     // The first round may only inform the node of the current epoch.
     for (let round = 0; round < 3 && this.state(nodeId).role.kind !== 'leader'; round++) {
@@ -244,9 +244,9 @@ export class Lab {
         })),
         bootstrapNodeIds: this.#voters,
         incarnationId: `process-${++this.#starts}`,
-        newHistory: `${String(this.nowMs).padStart(9, '0')}_${nodeId}`,
-        foundingDelayMs: 0,
-        recorded: this.recorded.get(nodeId) ?? null,
+        bootstrapHistoryId: `${String(this.nowMs).padStart(9, '0')}_${nodeId}`,
+        bootstrapDelayMs: 0,
+        externalCheckpoint: this.recorded.get(nodeId) ?? null,
         formatVersion: 2,
       },
       durable: disk.load(),

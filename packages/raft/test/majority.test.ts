@@ -1,6 +1,6 @@
 import { Prng } from '@trimaran/common'
 import { expect, test } from 'vitest'
-import { describe, majorityOf, majorityReached } from '../src/majority.ts'
+import { describe, majorityOf, reachedByMajority } from '../src/majority.ts'
 
 test('the offset that a majority reached is the largest that more than half are at or above', () => {
   const prng = new Prng(1)
@@ -9,12 +9,12 @@ test('the offset that a majority reached is the largest that more than half are 
     const slow = Array.from({ length: 10 }, (_, offset) => offset).findLast(
       offset => ends.filter(end => end >= offset).length * 2 > ends.length,
     )
-    expect(majorityReached(ends)).toBe(slow)
+    expect(reachedByMajority(ends)).toBe(slow)
   }
 })
 
 test('an empty set of voters reaches no offset', () => {
-  expect(majorityReached([])).toBe(Number.NEGATIVE_INFINITY)
+  expect(reachedByMajority([])).toBe(Number.NEGATIVE_INFINITY)
   expect([1, 2, 3, 4, 5].map(majorityOf)).toEqual([1, 2, 2, 3, 3])
 })
 

@@ -194,8 +194,8 @@ test('a voter with the longer log wins immediately after rejecting another’s p
   lab.settle()
   lab.crash(1)
   lab.passes = () => true
-  lab.step(2, { kind: 'peerGone', nodeId: 1 })
-  lab.step(3, { kind: 'peerGone', nodeId: 1 })
+  lab.step(2, { kind: 'peerDisconnected', nodeId: 1 })
+  lab.step(3, { kind: 'peerDisconnected', nodeId: 1 })
   lab.stand(3)
   lab.run(150)
   expect(lab.leaders()).toEqual([2])
@@ -204,7 +204,7 @@ test('a voter with the longer log wins immediately after rejecting another’s p
 test('a follower whose own connection broke does not disrupt a leader that the others can reach', () => {
   const lab = quietCluster()
   lab.passes = ({ from, to }) => !(from + to === 4 && from !== to)
-  lab.step(3, { kind: 'peerGone', nodeId: 1 })
+  lab.step(3, { kind: 'peerDisconnected', nodeId: 1 })
   lab.run(10_000)
   expect(lab.leaders()).toEqual([1])
   expect(lab.state(1).epoch).toBe(1)
@@ -310,7 +310,7 @@ test('a follower withdraws if its leader’s snapshot conflicts with its committ
 test('a node withdraws if its epoch has a second leader, as after voters were restored from backups', () => {
   const lab = quietCluster({ observers: [9] })
   lab.run(100)
-  lab.step(9, { kind: 'peerGone', nodeId: 1 })
+  lab.step(9, { kind: 'peerDisconnected', nodeId: 1 })
   lab.deliver({ from: 2, to: 9, message: { kind: 'beginQuorumEpoch', epoch: 1 } })
   expect(lab.state(9).withdrawal).toMatchObject({ cause: 'committedEntriesLost', peer: 2 })
 })
@@ -442,7 +442,7 @@ test('an observer whose leader is gone finds the next one', () => {
   const lab = quietCluster({ observers: [9] })
   lab.run(2000)
   lab.crash(1)
-  for (const nodeId of [2, 3, 9]) lab.step(nodeId, { kind: 'peerGone', nodeId: 1 })
+  for (const nodeId of [2, 3, 9]) lab.step(nodeId, { kind: 'peerDisconnected', nodeId: 1 })
   lab.run(400)
   const [leader] = lab.leaders()
   expect(lab.state(9).leaderId).toBe(leader)

@@ -54,7 +54,7 @@ function interpreter(): (directive: Directive) => string {
         break
       case 'gone':
         for (const each of numbers(args.get('at'))) {
-          lab.step(each, { kind: 'peerGone', nodeId: node })
+          lab.step(each, { kind: 'peerDisconnected', nodeId: node })
         }
         lab.settle()
         break

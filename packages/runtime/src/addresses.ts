@@ -12,7 +12,7 @@ export interface BindAddress extends HostPort {
    * The port is only a default and not explicitly configured, so the node still starts if it is in
    * use.
    */
-  readonly isSpare?: boolean
+  readonly isDefaultPort?: boolean
 }
 
 /**
@@ -40,10 +40,10 @@ export async function resolveBindHosts(address: BindAddress): Promise<readonly s
   ]
 }
 
-export { isLoopback } from '@trimaran/security/sites'
+export { isLoopback } from '@trimaran/security/origin-checks'
 
 /** Normalizes an IP address. A socket bound to `::` reports an IPv4 client as `::ffff:10.0.0.1`. */
-export function plainAddress(address: string): string {
+export function normalizeIpAddress(address: string): string {
   if (isIP(address) !== 6) return address
   const short = new SocketAddress({ address: address.replace(/%.*/, ''), family: 'ipv6' }).address
   return short.replace(/^::ffff:(?=\d+\.)/, '')

@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 
 /** Returns a function that reports the event loop utilization (0 to 1) since its previous call. */
-export function eventLoopBusyShare(): () => number {
+export function eventLoopUtilizationSampler(): () => number {
   let before = performance.eventLoopUtilization()
   return () => {
     const now = performance.eventLoopUtilization()

@@ -4,7 +4,7 @@ import type { Hashing, Random } from '@trimaran/common'
 /**
  * Hashing backed by `node:crypto`. `random` is injected so that the simulator stays deterministic.
  */
-export function hashingWith(random: Random): Hashing {
+export function createHashing(random: Random): Hashing {
   return {
     hash: (algorithm, data) => createHash(algorithm).update(data).digest(),
     hmac: (algorithm, key, data) => createHmac(algorithm, key).update(data).digest(),

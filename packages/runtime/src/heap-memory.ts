@@ -1,7 +1,7 @@
 /** Tunes V8's garbage collector and compiler for a broker process, and triggers explicit GCs. */
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
-import { free, markOwned, type Random } from '@trimaran/common'
+import { freeBuffer, markOwned, type Random } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import { type MemoryBudgets, memoryBudgets } from './memory-budgets.ts'
 import { allowYoungGenerationGrowth } from './young-generation.ts'
@@ -183,7 +183,7 @@ export function releaseMemoryWhenIdle(random: Random): void {
  * mallopt(3). This has no effect if the environment sets a threshold, or with other allocators.
  */
 function raiseMallocTrimThreshold(): void {
-  free(markOwned(Buffer.allocUnsafeSlow(16 * 1024 * 1024)))
+  freeBuffer(markOwned(Buffer.allocUnsafeSlow(16 * 1024 * 1024)))
 }
 
 /**

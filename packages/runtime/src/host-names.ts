@@ -31,7 +31,7 @@ interface CacheEntry {
  * cached addresses and starts a lookup for the next attempt. A failed lookup keeps the cached
  * addresses, so the cluster survives a DNS outage.
  */
-export class HostNames {
+export class DnsCache {
   readonly #clock: Clock
   readonly #onChange: (host: string) => void
   readonly #lookUp: LookUp
@@ -47,13 +47,13 @@ export class HostNames {
     return isLiteral(host) ? [host] : (this.#names.get(host)?.addresses ?? [])
   }
 
-  isFirstPending(host: string): boolean {
+  isFirstLookupPending(host: string): boolean {
     return this.#names.get(host)?.hasResult === false
   }
 
   /** Describes why the name cannot be resolved; null if its last lookup succeeded. */
-  problemOf(host: string): string | null {
-    if (this.isFirstPending(host)) return `the DNS lookup of ${host} has not finished yet`
+  describeLookupFailure(host: string): string | null {
+    if (this.isFirstLookupPending(host)) return `the DNS lookup of ${host} has not finished yet`
     const failure = this.#names.get(host)?.failure ?? null
     return failure === null ? null : `the name ${host} does not resolve (${failure})`
   }

@@ -21,7 +21,7 @@ interface LogLine {
  * Formats a JSON log line as text: time of day (UTC), level, message and fields. `omitted` lists
  * fields that are the same in every line. Continuation lines are indented.
  */
-export function logText(json: string, omitted: readonly string[]): string {
+export function formatTextLogLine(json: string, omitted: readonly string[]): string {
   const { level, time, msg, err, ...fields } = JSON.parse(json) as LogLine
   const pairs = Object.entries(fields)
     .filter(([key]) => !omitted.includes(key))

@@ -11,7 +11,7 @@ const openSegmentFilesMax = 4096
  * partitions than this, each append reopens its file, which costs several times as much as the
  * write.
  */
-export function openSegmentFiles(limit: number | null): number {
+export function openSegmentFileLimit(limit: number | null): number {
   if (limit === null) return openSegmentFilesMin
   const least = Math.min(openSegmentFilesMin, Math.floor(limit / 2))
   return Math.max(least, Math.min(Math.floor(limit / 8), openSegmentFilesMax))

@@ -4,7 +4,7 @@ import { readdirSync, readFileSync, statSync } from 'node:fs'
  * Returns the bytes that this process has read from and written to storage, excluding page cache
  * hits; null outside Linux.
  */
-export function diskBytes(
+export function processDiskIoBytes(
   ioFile = '/proc/self/io',
 ): { readonly read: number; readonly written: number } | null {
   try {

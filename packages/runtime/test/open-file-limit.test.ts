@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { openFileLimit, openSegmentFiles } from '../src/open-file-limit.ts'
+import { openFileLimit, openSegmentFileLimit } from '../src/open-file-limit.ts'
 import { scratchDirectory } from './support/scratch.ts'
 
 const directory = scratchDirectory()
@@ -14,7 +14,7 @@ test.each([
   [1_048_576, 4096],
   [Infinity, 4096],
 ])('with a limit of %s files, segments may use %s', (limit, files) => {
-  expect(openSegmentFiles(limit)).toBe(files)
+  expect(openSegmentFileLimit(limit)).toBe(files)
 })
 
 test('the limit is read from the kernel, or is unknown', () => {

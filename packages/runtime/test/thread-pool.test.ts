@@ -1,11 +1,11 @@
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
-import { HeldThreads } from '@trimaran/common/testing/held-threads'
+import { ManualThreads } from '@trimaran/common/testing/manual-threads'
 import { emptyImage } from '@trimaran/metadata'
 import { threadCountMax } from '../../config/src/thread-count.ts'
 import { FailStop } from '../../server/src/node/fail-stop.ts'
-import { Demand } from '../src/threads/demand.ts'
+import { ThreadDemand } from '../src/threads/demand.ts'
 import { ThreadPool } from '../src/threads/thread-pool.ts'
 import { Refusal, reverse } from './support/test-jobs.ts'
 
@@ -110,7 +110,7 @@ describe('the pool', () => {
 })
 
 test('a job that ends after its node has halted does not settle', async () => {
-  const held = new HeldThreads()
+  const held = new ManualThreads()
   const failStop = new FailStop({}, () => {})
   const settled = vi.fn<() => void>()
   for (const data of ['', 'throw'])
@@ -129,7 +129,7 @@ test.each([
   ['four cores', 1, 4, 6],
   ['a whole core in jobs that are shorter than their hand-over', 0.02, 1, 0],
 ])('%s of jobs requests the right number of threads', (_load, jobMs, coreCount, threadCount) => {
-  const demand = new Demand()
+  const demand = new ThreadDemand()
   for (let nowMs = 0; nowMs < 1200; nowMs += jobMs / coreCount) demand.recordJob(jobMs, nowMs)
   expect(demand.threadCount(1200)).toBe(threadCount)
 })

@@ -1,13 +1,13 @@
 /** Selects the key and certificate chain from a key store, and checks their validity and names. */
 import type { KeyObject, X509Certificate } from 'node:crypto'
 import { readSubjectName } from './distinguished-name.ts'
-import type { Store, StoreReader } from './key-stores.ts'
-import { badSetting, type Settings } from './settings.ts'
+import type { KeyStore, StoreReader } from './key-stores.ts'
+import { configError, type Settings } from './settings.ts'
 
 const dayMs = 24 * 60 * 60 * 1000
 const expiryNoticeMs = 30 * dayMs
 
-export interface Identity {
+export interface TlsIdentity {
   readonly key: KeyObject
   readonly certificate: X509Certificate
   /** The certificate, followed by those of its issuers that are in the store. */
@@ -22,35 +22,35 @@ const toIsoDate = (text: string): string => new Date(text).toISOString()
  * Returns the key and certificate chain to present to peers. Throws BAD_CONFIG if no peer could
  * accept them.
  */
-export function selectIdentity({ source, name, keys, certificates }: Store): Identity {
+export function selectIdentity({ source, name, keys, certificates }: KeyStore): TlsIdentity {
   const [key] = keys
   if (key === undefined) {
-    throw badSetting(
+    throw configError(
       source,
       `${name} contains no private key; it needs the key and its certificate`,
     )
   }
   if (keys.length > 1) {
-    throw badSetting(
+    throw configError(
       source,
       `${name} contains ${keys.length} private keys; keep only the one to use`,
     )
   }
   if (key.asymmetricKeyType === 'dsa') {
-    throw badSetting(
+    throw configError(
       source,
       `${name} contains a DSA key, which TLS no longer supports; generate an EC or RSA key`,
     )
   }
   if (certificates.length === 0) {
-    throw badSetting(
+    throw configError(
       source,
       `${name} contains no certificate; add the key's certificate and its issuers`,
     )
   }
   const [certificate] = latestFirst(certificates.filter(each => each.checkPrivateKey(key)))
   if (certificate === undefined) {
-    throw badSetting(
+    throw configError(
       source,
       `the private key in ${name} matches none of the certificates; use the certificate that was issued for this key`,
     )
@@ -97,8 +97,8 @@ export function formatExpiryWarning(certificate: X509Certificate, nowMs: number)
 /** Warns about problems that only some clients reject. Kafka starts despite all of them. */
 export function warnAboutServerCertificate(
   { warn }: StoreReader,
-  { source }: Store,
-  { certificate, chain }: Identity,
+  { source }: KeyStore,
+  { certificate, chain }: TlsIdentity,
   trusted: readonly X509Certificate[] | undefined,
 ): void {
   if (certificate.subjectAltName === undefined) {
@@ -125,7 +125,7 @@ export function requireSameNames(
 ): void {
   const requireAllowed = (key: string, change: string): void => {
     if (settings(key)?.value.trim().toLowerCase() === 'true') return
-    throw badSetting(
+    throw configError(
       { key },
       `the new certificate ${change}; set this key to true if that is intended`,
     )

@@ -3,17 +3,17 @@
  * not load node:tls.
  */
 import { type SecurityProtocol, usesSasl } from '@trimaran/common'
-import { badSetting, filled, type Settings, createSettingsLookup } from './settings.ts'
+import { configError, nonBlank, type Settings, createSettingsLookup } from './settings.ts'
 
 const clientAuthModes = ['none', 'requested', 'required'] as const
 export type ClientAuth = (typeof clientAuthModes)[number]
 
 export function parseClientAuth(settings: Settings): ClientAuth {
-  const setting = filled(settings('ssl.client.auth'))
+  const setting = nonBlank(settings('ssl.client.auth'))
   if (setting === undefined) return 'none'
   const mode = clientAuthModes.find(candidate => candidate === setting.value.toLowerCase())
   if (mode !== undefined) return mode
-  throw badSetting(setting, `'${setting.value}' is not one of ${clientAuthModes.join(', ')}`)
+  throw configError(setting, `'${setting.value}' is not one of ${clientAuthModes.join(', ')}`)
 }
 
 /**

@@ -2,7 +2,7 @@
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, isAbsolute, join, sep } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import { sourceOfJavaPattern } from './java-pattern.ts'
+import { translateJavaPattern } from './java-pattern.ts'
 import { propertyEntries } from './properties-file.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -26,7 +26,7 @@ const env: ProviderClass = {
   allowlistParam: 'allowlist.pattern',
   read({ path, key, allowlist = '.*', environment }) {
     if (path !== '') throw new Error('this provider takes neither a path nor a default value')
-    if (!new RegExp(`^(?:${sourceOfJavaPattern(allowlist)})$`, 'u').test(key))
+    if (!new RegExp(`^(?:${translateJavaPattern(allowlist)})$`, 'u').test(key))
       throw new Error('the variable does not match allowlist.pattern')
     const value = environment[key]
     if (typeof value !== 'string') throw new Error('the environment variable is not set')

@@ -4,7 +4,7 @@ import {
   kafkaProviderPackage,
   providerClasses,
 } from './config-provider-classes.ts'
-import { badSetting } from './settings.ts'
+import { configError } from './settings.ts'
 
 const providersKey = 'config.providers'
 const referencePattern = /\$\{([^{}:]*):(?:([^}:]*):)?([^}]*)\}/g
@@ -101,12 +101,12 @@ export class ConfigProviders {
           return value
         } catch (error) {
           const { message } = error as Error
-          throw badSetting({ key }, `the config provider cannot resolve ${reference}: ${message}`)
+          throw configError({ key }, `the config provider cannot resolve ${reference}: ${message}`)
         }
       },
     )
     if (this.#names.some(name => resolved.includes(`\${${name}:`)))
-      throw badSetting({ key }, 'a config provider reference is nested or lacks its closing brace')
+      throw configError({ key }, 'a config provider reference is nested or lacks its closing brace')
     return resolved === text ? text : resolved.trim()
   }
 
@@ -133,7 +133,7 @@ export class ConfigProviders {
 
 /** The message omits the reference, which may be part of a literal password. */
 const undeclaredProvider = (key: string): Error =>
-  badSetting(
+  configError(
     { key },
     `the value contains a \${provider:key} reference, but ${providersKey} does not list its provider; ` +
       `declare it, for example with ${providersKey}=env and ` +

@@ -3,8 +3,8 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { Worker } from 'node:worker_threads'
 import { siblingModuleUrl } from '@trimaran/common'
-import type { Store, StorePasswords } from './key-stores.ts'
-import { badSetting } from './settings.ts'
+import type { KeyStore, StorePasswords } from './key-stores.ts'
+import { configError } from './settings.ts'
 import { computeDigest } from './store-files.ts'
 
 export interface JavaStoreRequest {
@@ -30,10 +30,10 @@ const conversionHint = "convert it with 'keytool -importkeystore -deststoretype 
 
 /** Opens a file that is not PEM. Throws BAD_CONFIG. */
 export async function openJavaStore(
-  origin: Pick<Store, 'source' | 'name'>,
+  origin: Pick<KeyStore, 'source' | 'name'>,
   bytes: Buffer,
   passwords: StorePasswords,
-): Promise<Store> {
+): Promise<KeyStore> {
   const { store, key } = passwords
   const storePassword = store?.value ?? ''
   const keyPassword = key === null ? null : (key?.value ?? storePassword)
@@ -56,7 +56,7 @@ export async function openJavaStore(
 }
 
 function detectFormat(
-  { source, name }: Pick<Store, 'source' | 'name'>,
+  { source, name }: Pick<KeyStore, 'source' | 'name'>,
   bytes: Buffer,
 ): JavaStoreRequest['format'] {
   const magic = bytes.toString('hex', 0, 12)
@@ -64,10 +64,10 @@ function detectFormat(
   // PKCS12 is an ASN.1 sequence that starts with its version, 3.
   if (/^30(?:..){1,5}020103/.test(magic)) return 'PKCS12'
   if (magic.startsWith('cececece'))
-    throw badSetting(source, `${name} is a JCEKS file; ${conversionHint}`)
-  if (bytes.length === 0) throw badSetting(source, `${name} is empty; copy it again`)
+    throw configError(source, `${name} is a JCEKS file; ${conversionHint}`)
+  if (bytes.length === 0) throw configError(source, `${name} is empty; copy it again`)
   const hint = "to convert a DER certificate to PEM, use 'openssl x509 -inform DER'"
-  throw badSetting(source, `${name} is not a PEM, PKCS12 or JKS file; ${hint}`)
+  throw configError(source, `${name} is not a PEM, PKCS12 or JKS file; ${hint}`)
 }
 
 async function openInWorker(request: JavaStoreRequest): Promise<JavaStoreResult> {
@@ -89,26 +89,26 @@ async function openInWorker(request: JavaStoreRequest): Promise<JavaStoreResult>
 
 function toConfigError(
   problem: Problem,
-  { source, name }: Pick<Store, 'source' | 'name'>,
+  { source, name }: Pick<KeyStore, 'source' | 'name'>,
   { storeKey, store, key }: StorePasswords,
 ): Error {
   if (problem === 'corrupt')
-    return badSetting(source, `${name} is truncated or corrupt; copy it again`)
+    return configError(source, `${name} is truncated or corrupt; copy it again`)
   if (problem === 'algorithm') {
-    return badSetting(
+    return configError(
       source,
       `${name} uses an unsupported cipher or MAC; export it again with the defaults of keytool or OpenSSL, or use PEM`,
     )
   }
   if (problem === 'key password') {
     return key
-      ? badSetting(key, `the password is incorrect for the private key in ${name}`)
-      : badSetting(
+      ? configError(key, `the password is incorrect for the private key in ${name}`)
+      : configError(
           source,
           `the private key in ${name} has a separate password; set ssl.key.password`,
         )
   }
   return store === undefined
-    ? badSetting(source, `${name} needs a password; set ${storeKey}`)
-    : badSetting(store, `the password is incorrect for ${name}, or the file is corrupt`)
+    ? configError(source, `${name} needs a password; set ${storeKey}`)
+    : configError(store, `the password is incorrect for ${name}, or the file is corrupt`)
 }

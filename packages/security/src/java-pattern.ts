@@ -25,7 +25,7 @@ const commonEscape = /^\\(?:[dDwWbBtnrfxuk1-9]|[pP]\{[A-Z][a-z]?\})$/
  * Returns the source for a RegExp with the `u` flag. Throws a SyntaxError that names any
  * unsupported construct.
  */
-export function sourceOfJavaPattern(pattern: string): string {
+export function translateJavaPattern(pattern: string): string {
   let isInClass = false
   return pattern.replaceAll(tokenPattern, token => {
     const rewritten = (isInClass ? insideClass : outsideClass).get(token)

@@ -5,9 +5,9 @@ import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { openJavaStore } from './java-key-stores.ts'
 import { parsePemBlocks } from './pem.ts'
-import { badSetting, filled, type Setting, type Settings } from './settings.ts'
+import { configError, nonBlank, type Setting, type Settings } from './settings.ts'
 
-export interface Store {
+export interface KeyStore {
   /** The setting that contains the file path or the inline PEM text. */
   readonly source: Setting
   /** For messages: the file path, or a description of the inline value. */
@@ -34,37 +34,37 @@ export interface StoreReader {
 }
 
 /** Returns null if no key store is set. Throws BAD_CONFIG. */
-export async function loadKeyStore(reader: StoreReader): Promise<Store | null> {
+export async function loadKeyStore(reader: StoreReader): Promise<KeyStore | null> {
   const { settings } = reader
   checkType(settings('ssl.keystore.type'))
   const passwords = readStorePasswords(
     settings,
     'ssl.keystore.password',
-    filled(settings('ssl.key.password')),
+    nonBlank(settings('ssl.key.password')),
   )
-  const location = filled(settings('ssl.keystore.location'))
-  const key = filled(settings('ssl.keystore.key'))
-  const chain = filled(settings('ssl.keystore.certificate.chain'))
+  const location = nonBlank(settings('ssl.keystore.location'))
+  const key = nonBlank(settings('ssl.keystore.key'))
+  const chain = nonBlank(settings('ssl.keystore.certificate.chain'))
   const text = key ?? chain
   if (location !== undefined && isFileChosen(location, text))
     return loadFile(reader, location, passwords)
   if (text === undefined) return null
-  if (key === undefined) throw badSetting(text, 'its private key is missing; set ssl.keystore.key')
+  if (key === undefined) throw configError(text, 'its private key is missing; set ssl.keystore.key')
   if (chain === undefined) {
-    throw badSetting(key, 'its certificate is missing; set ssl.keystore.certificate.chain')
+    throw configError(key, 'its certificate is missing; set ssl.keystore.certificate.chain')
   }
   const { certificates } = parseInlinePem(chain, { ...passwords, key: null })
-  if (certificates.length === 0) throw badSetting(chain, 'the value contains no PEM certificate')
+  if (certificates.length === 0) throw configError(chain, 'the value contains no PEM certificate')
   return { ...parseInlinePem(key, passwords), certificates }
 }
 
 /** Returns null if no trust store is set. Throws BAD_CONFIG. */
-export async function loadTrustStore(reader: StoreReader): Promise<Store | null> {
+export async function loadTrustStore(reader: StoreReader): Promise<KeyStore | null> {
   const { settings } = reader
   checkType(settings('ssl.truststore.type'))
   const passwords = readStorePasswords(settings, 'ssl.truststore.password', null)
-  const location = filled(settings('ssl.truststore.location'))
-  const text = filled(settings('ssl.truststore.certificates'))
+  const location = nonBlank(settings('ssl.truststore.location'))
+  const text = nonBlank(settings('ssl.truststore.certificates'))
   if (location !== undefined && isFileChosen(location, text))
     return loadFile(reader, location, passwords)
   return text === undefined ? null : parseInlinePem(text, passwords)
@@ -73,7 +73,7 @@ export async function loadTrustStore(reader: StoreReader): Promise<Store | null>
 /** Other types, such as PKCS11, require a Java security provider. */
 function checkType(setting: Setting | undefined): void {
   if (setting === undefined || /^(?:|JKS|JCEKS|PKCS12|PEM)$/i.test(setting.value.trim())) return
-  throw badSetting(
+  throw configError(
     setting,
     `stores of type ${setting.value} cannot be read; use PEM, PKCS12 or JKS`,
   )
@@ -84,7 +84,7 @@ function readStorePasswords(
   storeKey: string,
   key: StorePasswords['key'],
 ): StorePasswords {
-  return { storeKey, store: filled(settings(storeKey)), key }
+  return { storeKey, store: nonBlank(settings(storeKey)), key }
 }
 
 /**
@@ -95,10 +95,10 @@ function isFileChosen(location: Setting, text: Setting | undefined): boolean {
   if (text === undefined) return true
   const hasListenerPrefix = ({ key }: Setting): boolean => key.startsWith('listener.name.')
   if (hasListenerPrefix(location) !== hasListenerPrefix(text)) return hasListenerPrefix(location)
-  throw badSetting(location, `${text.key} is set as well; keep one of the two`)
+  throw configError(location, `${text.key} is set as well; keep one of the two`)
 }
 
-const parseInlinePem = (source: Setting, passwords: StorePasswords): Store =>
+const parseInlinePem = (source: Setting, passwords: StorePasswords): KeyStore =>
   parsePem({ source, name: 'the value' }, source.value, passwords)
 
 /**
@@ -109,7 +109,7 @@ async function loadFile(
   reader: StoreReader,
   source: Setting,
   passwords: StorePasswords,
-): Promise<Store> {
+): Promise<KeyStore> {
   const bytes = await reader.read(source)
   const origin = { source, name: source.value }
   const text = decodeTextFile(bytes)
@@ -125,13 +125,13 @@ async function loadFile(
 }
 
 function parsePem(
-  origin: Pick<Store, 'source' | 'name'>,
+  origin: Pick<KeyStore, 'source' | 'name'>,
   text: string,
   passwords: StorePasswords,
-): Store {
+): KeyStore {
   const { source, name } = origin
   const corrupt = (item: string): Error =>
-    badSetting(source, `${name} has ${item} that is truncated or corrupt; copy it again`)
+    configError(source, `${name} has ${item} that is truncated or corrupt; copy it again`)
   const blocks = parsePemBlocks(text)
   if (blocks === null) throw corrupt('a PEM block')
   const password = passwords.key ?? passwords.store
@@ -148,11 +148,11 @@ function parsePem(
     } catch {
       if (!isEncrypted) throw corrupt(isKey ? 'a private key' : 'a certificate')
       if (password === undefined) {
-        throw badSetting(source, `the private key in ${name} is encrypted; set ssl.key.password`)
+        throw configError(source, `the private key in ${name} is encrypted; set ssl.key.password`)
       }
       const hint =
         "correct it, or, if the key uses a legacy cipher, re-encrypt it with 'openssl pkcs8 -topk8'"
-      throw badSetting(
+      throw configError(
         password,
         `the password is incorrect for the private key of ${source.key}; ${hint}`,
       )

@@ -6,19 +6,19 @@
  */
 import { createHmac, randomBytes, timingSafeEqual } from 'node:crypto'
 
-export const newSecret = (): string => randomBytes(32).toString('base64url')
+export const generateSecret = (): string => randomBytes(32).toString('base64url')
 
 const computeSignature = (key: string, signed: string): string =>
   createHmac('sha256', key).update(signed).digest('base64url').slice(0, 22)
 
-export function newCode(key: string, nowMs = Date.now()): string {
+export function createLoginCode(key: string, nowMs = Date.now()): string {
   const signed = `${nowMs.toString(36)}.${randomBytes(6).toString('base64url')}`
   return `${signed}.${computeSignature(key, signed)}`
 }
 
 /** Browsers do not send the URL fragment, so the code never appears in proxy logs. */
 export const createLoginLink = (url: string, key: string | null): string =>
-  key === null ? `${url}/` : `${url}/#code=${newCode(key)}`
+  key === null ? `${url}/` : `${url}/#code=${createLoginCode(key)}`
 
 /** Returns the code's creation time; null if it was not signed with this key. */
 export function verifiedCreationMs(code: string, key: string): number | null {

@@ -1,8 +1,8 @@
 /** Maps a client certificate's subject to a principal, by `ssl.principal.mapping.rules`. */
 import { type Principal, userPrincipal } from '@trimaran/common'
 import { readSubjectName } from './distinguished-name.ts'
-import { sourceOfJavaPattern } from './java-pattern.ts'
-import { badSetting, type Setting, type Settings } from './settings.ts'
+import { translateJavaPattern } from './java-pattern.ts'
+import { configError, type Setting, type Settings } from './settings.ts'
 
 /** Returns the user's name, or null if the rule does not match. */
 type MappingRule = (distinguishedName: string) => string | null
@@ -23,7 +23,7 @@ export function parseMappingRules(settings: Settings): MappingRules {
     if (parts === undefined) {
       const syntaxHint =
         'write DEFAULT or RULE:pattern/replacement/ with an optional L or U, and separate rules with commas'
-      throw badSetting(
+      throw configError(
         setting,
         `'${setting.value.slice(position).trim()}' is not a rule; ${syntaxHint}`,
       )
@@ -32,7 +32,7 @@ export function parseMappingRules(settings: Settings): MappingRules {
     else if (parts['pattern'] !== undefined) rules.push(compileRule(setting, parts))
   }
   if (rules.length > 0) return rules
-  throw badSetting(
+  throw configError(
     setting,
     'there are no rules, so every certificate would be rejected; use DEFAULT',
   )
@@ -54,7 +54,7 @@ function compileRule(
 ): MappingRule {
   const { pattern = '', replacement = '', letterCase } = parts
   try {
-    const source = sourceOfJavaPattern(pattern)
+    const source = translateJavaPattern(pattern)
     const globalPattern = new RegExp(source, 'gu')
     const anchoredPattern = new RegExp(`^(?:${source})$`, 'u')
     const template = translateReplacement(replacement, new RegExp(`${source}|`, 'u').exec(''))
@@ -69,7 +69,7 @@ function compileRule(
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error
     const reason = error.message.replace(/^Invalid regular expression: .*: /s, '')
-    throw badSetting(setting, `in RULE:${pattern}/${replacement}/: ${reason}`)
+    throw configError(setting, `in RULE:${pattern}/${replacement}/: ${reason}`)
   }
 }
 

@@ -32,8 +32,8 @@ export function createSettingsLookup(
  * Returns the setting, or undefined if it is missing or blank. A blank value counts as unset,
  * because compose files often contain `${NAME:-}`.
  */
-export const filled = (setting: Setting | undefined): Setting | undefined =>
+export const nonBlank = (setting: Setting | undefined): Setting | undefined =>
   setting?.value.trim() === '' ? undefined : setting
 
-export const badSetting = ({ key }: Pick<Setting, 'key'>, text: string): ClusterError =>
+export const configError = ({ key }: Pick<Setting, 'key'>, text: string): ClusterError =>
   new ClusterError('BAD_CONFIG', `${key}: ${text}`)

@@ -5,7 +5,7 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http'
 import { isIP } from 'node:net'
 
-export interface Sites {
+export interface AllowedHosts {
   /** The names of this server, in lower case. */
   readonly serverHosts: readonly string[]
   /** The value of `http.allowed.hosts`, in lower case. A leading dot matches all subdomains. */
@@ -71,7 +71,7 @@ const matchesAny = (name: string, names: readonly string[]): boolean =>
  */
 export function isAllowedHost(
   header: string | undefined,
-  { serverHosts, allowedHosts }: Sites,
+  { serverHosts, allowedHosts }: AllowedHosts,
 ): boolean {
   // Browsers always send the header.
   if (header === undefined || header === '') return true
@@ -90,7 +90,7 @@ export function isCrossSiteRequest(
     headers,
     method,
   }: { readonly headers: IncomingHttpHeaders; readonly method?: string | undefined },
-  { allowedHosts }: Sites,
+  { allowedHosts }: AllowedHosts,
   allowsNavigation: boolean,
 ): boolean {
   const { origin, host = '', 'sec-fetch-site': site = 'none' } = headers

@@ -4,7 +4,7 @@ import { readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { printable } from '@trimaran/common/printable'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import { badSetting, type Setting } from './settings.ts'
+import { configError, type Setting } from './settings.ts'
 
 /** The maximum size of a key store or trust store. A bundle of all public CAs is about 250 kB. */
 const storeBytesMax = 8 * 1024 * 1024
@@ -37,7 +37,7 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
   const bytes = cached.get(path)
   if (bytes !== undefined) return bytes
   const fail = ({ code = 'unknown error' }: NodeJS.ErrnoException): never => {
-    throw badSetting(location, `${printable(path)} ${describeReadError(path, code)}`)
+    throw configError(location, `${printable(path)} ${describeReadError(path, code)}`)
   }
   const status = await stat(path).catch(fail)
   const pair = status.isDirectory() ? await readKubernetesTlsSecret(location) : null
@@ -46,10 +46,10 @@ export async function readStoreFile(location: Setting): Promise<Buffer> {
     const hint = status.isDirectory()
       ? '; Docker creates a directory if the mounted file does not exist'
       : ''
-    throw badSetting(location, `${path} is not a file${hint}`)
+    throw configError(location, `${path} is not a file${hint}`)
   }
   if (status.size > storeBytesMax) {
-    throw badSetting(
+    throw configError(
       location,
       `${path} is too large for a key or trust store (${status.size} bytes)`,
     )

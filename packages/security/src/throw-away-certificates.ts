@@ -16,7 +16,7 @@ import { domainToASCII } from 'node:url'
 import { readSubject } from './der-reader.ts'
 
 /** A private key (PKCS#8) and its certificate, both as PEM. */
-export interface CertifiedKey {
+export interface KeyAndCertificate {
   readonly key: string
   readonly certificate: string
 }
@@ -35,7 +35,7 @@ export interface AuthorityOptions {
   /** Defaults to 825 days, the longest validity that macOS accepts for a server certificate. */
   readonly notAfter?: Date
   /** Creates an intermediate CA. If omitted, the CA certificate is self-signed. */
-  readonly issuer?: CertifiedKey
+  readonly issuer?: KeyAndCertificate
 }
 
 export interface CertificateOptions extends Omit<AuthorityOptions, 'issuer'> {
@@ -49,7 +49,7 @@ export interface CertificateOptions extends Omit<AuthorityOptions, 'issuer'> {
 const HOUR_MS = 3_600_000
 const VALIDITY_MS = 825 * 24 * HOUR_MS
 
-export function createAuthority(options: AuthorityOptions = {}): CertifiedKey {
+export function createCertificateAuthority(options: AuthorityOptions = {}): KeyAndCertificate {
   // If two CAs in a trust store had the same name, a verifier might try the wrong key.
   const subject = options.subject ?? `Trimaran throw-away CA ${randomBytes(4).toString('hex')}`
   return certify(options.issuer, { ...options, subject }, [
@@ -60,9 +60,9 @@ export function createAuthority(options: AuthorityOptions = {}): CertifiedKey {
 
 /** Creates a key and its certificate. Without an authority, the certificate is self-signed. */
 export function issueCertificate(
-  authority: CertifiedKey | undefined,
+  authority: KeyAndCertificate | undefined,
   options: CertificateOptions,
-): CertifiedKey {
+): KeyAndCertificate {
   const { hosts = [], usages = ['server', 'client'] } = options
   const extensions = [
     extension(oids.basicConstraints, sequence(), 'critical'),
@@ -76,10 +76,10 @@ export function issueCertificate(
 }
 
 function certify(
-  issuer: CertifiedKey | undefined,
+  issuer: KeyAndCertificate | undefined,
   options: CertificateOptions,
   extensions: readonly Buffer[],
-): CertifiedKey {
+): KeyAndCertificate {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const issuerKey = issuer ? createPrivateKey(issuer.key) : privateKey
   const subject = name(options.subject)

@@ -9,7 +9,7 @@ import {
 } from './certificate-checks.ts'
 import { type ClientAuth, parseClientAuth } from './client-auth.ts'
 import { loadKeyStore, loadTrustStore, type StoreReader } from './key-stores.ts'
-import { badSetting, filled, type Settings } from './settings.ts'
+import { configError, nonBlank, type Settings } from './settings.ts'
 import { computeDigest, readFileDigest, readStoreFile } from './store-files.ts'
 import { parseVersionsAndSuites } from './tls-versions.ts'
 
@@ -74,7 +74,7 @@ export async function loadTls(
   const verifiesHostNames = isHostnameVerificationEnabled(settings)
   const trust = await loadTrustStore(reader)
   if (trust?.certificates.length === 0) {
-    throw badSetting(
+    throw configError(
       trust.source,
       `${trust.name} contains no certificate; add the certificates of the CAs to trust`,
     )
@@ -94,12 +94,12 @@ export async function loadTls(
   if (store === null) {
     if (side === 'client') return { ...common, options, certificate: null }
     const hint = 'set it to a PEM, PKCS12 or JKS file with the private key and the certificate'
-    throw badSetting({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${hint}`)
+    throw configError({ key: 'ssl.keystore.location' }, `it is not set, and TLS needs it; ${hint}`)
   }
   const identity = selectIdentity(store)
   const problem = findValidityProblem(identity.certificate, Date.now())
   if (problem !== null && allowsInvalidDates?.(identity.certificate) !== true)
-    throw badSetting(store.source, problem)
+    throw configError(store.source, problem)
   const expiry = problem ?? formatExpiryWarning(identity.certificate, Date.now())
   if (expiry !== null) reader.warn(store.source, expiry)
   if (side === 'server') warnAboutServerCertificate(reader, store, identity, trust?.certificates)
@@ -110,7 +110,7 @@ export async function loadTls(
   } catch (error) {
     const { reason = 'no reason given' } = error as { reason?: string }
     const hint = 'use a P-256 key or an RSA key of 2048 bits, signed with SHA-256'
-    throw badSetting(store.source, `OpenSSL rejected ${store.name} (${reason}); ${hint}`)
+    throw configError(store.source, `OpenSSL rejected ${store.name} (${reason}); ${hint}`)
   }
   return { ...common, options: fullOptions, certificate: identity.certificate }
 }
@@ -123,9 +123,9 @@ export async function haveFilesChanged({ files }: Pick<TlsMaterial, 'files'>): P
 
 function rejectJavaClasses(settings: Settings): void {
   for (const [key, builtIn] of Object.entries(builtInClasses)) {
-    const setting = filled(settings(key))
+    const setting = nonBlank(settings(key))
     if (setting === undefined || setting.value === builtIn) continue
-    throw badSetting(
+    throw configError(
       setting,
       `${setting.value} is a Java class and cannot be loaded; remove the key`,
     )
@@ -139,7 +139,7 @@ function isHostnameVerificationEnabled(settings: Settings): boolean {
   if (algorithm === 'https') return true
   // `none` is librdkafka's spelling.
   if (algorithm === '' || algorithm === 'none') return false
-  throw badSetting(
+  throw configError(
     setting,
     `'${setting.value}' is not valid; use https, or an empty value to disable host name verification`,
   )

@@ -1,7 +1,7 @@
 /** Translates Java's names of TLS versions and cipher suites into options for `node:tls`. */
 import type { SecureContextOptions } from 'node:tls'
 import type { StoreReader } from './key-stores.ts'
-import { badSetting, filled, type Setting } from './settings.ts'
+import { configError, nonBlank, type Setting } from './settings.ts'
 
 const versions = ['TLSv1.2', 'TLSv1.3'] as const
 type Version = (typeof versions)[number]
@@ -52,14 +52,14 @@ const splitList = ({ value }: Setting): readonly string[] => value.split(/[\s,]+
 /** Reads `ssl.enabled.protocols` and `ssl.cipher.suites`. Throws BAD_CONFIG. */
 export function parseVersionsAndSuites(reader: StoreReader): VersionsAndSuites {
   const enabled = parseEnabledVersions(reader)
-  const setting = filled(reader.settings('ssl.cipher.suites'))
+  const setting = nonBlank(reader.settings('ssl.cipher.suites'))
   if (setting === undefined) return versionRange(enabled)
   const isKnown = (name: string): boolean => tls13Suites.includes(name) || tls12Suites.has(name)
   const names = withoutObsolete(reader, setting, name => obsoleteSuitePattern.test(name))
   const unknown = names.find(name => !isKnown(name))
   if (unknown !== undefined) {
     const examples = 'TLS_AES_128_GCM_SHA256 or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'
-    throw badSetting(
+    throw configError(
       setting,
       `${unknown} is not a cipher suite; use Java's names, such as ${examples}`,
     )
@@ -69,7 +69,7 @@ export function parseVersionsAndSuites(reader: StoreReader): VersionsAndSuites {
     names.some(name => tls12Suites.has(name) === (version === 'TLSv1.2')),
   )
   if (usable.length === 0) {
-    throw badSetting(
+    throw configError(
       setting,
       `none of these cipher suites works with ${enabled.join(' or ')}; add one, or remove the key`,
     )
@@ -84,13 +84,13 @@ const versionRange = (enabled: readonly Version[]): VersionsAndSuites => ({
 })
 
 function parseEnabledVersions(reader: StoreReader): readonly Version[] {
-  const setting = filled(reader.settings('ssl.enabled.protocols'))
+  const setting = nonBlank(reader.settings('ssl.enabled.protocols'))
   if (setting === undefined) return versions
   const names = withoutObsolete(reader, setting, name => obsoleteVersions.includes(name))
   const unknown = names.find(name => !versions.some(version => version === name))
   if (unknown === undefined && names.length > 0)
     return versions.filter(each => names.includes(each))
-  throw badSetting(
+  throw configError(
     setting,
     `'${unknown ?? setting.value}' is not supported; use ${versions.join(', ')} or both`,
   )

@@ -4,11 +4,11 @@ import fc from 'fast-check'
 import forge from 'node-forge'
 import { expect, test } from 'vitest'
 import { openPkcs12 } from '../src/pkcs12.ts'
-import { createAuthority } from '../src/throw-away-certificates.ts'
+import { createCertificateAuthority } from '../src/throw-away-certificates.ts'
 
 // test-cluster/compat/apache-tls.test.ts has the stores that keytool and OpenSSL write.
 
-const own = createAuthority()
+const own = createCertificateAuthority()
 const password = 'pässword'
 const keyOf = (more = {}) =>
   createPrivateKey(own.key).export({ type: 'pkcs8', format: 'der', ...more })

@@ -2,13 +2,13 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
-import { createAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
+import { createCertificateAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
 
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 const parsed = options => new X509Certificate(issueCertificate(authority, options).certificate)
 
 test('a server and a client verify each other, also through an intermediate authority', async () => {
-  const intermediate = createAuthority({ issuer: authority })
+  const intermediate = createCertificateAuthority({ issuer: authority })
   const node = issueCertificate(intermediate, { subject: 'node', hosts: ['127.0.0.1'] })
   const alice = issueCertificate(authority, { subject: 'alice', usages: ['client'] })
   const ca = authority.certificate

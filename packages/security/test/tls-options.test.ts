@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { parsePemBlocks } from '../src/pem.ts'
 import { createSettingsLookup } from '../src/settings.ts'
-import { createAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
+import { createCertificateAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
 import { haveFilesChanged, loadTls } from '../src/tls-options.ts'
 import { tls12Suites } from '../src/tls-versions.ts'
 
@@ -19,8 +19,8 @@ function file(content) {
   return path
 }
 
-const root = createAuthority()
-const middle = createAuthority({ issuer: root })
+const root = createCertificateAuthority()
+const middle = createCertificateAuthority({ issuer: root })
 const issue = (more = {}) => issueCertificate(middle, { subject: 'node', hosts: ['node'], ...more })
 const own = issue()
 const password = 'marked; =,"ü\''
@@ -81,7 +81,7 @@ test('a PEM file gives its key and the chain in order, whatever else it holds', 
     ...storeOf(
       'Bag Attributes\n',
       middle.certificate,
-      createAuthority().certificate,
+      createCertificateAuthority().certificate,
       own.key,
       own.certificate,
     ),

@@ -9,7 +9,7 @@ import { isLoopback } from '@trimaran/runtime/addresses'
 import { DiskFaults, FaultyDisk } from '@trimaran/storage/faults/faulty-disk'
 import { FaultyQuorumStore } from '@trimaran/storage/faults/faulty-quorum-store'
 
-export interface FaultSwitchesOptions {
+export interface FaultInjectorOptions {
   readonly random: Random
   readonly logEvent: LogEvent
   /** Terminates the process as `kill -9` does. */
@@ -26,15 +26,15 @@ const plainText = 'text/plain; charset=utf-8'
  * Unless `test.faults` is true, neither these routes nor the wrappers around the disks and the
  * object store exist.
  */
-export class FaultSwitches {
-  readonly #options: FaultSwitchesOptions
+export class FaultInjector {
+  readonly #options: FaultInjectorOptions
   readonly #faults: DiskFaults
   /** The disks that were online at startup, by their index in `log.dirs`. */
   readonly #disks = new Map<number, FaultyDisk>()
   readonly #failedIndexes = new Set<number>()
   #objectStore: FaultyObjectStore | null = null
 
-  constructor(options: FaultSwitchesOptions) {
+  constructor(options: FaultInjectorOptions) {
     this.#options = options
     this.#faults = new DiskFaults(options.random)
   }
@@ -155,7 +155,7 @@ export class FaultSwitches {
     const disks = [...this.#disks.values()]
     if (disks.length === 0) return 'the node has not opened its disk yet'
     // Wait until no create, rename or delete is in flight, so that every file's path is known.
-    FaultyDisk.betweenNameChanges(disks, () => {
+    FaultyDisk.whenNoEntryChangeInFlight(disks, () => {
       const lost = disks
         .map(({ unsynced }) => unsynced.cutPower(this.#options.random))
         .reduce((a, b) => ({

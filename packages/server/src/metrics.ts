@@ -11,7 +11,7 @@ import {
 } from '@trimaran/common/metrics'
 import type { KafkaListener } from '@trimaran/listener/kafka-listener'
 import { openFileLimit } from '@trimaran/runtime/open-file-limit'
-import { diskBytes, openFileCount } from '@trimaran/runtime/process-files'
+import { processDiskIoBytes, openFileCount } from '@trimaran/runtime/process-files'
 import { RecentMax } from './recent-max.ts'
 
 const microsecondsPerSecond = 1e6
@@ -104,7 +104,7 @@ const startSeconds = performance.timeOrigin / msPerSecond
  * Registers the client connection metrics, and samples event loop delay until the returned function
  * is called.
  */
-export function watchNode(registry: MetricsRegistry, listener: KafkaListener): () => void {
+export function startListenerMetrics(registry: MetricsRegistry, listener: KafkaListener): () => void {
   const server = (name: string, help: string) => bean('kafka.network', 'SocketServer', name, help)
   const memoryPoolUsed = server('MemoryPoolUsed', 'Bytes of requests received or being handled')
   const unread = server('UnreadResponseBytes', 'Bytes of responses that clients have not read')
@@ -115,7 +115,7 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
       'BacklogWaitMs',
       'Delay between requests applied to clients with a constant backlog, in ms',
     ),
-    () => listener.backlogWaitMs,
+    () => listener.backlogDelayMs,
   )
   const socket = (name: string, help: string) =>
     bean('kafka.server', 'socket-server-metrics', name, help)
@@ -125,8 +125,8 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
   )
   const accepted = server('ConnectionsPerSec', 'Connections accepted')
   const closed = server('ClosedConnectionsPerSec', 'Connections closed')
-  registry.counted(accepted, () => listener.accepted)
-  registry.counted(closed, () => listener.accepted - listener.connectionCount)
+  registry.functionCounter(accepted, () => listener.acceptedCount)
+  registry.functionCounter(closed, () => listener.acceptedCount - listener.connectionCount)
   registry.gauge(
     socket('connection-creation-rate', 'Connections accepted per second, over a minute'),
     () => registry.meterOf(accepted)?.oneMinuteRate ?? 0,
@@ -135,14 +135,14 @@ export function watchNode(registry: MetricsRegistry, listener: KafkaListener): (
     socket('connection-close-rate', 'Connections closed per second, over a minute'),
     () => registry.meterOf(closed)?.oneMinuteRate ?? 0,
   )
-  registry.counted(
+  registry.functionCounter(
     server('RefusedConnectionsPerSec', 'Connections closed for exceeding a limit'),
-    () => listener.refused,
+    () => listener.rejectedCount,
   )
   listener.sasl?.registerMetrics(registry)
-  registry.counted(
+  registry.functionCounter(
     server('DelayedConnectionsPerSec', 'Connections that waited for max.connection.creation.rate'),
-    () => listener.delayed,
+    () => listener.delayedCount,
   )
   const inFlight = server('BytesInFlight', 'Bytes buffered for clients, sampled every 100 ms')
   const requests = registry.histogram(inFlight, sizeBounds, { of: 'requests' })
@@ -169,14 +169,14 @@ export function registerProcessGauges(registry: MetricsRegistry): void {
     bean('kafka.server', 'KafkaRequestHandlerPool', 'RequestHandlerAvgIdlePercent', idle),
     idleShare,
   )
-  if (diskBytes() === null) return
+  if (processDiskIoBytes() === null) return
   registry.gauge(
     bean('kafka.server', 'KafkaServer', 'linux-disk-read-bytes', 'Bytes read from disk'),
-    () => diskBytes()?.read ?? Number.NaN,
+    () => processDiskIoBytes()?.read ?? Number.NaN,
   )
   registry.gauge(
     bean('kafka.server', 'KafkaServer', 'linux-disk-write-bytes', 'Bytes written to disk'),
-    () => diskBytes()?.written ?? Number.NaN,
+    () => processDiskIoBytes()?.written ?? Number.NaN,
   )
 }
 
@@ -211,7 +211,7 @@ export function processMetricsText(): string {
   const { rss, heapUsed, external, arrayBuffers } = process.memoryUsage()
   const { user, system } = process.cpuUsage()
   const p99Seconds = Math.min(loopDelay.seconds.percentile(99), loopDelay.maxSeconds)
-  const recentSeconds = loopDelay.lastMinute.at(performance.now())
+  const recentSeconds = loopDelay.lastMinute.maxAt(performance.now())
   const gauges: readonly (readonly [name: string, value: number, help: string])[] = [
     ['process_resident_memory_bytes', rss, 'Resident memory of the process'],
     ['nodejs_heap_size_used_bytes', heapUsed, 'JavaScript heap in use'],

@@ -13,26 +13,26 @@ import type { DirectoryIdentity } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { NamedAddress, VoterAddress } from '@trimaran/config/listeners'
 import { threadCountMax } from '@trimaran/config/thread-count'
-import { InnerRequests } from './inner/inner-requests.ts'
+import { InProcessRequests } from './inner/inner-requests.ts'
 import { type ExposedSocket, assessExposure, logExposure } from './exposure/exposure.ts'
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
-import type { LinkGuard } from '@trimaran/transport/link-security/link-guard'
+import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-guard'
 import type { Journal } from './journal/journal.ts'
-import { loadLinkSecurity, openLinkGuard } from '@trimaran/transport/link-security/open-guard'
+import { loadLinkSecurity, openLinkAuthenticator } from '@trimaran/transport/link-security/open-guard'
 import { metadataForLinks } from './node/stored-metadata.ts'
 import { KafkaListener } from '@trimaran/listener/kafka-listener'
-import { followDynamicStores, openTlsListeners } from '@trimaran/listener/open-tls-listeners'
-import { resolvingCheck, resolvingFollower } from '@trimaran/listener/resolving-stores'
+import { watchDynamicTlsConfig, openTlsListeners } from '@trimaran/listener/open-tls-listeners'
+import { validatorWithProviders, configTargetWithProviders } from '@trimaran/listener/resolving-stores'
 import type { SaslListeners } from '@trimaran/listener/sasl-listeners'
-import { startRateUpdates, registerProcessGauges, watchNode } from './metrics.ts'
+import { startRateUpdates, registerProcessGauges, startListenerMetrics } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
 import { ClusterNode, type ClusterNodeOptions } from './node.ts'
 import { readControllerSettings } from '@trimaran/transport/controller-settings'
 import type { Ballast } from '@trimaran/storage/ballast'
-import { openFileLimit, openSegmentFiles } from '@trimaran/runtime/open-file-limit'
+import { openFileLimit, openSegmentFileLimit } from '@trimaran/runtime/open-file-limit'
 import { Readiness } from './readiness/readiness.ts'
 import type { NodeRegistry } from './registry/node-registry.ts'
-import { openCopyGuard, type OpenCopyGuard } from './relocation/open-copy-guard.ts'
+import { openCopyGuard, type CopyGuardHandle } from './relocation/open-copy-guard.ts'
 import type { PeerLinks } from '@trimaran/transport/rpc/peer-links'
 import { ThreadPool } from '@trimaran/runtime/threads/thread-pool'
 import { ZeroCopyFetch } from './zero-copy-fetch.ts'
@@ -62,7 +62,7 @@ export interface NodeStorage {
  * Fault injection wrappers around a node's clock, inter-node links and request handler. They are
  * not used in production.
  */
-export interface PortFaults {
+export interface FaultWrappers {
   readonly clock: Clock
   links(links: PeerLinks): PeerLinks
   handle(connection: ConnectionContext, frame: Uint8Array, node: HandlesRequests): PendingResponse
@@ -84,12 +84,12 @@ export interface NodeHostOptions {
   readonly openStorage: () => Promise<NodeStorage>
   /** Called when the node has halted itself. Its sockets and storage stay open until `kill`. */
   readonly onFatal: (error: unknown) => void
-  readonly faults?: PortFaults
+  readonly faults?: FaultWrappers
   /** Replaces the store that `config.objectStore` describes. */
   readonly objectStore?: ObjectStore | undefined
   readonly wrapObjectStore?: ((store: ObjectStore) => ObjectStore) | undefined
   /** How long a new sole voter waits before it bootstraps a quorum, in case it has one already. */
-  readonly foundingDelayMs?: number
+  readonly bootstrapDelayMs?: number
   /**
    * After a clean shutdown, the broker reclaims preferred leadership as soon as it is in sync. Test
    * kit nodes do not.
@@ -109,7 +109,7 @@ export class NodeHost {
   readonly #options: NodeHostOptions
   readonly #links: GrpcLinks
   /** Keeps a node that runs on restored data from connecting to the original cluster. */
-  readonly #copyGuard: OpenCopyGuard | null
+  readonly #copyGuard: CopyGuardHandle | null
   readonly #listener: KafkaListener
   readonly #storage: NodeStorage
   readonly #bound: readonly NamedAddress[]
@@ -120,7 +120,7 @@ export class NodeHost {
   readonly #stopMetrics: () => void
   #node: ClusterNode | null = null
   #readiness: Readiness | null = null
-  #innerRequests: InnerRequests | null = null
+  #inProcessRequests: InProcessRequests | null = null
   #registry: NodeRegistry | null = null
   #objectStore: ObjectStore | undefined
 
@@ -148,7 +148,7 @@ export class NodeHost {
       node = built
     })
     const tls = await openTlsListeners(config, logEvent)
-    const { guard, sockets } = await openExposure(options)
+    const { authenticator, sockets } = await openExposure(options)
     const sasl = await openSasl(options)
     // Requests that arrive before the node is built wait for it, in order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
@@ -181,7 +181,7 @@ export class NodeHost {
     const openingStorage = options.openStorage()
     const openingCopyGuard = openingStorage.then(storage => openCopyGuard(options, storage))
     const opening = [
-      openLinks(options, listener, { guard, sockets }, openingCopyGuard),
+      openLinks(options, listener, { authenticator, sockets }, openingCopyGuard),
       listener.listen(),
       openingStorage,
       openingCopyGuard,
@@ -213,7 +213,7 @@ export class NodeHost {
     options: NodeHostOptions,
     opened: {
       readonly links: GrpcLinks
-      readonly copyGuard: OpenCopyGuard | null
+      readonly copyGuard: CopyGuardHandle | null
       readonly listener: KafkaListener
       readonly storage: NodeStorage
       readonly zeroCopy: ZeroCopyFetch
@@ -239,7 +239,7 @@ export class NodeHost {
     if (opened.storage.metadataDirectory === undefined) this.#zeroCopy.disable()
     this.#zeroCopy.registerMetrics(this.#metrics)
     registerProcessGauges(this.#metrics)
-    const stopSampling = watchNode(this.#metrics, opened.listener)
+    const stopSampling = startListenerMetrics(this.#metrics, opened.listener)
     // Without an HTTP listener no client can read the rates.
     const stopRateUpdates =
       options.config.httpListener === null
@@ -264,9 +264,9 @@ export class NodeHost {
   }
 
   /** Handles Kafka requests from consoles and schema registries. */
-  get innerRequests(): InnerRequests {
+  get inProcessRequests(): InProcessRequests {
     const image = () => this.#node?.image ?? emptyImage
-    return (this.#innerRequests ??= new InnerRequests(this.#options.config, this.#listener, image))
+    return (this.#inProcessRequests ??= new InProcessRequests(this.#options.config, this.#listener, image))
   }
 
   get listener(): KafkaListener {
@@ -297,12 +297,12 @@ export class NodeHost {
    * started.
    */
   suggestPeers(peers: readonly VoterAddress[]): void {
-    if (this.#node !== null) this.#links.suggest(peers)
+    if (this.#node !== null) this.#links.suggestAddresses(peers)
   }
 
   /** Returns true if there is a link to the node. Otherwise it starts connecting. */
-  reach(nodeId: number): boolean {
-    return this.#links.reach(nodeId)
+  ensureLink(nodeId: number): boolean {
+    return this.#links.ensureLink(nodeId)
   }
 
   start(voters: readonly VoterAddress[]): ClusterNode {
@@ -319,9 +319,9 @@ export class NodeHost {
         roles: config.roles,
         voters,
         bootstrapServers: config.bootstrapServers,
-        foundingDelayMs: this.#options.foundingDelayMs ?? 0,
+        foundingDelayMs: this.#options.bootstrapDelayMs ?? 0,
         endpoints: this.endpoints,
-        controllerListenerName: config.nodePortListenerName ?? '',
+        controllerListenerName: config.interNodePortListenerName ?? '',
         nodeHost: host,
         nodePort: port,
         logDirectory,
@@ -342,29 +342,29 @@ export class NodeHost {
       logEvent,
       journal,
       onFatal,
-      answerClient: request => this.innerRequests.execute(request, null),
+      answerClient: request => this.inProcessRequests.execute(request, null),
       metrics: this.#metrics,
       clients: this.#listener,
       consolePort: () => this.consolePort,
       waits: () => this.#readiness?.waits ?? [],
       listenerWarnings: () =>
         [tls, sasl, ...this.warningSources].flatMap(each => each?.warnings() ?? []),
-      checkStores: tls === null ? undefined : resolvingCheck(tls, config.properties),
-      openFileCountMax: openSegmentFiles(openFileLimit()),
+      checkStores: tls === null ? undefined : validatorWithProviders(tls, config.properties),
+      openFileCountMax: openSegmentFileLimit(openFileLimit()),
     })
     this.#node = node
     this.#readiness = this.#watchReadiness(node)
     this.#copyGuard?.guard.setConfiguredVoters([...voters, ...config.testPeerAddresses])
-    this.#links.guard?.useMetadata(
+    this.#links.authenticator?.useMetadata(
       metadataForLinks(durable, node),
       () => node.raft.isLoadingSnapshot,
     )
     node.start()
     void offerInitialSecurity(node, initial, logEvent, config.properties)
-    for (const stores of [tls, this.#links.guard, this.#registry?.stores ?? null])
+    for (const stores of [tls, this.#links.authenticator, this.#registry?.stores ?? null])
       if (stores !== null)
-        void followDynamicStores(
-          resolvingFollower(stores, config.properties, logEvent),
+        void watchDynamicTlsConfig(
+          configTargetWithProviders(stores, config.properties, logEvent),
           node,
           config.nodeId,
         )
@@ -420,7 +420,7 @@ export class NodeHost {
       node,
       clock: faults?.clock ?? clock,
       logEvent,
-      reach: nodeId => this.reach(nodeId),
+      ensureLink: nodeId => this.ensureLink(nodeId),
       // Reclaim leadership only after a clean shutdown. A node that crashed may crash again, and
       // each leader crash stalls its clients.
       reclaimsLeadership: reclaimsLeadership && isBalanced && node.hadStoppedCleanly,
@@ -450,7 +450,7 @@ async function openSasl(options: NodeHostOptions): Promise<SaslListeners | null>
 }
 
 interface OpenExposure {
-  readonly guard: LinkGuard | null
+  readonly authenticator: LinkAuthenticator | null
   readonly sockets: readonly ExposedSocket[]
 }
 
@@ -458,14 +458,14 @@ async function openExposure({ config, logEvent }: NodeHostOptions): Promise<Open
   const security = await loadLinkSecurity(config)
   const exposure = assessExposure(config, security)
   logExposure(exposure, logEvent)
-  return { guard: await openLinkGuard(config, logEvent, security), sockets: exposure.sockets }
+  return { authenticator: await openLinkAuthenticator(config, logEvent, security), sockets: exposure.sockets }
 }
 
 function openLinks(
   { config, clusterId, clock, random, logEvent }: NodeHostOptions,
   listener: KafkaListener,
-  { guard, sockets }: OpenExposure,
-  copyGuard: Promise<OpenCopyGuard | null>,
+  { authenticator, sockets }: OpenExposure,
+  copyGuard: Promise<CopyGuardHandle | null>,
 ): Promise<GrpcLinks> {
   const listen = must(
     sockets.find(({ role }) => role === 'inter-node'),
@@ -483,8 +483,8 @@ function openLinks(
       config.voters.some(({ nodeId }) => nodeId !== config.nodeId),
     clients: socket => listener.accept(socket, servesKafka ? listen.name : null),
     advertised: config.nodeAdvertised,
-    detours: config.testPeerAddresses,
-    guard,
+    addressOverrides: config.testPeerAddresses,
+    authenticator,
     copyGuard: copyGuard.then(opened => opened?.guard ?? null),
     authorizerDigest: authorizerDigest(config.properties),
     controllerSettings: readControllerSettings(config.properties),

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { ClusterError, AsyncDisk, LogEvent, NodeId, Random, Uuid } from '@trimaran/common'
 import {
-  claimDirectory,
+  formatOrVerifyDirectory,
   type DirectoryIdentity,
   rejectKafkaDataDirectory,
   storedSecondaryIds,
@@ -12,7 +12,7 @@ import { Journal } from './journal/journal.ts'
 import { crashEvent } from './journal/node-events.ts'
 import type { NodeStorage } from './node-host.ts'
 import type { OnlineLogDir } from './node/node-options.ts'
-import { LevelQuorumStore, type WhenFull } from '@trimaran/storage/quorum-store/level-quorum-store'
+import { LevelQuorumStore, type DiskFullOptions } from '@trimaran/storage/quorum-store/level-quorum-store'
 import { MemoryDisk } from '@trimaran/storage/memory-disk'
 import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
 import { NodeDisk } from '@trimaran/storage/node-disk'
@@ -34,7 +34,7 @@ export interface DiskStorageOptions {
   readonly nodeId: NodeId
   readonly random: Random
   readonly onFailure: (error: ClusterError) => void
-  readonly whenFull?: WhenFull
+  readonly onDiskFull?: DiskFullOptions
   /** The node has enough memory for a thread that batches small writes. */
   readonly hasMemoryForThread?: boolean
   readonly logEvent?: LogEvent
@@ -60,10 +60,10 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
     const store = await LevelQuorumStore.open({
       directory: metadataDirectory,
       onFailure: options.onFailure,
-      whenFull: options.whenFull,
+      onDiskFull: options.onDiskFull,
     })
     try {
-      const identity = claimDirectory(dataDirectory, options, options.random)
+      const identity = formatOrVerifyDirectory(dataDirectory, options, options.random)
       const secondaryLogDirs = await openSecondaries(options, identity, lock)
       // Open the journal last: a directory that is in use or belongs to another node must not be
       // modified.

@@ -5,7 +5,7 @@ import {
   type Hashing,
   type HostPort,
   type NodeId,
-  noThreads,
+  inlineThreads,
   type EmitEvent,
   type Threads,
   type TopicId,
@@ -32,24 +32,24 @@ import { nodeFacts } from './node/node-facts.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
 import type { ClusterNodeOptions } from './node/node-options.ts'
 import { nodeStatus, type NodeStatus, type StatusSources } from './node/node-status.ts'
-import { Activation } from './node/activation.ts'
+import { ControllerActivation } from './node/activation.ts'
 import { AddressBook } from './node/address-book.ts'
 import { buildControllerConfig } from './node/controller-config.ts'
 import { FailStop } from './node/fail-stop.ts'
 import { QuorumMetadataLog } from './node/metadata-log.ts'
 import { openLogs } from './node/open-logs.ts'
 import { QuorumCheckpointWriter, verifiedCheckpoint } from './node/quorum-checkpoint.ts'
-import { QuorumWatch } from './node/quorum-watch.ts'
+import { QuorumProblemReporter } from './node/quorum-watch.ts'
 import { buildRaftConfig } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
 import { PeerMonitor } from './node/peer-monitor.ts'
-import { SnapshotLoad } from './node/snapshot-load.ts'
-import { StartGate } from './node/start-gate.ts'
-import { OverrideWatch } from './overrides/override-watch.ts'
-import { hashingWith } from '@trimaran/runtime/hashing'
+import { SnapshotLoader } from './node/snapshot-load.ts'
+import { RequestGate } from './node/start-gate.ts'
+import { OverrideMonitor } from './overrides/override-watch.ts'
+import { createHashing } from '@trimaran/runtime/hashing'
 import type { Wait } from './readiness/waits.ts'
 import { lockdownWarnings } from './recovery/recovery-lockdown.ts'
-import { brokerServers, PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
+import { brokerRpcHandlers, PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
 import { checkSender } from '@trimaran/transport/rpc/check-sender'
 import {
   type ClientRequest,
@@ -101,22 +101,22 @@ export class ClusterNode {
   }
   readonly #disks: NodeDisks
   readonly #loader: MetadataLoader
-  readonly #snapshotLoad: SnapshotLoad
+  readonly #snapshotLoader: SnapshotLoader
   readonly #rpc: PeerRpc
   readonly #channel: PeerControllerChannel
   readonly #endpoint: ControllerEndpoint
   readonly #logs: BrokerLogs | null
   readonly #metadataLog: QuorumMetadataLog
   readonly #imageWaiters: ImageWaiters
-  readonly #activation: Activation
+  readonly #activation: ControllerActivation
   readonly #addresses: AddressBook
   readonly #checkpoint: QuorumCheckpointWriter
-  readonly #quorumWatch: QuorumWatch
+  readonly #quorumProblems: QuorumProblemReporter
   readonly #peerMonitor: PeerMonitor
-  readonly #startGate: StartGate
+  readonly #startGate: RequestGate
   readonly #disconnectedPeers = new Set<NodeId>()
   #abortTransfer: () => void = () => {}
-  #overrides: OverrideWatch | null = null
+  #overrides: OverrideMonitor | null = null
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
@@ -131,8 +131,8 @@ export class ClusterNode {
     this.#ports = {
       clock,
       random,
-      hashing: hashingWith(random),
-      threads: this.#failStop.threads(options.threads ?? noThreads),
+      hashing: createHashing(random),
+      threads: this.#failStop.threads(options.threads ?? inlineThreads),
       logEvent,
       emit,
       readEvents: query => this.journal.read(query),
@@ -144,23 +144,23 @@ export class ClusterNode {
     const disks = (this.#disks = new NodeDisks(options, settings, diskPorts))
     const { guarded, hungDisk } = disks.primary
     this.#addresses = new AddressBook(config, options.links)
-    this.#startGate = new StartGate(clock)
+    this.#startGate = new RequestGate(clock)
     this.#checkpoint = new QuorumCheckpointWriter(guarded, config, clock)
-    this.#quorumWatch = new QuorumWatch(config, this.#ports, () => this.raft.status)
+    this.#quorumProblems = new QuorumProblemReporter(config, this.#ports, () => this.raft.status)
     this.raft = this.#createRaft(settings)
     const observer = new ReplicatedEvents(this.#record, logEvent)
     this.#loader = new MetadataLoader({ publishers: [{ onMetadata: this.#publish }], observer })
     this.#metadataLog = new QuorumMetadataLog(this.raft, this.#loader, observer, settings, clock)
-    this.#snapshotLoad = new SnapshotLoad(options, this.#ports, this, this.#loader)
+    this.#snapshotLoader = new SnapshotLoader(options, this.#ports, this, this.#loader)
     this.#imageWaiters = new ImageWaiters(clock, () => this.image)
     this.controller = config.roles.controller ? this.#createController(settings) : null
-    this.#activation = new Activation(config.nodeId, this.raft, this.controller)
+    this.#activation = new ControllerActivation(config.nodeId, this.raft, this.controller)
     registerNodeGauges(this.metrics, this.raft, this.controller, () => this.image)
     this.#rpc = this.#createRpc(settings)
     this.#peerMonitor = new PeerMonitor(options, this.#ports, this, this.#rpc)
     this.#channel = this.#createChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
-    const budgets = { unwrittenBytesMax: memory.unwrittenBytes }
+    const budgets = { pendingWriteBytesMax: memory.unwrittenBytes }
     const broker = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
     const metrics = new BrokerMetrics()
     const parts = { disks, failed: this.#diskFailed, image: () => this.image, metrics, memory }
@@ -184,7 +184,7 @@ export class ClusterNode {
             diskReport: () => disks.report(),
             areReadsStalled: path => disks.areReadsStalled(path),
             hungDisk,
-            wantsFencing: () => this.#snapshotLoad.isProlonged,
+            wantsFencing: () => this.#snapshotLoader.isProlonged,
             ...(options.replicasPerTurn && { replicasPerTurn: options.replicasPerTurn }),
           })
     this.#endpoint = this.#createEndpoint(settings, metrics)
@@ -232,14 +232,14 @@ export class ClusterNode {
 
   /** Resolves once the applied metadata satisfies the condition. Never resolves after a halt. */
   whenImage(predicate: (image: Image) => boolean): Promise<void> {
-    return this.#imageWaiters.withoutDeadline(predicate)
+    return this.#imageWaiters.waitWithoutTimeout(predicate)
   }
 
   start(): void {
     const failStop = this.#failStop
     this.#events.started(this.#options.config.properties, () => this.raft.status)
     this.#disks.start()
-    this.#overrides = new OverrideWatch(this.#options, this.#ports, this)
+    this.#overrides = new OverrideMonitor(this.#options, this.#ports, this)
     this.#overrides.start()
     this.#addresses.addConfiguredPeers()
     this.#options.links.start({
@@ -248,12 +248,12 @@ export class ClusterNode {
         failStop.guard(() => this.#onPeerDisconnected(nodeId, isRefused)),
       reachable: nodeId => failStop.guard(() => this.#onPeerReachable(nodeId)),
       ofOtherCluster: nodeId => {
-        this.#quorumWatch.recordClusterIdMismatch(nodeId)
+        this.#quorumProblems.recordClusterIdMismatch(nodeId)
         failStop.guard(() => this.raft.peerOfOtherCluster(nodeId))
       },
       quorumFrameMoved: (nodeId, direction) =>
-        failStop.guard(() => this.raft.messageMoved(nodeId, direction)),
-      lookingUp: nodeId => failStop.guard(() => this.raft.lookingUp(nodeId)),
+        failStop.guard(() => this.raft.messageProgressed(nodeId, direction)),
+      lookingUp: nodeId => failStop.guard(() => this.raft.dnsLookupPending(nodeId)),
       isMember: nodeId => this.#addresses.isMember(nodeId),
       // Brokers may not fall back to plaintext links. While a snapshot loads, any peer may turn out
       // to be a broker.
@@ -261,7 +261,7 @@ export class ClusterNode {
     })
     failStop.guard(() => this.raft.start())
     failStop.guard(() => this.broker?.start())
-    this.#quorumWatch.start()
+    this.#quorumProblems.start()
   }
 
   /**
@@ -276,8 +276,8 @@ export class ClusterNode {
     if (this.raft.isWithdrawn)
       return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
     const isStarting = !isForController && !this.#startGate.isOpen
-    const gate = isStarting ? this.#startGate : this.#snapshotLoad.gate
-    if (gate !== null) return gate.hold(connection, () => this.handle(connection, frame))
+    const gate = isStarting ? this.#startGate : this.#snapshotLoader.gate
+    if (gate !== null) return gate.delay(connection, () => this.handle(connection, frame))
     return handler.handle(connection, frame).then(response => {
       // Whatever halted the node may also have made the response wrong.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')
@@ -309,7 +309,7 @@ export class ClusterNode {
 
   /** Resolves when all disk writes have completed. A halted node may still have some in flight. */
   diskSettled(): Promise<void> {
-    return this.#disks.settled()
+    return this.#disks.whenWritesComplete()
   }
 
   /** Stops immediately, as kill -9 does: nothing runs, is sent or is written afterwards. */
@@ -331,11 +331,11 @@ export class ClusterNode {
       consolePort: this.#options.consolePort?.() ?? -1,
     })
     return {
-      facts: () => nodeFacts({ ...this.statusSources(), ...localState() }),
+      nodeDetails: () => nodeFacts({ ...this.statusSources(), ...localState() }),
       connections: () => clients?.connections() ?? [],
       replica: (topicId, partition) => this.broker?.replicas.partition(topicId, partition),
       electionBlocker: (id, partition) => this.broker?.replicas.electionBlocker(id, partition),
-      tier: () => this.broker?.replicas.tier?.reporter,
+      tier: () => this.broker?.replicas.tiering?.reporter,
     }
   }
 
@@ -350,7 +350,7 @@ export class ClusterNode {
       broker,
       warnings: [
         ...this.#disks.warnings,
-        ...this.#quorumWatch.warnings,
+        ...this.#quorumProblems.warnings,
         ...lockdownWarnings(image, config.properties),
         ...(this.#overrides?.warnings() ?? []),
         ...(this.broker?.replicas.warnings() ?? []),
@@ -373,7 +373,7 @@ export class ClusterNode {
     this.#rpc.halt()
     this.#activation.halt()
     this.#startGate.rejectAll()
-    this.#snapshotLoad.gate?.rejectAll()
+    this.#snapshotLoader.gate?.rejectAll()
     this.#abortTransfer()
   }
 
@@ -384,7 +384,7 @@ export class ClusterNode {
     this.#disks.stop()
     await this.broker?.stop()
     this.#failStop.guard(() => this.#checkpoint.close())
-    if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanStopEpoch })
+    if (this.broker !== null) await this.#logs?.close({ brokerEpoch: this.broker.cleanShutdownEpoch })
     await this.diskSettled()
     if (handOver) await this.#awaitTransfer(this.raft.resign())
     this.controller?.stop()
@@ -418,7 +418,7 @@ export class ClusterNode {
   }
 
   readonly #diskFailed = (error: unknown): void => {
-    this.#logs?.distrustPageCache()
+    this.#logs?.invalidateIncarnationMarker()
     this.#failStop.fail(error)
   }
 
@@ -482,12 +482,12 @@ export class ClusterNode {
       metrics,
       image: () => this.image,
       quorum: () => this.raft.status,
-      knowsMetadata: () => this.raft.status.hasCaughtUp,
+      hasLoadedMetadata: () => this.raft.status.hasCaughtUp,
     })
   }
 
   readonly #record = (event: ClusterEvent): void => {
-    this.controller?.learn(event)
+    this.controller?.onCommittedEvent(event)
     this.journal.record(event)
   }
 
@@ -512,7 +512,7 @@ export class ClusterNode {
         const isLocal = toOffset === this.#options.durable.snapshot?.id.endOffset
         this.#events.snapshotLoaded({ fromOffset: this.image.endOffset, toOffset, isLocal })
         this.#metadataLog.reset()
-        this.#snapshotLoad.start(snapshot)
+        this.#snapshotLoader.start(snapshot)
       },
       leading: epoch => this.#activation.activate(epoch, this.image),
       resigned: () => {
@@ -522,11 +522,11 @@ export class ClusterNode {
       leaderChanged: (_epoch, leaderId) => {
         if (leaderId !== this.#options.config.nodeId) this.#activation.rejectWaiting()
         this.#channel.leaderChanged(leaderId)
-        if (leaderId !== null) this.broker?.controllerMoved()
+        if (leaderId !== null) this.broker?.onActiveControllerChange()
       },
       votersChanged: voters => this.#addresses.updateVoters(voters),
       checkpointChanged: () => this.#checkpoint.update(this.raft.checkpoint),
-      problemChanged: () => this.#quorumWatch.log(),
+      historyStatusChanged: () => this.#quorumProblems.log(),
       resigning: facts => void emit({ kind: 'controller.resigned', about, facts }),
       truncated: facts => void emit({ kind: 'quorum.truncated', about, facts }),
     }
@@ -553,12 +553,12 @@ export class ClusterNode {
    * finally the controller, which fences the broker.
    */
   #onPeerDisconnected(nodeId: NodeId, isRefused = false): void {
-    this.#events.peerGone(nodeId, isRefused)
+    this.#events.onPeerDown(nodeId, isRefused)
     this.#disconnectedPeers.add(nodeId)
     this.#peerMonitor.onPeerDisconnected(nodeId, isRefused)
-    this.#rpc.gone(nodeId)
-    this.raft.peerGone(nodeId)
-    this.controller?.peerGone(nodeId)
+    this.#rpc.onPeerDown(nodeId)
+    this.raft.peerDisconnected(nodeId)
+    this.controller?.peerDisconnected(nodeId)
     if (this.#isMajorityDown()) this.#abortTransfer()
   }
 
@@ -568,7 +568,7 @@ export class ClusterNode {
     this.#peerMonitor.onPeerActivity(nodeId)
     this.controller?.peerReachable(nodeId)
     this.raft.peerReachable(nodeId)
-    this.#rpc.reachable(nodeId)
+    this.#rpc.onPeerReachable(nodeId)
   }
 
   async #serve<K extends PeerRequestKind>(
@@ -589,7 +589,7 @@ export class ClusterNode {
       if (this.broker === null) {
         throw new ClusterError('RPC_INVALID', `node ${this.#options.config.nodeId} is not a broker`)
       }
-      return await brokerServers[kind](this.broker, request as never)
+      return await brokerRpcHandlers[kind](this.broker, request as never)
     } catch (error) {
       if (!(error instanceof ClusterError)) this.#failStop.fail(error)
       throw error

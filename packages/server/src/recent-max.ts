@@ -16,7 +16,7 @@ export class RecentMax {
   }
 
   /** Returns 0 if nothing was recorded in the window. */
-  at(nowMs: number): number {
+  maxAt(nowMs: number): number {
     this.#evictExpired(nowMs)
     return Math.max(0, ...this.#bySecond.values())
   }

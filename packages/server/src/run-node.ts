@@ -7,7 +7,7 @@ import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
 import { parseConsoleConfig } from '@trimaran/config/console-config'
 import {
   checkPrimaryDirectory,
-  claimDirectory,
+  formatOrVerifyDirectory,
   storedClusterId,
 } from '@trimaran/config/data-directory'
 import { withSavedCredentials } from '@trimaran/config/initial-security'
@@ -15,12 +15,12 @@ import type { Environment } from '@trimaran/config/environment'
 import { ClusterError } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
-import { ensureKey } from './console/key-file.ts'
+import { ensureConsoleKey } from './console/key-file.ts'
 import { LazyConsole, type ConsoleNode } from './console/lazy-console.ts'
-import type { FaultSwitches } from './fault-switches.ts'
+import type { FaultInjector } from './fault-switches.ts'
 import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/config/zookeeper'
 import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
-import { StartupSpace } from './startup-space.ts'
+import { StartupDiskSpace } from './startup-space.ts'
 import type { ClusterNode } from './node.ts'
 import { collectSockets } from './exposure/sockets.ts'
 import { loadHttpAccess } from './http/http-access.ts'
@@ -252,11 +252,11 @@ async function open(
   const { stored, onHttp } = options
   const startMs = performance.now()
   const { logEvent } = logger
-  for (const { level, phrase, fields } of initialConfig.notices) logEvent(level, phrase, fields)
+  for (const { level, message, fields } of initialConfig.notices) logEvent(level, message, fields)
   // On an unsupported platform, fail before writing to the data directory.
   await loadLevel()
   const random = systemRandom()
-  const space = new StartupSpace(initialConfig, logEvent)
+  const space = new StartupDiskSpace(initialConfig, logEvent)
   const faults = initialConfig.testFaults ? await openFaults(logger, random) : null
   let host: NodeHost | null = null
   let lazyConsole: LazyConsole | null = null
@@ -298,7 +298,7 @@ async function open(
     metadataOffset: first.image.endOffset,
   })
   afterStart(first, { config, clusterId, endpoints, logEvent }, options)
-  const whileClosed = async (work: () => Promise<void>): Promise<void> => {
+  const runWhileStopped = async (work: () => Promise<void>): Promise<void> => {
     const closing = [lazyConsole?.close(), host?.shutdown({ handOver: false })]
     host = lazyConsole = null
     await Promise.all(closing)
@@ -309,7 +309,7 @@ async function open(
     config,
     logEvent,
     node,
-    whileClosed,
+    runWhileStopped,
   })
   return async () => {
     await stopRecoveryRequests()
@@ -319,8 +319,8 @@ async function open(
 
 interface HostContext extends Pick<StartedNode, 'config' | 'clusterId' | 'logEvent'> {
   readonly random: Random
-  readonly space: StartupSpace
-  readonly faults: FaultSwitches | null
+  readonly space: StartupDiskSpace
+  readonly faults: FaultInjector | null
   readonly isNewCluster: boolean
 }
 
@@ -335,8 +335,8 @@ function openHost(
     random,
     logEvent,
     openStorage: async () => {
-      const whenFull = { ballast: space.quorumBallast, logEvent }
-      const storageOptions = { ...config, clusterId, random, onFailure: die, whenFull, logEvent }
+      const onDiskFull = { ballast: space.quorumBallast, logEvent }
+      const storageOptions = { ...config, clusterId, random, onFailure: die, onDiskFull, logEvent }
       const hasMemoryForThread = config.memory.threadCount > 0
       const opened = await space.retryWhileFull(() =>
         openDiskStorage({ ...storageOptions, hasMemoryForThread }),
@@ -348,7 +348,7 @@ function openHost(
     wrapObjectStore: faults?.wrapObjectStore.bind(faults),
     onFatal: die,
     reclaimsLeadership: true,
-    foundingDelayMs: isNewCluster ? 0 : bootstrapDelayMs,
+    bootstrapDelayMs: isNewCluster ? 0 : bootstrapDelayMs,
   })
 }
 
@@ -370,7 +370,7 @@ function afterStart(
 async function initializeIdentity(
   initialConfig: ServerConfig,
   stored: StoredDiscoveryState | null,
-  space: StartupSpace,
+  space: StartupDiskSpace,
   ports: DiscoveryPorts,
 ): Promise<{ readonly config: ServerConfig; readonly clusterId: string }> {
   const secondaryClusterId = checkPrimaryDirectory(initialConfig)
@@ -386,7 +386,7 @@ async function initializeIdentity(
     storedClusterId(config.dataDirectory) ?? secondaryClusterId,
   )
   const { clusterId } = await space.retryWhileFull(() =>
-    claimDirectory(
+    formatOrVerifyDirectory(
       config.dataDirectory,
       { ...config, clusterId: expectedClusterId },
       ports.random,
@@ -416,7 +416,7 @@ async function prepareConsole(
     logEvent('warn', 'cannot create the console key, so login links will not work', { err })
     return null
   }
-  const key = consoleConfig.hasKey ? await ensureKey(config.dataDirectory).catch(noKey) : null
+  const key = consoleConfig.hasAccessKey ? await ensureConsoleKey(config.dataDirectory).catch(noKey) : null
   return (host, port) => {
     host.consolePort = port
     return new LazyConsole({ config, consoleConfig, host, key, startedBy, logEvent })
@@ -426,7 +426,7 @@ async function prepareConsole(
 interface HttpOptions {
   readonly getConsole: () => LazyConsole | null
   readonly onHttp: RunNodeOptions['onHttp'] | undefined
-  readonly faults: FaultSwitches | null
+  readonly faults: FaultInjector | null
   readonly node: () => ClusterNode | null
   readonly logEvent: LogEvent
 }
@@ -441,7 +441,7 @@ async function startHttp(config: ServerConfig, options: HttpOptions): Promise<Ht
   const serve = (address: HostPort): Promise<HttpServer> =>
     serveHttp(address, node, faults?.handle.bind(faults), access, hasConsole ? getConsole : null)
   const server = await serve(httpListener).catch((error: unknown) => {
-    if (httpListener.isSpare !== true) throw error
+    if (httpListener.isDefaultPort !== true) throw error
     return serve({ ...httpListener, port: 0 })
   })
   const { port } = server
@@ -483,8 +483,8 @@ function resolveExpectedClusterId(
 }
 
 /** Loads fault injection, which only a node with `test.faults` has. */
-async function openFaults(logger: Logger, random: Random): Promise<FaultSwitches> {
-  const { FaultSwitches: Switches } = await import('./fault-switches.ts')
+async function openFaults(logger: Logger, random: Random): Promise<FaultInjector> {
+  const faultInjection = await import('./fault-switches.ts')
   const { logEvent } = logger
   logEvent('warn', 'test.faults is set: any process on this machine can make this node lose data')
   const die = (): void => {
@@ -493,7 +493,7 @@ async function openFaults(logger: Logger, random: Random): Promise<FaultSwitches
     // PID 1 in a container ignores a SIGKILL that it sends to itself.
     process.exit(137)
   }
-  return new Switches({ random, logEvent, die })
+  return new faultInjection.FaultInjector({ random, logEvent, die })
 }
 
 /**

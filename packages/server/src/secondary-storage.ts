@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type LogEvent, type Random, type Uuid } from '@trimaran/common'
 import {
-  claimSecondaryDirectory,
+  formatOrVerifySecondaryDirectory,
   identityFile,
   type DirectoryIdentity,
   readSecondaryIdentity,
@@ -157,7 +157,7 @@ async function open(
   try {
     while (!(await hasFreeSpace(path))) if (!ballast.release()) break
     await options.lock(path)
-    const id = claimSecondaryDirectory(path, options.primary, options.random)
+    const id = formatOrVerifySecondaryDirectory(path, options.primary, options.random)
     if (knownId === null) options.logEvent('info', 'log directory added', { path, id })
     return {
       id,

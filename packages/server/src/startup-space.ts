@@ -21,7 +21,7 @@ interface Directories {
  * different volumes, and on a shared volume records must not use the last bytes that Raft votes
  * need.
  */
-export class StartupSpace {
+export class StartupDiskSpace {
   readonly logBallast: Ballast
   readonly quorumBallast: Ballast
   readonly #directories: Directories

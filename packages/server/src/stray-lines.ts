@@ -5,7 +5,7 @@
  */
 import type { NodeId } from '@trimaran/common'
 import { formatNodes } from '@trimaran/common/format'
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import type { StrayReason } from '@trimaran/log'
 import type { StrayStatus } from './node/node-status.ts'
 
@@ -40,7 +40,7 @@ export const offsetsText = (stray: Pick<StrayStatus, 'firstOffset' | 'endOffset'
  * Returns a heading and one line for each of the first quarantined logs that hold committed
  * records, or nothing if there are none.
  */
-export function lossLines(nodes: readonly NodeStrays[]): string[] {
+export function lostRecordLines(nodes: readonly NodeStrays[]): string[] {
   const losses = nodes
     .flatMap(({ id, strays }) => strays.filter(each => each.isLoss).map(each => ({ id, ...each })))
     .sort((a, b) => Number(a.topic.startsWith('__')) - Number(b.topic.startsWith('__')))
@@ -52,10 +52,10 @@ export function lossLines(nodes: readonly NodeStrays[]): string[] {
     return `  ${partitionText} on node ${loss.id}: ${strayReasonTexts[loss.reason]}`
   })
   return [
-    `RECORDS QUARANTINED: ${count(partitions.size, 'partition')} lost committed records, which can be restored`,
+    `RECORDS QUARANTINED: ${formatCount(partitions.size, 'partition')} lost committed records, which can be restored`,
     ...lines,
     ...(losses.length > listedMax
-      ? [`  and ${count(losses.length - listedMax, 'more quarantined log')}`]
+      ? [`  and ${formatCount(losses.length - listedMax, 'more quarantined log')}`]
       : []),
   ]
 }
@@ -70,11 +70,11 @@ export function otherStrayLines(nodes: readonly NodeStrays[]): string[] {
   )
   if (others.length === 0) return []
   const nodeList = formatNodes([...new Set(others)])
-  return [`${count(others.length, 'other log')} quarantined on ${nodeList}`]
+  return [`${formatCount(others.length, 'other log')} quarantined on ${nodeList}`]
 }
 
 /** Returns the data directory that holds a node's lost records, or null if it has none. */
-export function directoryOfLosses({ strays }: NodeStrays): string | null {
+export function directoryWithLostRecords({ strays }: NodeStrays): string | null {
   const path = strays.find(each => each.isLoss)?.path
   return path?.slice(0, path.lastIndexOf('/')) ?? null
 }

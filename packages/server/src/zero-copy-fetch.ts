@@ -66,7 +66,7 @@ export class ZeroCopyFetch implements ZeroCopyPort {
       name('Enabled', '0 if zero-copy fetch is disabled, is unsupported or failed to load, else 1'),
       () => Number(this.isEnabled),
     )
-    registry.counted(
+    registry.functionCounter(
       name('BytesOutPerSec', 'Record bytes sent to consumers with sendfile'),
       () => this.#sender?.sendfileBytes ?? 0,
     )

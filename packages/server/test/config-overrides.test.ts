@@ -3,7 +3,7 @@ import { describeBrokerConfigs, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { readControllerSettings } from '../../transport/src/controller-settings.ts'
 import { findOverrides } from '../src/overrides/find-overrides.ts'
-import { OverrideWatch } from '../src/overrides/override-watch.ts'
+import { OverrideMonitor } from '../src/overrides/override-watch.ts'
 
 const mapOf = (text: string) => new Map(text.split(' ').map(pair => pair.split('=')))
 const imageOf = (configs = {}, rest = {}) => ({
@@ -72,7 +72,7 @@ test('a dynamic config without effect is logged once for each value', async () =
   const logEvent = (_level, _phrase, { keys }) => warned.push(...keys)
   const node = { image: emptyImage, raft: { status: { leaderId: 1, hasCaughtUp: true } } }
   const config = { nodeId: 1, properties: new Map() }
-  new OverrideWatch({ config, links: {} }, { clock, logEvent }, node).start()
+  new OverrideMonitor({ config, links: {} }, { clock, logEvent }, node).start()
   const warnedAfter = async threads => {
     node.image = imageOf({
       'broker:': `log.cleaner.threads=${threads} log.cleaner.backoff.ms=5 log.level=debug`,
@@ -94,7 +94,7 @@ test('a misspelled dynamic config is logged, and a dynamic-only one is not', asy
   const image = imageOf({ 'broker:1': 'log.retension.ms=1 leader.replication.throttled.rate=5' })
   const node = { image, raft: { status: { leaderId: 1, hasCaughtUp: true } } }
   const config = { nodeId: 1, properties: new Map() }
-  new OverrideWatch({ config, links: {} }, { clock, logEvent }, node).start()
+  new OverrideMonitor({ config, links: {} }, { clock, logEvent }, node).start()
   await clock.run(2000)
   expect(warned).toEqual(['log.retension.ms'])
 })
@@ -137,7 +137,7 @@ test('an override is reported once after catching up, outlasts an election, and 
     qualityOf: id => (id === 2 ? { controllerSettings: readControllerSettings(new Map()) } : null),
   }
   const emit = ({ kind, facts }) => events.push(`${kind} ${facts.key}`)
-  const watch = new OverrideWatch({ config, links }, { clock, emit }, node)
+  const watch = new OverrideMonitor({ config, links }, { clock, emit }, node)
   const eventsAfter = async change => {
     Object.assign(status, change)
     await clock.run(5000)
@@ -166,7 +166,7 @@ test.each(['broker:', 'broker:1'])(
     const node = { image: imageOf(), raft: { status: { leaderId: 1, hasCaughtUp: true } } }
     const config = { nodeId: 1, properties: mapOf('super.users=User:old') }
     const logEvent = (...line) => lines.push(line)
-    const watch = new OverrideWatch({ config, links: {} }, { clock, logEvent }, node)
+    const watch = new OverrideMonitor({ config, links: {} }, { clock, logEvent }, node)
     const warningsWith = async text => {
       node.image = imageOf({ [resource]: text })
       await clock.run(5000)

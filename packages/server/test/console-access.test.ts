@@ -1,8 +1,8 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { parseConsoleConfig } from '../../config/src/console-config.ts'
-import { InnerRequests } from '../src/inner/inner-requests.ts'
-import { ensureKey, keyFileOf } from '../src/console/key-file.ts'
+import { InProcessRequests } from '../src/inner/inner-requests.ts'
+import { ensureConsoleKey, consoleKeyPath } from '../src/console/key-file.ts'
 import { relayTo, serveRelayed } from '../../transport/src/rpc/client-request.ts'
 import { closePeers } from '../../transport/test/support/peers.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
@@ -25,13 +25,13 @@ const sasl = (protocol = 'SASL_PLAINTEXT') => ({
   ...protocols('PLAINTEXT', 'PLAINTEXT', protocol),
   ...login(null, { alice: 'secret' }, 'client'),
 })
-const closed = { admits: 'nobody', hasKey: false, account: null }
+const closed = { anonymousAccess: 'nobody', hasAccessKey: false, account: null }
 
 test.each([
-  ['an open cluster', {}, { admits: 'anybody', hasKey: true, listenerName: 'CLIENT' }],
-  ['http.token', { 'http.token': 'x'.repeat(16) }, { admits: 'this machine', hasKey: true }],
-  ['console.user', account, { admits: 'nobody', hasKey: true, account: { user: 'ops' } }],
-  ['TLS alone', protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), { admits: 'nobody', hasKey: true }],
+  ['an open cluster', {}, { anonymousAccess: 'anybody', hasAccessKey: true, listenerName: 'CLIENT' }],
+  ['http.token', { 'http.token': 'x'.repeat(16) }, { anonymousAccess: 'this machine', hasAccessKey: true }],
+  ['console.user', account, { anonymousAccess: 'nobody', hasAccessKey: true, account: { user: 'ops' } }],
+  ['TLS alone', protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), { anonymousAccess: 'nobody', hasAccessKey: true }],
   ['SASL', { ...sasl(), ...account }, { ...closed, mechanisms: ['PLAIN'], listenerName: 'CLIENT' }],
   ['ACLs without SASL', authorizer, { ...closed, mechanisms: [] }],
   [
@@ -72,11 +72,11 @@ test('a console setting that is invalid or has no effect is reported', () => {
 const directory = scratchDirectory()
 
 test('the key is readable only by its owner, survives a restart, and is replaced if truncated', async () => {
-  const file = keyFileOf(directory)
+  const file = consoleKeyPath(directory)
   writeFileSync(file, 'short', { mode: 0o644 })
-  const key = await ensureKey(directory)
+  const key = await ensureConsoleKey(directory)
   expect([readFileSync(file, 'utf8'), statSync(file).mode & 0o777]).toEqual([`${key}\n`, 0o600])
-  expect(await ensureKey(directory)).toBe(key)
+  expect(await ensureConsoleKey(directory)).toBe(key)
 })
 
 const answered = { frame: new Uint8Array(1), closeReason: '' }
@@ -130,7 +130,7 @@ test('requests are not relayed to an earlier release, and no large response wait
 test('an unresponsive peer holds at most 256 console requests or 16 MiB, and does not block other peers', async () => {
   const silence = Promise.withResolvers()
   const peers = { relay: (to: number) => (to === 3 ? Promise.resolve(answered) : silence.promise) }
-  const inner = new InnerRequests(null, null)
+  const inner = new InProcessRequests(null, null)
   const relay = (to: number, length = 1) => inner.relay(peers, to, { frame: { length } })
   const waiting = [...Array.from({ length: 256 }, () => relay(2)), relay(4, 16 << 20)]
   expect((await relay(2)).closeReason).toBe('node 2 has not responded to the last 256 requests')

@@ -6,7 +6,7 @@ import { Prng } from '@trimaran/common'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { DiskFaults, FaultyDisk } from '../../storage/src/faults/faulty-disk.ts'
 import { FaultyQuorumStore } from '../../storage/src/faults/faulty-quorum-store.ts'
-import { FaultSwitches } from '../src/fault-switches.ts'
+import { FaultInjector } from '../src/fault-switches.ts'
 import { UnsyncedWrites } from '../../storage/src/faults/unsynced-writes.ts'
 import { serveHttp, type HttpServer } from '../src/http/http-server.ts'
 import type { NodeStorage } from '../src/node-host.ts'
@@ -141,7 +141,7 @@ async function switches(): Promise<{
   deaths: number
 }> {
   const state = { deaths: 0 }
-  const faults = new FaultSwitches({
+  const faults = new FaultInjector({
     random: new Prng(1),
     logEvent: () => {},
     die: () => state.deaths++,

@@ -40,8 +40,8 @@ const replicaOf = (nodeId, topic = 'orders') =>
   [...nodes.running.get(nodeId).broker.partitions()].find(each => each.topicName === topic)
 
 async function leaveFree(nodeId, leftBytes) {
-  diskOf(nodeId).foreignBytes = 0
-  diskOf(nodeId).foreignBytes = (await freeBytes(nodeId)) - leftBytes
+  diskOf(nodeId).externallyUsedBytes = 0
+  diskOf(nodeId).externallyUsedBytes = (await freeBytes(nodeId)) - leftBytes
 }
 
 function start(nodeId, voters, settings = {}) {
@@ -191,7 +191,7 @@ test.each([
     expect(replicaOf(full).logEndOffset).toBe(1)
     expect(imageOf('__consumer_offsets').isr).toHaveLength(3)
 
-    diskOf(full).foreignBytes = 0
+    diskOf(full).externallyUsedBytes = 0
     await nodes.run(5000)
     expect(imageOf().isr).toHaveLength(3)
     expect(imageOf().leader).toBe(1)
@@ -217,7 +217,7 @@ test('a write to a completely full disk waits, and is acknowledged once there is
   await leaveFree(1, 100)
   expect(await produce()).toBeUndefined()
   expect(await commit()).toBe(errorCodes.COORDINATOR_NOT_AVAILABLE)
-  diskOf(1).foreignBytes = 0
+  diskOf(1).externallyUsedBytes = 0
   await nodes.run(2000)
   expect(await produce()).toMatchObject({ errorCode: errorCodes.NONE, baseOffset: 2 })
   nodes.kill(1)
@@ -259,7 +259,7 @@ test('compaction aborts before it fills the disk, and completes when there is fr
   )
   expect(phrases()).not.toContain('disk is full, writes are rejected')
   expect(await freeBytes(1)).toBeGreaterThan(16 * reserveBytes + 2600 * kibibyte)
-  diskOf(1).foreignBytes = 0
+  diskOf(1).externallyUsedBytes = 0
   await nodes.run(2000)
   expect(phrases()).toContain('log compacted')
 })

@@ -3,9 +3,9 @@ import { concatBytes } from '@trimaran/common'
 import { encodeSnapshot } from '@trimaran/metadata'
 import { apis, encodeRequest } from '@trimaran/protocol'
 import { DurableLog } from '@trimaran/raft/testing'
-import { ClosableContext } from '../../listener/src/kafka-connection.ts'
-import { newHistoryName } from '../src/node/raft-config.ts'
-import { recoverQuorum, readSurvivor } from '../src/recovery/recover-quorum.ts'
+import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
+import { newHistoryId } from '../src/node/raft-config.ts'
+import { recoverQuorum, readSurvivingMetadata } from '../src/recovery/recover-quorum.ts'
 import { decodeEnvelope, encodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
@@ -42,7 +42,7 @@ async function grownWithOrders() {
 function recoverFrom(nodeId) {
   const { store, directoryId } = nodes.machine(nodeId)
   const voter = { nodeId, directoryId, host: `node${nodeId}`, port: 9093 }
-  store.apply(recoverQuorum(readSurvivor(store.load()), { voter, name: newHistoryName(nodes) }))
+  store.apply(recoverQuorum(readSurvivingMetadata(store.load()), { voter, name: newHistoryId(nodes) }))
 }
 
 function askMetadata(nodeId) {
@@ -51,7 +51,7 @@ function askMetadata(nodeId) {
   const frame = concatBytes(encodeRequest(apis.metadata, 4, header, body)).subarray(4)
   return nodes.running
     .get(nodeId)
-    .handle(new ClosableContext(1, 'PLAINTEXT', '127.0.0.1'), frame)
+    .handle(new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1'), frame)
     .then(
       () => 'answered',
       error => error.message,
@@ -448,7 +448,7 @@ describe('recovery', () => {
     for (const id of [1, 2]) nodes.start(id, all)
     await nodes.run(2000)
     expect(warningsOf(2)).toContain('recovered from a node with less metadata')
-    expect(readSurvivor(nodes.machine(2).store.load()).image.topicsByName.has('payments')).toBe(
+    expect(readSurvivingMetadata(nodes.machine(2).store.load()).image.topicsByName.has('payments')).toBe(
       true,
     )
     nodes.kill(2)
@@ -482,7 +482,7 @@ describe('a starting broker', () => {
     const frame = concatBytes(
       encodeRequest(apis.describeConfigs, 1, header, { resources }),
     ).subarray(4)
-    const ask = () => node.handle(new ClosableContext(1, 'CONTROLLER', '127.0.0.1'), frame)
+    const ask = () => node.handle(new ClosableConnectionContext(1, 'CONTROLLER', '127.0.0.1'), frame)
     await expect(ask()).rejects.toThrow('has not loaded the metadata yet')
     nodes.start(2, all)
     await nodes.run(1500)

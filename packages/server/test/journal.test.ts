@@ -2,7 +2,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { expect, test } from 'vitest'
 import { DiskEvents } from '../src/journal/disk-events.ts'
 import { crashEvent, NodeEvents } from '../src/journal/node-events.ts'
-import { DiskWatch } from '../../storage/src/write-behind/disk-watch.ts'
+import { SlowDiskDetector } from '../../storage/src/write-behind/slow-disk-detector.ts'
 import { about, allPages, begun, gone, moved, replicated } from './support/journals.ts'
 
 const kindsOf = journal => journal.events().map(({ kind }) => kind)
@@ -193,7 +193,7 @@ test('an unreachable peer is reported once, and its return reports the duration'
   const { journal, clock, events } = life(undefined, unreachable)
   events.started(new Map(), following)
   events.peerReachable(3)
-  events.peerGone(2)
+  events.onPeerDown(2)
   await clock.run(3000)
   events.peerReachable(2)
   const [, lost, ...later] = journal.events()
@@ -250,7 +250,7 @@ test('a filling disk is reported each time free space halves, with the time left
 
 test('a slow disk is reported without its path, and so is its recovery', async () => {
   const { journal, clock, lines, emit } = begun()
-  const watch = new DiskWatch({ nodeId: 1, clock, emit, metrics: new MetricsRegistry() })
+  const watch = new SlowDiskDetector({ nodeId: 1, clock, emit, metrics: new MetricsRegistry() })
   const work = watch.begin('append', 'payroll-0/0.log')
   await clock.run(3000)
   watch.end(work)

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { ClusterError, randomUuid } from '@trimaran/common'
-import { explainStatus } from '@trimaran/diagnostics/leaderless'
+import { explainLeaderlessFromStatus } from '@trimaran/diagnostics/leaderless'
 import { describeEvent } from '@trimaran/diagnostics/sentences'
 import { evaluateRunningCluster, evaluateStoppedCluster } from '@trimaran/diagnostics/verdict'
 import { SimDisk } from '@trimaran/log/testing'
@@ -134,11 +134,11 @@ test('a partition in an offline directory is not described as about to be electe
   const nodes = await Cluster.withReplicas([1])
   await nodes.failDisk()
   const { partitions, brokers } = nodes.status(2)
-  const report = explainStatus({
+  const report = explainLeaderlessFromStatus({
     partition: partitions[1],
     brokers,
     hasController: true,
-    copies: [],
+    replicaReports: [],
   })
   expect(report).toMatchObject({ state: 'waitsForWhole', choice: null })
   expect(report.why).toContain('Its log directory on node 1 is offline')
@@ -174,7 +174,7 @@ test('a hung secondary directory is not a hung node, and its return causes the e
 test('a full directory affects only its partitions, and freeing another does not hide it', async () => {
   const nodes = await Cluster.withReplicas([1])
   const leave = async (number, mebibytes) => {
-    nodes.dir(number).disk.foreignBytes = capacityBytes - mebibytes * 2 ** 20
+    nodes.dir(number).disk.externallyUsedBytes = capacityBytes - mebibytes * 2 ** 20
     await nodes.run(3000)
   }
   await leave(3, 400)

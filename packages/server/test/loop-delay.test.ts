@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { MetricsRegistry } from '@trimaran/common/metrics'
-import { processMetricsText, watchNode } from '../src/metrics.ts'
+import { processMetricsText, startListenerMetrics } from '../src/metrics.ts'
 
 const sampleCount = () =>
   Number(/eventloop_delay_seconds_count (\d+)/.exec(processMetricsText())[1])
@@ -13,7 +13,7 @@ test('event loop delay is sampled once a second, and ten times a second while th
   vi.spyOn(performance, 'now').mockImplementation(() => Date.now())
   vi.spyOn(performance, 'eventLoopUtilization').mockReturnValue(loop)
   const listener = { connectionCount: 0, requestBytes: 0, unreadBytes: 0 }
-  onTestFinished(watchNode(new MetricsRegistry(), listener))
+  onTestFinished(startListenerMetrics(new MetricsRegistry(), listener))
   const samplesPerSecond = () => {
     vi.advanceTimersByTime(1000)
     const before = sampleCount()

@@ -6,7 +6,7 @@ import { SimDisk } from '@trimaran/log/testing'
 import { apis, encodeBatch, encodeRequest } from '@trimaran/protocol'
 import type { QuorumStore } from '@trimaran/raft'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { ClosableContext } from '../../listener/src/kafka-connection.ts'
+import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
 import { ClusterNode } from '../src/node.ts'
 import { MemoryDisk } from '../../storage/src/memory-disk.ts'
 import { MemoryQuorumStore } from '../../storage/src/quorum-store/memory-quorum-store.ts'
@@ -101,7 +101,7 @@ test('a broken invariant halts the node: it is reported once, and nothing runs o
   world.receiver?.reachable(2)
   await world.run(1000)
   expect(world.sent).toHaveLength(sent)
-  const context = new ClosableContext(1, 'PLAINTEXT', '127.0.0.1')
+  const context = new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1')
   await expect(world.node.handle(context, new Uint8Array(8))).rejects.toThrow(
     'the node is stopping',
   )
@@ -171,7 +171,7 @@ test('a snapshot truncates the metadata log at the configured size, and is loade
 
 test('a node that halts while handling a request sends no response', async () => {
   const world = await new World().started()
-  const context = new ClosableContext(1, 'PLAINTEXT', '127.0.0.1')
+  const context = new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1')
   const header = { correlationId: 7, clientId: 'test' }
   const request = encodeRequest(apis.describeCluster, 1, header, {
     includeClusterAuthorizedOperations: false,
@@ -246,7 +246,7 @@ test('a node stores records on a disk that was written against 0.1.0', async () 
     },
   )
   void world.node.handle(
-    new ClosableContext(1, 'PLAINTEXT', '127.0.0.1'),
+    new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1'),
     concatBytes(request).subarray(4),
   )
   await world.run(100)

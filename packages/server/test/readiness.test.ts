@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest'
 import { serveHttp } from '../src/http/http-server.ts'
-import { openAccess } from '../src/http/authorize.ts'
+import { unsecuredAccess } from '../src/http/authorize.ts'
 import { Readiness } from '../src/readiness/readiness.ts'
-import { isBehind, replicasWait, waitText } from '../src/readiness/waits.ts'
+import { mustRejoinIsr, unmetIsrCondition, unmetConditionText } from '../src/readiness/waits.ts'
 import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
@@ -20,7 +20,7 @@ function watch(nodes, nodeId, { more = {}, ...options } = {}) {
     reclaimsLeadership: false,
     ...options,
   })
-  return () => readiness.waits.map(wait => waitText(wait))
+  return () => readiness.waits.map(wait => unmetConditionText(wait))
 }
 
 /** Node 3 is the preferred leader of orders-0, and is down. */
@@ -109,13 +109,13 @@ test.each([
 ])('a replica that %s', (_name, more, expectsElections, holdsUp) => {
   const brokers = new Map(voters.map(id => [id, { fenced: id === 2, inControlledShutdown: false }]))
   const partition = { leader: 1, replicas: [1, 3], isr: [1], addingReplicas: [], ...more }
-  expect(isBehind({ brokers }, 3, partition, expectsElections)).toBe(holdsUp)
+  expect(mustRejoinIsr({ brokers }, 3, partition, expectsElections)).toBe(holdsUp)
 })
 
 test('/readyz shows progress to anyone, and names only to authorized clients', async () => {
   const behind = [{ topic: 'orders', partition: 0 }]
-  const node = { waits: [replicasWait(behind, { total: 4, lag: 70, isDiskFull: true })] }
-  const access = { ...openAccess, isSecured: true }
+  const node = { waits: [unmetIsrCondition(behind, { total: 4, lag: 70, isDiskFull: true })] }
+  const access = { ...unsecuredAccess, isSecured: true }
   const server = await serveHttp({ host: '127.0.0.1', port: 0 }, () => node, null, access)
   onTestFinished(() => server.close())
   const ask = async headers => {

@@ -58,7 +58,7 @@ describe('a restored copy stays apart from its original', slow, () => {
     // An empty node learns the broker's address from the metadata of the copy.
     await copy.start([3], { ...copy.voters([1]), ...broker })
     await expect.poll(problemsOf(copy), patiently).toEqual([])
-    for (const host of copy.hosts.values()) host.reach(2)
+    for (const host of copy.hosts.values()) host.ensureLink(2)
     for (const { node } of copy.hosts.values()) {
       const reason = () => node.unreachable.find(({ nodeId }) => nodeId === 2)?.reason
       await expect.poll(reason, patiently).toContain('may be a restored copy')
@@ -180,7 +180,7 @@ describe('a quorum that is recovered from a backup', slow, () => {
     const [original, copy] = await recovered()
     await copy.start([1], copy.bootstrap())
     await expect.poll(problemsOf(copy), patiently).toEqual([])
-    copy.hosts.get(1).reach(2)
+    copy.hosts.get(1).ensureLink(2)
     await copy.logged(withheld(2))
     await expect.poll(problemsOf(original), patiently).toEqual([])
   })
@@ -189,6 +189,6 @@ describe('a quorum that is recovered from a backup', slow, () => {
     const [original, copy] = await recovered()
     await original.stop([2])
     await copy.start([1], original.bootstrap())
-    await expect.poll(() => copy.hosts.get(1).reach(3), patiently).toBe(true)
+    await expect.poll(() => copy.hosts.get(1).ensureLink(3), patiently).toBe(true)
   })
 })

@@ -5,7 +5,7 @@ import { decodeSnapshot, encodeRecords, MetadataLoader, Settings } from '@trimar
 import { DiskSpace } from '../src/node/disk-space.ts'
 import { QuorumMetadataLog, snapshotSliceRecords } from '../src/node/metadata-log.ts'
 import { ReplicatedEvents } from '../src/node/replicated-events.ts'
-import { DiskWatch } from '../../storage/src/write-behind/disk-watch.ts'
+import { SlowDiskDetector } from '../../storage/src/write-behind/slow-disk-detector.ts'
 
 /** A metadata log whose every commit is due for a snapshot. */
 function rig() {
@@ -117,7 +117,7 @@ test.each([
 
 test('a slow change is still reported by the heartbeats after it', () => {
   const options = ports()
-  const watch = new DiskWatch(options)
+  const watch = new SlowDiskDetector(options)
   const work = watch.begin('fsync', 'a')
   options.clock.advance(1200)
   watch.end(work)

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
 import { concatBytes } from '@trimaran/common'
 import { apis, encodeRequest } from '@trimaran/protocol'
-import { ResponseBudget, Reservation } from '../../listener/src/response-budget.ts'
+import { ResponseBudget, FetchReservation } from '../../listener/src/response-budget.ts'
 import { KafkaClient } from './support/kafka-client.ts'
 import { echo, framed, listening, text } from '../../listener/test/support/listening.ts'
 import { Nodes } from './support/nodes.ts'
@@ -70,7 +70,7 @@ test('a client that connects behind a crowd of consumers does not wait for all t
 })
 
 test('consumers that do not read hold no more than the limit, delay no other request, and are disconnected (bound: unread responses)', async () => {
-  const { dial, listener, client, clock, state, log } = await served({ unreadMaxBytes: 8 * MiB })
+  const { dial, listener, client, clock, state, log } = await served({ unreadResponseMaxBytes: 8 * MiB })
   for (let at = 0; at < 6; at++)
     expect(await client.produce('busy', 0, 'x'.repeat(700 * KiB), 0)).toMatchObject({
       errorCode: 0,
@@ -103,7 +103,7 @@ test('long polls that wake together complete as memory allows, and all eventuall
   const budget = new ResponseBudget(8 * MiB)
   const answered = []
   for (let id = 0; id < 100; id++) {
-    const recordRoom = new Reservation(budget)
+    const recordRoom = new FetchReservation(budget)
     const from = {
       id,
       listenerName: 'PLAINTEXT',
@@ -117,7 +117,7 @@ test('long polls that wake together complete as memory allows, and all eventuall
     void node.handle(from, frame).then(() => answered.push(recordRoom))
   }
   await nodes.run(20)
-  expect(budget.heldBytes, 'a long poll holds nothing').toBe(0)
+  expect(budget.usedBytes, 'a long poll holds nothing').toBe(0)
   const { port } = await listening((from, frame) => node.handle(from, frame))
   const produced = new KafkaClient(port).produce('busy', 0, 'x'.repeat(512 * KiB), 0)
   while (answered.length === 0) await nodes.run(5)
@@ -127,7 +127,7 @@ test('long polls that wake together complete as memory allows, and all eventuall
   for (let read = 0; read < 100; read++) {
     answered[read].keep(0)
     await nodes.run(10)
-    expect(budget.heldBytes).toBeLessThan(8 * MiB)
+    expect(budget.usedBytes).toBeLessThan(8 * MiB)
   }
 })
 
@@ -157,7 +157,7 @@ test('heartbeats of all group types are served while the memory budget is exhaus
       filled.resolve()
       return new Promise(() => {})
     },
-    { unreadMaxBytes: MiB },
+    { unreadResponseMaxBytes: MiB },
   )
   const filled = Promise.withResolvers()
   dial().send(frameOf(apis.fetch, 4, fetchOf('busy', 0)))
@@ -171,22 +171,22 @@ test('heartbeats of all group types are served while the memory budget is exhaus
 
 test('a fetch reserves memory for a full batch, and fetches get less as the budget fills', () => {
   const budget = new ResponseBudget(64 * MiB)
-  const reserve = batchBytes => new Reservation(budget).reserve(4 * MiB, batchBytes, () => {})
+  const reserve = batchBytes => new FetchReservation(budget).reserve(4 * MiB, batchBytes, () => {})
   const granted = Array.from({ length: 5 }, () => reserve(2 ** 31))
   expect(granted.map(bytes => bytes / MiB)).toEqual([4, 4, 3.5, 1.75, 0])
 })
 
 test('requests that waited for memory are handled one by one, so that each response is counted', async () => {
   const budget = new ResponseBudget(100)
-  budget.change(100)
+  budget.adjustUsedBytes(100)
   let handled = 0
   for (let at = 0; at < 10; at++) {
     budget.wait({}, () => {
       handled++
-      queueMicrotask(() => budget.change(60))
+      queueMicrotask(() => budget.adjustUsedBytes(60))
     })
   }
-  budget.change(-100)
+  budget.adjustUsedBytes(-100)
   for (let turn = 0; turn < 10; turn++) await nextTurn()
   expect(handled).toBe(2)
 })

@@ -11,7 +11,7 @@ import { apis, encodeRequest } from '@trimaran/protocol'
 import { findAllReplicas } from '../../broker/src/replication/replica-changes.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { ClusterIndex } from '../../controller/src/cluster-index.ts'
-import { ClosableContext } from '../../listener/src/kafka-connection.ts'
+import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'
 import { metadataForLinks } from '../src/node/stored-metadata.ts'
 import { Nodes } from './support/nodes.ts'
 
@@ -55,7 +55,7 @@ async function loadingFollower(slices) {
   return { nodes, node, id, leaderId }
 }
 
-const newConnection = () => new ClosableContext(1, 'PLAINTEXT', '127.0.0.1')
+const newConnection = () => new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1')
 
 function requestMetadata(node, context = newConnection()) {
   const request = encodeRequest(

@@ -4,7 +4,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { crashModes, SimDisk } from '@trimaran/log/testing'
 import { Settings } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
-import { stackDisk } from '../src/node/disk-stack.ts'
+import { createDiskStack } from '../src/node/disk-stack.ts'
 
 const MiB = 1024 * 1024
 const directory = 'logs/orders-0'
@@ -20,7 +20,7 @@ async function segmentOnNode(usableBytes = 1024 * MiB) {
   for (const parent of ['', 'logs']) disk.syncDirectory(parent)
   disk.volume = async () => ({ totalBytes: 4096 * MiB, usableBytes })
   const [failures, logged] = [[], []]
-  const { guarded, writeBehind, space } = stackDisk(
+  const { guarded, writeBehind, space } = createDiskStack(
     { disk, config: { nodeId: 1, logDirectory: 'logs' } },
     new Settings(new Map([['disk.reserve.bytes', String(64 * MiB)]])),
     {
@@ -44,10 +44,10 @@ async function segmentOnNode(usableBytes = 1024 * MiB) {
 
 test('a copy does not change the free space that the node computes', async () => {
   const { space, truncate, hasPrefix, logged } = await segmentOnNode()
-  const before = space.spareBytes('compaction')
+  const before = space.availableBytesFor('compaction')
   await truncate()
   await space.check()
-  expect(space.spareBytes('compaction')).toBe(before)
+  expect(space.availableBytesFor('compaction')).toBe(before)
   expect([hasPrefix(keptBytes), logged]).toEqual([true, []])
 })
 

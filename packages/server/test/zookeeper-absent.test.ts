@@ -6,7 +6,7 @@ import { afterEach, expect, onTestFinished, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { Ensemble } from '../src/zookeeper-discovery/ensemble.ts'
-import { startsAlone } from '../src/zookeeper-discovery/first-start.ts'
+import { shouldStartStandalone } from '../src/zookeeper-discovery/first-start.ts'
 import { KafkaClient } from './support/kafka-client.ts'
 import { anyPorts, killNodes, NodeProcess } from './support/node-process.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
@@ -72,7 +72,7 @@ test.each([
   const { discovery } = loadConfig({ overrides, environment })
   const { unavailable } = await new Ensemble(discovery.ensemble).updateRoster(() => ({}))
   expect(unavailable.zookeeper).toBe('denied')
-  expect(startsAlone(discovery, { ...unavailable, waitedMs: Infinity })).toBe(false)
+  expect(shouldStartStandalone(discovery, { ...unavailable, waitedMs: Infinity })).toBe(false)
 })
 
 test('a single broker starts if the ZooKeeper port is open but unresponsive, and nodes join it on its client port', async () => {

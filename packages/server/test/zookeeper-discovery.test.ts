@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { startsAlone } from '../src/zookeeper-discovery/first-start.ts'
+import { shouldStartStandalone } from '../src/zookeeper-discovery/first-start.ts'
 import {
   decodeRoster,
   emptyRoster,
@@ -239,8 +239,8 @@ test.each([
         ? { environment: { KAFKA_ZOOKEEPER_CONNECT: 'zookeeper' } }
         : { file: 'zookeeper.connect=zookeeper' }),
     })
-    expect(startsAlone(discovery!, { zookeeper, waitedMs: waitMs - 1 })).toBe(false)
-    expect(startsAlone(discovery!, { zookeeper, waitedMs: waitMs })).toBe(waitMs < Infinity)
+    expect(shouldStartStandalone(discovery!, { zookeeper, waitedMs: waitMs - 1 })).toBe(false)
+    expect(shouldStartStandalone(discovery!, { zookeeper, waitedMs: waitMs })).toBe(waitMs < Infinity)
   },
 )
 

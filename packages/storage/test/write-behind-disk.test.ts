@@ -115,13 +115,13 @@ describe('a write-behind disk', () => {
       const open = new Map<string, ServingFile[]>()
       const reads: Promise<void>[] = []
       for (let steps = 0; steps < 120; steps++) {
-        disk.offLoop(() => step(random, disks, open))
+        disk.offEventLoop(() => step(random, disks, open))
         for (const [one, two] of open.values()) {
           const from = random.between(0, two?.sizeBytes ?? 0)
-          expect(disk.offLoop(() => one?.read(from, 7))).toEqual(two?.read(from, 7))
+          expect(disk.offEventLoop(() => one?.read(from, 7))).toEqual(two?.read(from, 7))
         }
         const content = contentOf(plain)
-        expect(disk.offLoop(() => contentOf(late))).toEqual(content)
+        expect(disk.offEventLoop(() => contentOf(late))).toEqual(content)
         for (const [path, text] of steps % 10 === 0 ? Object.entries(content) : []) {
           const read = late.readFileAsync(path)
           reads.push(read.then(bytes => expect(Buffer.from(bytes).toString()).toBe(text)))
@@ -133,7 +133,7 @@ describe('a write-behind disk', () => {
       while (!isSettled) await answerOne()
       await Promise.all(reads)
       expect(failures).toEqual([])
-      expect(disk.offLoop(() => contentOf(disk))).toEqual(contentOf(plain))
+      expect(disk.offEventLoop(() => contentOf(disk))).toEqual(contentOf(plain))
     },
   )
 
@@ -146,7 +146,7 @@ describe('a write-behind disk', () => {
       const seen = new Map(directories.map(directory => [directory, new Set<string>()]))
       const look = (of: DiskCalls, directory: string): string =>
         JSON.stringify(
-          Object.entries(disk.offLoop(() => contentOf(of))).filter(([path]) =>
+          Object.entries(disk.offEventLoop(() => contentOf(of))).filter(([path]) =>
             path.startsWith(`${directory}/`),
           ),
         )
@@ -155,7 +155,7 @@ describe('a write-behind disk', () => {
       }
       for (let steps = 0; steps < 60; steps++) {
         note()
-        disk.offLoop(() => step(random, [late], open, note))
+        disk.offEventLoop(() => step(random, [late], open, note))
         if (random.between(0, 1) === 0) await answerOne()
       }
       note()

@@ -70,7 +70,7 @@ export const readClientProperties = (file: string): ClientProperties =>
   withAbsolutePaths(readProperties(file), ['.', dirname(file)])
 
 /** Reads the properties file of a discovered cluster. `file` is null if the cluster has none. */
-export const readFoundProperties = (file: string | null): ClientProperties =>
+export const readClusterClientProperties = (file: string | null): ClientProperties =>
   file === null ? new Map() : withAbsolutePaths(readProperties(file), [dirname(file), '.'])
 
 /**
@@ -90,7 +90,7 @@ export const parseClientProperties = (lines: readonly string[]): ClientPropertie
  * Lists keys for a message, hiding malformed ones: a line of a private key or password with a
  * missing `\` continuation is parsed as a key.
  */
-export function keysText(keys: readonly string[]): string {
+export function formatPropertyKeys(keys: readonly string[]): string {
   const shown = keys.map(key =>
     /^[a-z]+$|^[a-z][\w-]*(\.[\w-]+)+$/.test(key) ? key : '(invalid key)',
   )
@@ -123,12 +123,12 @@ export async function loadClientSecurity(properties: ClientProperties): Promise<
   )
   if (unused.length > 0) {
     const protocol = properties.get('security.protocol') ?? 'PLAINTEXT'
-    printWarning(`Ignored because security.protocol is ${protocol}: ${keysText(unused)}.`)
+    printWarning(`Ignored because security.protocol is ${protocol}: ${formatPropertyKeys(unused)}.`)
   }
   const ignored = [...properties.keys()]
     .filter(key => isSecurityProperty(key) && !unused.includes(key))
     .filter(key => !recognizedKeys.some(pattern => pattern.test(key)))
   if (ignored.length > 0)
-    printWarning(`Unknown or unsupported security properties are ignored: ${keysText(ignored)}.`)
+    printWarning(`Unknown or unsupported security properties are ignored: ${formatPropertyKeys(ignored)}.`)
   return security
 }

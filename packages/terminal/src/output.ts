@@ -33,7 +33,7 @@ export const printNotice = (text: string): void => {
 /**
  * Writes to stdout. Resolves to true once the text is written, or to false if stdout was closed.
  */
-export const writeOut = (text: string | Uint8Array): Promise<boolean> =>
+export const writeStdout = (text: string | Uint8Array): Promise<boolean> =>
   new Promise(resolve => {
     process.stdout.write(text, error => resolve(error === null || error === undefined))
   })
@@ -55,7 +55,7 @@ export const yellow = paint(33)
 export const printWarning = (text: string): void => printNotice(`${yellow('warning:')} ${text}`)
 
 /** Returns a coloured table cell. */
-export const painted = (colour: (text: string) => string, text: string): Cell => ({
+export const colouredCell = (colour: (text: string) => string, text: string): Cell => ({
   text,
   paint: colour,
 })
@@ -67,7 +67,7 @@ export const table = (head: readonly string[], rows: readonly (readonly Cell[])[
  * Wraps a line at word boundaries. Continuation lines are indented past the leading whitespace and
  * any one- or two-word label. Words are never split, so that paths can be copied.
  */
-export function wrap(line: string, columns: number): string[] {
+export function wrapWords(line: string, columns: number): string[] {
   const plain = stripVTControlCharacters(line)
   const label = /^ *(?:\S+(?: \S+)? {2,})?/.exec(plain)?.[0] ?? ''
   const lines = ['']
@@ -85,7 +85,7 @@ export function wrap(line: string, columns: number): string[] {
   return lines
 }
 
-export function ago(timestampMs: number, nowMs: number): string {
+export function formatTimeAgo(timestampMs: number, nowMs: number): string {
   if (timestampMs < 0) return '-'
   const ms = Math.max(0, nowMs - timestampMs)
   if (ms < 1_000) return `${ms} ms ago`

@@ -1,9 +1,9 @@
 import { execFileSync } from 'node:child_process'
-import { printable, printableWord } from '@trimaran/common/printable'
+import { printable, printableShellQuote } from '@trimaran/common/printable'
 import { afterEach, expect, test, vi } from 'vitest'
 import {
   formatErrorMessage,
-  painted,
+  colouredCell,
   printJson,
   printLine,
   printNotice,
@@ -26,7 +26,7 @@ test('control characters in a name are escaped, and letters are kept', () => {
 
 test('a cell is escaped before it gets its colour, and its column is as wide as what is shown', () => {
   const rows = [
-    [painted(text => `<${text}>`, 'a\nb'), 'x'],
+    [colouredCell(text => `<${text}>`, 'a\nb'), 'x'],
     ['\u001b[31m', 'y'],
   ]
   expect(table(['ID', 'STATE'], rows)).toBe('ID        STATE\n<a\\nb>      x\n\\x1b[31m  y')
@@ -49,7 +49,7 @@ test('JSON output escapes control characters and parses to the same value', () =
 test.each([name, 'two words', 'plain'])(
   'a shell reads the suggested word for %j as it was',
   text => {
-    const word = printableWord(text)
+    const word = printableShellQuote(text)
     expect(printable(word)).toBe(word)
     expect(execFileSync('bash', ['-c', `printf %s ${word}`], { encoding: 'utf8' })).toBe(text)
   },

@@ -2,7 +2,7 @@
  * Inserts a paragraph after the first paragraph of an error's message. The stack is updated too,
  * because test runners print it.
  */
-export function amend(error: Error, paragraph: string): Error {
+export function addErrorParagraph(error: Error, paragraph: string): Error {
   const { message, stack } = error
   const [first, ...rest] = message.split('\n\n')
   error.message = [first, paragraph, ...rest].join('\n\n')

@@ -8,7 +8,7 @@ import {
 import { warnAboutExtraArguments } from './warnings.ts'
 import { confluentConsumerDefaults } from './confluent.ts'
 import { ConsumerErrors } from './consumer-errors.ts'
-import { silentLog } from './kafkajs-log.ts'
+import { silentLogCreator } from './kafkajs-log.ts'
 
 /** Captured at load time, because tests may install fake timers. */
 const { setTimeout, clearTimeout } = globalThis
@@ -54,7 +54,7 @@ type CloseFunction = () => Promise<unknown>
 const logNothing = 0
 const logEverything = 5
 
-const silentLogOptions = (): object => ({ logLevel: logEverything, logCreator: silentLog })
+const silentLogOptions = (): object => ({ logLevel: logEverything, logCreator: silentLogCreator })
 
 /** Closing a client may hang when its node is dead, and must not delay the test. */
 const closeTimeoutMs = 2000

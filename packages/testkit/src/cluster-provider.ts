@@ -1,6 +1,6 @@
 import type { StartClusterOptions } from './index.ts'
-import { HostLink } from './host-link.ts'
-import { hostVariable, startHost } from './host-process.ts'
+import { HostConnection } from './host-link.ts'
+import { hostAddressVariable, startHost } from './host-process.ts'
 import type { ClusterPool } from './pool.ts'
 import { RemoteCluster } from './remote-cluster.ts'
 import type { TestCluster } from './test-cluster.ts'
@@ -23,7 +23,7 @@ export interface Lease {
  */
 export interface ClusterProvider {
   /** Sets the options of the cluster that `load` starts in advance. */
-  announce(options: StartClusterOptions): void
+  setUpcomingOptions(options: StartClusterOptions): void
   /**
    * Starts the first clusters. This is slow, so it runs in a hook rather than within the first
    * test's timeout.
@@ -42,7 +42,7 @@ export interface ClusterProvider {
 export const openProvider = (
   loadPool: () => Promise<typeof import('./pool.ts')>,
 ): ClusterProvider =>
-  process.env[hostVariable] === undefined ? new PoolProvider(loadPool) : new HostProvider()
+  process.env[hostAddressVariable] === undefined ? new PoolProvider(loadPool) : new HostProvider()
 
 class PoolProvider implements ClusterProvider {
   readonly #loadPool: () => Promise<typeof import('./pool.ts')>
@@ -53,7 +53,7 @@ class PoolProvider implements ClusterProvider {
     this.#loadPool = loadPool
   }
 
-  announce(options: StartClusterOptions): void {
+  setUpcomingOptions(options: StartClusterOptions): void {
     this.#upcomingOptions = options
   }
 
@@ -81,10 +81,10 @@ class PoolProvider implements ClusterProvider {
 
 /** Uses the test run's shared host process if there is one, and otherwise starts its own. */
 export class HostProvider implements ClusterProvider {
-  #connection: HostLink | null = null
+  #connection: HostConnection | null = null
   #stopHost: (() => Promise<void>) | null = null
 
-  announce(): void {
+  setUpcomingOptions(): void {
     // Nothing to prepare: the host process starts its first cluster by itself, and others on
     // demand.
   }
@@ -94,7 +94,7 @@ export class HostProvider implements ClusterProvider {
   }
 
   async acquire(options: StartClusterOptions): Promise<Lease> {
-    const cluster = await RemoteCluster.take(await this.#open(), options)
+    const cluster = await RemoteCluster.acquire(await this.#open(), options)
     return {
       begin: waitMs => {
         cluster.begin(waitMs)
@@ -111,10 +111,10 @@ export class HostProvider implements ClusterProvider {
     this.#stopHost = null
   }
 
-  async #open(): Promise<HostLink> {
+  async #open(): Promise<HostConnection> {
     if (this.#connection !== null) return this.#connection
-    if (process.env[hostVariable] === undefined) this.#stopHost = await startHost()
-    this.#connection = new HostLink(process.env[hostVariable] ?? '')
+    if (process.env[hostAddressVariable] === undefined) this.#stopHost = await startHost()
+    this.#connection = new HostConnection(process.env[hostAddressVariable] ?? '')
     return this.#connection
   }
 }

@@ -55,7 +55,7 @@ export function clusterTests(
   beforeAll(() => provider.load(), loadTimeoutMs)
   afterAll(() => provider.close())
   const testWith = (options: StartClusterOptions): ClusterTest => {
-    provider.announce(options)
+    provider.setUpcomingOptions(options)
     const withCluster =
       (run: Run): RunWithCluster =>
       (name, body, timeoutMs) => {

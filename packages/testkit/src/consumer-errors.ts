@@ -1,6 +1,6 @@
 import { inspect, types } from 'node:util'
 import { ClusterError } from '@trimaran/common'
-import { amend } from './amend.ts'
+import { addErrorParagraph } from './amend.ts'
 
 type Handler = (...args: unknown[]) => unknown
 
@@ -57,7 +57,7 @@ export class ConsumerErrors {
       return error
     this.#isReported = true
     error.cause ??= last.error
-    amend(error, this.#all.map(({ text }) => text).join('\n'))
+    addErrorParagraph(error, this.#all.map(({ text }) => text).join('\n'))
     return error
   }
 

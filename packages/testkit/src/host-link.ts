@@ -1,6 +1,6 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
 import { ClusterError, siblingModuleUrl } from '@trimaran/common'
-import { type HostResponse, pack, unpack, unpackError } from './messages.ts'
+import { type HostResponse, serializeMessage, deserializeMessage, deserializeError } from './messages.ts'
 import type { ThreadData } from './host-thread.ts'
 
 /** Captured at load time, because tests may install a fake clock. */
@@ -21,7 +21,7 @@ interface PendingRequest {
 }
 
 /** The connection to the host process, which runs the clusters of this test run. */
-export class HostLink {
+export class HostConnection {
   readonly #port: MessagePort
   readonly #signal = new Int32Array(new SharedArrayBuffer(4))
   readonly #pending = new Map<number, PendingRequest>()
@@ -110,7 +110,7 @@ export class HostLink {
   ): void {
     if (!this.#isOpen) throw hostExited()
     this.#lastId++
-    const message = pack({ id: this.#lastId, ...call })
+    const message = serializeMessage({ id: this.#lastId, ...call })
     this.#pending.set(this.#lastId, pending)
     this.#port.postMessage(message)
   }
@@ -121,7 +121,7 @@ export class HostLink {
       for (const { fail } of this.#pending.values()) fail(hostExited())
       this.#pending.clear()
     } else {
-      const response = unpack<HostResponse>(message)
+      const response = deserializeMessage<HostResponse>(message)
       this.#pending.get(response.id)?.settle(response)
       this.#pending.delete(response.id)
     }
@@ -139,6 +139,6 @@ const hostExited = (): ClusterError =>
   new ClusterError('RPC_UNAVAILABLE', 'the process that hosts the test clusters has exited')
 
 function unwrapResponse(response: HostResponse, callSite: Error): unknown {
-  if ('error' in response) throw unpackError(response.error, callSite)
+  if ('error' in response) throw deserializeError(response.error, callSite)
   return response.value
 }

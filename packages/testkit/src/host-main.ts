@@ -3,9 +3,9 @@
  * channel to its parent, the test runner, closes, so it never outlives the runner.
  */
 import { type ClusterHostServer, openHost } from './host.ts'
-import { packError } from './messages.ts'
+import { serializeError } from './messages.ts'
 import { ClusterPool } from './pool.ts'
-import { type HostOptions, optionsVariable } from './host-process.ts'
+import { type HostOptions, hostOptionsVariable } from './host-process.ts'
 
 let host: ClusterHostServer | null = null
 
@@ -21,7 +21,7 @@ async function main(): Promise<void> {
   // Ctrl-C reaches the whole process group, but the runner may still need to tear down tests.
   process.on('SIGINT', () => {})
   process.on('SIGTERM', exit)
-  const { clusters, ...options } = JSON.parse(process.env[optionsVariable] ?? '{}') as HostOptions
+  const { clusters, ...options } = JSON.parse(process.env[hostOptionsVariable] ?? '{}') as HostOptions
   const pool = new ClusterPool(clusters)
   // Start a cluster now, so that the first test need not wait for it.
   pool.release(await pool.acquire(options))
@@ -30,5 +30,5 @@ async function main(): Promise<void> {
 }
 
 main().catch((error: unknown) => {
-  process.send?.(packError(error), undefined, {}, () => process.exit(1))
+  process.send?.(serializeError(error), undefined, {}, () => process.exit(1))
 })

@@ -4,13 +4,13 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { ClusterError, siblingModuleUrl } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'
-import { type PackedError, unpackError } from './messages.ts'
+import { type SerializedError, deserializeError } from './messages.ts'
 
 /**
  * The environment variable that gives test workers the host's address and authentication secret.
  */
-export const hostVariable = 'TRIMARAN_TEST_HOST'
-export const optionsVariable = 'TRIMARAN_TEST_HOST_OPTIONS'
+export const hostAddressVariable = 'TRIMARAN_TEST_HOST'
+export const hostOptionsVariable = 'TRIMARAN_TEST_HOST_OPTIONS'
 
 /**
  * Options for the host process: the cluster to start in advance, and the maximum number of
@@ -33,12 +33,12 @@ export async function startHost(options: HostOptions = {}): Promise<() => Promis
   const host = fork(fileURLToPath(siblingModuleUrl(import.meta, 'host-main')), {
     execArgv: [],
     // The options may hold passwords, and every user of the machine can read a command line.
-    env: { ...process.env, [optionsVariable]: JSON.stringify(options) },
+    env: { ...process.env, [hostOptionsVariable]: JSON.stringify(options) },
   })
   const exited = once(host, 'exit')
   const callSite = new Error()
   const address = await Promise.race([
-    once(host, 'message').then(([message]) => message as string | PackedError),
+    once(host, 'message').then(([message]) => message as string | SerializedError),
     exited.then(() => null),
   ])
   if (address === null)
@@ -46,12 +46,12 @@ export async function startHost(options: HostOptions = {}): Promise<() => Promis
       'RPC_UNAVAILABLE',
       'the process that hosts the test clusters failed to start',
     )
-  if (typeof address !== 'string') throw unpackError(address, callSite)
+  if (typeof address !== 'string') throw deserializeError(address, callSite)
   host.unref()
   host.channel?.unref()
-  process.env[hostVariable] = address
+  process.env[hostAddressVariable] = address
   return async () => {
-    if (process.env[hostVariable] === address) delete process.env[hostVariable]
+    if (process.env[hostAddressVariable] === address) delete process.env[hostAddressVariable]
     host.ref()
     host.disconnect()
     await exited

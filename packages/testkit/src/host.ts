@@ -14,11 +14,11 @@ import { ClusterGuard } from './cluster-guard.ts'
 import type { LocalCluster } from './local-cluster.ts'
 import {
   type HostResponse,
-  pack,
-  packError,
+  serializeMessage,
+  serializeError,
   type HostRequest,
   testEndedError,
-  unpack,
+  deserializeMessage,
 } from './messages.ts'
 import type { ClusterPool } from './pool.ts'
 import { RemoteMethods } from './remote-methods.ts'
@@ -26,7 +26,7 @@ import { RemoteMethods } from './remote-methods.ts'
 const secretBytes = 32
 
 export interface ClusterHostServer {
-  /** A `HostLink` connects to this address: `secret@path`. */
+  /** A `HostConnection` connects to this address: `secret@path`. */
   readonly address: string
   close(): void
 }
@@ -104,7 +104,7 @@ class WorkerConnection {
   #readMessage(): boolean {
     const message = this.#reader.next(this.#isAuthenticated ? undefined : this.#secret.length)
     if (message === null) return false
-    if (this.#isAuthenticated) void this.#respond(unpack<HostRequest>(message))
+    if (this.#isAuthenticated) void this.#respond(deserializeMessage<HostRequest>(message))
     else {
       this.#isAuthenticated =
         message.length === this.#secret.length && timingSafeEqual(message, this.#secret)
@@ -116,9 +116,9 @@ class WorkerConnection {
   async #respond({ id, cluster, method, args }: HostRequest): Promise<void> {
     let response: Buffer
     try {
-      response = pack({ id, value: await this.#execute(cluster, method, args) })
+      response = serializeMessage({ id, value: await this.#execute(cluster, method, args) })
     } catch (error) {
-      response = pack({ id, error: packError(error) } satisfies HostResponse)
+      response = serializeMessage({ id, error: serializeError(error) } satisfies HostResponse)
     }
     if (this.#isClosed) return
     this.#socket.cork()

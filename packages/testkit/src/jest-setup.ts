@@ -2,7 +2,7 @@
  * A `globalSetup` for Jest that starts one child process to host all clusters of the test run. It
  * exits with Jest.
  */
-import { type HostOptions, hostVariable, startHost } from './host-process.ts'
+import { type HostOptions, hostAddressVariable, startHost } from './host-process.ts'
 
 /**
  * Returns a setup function with options, for your own setup file. For example,
@@ -12,7 +12,7 @@ export const setupWith =
   (options: HostOptions): (() => Promise<void>) =>
   async () => {
     // In watch mode, Jest repeats the setup for each run in the same process.
-    if (process.env[hostVariable] === undefined) await startHost(options)
+    if (process.env[hostAddressVariable] === undefined) await startHost(options)
   }
 
 /** Jest calls this before a run. */

@@ -234,7 +234,7 @@ export function jestTests(
   jest.afterAll(() => provider.close(), loadTimeoutMs)
 
   const testWith = (options: StartClusterOptions): JestTest => {
-    provider.announce(options)
+    provider.setUpcomingOptions(options)
     const withOptions =
       (run: Run): Run =>
       (name, body, timeoutMs) =>

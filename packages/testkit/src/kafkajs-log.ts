@@ -14,7 +14,7 @@ interface LogEntry {
  * logger is the only hook into that loop: throwing from it ends the loop, and the stopping consumer
  * ignores the error.
  */
-export function silentLog(): (entry: LogEntry) => void {
+export function silentLogCreator(): (entry: LogEntry) => void {
   let calls = 0
   let isCounting = false
   return ({ log }) => {

@@ -1,15 +1,15 @@
 import { ClusterError } from '@trimaran/common'
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { Cluster, type StartClusterOptions } from './index.ts'
-import { check, is, isObject, optional, warnOnlyIf } from './in-process/arguments.ts'
+import { checkOptions, mustBe, isObject, optional, warnOnlyIf } from './in-process/arguments.ts'
 import { parseEventFilter } from './in-process/event-log.ts'
 import { warnAboutExtraArguments } from './warnings.ts'
 import { Clients, type Connect } from './clients.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { encodeRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
-import { TopicAccess } from './topic-access.ts'
-import { areOptions, ClusterWaits, duration } from './until.ts'
+import { TopicClient } from './topic-access.ts'
+import { checkIsOptionsObject, ClusterWaits, durationRule } from './until.ts'
 
 /**
  * Shorter than the usual five-second test timeout, so that a wait fails first, with diagnostics.
@@ -41,15 +41,15 @@ const isolations: readonly unknown[] = ['read_committed', 'read_uncommitted']
 
 /** Earlier releases ignored the options of `records`, so invalid ones only cause a warning. */
 function recordsOptions(options: RecordsOptions): RecordsOptions {
-  if (!areOptions('records', options)) return {}
-  const isolation = is(`one of ${isolations.join(', ')}`, value => isolations.includes(value))
+  if (!checkIsOptionsObject('records', options)) return {}
+  const isolation = mustBe(`one of ${isolations.join(', ')}`, value => isolations.includes(value))
   const rules = {
     isolation: optional(warnOnlyIf(() => true, isolation)),
-    timeoutMs: optional(warnOnlyIf(() => true, duration)),
+    timeoutMs: optional(warnOnlyIf(() => true, durationRule)),
   }
-  check('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
+  checkOptions('records', rules, options, { isolationLevel: 'isolation', timeout: 'timeoutMs' })
   const { timeoutMs, ...rest } = options
-  return duration(timeoutMs, '').length === 0 ? options : rest
+  return durationRule(timeoutMs, '').length === 0 ? options : rest
 }
 
 /**
@@ -77,7 +77,7 @@ export async function startCluster(options: StartClusterOptions = {}): Promise<L
  */
 export class LocalCluster extends Cluster implements TestCluster {
   readonly #clients: Clients = new Clients(this)
-  #cachedTopicClient: TopicAccess | null = null
+  #cachedTopicClient: TopicClient | null = null
   readonly #nodeCount = this.nodeIds.length
   #waitMs = defaultWaitMs
   #waitDeadlineMs = Infinity
@@ -217,7 +217,7 @@ export class LocalCluster extends Cluster implements TestCluster {
       onStored: () => batches++,
     })
     const stored = await this.#clusterWaits.answer(producing, {
-      expected: `topic ${topic} to store ${count(encodedRecords.length, 'record')}`,
+      expected: `topic ${topic} to store ${formatCount(encodedRecords.length, 'record')}`,
       timeoutMs,
       deadlineMs: performance.now() + timeoutMs,
       progress: () => batches,
@@ -225,9 +225,9 @@ export class LocalCluster extends Cluster implements TestCluster {
     return stored.map(toStored)
   }
 
-  get #topicClient(): TopicAccess {
+  get #topicClient(): TopicClient {
     this.throwIfStopped()
-    this.#cachedTopicClient ??= new TopicAccess({
+    this.#cachedTopicClient ??= new TopicClient({
       bootstrapServers: this.bootstrapServers,
       clientId: this.ownClientId,
       timeoutMs: this.waitMs,

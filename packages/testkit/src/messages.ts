@@ -21,10 +21,10 @@ export interface HostRequest {
 
 export type HostResponse =
   | { readonly id: number; readonly value: unknown }
-  | { readonly id: number; readonly error: PackedError }
+  | { readonly id: number; readonly error: SerializedError }
 
 /** A serialized error, which preserves the class, code and message. */
-export interface PackedError {
+export interface SerializedError {
   readonly name: string
   readonly message: string
   readonly code: unknown
@@ -32,14 +32,14 @@ export interface PackedError {
   readonly kafkaError: unknown
 }
 
-export const pack = (message: HostRequest | HostResponse): Buffer => serialize(message)
-export const unpack = <Message extends HostRequest | HostResponse>(bytes: Uint8Array): Message =>
+export const serializeMessage = (message: HostRequest | HostResponse): Buffer => serialize(message)
+export const deserializeMessage = <Message extends HostRequest | HostResponse>(bytes: Uint8Array): Message =>
   deserialize(bytes) as Message
 
-export function packError(error: unknown): PackedError {
+export function serializeError(error: unknown): SerializedError {
   const { name, message, code, exitCode, kafkaError } = (
     error instanceof Error ? error : new Error(String(error))
-  ) as Error & Partial<PackedError>
+  ) as Error & Partial<SerializedError>
   return { name, message, code, exitCode, kafkaError }
 }
 
@@ -49,14 +49,14 @@ const builtIn = { TypeError, RangeError, SyntaxError }
  * Rebuilds an error with the stack of `callSite`, which points to the call in the test rather than
  * into the host.
  */
-export function unpackError(packed: PackedError, callSite: Error): Error {
-  const error = rebuildError(packed)
+export function deserializeError(serialized: SerializedError, callSite: Error): Error {
+  const error = rebuildError(serialized)
   const [, ...calls] = (callSite.stack ?? '').split('\n    at ')
   error.stack = [`${error.name}: ${error.message}`, ...calls].join('\n    at ')
   return error
 }
 
-function rebuildError({ name, message, code, exitCode, kafkaError }: PackedError): Error {
+function rebuildError({ name, message, code, exitCode, kafkaError }: SerializedError): Error {
   if (name === 'ClusterError') {
     const options = { kafkaError: kafkaError as string | null }
     return new ClusterError(code as ClusterErrorCode, message, options)

@@ -106,7 +106,7 @@ async function leaseFor(
  * `const test = testWith({ nodes: 5 })`.
  */
 export const testWith = (options: StartClusterOptions): NodeTest => {
-  provider.announce(options)
+  provider.setUpcomingOptions(options)
   return (name, ...rest) => {
     const [testOptions, body] = rest.length === 1 ? [{}, rest[0]] : rest
     const testMs = Math.min(testOptions.timeout ?? Number(flagMs ?? Infinity), defaultTestMs)

@@ -6,13 +6,13 @@ import {
 } from '@trimaran/local-cluster/secure/credentials'
 import { warnAboutExtraArguments } from './warnings.ts'
 import { Clients, type Connect } from './clients.ts'
-import type { Caller, HostLink } from './host-link.ts'
+import type { Caller, HostConnection } from './host-link.ts'
 import { testEndedError } from './messages.ts'
 import { encodeRecord, type RawRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
-import type { plainMethods } from './remote-methods.ts'
+import type { passThroughMethods } from './remote-methods.ts'
 
-type PlainMethod = (typeof plainMethods)[number]
+type PlainMethod = (typeof passThroughMethods)[number]
 /** The type of a member of a cluster by its path, such as `clock.advance`. */
 type TypeOf<
   Method extends string,
@@ -32,12 +32,12 @@ interface LeaseInfo {
  */
 export class RemoteCluster implements TestCluster {
   readonly clusterId: string
-  readonly #connection: HostLink
+  readonly #connection: HostConnection
   readonly #id: number
   readonly #clients: Clients = new Clients(this)
   #isReleased = false
 
-  private constructor(connection: HostLink, { id, clusterId }: LeaseInfo) {
+  private constructor(connection: HostConnection, { id, clusterId }: LeaseInfo) {
     this.#connection = connection
     this.#id = id
     this.clusterId = clusterId
@@ -48,7 +48,7 @@ export class RemoteCluster implements TestCluster {
     warnAboutExtraArguments(RemoteCluster.prototype, counts)
   }
 
-  static async take(connection: HostLink, options: StartClusterOptions): Promise<RemoteCluster> {
+  static async acquire(connection: HostConnection, options: StartClusterOptions): Promise<RemoteCluster> {
     return new RemoteCluster(
       connection,
       (await connection.request(0, 'acquire', [options])) as LeaseInfo,

@@ -3,7 +3,7 @@ import type { LocalCluster } from './local-cluster.ts'
 import { type RawRecord, type StoredRecord, toRaw } from './record.ts'
 
 /** Cluster members whose arguments and results cross the process boundary unchanged. */
-export const plainMethods = [
+export const passThroughMethods = [
   'addNode',
   'addVoter',
   'brokers',
@@ -68,7 +68,7 @@ export class RemoteMethods {
   }
 
   async execute(method: string, args: readonly unknown[]): Promise<unknown> {
-    if (isOneOf(plainMethods, method)) return this.#call(method, args)
+    if (isOneOf(passThroughMethods, method)) return this.#call(method, args)
     if (isOneOf(recordMethods, method))
       return ((await this.#call(method, args)) as StoredRecord[]).map(toRaw) satisfies RawRecord[]
     switch (method) {

@@ -29,7 +29,7 @@ interface ReadOptions {
  * Produces and reads records over the Kafka protocol, reusing one client for the lifetime of the
  * cluster.
  */
-export class TopicAccess {
+export class TopicClient {
   readonly #client: ClusterClient
 
   constructor(options: {
@@ -108,7 +108,7 @@ export class TopicAccess {
   }
 
   /** Reads from the beginning until it has `count` records or the deadline passes. */
-  wait(topic: string, count: number, deadlineMs: number): Promise<RawRecord[]> {
+  readAtLeast(topic: string, count: number, deadlineMs: number): Promise<RawRecord[]> {
     return this.#retry(deadlineMs, async () => {
       const positions = await this.#positions(topic)
       const hasUnread = (): boolean => true

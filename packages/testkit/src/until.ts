@@ -1,15 +1,15 @@
 import { ClusterError, type ClusterEvent, type EventKind, type NodeId } from '@trimaran/common'
 import type { Cluster, TransactionReport } from './index.ts'
-import { check, is, isObject, optional } from './in-process/arguments.ts'
+import { checkOptions, mustBe, isObject, optional } from './in-process/arguments.ts'
 import { type EventFilter, parseEventFilter } from './in-process/event-log.ts'
 import { checkPartition } from './in-process/option-rules.ts'
 import { stoppedError } from './in-process/waits.ts'
 import { formatValue, warn, warnAboutExtraArguments } from './warnings.ts'
-import { amend } from './amend.ts'
+import { addErrorParagraph } from './amend.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { type StoredRecord, toStored } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
-import type { TopicAccess } from './topic-access.ts'
+import type { TopicClient } from './topic-access.ts'
 
 /** Captured at load time, because tests may install fake timers. */
 const { setTimeout, clearTimeout, performance } = globalThis
@@ -29,7 +29,7 @@ const requestMsMin = 1500
 
 interface Sources {
   readonly cluster: Cluster
-  readonly topics: () => TopicAccess
+  readonly topics: () => TopicClient
   readonly waitMs: () => number
   readonly events: (filter: EventFilter) => readonly ClusterEvent[]
   readonly errors: ConsumerErrors
@@ -83,7 +83,7 @@ export class ClusterWaits implements Until {
       expected,
       actual: () => `there is no such topic; ${listNames('topic', cluster.topicNames())}`,
     })
-    const reading = topics().wait(topic, count, deadlineMs)
+    const reading = topics().readAtLeast(topic, count, deadlineMs)
     // Await the response until the deadline, and add the cluster's state to any error.
     const found = await this.answer(reading, { expected, timeoutMs, deadlineMs })
     if (found.length < count)
@@ -191,7 +191,7 @@ export class ClusterWaits implements Until {
     const explained = request.catch((error: unknown) => {
       const isUsageError = error instanceof ClusterError && error.code === 'BAD_CONFIG'
       if (isUsageError || !(error instanceof Error)) throw error
-      throw amend(error, String(this.#sources.cluster.explain()))
+      throw addErrorParagraph(error, String(this.#sources.cluster.explain()))
     })
     try {
       return await Promise.race([explained, timeout])
@@ -218,8 +218,8 @@ export class ClusterWaits implements Until {
   }
 
   #resolveTimeoutMs(name: string, options: WaitOptions = {}): number {
-    if (!areOptions(name, options)) return this.#sources.waitMs()
-    check(name, { timeoutMs: optional(duration) }, options, { timeout: 'timeoutMs' })
+    if (!checkIsOptionsObject(name, options)) return this.#sources.waitMs()
+    checkOptions(name, { timeoutMs: optional(durationRule) }, options, { timeout: 'timeoutMs' })
     return options.timeoutMs ?? this.#sources.waitMs()
   }
 
@@ -230,13 +230,13 @@ export class ClusterWaits implements Until {
   }
 }
 
-export const duration = is(
+export const durationRule = mustBe(
   'a number of milliseconds',
   value => Number.isFinite(value) && Number(value) >= 0,
 )
 
 /** Warns and returns false if `options` is not an object. */
-export function areOptions(method: string, options: unknown): boolean {
+export function checkIsOptionsObject(method: string, options: unknown): boolean {
   if (isObject(options)) return true
   warn(
     `${method}: expected an options object such as { timeoutMs: … }, got ${formatValue(options)}`,

@@ -41,7 +41,7 @@ const withProvider = vitest.extend<{ provider: ClusterProvider }>({
  * `const test = testWith({ nodes: 5 })`.
  */
 export const testWith = (options: StartClusterOptions): TestAPI<Fixtures> => {
-  provider.announce(options)
+  provider.setUpcomingOptions(options)
   return withProvider.extend<Fixtures & { clusterLease: () => Promise<Lease> }>({
     clusterLease: [
       async ({ provider, task }, use) => {

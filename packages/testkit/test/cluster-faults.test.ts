@@ -45,11 +45,11 @@ test('a restart that times out reports the node states at the time of the timeou
   await Promise.all([cluster.kill(1), cluster.kill(2)])
   cluster.pause(3)
   // Shorten the timeout, and change the state of node 3 after the wait has begun.
-  const spy = vi.spyOn(Waits.prototype, 'for')
+  const spy = vi.spyOn(Waits.prototype, 'withTimeout')
   onTestFinished(() => spy.mockRestore())
   spy.mockImplementation(function (this: Waits, done, description) {
     spy.mockRestore()
-    return Promise.all([this.for(done, description, 100), cluster.kill(3)])
+    return Promise.all([this.withTimeout(done, description, 100), cluster.kill(3)])
   })
   await expect(cluster.restart(1)).rejects.toThrow(
     'node 1 did not rejoin the cluster (node 2 is killed, node 3 is killed) within 100 ms',

@@ -255,7 +255,7 @@ test.for(served.map(api => [api.name, api] as const))(
       const writer = new Writer()
       const codec = codecsOf(api as never).request(version)
       codec.encode(writer, sample(api.request, { next: 1 }) as never)
-      const frame = writer.finishOne()
+      const frame = writer.finishAsBytes()
       const request = codec.decode(new Reader(frame))
       const body = failing?.errorResponse(request as never, UNKNOWN_TOPIC_OR_PARTITION, emptyImage)
       const response = Buffer.concat(encodeResponse(api as never, version, 7, body as never))

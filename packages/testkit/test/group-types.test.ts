@@ -26,7 +26,7 @@ function consumer(groupId = 'billing') {
     findTopics: async () => [await client.topic('orders')],
     groupId,
     readCommitted: false,
-    startAt: earliest,
+    autoOffsetReset: earliest,
     autoCommitMs: 600_000,
     member: { protocol: 'consumer', remoteAssignor: 'uniform' },
     onOffsetReset: () => {},
@@ -38,7 +38,7 @@ function consumer(groupId = 'billing') {
     while (!state.isStopped) {
       for (const record of await subscription.poll(5)) {
         read.push(`${record.partition}@${record.offset}`)
-        subscription.done(record)
+        subscription.markProcessed(record)
       }
     }
     await subscription.close()

@@ -33,7 +33,7 @@ function pair() {
 
 test('a partition is directional, and frames sent across it are accepted and dropped', () => {
   const { faults, take, one, two } = pair()
-  faults.cut(1, 2)
+  faults.block(1, 2)
   expect(one.say(2, 'hello')).toBe(true)
   expect(two.say(1, 'anybody?')).toBe(true)
   expect(take()).toEqual(['2 says anybody?'])
@@ -47,7 +47,7 @@ test('a partition hides a broken link, and heal reports it and the links that lo
   told(1)?.reachable(2)
   told(2)?.reachable(1)
   take()
-  faults.cut(2, 1)
+  faults.block(2, 1)
   told(1)?.gone(2)
   told(2)?.gone(1)
   expect(take()).toEqual(['2: 1 is gone'])
@@ -57,7 +57,7 @@ test('a partition hides a broken link, and heal reports it and the links that lo
   expect(take().toSorted()).toEqual(['1: 2 is gone', '2: 1 is reachable'])
   told(1)?.reachable(2)
   take()
-  faults.cut(1, 2)
+  faults.block(1, 2)
   faults.heal()
   expect(take().toSorted()).toEqual(['1: 2 is reachable', '2: 1 is reachable'])
 })
@@ -91,7 +91,7 @@ test('the bytes buffered for a paused node are bounded', () => {
 test('a write is in flight until it is durable, and a paused node gets the callback on resume', () => {
   const gate = new PauseGate()
   const durable: (() => void)[] = []
-  const store = gate.store({ write: (_write, done) => void durable.push(done) })
+  const store = gate.wrapStore({ write: (_write, done) => void durable.push(done) })
   const heard: string[] = []
   store.write({}, () => heard.push('first'))
   store.write({}, () => heard.push('second'))

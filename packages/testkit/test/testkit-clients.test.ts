@@ -2,7 +2,7 @@ import { Admin, Consumer, Producer, stringSerializers } from '@platformatic/kafk
 import { Kafka } from 'kafkajs'
 import { type LocalCluster, startCluster } from 'trimaran'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { silentLog } from '../src/kafkajs-log.ts'
+import { silentLogCreator } from '../src/kafkajs-log.ts'
 
 let cluster: LocalCluster
 beforeAll(async () => {
@@ -97,7 +97,7 @@ test('connect rejects an unknown client class, and lists the supported ones', ()
 })
 
 test('the logger breaks the infinite fetch loop of a stopped kafkajs consumer', async () => {
-  const log = silentLog()
+  const log = silentLogCreator()
   const fetch = async (): Promise<void> =>
     log({ log: { message: 'consumer not running, exiting' } })
   for (let n = 0; n < 10; n++) await fetch()

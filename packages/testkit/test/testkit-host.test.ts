@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline'
 import { Kafka } from 'kafkajs'
 import { ClusterError } from 'trimaran'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { hostVariable, startHost } from '../src/host-process.ts'
+import { hostAddressVariable, startHost } from '../src/host-process.ts'
 import { HostProvider } from '../src/cluster-provider.ts'
 import { startFailingConsumer } from './support/failing-consumer.ts'
 
@@ -136,7 +136,7 @@ test('a failed test gets its handler errors and pending calls, and its cluster i
 })
 
 test('the host rejects a connection without the secret', async () => {
-  const path = process.env[hostVariable]?.split('@')[1] ?? ''
+  const path = process.env[hostAddressVariable]?.split('@')[1] ?? ''
   const socket = createConnection(path)
   const wrong = Buffer.alloc(68, 'x')
   wrong.writeUInt32BE(64)
@@ -158,11 +158,11 @@ test('with one shared cluster, tests take turns, and the host exits when the run
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   const [address] = (await once(createInterface(child.stdout), 'line')) as [string]
-  const own = process.env[hostVariable]
-  process.env[hostVariable] = address
+  const own = process.env[hostAddressVariable]
+  process.env[hostAddressVariable] = address
   const [first, second] = [new HostProvider(), new HostProvider()]
   await Promise.all([first.load(), second.load()])
-  process.env[hostVariable] = own
+  process.env[hostAddressVariable] = own
   const { cluster } = await begun(first)
   const waiting = begun(second)
   expect(await Promise.race([waiting, cluster.kill(1)])).toBe(undefined)

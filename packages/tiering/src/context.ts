@@ -37,7 +37,7 @@ export interface TierContext {
   readonly clusterId: string
   /** The broker's static configuration, which has the defaults of topic configs. */
   readonly properties: ReadonlyMap<string, string>
-  /** Its timers are cancelled when the broker stops, so a `pause` then never ends. */
+  /** Its timers are cancelled when the broker stops, so a `sleepFor` then never ends. */
   readonly clock: Clock
   readonly random: Random
   readonly store: ObjectStore

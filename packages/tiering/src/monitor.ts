@@ -19,7 +19,7 @@ export type TierOperation =
   | 'restore'
 
 /** The partition that an operation is for, or null if it is for the whole cluster. */
-export type TierSubject = { readonly topicName: string; readonly partition: number } | null
+export type AffectedPartition = { readonly topicName: string; readonly partition: number } | null
 
 /** An operation that is blocked by something other than the object store. */
 export class TierError extends Error {
@@ -34,7 +34,7 @@ export class TierError extends Error {
 
 export interface TierProblem {
   readonly operation: TierOperation
-  readonly subject: TierSubject
+  readonly subject: AffectedPartition
   readonly reason: ObjectStoreFailure | TierError['reason'] | 'localLog'
   readonly message: string
   readonly sinceWallMs: number
@@ -49,7 +49,7 @@ interface MonitorPorts {
   readonly emit: EmitEvent
 }
 
-const keyOf = (operation: TierOperation, subject: TierSubject): string =>
+const keyOf = (operation: TierOperation, subject: AffectedPartition): string =>
   `${operation}/${subject?.topicName}/${subject?.partition}`
 
 /** A failure is persistent if a retry fails this long after it. A failover takes less time. */
@@ -100,7 +100,7 @@ export class TierMonitor {
   }
 
   /** Records a failed attempt. Rethrows an error that is not an operational failure. */
-  fail(operation: TierOperation, subject: TierSubject, error: unknown): void {
+  fail(operation: TierOperation, subject: AffectedPartition, error: unknown): void {
     const { reason, message } = classify(error)
     const { clock } = this.#ports
     const key = keyOf(operation, subject)
@@ -129,7 +129,7 @@ export class TierMonitor {
   }
 
   /** The operation has succeeded, or is no longer needed. */
-  clear(operation: TierOperation, subject: TierSubject): void {
+  clear(operation: TierOperation, subject: AffectedPartition): void {
     if (this.#problems.size === 0) return
     const key = keyOf(operation, subject)
     this.#problems.delete(key)

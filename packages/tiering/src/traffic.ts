@@ -3,7 +3,7 @@ import type { ObjectStore } from '@trimaran/common/object-store'
 import type { TierContext } from './context.ts'
 
 /** Counts a broker's calls to the object store, under the names of Kafka's metrics. */
-export class TierTraffic {
+export class ObjectStoreMetrics {
   readonly registry = new MetricsRegistry()
   /** The given context, with a store and a throttle that are metered. */
   readonly context: TierContext

@@ -1,5 +1,5 @@
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
-import { epochMargin, newTier } from '@trimaran/metadata'
+import { recoveryEpochMargin, newTier } from '@trimaran/metadata'
 import { describe, expect, test } from 'vitest'
 import { findNewestManifest } from '../src/format/discovery.ts'
 import { chunkKey } from '../src/format/keys.ts'
@@ -68,7 +68,7 @@ describe('adoption', () => {
       const { replicas, leaderEpoch } = stale.metadata.partition('orders', partition)
       const lastEpoch = cluster.log('orders', partition).epochs.at(-1).epoch
       expect(replicas).toHaveLength(3)
-      expect(leaderEpoch).toBeGreaterThan(lastEpoch + epochMargin)
+      expect(leaderEpoch).toBeGreaterThan(lastEpoch + recoveryEpochMargin)
     }
     await grow(stale, 30)
     const takeover = takeOverTiers(stale.context, stale.tier.id)

@@ -1,4 +1,4 @@
-import { ClusterError, pause } from '@trimaran/common'
+import { ClusterError, sleepFor } from '@trimaran/common'
 import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 import { describe, expect, test } from 'vitest'
 import { forkTier, planTakeover, takeOverTiers } from '../src/ownership/takeover.ts'
@@ -14,18 +14,18 @@ import {
 const seeds = Array.from({ length: 5 }, (_, at) => at + 1)
 const verify = (cluster: OwningCluster) => cluster.brokers[0].ownership.verify()
 const coordinators = ({ brokers }: OwningCluster) =>
-  brokers.filter(each => each.ownership.isCoordinator).map(each => each.context.brokerId)
+  brokers.filter(each => each.ownership.isLeaseHolder).map(each => each.context.brokerId)
 
 /** Delays calls, loses responses, completes calls after their timeout, and lets images lag. */
 async function runWithFaults(world: World, clusters: OwningCluster[], intervals: number) {
   const { clock, random } = world
   const faulty = (fail: () => Promise<never>) => async (call: () => Promise<unknown>) => {
-    await pause(clock, random.between(0, 300))
+    await sleepFor(clock, random.between(0, 300))
     const fault = random.between(1, 20)
     if (fault === 1) clock.after(random.between(0, 10 * intervalMs), () => void call())
     if (fault <= 2) return fail()
     const result = await call()
-    await pause(clock, random.between(0, 300))
+    await sleepFor(clock, random.between(0, 300))
     // The SDK retries a conditional PUT whose response was lost, and the retry fails.
     if (fault === 3 && result === true) return false
     return fault === 4 ? fail() : result

@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import { encodeRecords } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
-import { sender } from '../src/ownership/tier-updates.ts'
+import { brokerIdentity } from '../src/ownership/tier-updates.ts'
 import { planRestore } from '../src/restore/plan.ts'
 import {
   BackedUpCluster,
@@ -180,7 +180,7 @@ describe('a restore', () => {
   test('keeps IDs and retention, raises epochs, and applies ACLs before topics', async () => {
     const { world, lost } = await start({ properties: { 'log.retention.hours': '-1' } })
     await lost.base.createTopic('wide', 1001)
-    await lost.base.metadata.ask('allocateProducerIds', sender(lost.base.context))
+    await lost.base.metadata.ask('allocateProducerIds', brokerIdentity(lost.base.context))
     await world.run(recoveryPointMs)
     const { base, image } = await replace(lost)
     expect(base.log()).toEqual(lost.base.log())
@@ -208,7 +208,7 @@ describe('a restore', () => {
     ['has the topic mine', ({ base }) => base.createTopic('mine')],
     [
       'producers have used',
-      ({ base }) => base.metadata.ask('allocateProducerIds', sender(base.context)),
+      ({ base }) => base.metadata.ask('allocateProducerIds', brokerIdentity(base.context)),
     ],
     ['already been restored', cluster => cluster.restore()],
   ])('refuses a cluster that is not new: %s', async (reason, use) => {
@@ -240,7 +240,7 @@ describe('a restore', () => {
     const send = async records =>
       (
         await base.metadata.ask('restoreMetadata', {
-          ...sender(base.context),
+          ...brokerIdentity(base.context),
           tierId: base.tier.id,
           records,
           topics: [],

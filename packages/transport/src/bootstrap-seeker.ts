@@ -1,6 +1,6 @@
 import type { Clock, HostPort, LogEvent } from '@trimaran/common'
 import type { Dialer, DialEvents } from './dialer.ts'
-import { authority } from './grpc-transport.ts'
+import { formatHostPort } from './grpc-transport.ts'
 import type { LinkHealth } from './link-health.ts'
 import { isSameAddress } from './relocation/copy-guard.ts'
 
@@ -22,7 +22,7 @@ interface BootstrapDialerPorts {
  * unreachable, because that peer may be a bootstrap server whose name now resolves to a new
  * address.
  */
-export class BootstrapSeeker {
+export class BootstrapDialer {
   readonly #ports: BootstrapDialerPorts
   #targets: readonly { readonly server: HostPort; readonly dialer: Dialer }[] = []
   #cancelRound: (() => void) | null = null
@@ -51,7 +51,7 @@ export class BootstrapSeeker {
   }
 
   /** Dials the bootstrap servers if that is needed, and repeats until it no longer is. */
-  seek(): void {
+  dialIfNeeded(): void {
     if (this.#targets.length === 0) return
     const { clock, health, linkedAddresses } = this.#ports
     const linked = linkedAddresses()
@@ -64,14 +64,14 @@ export class BootstrapSeeker {
     const intervalMs = isLinked ? linkedIntervalMs : unlinkedIntervalMs
     this.#cancelRound = clock.wakeAt(clock.monotonicMs() + intervalMs, () => {
       this.#cancelRound = null
-      this.seek()
+      this.dialIfNeeded()
     })
     for (const { server, dialer } of this.#targets)
       if (!linked.some(address => isSameAddress(address, server))) dialer.dial(server)
   }
 
   /** Called when a host name resolves for the first time, or to different addresses. */
-  resolved(host: string): void {
+  onResolved(host: string): void {
     if (this.#cancelRound === null || this.#ports.linkedAddresses().length > 0) return
     for (const { server, dialer } of this.#targets) {
       if (server.host !== host) continue
@@ -82,7 +82,7 @@ export class BootstrapSeeker {
 
   #onDialFailed({ host, port }: HostPort, reason: string, rejection: string | null): void {
     const { health, linkedAddresses, logEvent } = this.#ports
-    const server = authority(host, port)
+    const server = formatHostPort(host, port)
     if (linkedAddresses().length === 0) health.onDialFailed(null, server, reason)
     if (rejection === null || rejection === redundantLink || rejection === this.#loggedRejection)
       return

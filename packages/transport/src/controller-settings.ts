@@ -1,7 +1,7 @@
 import { Settings } from '@trimaran/metadata'
 
 /** The active controller applies its own values of these keys to the cluster. None is secret. */
-export const controllerKeys: readonly string[] = [
+export const controllerConfigKeys: readonly string[] = [
   'auto.leader.rebalance.enable',
   'broker.session.timeout.ms',
   'controller.quota.window.num',
@@ -24,5 +24,5 @@ export function readControllerSettings(
   properties: ReadonlyMap<string, string>,
 ): ControllerSettings {
   const settings = new Settings(properties)
-  return controllerKeys.map(key => ({ key, value: settings.text(key) ?? '' }))
+  return controllerConfigKeys.map(key => ({ key, value: settings.text(key) ?? '' }))
 }

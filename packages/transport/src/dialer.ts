@@ -1,5 +1,5 @@
 import type { Clock, HostPort } from '@trimaran/common'
-import type { HostNames } from '@trimaran/runtime/host-names'
+import type { DnsCache } from '@trimaran/runtime/host-names'
 import type { LinkStream } from './link-stream.ts'
 import { rejectionPrefix } from './rpc/objections.ts'
 
@@ -18,7 +18,7 @@ export interface DialerPorts {
   readonly clock: Clock
   /** Opens a stream to one of the addresses of the target's host. */
   readonly open: (address: string, target: HostPort) => LinkStream
-  readonly names: HostNames
+  readonly names: DnsCache
 }
 
 export interface DialEvents {
@@ -67,7 +67,7 @@ export class Dialer {
     names.refresh(target.host)
     const addresses = names.addressesOf(target.host)
     if (addresses.length > 0) this.#attempt(target, addresses, addresses.length)
-    else this.#events.failed(names.problemOf(target.host) ?? `${target.host} has no address`, null)
+    else this.#events.failed(names.describeLookupFailure(target.host) ?? `${target.host} has no address`, null)
   }
 
   /** Cancels the dials in progress without reporting a failure. */
@@ -87,7 +87,7 @@ export class Dialer {
       this.#addressIndex++
       if (tryNext && triesLeft > 1 && rejection === null)
         return this.#attempt(target, addresses, triesLeft - 1)
-      const problem = names.problemOf(target.host)
+      const problem = names.describeLookupFailure(target.host)
       const text = address === target.host ? reason : `${reason} at ${address}`
       this.#events.failed(problem === null ? text : `${problem}; ${text}`, rejection)
     }

@@ -1,24 +1,24 @@
 import type { Socket } from 'node:net'
 import { type HostPort, type NodeId, totalLength } from '@trimaran/common'
 import { authorizerDifference } from './authorizer-digest.ts'
-import { BootstrapSeeker, redundantLink } from './bootstrap-seeker.ts'
+import { BootstrapDialer, redundantLink } from './bootstrap-seeker.ts'
 import { Dialer, type DialEvents } from './dialer.ts'
-import { authority, GrpcTransport } from './grpc-transport.ts'
+import { formatHostPort, GrpcTransport } from './grpc-transport.ts'
 import { encodeHello } from './hello.ts'
-import { HostNames } from '@trimaran/runtime/host-names'
+import { DnsCache } from '@trimaran/runtime/host-names'
 import { LinkAuthorizer } from './link-security/link-authorizer.ts'
-import type { LinkGuard } from './link-security/link-guard.ts'
+import type { LinkAuthenticator } from './link-security/link-guard.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkHealth } from './link-health.ts'
 import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
 import { AddressGossip } from './relocation/address-gossip.ts'
-import { type CopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
+import { type RestoredCopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
-import { type Hello, helloIn } from './rpc/envelope.ts'
+import { type Hello, tryDecodeHello } from './rpc/envelope.ts'
 import { LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
 import {
   anyNodeId,
-  type Claim,
+  type ClaimedIdentity,
   claimRejectionReason,
   otherClusterText,
   rejectionPrefix,
@@ -67,11 +67,11 @@ const helloTimeoutMs = 2_000
 export class GrpcLinks implements PeerLinks {
   readonly #options: GrpcLinksOptions
   readonly #transport: GrpcTransport
-  readonly #names: HostNames
+  readonly #names: DnsCache
   readonly #health: LinkHealth
   readonly #authorizer: LinkAuthorizer
-  readonly #bootstrapDialer: BootstrapSeeker
-  readonly #copyGuard: CopyGuard | null
+  readonly #bootstrapDialer: BootstrapDialer
+  readonly #copyGuard: RestoredCopyGuard | null
   readonly #gossip: AddressGossip | null
   readonly #peers = new Map<NodeId, Peer>()
   readonly #unidentified = new Set<LinkStream>()
@@ -83,7 +83,7 @@ export class GrpcLinks implements PeerLinks {
   /** Listens for peers. Frames are accepted after `start`. */
   static async open(options: GrpcLinksOptions): Promise<GrpcLinks> {
     const [transport, copyGuard = null] = await Promise.all([
-      GrpcTransport.load(options.guard),
+      GrpcTransport.load(options.authenticator),
       options.copyGuard,
     ])
     const waiting: LinkStream[] = []
@@ -92,7 +92,7 @@ export class GrpcLinks implements PeerLinks {
       if (links === undefined) waiting.push(stream)
       else links.#accept(stream)
     }
-    const validateClaim = (claim: Claim): string | null => {
+    const validateClaim = (claim: ClaimedIdentity): string | null => {
       const rejectionReason = claimRejectionReason(claim, options)
       if (rejectionReason !== null && links !== undefined)
         links.#onRejected(links.#peer(claim.nodeId), rejectionReason)
@@ -113,19 +113,19 @@ export class GrpcLinks implements PeerLinks {
     options: GrpcLinksOptions,
     transport: GrpcTransport,
     port: number,
-    copyGuard: CopyGuard | null,
+    copyGuard: RestoredCopyGuard | null,
   ) {
     this.#options = options
     this.#transport = transport
     this.#port = port
-    this.#names = new HostNames(options.clock, host => this.#onResolved(host), options.lookUp)
+    this.#names = new DnsCache(options.clock, host => this.#onResolved(host), options.lookUp)
     this.#health = new LinkHealth(options)
     this.#authorizer = new LinkAuthorizer(options)
     this.#copyGuard = copyGuard
     this.#gossip =
       copyGuard &&
       new AddressGossip(copyGuard, (to, peers) => void this.send(to, this.#hello(to, peers)))
-    this.#bootstrapDialer = new BootstrapSeeker({
+    this.#bootstrapDialer = new BootstrapDialer({
       ...options,
       health: this.#health,
       dialer: failed => this.#bootstrapServerDialer(failed),
@@ -140,8 +140,8 @@ export class GrpcLinks implements PeerLinks {
     return this.#port
   }
 
-  get guard(): LinkGuard | null {
-    return this.#options.guard ?? null
+  get authenticator(): LinkAuthenticator | null {
+    return this.#options.authenticator ?? null
   }
 
   /** Dials the known peers, so that the first quorum message need not wait for a connection. */
@@ -153,7 +153,7 @@ export class GrpcLinks implements PeerLinks {
       if (peer.links.length > 0) receiver.reachable(peer.nodeId)
       else this.#dial(peer)
     }
-    this.#bootstrapDialer.seek()
+    this.#bootstrapDialer.dialIfNeeded()
     if (this.#peers.size === 0) this.#names.refresh(this.#options.advertised.host)
     this.#reportPendingLookups()
   }
@@ -162,7 +162,7 @@ export class GrpcLinks implements PeerLinks {
   learn(reported: PeerAddress): void {
     if (reported.nodeId === this.#options.nodeId) return
     const address =
-      this.#options.detours?.find(({ nodeId }) => nodeId === reported.nodeId) ?? reported
+      this.#options.addressOverrides?.find(({ nodeId }) => nodeId === reported.nodeId) ?? reported
     const peer = this.#peer(address.nodeId)
     const current = peer.address
     if (current !== null && isSameAddress(current, address)) return
@@ -174,7 +174,7 @@ export class GrpcLinks implements PeerLinks {
   }
 
   /** Dials unconnected peers at these addresses, which may be newer than those in the metadata. */
-  suggest(peers: readonly PeerAddress[]): void {
+  suggestAddresses(peers: readonly PeerAddress[]): void {
     for (const { nodeId, host, port } of peers) {
       if (nodeId === this.#options.nodeId) continue
       const peer = this.#peer(nodeId)
@@ -186,7 +186,7 @@ export class GrpcLinks implements PeerLinks {
   }
 
   /** Returns true if there is a link to the node. Otherwise dials it and returns false. */
-  reach(nodeId: NodeId): boolean {
+  ensureLink(nodeId: NodeId): boolean {
     const peer = this.#peer(nodeId)
     peer.activeUntilMs = this.#options.clock.monotonicMs() + activeWindowMs
     if (peer.links.length === 0 && (peer.cancelRedial === null || peer.isIdle)) this.#dial(peer)
@@ -202,7 +202,7 @@ export class GrpcLinks implements PeerLinks {
   seek(servers: readonly HostPort[]): void {
     const { advertised } = this.#options
     this.#bootstrapDialer.setServers(servers.filter(server => !isSameAddress(server, advertised)))
-    if (this.#receiver !== null) this.#bootstrapDialer.seek()
+    if (this.#receiver !== null) this.#bootstrapDialer.dialIfNeeded()
   }
 
   addressOf(nodeId: NodeId): HostPort | null {
@@ -211,7 +211,7 @@ export class GrpcLinks implements PeerLinks {
 
   send(to: NodeId, frame: readonly Uint8Array[], lane: Lane = 'quorum'): boolean {
     if (this.#closed) return false
-    const link = this.reach(to) ? this.#peer(to).links[0] : undefined
+    const link = this.ensureLink(to) ? this.#peer(to).links[0] : undefined
     if (link === undefined) {
       this.#health.droppedWithoutLink(to)
       return false
@@ -235,9 +235,9 @@ export class GrpcLinks implements PeerLinks {
     const links = this.#peers.get(nodeId)?.links ?? []
     if (links.length === 0) return null
     const isPlain = links.some(({ grant }) => !grant.isAuthenticated)
-    const relaysClients = links.every(link => link.relaysClients)
+    const relaysClients = links.every(link => link.supportsRelayedRequests)
     const controllerSettings = links.at(-1)?.controllerSettings ?? []
-    return { relaysClients, controllerSettings, isBelowOwnSecurity: isPlain && this.guard !== null }
+    return { relaysClients, controllerSettings, isBelowOwnSecurity: isPlain && this.authenticator !== null }
   }
 
   unreachable(): readonly UnreachablePeer[] {
@@ -250,7 +250,7 @@ export class GrpcLinks implements PeerLinks {
     return [
       ...this.#health.warnings(),
       ...this.#authorizer.warnings(),
-      ...(this.guard?.warnings(plainPeers) ?? []),
+      ...(this.authenticator?.warnings(plainPeers) ?? []),
     ]
   }
 
@@ -293,8 +293,8 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #hello(toNodeId: NodeId, linkedPeers: readonly PeerAddress[] = []): readonly Uint8Array[] {
-    const relocation = this.#copyGuard?.info(linkedPeers) ?? null
-    return encodeHello(this.#options, this.#port, { toNodeId, relocation })
+    const copyDetection = this.#copyGuard?.info(linkedPeers) ?? null
+    return encodeHello(this.#options, this.#port, { toNodeId, copyDetection })
   }
 
   #dialer(
@@ -356,7 +356,7 @@ export class GrpcLinks implements PeerLinks {
       peer.dialer.stop()
       this.#dial(peer)
     }
-    this.#bootstrapDialer.resolved(host)
+    this.#bootstrapDialer.onResolved(host)
   }
 
   /** Periodically reports the startup host names that are still unresolved to the receiver. */
@@ -366,7 +366,7 @@ export class GrpcLinks implements PeerLinks {
     const waiting = [...seeds.map(address => ({ nodeId, address })), ...this.#peers.values()]
     this.#cancelLookupReport = clock.wakeAt(clock.monotonicMs() + lookupReportIntervalMs, () => {
       const pending = waiting.filter(
-        ({ address }) => address !== null && this.#names.isFirstPending(address.host),
+        ({ address }) => address !== null && this.#names.isFirstLookupPending(address.host),
       )
       if (pending.length > 0) this.#reportPendingLookups()
       for (const each of pending) this.#receiver?.lookingUp?.(each.nodeId)
@@ -390,8 +390,8 @@ export class GrpcLinks implements PeerLinks {
     }
     const { host, port } = this.#copyGuard?.addressToDial(address, peer.failedDialCount) ?? address
     peer.failedDialCount++
-    this.#health.onDialFailed(nodeId, authority(host, port), reason)
-    this.#bootstrapDialer.seek()
+    this.#health.onDialFailed(nodeId, formatHostPort(host, port), reason)
+    this.#bootstrapDialer.dialIfNeeded()
     if (peer.cancelRedial !== null) return
     const activeBackoffMs = peer.lastRejection === null ? peer.backoffMs : rejectedBackoffMs
     peer.backoffMs = Math.min(peer.backoffMs * 2, redialBackoffMaxMs)
@@ -473,7 +473,7 @@ export class GrpcLinks implements PeerLinks {
 
   #firstFrame(stream: LinkStream, onHello: (hello: Hello) => void): void {
     stream.onMessage(message => {
-      const hello = helloIn(message)
+      const hello = tryDecodeHello(message)
       if (hello !== null) return onHello(hello)
       this.#options.logEvent('warn', 'closed a link whose peer did not identify itself')
       stream.destroy()
@@ -496,7 +496,7 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #onEstablished(peer: Peer, stream: LinkStream, hello: Hello): void {
-    const { incarnationId, hasLanes, relaysClients, controllerSettings } = hello
+    const { incarnationId, supportsMultiplexing, supportsRelayedRequests, controllerSettings } = hello
     const isFirst = peer.links.length === 0
     const ports = {
       clock: this.#options.clock,
@@ -504,9 +504,10 @@ export class GrpcLinks implements PeerLinks {
       quorumFrameMoved: (direction: Direction) =>
         this.#receiver?.quorumFrameMoved?.(peer.nodeId, direction),
     }
-    const framing = hasLanes ? new LaneFraming(ports) : new ChunkFraming(ports)
+    const framing = supportsMultiplexing ? new LaneFraming(ports) : new ChunkFraming(ports)
     const grant = this.#transport.grantOf(stream)
-    const link = { stream, grant, framing, incarnationId, relaysClients, controllerSettings }
+    const peerInfo = { incarnationId, supportsRelayedRequests, controllerSettings }
+    const link = { stream, grant, framing, ...peerInfo }
     peer.links.push(link)
     peer.cancelDownTimer()
     peer.isSuspect = false
@@ -553,7 +554,7 @@ export class GrpcLinks implements PeerLinks {
     }
     if (frame === null || !this.#authorizer.authorize(peer.nodeId, link, [frame], 'incoming'))
       return
-    const hello = helloIn(frame)
+    const hello = tryDecodeHello(frame)
     if (hello === null) this.#receiver?.frame(peer.nodeId, frame)
     else if (this.#isTrustedForAddresses(stream))
       this.#gossip?.onHello({ ...hello, nodeId: peer.nodeId })
@@ -574,7 +575,7 @@ export class GrpcLinks implements PeerLinks {
         this.#reportIfDown(peer),
       )
       this.#dial(peer)
-      this.#bootstrapDialer.seek()
+      this.#bootstrapDialer.dialIfNeeded()
     } else if (index === 0) {
       // Frames in flight on the broken link are lost. The other link takes over.
       this.#receiver?.reachable(peer.nodeId)

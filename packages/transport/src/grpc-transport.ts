@@ -15,14 +15,14 @@ import {
   windowBytes,
 } from './grpc/http2-streams.ts'
 import { grpc } from './grpc/library.ts'
-import { type Secure, securedCredentials } from './link-security/credentials.ts'
+import { type AuthenticateSocket, securedCredentials } from './link-security/credentials.ts'
 import { grantKey, type LinkGrant, plaintextGrant } from './link-security/grant.ts'
-import type { Dial, LinkGuard } from './link-security/link-guard.ts'
+import type { DialOptions, LinkAuthenticator } from './link-security/link-guard.ts'
 import { declineOffer } from './link-security/messages.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
-import { NodePort, securedPreface } from '@trimaran/listener/node-port'
-import { helloIn } from './rpc/envelope.ts'
-import type { Claim } from './rpc/objections.ts'
+import { InterNodePort, securedPreface } from '@trimaran/listener/node-port'
+import { tryDecodeHello } from './rpc/envelope.ts'
+import type { ClaimedIdentity } from './rpc/objections.ts'
 
 /**
  * The maximum gRPC message size. Large frames are split into pieces of at most 1 MiB
@@ -68,20 +68,20 @@ export interface ConnectionHandlers {
   readonly accept: (stream: LinkStream) => void
   readonly clients: (socket: Socket) => void
   /** Returns the reason to reject an authenticated peer, or null. */
-  readonly rejectionReason: (claim: Claim) => string | null
+  readonly rejectionReason: (claim: ClaimedIdentity) => string | null
   readonly logEvent: LogEvent
 }
 
 /** The network layer of the inter-node links: a gRPC server, and two clients per dial. */
 export class GrpcTransport {
   readonly #clients = new Set<Grpc.Client>()
-  readonly #authenticator: LinkGuard | null
+  readonly #authenticator: LinkAuthenticator | null
   readonly #servers = new Set<Grpc.Server>()
   readonly #grants = new WeakMap<LinkStream, LinkGrant>()
   readonly #pairs = new StreamPairs()
   readonly #usesRawStreams = canUsePrivateApi('grpc-stream')
   readonly #stopWatching = watchStreams()
-  #interNodePort: NodePort | null = null
+  #interNodePort: InterNodePort | null = null
   #serve: ((socket: Socket) => void) | null = null
   #port = 0
   #closed = false
@@ -90,12 +90,12 @@ export class GrpcTransport {
    * Without an authenticator, links are plaintext. The transport owns the authenticator and closes
    * it.
    */
-  static load(guard: LinkGuard | null = null): Promise<GrpcTransport> {
-    return Promise.resolve(new GrpcTransport(guard))
+  static load(authenticator: LinkAuthenticator | null = null): Promise<GrpcTransport> {
+    return Promise.resolve(new GrpcTransport(authenticator))
   }
 
-  private constructor(guard: LinkGuard | null) {
-    this.#authenticator = guard
+  private constructor(authenticator: LinkAuthenticator | null) {
+    this.#authenticator = authenticator
   }
 
   get port(): number {
@@ -118,7 +118,7 @@ export class GrpcTransport {
         : this.#securedHandler(this.#authenticator, handlers)
     let handler = expectsPeers ? createHandler() : null
     this.#serve = socket => (handler ??= createHandler())(socket)
-    this.#interNodePort = new NodePort({ logEvent, grpc: socket => this.inject(socket), clients })
+    this.#interNodePort = new InterNodePort({ logEvent, grpc: socket => this.inject(socket), clients })
     this.#port = await this.#interNodePort.listen(address)
     return this.#port
   }
@@ -137,25 +137,25 @@ export class GrpcTransport {
   }
 
   #securedHandler(
-    guard: LinkGuard,
+    authenticator: LinkAuthenticator,
     { accept, rejectionReason }: ConnectionHandlers,
   ): (socket: Socket) => void {
     const rejectLink = (link: LinkStream, remoteAddress: string): void =>
       link.onMessage(message => {
-        const hello = helloIn(message)
+        const hello = tryDecodeHello(message)
         link.destroy(
-          hello === null ? undefined : guard.rejectPlaintext(hello.nodeId, remoteAddress),
+          hello === null ? undefined : authenticator.rejectPlaintext(hello.nodeId, remoteAddress),
         )
       })
-    const plain = guard.acceptsPlaintext
+    const plain = authenticator.acceptsPlaintext
       ? this.#server(accept, plaintextGrant())
       : this.#server(rejectLink, plaintextGrant([]), helloBytesMax)
     return socket => {
       if (!hasSecuredPreface(socket)) {
-        if (!guard.acceptsPlaintext) guard.watchUnauthenticated(socket)
+        if (!authenticator.acceptsPlaintext) authenticator.watchUnauthenticated(socket)
         return plain.serve(socket)
       }
-      void guard.accept(socket, rejectionReason).then(secured => {
+      void authenticator.accept(socket, rejectionReason).then(secured => {
         if (this.#closed) secured?.socket.destroy()
         if (secured === null || secured.socket.destroyed) return
         // grpc-js does not reveal the socket of a call, so each authenticated connection gets its
@@ -186,7 +186,7 @@ export class GrpcTransport {
       call.sendMetadata(new grpc.Metadata())
       const stream = serverStream(call, receivedBytesMax)
       const http2Stream = typeof linkId === 'string' ? acceptedStream(call.getPath(), linkId) : null
-      if (http2Stream !== null && this.#usesRawStreams) stream.takeOver(http2Stream)
+      if (http2Stream !== null && this.#usesRawStreams) stream.useRawStream(http2Stream)
       stream.onHeaders()
       // The grant is part of the key, so that a less privileged stream cannot be paired with a more
       // privileged one.
@@ -216,14 +216,14 @@ export class GrpcTransport {
    * Makes one attempt on dedicated connections, so that gRPC's backoff cannot delay it. `host` is
    * an IP address. `dial` is required if the transport has an authenticator.
    */
-  dial(host: string, port: number, dial?: Dial): LinkStream {
+  dial(host: string, port: number, dial?: DialOptions): LinkStream {
     const linkId = randomUUID()
-    const address = authority(host, port)
-    const guard = this.#authenticator
-    const secure: Secure | null =
-      guard &&
+    const address = formatHostPort(host, port)
+    const authenticator = this.#authenticator
+    const secure: AuthenticateSocket | null =
+      authenticator &&
       (async (socket, signal) => {
-        const connected = await guard.connect(
+        const connected = await authenticator.connect(
           socket,
           must(dial, 'a secured outbound connection requires the dial argument'),
           signal,
@@ -242,11 +242,11 @@ export class GrpcTransport {
       this.#call(address, linkPath, linkId, secure),
       this.#call(address, linkBackPath, linkId, secure),
     )
-    if (guard === null) this.#grants.set(link, plaintextGrant())
+    if (authenticator === null) this.#grants.set(link, plaintextGrant())
     return link
   }
 
-  #call(address: string, path: string, linkId: string, secure: Secure | null): LinkStream {
+  #call(address: string, path: string, linkId: string, secure: AuthenticateSocket | null): LinkStream {
     const securing = secure && securedCredentials(secure)
     const credentials = securing?.credentials ?? grpc.credentials.createInsecure()
     const client = new grpc.Client(address, credentials, {
@@ -265,7 +265,7 @@ export class GrpcTransport {
     const metadata = new grpc.Metadata()
     metadata.set(linkIdKey, linkId)
     const stopWaiting = onDialledStream(path, linkId, created => {
-      if (this.#usesRawStreams) stream.takeOver(created)
+      if (this.#usesRawStreams) stream.useRawStream(created)
     })
     const call = client.makeBidiStreamRequest<Buffer, Buffer>(
       path,
@@ -317,7 +317,7 @@ function hasSecuredPreface(socket: Socket): boolean {
 
 const identityCodec = (message: Buffer): Buffer => message
 
-export const authority = (host: string, port: number): string =>
+export const formatHostPort = (host: string, port: number): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 
 const methodAt = (path: string) => ({

@@ -8,7 +8,7 @@ import { encodeEnvelope, type Hello } from './rpc/envelope.ts'
 export function encodeHello(
   options: GrpcLinksOptions,
   boundPort: number,
-  { toNodeId, relocation }: Pick<Hello, 'toNodeId' | 'relocation'>,
+  { toNodeId, copyDetection }: Pick<Hello, 'toNodeId' | 'relocation'>,
 ): readonly Uint8Array[] {
   const { clusterId, nodeId, incarnationId, advertised } = options
   return encodeEnvelope({
@@ -20,11 +20,11 @@ export function encodeHello(
       host: advertised.host,
       port: advertised.port === 0 ? boundPort : advertised.port,
       toNodeId,
-      hasLanes: true,
-      relaysClients: true,
+      supportsMultiplexing: true,
+      supportsRelayedRequests: true,
       controllerSettings: options.controllerSettings ?? [],
       authorizerDigest: options.authorizerDigest ?? '',
-      relocation,
+      copyDetection,
     },
   })
 }

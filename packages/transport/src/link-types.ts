@@ -7,9 +7,9 @@ import type { BindAddress } from '@trimaran/runtime/addresses'
 import type { Dialer } from './dialer.ts'
 import type { LookUp } from '@trimaran/runtime/host-names'
 import type { LinkGrant } from './link-security/grant.ts'
-import type { LinkGuard } from './link-security/link-guard.ts'
+import type { LinkAuthenticator } from './link-security/link-guard.ts'
 import type { LinkStream } from './link-stream.ts'
-import type { CopyGuard } from './relocation/copy-guard.ts'
+import type { RestoredCopyGuard } from './relocation/copy-guard.ts'
 import type { Framing } from './rpc/lane-framing.ts'
 import type { PeerAddress } from './rpc/peer-links.ts'
 import type { ControllerSettings } from './controller-settings.ts'
@@ -30,16 +30,16 @@ export interface GrpcLinksOptions {
   /**
    * Overrides the advertised addresses of peers, to route links through fault injection proxies.
    */
-  readonly detours?: readonly PeerAddress[]
+  readonly addressOverrides?: readonly PeerAddress[]
   /** Resolves a host name. Defaults to the system resolver. */
   readonly lookUp?: LookUp
   /** Authenticates peers. If omitted, the links are in plaintext. */
-  readonly guard?: LinkGuard | null
+  readonly authenticator?: LinkAuthenticator | null
   /**
    * Rejects nodes that run on a restored copy of another node's data. The port opens only after
    * this resolves, so that every peer is checked.
    */
-  readonly copyGuard?: Promise<CopyGuard | null>
+  readonly copyGuard?: Promise<RestoredCopyGuard | null>
   /**
    * A digest of the authorizer settings. A peer with a different one is accepted, with a warning.
    */
@@ -55,7 +55,7 @@ export interface Link {
   readonly framing: Framing
   readonly incarnationId: Uuid
   /** True if the peer supports relayed Kafka requests from the console and the schema registry. */
-  readonly relaysClients: boolean
+  readonly supportsRelayedRequests: boolean
   readonly controllerSettings: ControllerSettings
 }
 

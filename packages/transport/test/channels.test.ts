@@ -122,7 +122,7 @@ test('a request fails with its link, and an unsent one is sent on the next link'
   side.up.delete(2)
   const waiting = codeOf(unregister(side))
   side.up.add(2)
-  side.rpc.reachable(2)
+  side.rpc.onPeerReachable(2)
   expect(await sent).toBe('RPC_UNAVAILABLE')
   side.answer(1)
   expect(await waiting).toBe('answered')
@@ -131,7 +131,7 @@ test('a request fails with its link, and an unsent one is sent on the next link'
 test('all requests to a peer that is gone fail immediately', async () => {
   const toGone = codeOf(unregister(side, 2))
   const toOther = codeOf(unregister(side, 3))
-  side.rpc.gone(2)
+  side.rpc.onPeerDown(2)
   expect(await toGone).toBe('RPC_UNAVAILABLE')
   side.answer(1)
   expect(await toOther).toBe('answered')

@@ -9,7 +9,7 @@ import { SimClock } from '@trimaran/common/testing/sim-clock'
 import fc from 'fast-check'
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest'
 import { encodeFrame, messages, readMessage } from '../src/link-security/messages.ts'
-import { openLinkGuard } from '../src/link-security/open-guard.ts'
+import { openLinkAuthenticator } from '../src/link-security/open-guard.ts'
 import { emptyResult } from '../src/link-security/proof-exchange.ts'
 import { findCluster } from '../../server/src/zookeeper-discovery/first-start.ts'
 import { systemRandom } from '../../runtime/src/random.ts'
@@ -90,7 +90,7 @@ test("a peer that reflects a node's nonce and proof is rejected", async () => {
   const port = await listen(async socket => {
     const { nonce, methods } = await offerOf(socket)
     socket.write(
-      encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }),
+      encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], authError: '' }),
     )
     const [{ mac }] = (await readMessage(socket, messages.proofs)).message.proofs
     socket.write(encodeFrame(messages.result, { ...emptyResult, mac }))
@@ -113,7 +113,7 @@ test.for([
       const choice = encodeFrame(messages.choice, {
         nonce: Buffer.alloc(32),
         method: 'inter-broker password',
-        refusal: '',
+        authError: '',
         version: 0,
       })
       socket.write(choice)
@@ -123,13 +123,13 @@ test.for([
       const mac = createHmac('sha256', key).update(Buffer.concat(transcript)).digest()
       socket.write(encodeFrame(messages.result, { ...emptyResult, mac }))
     })
-    const { guard } = await node(1, {
+    const { authenticator } = await node(1, {
       ...protocols('SASL_PLAINTEXT', 'SASL_PLAINTEXT'),
       ...login('b', { b: 'word-b' }),
       ...login('c', { c: 'word-c' }, 'controller'),
     })
     const claim = { clusterId: 'cluster-a', nodeId: 1, toNodeId: 2 }
-    const connecting = guard.connect(
+    const connecting = authenticator.connect(
       open(port),
       { claim, onResponse() {} },
       new AbortController().signal,
@@ -197,7 +197,7 @@ test('a peer that presents no certificate is rejected', async () => {
   await readMessage(socket, messages.choice)
   const secured = connectTls({ socket, rejectUnauthorized: false })
   secured.write(encodeFrame(messages.proofs, { proofs: [], scram: [] }))
-  expect((await readMessage(secured, messages.result)).message.refusal).toMatch(
+  expect((await readMessage(secured, messages.result)).message.authError).toMatch(
     /presented no certificate/,
   )
 })
@@ -215,10 +215,10 @@ test.for([
 
 test('only an authenticated peer is trusted to report another cluster id', async () => {
   const a = await node(1, secret)
-  const refusal = 'cluster id x\u001b[2J'
+  const authError = 'cluster id x\u001b[2J'
   const port = await listen(socket =>
     socket.write(
-      encodeFrame(messages.choice, { nonce: Buffer.alloc(0), version: 1, method: '', refusal }),
+      encodeFrame(messages.choice, { nonce: Buffer.alloc(0), version: 1, method: '', authError }),
     ),
   )
   expect(await dial(a, { nodeId: 3, port })).toMatch(/cluster id x\?\[2J$/)
@@ -341,7 +341,7 @@ test('a secured peer has 200 ms for its first response, and the dial timeout for
     breakAnd(async socket => {
       const { nonce, methods } = await offerOf(socket)
       socket.write(
-        encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], refusal: '' }),
+        encodeFrame(messages.choice, { nonce, version: 1, method: methods[0], authError: '' }),
       )
       socket.once('data', resolve)
     }),
@@ -394,13 +394,13 @@ test('a new key store applies to new links, a truncated one does not, and existi
   const first = await node(2, naming('old'))
   expect(await dial(a, first)).toBe('linked')
   writeFileSync(file, pemOf(stores('new')).slice(0, 400))
-  await a.guard.reload()
+  await a.authenticator.reload()
   expect(a.links.warnings()).toEqual([
     expect.stringMatching(/^New links still use the previous credentials: ssl.keystore.location/),
   ])
   expect(await dial(a, await node(3, naming('old')))).toBe('linked')
   writeFileSync(file, pemOf(stores('new')))
-  await a.guard.reload()
+  await a.authenticator.reload()
   expect(await dial(a, await node(4, naming('new')))).toBe('linked')
   expect(await dial(await node(5, naming('new')), a)).toBe('linked')
   expect(a.links.warnings()).toEqual([])
@@ -412,8 +412,8 @@ test('a new key store applies to new links, a truncated one does not, and existi
 test('a dynamically configured key store applies to new links', async () => {
   const a = await node(1, tls)
   const renewed = Object.entries(stores('renewed')).filter(([key]) => key.includes('keystore'))
-  a.guard.follow(new Map(renewed.map(([key, value]) => [`listener.name.inner.${key}`, value])))
-  await a.guard.reload()
+  a.authenticator.applyDynamicConfig(new Map(renewed.map(([key, value]) => [`listener.name.inner.${key}`, value])))
+  await a.authenticator.reload()
   const b = await node(2, { ...tls, ...stores('other'), 'node.link.principals': 'User:CN=renewed' })
   expect(await dial(a, b)).toBe('linked')
 })
@@ -423,7 +423,7 @@ test('every line of the file of secrets is accepted, also one that was added whi
   writeFileSync(file, `${secret['node.link.secret']}\n`)
   const a = await node(1, { 'node.link.secret.file': file })
   writeFileSync(file, `${secret['node.link.secret']}\r\nthe secret of next year\r\n`)
-  await a.guard.reload()
+  await a.authenticator.reload()
   expect(await dial(await node(2, { 'node.link.secret': 'the secret of next year' }), a)).toBe(
     'linked',
   )
@@ -442,7 +442,7 @@ test('a broker with a new disk adopts a cluster id only from an authenticated pe
     },
     self: { nodeId: 2, ...address },
     listen: address,
-    guard: await openLinkGuard(configOf(2, secret), () => {}),
+    authenticator: await openLinkAuthenticator(configOf(2, secret), () => {}),
     logEvent: () => {},
   })
   const [theirs, ours] = ['AAAAAAAAAAAAAAAAAAAAAQ', '4L6g3nShT-eMCtK--X86sw']
@@ -450,6 +450,6 @@ test('a broker with a new disk adopts a cluster id only from an authenticated pe
     /connected in plaintext/,
   )
   const member = await node(1, secret, { clusterId: ours })
-  member.links.suggest([{ nodeId: 2, ...address }])
+  member.links.suggestAddresses([{ nodeId: 2, ...address }])
   expect(await found).toMatchObject({ role: 'joiner', clusterId: ours })
 })

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { createAuthority } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority } from '@trimaran/security/test-certificates'
 import { afterEach, expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { assessExposure, logExposure } from '../../server/src/exposure/exposure.ts'
-import { loadLinkSecurity, openLinkGuard } from '../src/link-security/open-guard.ts'
+import { loadLinkSecurity, openLinkAuthenticator } from '../src/link-security/open-guard.ts'
 import { closePeers, peer } from './support/peers.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 import {
@@ -30,7 +30,7 @@ const users = { one: 'word-1', two: 'word-2', alice: 'word-a' }
 const [one, two] = [stores('one'), stores('two')]
 const supers = { ...authorizer, 'super.users': 'User:CN=one;User:CN=two;User:one;User:two' }
 const onlyServer = { usages: ['server'] }
-const intermediate = createAuthority({ issuer: authority })
+const intermediate = createCertificateAuthority({ issuer: authority })
 const brokerOnly = 4
 
 test.for([
@@ -138,7 +138,7 @@ test.for([
 ])('nodes are linked securely with %s', async ([, both, first, second]) => {
   const [a, b] = [await node(1, { ...both, ...first }), await node(2, { ...both, ...second })]
   expect(await dial(a, b)).toBe('linked')
-  expect([a.guard, b.guard]).not.toContain(null)
+  expect([a.authenticator, b.authenticator]).not.toContain(null)
   expect([...a.links.warnings(), ...b.links.warnings()]).toEqual([])
 })
 
@@ -179,9 +179,9 @@ test("nodes prove the passwords of Bitnami's variables", async () => {
   )
 })
 
-const other = createAuthority()
-const impostor = createAuthority({ subject: 'ours' })
-const ours = createAuthority({ subject: 'ours' })
+const other = createCertificateAuthority()
+const impostor = createCertificateAuthority({ subject: 'ours' })
+const ours = createCertificateAuthority({ subject: 'ours' })
 const trustOurs = { 'ssl.truststore.certificates': ours.certificate }
 const leaf = stores('leaf')
 const asIssuer = {
@@ -358,8 +358,8 @@ async function linesAtStart(config) {
       log(level, 'inter-node authentication required')
     else if (phrase.includes('node')) log(level, phrase)
   })
-  const guard = await openLinkGuard(config, log, security)
-  guard?.close()
+  const authenticator = await openLinkAuthenticator(config, log, security)
+  authenticator?.close()
   return lines
 }
 
@@ -436,7 +436,7 @@ test.for([
   ],
 ])('%s starts, and accepts no links', async ([, config, reason]) => {
   const lone = {
-    ...(await peer(1, { guard: logEvent => openLinkGuard(config(), logEvent) })),
+    ...(await peer(1, { authenticator: logEvent => openLinkAuthenticator(config(), logEvent) })),
     nodeId: 1,
   }
   expect(await dial(await node(2, {}), lone)).toMatch(reason)

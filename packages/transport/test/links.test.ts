@@ -9,7 +9,7 @@ import {
   type ServerDuplexStream,
 } from '@grpc/grpc-js'
 import { afterEach, expect, test, vi } from 'vitest'
-import { free, isOwned, markOwned } from '@trimaran/common'
+import { freeBuffer, isOwned, markOwned } from '@trimaran/common'
 import { GrpcTransport } from '../src/grpc-transport.ts'
 import { systemClock } from '../../runtime/src/clock.ts'
 import { systemRandom } from '../../runtime/src/random.ts'
@@ -52,8 +52,8 @@ test('frames travel both ways, in order, on the link that the first sender diall
 
 test('a peer with an address override is dialed there, whatever it advertises', async () => {
   const b = await peer(2)
-  const detours = [{ nodeId: 2, host: '127.0.0.1', port: b.port }]
-  const a = await peer(1, { detours })
+  const addressOverrides = [{ nodeId: 2, host: '127.0.0.1', port: b.port }]
+  const a = await peer(1, { addressOverrides })
   const up = a.next('reachable 2')
   a.links.learn({ nodeId: 2, host: '127.0.0.1', port: await freePort() })
   expect(a.links.send(2, frame(0))).toBe(false)
@@ -90,7 +90,7 @@ test('a link frees the buffers that it has sent, and passes on ownership of thos
     for (const [index, frame] of to.frames.slice(before).entries()) {
       expect([frame.length, frame[1], frame[899_999]]).toEqual([900_000, index, index])
       expect(isOwned(frame)).toBe(true)
-      free(frame)
+      freeBuffer(frame)
     }
     // A write can complete after the peer has received its bytes.
     await expect.poll(() => sent.filter(({ length }) => length > 0).length).toBe(0)

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { free, markOwned, Prng } from '@trimaran/common'
+import { freeBuffer, markOwned, Prng } from '@trimaran/common'
 import { frameMessages, GatheredMessage, MessageReader } from '../src/grpc/message-framing.ts'
 
 test('a message is prefixed with a zero flag and its length, as in gRPC', () => {
@@ -37,7 +37,7 @@ test('large owned pieces are not copied, and stay valid until the written buffer
   const sources = buffers.map(({ buffer }) => owned.findIndex(piece => piece.buffer === buffer))
   expect(sources).toEqual([-1, 0, 1, -1, 2, -1])
   expect(new MessageReader(200_000).add(Buffer.concat(buffers)).map(String)).toEqual(expected)
-  for (const buffer of buffers) free(buffer)
+  for (const buffer of buffers) freeBuffer(buffer)
   expect(owned.map(piece => piece.length)).toEqual([0, 0, 0])
 })
 

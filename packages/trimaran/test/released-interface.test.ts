@@ -59,8 +59,8 @@ test('a node knows every key of 0.1.0', () => {
     'test.faults': 'false',
   }
   const isUnknown = (key: string): boolean =>
-    loadConfig({ overrides: { [key]: values[key] ?? '' } }).notices.some(({ phrase }) =>
-      phrase.includes('unknown'),
+    loadConfig({ overrides: { [key]: values[key] ?? '' } }).notices.some(({ message }) =>
+      message.includes('unknown'),
     )
   expect([...released.nodeKeys.split(' '), 'no.such.key'].filter(isUnknown)).toEqual([
     'no.such.key',

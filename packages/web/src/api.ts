@@ -10,29 +10,29 @@ import type {
   StreamPath,
 } from '@trimaran/console/routes'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { ApiError, asApiError, isFailure, readJsonLines, read, send } from './http.ts'
+import { ApiError, asApiError, isFailure, readJsonLines, sendQuery, sendRequest } from './http.ts'
 
 export { ApiError, asApiError }
 export type { ActionPath, ResponseOf, InputOf, PreviewOf }
 
 const request = async <P extends GetPath>(path: P, input: InputOf<P>, abort?: AbortSignal) =>
-  (await (await read(path, input, abort)).json()) as ResponseOf<P>
+  (await (await sendQuery(path, input, abort)).json()) as ResponseOf<P>
 
 export const preview = async <P extends ActionPath>(
   path: P,
   input: InputOf<P>,
   abort?: AbortSignal,
-) => (await (await send(path, { input, preview: true }, abort)).json()) as PreviewOf<P>
+) => (await (await sendRequest(path, { input, preview: true }, abort)).json()) as PreviewOf<P>
 
 /** Incremented after each action. Every `useApi` hook depends on it. */
-const changes = signal(0)
+const actionCount = signal(0)
 
 /** Makes every `useApi` hook refetch immediately. */
-const refresh = (): void => void changes.value++
+const refresh = (): void => void actionCount.value++
 
-export async function run<P extends ActionPath>(path: P, input: InputOf<P>, confirm?: string) {
+export async function runAction<P extends ActionPath>(path: P, input: InputOf<P>, confirm?: string) {
   try {
-    return (await (await send(path, { input, confirm })).json()) as ResponseOf<P>
+    return (await (await sendRequest(path, { input, confirm })).json()) as ResponseOf<P>
   } finally {
     refresh()
   }
@@ -48,12 +48,12 @@ export function download(name: string, ...parts: BlobPart[]): void {
 }
 
 /** Downloads a file from a route. A plain link would not send the session token. */
-export async function save<P extends DownloadPath>(
+export async function downloadFromRoute<P extends DownloadPath>(
   path: P,
   input: InputOf<P>,
   abort?: AbortSignal,
 ) {
-  const response = await read(path, input, abort)
+  const response = await sendQuery(path, input, abort)
   const name = /filename="([^"]+)"/.exec(response.headers.get('content-disposition') ?? '')?.[1]
   download(name ?? 'trimaran', await response.blob())
 }
@@ -68,7 +68,7 @@ export async function readStream<P extends StreamPath>(
   onLines: (lines: readonly ResponseOf<P>[]) => void,
   abort?: AbortSignal,
 ): Promise<void> {
-  for await (const lines of readJsonLines(await read(path, input, abort))) {
+  for await (const lines of readJsonLines(await sendQuery(path, input, abort))) {
     const failure = lines.find(isFailure)
     const values = lines.filter(line => !isFailure(line)) as ResponseOf<P>[]
     if (values.length > 0 && !abort?.aborted) onLines(values)
@@ -127,14 +127,14 @@ interface ApiOptions {
    * Keeps the response for the previous input until the next arrives, so a list does not flicker
    * while it is filtered.
    */
-  readonly keepsData?: boolean
+  readonly keepsPreviousData?: boolean
 }
 
 /** Polls a route every 2 s, and immediately after an action. A null input disables the request. */
 export function useApi<P extends GetPath>(
   path: P,
   input: InputOf<P> | null,
-  { pollIntervalMs = 2000, keepsData = false }: ApiOptions = {},
+  { pollIntervalMs = 2000, keepsPreviousData = false }: ApiOptions = {},
 ): QueryState<ResponseOf<P>> {
   const key = JSON.stringify([path, input])
   const [state, setState] = useState<QueryState<ResponseOf<P>> & { readonly key?: string }>(
@@ -155,9 +155,9 @@ export function useApi<P extends GetPath>(
         }))
       }
     }, pollIntervalMs)
-  }, [key, pollIntervalMs, isActive, changes.value])
+  }, [key, pollIntervalMs, isActive, actionCount.value])
   if (state.key === key) return state
-  return keepsData && input !== null ? { data: state.data, error: undefined } : emptyState
+  return keepsPreviousData && input !== null ? { data: state.data, error: undefined } : emptyState
 }
 
 export interface Streamed<Line> extends QueryState<Line> {

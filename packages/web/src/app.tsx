@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useErrorBoundary } from 'preact/hooks'
-import { Bar, Brand } from './bar.tsx'
+import { NavigationBar, Brand } from './bar.tsx'
 import { classes, Empty, Loading, Title, Toasts } from './kit/index.ts'
 import { currentLocation } from './location.ts'
 import { LoginScreen } from './login.tsx'
@@ -68,7 +68,7 @@ export function App(): VNode {
     )
   return (
     <>
-      <Bar session={current} />
+      <NavigationBar session={current} />
       <ConnectionBanner nodeId={current.nodeId} />
       <main
         key={`${current.principal} ${current.isLoggedIn}`}

@@ -4,13 +4,13 @@ import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { useApi } from './api.ts'
 import { FindButton } from './finder.tsx'
-import { zone } from './format.ts'
+import { formatTimeZone } from './format.ts'
 import { Dialog, Menu, StatusIcon, Tag, UserText } from './kit/index.ts'
 import { href, currentLocation } from './location.ts'
 import { Login } from './login.tsx'
 import { sections } from './screens.ts'
 import { loginNotice, logOut, connectionLoss } from './session.ts'
-import { shownVerdict } from './verdict.ts'
+import { currentHealthVerdict } from './verdict.ts'
 
 export const Brand = ({ isLab = false }): VNode => (
   <a class="brand" href="#/">
@@ -48,9 +48,9 @@ function ClusterState(): VNode {
     pollIntervalMs: verdictEveryMs,
   })
   useEffect(() => {
-    if (data !== undefined) shownVerdict.value = data
+    if (data !== undefined) currentHealthVerdict.value = data
   }, [data])
-  const verdict = shownVerdict.value
+  const verdict = currentHealthVerdict.value
   // Do not keep showing a stale healthy status once the server stops responding.
   const isUnknown = connectionLoss.value !== null || error !== undefined || verdict === undefined
   const tone = isUnknown ? 'plain' : verdict.severity
@@ -88,7 +88,7 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
     <span>
       <UserText>{formatUserName(session)}</UserText>
       <span class="wide-only">
-        {via} · {zone()}
+        {via} · {formatTimeZone()}
       </span>
     </span>
   )
@@ -99,7 +99,7 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
           <UserText>{accessText(session)}</UserText>
           <br />
           Trimaran {session.version}
-          {via}. Times are in {zone()}.
+          {via}. Times are in {formatTimeZone()}.
         </p>
         {session.isLoggedIn ? (
           <button onClick={() => void logOut()}>Log out</button>
@@ -123,7 +123,7 @@ function UserMenu({ session }: { readonly session: Session }): VNode {
   )
 }
 
-export const Bar = ({ session }: { readonly session: Session }): VNode => (
+export const NavigationBar = ({ session }: { readonly session: Session }): VNode => (
   <header class="top">
     <Brand isLab={session.lab} />
     <Sections />

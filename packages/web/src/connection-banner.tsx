@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import { type ResponseOf, useApi } from './api.ts'
-import { clock } from './format.ts'
-import { State } from './kit/index.ts'
+import { formatTime } from './format.ts'
+import { StatusLabel } from './kit/index.ts'
 import { hrefWith } from './location.ts'
 import { connectionLoss } from './session.ts'
 
@@ -29,10 +29,10 @@ export function ConnectionBanner({ nodeId }: { readonly nodeId: number | null })
   const others = otherConsoleLinks(data, nodeId)
   return (
     <div class="banner row" role="alert">
-      <State tone="bad">
+      <StatusLabel tone="bad">
         <b>{server} is not responding.</b>
-      </State>
-      <span>Showing data from {clock(connectionLoss.value.sinceMs)}. Retrying automatically.</span>
+      </StatusLabel>
+      <span>Showing data from {formatTime(connectionLoss.value.sinceMs)}. Retrying automatically.</span>
       {nodeId !== null && (
         <span class="row end">
           {others.length === 0

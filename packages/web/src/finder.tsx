@@ -2,7 +2,7 @@
 import type { VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { useApi, useDebounced } from './api.ts'
-import { count } from './format.ts'
+import { formatNumber } from './format.ts'
 import { Dialog, UserText } from './kit/index.ts'
 import { navigateTo, href } from './location.ts'
 import { sections } from './screens.ts'
@@ -11,7 +11,7 @@ const sectionByKind = { topic: 'topics', group: 'groups', node: 'nodes' }
 
 function useSearchResults(searchText: string) {
   const search = useDebounced(searchText, 120)
-  const { data, error } = useApi('names', { search }, { pollIntervalMs: null, keepsData: true })
+  const { data, error } = useApi('names', { search }, { pollIntervalMs: null, keepsPreviousData: true })
   const results = [
     ...sections.map(([path, label]) => ({ label, kind: 'screen', to: href([path]) })),
     ...(data?.names ?? []).map(({ kind, name }) => ({
@@ -23,7 +23,7 @@ function useSearchResults(searchText: string) {
   const isCurrent = data?.search === searchText || error !== undefined
   const more = isCurrent && data !== undefined ? data.total - data.names.length : 0
   let note = '↑ ↓ to select, Enter to open'
-  if (more > 0) note = `${count(more)} more. Keep typing to narrow the results.`
+  if (more > 0) note = `${formatNumber(more)} more. Keep typing to narrow the results.`
   if (results.length === 0 && isCurrent) note = 'No matches among the resources visible to you.'
   return { results, isCurrent, note: error?.message ?? note }
 }

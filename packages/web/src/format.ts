@@ -3,58 +3,58 @@
  * navigation bar shows.
  */
 import { formatBytes } from '@trimaran/common/format'
-import { duration as durationText } from '@trimaran/diagnostics/words'
+import { formatDuration as durationText } from '@trimaran/diagnostics/words'
 
 type Maybe<T> = T | null | undefined
 
 /** The placeholder for an unknown value. */
-export const unknown = '–'
+export const unknownText = '–'
 
 /**
  * Formats an integer with thousands separators: `1,048,210`. A string of digits or a bigint keeps
  * every digit.
  */
-export function count(value: Maybe<number | bigint | string>): string {
-  if (value === null || value === undefined) return unknown
+export function formatNumber(value: Maybe<number | bigint | string>): string {
+  if (value === null || value === undefined) return unknownText
   const digits = String(typeof value === 'number' ? Math.round(value) : value)
   return /^-?\d+$/.test(digits) ? digits.replace(/\B(?=(\d{3})+$)/g, ',') : digits
 }
 
-export { counted, listed } from '@trimaran/diagnostics/words'
+export { pluralize, joinWithAnd } from '@trimaran/diagnostics/words'
 
 /** Formats a per-second rate: `0.3`, `4`, `7,940`. */
-export function rate(value: Maybe<number>): string {
-  if (value === null || value === undefined) return unknown
+export function formatRate(value: Maybe<number>): string {
+  if (value === null || value === undefined) return unknownText
   if (value > 0 && value < 0.05) return '< 0.1'
-  return value < 10 ? String(Number(value.toFixed(1))) : count(value)
+  return value < 10 ? String(Number(value.toFixed(1))) : formatNumber(value)
 }
 
-export const bytes = (value: Maybe<number>): string =>
-  value === null || value === undefined ? unknown : formatBytes(value, 'web')
+export const formatSize = (value: Maybe<number>): string =>
+  value === null || value === undefined ? unknownText : formatBytes(value, 'web')
 
-export const bytesPerSecond = (value: Maybe<number>): string =>
-  value === null || value === undefined ? unknown : `${bytes(value)}/s`
+export const formatByteRate = (value: Maybe<number>): string =>
+  value === null || value === undefined ? unknownText : `${formatSize(value)}/s`
 
 /** Formats a fraction between 0 and 1: `61 %`. */
-export const percent = (share: Maybe<number>): string =>
+export const formatPercent = (share: Maybe<number>): string =>
   share === null || share === undefined || !Number.isFinite(share)
-    ? unknown
+    ? unknownText
     : `${Math.round(share * 100)} %`
 
 /** Formats a duration: `52 ms`, `8.2 s`, `3 min 11 s`, `2 h 5 min`, `12 days`. */
-export function duration(ms: Maybe<number>): string {
-  if (ms === null || ms === undefined) return unknown
+export function formatDuration(ms: Maybe<number>): string {
+  if (ms === null || ms === undefined) return unknownText
   return ms <= 0 ? '0 s' : durationText(ms)
 }
 
 /** Formats only the largest unit (`3 min`), for text that should not change every second. */
-export const roughly = (ms: number): string =>
-  ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : duration(ms).split(' ', 2).join(' ')
+export const formatCoarseDuration = (ms: number): string =>
+  ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : formatDuration(ms).split(' ', 2).join(' ')
 
 const padded = (value: number, width = 2): string => String(value).padStart(width, '0')
 
 /** Formats the local date: `2026-12-26`. */
-export function day(timeMs: number): string {
+export function formatDate(timeMs: number): string {
   const date = new Date(timeMs)
   return `${date.getFullYear()}-${padded(date.getMonth() + 1)}-${padded(date.getDate())}`
 }
@@ -65,18 +65,18 @@ export type Precision = 'min' | 's' | 'ms'
  * Formats a time as `02:50:56`, prefixed with the date unless it is today. A record timestamp
  * outside the range of `Date` is shown as a number.
  */
-export function clock(timeMs: Maybe<number>, precision: Precision = 's'): string {
-  if (timeMs === null || timeMs === undefined) return unknown
+export function formatTime(timeMs: Maybe<number>, precision: Precision = 's'): string {
+  if (timeMs === null || timeMs === undefined) return unknownText
   const date = new Date(timeMs)
   if (Number.isNaN(date.getTime())) return String(timeMs)
   let text = `${padded(date.getHours())}:${padded(date.getMinutes())}`
   if (precision !== 'min') text += `:${padded(date.getSeconds())}`
   if (precision === 'ms') text += `.${padded(date.getMilliseconds(), 3)}`
-  return day(timeMs) === day(Date.now()) ? text : `${day(timeMs)} ${text}`
+  return formatDate(timeMs) === formatDate(Date.now()) ? text : `${formatDate(timeMs)} ${text}`
 }
 
 /** Returns the browser's time zone as an offset: `UTC`, `UTC+5:30`. */
-export function zone(): string {
+export function formatTimeZone(): string {
   const minutes = -new Date().getTimezoneOffset()
   if (minutes === 0) return 'UTC'
   const rest = Math.abs(minutes) % 60

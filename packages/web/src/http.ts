@@ -3,7 +3,7 @@
  * with any path prefix.
  */
 import { signal } from '@preact/signals'
-import type { Failure } from '@trimaran/console/http-error'
+import type { ErrorBody } from '@trimaran/console/http-error'
 
 /** An API failure, with a message that can be shown to the user. */
 export class ApiError extends Error {
@@ -12,7 +12,7 @@ export class ApiError extends Error {
   /** The ACL that would allow the request. */
   readonly missing: string | undefined
 
-  constructor({ error, status, missing }: Failure) {
+  constructor({ error, status, missing }: ErrorBody) {
     super(error)
     this.status = status
     this.missing = missing
@@ -56,14 +56,14 @@ export const hasToken = (): boolean => storedToken() !== null
 /** Counts 401 responses and network failures. Each one triggers an immediate session check. */
 export const sessionCheckTriggers = signal(0)
 
-export const isFailure = (body: unknown): body is Failure =>
+export const isFailure = (body: unknown): body is ErrorBody =>
   typeof body === 'object' && body !== null && 'error' in body && typeof body.error === 'string'
 
 /**
  * Reads an error response. API errors are JSON, but proxies and the node's own host and origin
  * checks return plain text or HTML.
  */
-async function readFailure(response: Response): Promise<Failure> {
+async function readFailure(response: Response): Promise<ErrorBody> {
   const { status } = response
   const type = response.headers.get('content-type') ?? ''
   const text = await response.text()
@@ -77,7 +77,7 @@ async function readFailure(response: Response): Promise<Failure> {
 }
 
 /** Sends a GET, or a POST if there is a body. @throws ApiError */
-export async function send(path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
+export async function sendRequest(path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
   const token = storedToken()
   try {
     const response = await fetch(`api/v1/${path}`, {
@@ -104,12 +104,12 @@ export async function send(path: string, body?: unknown, abort?: AbortSignal): P
 const queryCharactersMax = 2000
 
 /** Requests a read-only route. Input that does not fit in a query string is sent as a POST body. */
-export function read(path: string, input: object, abort?: AbortSignal): Promise<Response> {
+export function sendQuery(path: string, input: object, abort?: AbortSignal): Promise<Response> {
   const given = Object.entries(input).filter(([, value]) => value !== undefined)
   const query = new URLSearchParams(given.map(([key, value]) => [key, String(value)])).toString()
   if (query.length > queryCharactersMax || given.some(([, value]) => typeof value === 'object'))
-    return send(path, input, abort)
-  return send(query === '' ? path : `${path}?${query}`, undefined, abort)
+    return sendRequest(path, input, abort)
+  return sendRequest(query === '' ? path : `${path}?${query}`, undefined, abort)
 }
 
 /**

@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { Check, Field, escapeInvisible } from './kit/index.ts'
+import { Checkbox, Field, escapeInvisible } from './kit/index.ts'
 
 interface TextProps {
   readonly label: string
@@ -37,7 +37,7 @@ interface ListProps<T> {
   readonly onChange: (value: T) => void
 }
 
-export function ListField<T>({ label, value, options, onChange }: ListProps<T>): VNode {
+export function SelectField<T>({ label, value, options, onChange }: ListProps<T>): VNode {
   const choose = (index: number): void => {
     const option = options[index]
     if (option !== undefined) onChange(option[0])
@@ -80,7 +80,7 @@ export function CheckboxGroup<T extends string | number>(props: CheckboxGroupPro
       {props.children}
       <div class="ticks">
         {props.available.map(item => (
-          <Check
+          <Checkbox
             key={item}
             checked={selected.includes(item)}
             onChange={isOn =>
@@ -88,7 +88,7 @@ export function CheckboxGroup<T extends string | number>(props: CheckboxGroupPro
             }
           >
             {String(item)}
-          </Check>
+          </Checkbox>
         ))}
       </div>
     </fieldset>

@@ -1,7 +1,7 @@
 /** Filtering and pagination for the group, client, reassignment and access lists. */
 import type { VNode } from 'preact'
 import { useDebounced } from './api.ts'
-import { Filter, Pager } from './kit/index.ts'
+import { SearchBox, Pager } from './kit/index.ts'
 import { setQuery, useQuery } from './location.ts'
 
 const limit = 100
@@ -16,7 +16,7 @@ export function usePaged() {
     search,
     page: { offset, limit },
     filter: (label: string): VNode => (
-      <Filter
+      <SearchBox
         label={label}
         value={typed}
         onChange={text => setQuery({ search: text, from: null })}

@@ -1,7 +1,7 @@
 /** The user's session, and a heartbeat that detects when the console server stops responding. */
 import { effect, signal } from '@preact/signals'
 import type { Session } from '@trimaran/console/sessions'
-import { asApiError, sessionCheckTriggers, hasToken, send, setToken } from './http.ts'
+import { asApiError, sessionCheckTriggers, hasToken, sendRequest, setToken } from './http.ts'
 import { navigateTo } from './location.ts'
 
 const heartbeatMs = 3000
@@ -40,7 +40,7 @@ async function heartbeat(): Promise<void> {
   isHeartbeatPending = true
   const requestGeneration = generation
   try {
-    const response = await send('session', undefined, AbortSignal.timeout(timeoutMs))
+    const response = await sendRequest('session', undefined, AbortSignal.timeout(timeoutMs))
     const received = (await response.json()) as Session
     if (requestGeneration === generation) applySession(received)
   } catch (error) {
@@ -54,7 +54,7 @@ async function heartbeat(): Promise<void> {
 export async function logIn(
   credential: { code: string } | { user: string; password: string },
 ): Promise<void> {
-  const { token, ...newSession } = (await (await send('login', credential)).json()) as Session & {
+  const { token, ...newSession } = (await (await sendRequest('login', credential)).json()) as Session & {
     token: string
   }
   generation++
@@ -68,7 +68,7 @@ export async function logIn(
  * page.
  */
 export async function logOut(): Promise<void> {
-  await send('logout', {}, AbortSignal.timeout(timeoutMs)).catch(() => {})
+  await sendRequest('logout', {}, AbortSignal.timeout(timeoutMs)).catch(() => {})
   setToken(null)
   location.reload()
 }

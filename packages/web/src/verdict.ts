@@ -5,4 +5,4 @@ import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
  * The cluster status last received by Overview. The navigation bar shows it too, and polls for it
  * only on other screens.
  */
-export const shownVerdict = signal<HealthVerdict | undefined>(undefined)
+export const currentHealthVerdict = signal<HealthVerdict | undefined>(undefined)

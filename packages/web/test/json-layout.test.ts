@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
-import { layOut } from '../src/records/json-layout.ts'
+import { layOutJson } from '../src/records/json-layout.ts'
 
-const textOf = (json: string): string => [...layOut(json)].map(piece => piece.text).join('')
+const textOf = (json: string): string => [...layOutJson(json)].map(piece => piece.text).join('')
 
 test('JSON is indented with its digits, escapes and repeated keys', () => {
   const json = '{"id":7314510714175488123,"id":1.0e1,"a":"\\u00f6{","items":[{"n":1,"m":2}],"e":{}}'
@@ -24,7 +24,7 @@ test('only whitespace between tokens changes, even in truncated JSON', () => {
 
 test('the values at the paths of a filter are marked', () => {
   const pieces = [
-    ...layOut('{"a":1,"b":[{"a":2,"c":3},{"a":4}],"c":[5,6]}', [
+    ...layOutJson('{"a":1,"b":[{"a":2,"c":3},{"a":4}],"c":[5,6]}', [
       ['b', null, 'a'],
       ['c', 1],
     ]),

@@ -33,7 +33,7 @@ export class RangeVerifier {
 
   close(): void {
     this.#isClosed = true
-    this.#thread?.end()
+    this.#thread?.terminate()
   }
 
   #start(): JobThread | null {
@@ -41,9 +41,9 @@ export class RangeVerifier {
       task.resolve({ data, bytes: [], elapsedMs: 0 })
     try {
       return new JobThread(this.#entry, idleMs, {
-        hasCapacity: () => {},
-        finished: (task, { data }) => complete(task, data?.output),
-        ended: (unfinished, error) => {
+        onCapacityAvailable: () => {},
+        onJobFinished: (task, { data }) => complete(task, data?.output),
+        onExit: (unfinished, error) => {
           this.#thread = null
           if (error !== null) this.#onFailure(error)
           for (const task of unfinished) complete(task, false)

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import {
   type DescriptorRange,
-  free,
+  freeBuffer,
   isBytes,
   type LogEvent,
   type OpenRegion,
@@ -146,7 +146,7 @@ class TimedWriter {
       for (const buffer of buffers) {
         this.#socket.write(buffer, error => {
           if (error) return this.stop()
-          free(buffer)
+          freeBuffer(buffer)
           if (--pendingCount === 0) resolve()
         })
       }

@@ -153,7 +153,7 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     'truncation preserves a sent but unread response if there is space for a copy (%s)',
     async hasSpace => {
       const { log, fill, fetch, path, space, copyFailures } = openLog()
-      if (!hasSpace) space.spareBytes = () => KiB
+      if (!hasSpace) space.availableBytesFor = () => KiB
       await fill(4)
       const kept = (await fetch(0, { endOffset: 1 })).records
       const response = await respond([(await fetch(0)).region], { timeoutMs: 5000 })

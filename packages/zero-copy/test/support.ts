@@ -27,7 +27,7 @@ export function openLog(overrides = {}, port = {}) {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-zero-copy-'))
   const [failures, copyFailures, verified] = [[], [], []]
   const nodeDisk = new NodeDisk(root)
-  const space = { spareBytes: () => Infinity }
+  const space = { availableBytesFor: () => Infinity }
   const disk = new WriteBehindDisk({
     disk: nodeDisk,
     root,

@@ -10,11 +10,11 @@ import { inspect } from 'node:util'
 import { afterAll, expect, test } from 'vitest'
 import { clientSecurityOf, KafkaConnection } from '@trimaran/client'
 import { apis, deriveScramKeys } from '@trimaran/protocol'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { loadConfig } from '@trimaran/config/server-config'
-import { openLinkGuard } from '@trimaran/transport/link-security/open-guard'
+import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-guard'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
-import { hashingWith } from '@trimaran/runtime/hashing'
+import { createHashing } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { CliCluster } from '../../support/cli-cluster.ts'
 import { allocatePorts } from '../../support/ports.ts'
@@ -23,7 +23,7 @@ import { cliMain, runOk } from '../../support/run.ts'
 const directory = mkdtempSync(join(tmpdir(), 'trimaran-secrets-'))
 afterAll(() => rmSync(directory, { recursive: true, force: true }))
 const marked = (what: string) => `MARKED-${what}-of-some-length`
-const authority = createAuthority()
+const authority = createCertificateAuthority()
 const own = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
 const key = createPrivateKey(own.key).export({
   type: 'pkcs8',
@@ -220,7 +220,7 @@ test(
       expect(shown).toContain('delegation.token.secret.key=null')
       const salted = pbkdf2Sync(marked('scram'), salt, 4096, 32, 'sha256')
       const keys = Object.values(
-        deriveScramKeys(hashingWith(systemRandom()), 'SCRAM-SHA-256', salted),
+        deriveScramKeys(createHashing(systemRandom()), 'SCRAM-SHA-256', salted),
       )
       const outputs = {
         ...answers,
@@ -263,7 +263,7 @@ test.each<[Record<string, string>, string?]>([
     })
     lines.push(config.notices)
     ;(await openTlsListeners(config, (...line) => lines.push(line))).close()
-    await openLinkGuard(config, (...line) => lines.push(line))
+    await openLinkAuthenticator(config, (...line) => lines.push(line))
   }
   const error = await start().catch((cause: unknown) => cause)
   expect(error).toMatchObject({ code: 'BAD_CONFIG' })

@@ -8,7 +8,7 @@ import { promisify } from 'node:util'
 import { createAcls, deleteAcls, describeAcls } from '@trimaran/admin/acls'
 import { brokerResource, describeConfigs, topicResource } from '@trimaran/admin/configs'
 import { describeAllGroups } from '@trimaran/admin/group-snapshot'
-import { NodeRound } from '@trimaran/admin/node-round'
+import { RequestRound } from '@trimaran/admin/request-round'
 import { alterQuotas, describeQuotas } from '@trimaran/admin/quotas'
 import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
 import { removeThrottle, setThrottles } from '@trimaran/admin/replication-throttles'
@@ -42,7 +42,7 @@ async function inShell(command: string): Promise<void> {
 }
 
 async function state() {
-  const round = new NodeRound(client)
+  const round = new RequestRound(client)
   const topics = (await client.metadata(['orders', 'audit'])).topics.toSorted((a, b) =>
     a.name!.localeCompare(b.name!),
   )
@@ -71,7 +71,7 @@ async function state() {
       each.groupId,
       each.partitions?.map(({ offset }) => offset),
     ]),
-    holds: (await findBlockingTransactions(round, topics)).holds.map(each => each.startOffset),
+    holds: (await findBlockingTransactions(round, topics)).blockingTransactions.map(each => each.startOffset),
     acls: await describeAcls(client),
     users: await describeUsers(client),
     quotas: await describeQuotas(client, [], false),

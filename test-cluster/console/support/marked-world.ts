@@ -10,8 +10,8 @@ import {
   topicResource,
 } from '@trimaran/admin/configs'
 import { describeAllGroups } from '@trimaran/admin/group-snapshot'
-import { NodeRound } from '@trimaran/admin/node-round'
-import { partitionsWithLeaders, logBounds } from '@trimaran/admin/leader-queries'
+import { RequestRound } from '@trimaran/admin/request-round'
+import { partitionsWithLeaders, fetchOffsetBounds } from '@trimaran/admin/leader-queries'
 import { alterQuotas, describeQuotas } from '@trimaran/admin/quotas'
 import { alterReassignments, listReassignments } from '@trimaran/admin/reassignments'
 import { setThrottles } from '@trimaran/admin/replication-throttles'
@@ -175,7 +175,7 @@ export async function markedWorld(userNames: readonly string[]) {
 
 /** Returns all that an action could change. */
 export async function captureClusterState(admin: ClusterClient) {
-  const round = new NodeRound(admin)
+  const round = new RequestRound(admin)
   const { topics } = await admin.metadata(null)
   const userTopics = topics.filter(({ isInternal }) => !isInternal)
   const partitions = [...partitionsWithLeaders(userTopics).values()]
@@ -190,15 +190,15 @@ export async function captureClusterState(admin: ClusterClient) {
       .map(each => [each.name, each.partitions.map(({ replicaNodes }) => replicaNodes)])
       .toSorted(byName),
     bounds: [
-      await logBounds(round, partitions, 'start'),
-      await logBounds(round, partitions, 'end'),
+      await fetchOffsetBounds(round, partitions, 'start'),
+      await fetchOffsetBounds(round, partitions, 'end'),
     ],
     settings: await describeConfigs(await admin.broker(1), resources),
     groups: (await describeAllGroups(round)).groups.map(each => [
       each.groupId,
       each.partitions?.map(({ offset }) => offset),
     ]),
-    holds: (await findBlockingTransactions(round, userTopics)).holds.length,
+    holds: (await findBlockingTransactions(round, userTopics)).blockingTransactions.length,
     moves: await listReassignments(admin, null),
     access: [
       await describeAcls(admin),

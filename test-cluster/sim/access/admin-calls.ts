@@ -1,5 +1,5 @@
 /** The permissions that admin APIs require. */
-import { anonymous, zeroUuid } from '@trimaran/common'
+import { anonymousPrincipal, zeroUuid } from '@trimaran/common'
 import {
   aclOperations,
   aclPermissions,
@@ -319,7 +319,7 @@ const security: readonly Call[] = [
     denials: scene => {
       const { principal, ceiling } = scene.oracle.visitor
       // These principals cannot create tokens regardless of ACLs, and get a different error.
-      if (principal === anonymous || ceiling !== undefined) return []
+      if (principal === anonymousPrincipal || ceiling !== undefined) return []
       return need(scene, 'createTokens', 'user', 'User:idle')
     },
   }),

@@ -1,4 +1,4 @@
-import { ByPartition, type NodeId, type Offset } from '@trimaran/common'
+import { TopicPartitionMap, type NodeId, type Offset } from '@trimaran/common'
 import { placementFileName } from '@trimaran/log'
 import { parsePlacementFile, type StoredPlacement } from '@trimaran/log/placement-file'
 import { type Image, partitionOf } from '@trimaran/metadata'
@@ -11,7 +11,7 @@ import type { SimNode } from '../node-host.ts'
 import type { Oracle } from '../oracle.ts'
 import type { Swarm } from '../swarm.ts'
 
-type Placements = ByPartition<StoredPlacement>
+type Placements = TopicPartitionMap<StoredPlacement>
 
 /** Checks S1 to S3 against the placement files and folders on the disks. */
 export class LogDirChecker {
@@ -82,7 +82,7 @@ export class LogDirChecker {
     const file = logs.exists(path)
       ? parsePlacementFile(logs.content(path), node.directoryId, path)
       : null
-    const placements: Placements | null = file && new ByPartition()
+    const placements: Placements | null = file && new TopicPartitionMap()
     for (const each of file?.replicas ?? []) placements?.set(each.topicId, each.partition, each)
     this.#placements.set(node, placements)
     return placements

@@ -94,7 +94,7 @@ export class LogDirFaults {
     if (!budget.mayKill(victim)) return false
     if (random.chance(1, 6)) {
       trace(`${device.path} of ${victim.id} is unmounted`)
-      device.logs.offLoop(() => device.logs.removeFile(device.probePath))
+      device.logs.offEventLoop(() => device.logs.removeFile(device.probePath))
       device.state = 'failed'
     } else {
       const failing = random.pick(failures)

@@ -7,7 +7,7 @@ const brokers = at('controller/src/brokers.ts')
 const quorum = at('raft/src/quorum.ts')
 const view = at('raft/src/log-view.ts')
 const leading = at('raft/src/replication.ts')
-const following = at('raft/src/following.ts')
+const following = at('raft/src/follower.ts')
 const silence = at('raft/src/failure-detector.ts')
 const transitions = at('raft/src/transitions.ts')
 
@@ -127,7 +127,7 @@ export const controlMutations = {
     edits: [
       transitions(
         "q.append({ epoch: q.epoch, kind: 'leaderChange'",
-        "q.out.notice({ kind: 'leading', epoch: q.epoch })\nq.append({ epoch: q.epoch, kind: 'leaderChange'",
+        "q.outbox.notice({ kind: 'leading', epoch: q.epoch })\nq.append({ epoch: q.epoch, kind: 'leaderChange'",
       ),
       transitions('    isEpochCommitted: false,\n', '    isEpochCommitted: true,\n'),
     ],

@@ -24,7 +24,7 @@ export const groupMutations = {
   B35: {
     row: 'B35',
     rule: 'a rejected coordinator write blocks its group forever (KAFKA-7519)',
-    edits: [appends('append.settled(outcome.errorCode)', 'void outcome.errorCode')],
+    edits: [appends('append.onComplete(outcome.errorCode)', 'void outcome.errorCode')],
     isBeyondSeeds: true,
     test: joinTest('no member sees a generation that the log rejected'),
   },

@@ -1,10 +1,10 @@
 import { at, type Mutation } from './mutation.ts'
 
-const causes = at('raft/src/causes.ts')
+const causes = at('raft/src/change-reasons.ts')
 const partitions = at('journal/src/derive-partitions.ts')
 const derive = at('journal/src/derive.ts')
 const verdict = at('diagnostics/src/verdict.ts')
-const eventCollector = at('controller/src/stamps/event-collector.ts')
+const eventCollector = at('controller/src/events/event-collector.ts')
 
 /**
  * These mutations cause missing events, duplicate events, invalid causes and wrong health status.
@@ -26,7 +26,7 @@ export const journalMutations = {
     edits: [
       verdict(
         'deriveHealthStatus(findings, unchecked.length === 0)',
-        "deriveHealthStatus(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !cluster.snapshot?.nodes.some(each => !each.answers))",
+        "deriveHealthStatus(findings.filter(({ rule }) => rule !== 'recordsLost' && rule !== 'quarantined'), !cluster.snapshot?.nodes.some(each => !each.isResponsive))",
       ),
     ],
     focus: 'operators',
@@ -63,8 +63,8 @@ export const journalMutations = {
     rule: 'an event’s timestamp depends on how many entries its node has read since startup',
     edits: [
       derive(
-        '  #startEntry(stamp: Stamp): void {',
-        '  count = 0\n  #startEntry(stamp: Stamp): void {',
+        '  #startEntry(stamp: AuditHeader): void {',
+        '  count = 0\n  #startEntry(stamp: AuditHeader): void {',
       ),
       derive(
         'this.#startEntry(record.stamp)',

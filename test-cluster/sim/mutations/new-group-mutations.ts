@@ -3,7 +3,7 @@ import { at, type Edit, type Mutation, testIn } from './mutation.ts'
 
 const group = at('coordinator/src/consumer/group.ts')
 const reconcile = at('coordinator/src/consumer/reconcile.ts')
-const commitRules = at('coordinator/src/consumer/commit-rules.ts')
+const offsetValidator = at('coordinator/src/consumer/offset-validator.ts')
 const membership = at('coordinator/src/consumer/membership.ts')
 const heartbeat = at('coordinator/src/consumer/heartbeat.ts')
 const targets = at('coordinator/src/consumer/targets.ts')
@@ -43,11 +43,11 @@ export const newGroupMutations = {
   ),
   oldEpochCommitsAll: bug(
     'a member can commit with an old epoch to partitions that have since been reassigned',
-    commitRules('return since !== undefined && since <= epoch', 'return true'),
+    offsetValidator('return since !== undefined && since <= epoch', 'return true'),
   ),
   oldEpochCommitsNothing: bug(
     'a commit that races with a heartbeat also fails for retained partitions (node-rdkafka#1146)',
-    commitRules('return since !== undefined && since <= epoch', 'return false'),
+    offsetValidator('return since !== undefined && since <= epoch', 'return false'),
   ),
   lostAnswerFences: bug(
     'a member that has lost a response is fenced (KAFKA-19222)',
@@ -67,12 +67,12 @@ export const newGroupMutations = {
   },
   hashStays: bug(
     'a consumer group does not notice new partitions',
-    targets('  bumpEpochIfTopicsChanged(draft)\n', ''),
+    targets('  bumpEpochIfTopicsChanged(builder)\n', ''),
   ),
   targetWithoutEpoch: bug(
     'target assignments are written without their epoch',
     targets(
-      "  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: context.wallMs() })\n",
+      "  builder.write('consumerTargetEpoch', '', { epoch, timestampMs: context.wallMs() })\n",
       '',
     ),
   ),
@@ -98,7 +98,7 @@ export const newGroupMutations = {
   },
   startPassesLocks: bug(
     'the start offset of a share partition moves over records that are locked',
-    window('runs.findIndex(run => !isDone(run))', 'runs.findIndex(run => run.state === available)'),
+    window('runs.findIndex(run => !isTerminal(run))', 'runs.findIndex(run => run.state === available)'),
   ),
   anyoneAcknowledges: {
     ...bug(

@@ -50,7 +50,7 @@ export const operatorMutations = {
     rule: 'a partition’s only replica stays offline permanently after a page is zeroed',
     edits: [
       missingRecords(
-        'return isAlone && (image.recovering || !survivingData.gaps.needsUncleanElection)',
+        'return isAlone && (image.recovering || !readableState.gaps.needsUncleanElection)',
         'return false',
       ),
     ],
@@ -70,7 +70,7 @@ export const operatorMutations = {
   historiesMerge: {
     row: null,
     rule: 'all histories share a name, so a quorum bootstrapped on a new disk merges with the original',
-    edits: [raftConfig('newHistory: newHistoryName(ports),', "newHistory: 'one',")],
+    edits: [raftConfig('bootstrapHistoryId: newHistoryId(ports),', "bootstrapHistoryId: 'one',")],
     focus: 'operators',
   },
   emptyVotersFound: {
@@ -108,13 +108,13 @@ export const operatorMutations = {
   deniesAtStart: {
     row: null,
     rule: 'a broker serves requests before loading metadata and reports existing topics as unknown',
-    edits: [node('!isAtController && !this.#startGate.isOpen', 'false')],
+    edits: [node('!isForController && !this.#startGate.isOpen', 'false')],
     focus: 'operators',
   },
   cutDestroys: {
     row: null,
     rule: 'a follower discards committed records on truncation instead of quarantining them',
-    edits: [cuts('quarantine = partition.log.keepTail(options)', 'quarantine = null')],
+    edits: [cuts('quarantine = partition.log.quarantineTail(options)', 'quarantine = null')],
     focus: 'operators',
   },
 } as const satisfies Record<string, Mutation>

@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
 const election = at('raft/src/election.ts')
-const following = at('raft/src/following.ts')
+const following = at('raft/src/follower.ts')
 const membership = at('raft/src/membership.ts')
 const quorum = at('raft/src/quorum.ts')
 const raft = at('raft/src/raft.ts')
@@ -10,7 +10,7 @@ const voters = at('raft/src/voters.ts')
 
 /** Builds a message as the quorum does, but sends it without waiting for the write. */
 const sendAtOnce =
-  "void ((to, body) => q.out.send(to, { ...body, history: q.history ?? '', knowsReceiver: q.hasKnownVoter(to) }))"
+  "void ((to, body) => q.outbox.send(to, { ...body, history: q.history ?? '', isReceiverKnownVoter: q.hasKnownVoter(to) }))"
 
 const scenariosTest = testIn('raft/test/scenarios.test.ts')
 const membershipTest = testIn('raft/test/membership.test.ts')
@@ -73,7 +73,7 @@ export const raftMutations = {
     rule: 'half of the voters count as a majority',
     edits: [
       quorum('majorityOf(this.voters.current.length)', 'this.voters.current.length >> 1 || 1'),
-      replication('majorityReached(ends)', 'ends.sort((a, b) => b - a)[q.majority - 1] ?? 0'),
+      replication('reachedByMajority(ends)', 'ends.sort((a, b) => b - a)[q.majority - 1] ?? 0'),
     ],
   },
   noDivergenceCheck: {

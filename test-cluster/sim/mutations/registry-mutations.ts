@@ -11,7 +11,7 @@ const storeTest = testIn('registry/test/store.test.ts')
 export const registryMutations = {
   schemaAppendUnconditional: inRegistry(
     'a registry appends a change although another writer came first',
-    at('registry/src/store/schema-topic.ts')('...conditionalProducer(offset),', ''),
+    at('registry/src/store/schema-topic.ts')('...conditionalAppendFields(offset),', ''),
   ),
   schemaDuplicateTrusted: inRegistry(
     "a registry takes another writer's batch for its own",
@@ -37,7 +37,7 @@ export const registryMutations = {
   appendOffsetUnchecked: {
     ...inRegistry(
       'a leader relies on the producer ID alone for a conditional append',
-      at('log/src/appending.ts')('!mayAppendAt(unstamped, state.logEndOffset)', 'false'),
+      at('log/src/appending.ts')('!mayAppendAt(incomingHeader, state.logEndOffset)', 'false'),
     ),
     test: testIn('log/test/producers.test.ts')(
       'a conditional batch is appended only at its offset',

@@ -62,6 +62,6 @@ export const tieringMutations = {
   ),
   restoresOldManifest: inTiering(
     'a restore ignores the uploads since the last metadata backup',
-    plan('isNewer ? manifest?.log : known', 'known'),
+    plan('isNewer ? manifest?.log : recorded', 'recorded'),
   ),
 } as const satisfies Record<string, Mutation>

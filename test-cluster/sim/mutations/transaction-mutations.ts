@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
 const decisions = at('coordinator/src/transaction/decisions.ts')
-const activeId = at('coordinator/src/transaction/active-id.ts')
+const activeId = at('coordinator/src/transaction/transaction-state-machine.ts')
 const completion = at('coordinator/src/transaction/completion.ts')
 const records = at('coordinator/src/transaction/records.ts')
 const loader = at('coordinator/src/shard/loader.ts')
@@ -40,8 +40,8 @@ export const transactionMutations = {
     rule: 'markers are sent for a decision that is not below the high watermark yet',
     edits: [
       activeId(
-        'let wasStalled = false',
-        'let wasStalled = false\n    if (last !== null && last !== before && isPrepared(last)) this.#enter(last, 0)',
+        'let hasTimedOut = false',
+        'let hasTimedOut = false\n    if (last !== null && last !== before && isPrepared(last)) this.#enter(last, 0)',
       ),
     ],
   },
@@ -89,8 +89,8 @@ export const transactionMutations = {
     rule: 'pending markers are lost on re-election, so the transaction never completes (KAFKA-16352)',
     edits: [
       activeId(
-        'resume(found: Transaction): void {',
-        'resume(found: Transaction): void {\n    queueMicrotask(() => this.#completion?.stop())',
+        'resume(loaded: Transaction): void {',
+        'resume(loaded: Transaction): void {\n    queueMicrotask(() => this.#completion?.stop())',
       ),
     ],
   },
@@ -107,7 +107,7 @@ export const transactionMutations = {
   epochsRunOut: {
     row: 'KAFKA-20090',
     rule: 'ending a transaction at epoch 32766 does not rotate the producer id',
-    edits: [decisions('decided.producerEpoch < clientEpochMax ? -1 : spareProducerId', '-1')],
+    edits: [decisions('prepared.producerEpoch < clientEpochMax ? -1 : spareProducerId', '-1')],
   },
   lastEpochNotStored: {
     row: 'KAFKA-20357',
@@ -202,7 +202,7 @@ export const transactionMutations = {
   waitsForDeletedTopic: {
     row: 'KAFKA-5202',
     rule: 'a transaction waits forever for the marker of a deleted topic',
-    edits: [sender('this.#settle(delivery, { errorCode: errorCodes.NONE })', '{}')],
+    edits: [sender('this.#complete(delivery, { errorCode: errorCodes.NONE })', '{}')],
   },
   B28: {
     row: 'B28',
@@ -229,7 +229,7 @@ export const transactionMutations = {
     rule: 'adding a partition of a deleted topic returns a retriable error forever',
     edits: [
       at('broker/src/api/24-add-partitions-to-txn.ts')(
-        'problems[at] ?? errorCodes.OPERATION_NOT_ATTEMPTED',
+        'problems[index] ?? errorCodes.OPERATION_NOT_ATTEMPTED',
         'errorCodes.CONCURRENT_TRANSACTIONS',
       ),
     ],
@@ -240,8 +240,8 @@ export const transactionMutations = {
     rule: 'a partition opens a transaction before the coordinator has stored that (Redpanda)',
     edits: [
       activeId(
-        'if (round.mustWrite || start !== stored) {',
-        "if (round.mustWrite || start !== stored) {\n      if (round.next?.state === 'Ongoing') this.#respond({ diagnostics: [], responses: round.responses.splice(0) })",
+        'if (requestBatch.mustWrite || start !== stored) {',
+        "if (requestBatch.mustWrite || start !== stored) {\n      if (requestBatch.next?.state === 'Ongoing') this.#respond({ diagnostics: [], responses: round.responses.splice(0) })",
       ),
     ],
   },
@@ -324,8 +324,8 @@ export const transactionMutations = {
     rule: 'a new producer gets the epoch of the one that it replaces',
     edits: [
       decisions(
-        'grant(producerId, producerEpoch + 1, -1)',
-        'grant(producerId, producerEpoch + (isNewProducer ? 0 : 1), -1)',
+        'issueEpoch(producerId, producerEpoch + 1, -1)',
+        'issueEpoch(producerId, producerEpoch + (isNewProducer ? 0 : 1), -1)',
       ),
     ],
   },
@@ -347,7 +347,7 @@ export const transactionMutations = {
   abortsStayLocal: {
     row: null,
     rule: 'uploaded chunks omit their aborted transactions (Redpanda 5381)',
-    edits: [at('tiering/src/upload/segment-upload.ts')('await readAborted(log, from, to)', '[]')],
+    edits: [at('tiering/src/upload/segment-upload.ts')('await readAbortedTransactions(log, from, to)', '[]')],
     focus: 'tiering',
   },
 } as const satisfies Record<string, Mutation>

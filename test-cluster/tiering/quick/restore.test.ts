@@ -30,7 +30,7 @@ async function start(directory: string, nodes: number) {
     await expect.poll(reach, patiently).toBe(jobsEndOffset)
     await expect
       .poll(
-        () => Math.max(...brokers().map(each => each.replicas.tier.backups.recoveryPointAgeMs())),
+        () => Math.max(...brokers().map(each => each.replicas.tiering.backups.recoveryPointAgeMs())),
         patiently,
       )
       .toBe(0)
@@ -71,7 +71,7 @@ test(
     // This starts a group coordinator on an empty offsets topic, which the restore must replace.
     await second.attempt('groups describe audit')
     const restoring = second.attempt('restore')
-    const problem = () => second.brokers()[0].replicas.tier?.restores.progress().problem
+    const problem = () => second.brokers()[0].replicas.tiering?.restores.progress().problem
     await expect.poll(problem, patiently).toMatch(/fails its checksum/)
     const roles = second
       .brokers()

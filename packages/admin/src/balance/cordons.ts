@@ -11,7 +11,7 @@ import { requireSuccess } from '../client.ts'
 import { alterBrokerConfigs, brokerResource, configSources, describeConfigs } from '../configs.ts'
 import type { BrokerLayout } from './layout.ts'
 
-const cordonKey = 'cordoned.log.dirs'
+const cordonedLogDirsKey = 'cordoned.log.dirs'
 const appendOperation = 2
 const rejectionCodes: readonly number[] = [errorCodes.INVALID_REQUEST, errorCodes.INVALID_CONFIG]
 
@@ -21,7 +21,7 @@ const rejectionCodes: readonly number[] = [errorCodes.INVALID_REQUEST, errorCode
  */
 async function readCordon(client: ClusterClient, id: number) {
   const results = await describeConfigs(await client.broker(id), [brokerResource(`${id}`)], {
-    keys: [cordonKey],
+    keys: [cordonedLogDirsKey],
     includeSynonyms: true,
   })
   for (const result of results) requireSuccess(result)
@@ -43,7 +43,7 @@ export async function writeCordon(
   ids: readonly number[],
   entries: readonly string[] | null,
 ): Promise<string | null> {
-  const responses = await alterBrokerConfigs(client, ids, [[cordonKey, entries?.join(',') ?? null]])
+  const responses = await alterBrokerConfigs(client, ids, [[cordonedLogDirsKey, entries?.join(',') ?? null]])
   for (const each of responses) if (!rejectionCodes.includes(each.errorCode)) requireSuccess(each)
   const rejected = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   return rejected === undefined
@@ -95,7 +95,7 @@ export async function uncordonBroker(
  * the value already lists paths.
  */
 async function mayHavePathCordon(client: ClusterClient, id: number): Promise<boolean> {
-  const configs = [{ name: cordonKey, value: '*', configOperation: appendOperation }]
+  const configs = [{ name: cordonedLogDirsKey, value: '*', configOperation: appendOperation }]
   const { responses } = await client.request(apis.incrementalAlterConfigs, {
     resources: [{ ...brokerResource(`${id}`), configs }],
     validateOnly: true,

@@ -2,13 +2,13 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
-import { permittedTopics } from '../client.ts'
+import { fetchAuthorizedTopics } from '../client.ts'
 import { registeredBrokers } from '../every-node.ts'
 import { acceptsReplicas, describeLogDirs, isOnline, type LogDir } from '../log-dirs.ts'
 import { listReassignments, originalReplicas, targetReplicas } from '../reassignments.ts'
-import { addedReplicas, type PlanInput, type PlannedMove, type Target } from './planner.ts'
+import { addedReplicas, type PlanInput, type PlannedMove, type TargetBroker } from './planner.ts'
 
-export interface BrokerLayout extends Target {
+export interface BrokerLayout extends TargetBroker {
   readonly isUp: boolean
   readonly isCordoned: boolean
   /** Empty if the broker is down. */
@@ -59,7 +59,7 @@ export async function readLayout(client: ClusterClient): Promise<Layout> {
   const hiddenTopics = new Set(
     storedReplicas.map(({ topic }) => topic).filter(topic => !visibleTopics.has(topic)),
   )
-  if (hiddenTopics.size > 0) await permittedTopics(client, [...hiddenTopics])
+  if (hiddenTopics.size > 0) await fetchAuthorizedTopics(client, [...hiddenTopics])
   const racks = new Map(registered.map(({ nodeId, rack }) => [nodeId, rack]))
   const ids = new Set([
     ...racks.keys(),
@@ -141,7 +141,7 @@ export async function readPartitions(
   // List reassignments before fetching metadata. In the other order, a reassignment that completes
   // between the two responses would appear to have kept its old replicas.
   const reassignments = await listReassignments(client, null)
-  return (await permittedTopics(client, names)).flatMap(({ name, partitions }) =>
+  return (await fetchAuthorizedTopics(client, names)).flatMap(({ name, partitions }) =>
     partitions.map(({ partitionIndex: partition, replicaNodes, offlineReplicas, leaderId }) => {
       const topic = name ?? ''
       const key = partitionName(topic, partition)

@@ -11,7 +11,7 @@ export interface Item {
   readonly rank: number
 }
 
-export interface Load<T> {
+export interface BrokerLoad<T> {
   readonly id: number
   bytes: number
   /** Sorted by rank. */
@@ -59,8 +59,8 @@ const stride = 1_000_003
  * is transferred only if that lowers the sum by more than the cost of copying its bytes. This
  * guarantees termination, and a second run finds nothing to transfer.
  */
-export class Loads<T extends Item> {
-  readonly #loads: ReadonlyMap<number, Load<T>>
+export class BrokerLoads<T extends Item> {
+  readonly #loads: ReadonlyMap<number, BrokerLoad<T>>
   readonly #toleranceBytes: number
   /** The weight of one item, in bytes. */
   readonly #itemBytes: number
@@ -90,7 +90,7 @@ export class Loads<T extends Item> {
 
   /** Scores how much imbalance the item would add on this broker. Only useful for comparisons. */
   placementCost(id: number, item: T): number {
-    const load = this.#loads.get(id) as Load<T>
+    const load = this.#loads.get(id) as BrokerLoad<T>
     const topicItemCount = load.countByTopic.get(item.topic) ?? 0
     return item.sizeBytes * load.bytes + (load.items.length + topicItemCount) * this.#itemBytes ** 2
   }
@@ -109,7 +109,7 @@ export class Loads<T extends Item> {
     return byteGain + (excessItems - 1 - 1e-9) * this.#itemBytes ** 2
   }
 
-  #transfer(item: T, from: Load<T>, to: Load<T>, rules: TransferRules<T>): void {
+  #transfer(item: T, from: BrokerLoad<T>, to: BrokerLoad<T>, rules: TransferRules<T>): void {
     this.remove(from.id, item)
     this.add(to.id, item)
     rules.transfer(item, from.id, to.id)
@@ -120,7 +120,7 @@ export class Loads<T extends Item> {
    * third broker then accepts one item and passes another on.
    */
   #transferViaThirdBroker(rules: TransferRules<T>): boolean {
-    const transfersFrom = (load: Load<T>): (readonly [T, Load<T>])[] =>
+    const transfersFrom = (load: BrokerLoad<T>): (readonly [T, BrokerLoad<T>])[] =>
       (load.items.length > comparedItemsMax ? [] : load.items).flatMap(item =>
         (rules.candidateBrokers?.(item) ?? []).flatMap(id => {
           const destination = this.#loads.get(id)
@@ -156,14 +156,14 @@ export class Loads<T extends Item> {
   #transferDirectly(rules: TransferRules<T>): boolean {
     const order = [...this.#loads.values()]
     const failed = new Map(order.map(load => [load, new Set([load])]))
-    const weight = ({ bytes, items }: Load<T>): number => bytes + items.length * this.#itemBytes
+    const weight = ({ bytes, items }: BrokerLoad<T>): number => bytes + items.length * this.#itemBytes
     let hasMoved = false
     const transferOne = (): boolean => {
       order.sort((a, b) => weight(b) - weight(a) || a.id - b.id)
       for (const from of order) {
-        const tried = failed.get(from) as Set<Load<T>>
+        const tried = failed.get(from) as Set<BrokerLoad<T>>
         for (let index = order.length - 1; index >= 0 && tried.size < order.length; index--) {
-          const to = order[index] as Load<T>
+          const to = order[index] as BrokerLoad<T>
           const item = tried.has(to) ? null : this.#chooseItem(from, to, rules)
           if (item !== null) {
             this.#transfer(item, from, to, rules)
@@ -182,7 +182,7 @@ export class Loads<T extends Item> {
    * Prefers a free transfer, then one that spreads the item's topic, then the size that best
    * balances both bytes and counts.
    */
-  #chooseItem(from: Load<T>, to: Load<T>, rules: TransferRules<T>): T | null {
+  #chooseItem(from: BrokerLoad<T>, to: BrokerLoad<T>, rules: TransferRules<T>): T | null {
     const excessBytes = from.bytes - to.bytes
     const excessItems = from.items.length - to.items.length
     // The gain is a parabola in the item size, so the items with a positive gain form one range
@@ -215,12 +215,12 @@ export class Loads<T extends Item> {
   }
 }
 
-function updateTotals(load: Load<Item>, { topic, sizeBytes }: Item, sign: 1 | -1): void {
+function updateTotals(load: BrokerLoad<Item>, { topic, sizeBytes }: Item, sign: 1 | -1): void {
   load.bytes += sign * sizeBytes
   load.countByTopic.set(topic, (load.countByTopic.get(topic) ?? 0) + sign)
 }
 
-const indexByRank = ({ items }: Load<Item>, { rank }: Item): number =>
+const indexByRank = ({ items }: BrokerLoad<Item>, { rank }: Item): number =>
   firstWhere(items, each => each.rank >= rank)
 
 /**

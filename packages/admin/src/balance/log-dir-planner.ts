@@ -1,7 +1,7 @@
 /** Plans replica moves between the log directories of one node, without I/O. */
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
-import { sizeText } from '@trimaran/diagnostics/words'
+import { formatSize } from '@trimaran/diagnostics/words'
 import { locateReplicas, type LogDirMove } from '../log-dir-moves.ts'
 import { acceptsReplicas, type LogDir } from '../log-dirs.ts'
 import { availableBytesOf, type BrokerLayout } from './layout.ts'
@@ -119,7 +119,7 @@ export function planLogDirDrain(node: Node, path: string): LogDirMove[] {
       .toSorted((a, b) => loadOf(a, weightOf(replica)) - loadOf(b, weightOf(replica)))
     if (target === undefined) {
       throw new CliError(
-        `${path} cannot be drained: no other log directory of node ${node.id} has space left for ${toPartitionName(replica)} (${sizeText(replica.sizeBytes)}). Free some space, add a directory, or reassign partitions to other nodes.`,
+        `${path} cannot be drained: no other log directory of node ${node.id} has space left for ${toPartitionName(replica)} (${formatSize(replica.sizeBytes)}). Free some space, add a directory, or reassign partitions to other nodes.`,
       )
     }
     transfer(replica, source, target)

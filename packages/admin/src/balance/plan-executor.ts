@@ -111,7 +111,7 @@ export async function cancelMoves(
  * Elects preferred leaders, and returns how many were elected. An out-of-sync preferred leader is
  * left to the controller's automatic leader rebalancing.
  */
-export async function electPreferred(
+export async function electPreferredLeaders(
   client: ClusterClient,
   partitions: readonly PartitionLayout[],
 ): Promise<number> {
@@ -243,7 +243,7 @@ class PlanExecutor {
         )
       }
     }
-    await electPreferred(this.#client, completed)
+    await electPreferredLeaders(this.#client, completed)
     return this.#running.size < moves.length
   }
 

@@ -1,25 +1,25 @@
 /** Plans replica placement and leadership. Pure: the same layout always gives the same plan. */
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { CliError, count } from '@trimaran/common/tool'
-import { byPartition } from '../partitions.ts'
-import type { Move } from '../reassign-plan.ts'
-import { Loads, type Item } from './loads.ts'
+import { CliError, formatCount } from '@trimaran/common/tool'
+import { comparePartitions } from '../partitions.ts'
+import type { PartitionAssignment } from '../reassign-plan.ts'
+import { BrokerLoads, type Item } from './loads.ts'
 
 /** A broker that can receive replicas. */
-export interface Target {
+export interface TargetBroker {
   readonly id: number
   readonly rack: string | null
   /** Free space available for new replicas. If it is negative, the broker accepts no replicas. */
   readonly availableBytes: number
 }
 
-export interface SizedPartition extends Move {
+export interface SizedPartition extends PartitionAssignment {
   readonly sizeBytes: number
 }
 
 export interface PlanInput {
   readonly partitions: readonly SizedPartition[]
-  readonly targets: readonly Target[]
+  readonly targets: readonly TargetBroker[]
   /**
    * The racks of the other brokers. Their replicas stay where they are, unless the broker is
    * drained.
@@ -78,11 +78,11 @@ class Plan {
    * because that replica may be deleted only after the new ones have been copied.
    */
   readonly #freeBytes: Map<number, number>
-  readonly #loads: Loads<PlanEntry>
+  readonly #loads: BrokerLoads<PlanEntry>
 
   constructor({ partitions, targets, otherRacks }: PlanInput, leaving: readonly number[]) {
     this.#entries = partitions
-      .toSorted((a, b) => a.sizeBytes - b.sizeBytes || byPartition(a, b))
+      .toSorted((a, b) => a.sizeBytes - b.sizeBytes || comparePartitions(a, b))
       .map(({ topic, partition, sizeBytes, replicas }, rank) => ({
         topic,
         partition,
@@ -99,7 +99,7 @@ class Plan {
     this.#loads = this.#buildLoads(({ replicas }) => replicas)
   }
 
-  #buildLoads(brokersOf: (entry: PlanEntry) => readonly number[]): Loads<PlanEntry> {
+  #buildLoads(brokersOf: (entry: PlanEntry) => readonly number[]): BrokerLoads<PlanEntry> {
     const total = { bytes: 0, count: 0 }
     for (const entry of this.#entries) {
       for (const id of brokersOf(entry)) {
@@ -108,7 +108,7 @@ class Plan {
         total.count++
       }
     }
-    const loads = new Loads<PlanEntry>(this.#targets, total)
+    const loads = new BrokerLoads<PlanEntry>(this.#targets, total)
     for (const entry of this.#entries) for (const id of brokersOf(entry)) loads.add(id, entry)
     return loads
   }
@@ -129,14 +129,14 @@ class Plan {
     const full = this.#targets.filter(id => !entry.replicas.includes(id))
     if (full.length > 0) {
       throw new CliError(
-        `There is not enough free space for ${name} (${count(entry.sizeBytes, 'byte')}) on node ${full.join(' or ')}. Delete records, expand the volumes, or add a node.`,
+        `There is not enough free space for ${name} (${formatCount(entry.sizeBytes, 'byte')}) on node ${full.join(' or ')}. Delete records, expand the volumes, or add a node.`,
       )
     }
     if (this.#targets.length === 0)
       throw new CliError(`No other node can host ${name}: all of them are down or cordoned.`)
     if (!mayReduceReplicationFactor) {
       throw new CliError(
-        `${name} has ${entry.from.length} replicas, but only ${count(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --reduce-replication-factor.`,
+        `${name} has ${entry.from.length} replicas, but only ${formatCount(this.#targets.length, 'node')} can host them. Add a node first, or reduce the replication factor with --reduce-replication-factor.`,
       )
     }
     entry.replicas.splice(entry.replicas.indexOf(from), 1)
@@ -192,7 +192,7 @@ class Plan {
     return this.#entries
       .filter(({ from, replicas }) => from.join() !== replicas.join())
       .map(({ rank: _, ...move }) => move)
-      .toSorted(byPartition)
+      .toSorted(comparePartitions)
   }
 
   /**

@@ -1,8 +1,8 @@
 /** The steps of decommissioning nodes. Each step is idempotent. */
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { shellWord } from '@trimaran/common'
-import { CliError, count } from '@trimaran/common/tool'
+import { shellQuote } from '@trimaran/common'
+import { CliError, formatCount } from '@trimaran/common/tool'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { requireSuccess, ResponseError, retryUnlessSuccess } from '../client.ts'
 import { describeQuorum, removeVoter, type QuorumMember } from '../quorum.ts'
@@ -37,7 +37,7 @@ export function planDecommission(
   const [first] = leaderless
   if (first !== undefined) {
     const others =
-      leaderless.length > 1 ? ` (${count(leaderless.length, 'partition')} have none)` : ''
+      leaderless.length > 1 ? ` (${formatCount(leaderless.length, 'partition')} have none)` : ''
     throw new CliError(
       `${toPartitionName(first)} has no leader to copy from${others}, and its only data may be on node ${first.currentReplicas.join(' or ')}. ` +
         'Start that node and repeat this command. To remove it anyway and lose the records stored only there, first run:' +
@@ -70,7 +70,7 @@ function uncleanElectionCommands(
   { brokers }: Layout,
   leaving: readonly number[],
 ): string[] {
-  const name = `${shellWord(topic)} --partition ${partition}`
+  const name = `${shellQuote(topic)} --partition ${partition}`
   const elect = `trimaran elect --type unclean --topic ${name}`
   const live = brokers.filter(({ isUp }) => isUp)
   if (live.some(({ id }) => replicas.includes(id))) return [elect]
@@ -118,7 +118,7 @@ export async function removeVoters(
  * Unregisters stopped brokers. Throws if a broker has been assigned a partition since it was
  * drained.
  */
-export async function unregister(client: ClusterClient, ids: readonly number[]): Promise<void> {
+export async function unregisterBrokers(client: ClusterClient, ids: readonly number[]): Promise<void> {
   const { partitions } = await readLayout(client)
   const newlyAssigned = partitions.find(({ currentReplicas }) =>
     currentReplicas.some(id => ids.includes(id)),

@@ -24,7 +24,7 @@
  *   verifies the partition, or adds it from v12 on (KIP-890). Later produce requests on the
  *   connection queue behind it.
  */
-import { free, type TopicId } from '@trimaran/common'
+import { freeBuffer, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkTopicId, authorizeEach, type AccessResult } from '../access/rules.ts'
@@ -166,7 +166,7 @@ function append(
 
 function freeRecords({ topicData }: Request): void {
   for (const { partitionData } of topicData) {
-    for (const { records } of partitionData) if (records !== null) free(records)
+    for (const { records } of partitionData) if (records !== null) freeBuffer(records)
   }
 }
 

@@ -125,7 +125,7 @@ export const fetch = handler({
       allowsRegions: connection.acceptsFileRegions === true,
       partitions: plan.reads,
     }
-    const tiering = plan.hasRedirect ? null : context.replicas.tier
+    const tiering = plan.hasRedirect ? null : context.replicas.tiering
     let results = await context.replicas.reads.fetch(
       tiering?.fetches.extendWait(fetchRequest) ?? fetchRequest,
       connection,
@@ -133,7 +133,7 @@ export const fetch = handler({
     // A leader lease is required under fast failure detection, which can replace this leader before
     // it notices.
     if (
-      context.lease.isRequired &&
+      context.leaderLease.isRequired &&
       plan.reads.some((read, index) => isBeyondLog(read, results[index]))
     )
       results = await suppressStaleOutOfRange(plan, results, context)
@@ -203,7 +203,7 @@ function planReads(request: Request, context: HandlerContext): FetchPlan {
   const { apiVersion } = context.header
   const replicaId = replicaIdOf(request, context)
   const reads: FetchPartition[] = []
-  const rack = context.config.readsByRack && apiVersion >= 11 ? request.rackId : ''
+  const rack = context.config.usesRackAwareSelector && apiVersion >= 11 ? request.rackId : ''
   let hasRedirect = false
   let batchBytesMax = 0
   const topics = request.topics.map(topicRequest => {

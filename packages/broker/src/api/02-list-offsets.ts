@@ -16,13 +16,13 @@
  * −5 and −6 return offset −1 before the first upload. A search in tiered storage returns
  * KAFKA_STORAGE_ERROR if it fails, and REQUEST_TIMED_OUT after the request's timeout (KIP-1075).
  */
-import { Slots } from '@trimaran/common'
+import { Semaphore } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
 import { partitionOf } from '../topics.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
-import { tryRenewLease } from './stale-reads.ts'
+import { tryRenewLeaderLease } from './stale-reads.ts'
 
 type Request = RequestOf<typeof apis.listOffsets>
 type PartitionRequest = Request['topics'][number]['partitions'][number]
@@ -49,19 +49,19 @@ export const listOffsets = handler({
   access: (request, context) => authorizeEachTopic('describe', request, context),
   handle: async (request, context) => {
     // Without a valid lease, this broker may have been replaced as leader without noticing.
-    if (!context.lease.isValid()) await tryRenewLease(context)
+    if (!context.leaderLease.isValid()) await tryRenewLeaderLease(context)
     const duplicates = findDuplicates(
       request.topics.flatMap(({ name, partitions }) =>
         partitions.map(p => `${name}-${p.partitionIndex}`),
       ),
     )
-    const deadlineMs = context.replicas.tier?.lookups.deadlineMs(request.timeoutMs)
+    const deadlineMs = context.replicas.tiering?.lookups.deadlineMs(request.timeoutMs)
     const respond = (name: string, partition: PartitionRequest): Promise<PartitionResponse> =>
       duplicates.has(`${name}-${partition.partitionIndex}`)
         ? Promise.resolve(failed(partition.partitionIndex, errorCodes.INVALID_REQUEST))
         : lookUp(name, partition, request, context, deadlineMs)
     if (deadlineMs !== undefined) {
-      const slots = new Slots(tieredLookupsMax)
+      const slots = new Semaphore(tieredLookupsMax)
       const pending = request.topics.map(async ({ name, partitions }) => ({
         name,
         partitions: await Promise.all(partitions.map(each => slots.run(() => respond(name, each)))),

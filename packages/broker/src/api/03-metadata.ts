@@ -27,7 +27,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
-import { clusterMetadataTopic, clusterView, internalTopics, topicNameProblem } from '../topics.ts'
+import { clusterMetadataTopic, clusterView, internalTopics, topicNameError } from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
@@ -86,7 +86,7 @@ function namesToCreate(request: Request, context: HandlerContext): string[] {
   for (const { name, topicId } of request.topics) {
     if (name === null || topicsByName.has(name) || isUnsupportedIdLookup(name, topicId, context))
       continue
-    if (topicNameProblem(name) === null && name !== clusterMetadataTopic) names.add(name)
+    if (topicNameError(name) === null && name !== clusterMetadataTopic) names.add(name)
   }
   const { caller } = context
   return [...names].filter(
@@ -184,7 +184,7 @@ function missingTopicError(name: string, request: Request, context: HandlerConte
     if (denial !== errorCodes.NONE) return denial
   }
   const isReserved = name === clusterMetadataTopic && mayCreate(request, context)
-  return isReserved || topicNameProblem(name) !== null
+  return isReserved || topicNameError(name) !== null
     ? errorCodes.INVALID_TOPIC_EXCEPTION
     : errorCodes.UNKNOWN_TOPIC_OR_PARTITION
 }
@@ -201,7 +201,7 @@ function describeTopic(
     topicId: topic.id,
     isInternal: internalTopics.has(topic.name),
     partitions: topic.partitions.map(partition =>
-      downgradeForVersion(views.of(topic.id, partition), apiVersion),
+      downgradeForVersion(views.describe(topic.id, partition), apiVersion),
     ),
     topicAuthorizedOperations: operations,
   }

@@ -41,7 +41,7 @@ export const offsetCommit = handler({
       memberId: request.memberId,
       groupInstanceId: request.groupInstanceId,
       retentionTimeMs: request.retentionTimeMs,
-      knowsGroupIdNotFound: apiVersion >= firstVersionWithGroupIdNotFound,
+      supportsMemberEpoch: apiVersion >= firstVersionWithGroupIdNotFound,
       topics: request.topics.map((topic, index) => existingOffsets(topic, topicImages[index])),
     })
     return {

@@ -15,7 +15,7 @@ import { configSources, type ControllerRequests, describeTopicConfigs } from '@t
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { partForwarder } from './forward-change.ts'
+import { createPartForwarder } from './forward-change.ts'
 import { clusterMetadataTopic } from '../topics.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -66,7 +66,7 @@ async function create(
   responses: Map<string, TopicResponse>,
   context: AdminContext,
 ): Promise<void> {
-  const forwardPart = partForwarder(context, 'createTopics', request.timeoutMs)
+  const forwardPart = createPartForwarder(context, 'createTopics', request.timeoutMs)
   const created: string[] = []
   let failure: Failure | null = null
   // Topics of one request are created independently of each other, as in Kafka.
@@ -85,7 +85,7 @@ async function create(
   }
   if (request.validateOnly) return
   logChange(context, 'topics created', created)
-  if (failure === null) await context.propagation.wait()
+  if (failure === null) await context.propagation.waitForAllBrokers()
 }
 
 /**

@@ -11,7 +11,7 @@ import { zeroUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { partForwarder } from './forward-change.ts'
+import { createPartForwarder } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
@@ -102,7 +102,7 @@ async function remove(
   { timeoutMs }: Request,
   context: AdminContext,
 ): Promise<TopicResponse[]> {
-  const forwardPart = partForwarder(context, 'deleteTopics', timeoutMs)
+  const forwardPart = createPartForwarder(context, 'deleteTopics', timeoutMs)
   const responses: TopicResponse[] = []
   const client = context.quota?.mutatingClient(5) ?? null
   let failure: Failure | null = null
@@ -135,7 +135,7 @@ async function remove(
     'topics deleted',
     successfulResults(responses).map(({ name, topicId }) => name ?? topicId ?? ''),
   )
-  if (failure === null) await context.propagation.wait()
+  if (failure === null) await context.propagation.waitForAllBrokers()
   return responses
 }
 

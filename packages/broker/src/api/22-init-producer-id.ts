@@ -11,9 +11,9 @@
  *
  * Not supported: v6, for two-phase commit (KIP-939).
  */
-import { identityError } from '@trimaran/coordinator'
+import { producerIdErrorResponse } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { fencedCodeFor } from './fenced-code.ts'
+import { downgradeProducerFenced } from './fenced-code.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithFenced = 4
@@ -38,7 +38,7 @@ export const initProducerId = handler({
       })
       return {
         ...response,
-        errorCode: fencedCodeFor(header, firstVersionWithFenced, response.errorCode),
+        errorCode: downgradeProducerFenced(header, firstVersionWithFenced, response.errorCode),
       }
     }
     const next = await producerIds.next()
@@ -53,4 +53,4 @@ export const initProducerId = handler({
   errorResponse: (_request, errorCode) => failed(errorCode),
 })
 
-const failed = (errorCode: number) => ({ ...identityError(errorCode) })
+const failed = (errorCode: number) => ({ ...producerIdErrorResponse(errorCode) })

@@ -12,7 +12,7 @@ import type { TransactionPartition } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, type AccessResult } from '../access/rules.ts'
 import { consumerOffsetsTopic, internalTopics, partitionOf } from '../topics.ts'
-import { fencedCodeFor } from './fenced-code.ts'
+import { downgradeProducerFenced } from './fenced-code.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 const firstVersionWithFenced = 2
@@ -79,7 +79,7 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
       each => partitionError(each, context) !== errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
     )
   // The client may have discovered a new topic through a broker with newer metadata.
-  if (!allPartitionsExist()) await context.imageWaiters.until(allPartitionsExist)
+  if (!allPartitionsExist()) await context.imageWaiters.waitUntil(allPartitionsExist)
   const problems = partitions.map(each => partitionError(each, context))
   if (problems.some(problem => problem !== undefined)) {
     return topicResults(topics, index => problems[index] ?? errorCodes.OPERATION_NOT_ATTEMPTED)
@@ -92,7 +92,7 @@ async function add({ topics, ...transaction }: Transaction, context: HandlerCont
     connection,
   })
   return topicResults(topics, index =>
-    fencedCodeFor(
+    downgradeProducerFenced(
       header,
       firstVersionWithFenced,
       must(codes[index], 'missing result for a partition'),

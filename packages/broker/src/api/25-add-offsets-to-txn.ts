@@ -9,7 +9,7 @@
 import { must } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { consumerOffsetsTopic } from '../topics.ts'
-import { fencedCodeFor } from './fenced-code.ts'
+import { downgradeProducerFenced } from './fenced-code.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler } from './handler.ts'
 
@@ -37,7 +37,7 @@ export const addOffsetsToTxn = handler({
     })
     const errorCode = must(codes[0], 'missing result for the partition')
     return {
-      errorCode: fencedCodeFor(context.header, firstVersionWithFenced, errorCode),
+      errorCode: downgradeProducerFenced(context.header, firstVersionWithFenced, errorCode),
     }
   },
   errorResponse: (_request, errorCode) => ({ errorCode }),

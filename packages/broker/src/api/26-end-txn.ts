@@ -6,9 +6,9 @@
  * - The response is sent once the outcome is stored, before the markers are written. As in Kafka, a
  *   read right after a commit may not see the transaction yet.
  */
-import { identityError } from '@trimaran/coordinator'
+import { producerIdErrorResponse } from '@trimaran/coordinator'
 import { apis } from '@trimaran/protocol'
-import { fencedCodeFor } from './fenced-code.ts'
+import { downgradeProducerFenced } from './fenced-code.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithFenced = 2
@@ -28,8 +28,8 @@ export const endTxn = handler({
     })
     return {
       ...response,
-      errorCode: fencedCodeFor(header, firstVersionWithFenced, response.errorCode),
+      errorCode: downgradeProducerFenced(header, firstVersionWithFenced, response.errorCode),
     }
   },
-  errorResponse: (_request, errorCode) => ({ ...identityError(errorCode) }),
+  errorResponse: (_request, errorCode) => ({ ...producerIdErrorResponse(errorCode) }),
 })

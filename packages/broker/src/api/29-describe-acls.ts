@@ -5,7 +5,7 @@
 import { matchesAcl } from '@trimaran/metadata'
 import { apis, errorCodes, type Acl } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { hasAuthorizer, requireFilterCodes } from './acl-requests.ts'
+import { hasAuthorizer, rejectUnknownFilterCodes } from './acl-requests.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 const failed = (errorCode: number, errorMessage: string | null) => ({
@@ -19,7 +19,7 @@ export const describeAcls = handler({
   versions: { min: 1, max: 3 },
   access: requireClusterAccess('describe'),
   handle: (filter, context: AdminContext) => {
-    requireFilterCodes(filter)
+    rejectUnknownFilterCodes(filter)
     if (!hasAuthorizer(context)) {
       return failed(errorCodes.SECURITY_DISABLED, 'No Authorizer is configured on the broker')
     }

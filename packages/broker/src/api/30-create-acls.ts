@@ -6,7 +6,7 @@
 import { canMatchHost, type CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { aclText, hasAuthorizer, requireCodes, securityDisabled } from './acl-requests.ts'
+import { aclText, hasAuthorizer, rejectUnknownCodes, securityDisabled } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -25,7 +25,7 @@ export const createAcls = handler({
       patternType,
     }))
     for (const acl of acls)
-      requireCodes(acl.resourceType, acl.patternType, acl.operation, acl.permissionType)
+      rejectUnknownCodes(acl.resourceType, acl.patternType, acl.operation, acl.permissionType)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)
     const changed = await changeSecurity(context, 'createAcls', { acls })
     if ('failure' in changed) return failed(request, changed.failure)

@@ -5,7 +5,7 @@
 import type { CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { aclText, hasAuthorizer, requireFilterCodes, securityDisabled } from './acl-requests.ts'
+import { aclText, hasAuthorizer, rejectUnknownFilterCodes, securityDisabled } from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'
@@ -19,7 +19,7 @@ export const deleteAcls = handler({
   versions: { min: 1, max: 3 },
   access: requireClusterAccess('alter'),
   handle: async (request, context: AdminContext) => {
-    for (const filter of request.filters) requireFilterCodes(filter)
+    for (const filter of request.filters) rejectUnknownFilterCodes(filter)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)
     const changed = await changeSecurity(context, 'deleteAcls', request)
     if ('failure' in changed) return failed(request, changed.failure)

@@ -16,7 +16,7 @@ import {
 } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
-import { topicNameProblem } from '../topics.ts'
+import { topicNameError } from '../topics.ts'
 import { authorizeConfigResource, resourceTypes } from './alter-configs.ts'
 import { handler, type AdminContext } from './handler.ts'
 
@@ -83,7 +83,7 @@ function lookUpConfigs(
   const image = context.image()
   const { properties } = context.config
   if (resourceType === resourceTypes.topic) {
-    const problem = topicNameProblem(resourceName)
+    const problem = topicNameError(resourceName)
     if (problem !== null) return rejected(errorCodes.INVALID_TOPIC_EXCEPTION, problem)
     if (!image.topicsByName.has(resourceName)) {
       return rejected(

@@ -5,7 +5,7 @@
  * It is never denied, but omits what the caller may not see (`access/visible-events.ts`).
  */
 import type { ClusterEvent } from '@trimaran/common'
-import { serializeEvent, type Stream, streams } from '@trimaran/journal/file-format'
+import { serializeEvent, type JournalStream, journalStreams } from '@trimaran/journal/file-format'
 import { errorCodes, privateApis, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { visibleEvents } from '../access/visible-events.ts'
@@ -13,7 +13,7 @@ import { utf8 } from '../sasl/encodings.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 export interface EventQuery {
-  readonly stream: Stream
+  readonly stream: JournalStream
   readonly sinceMs: number
   readonly untilMs: number
   readonly cursor: string | null
@@ -36,7 +36,7 @@ export const describeEvents = handler({
   versions: { min: 0, max: 0 },
   access: checkedByHandler,
   handle: async (request, context: AdminContext) => {
-    const stream = streams.find(each => each === request.stream)
+    const stream = journalStreams.find(each => each === request.stream)
     if (stream === undefined || !cursorPattern.test(request.cursor ?? 'stored'))
       return failed(request, errorCodes.INVALID_REQUEST)
     const page = await context.readEvents({ ...request, stream })

@@ -59,7 +59,7 @@ export const describeNode = handler({
 })
 
 function visibleNodeDetails(context: AdminContext): Response['node'] {
-  const { replicaProblems = [], ...details } = context.inspection.facts()
+  const { replicaProblems = [], ...details } = context.inspection.nodeDetails()
   const isVisible = (topic: string): boolean => context.caller.isAllowed('describe', 'topic', topic)
   const visible = replicaProblems.filter(({ topic }) => isVisible(topic))
   const hasHiddenTopics =

@@ -70,7 +70,7 @@ async function addPartitions(
       'partitions added',
       expanded.map(({ name, count }) => `${name} to ${count}`),
     )
-    await context.propagation.wait()
+    await context.propagation.waitForAllBrokers()
   }
   return results.map(({ name, errorCode, errorMessage }) => ({ name, errorCode, errorMessage }))
 }

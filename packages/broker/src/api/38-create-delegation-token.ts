@@ -3,7 +3,7 @@
  * and secret key, and the key never leaves the node. Creating a token for another owner requires
  * CREATE_TOKENS on that user (KIP-373).
  */
-import { anonymous, emptyBytes, type Principal, randomUuid } from '@trimaran/common'
+import { anonymousPrincipal, emptyBytes, type Principal, randomUuid } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { respondWith } from '../access/rules.ts'
 import { logChange } from './audit-log.ts'
@@ -79,5 +79,5 @@ export const createDelegationToken = handler({
       hmac,
     }
   },
-  errorResponse: (request, errorCode) => withoutToken(request, anonymous, errorCode),
+  errorResponse: (request, errorCode) => withoutToken(request, anonymousPrincipal, errorCode),
 })

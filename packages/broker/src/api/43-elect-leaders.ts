@@ -53,7 +53,7 @@ export const electLeaders = handler({
       successfulResults(results).map(({ topic, partition }) => `${topic}-${partition}`),
       { electionType: kind },
     )
-    await context.propagation.wait()
+    await context.propagation.waitForAllBrokers()
     const listed =
       partitions === null
         ? results.filter(result => result.errorCode !== errorCodes.ELECTION_NOT_NEEDED)

@@ -12,7 +12,7 @@
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
-import { partForwarder } from './forward-change.ts'
+import { createPartForwarder } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'
@@ -85,7 +85,7 @@ async function reassign(
   context: AdminContext,
 ): Promise<{ responses: PartitionResponse[]; failure: Failure | null }> {
   const { propagation } = context
-  const forwardPart = partForwarder(context, 'alterPartitionReassignments', timeoutMs)
+  const forwardPart = createPartForwarder(context, 'alterPartitionReassignments', timeoutMs)
   const responses: PartitionResponse[] = []
   let failure: Failure | null = null
   for (const partitions of splitByPartitionCount(validReassignments, () => 1)) {
@@ -112,7 +112,7 @@ async function reassign(
         : `${topic}-${partition} to ${replicas.join(',')}`,
     ),
   )
-  if (failure === null) await propagation.wait()
+  if (failure === null) await propagation.waitForAllBrokers()
   return { responses, failure: null }
 }
 

@@ -1,6 +1,6 @@
 /** DescribeClientQuotas v0–1: returns the quotas whose entities match a filter (KIP-546). */
 import {
-  inResponseOrder,
+  sortQuotaComponents,
   toQuotaComponents,
   quotaEntityFields,
   type CallOutcome,
@@ -24,7 +24,7 @@ export const describeClientQuotas = handler({
     const problem = validateFilter(components)
     if (problem !== null) return failed(problem)
     const entries = [...context.image().clientQuotas.values()].flatMap(quota => {
-      const entity = inResponseOrder(toQuotaComponents(quota.entity))
+      const entity = sortQuotaComponents(toQuotaComponents(quota.entity))
       const isMatched = ({ entityType, matchType, match }: Component): boolean =>
         entity.some(
           component =>

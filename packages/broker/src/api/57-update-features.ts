@@ -71,7 +71,7 @@ async function update(
       'features updated',
       updates.map(({ name, level }) => `${name}=${level}`),
     )
-    await context.propagation.wait()
+    await context.propagation.waitForAllBrokers()
   }
   return outcome
 }

@@ -5,7 +5,7 @@
  */
 import { apis, errorCodes } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
-import { partitionOf, topicNameProblem } from '../topics.ts'
+import { partitionOf, topicNameError } from '../topics.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
 
@@ -20,7 +20,7 @@ export const describeProducers = handler({
     const image = context.image()
     const topics = Array.from(requested, ([name, partitions]) => {
       const topic = image.topicsByName.get(name)
-      const errorMessage = topic === undefined ? topicNameProblem(name) : null
+      const errorMessage = topic === undefined ? topicNameError(name) : null
       const missingPartitionError =
         errorMessage === null
           ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION

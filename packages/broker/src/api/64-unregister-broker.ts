@@ -23,7 +23,7 @@ export const unregisterBroker = handler({
     const { errorCode, errorMessage } = forwarded.kind === 'failed' ? forwarded : forwarded.response
     if (errorCode === errorCodes.NONE) {
       logChange(context, 'broker unregistered', [`${brokerId}`])
-      await context.propagation.wait()
+      await context.propagation.waitForAllBrokers()
     }
     return { errorCode, errorMessage }
   },

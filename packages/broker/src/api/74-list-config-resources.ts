@@ -6,7 +6,7 @@
  * Broker logger and client metrics resources are not supported. v0 covers only client metrics, so
  * it always returns an empty list.
  */
-import { groupsWithSettings } from '@trimaran/metadata'
+import { groupIdsWithConfigs } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { resourceTypes } from './alter-configs.ts'
@@ -35,7 +35,7 @@ export const listConfigResources = handler({
     }
     list(resourceTypes.topic, topicsByName.keys())
     list(resourceTypes.broker, brokers.keys())
-    list(resourceTypes.group, groupsWithSettings(context.image()))
+    list(resourceTypes.group, groupIdsWithConfigs(context.image()))
     return { errorCode: errorCodes.NONE, configResources }
   },
   errorResponse: empty,

@@ -16,7 +16,7 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations } from '../access/caller.ts'
 import { failedTopic, PartitionViews } from '../partition-views.ts'
-import { internalTopics, topicNameProblem } from '../topics.ts'
+import { internalTopics, topicNameError } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeTopicPartitions>
@@ -81,7 +81,7 @@ function page(
     const topic = image.topicsByName.get(name)
     if (topic === undefined) {
       const code =
-        topicNameProblem(name) === null
+        topicNameError(name) === null
           ? errorCodes.UNKNOWN_TOPIC_OR_PARTITION
           : errorCodes.INVALID_TOPIC_EXCEPTION
       topics.push(failedTopic(code, name, zeroUuid))
@@ -108,7 +108,7 @@ function describe(
     topicId: topic.id,
     isInternal: internalTopics.has(topic.name),
     partitions: partitions.map(partition => ({
-      ...views.of(topic.id, partition),
+      ...views.describe(topic.id, partition),
       eligibleLeaderReplicas: partition.elr ?? [],
       lastKnownElr: partition.lastKnownElr ?? [],
     })),

@@ -12,7 +12,7 @@
  * - Nothing is acquired with `isRenewAck` (v2, KIP-1222), or with epoch −1, which closes the
  *   session.
  */
-import { ByPartition } from '@trimaran/common'
+import { TopicPartitionMap } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type { PartitionName } from '../replication/types.ts'
 import {
@@ -21,7 +21,7 @@ import {
   type ShareFetchLimits,
 } from '../share/share-fetch.ts'
 import { closingEpoch, openingEpoch } from '../share/share-leader.ts'
-import { noState, errorResult } from '../share/share-partition.ts'
+import { uninitializedResult, errorResult } from '../share/share-partition.ts'
 import type { SessionPartition, ShareSession } from '../share/share-session.ts'
 import { type ShareResult, success } from '../share/window.ts'
 import { topicConfig } from '../topic-configs.ts'
@@ -41,7 +41,7 @@ import {
   missingMemberResponse,
   partitionError,
 } from './share-requests.ts'
-import { tryRenewLease } from './stale-reads.ts'
+import { tryRenewLeaderLease } from './stale-reads.ts'
 
 type Request = RequestOf<typeof apis.shareFetch>
 type Response = ResponseOf<typeof apis.shareFetch>
@@ -86,7 +86,7 @@ export const shareFetch = handler({
     session.leaveForgottenPartitions()
     const [acknowledged] = await Promise.all([pendingAcks, joining])
     // Without a valid lease, this broker may have been replaced as leader without noticing.
-    if (!context.lease.isValid()) await tryRenewLease(context)
+    if (!context.leaderLease.isValid()) await tryRenewLeaderLease(context)
     // The session may have closed, or a newer request may have superseded this one.
     const fetched =
       session.generation === generation ? await fetch(request, session, plan, context) : []
@@ -155,7 +155,7 @@ function planFetch(
     const errorCode = partitionError(each, context)
     if (errorCode !== errorCodes.NONE)
       rejected.push(partitionResult(each, deliveryWithoutRecords(errorResult(errorCode))))
-    else if (groupId === '') rejected.push(partitionResult(each, deliveryWithoutRecords(noState)))
+    else if (groupId === '') rejected.push(partitionResult(each, deliveryWithoutRecords(uninitializedResult)))
     else fetchable.push(each)
     hasLeaderChanged ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }
@@ -224,7 +224,7 @@ function buildResponse(
   context: HandlerContext,
 ): Response {
   const image = context.image()
-  const results = new ByPartition<PartitionResult>()
+  const results = new TopicPartitionMap<PartitionResult>()
   for (const each of fetched) {
     results.set(each.topicId, each.partition, each)
     countFetched(image.topicsById.get(each.topicId)?.name ?? null, each.delivery, context)

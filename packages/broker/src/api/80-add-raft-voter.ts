@@ -5,7 +5,7 @@
  *
  * Only one listener is used: the one named CONTROLLER, or else the first.
  */
-import { pause } from '@trimaran/common'
+import { sleepFor } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
@@ -66,7 +66,7 @@ async function addOnceReady(
       forwarded.kind === 'responded' &&
       forwarded.response.errorCode === errorCodes.REQUEST_TIMED_OUT
     if (!isNotReady || clock.monotonicMs() + retryIntervalMs > deadlineMs) return forwarded
-    await pause(clock, retryIntervalMs)
+    await sleepFor(clock, retryIntervalMs)
   }
 }
 

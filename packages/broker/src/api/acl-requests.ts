@@ -22,13 +22,13 @@ export const securityDisabled: CallOutcome = {
 }
 
 /** Kafka treats a request with code 0 (UNKNOWN) as malformed. */
-export function requireCodes(...codes: readonly number[]): void {
+export function rejectUnknownCodes(...codes: readonly number[]): void {
   if (codes.includes(0))
     throw new CloseConnection('an ACL or ACL filter has a field with the value UNKNOWN')
 }
 
-export const requireFilterCodes = (filter: AclFilter): void =>
-  requireCodes(
+export const rejectUnknownFilterCodes = (filter: AclFilter): void =>
+  rejectUnknownCodes(
     filter.resourceTypeFilter,
     filter.patternTypeFilter,
     filter.operation,

@@ -156,7 +156,7 @@ async function send(
     if (errorCode !== errorCodes.NONE || validateOnly || resource === undefined) continue
     logConfigChange(context, before, resource)
   }
-  if (forwarded.kind === 'responded' && !validateOnly) await context.propagation.wait()
+  if (forwarded.kind === 'responded' && !validateOnly) await context.propagation.waitForAllBrokers()
   return outcomes.map(({ errorCode, errorMessage, resourceType, resourceName }) => ({
     errorCode,
     errorMessage,

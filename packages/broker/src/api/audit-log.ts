@@ -1,4 +1,4 @@
-import { anonymous } from '@trimaran/common'
+import { anonymousPrincipal } from '@trimaran/common'
 import { configDefOf, configKey, type ControllerRequests, type Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { AdminContext } from './handler.ts'
@@ -21,7 +21,7 @@ export function logChange(
     names: names.slice(0, namesMax),
     ...(names.length > namesMax ? { count: names.length } : {}),
     ...fields,
-    ...(connection.principal === anonymous ? {} : { principal: connection.principal }),
+    ...(connection.principal === anonymousPrincipal ? {} : { principal: connection.principal }),
     clientId: header.clientId,
     client: connection.remoteAddress,
   })

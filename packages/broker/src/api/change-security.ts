@@ -1,4 +1,4 @@
-import { securityFormatVersion, securityNotInFormat } from '@trimaran/metadata'
+import { securityFormatVersion, securityUnsupportedMessage } from '@trimaran/metadata'
 import type { ControllerRequests, CallOutcome, SecurityCall } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { awaitFormatVersion } from './cluster-format.ts'
@@ -22,7 +22,7 @@ export async function changeSecurity<K extends SecurityCall>(
   const isFormatSupported = context.image().formatVersion >= securityFormatVersion
   if (!isFormatSupported && !(await awaitFormatVersion(context, securityFormatVersion))) {
     return {
-      failure: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: securityNotInFormat },
+      failure: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: securityUnsupportedMessage },
     }
   }
   const forwarded = await forwardChange(context, kind, request, context.config.requestTimeoutMs)
@@ -30,6 +30,6 @@ export async function changeSecurity<K extends SecurityCall>(
     forwarded.kind === 'failed' ? forwarded : forwarded.response
   if (forwarded.kind === 'failed' || errorCode !== errorCodes.NONE)
     return { failure: { errorCode, errorMessage } }
-  await context.propagation.wait()
+  await context.propagation.waitForAllBrokers()
   return { response: forwarded.response }
 }

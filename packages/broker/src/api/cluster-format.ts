@@ -7,6 +7,6 @@ import type { AdminContext } from './handler.ts'
  * be upgrading its format version.
  */
 export async function awaitFormatVersion(context: AdminContext, version: number): Promise<boolean> {
-  await context.imageWaiters.until(({ formatVersion }) => formatVersion >= version)
+  await context.imageWaiters.waitUntil(({ formatVersion }) => formatVersion >= version)
   return context.image().formatVersion >= version
 }

@@ -6,7 +6,7 @@ import {
   featureLevelOf,
   groupsFormatVersion,
   type Image,
-  type SwitchedFeature,
+  type ToggleableFeature,
   untilAllAreUpgraded,
 } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
@@ -25,7 +25,7 @@ const shareApis = [
 
 function featureDisabledReason(
   image: Image,
-  feature: SwitchedFeature,
+  feature: ToggleableFeature,
   subject: string,
 ): string | null {
   if (featureLevelOf(image, feature) > 0) return null

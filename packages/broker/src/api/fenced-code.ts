@@ -5,7 +5,7 @@ import type { RequestHeader } from './handler.ts'
  * Clients before KIP-588 do not know PRODUCER_FENCED, and expect INVALID_PRODUCER_EPOCH in its
  * place.
  */
-export const fencedCodeFor = (
+export const downgradeProducerFenced = (
   { apiVersion }: RequestHeader,
   firstVersionWithFenced: number,
   errorCode: number,

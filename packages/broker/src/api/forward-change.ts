@@ -1,4 +1,4 @@
-import { anonymous } from '@trimaran/common'
+import { anonymousPrincipal } from '@trimaran/common'
 import type { ChangeOrigin, ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { forward, type Forwarded } from '../forward.ts'
@@ -15,7 +15,7 @@ export const buildChangeOrigin = (
   { connection, header }: RequestOrigin,
   isImplicit = false,
 ): ChangeOrigin => ({
-  principal: connection.principal ?? anonymous,
+  principal: connection.principal ?? anonymousPrincipal,
   clientId: (header.clientId ?? '').slice(0, clientIdLengthMax).toWellFormed(),
   host: connection.remoteAddress,
   isImplicit,
@@ -42,7 +42,7 @@ export function forwardChange<K extends keyof ControllerRequests>(
  * no time left could still succeed, so later parts fail without being sent once the deadline has
  * passed.
  */
-export function partForwarder<K extends keyof ControllerRequests>(
+export function createPartForwarder<K extends keyof ControllerRequests>(
   context: AdminContext,
   kind: K,
   timeoutMs: number,

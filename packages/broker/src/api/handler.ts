@@ -24,7 +24,7 @@ import type { StallDetector } from '../stalls.ts'
 import type { LeaderLease } from '../leader-lease.ts'
 import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
-import type { Propagation } from '../propagation.ts'
+import type { MetadataPropagation } from '../propagation.ts'
 import type { RequestQuota } from '../quotas/client-quotas.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { ShareLeader } from '../share/share-leader.ts'
@@ -53,7 +53,7 @@ export interface AdminServices {
   /** Waits until this node's metadata image satisfies a condition. */
   readonly imageWaiters: ImageWaiters
   /** Waits until every live broker has applied a metadata change. */
-  readonly propagation: Propagation
+  readonly propagation: MetadataPropagation
   readonly metrics: BrokerMetrics
   /** Reads the node's journal of cluster events. */
   readonly readEvents: ReadEvents
@@ -72,7 +72,7 @@ export interface BrokerServices extends AdminServices {
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
   /** Confirms with the metadata quorum that this broker has not been replaced as a leader. */
-  readonly lease: LeaderLease
+  readonly leaderLease: LeaderLease
   readonly groups: GroupCoordinator
   readonly shareGroups: ShareGroups
   readonly shareState: ShareState

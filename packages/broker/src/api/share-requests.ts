@@ -1,10 +1,10 @@
 /** Helpers shared by ShareFetch and ShareAcknowledge. */
-import { ByPartition, type TopicId } from '@trimaran/common'
+import { TopicPartitionMap, type TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import type { CurrentLeader, PartitionName } from '../replication/types.ts'
 import { type AcknowledgementBatch, parseAcknowledgements } from '../share/acknowledgements.ts'
 import type { SessionRequest } from '../share/share-leader.ts'
-import { noLocks, errorResult } from '../share/share-partition.ts'
+import { notLoadedResult, errorResult } from '../share/share-partition.ts'
 import type { ShareSession } from '../share/share-session.ts'
 import { type ShareResult, success } from '../share/window.ts'
 import { type LeaderHints, partitionOf } from '../topics.ts'
@@ -47,7 +47,7 @@ export interface RequestedPartition extends PartitionName {
 
 /** Lists the request's partitions, merging duplicates. */
 export function requestedPartitions({ topics }: Request): RequestedPartition[] {
-  const requested = new ByPartition<RequestedPartition>()
+  const requested = new TopicPartitionMap<RequestedPartition>()
   for (const { topicId, partitions } of topics) {
     for (const { partitionIndex: partition, acknowledgementBatches } of partitions) {
       const merged = requested.get(topicId, partition) ?? { topicId, partition, batches: [] }
@@ -90,7 +90,7 @@ export function acknowledge(
     if (typeof ranges === 'string')
       return { errorCode: errorCodes.INVALID_REQUEST, errorMessage: ranges }
     if (ranges.length === 0) return success
-    return context.shares.partition(groupId, each)?.acknowledge(memberId, ranges) ?? noLocks
+    return context.shares.partition(groupId, each)?.acknowledge(memberId, ranges) ?? notLoadedResult
   }
   return Promise.all(
     requested.map(async each => ({ ...each, outcome: await applyAcknowledgements(each) })),

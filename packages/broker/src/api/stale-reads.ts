@@ -6,7 +6,7 @@ import type { HandlerContext } from './handler.ts'
 
 /** How long `confirmMetadata` waits. It exceeds the failover time of an unresponsive controller. */
 const confirmationTimeoutMs = 2_500
-/** How long `tryRenewLease` waits: enough to catch up with the metadata after a process pause. */
+/** How long `tryRenewLeaderLease` waits: enough to catch up with the metadata after a process pause. */
 const renewalTimeoutMs = 500
 
 /**
@@ -14,16 +14,16 @@ const renewalTimeoutMs = 500
  * skip or repeat records. Resolves with true once the metadata includes every leader change that
  * preceded the call.
  */
-export const confirmMetadata = ({ lease, clock }: HandlerContext): Promise<boolean> =>
-  lease.whenValid(confirmationTimeoutMs, clock.monotonicMs())
+export const confirmMetadata = ({ leaderLease, clock }: HandlerContext): Promise<boolean> =>
+  leaderLease.whenValid(confirmationTimeoutMs, clock.monotonicMs())
 
 /**
  * Waits briefly for a valid leader lease: a recent confirmation from the metadata quorum that this
  * broker's leaderships are current. The caller continues even without one, so use this for reads
  * where a stale result is better than an error.
  */
-export async function tryRenewLease({ lease }: HandlerContext): Promise<void> {
-  await lease.whenValid(renewalTimeoutMs)
+export async function tryRenewLeaderLease({ leaderLease }: HandlerContext): Promise<void> {
+  await leaderLease.whenValid(renewalTimeoutMs)
 }
 
 /**

@@ -1,5 +1,5 @@
 /** Helpers shared by the four delegation token APIs (KIP-48). */
-import { anonymous, type Principal } from '@trimaran/common'
+import { anonymousPrincipal, type Principal } from '@trimaran/common'
 import { type DelegationToken, Settings } from '@trimaran/metadata'
 import { delegationTokenHmac, errorCodes } from '@trimaran/protocol'
 import { logChange } from './audit-log.ts'
@@ -32,7 +32,7 @@ export function ownerFields(owner: Principal, requester: Principal) {
 }
 
 export const requesterOf = ({ connection }: AdminContext): Principal =>
-  connection.principal ?? anonymous
+  connection.principal ?? anonymousPrincipal
 
 /**
  * Only authenticated clients may send token requests. Token sessions are excluded because a token
@@ -41,7 +41,7 @@ export const requesterOf = ({ connection }: AdminContext): Principal =>
  */
 export const allowsTokenRequests = ({ connection }: AdminContext): boolean =>
   connection.securityProtocol !== 'PLAINTEXT' &&
-  (connection.principal ?? anonymous) !== anonymous &&
+  (connection.principal ?? anonymousPrincipal) !== anonymousPrincipal &&
   connection.isTokenSession !== true &&
   connection.ceiling === undefined
 

@@ -1,9 +1,9 @@
-import { anonymous, TokenBuckets } from '@trimaran/common'
+import { anonymousPrincipal, TokenBuckets } from '@trimaran/common'
 import {
   type Image,
-  type MutatingClient,
-  quotaInForce,
-  type QuotaInForce,
+  type MutationQuotaClient,
+  effectiveQuota,
+  type EffectiveQuota,
   Settings,
 } from '@trimaran/metadata'
 import { apis, type ResponseOf } from '@trimaran/protocol'
@@ -17,7 +17,7 @@ export type QuotaKind = 'produce' | 'fetch' | 'request'
 /**
  * A connection's cached quotas, valid until the quota configs, the user or the client id change.
  */
-interface Client extends Readonly<Record<QuotaKind, QuotaInForce | null>> {
+interface Client extends Readonly<Record<QuotaKind, EffectiveQuota | null>> {
   readonly quotas: Image['clientQuotas']
   readonly principal: ConnectionContext['principal']
   readonly user: string
@@ -64,7 +64,7 @@ export class ClientQuotas {
   }
 
   /** Returns null if no quota applies to the request. */
-  of(connection: ConnectionContext, header: RequestHeader): RequestQuota | null {
+  forRequest(connection: ConnectionContext, header: RequestHeader): RequestQuota | null {
     const image = this.services.image()
     if (image.clientQuotas.size === 0 || exemptApiKeys.has(header.apiKey)) return null
     if (connection.isQuotaExempt === true) return null
@@ -79,7 +79,7 @@ export class ClientQuotas {
    * Returns the quota's token bucket. Callers must not keep it, because a bucket that has refilled
    * completely may be evicted at any time.
    */
-  bucket(kind: QuotaKind, quota: QuotaInForce, nowMs: number): ClientBucket {
+  bucket(kind: QuotaKind, quota: EffectiveQuota, nowMs: number): ClientBucket {
     const perSecond = kind === 'request' ? quota.value * percentMs : quota.value
     const burst = perSecond * this.spanSeconds
     const createBucket = (isShared: boolean): ClientBucket =>
@@ -95,15 +95,15 @@ export class ClientQuotas {
     const quotas = image.clientQuotas
     if (cached?.quotas === quotas && cached.clientId === clientId && cached.principal === principal)
       return cached
-    const names = { user: (principal ?? anonymous).replace(/^User:/, ''), clientId }
+    const names = { user: (principal ?? anonymousPrincipal).replace(/^User:/, ''), clientId }
     const client: Client = {
       quotas,
       principal,
       ...names,
-      produce: quotaInForce(image, 'producer_byte_rate', names),
-      fetch: quotaInForce(image, 'consumer_byte_rate', names),
-      request: quotaInForce(image, 'request_percentage', names),
-      hasMutationQuota: quotaInForce(image, 'controller_mutation_rate', names) !== null,
+      produce: effectiveQuota(image, 'producer_byte_rate', names),
+      fetch: effectiveQuota(image, 'consumer_byte_rate', names),
+      request: effectiveQuota(image, 'request_percentage', names),
+      hasMutationQuota: effectiveQuota(image, 'controller_mutation_rate', names) !== null,
       hasFetched: false,
       mutedUntilMs: -Infinity,
     }
@@ -158,7 +158,7 @@ export class RequestQuota {
    * Identifies the client to the controller, which enforces the mutation quota. Request versions
    * below `strictFromVersion` cannot carry a quota error, so they are only throttled.
    */
-  mutatingClient(strictFromVersion: number): MutatingClient | null {
+  mutatingClient(strictFromVersion: number): MutationQuotaClient | null {
     const { user, clientId, hasMutationQuota } = this.#client
     const isStrict = this.#header.apiVersion >= strictFromVersion
     return hasMutationQuota ? { user, clientId, isStrict } : null

@@ -1,5 +1,5 @@
 import { labelText } from '@trimaran/common/metrics'
-import { itemsText } from '../item-series.ts'
+import { formatPerItemGauges } from '../item-series.ts'
 import type { ClientBucket } from './client-bucket.ts'
 import type { ClientQuotas, QuotaKind } from './client-quotas.ts'
 
@@ -19,7 +19,7 @@ const usages: readonly (readonly [kind: QuotaKind, name: string, help: string, s
 export function quotaMetricsText({ buckets, services }: ClientQuotas): string {
   const nowMs = services.clock.monotonicMs()
   const texts = usages.map(([kind, name, help, scale]) =>
-    itemsText<ClientBucket>(
+    formatPerItemGauges<ClientBucket>(
       [
         {
           name: `kafka_server_${kind}_${name}`,
@@ -30,7 +30,7 @@ export function quotaMetricsText({ buckets, services }: ClientQuotas): string {
           name: `kafka_server_${kind}_throttle_time`,
           help: 'Average throttle time per request, ms',
           value: bucket => bucket.throttleMs,
-          hasSum: false,
+          isSummable: false,
         },
       ],
       newestPerClient(

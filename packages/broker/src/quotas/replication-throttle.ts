@@ -133,7 +133,7 @@ export class ReplicationThrottle {
     this.#timer =
       waitMs === Infinity
         ? null
-        : timers.at(clock.monotonicMs() + waitMs, () => this.#grantToWaiters())
+        : timers.scheduleAt(clock.monotonicMs() + waitMs, () => this.#grantToWaiters())
   }
 
   #grantToWaiters(): void {

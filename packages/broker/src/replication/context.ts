@@ -13,9 +13,9 @@ import type { ControllerChannel } from '../channels.ts'
 import type { LeaderLease } from '../leader-lease.ts'
 import type { ReplicationMetrics } from '../metrics.ts'
 import type { ReplicationThrottle, ThrottleSide } from '../quotas/replication-throttle.ts'
-import type { DueFetches } from './due-fetches.ts'
+import type { ImminentFetches } from './due-fetches.ts'
 import type { FullDisks } from './full-disks.ts'
-import type { PartitionEvents } from './partition-events.ts'
+import type { PartitionEventLogger } from './partition-events.ts'
 import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
 import type { StalledDirs } from './stalled-dirs.ts'
@@ -32,26 +32,26 @@ export interface ReplicationContext {
   /** The replicas on this broker. */
   readonly table: PartitionTable
   /** Tracks which of the local and follower disks are full. */
-  readonly disks: FullDisks
+  readonly fullDisks: FullDisks
   /** The offset ranges that logs lack because their oldest segment files were deleted manually. */
   readonly missingPrefixes: BrokerLogs['missingPrefixes']
   /** The log directories. This and `stalledDirs` are null if the broker has only one. */
   readonly jbod: LogDirs | null
   readonly stalledDirs: StalledDirs | null
   /** Null while neither this broker nor the cluster uses tiered storage. */
-  tier: Tiering | null
+  tiering: Tiering | null
   readonly storageErrors: StorageErrors
   /** Reports whether disk I/O has stopped completing. */
   readonly hungDisk: HungDiskEffects | undefined
   /** The leaders to which this broker is about to send a replica fetch. */
-  readonly dueFetches: DueFetches
+  readonly imminentFetches: ImminentFetches
   readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent
   /** Records a cluster event in the node's journal. */
   readonly emit: EmitEvent
   readonly metrics: ReplicationMetrics
-  readonly events: PartitionEvents
+  readonly partitionLogger: PartitionEventLogger
   readonly controller: ControllerChannel
   /** Confirms with the metadata quorum that this broker has not been replaced as a leader. */
   readonly lease: LeaderLease

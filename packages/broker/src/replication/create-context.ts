@@ -6,13 +6,13 @@ import { ReplicationThrottle } from '../quotas/replication-throttle.ts'
 import type { ReplicationContext } from './context.ts'
 import { FullDisks } from './full-disks.ts'
 import { directoriesOf, jbodOf } from './log-dirs.ts'
-import { PartitionEvents } from './partition-events.ts'
+import { PartitionEventLogger } from './partition-events.ts'
 import { StalledDirs } from './stalled-dirs.ts'
 import { StorageErrors } from './storage-errors.ts'
 import { type TierHooks, Tiering } from './tier/tiering.ts'
 import type { ReplicaManagerOptions } from './types.ts'
 
-type ManagerParts = 'table' | 'dueFetches' | 'takeOffline' | 'isUnreadable' | 'rebuildDiverged'
+type ManagerParts = 'table' | 'imminentFetches' | 'takeOffline' | 'isUnreadable' | 'rebuildDiverged'
 
 export function createContext(
   options: ReplicaManagerOptions,
@@ -31,16 +31,16 @@ export function createContext(
     ...reporting,
     storageErrors,
     hungDisk: options.hungDisk,
-    disks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
+    fullDisks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
     jbod,
-    tier: null,
+    tiering: null,
     stalledDirs: jbod && new StalledDirs(clock, jbod),
     throttles: {
       leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
       follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
     },
     config,
-    events: new PartitionEvents(clock, logEvent),
+    partitionLogger: new PartitionEventLogger(clock, logEvent),
     controller: options.controller,
     lease: options.lease ?? permanentLease,
     brokerEpoch: options.brokerEpoch,
@@ -53,13 +53,13 @@ export function createContext(
  * In the latter case even a broker without a store needs it, to take the uploaded records of its
  * partitions into account.
  */
-export function startTierIfUsed(
+export function startTieringIfUsed(
   context: ReplicationContext,
   { tier }: ReplicaManagerOptions,
   hooks: TierHooks,
 ): void {
-  if (context.tier !== null || tier === undefined) return
+  if (context.tiering !== null || tier === undefined) return
   if (tier.store === undefined && context.table.image.tier === null) return
-  context.tier = new Tiering(context, tier, hooks)
-  context.tier.start()
+  context.tiering = new Tiering(context, tier, hooks)
+  context.tiering.start()
 }

@@ -8,12 +8,12 @@ import type { BrokerId } from '@trimaran/common'
  * peer a fetch request, it holds back its fetch response to that peer until then, so that both go
  * out in one socket write and wake the peer only once.
  */
-export class DueFetches {
+export class ImminentFetches {
   readonly #leaders = new Set<BrokerId>()
-  readonly #onSettled: (leader: BrokerId) => void
+  readonly #onRemoved: (leader: BrokerId) => void
 
-  constructor(onSettled: (leader: BrokerId) => void) {
-    this.#onSettled = onSettled
+  constructor(onRemoved: (leader: BrokerId) => void) {
+    this.#onRemoved = onRemoved
   }
 
   has(leader: BrokerId): boolean {
@@ -21,12 +21,12 @@ export class DueFetches {
   }
 
   /** Records that a fetch to this leader is about to be sent. */
-  announce(leader: BrokerId): void {
+  add(leader: BrokerId): void {
     this.#leaders.add(leader)
   }
 
   /** The fetch was sent, or will not be sent soon. */
-  settle(leader: BrokerId): void {
-    if (this.#leaders.delete(leader)) this.#onSettled(leader)
+  remove(leader: BrokerId): void {
+    if (this.#leaders.delete(leader)) this.#onRemoved(leader)
   }
 }

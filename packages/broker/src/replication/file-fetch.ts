@@ -4,7 +4,7 @@ import {
   type Fetched,
   fetchedBytes,
   type FetchLimits,
-  nothingFetched,
+  emptyFetchResult,
   type PartitionLog,
   type ReadLimits,
 } from '@trimaran/log'
@@ -77,9 +77,9 @@ export class FileFetch {
       const region = available.minOneBatch
         ? fetched.region
         : fetched.region.prefix(available.maxBytes)
-      return region === null ? nothingFetched(this.#limits) : { ...fetched, region }
+      return region === null ? emptyFetchResult(this.#limits) : { ...fetched, region }
     }
     const records = batchesWithin(fetched.records, available)
-    return records.length === 0 ? nothingFetched(this.#limits) : { ...fetched, records }
+    return records.length === 0 ? emptyFetchResult(this.#limits) : { ...fetched, records }
   }
 }

@@ -22,7 +22,7 @@ export class Flusher {
   request(partition: Partition): void {
     if (partition.isFlushing || partition.failure) return
     const { log } = partition
-    const { unwritten: pendingWrite, logDirectory } = log
+    const { pendingWrite, logDirectory } = log
     partition.isFlushing = true
     const isWriteEnough = pendingWrite !== null && !partition.fsyncsBeforeAck
     // Wait for the pending write too, because `flush` does not cover the creation of the first
@@ -33,7 +33,7 @@ export class Flusher {
         // The log was deleted meanwhile, so its recovery point will never reach its end.
         if (log.isClosed) return
         const isBehind = partition.fsyncsBeforeAck && log.recoveryPoint < log.logEndOffset
-        if (isBehind || log.unwritten !== null) this.request(partition)
+        if (isBehind || log.pendingWrite !== null) this.request(partition)
         this.#onWrittenOrSynced(partition, pendingWrite !== null)
       },
       (error: unknown) => {

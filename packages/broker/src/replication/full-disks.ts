@@ -17,7 +17,7 @@ interface DiskFullError {
 type FollowerDisks = Pick<ReplicaFetchRequest, 'diskState' | 'fullLogDirs'>
 
 /** This broker's log directories. `logs` is null while a directory is offline. */
-type LocalDirectories = readonly { readonly logs: { readonly room: DiskCapacity } | null }[]
+type LocalDirectories = readonly { readonly logs: { readonly diskCapacity: DiskCapacity } | null }[]
 
 const noLogDirs: FollowerDisks['fullLogDirs'] = []
 
@@ -45,12 +45,12 @@ export class FullDisks {
   }
 
   get isAnyLocalFull(): boolean {
-    for (const { logs } of this.#local) if (logs && logs.room.state !== 'hasRoom') return true
+    for (const { logs } of this.#local) if (logs && logs.diskCapacity.state !== 'hasRoom') return true
     return false
   }
 
   get isAnyLocalLow(): boolean {
-    return this.#local.some(({ logs }) => logs?.room.isLow)
+    return this.#local.some(({ logs }) => logs?.diskCapacity.isLow)
   }
 
   /**
@@ -60,8 +60,8 @@ export class FullDisks {
   get localState(): DiskState {
     let state: DiskState = 'exhausted'
     for (const { logs } of this.#local) {
-      if (logs?.room.state === 'hasRoom') return 'hasRoom'
-      if (logs?.room.state === 'full') state = 'full'
+      if (logs?.diskCapacity.state === 'hasRoom') return 'hasRoom'
+      if (logs?.diskCapacity.state === 'full') state = 'full'
     }
     return state
   }
@@ -70,12 +70,12 @@ export class FullDisks {
     if (!this.isAnyLocalFull) return noLogDirs
     const { localState } = this
     return this.#local.flatMap(({ logs }, index) =>
-      logs === null || logs.room.state === localState ? [] : { index, state: logs.room.state },
+      logs === null || logs.diskCapacity.state === localState ? [] : { index, state: logs.diskCapacity.state },
     )
   }
 
   onLocalChange(listener: () => void): void {
-    for (const { logs } of this.#local) logs?.room.onStateChange?.(listener)
+    for (const { logs } of this.#local) logs?.diskCapacity.onStateChange?.(listener)
   }
 
   onFetch({ replicaId, diskState, fullLogDirs = noLogDirs }: ReplicaFetchRequest): void {
@@ -83,11 +83,11 @@ export class FullDisks {
     else this.#followers.set(replicaId, { diskState, fullLogDirs })
   }
 
-  #stateOf(brokerId: BrokerId, { log, positions }: Partition): DiskState {
-    if (brokerId === this.#brokerId) return log.room.state
+  #stateOf(brokerId: BrokerId, { log, followerPositions }: Partition): DiskState {
+    if (brokerId === this.#brokerId) return log.diskCapacity.state
     const disks = this.#followers.get(brokerId)
     if (disks === undefined) return 'hasRoom'
-    const position = positions.findLast(({ session }) => session.replicaId === brokerId)
+    const position = followerPositions.findLast(({ session }) => session.replicaId === brokerId)
     const logDir = disks.fullLogDirs.find(({ index }) => index === position?.logDirIndex)
     return logDir?.state ?? disks.diskState
   }
@@ -107,7 +107,7 @@ export class FullDisks {
 
   /** Returns null if the leader may append the batch. */
   checkAppend(partition: Partition, { batch, header }: AppendPartition): DiskFullError | null {
-    const isTooLarge = batch.length > partition.log.room.spareBytes('replication')
+    const isTooLarge = batch.length > partition.log.diskCapacity.availableBytesFor('replication')
     if (!isTooLarge && !this.isAnyFull) return null
     const usesReserve = header.isControl || internalTopics.has(partition.topicName)
     const fullBrokerId = [this.#brokerId, ...partition.isr].find(
@@ -125,17 +125,17 @@ export class FullDisks {
         : this.#storageErrors.codeForFullDisk(),
       errorMessage:
         fullBrokerId === this.#brokerId
-          ? partition.log.room.refusal
+          ? partition.log.diskCapacity.rejectionMessage
           : `The disk of node ${fullBrokerId}, a replica, is full.`,
     }
   }
 
   /** True if this broker may append what its leader has sent. */
   mayReplicate(partition: Partition, records: Uint8Array): boolean {
-    const { state } = partition.log.room
+    const { state } = partition.log.diskCapacity
     if (state === 'exhausted') return false
     if (internalTopics.has(partition.topicName)) return true
-    const fits = records.length <= partition.log.room.spareBytes('replication')
+    const fits = records.length <= partition.log.diskCapacity.availableBytesFor('replication')
     if (state === 'hasRoom' && fits) return true
     const { image, effectiveMinIsr } = partition
     const isNeeded = isInIsrOrElr(image, this.#brokerId) || image.isr.length < effectiveMinIsr

@@ -20,7 +20,7 @@ export function connectLogDirs(
   { flusher, needsRepair, refetch, stopServing }: ReplicaHooks,
 ): void {
   logDirs.onFailure(dir =>
-    timers.at(clock.monotonicMs(), () => {
+    timers.scheduleAt(clock.monotonicMs(), () => {
       for (const each of table) if (each.log.logDirectory === dir.path) stopServing(each)
       dir.abandon()
     }),

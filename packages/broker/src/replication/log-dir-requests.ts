@@ -1,4 +1,4 @@
-import { ClusterError, must, partitionKey, within } from '@trimaran/common'
+import { ClusterError, must, partitionKey, waitAtMost } from '@trimaran/common'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
 import { isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
@@ -34,7 +34,7 @@ export class LogDirRequests {
     const { clock, jbod, table, brokerId } = this.#context
     const volumes = await Promise.all(
       directoriesOf(this.#logs).map(async ({ logs }) =>
-        logs === null ? null : within(clock, volumeTimeoutMs, logs.volume()),
+        logs === null ? null : waitAtMost(clock, volumeTimeoutMs, logs.volume()),
       ),
     )
     const byDirectory = Map.groupBy(

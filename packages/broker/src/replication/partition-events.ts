@@ -17,7 +17,7 @@ export const partitionEventsPerIteration = 20
  * Logs per-partition events at info level. If many occur in one event loop iteration, the first few
  * are logged individually and the rest in a summary.
  */
-export class PartitionEvents {
+export class PartitionEventLogger {
   readonly #logEvent: LogEvent
   readonly #endOfIteration: EndOfIterationTask
   readonly #summarized = new Map<string, Map<string, number[]>>()

@@ -1,4 +1,4 @@
-import { ByPartition, type LeaderEpoch, type TopicId } from '@trimaran/common'
+import { TopicPartitionMap, type LeaderEpoch, type TopicId } from '@trimaran/common'
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from './partition.ts'
@@ -9,11 +9,11 @@ import type { CurrentLeader } from './types.ts'
  * different topic.
  */
 export class PartitionTable {
-  readonly #partitions = new ByPartition<Partition>()
+  readonly #partitions = new TopicPartitionMap<Partition>()
   /** Partitions assigned to this broker whose log is corrupt or in an offline directory. */
   readonly corrupt = new Set<string>()
   /** Partitions whose high watermark has moved since the last checkpoint. */
-  readonly checkpointDue = new Set<Partition>()
+  readonly awaitingCheckpoint = new Set<Partition>()
   /** Partitions whose topic sets flush.ms or flush.messages. By default there are none. */
   readonly flushedPeriodically = new Set<Partition>()
   image: Image = emptyImage
@@ -44,7 +44,7 @@ export class PartitionTable {
   remove(partition: Partition): void {
     if (!this.#partitions.delete(partition.topicId, partition.partition)) return
     this.#snapshot = null
-    this.checkpointDue.delete(partition)
+    this.awaitingCheckpoint.delete(partition)
     this.flushedPeriodically.delete(partition)
   }
 

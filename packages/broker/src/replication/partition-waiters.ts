@@ -4,12 +4,12 @@ import type { DeleteRecordsResult, FetchRequest, FetchResult, Requester } from '
 
 /** One partition of a delayed produce, with its index in the request. */
 export interface ProducePart {
-  readonly produce: { settle(index: number, errorCode: number): void }
+  readonly produce: { complete(index: number, errorCode: number): void }
   readonly index: number
 }
 
 /** A delayed consumer fetch: one that waits for data, memory or a disk read. */
-export interface ParkedFetch {
+export interface DelayedFetch {
   readonly request: FetchRequest
   readonly requester: Requester
   /** The waiters of each requested partition. */
@@ -18,7 +18,7 @@ export interface ParkedFetch {
   timer: Timer | null
   unsubscribe: () => void
   /** The fetch must be completed with whatever data is available. */
-  isDue: boolean
+  mustComplete: boolean
   /** Whether a file read is in progress, and whether the fetch was woken during it. */
   reading: 'no' | 'yes' | 'woken'
 }
@@ -26,9 +26,9 @@ export interface ParkedFetch {
 /**
  * A DeleteRecords request that waits until every live replica's log start has reached its offset.
  */
-export interface ParkedDeletion {
+export interface DelayedDeleteRecords {
   readonly offset: Offset
-  readonly settle: (result: DeleteRecordsResult) => void
+  readonly complete: (result: DeleteRecordsResult) => void
 }
 
 /**
@@ -40,10 +40,10 @@ export interface ParkedDeletion {
  * retains no batch.
  */
 export class PartitionWaiters {
-  fetches: Set<ParkedFetch> | null = null
+  fetches: Set<DelayedFetch> | null = null
   /** Change listeners, one for each loaded share partition. */
   watchers: Set<() => void> | null = null
-  deletions: Set<ParkedDeletion> | null = null
+  deletions: Set<DelayedDeleteRecords> | null = null
   #untilCommitted: OffsetWaiters<ProducePart> | null = null
   #untilDurable: OffsetWaiters<ProducePart> | null = null
   #untilReplicated: OffsetWaiters<ProducePart> | null = null
@@ -51,23 +51,23 @@ export class PartitionWaiters {
   #failureCode: number = errorCodes.NONE
 
   /** Delays a produce with acks=all until the high watermark has reached `endOffset`. */
-  parkUntilCommitted(endOffset: Offset, part: ProducePart): void {
+  delayUntilCommitted(endOffset: Offset, part: ProducePart): void {
     this.#untilCommitted ??= this.#newList()
-    this.#untilCommitted.park(endOffset, part)
+    this.#untilCommitted.add(endOffset, part)
   }
 
   /**
    * Delays a produce with acks=0 or 1 until the leader's own disk has everything below `endOffset`.
    */
-  parkUntilDurable(endOffset: Offset, part: ProducePart): void {
+  delayUntilDurable(endOffset: Offset, part: ProducePart): void {
     this.#untilDurable ??= this.#newList()
-    this.#untilDurable.park(endOffset, part)
+    this.#untilDurable.add(endOffset, part)
   }
 
   /** Delays a produce with acks=1 until `LeaderAcks` releases everything below `endOffset`. */
-  parkUntilReplicated(endOffset: Offset, part: ProducePart): void {
+  delayUntilReplicated(endOffset: Offset, part: ProducePart): void {
     this.#untilReplicated ??= this.#newList()
-    this.#untilReplicated.park(endOffset, part)
+    this.#untilReplicated.add(endOffset, part)
   }
 
   get awaitsReplication(): boolean {
@@ -98,33 +98,33 @@ export class PartitionWaiters {
     this.#untilReplicated?.failAll()
   }
 
-  addFetch(fetch: ParkedFetch): void {
+  addFetch(fetch: DelayedFetch): void {
     this.fetches ??= new Set()
     this.fetches.add(fetch)
   }
 
-  removeFetch(fetch: ParkedFetch): void {
+  removeFetch(fetch: DelayedFetch): void {
     this.fetches?.delete(fetch)
     if (this.fetches?.size === 0) this.fetches = null
   }
 
-  addDeletion(deletion: ParkedDeletion): void {
+  addDeletion(deletion: DelayedDeleteRecords): void {
     this.deletions ??= new Set()
     this.deletions.add(deletion)
   }
 
-  removeDeletion(deletion: ParkedDeletion): void {
+  removeDeletion(deletion: DelayedDeleteRecords): void {
     this.deletions?.delete(deletion)
     if (this.deletions?.size === 0) this.deletions = null
   }
 
   failDeletions(errorCode: number): void {
-    for (const deletion of this.deletions ?? []) deletion.settle({ errorCode, lowWatermark: -1 })
+    for (const deletion of this.deletions ?? []) deletion.complete({ errorCode, lowWatermark: -1 })
   }
 
   #newList(): OffsetWaiters<ProducePart> {
     return new OffsetWaiters(({ produce, index }, outcome) =>
-      produce.settle(index, outcome === 'passed' ? errorCodes.NONE : this.#failureCode),
+      produce.complete(index, outcome === 'passed' ? errorCodes.NONE : this.#failureCode),
     )
   }
 }

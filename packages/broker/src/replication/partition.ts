@@ -31,7 +31,7 @@ const noPositions: readonly FollowerPosition[] = []
 export class Partition implements HostedPartition {
   readonly log: PartitionLog
   /** The broker's partitions whose high watermark has moved since the last checkpoint. */
-  readonly #checkpointDue: Set<Partition>
+  readonly #awaitingCheckpoint: Set<Partition>
   image: PartitionImage
   config: TopicReplicaConfig
   /** The metadata of the partition's records in tiered storage. Null if it was never tiered. */
@@ -50,7 +50,7 @@ export class Partition implements HostedPartition {
    * The followers' positions, one per fetch session with this partition. A new array replaces it at
    * each change.
    */
-  positions: readonly FollowerPosition[] = noPositions
+  followerPositions: readonly FollowerPosition[] = noPositions
   /** The delayed requests. Null until there is one, which never happens on most partitions. */
   waiters: PartitionWaiters | null = null
   isFlushing = false
@@ -65,7 +65,7 @@ export class Partition implements HostedPartition {
    * then not replicated again, because the leader may have lost the same files without noticing
    * yet.
    */
-  hasLostPrefixOnline = false
+  hasLostPrefixSinceStartup = false
   /**
    * True if, at the last comparison, this log had records that other replicas are missing because
    * their segments were deleted manually. The flag survives fetch errors and leader changes, which
@@ -82,15 +82,15 @@ export class Partition implements HostedPartition {
   #highWatermark: Offset
 
   constructor(options: {
-    readonly checkpointDue: Set<Partition>
+    readonly awaitingCheckpoint: Set<Partition>
     readonly log: PartitionLog
     readonly image: PartitionImage
     readonly config: TopicReplicaConfig
     readonly highWatermark: Offset
   }) {
-    const { log, checkpointDue } = options
+    const { log, awaitingCheckpoint } = options
     this.log = log
-    this.#checkpointDue = checkpointDue
+    this.#awaitingCheckpoint = awaitingCheckpoint
     this.image = options.image
     this.config = options.config
     this.mayHaveLostRecords = log.sizeBytes > 0
@@ -100,7 +100,7 @@ export class Partition implements HostedPartition {
       log.logStartOffset,
       Math.min(options.highWatermark, log.logEndOffset),
     )
-    if (this.#highWatermark !== options.highWatermark) checkpointDue.add(this)
+    if (this.#highWatermark !== options.highWatermark) awaitingCheckpoint.add(this)
   }
 
   get topicId(): TopicId {
@@ -165,7 +165,7 @@ export class Partition implements HostedPartition {
     return this.following?.lag ?? 0
   }
   get followers(): HostedPartition['followers'] {
-    return this.leading?.progress ?? []
+    return this.leading?.followerProgress ?? []
   }
   get currentLeader(): CurrentLeader {
     return { leaderId: this.image.leader, leaderEpoch: this.image.leaderEpoch }
@@ -189,7 +189,7 @@ export class Partition implements HostedPartition {
    * True if new records count as stored only after the flusher has seen them written or fsynced.
    */
   get needsFlushBeforeAck(): boolean {
-    return this.fsyncsBeforeAck || this.log.unwritten !== null
+    return this.fsyncsBeforeAck || this.log.pendingWrite !== null
   }
 
   lastEpochs(countMax: number): EpochStart[] {
@@ -236,7 +236,7 @@ export class Partition implements HostedPartition {
     if (offset === this.#highWatermark) return false
     assert(offset > this.#highWatermark, 'the high watermark must not decrease within an epoch')
     this.#highWatermark = offset
-    this.#checkpointDue.add(this)
+    this.#awaitingCheckpoint.add(this)
     this.assertOffsetOrder()
     return true
   }
@@ -245,7 +245,7 @@ export class Partition implements HostedPartition {
   clampHighWatermark(): void {
     const { logStartOffset, logEndOffset } = this.log
     this.#highWatermark = Math.max(logStartOffset, Math.min(this.#highWatermark, logEndOffset))
-    this.#checkpointDue.add(this)
+    this.#awaitingCheckpoint.add(this)
     this.assertOffsetOrder()
   }
 
@@ -268,17 +268,17 @@ export class Partition implements HostedPartition {
   }
 
   addPosition(position: FollowerPosition): void {
-    this.positions = this.positions.concat([position])
+    this.followerPositions = this.followerPositions.concat([position])
   }
 
   removePosition(position: FollowerPosition): void {
-    const remaining = this.positions.filter(other => other !== position)
-    this.positions = remaining.length === 0 ? noPositions : remaining
+    const remaining = this.followerPositions.filter(other => other !== position)
+    this.followerPositions = remaining.length === 0 ? noPositions : remaining
   }
 
   takePositions(): readonly FollowerPosition[] {
-    const { positions } = this
-    this.positions = noPositions
-    return positions
+    const { followerPositions } = this
+    this.followerPositions = noPositions
+    return followerPositions
   }
 }

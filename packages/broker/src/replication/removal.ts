@@ -53,9 +53,9 @@ export function hasLastCopyOfPrefix(replica: Partition, remaining: readonly Brok
   // comparison.
   const { leading, mayHaveLastCopyOfPrefix } = replica
   if (!leading) return mayHaveLastCopyOfPrefix
-  const others = leading.progress.filter(each => remaining.includes(each.brokerId))
+  const others = leading.followerProgress.filter(each => remaining.includes(each.brokerId))
   return (
-    others.some(each => each.lacksPrefix || (each.logStartOffset < 0 && mayHaveLastCopyOfPrefix)) &&
+    others.some(each => each.hasMissingPrefix || (each.logStartOffset < 0 && mayHaveLastCopyOfPrefix)) &&
     !others.some(
       each => each.logStartOffset >= 0 && each.logStartOffset <= replica.log.logStartOffset,
     )

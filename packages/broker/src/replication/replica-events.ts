@@ -15,7 +15,7 @@ export const aboutReplica = (
   topics: [{ name, partitions: [[partition, partition]] }],
 })
 
-export const replicaOffline = (
+export const replicaOfflineEvent = (
   brokerId: BrokerId,
   replica: TopicPartition,
   err: ClusterError,

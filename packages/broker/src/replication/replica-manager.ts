@@ -20,12 +20,12 @@ import type { ReplicationContext } from './context.ts'
 import { CorruptReplicas } from './repair/corrupt-replicas.ts'
 import { missingPrefixWarnings } from './repair/deleted-prefixes.ts'
 import { LeaderlessReplicas } from './repair/leaderless-replicas.ts'
-import { LostReplicas } from './repair/lost-replicas.ts'
+import { IsrRemovals } from './repair/lost-replicas.ts'
 import { MissingRecords } from './repair/missing-records.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
-import { DueFetches } from './due-fetches.ts'
-import { createContext, startTierIfUsed } from './create-context.ts'
+import { ImminentFetches } from './due-fetches.ts'
+import { createContext, startTieringIfUsed } from './create-context.ts'
 import { connectLogDirs } from './jbod.ts'
 import { isInIsrOrElr } from './isr.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
@@ -37,7 +37,7 @@ import { LogDirRequests } from './log-dir-requests.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
-import { aboutReplica, replicaOffline } from './replica-events.ts'
+import { aboutReplica, replicaOfflineEvent } from './replica-events.ts'
 import { removalAction, removeLog } from './removal.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
 import { StepRunner } from './step-runner.ts'
@@ -91,7 +91,7 @@ export class ReplicaManager {
   readonly #followerSide: FollowerSide
   readonly #housekeeping: Housekeeping
   readonly #deletedTopics: DeletedTopics
-  readonly #isrRemovals: LostReplicas
+  readonly #isrRemovals: IsrRemovals
   readonly #leaderless: LeaderlessReplicas
   readonly #corruption: CorruptReplicas
   readonly #missing: MissingRecords
@@ -106,7 +106,7 @@ export class ReplicaManager {
     const { clock, logs } = options
     const context = createContext(options, {
       table: this.#table,
-      dueFetches: new DueFetches(leader => this.#leaderSide.sessions.respondIfReady(leader)),
+      imminentFetches: new ImminentFetches(leader => this.#leaderSide.sessions.respondIfReady(leader)),
       takeOffline: (partition, error) => this.#takeOffline(partition, error),
       isUnreadable: partition => this.#corruption.unreadable.has(partition),
       rebuildDiverged: (partition, error) => this.#rebuildDiverged(partition, error),
@@ -133,7 +133,7 @@ export class ReplicaManager {
       onIterationEnd: () => this.#followerSide.send(),
     })
     this.#deletedTopics = new DeletedTopics(context)
-    this.#isrRemovals = new LostReplicas(context)
+    this.#isrRemovals = new IsrRemovals(context)
     this.#missing = new MissingRecords(context, logs)
     this.#corruption = new CorruptReplicas(
       context,
@@ -208,12 +208,12 @@ export class ReplicaManager {
     this.#table.image = image
     if (!this.#isStarted) return this.#startWhenRegistered()
     this.#startTieringIfUsed()
-    this.tier?.onRemoteLogsChange(delta.changedRemoteLogs)
+    this.tiering?.onRemoteLogsChange(delta.changedRemoteLogs)
     this.#stepRunner.run(this.#applyDelta(delta))
   }
 
   #startTieringIfUsed(): void {
-    startTierIfUsed(this.#context, this.#options, {
+    startTieringIfUsed(this.#context, this.#options, {
       wakeReaders: partition => this.#leaderSide.wakeReaders(partition),
       refetch: partition => this.#followerSide.refetch(partition),
       reapply: each => this.#reapplyPartition(each.topicId, each.partition),
@@ -302,13 +302,13 @@ export class ReplicaManager {
     const partition = this.#host(topicId, topicName, image)
     if (!partition) return
     const isNewEpoch = partition.leading?.leaderEpoch !== image.leaderEpoch
-    const tier = isNewEpoch && this.tier?.appliesTo(partition) === true ? this.tier : null
-    if (tier !== null && !partition.failure) {
+    const tiering = isNewEpoch && this.tiering?.appliesTo(partition) === true ? this.tiering : null
+    if (tiering !== null && !partition.failure) {
       this.#dropRole(partition)
-      if (!tier.prepareLeader(partition, image)) return
+      if (!tiering.prepareLeader(partition, image)) return
     }
     const hasLostRecords = this.#missing.beforeLead(partition, image)
-    const hasNewMarkers = tier?.bootstrap.completeTieredTransactions(partition) === true
+    const hasNewMarkers = tiering?.bootstrap.completeTieredTransactions(partition) === true
     if (partition.failure) {
       partition.image = image
       this.#isrRemovals.leaveIsr(topicId, image.partition)
@@ -324,14 +324,14 @@ export class ReplicaManager {
     if (hasLostRecords || hasNewMarkers)
       this.#leaderSide.onAppend(partition, this.#context.clock.monotonicMs())
     this.#corruption.leaveIsrIfNeeded(partition)
-    this.#context.events.log('partition leader', partition, () => ({
+    this.#context.partitionLogger.log('partition leader', partition, () => ({
       leaderEpoch: image.leaderEpoch,
       partitionEpoch: image.partitionEpoch,
       logEndOffset: partition.logEndOffset,
       highWatermark: partition.highWatermark,
       isr: image.isr,
     }))
-    this.#leaderSide.prefixes.whenServing(partition, () => {
+    this.#leaderSide.deletedPrefixes.whenServing(partition, () => {
       for (const listener of this.#listeners)
         listener.onElected(topicName, image.partition, image.leaderEpoch)
     })
@@ -370,7 +370,7 @@ export class ReplicaManager {
     if (image.leader !== noLeader) this.#followerSide.follow(partition)
     // Wake the delayed fetches of consumers and followers that have another leader epoch.
     this.reads.purgatory.wake(partition)
-    this.#leaderSide.sessions.wake(partition.positions)
+    this.#leaderSide.sessions.wake(partition.followerPositions)
   }
 
   /** Finds or creates the replica. Returns null if its log is corrupt or offline. */
@@ -387,14 +387,14 @@ export class ReplicaManager {
       logs.create({ topicId, topicName, partition: index, config: config.log })
     log.config = config.log
     const partition = new Partition({
-      checkpointDue: this.#table.checkpointDue,
+      awaitingCheckpoint: this.#table.awaitingCheckpoint,
       log,
       image,
       config,
       highWatermark: logs.highWatermark(topicName, index, topicId) ?? 0,
     })
     this.#table.add(partition)
-    this.tier?.onHosted(partition)
+    this.tiering?.onHosted(partition)
     this.#leaderSide.sessions.onHosted(partition)
     this.#missing.onHosted(partition)
     return partition
@@ -420,7 +420,7 @@ export class ReplicaManager {
     }
     if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
       this.#table.corrupt.add(key)
-      this.#context.emit(replicaOffline(brokerId, { ...image, topicName }, corruptLog.error))
+      this.#context.emit(replicaOfflineEvent(brokerId, { ...image, topicName }, corruptLog.error))
       this.#isrRemovals.leaveIsr(topicId, image.partition)
       return true
     }
@@ -433,7 +433,7 @@ export class ReplicaManager {
     this.#missing.salvage(topicId, image, () => {
       const about = aboutReplica(this.#context.brokerId, { ...image, topicName })
       this.#context.emit({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
-      this.tier?.onSalvaged(topicId, image.partition)
+      this.tiering?.onSalvaged(topicId, image.partition)
       this.#reapplyPartition(topicId, image.partition)
     })
   }
@@ -495,10 +495,10 @@ export class ReplicaManager {
   #takeOffline(partition: Partition, error: ClusterError): void {
     if (partition.failure) return
     partition.failure = error
-    this.#context.emit(replicaOffline(this.#context.brokerId, partition, error))
+    this.#context.emit(replicaOfflineEvent(this.#context.brokerId, partition, error))
     this.#dropRole(partition, this.#context.storageErrors.codeForOffline(partition))
     this.reads.purgatory.wake(partition)
-    this.#leaderSide.sessions.wake(partition.positions)
+    this.#leaderSide.sessions.wake(partition.followerPositions)
     this.#isrRemovals.leaveIsr(partition.topicId, partition.partition)
   }
 
@@ -508,8 +508,8 @@ export class ReplicaManager {
     return this.#table.get(topicId, partition)
   }
 
-  get tier(): Tiering | null {
-    return this.#context.tier
+  get tiering(): Tiering | null {
+    return this.#context.tiering
   }
 
   partitions(): Iterable<HostedPartition> {
@@ -536,7 +536,7 @@ export class ReplicaManager {
 
   /** Applies retention now, as the next periodic check would. */
   applyRetention(): void {
-    if (this.#isStarted && !this.#isStopped) this.#housekeeping.retain()
+    if (this.#isStarted && !this.#isStopped) this.#housekeeping.runRetention()
   }
 
   /** Applies retention to single records instead of whole segments, on all replicas. */
@@ -560,7 +560,7 @@ export class ReplicaManager {
     const { isrChanges, sessions } = this.#leaderSide
     return {
       ...isrChanges.counts,
-      parkedProduces: this.produces.parkedCount,
+      parkedProduces: this.produces.delayedCount,
       parkedFetches: this.reads.purgatory.size,
       fetchSessions: sessions.size,
       ...this.#table.count(),
@@ -573,7 +573,7 @@ export class ReplicaManager {
     this.#isStopped = true
     this.#cancelRegistrationCheck?.()
     this.#stepRunner.stop()
-    this.tier?.stop()
+    this.tiering?.stop()
     this.#context.jbod?.moves.stop()
     this.#housekeeping.stop()
     this.#deletedTopics.stop()
@@ -586,7 +586,7 @@ export class ReplicaManager {
     this.#leaderSide.stop()
     if (this.#isStarted) this.#housekeeping.checkpoint()
     this.#context.timers.stop()
-    this.#context.events.stop()
+    this.#context.partitionLogger.stop()
     return Promise.resolve()
   }
 }

@@ -1,4 +1,4 @@
-import { type Clock, within } from '@trimaran/common'
+import { type Clock, waitAtMost } from '@trimaran/common'
 import type { LogDirs, PartitionLog } from '@trimaran/log'
 
 /**
@@ -35,7 +35,7 @@ export class StalledDirs {
   /** Resolves to true when `read` completes, or to false once it has stalled. */
   async awaitRead({ logDirectory }: PartitionLog, read: Promise<void>): Promise<boolean> {
     const completed = read.then(() => true)
-    if (await within(this.#clock, readStallMs, completed)) return true
+    if (await waitAtMost(this.#clock, readStallMs, completed)) return true
     const stall = this.#stalls.get(logDirectory) ?? { readCount: 0, waiters: new Map() }
     this.#stalls.set(logDirectory, stall)
     stall.readCount++
@@ -60,7 +60,7 @@ export class StalledDirs {
   async untilHung<T>(log: PartitionLog, work: Promise<T>): Promise<T | null> {
     const completed = work.then(value => ({ value }))
     do {
-      const result = await within(this.#clock, hungCheckMs, completed)
+      const result = await waitAtMost(this.#clock, hungCheckMs, completed)
       if (result !== undefined) return result.value
     } while (!this.isHung(log))
     return null

@@ -1,4 +1,4 @@
-import { expires, isLoss, type BrokerLogs, type Stray } from '@trimaran/log'
+import { isExpirable, containsLostRecords, type BrokerLogs, type Stray } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 
 /** A `…-stray` directory of quarantined records in a broker's data directory. */
@@ -16,9 +16,9 @@ export function strayStatuses(logs: BrokerLogs, image: Image): StrayStatus[] {
     reason === 'unidentified' &&
     restoredAtMs === null &&
     image.topicsByName.get(topic)?.partitions[partition]?.replicas.length === 1
-  return Array.from(logs.strayFolders(), stray => ({
+  return Array.from(logs.strayDirectories(), stray => ({
     ...stray,
-    isLoss: isLoss(stray) || isOnlyCopy(stray),
-    expires: expires(stray),
+    isLoss: containsLostRecords(stray) || isOnlyCopy(stray),
+    expires: isExpirable(stray),
   }))
 }

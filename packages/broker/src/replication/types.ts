@@ -95,7 +95,7 @@ export interface ReplicaConfig {
   /** replica.fetch.response.max.bytes (10485760) */
   readonly replicaFetchResponseMaxBytes: number
   /** Maximum bytes fetched from one leader that are not yet written to disk. Defaults to 16 MiB. */
-  readonly unwrittenBytesMax?: number
+  readonly pendingWriteBytesMax?: number
   /** replica.fetch.backoff.ms (1000) */
   readonly replicaFetchBackoffMs: number
   /** replica.high.watermark.checkpoint.interval.ms (5000) */
@@ -379,7 +379,7 @@ export interface IncompleteReplica extends PartitionName {
   /** A lower bound on the number of missing offsets. */
   readonly missingCount: number
   /** True if the log is corrupt, and false if it has only lost records. */
-  readonly isDamaged: boolean
+  readonly isCorrupt: boolean
   /** True if reads fail with an I/O error, which an unclean election cannot fix. */
   readonly isUnreadable?: boolean
 }

@@ -18,7 +18,7 @@ export interface ScramAccount {
    * Looks up the account's keys. It is called only on the client's final message, because the
    * credential may have been deleted since the first.
    */
-  open(): ResolvedAccount | Promise<ResolvedAccount>
+  resolve(): ResolvedAccount | Promise<ResolvedAccount>
 }
 
 interface ResolvedAccount {
@@ -52,7 +52,7 @@ export function userAccount(
     const identity = { principal: userPrincipal(user) }
     return { keys, identity, failureReason: `the password of ${user} is wrong` }
   }
-  return { salt, iterations, open: resolve }
+  return { salt, iterations, resolve }
 }
 
 /**
@@ -139,6 +139,6 @@ export class DelegationTokens {
         failureReason: `the HMAC of delegation token ${tokenId} is wrong`,
       }
     }
-    return { salt, iterations: defaultIterations, open: resolve }
+    return { salt, iterations: defaultIterations, resolve }
   }
 }

@@ -56,7 +56,7 @@ export function scramExchange(
       // librdkafka before 2.6.1 prepends its own nonce to the combined one.
       if (last['nonce'] !== combinedNonce && last['nonce'] !== nonce + combinedNonce)
         return rejectedStep('the nonce does not match this exchange')
-      const { keys, identity, failureReason } = await account.open()
+      const { keys, identity, failureReason } = await account.resolve()
       const signed = utf8(`${text.slice(header.length)},${serverFirst},${last['signed']}`)
       const proof = decodeBase64(last['proof'] ?? '') ?? new Uint8Array()
       if (!isProofValid(hashing, algorithm, keys, signed, proof) || identity === null)

@@ -93,7 +93,7 @@ export class SaslSession {
    * True during a SCRAM exchange, which reads credentials from the metadata image. A stale image
    * could reject a correct password.
    */
-  get readsImage(): boolean {
+  get readsMetadata(): boolean {
     return this.isExchanging && this.#mechanism.startsWith('SCRAM')
   }
 
@@ -101,7 +101,7 @@ export class SaslSession {
    * Throws CloseConnection unless the connection may make this request now. Call it before the
    * request is decoded.
    */
-  admit(apiKey: number, nowMs: number): void {
+  checkRequestAllowed(apiKey: number, nowMs: number): void {
     if (this.#state !== 'idle') {
       if (this.#state === 'exchange' && apiKey === apis.saslAuthenticate.key) return
       this.#state = 'failed'

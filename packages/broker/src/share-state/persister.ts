@@ -96,7 +96,7 @@ export class Persister implements ShareStateChannel {
     return new Promise(resolve => {
       const name = sharePartitionName(operation)
       const expire = () => this.#finish(pending, notAvailable)
-      const deadline = this.#timers.at(clock.monotonicMs() + timeoutMs, expire)
+      const deadline = this.#timers.scheduleAt(clock.monotonicMs() + timeoutMs, expire)
       const pending: PendingOperation = { name, operation, resolve, deadline, failures: 0 }
       const queue = this.#queues.get(name)
       if (queue !== undefined) queue.push(pending)
@@ -172,7 +172,7 @@ export class Persister implements ShareStateChannel {
 
   #retry(pending: PendingOperation): void {
     const delayMs = backoffMs(initialBackoffMs, pending.failures++, backoffMaxMs)
-    this.#timers.at(this.#options.clock.monotonicMs() + delayMs, () => this.#makeReady(pending))
+    this.#timers.scheduleAt(this.#options.clock.monotonicMs() + delayMs, () => this.#makeReady(pending))
   }
 
   #finish(pending: PendingOperation, result: ShareStateResult): void {

@@ -10,7 +10,7 @@ import {
 import type { Delta } from '@trimaran/metadata'
 import type { TopicAutoCreator } from '../auto-create.ts'
 import type {
-  ComparedLog,
+  LogComparison,
   EndOffsetsRequest,
   EndOffsetsResponse,
   SharePeerChannel,
@@ -31,11 +31,11 @@ export interface ShareStateOptions extends ReplicatedLogOptions {
   readonly topicCreator: TopicAutoCreator
 }
 
-interface LogEnd extends ComparedLog {
+interface LogEnd extends LogComparison {
   readonly offset: Offset
 }
 
-const unknownLog: ComparedLog = { checkpoint: null, truncation: null }
+const unknownLog: LogComparison = { checkpoint: null, truncation: null }
 
 /**
  * Runs the share coordinator for the `__share_group_state` partitions that this broker leads, and

@@ -17,5 +17,5 @@ export interface ShareContext {
   readonly emit: EmitEvent
   readonly metrics: ShareMetrics
   /** Reports records that were archived at the delivery count limit. */
-  readonly poison: PoisonEvents
+  readonly poisonEvents: PoisonEvents
 }

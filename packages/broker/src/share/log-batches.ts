@@ -1,5 +1,5 @@
 /** Parses the batch headers of a share fetch read. Records are not decoded. */
-import { concatBytes, emptyBytes, free, lend } from '@trimaran/common'
+import { concatBytes, emptyBytes, freeBuffer, lendView } from '@trimaran/common'
 import { forEachBatch } from '@trimaran/protocol'
 import { copyIfSparse } from '../replication/consumer/consumer-reads.ts'
 import type { FetchResult } from '../replication/types.ts'
@@ -7,7 +7,7 @@ import type { AcquiredRange, LogBatch } from './selection.ts'
 
 export interface ReadBatch extends LogBatch {
   /** The position of the batch in the bytes that were read. */
-  readonly at: number
+  readonly position: number
   readonly sizeBytes: number
 }
 
@@ -33,7 +33,7 @@ export function parseBatches({
     if (isControl) abortedProducerIds.delete(producerId)
     const isAborted = header.isTransactional && abortedProducerIds.has(producerId)
     const isDeliverable = !isControl && !isAborted && header.recordCount > 0
-    batches.push({ first, last, isDeliverable, at: position, sizeBytes })
+    batches.push({ first, last, isDeliverable, position, sizeBytes })
   })
   return batches
 }
@@ -46,7 +46,7 @@ export function extractAcquiredBatches(
 ): Uint8Array {
   const pieces: { readonly from: number; to: number }[] = []
   let next = 0
-  for (const { first, last, at: position, sizeBytes } of batches) {
+  for (const { first, last, position, sizeBytes } of batches) {
     let range = ranges[next]
     while (range !== undefined && range.lastOffset < first) range = ranges[++next]
     if (range === undefined) break
@@ -57,7 +57,7 @@ export function extractAcquiredBatches(
   }
   const [view = emptyBytes, ...more] = pieces.map(({ from, to }) => records.subarray(from, to))
   if (view.length === records.length) return records
-  const acquiredBytes = more.length === 0 ? copyIfSparse(lend(view)) : concatBytes([view, ...more])
-  free(records)
+  const acquiredBytes = more.length === 0 ? copyIfSparse(lendView(view)) : concatBytes([view, ...more])
+  freeBuffer(records)
   return acquiredBytes
 }

@@ -47,7 +47,7 @@ export const undeliveredRun = (first: Offset, last: Offset): Run => ({
 
 export const lengthOf = ({ first, last }: Pick<Run, 'first' | 'last'>): number => last - first + 1
 
-export const isDone = ({ state }: Run): boolean => state === acknowledged || state === archived
+export const isTerminal = ({ state }: Run): boolean => state === acknowledged || state === archived
 
 /**
  * True for offsets without a record for consumers: markers, aborted records, and what compaction

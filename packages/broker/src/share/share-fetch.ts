@@ -1,4 +1,4 @@
-import { emptyBytes, free, type Timer } from '@trimaran/common'
+import { emptyBytes, freeBuffer, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { memoryWaitMinMs } from '../replication/consumer/fetch-memory.ts'
 import type { FetchPartition, FetchResult, Isolation, Requester } from '../replication/types.ts'
@@ -6,7 +6,7 @@ import type { ShareContext } from './context.ts'
 import { parseBatches, type ReadBatch, extractAcquiredBatches } from './log-batches.ts'
 import type { AcquiredRange } from './selection.ts'
 import {
-  notLeader,
+  notLeaderResult,
   type AvailableRange,
   errorResult,
   type SharePartition,
@@ -101,7 +101,7 @@ export class ShareFetch implements Waiter {
     this.#isExpired = deadlineMs <= clock.monotonicMs()
     this.wake()
     if (this.#phase !== 'responded' && !this.#isExpired)
-      this.#timer = timers.at(deadlineMs, () => this.#expire())
+      this.#timer = timers.scheduleAt(deadlineMs, () => this.#expire())
     return this.#result.promise
   }
 
@@ -144,7 +144,7 @@ export class ShareFetch implements Waiter {
     const reads: Read[] = []
     let remainingCount = this.#limits.maxRecords
     for (const partition of this.#partitions) {
-      if (!partition.refresh()) this.#deliveries.set(partition, deliveryWithoutRecords(notLeader))
+      if (!partition.refresh()) this.#deliveries.set(partition, deliveryWithoutRecords(notLeaderResult))
       const range = remainingCount > 0 ? partition.availableRange(remainingCount) : null
       if (range === null || this.#deliveries.has(partition)) continue
       reads.push({ partition, range })
@@ -238,7 +238,7 @@ export class ShareFetch implements Waiter {
           ? partition.acquire(this.#memberId, range, batches, acquireLimits)
           : null
       if (acquired === null || acquired.recordCount === 0) {
-        free(records)
+        freeBuffer(records)
         continue
       }
       const acquiredRecordBytes = extractAcquiredBatches(records, batches, acquired.ranges)

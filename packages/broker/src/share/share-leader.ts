@@ -1,6 +1,6 @@
 import {
   type BrokerId,
-  ByPartition,
+  TopicPartitionMap,
   type Clock,
   type LogEvent,
   type EmitEvent,
@@ -47,7 +47,7 @@ export interface SessionRequest {
 interface Group {
   readonly groupId: string
   readonly sessions: Map<string, ShareSession>
-  readonly partitions: ByPartition<SharePartition>
+  readonly partitions: TopicPartitionMap<SharePartition>
 }
 
 /** The sessions of share consumers on this broker, and the share partitions that they use. */
@@ -75,7 +75,7 @@ export class ShareLeader {
       logEvent,
       emit,
       metrics,
-      poison: new PoisonEvents({ clock, timers, emit, records: metrics.poisonRecords }),
+      poisonEvents: new PoisonEvents({ clock, timers, emit, records: metrics.poisonRecords }),
     }
   }
 
@@ -146,7 +146,7 @@ export class ShareLeader {
         this.#waits.delete(end)
         resolve()
       }
-      const timer = timers.at(deadlineMs, end)
+      const timer = timers.scheduleAt(deadlineMs, end)
       const unsubscribe = connection.onClose(end)
       this.#waits.add(end)
     })
@@ -156,14 +156,14 @@ export class ShareLeader {
     let delayedFetches = 0
     let lockedRecords = 0
     for (const { sessions, partitions } of this.#groups.values()) {
-      for (const { isParked } of sessions.values()) if (isParked) delayedFetches++
+      for (const { hasDelayedFetch } of sessions.values()) if (hasDelayedFetch) delayedFetches++
       for (const { window } of partitions.values()) lockedRecords += window?.lockCount ?? 0
     }
     const sessionPartitions = this.#sessionPartitionCount
     return {
       sessions: this.#sessionCount,
       sessionPartitions,
-      parkedFetches: delayedFetches,
+      delayedFetches,
       lockedRecords,
     }
   }
@@ -179,7 +179,7 @@ export class ShareLeader {
       for (const session of sessions.values()) this.close(session)
     }
     for (const end of this.#waits) end()
-    this.#context.poison.flush()
+    this.#context.poisonEvents.flush()
     this.#context.timers.stop()
   }
 
@@ -187,7 +187,7 @@ export class ShareLeader {
     const group = this.#groups.get(groupId) ?? {
       groupId,
       sessions: new Map(),
-      partitions: new ByPartition(),
+      partitions: new TopicPartitionMap(),
     }
     this.#groups.set(groupId, group)
     const key = { groupId: group.groupId, memberId }

@@ -11,7 +11,7 @@ import { lengthOf } from './runs.ts'
 export interface ShareStatus {
   readonly sessions: number
   readonly sessionPartitions: number
-  readonly parkedFetches: number
+  readonly delayedFetches: number
   readonly lockedRecords: number
 }
 
@@ -82,7 +82,7 @@ export class ShareMetrics {
       registry.gauge(name(type, metric, help), () => status()[count])
     registry.gauge(
       name('DelayedOperationPurgatory', 'PurgatorySize', 'Requests waiting in the purgatory'),
-      () => status().parkedFetches,
+      () => status().delayedFetches,
       { delayedOperation: 'ShareFetch' },
     )
   }

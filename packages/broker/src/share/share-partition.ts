@@ -217,9 +217,9 @@ export class SharePartition {
 
   /** Applies the acknowledgements synchronously, and resolves once they are persisted. */
   async acknowledge(memberId: string, ranges: readonly Acknowledgement[]): Promise<ShareResult> {
-    if (!this.refresh()) return notLeader
+    if (!this.refresh()) return notLeaderResult
     const active = this.#leadership?.active
-    if (!active) return noLocks
+    if (!active) return notLoadedResult
     const { clock, metrics } = this.#context
     const mayRepeat = this.#retryingMembers.has(memberId)
     const outcome = active.window.acknowledge(memberId, ranges, mayRepeat, clock.monotonicMs())
@@ -304,12 +304,12 @@ export class SharePartition {
   }
 
   #activate(leadership: Leadership, stored: ShareStateResult): NonNullable<Leadership['active']> {
-    const { timers, state, poison } = this.#context
+    const { timers, state, poisonEvents } = this.#context
     const { leaderEpoch, replica } = leadership
     const window = new ShareWindow(
       stored,
       () => this.#settings,
-      run => poison.add(this.key, replica.topicName, run),
+      run => poisonEvents.add(this.key, replica.topicName, run),
     )
     const writer = new StateWriter({
       window,
@@ -460,13 +460,13 @@ function isUninterrupted({ replica, lastEpoch, checkpoint }: Leadership): boolea
 }
 
 export const errorResult = (errorCode: number): ShareResult => ({ errorCode, errorMessage: null })
-export const notLeader = errorResult(errorCodes.NOT_LEADER_OR_FOLLOWER)
+export const notLeaderResult = errorResult(errorCodes.NOT_LEADER_OR_FOLLOWER)
 /** Kafka uses this code for a share partition that is not loaded. */
-export const noLocks: ShareResult = {
+export const notLoadedResult: ShareResult = {
   errorCode: errorCodes.UNKNOWN_TOPIC_OR_PARTITION,
   errorMessage: 'The current leader has not delivered any records of this partition to the group.',
 }
-export const noState: ShareResult = {
+export const uninitializedResult: ShareResult = {
   errorCode: errorCodes.UNKNOWN_SERVER_ERROR,
   errorMessage: 'The group has no state for the partition. Join it with ShareGroupHeartbeat first.',
 }
@@ -476,15 +476,15 @@ export const noState: ShareResult = {
  * Java client treats COORDINATOR_NOT_AVAILABLE as fatal.
  */
 const loadErrorResults: ReadonlyMap<number, ShareResult> = new Map([
-  [errorCodes.FENCED_LEADER_EPOCH, notLeader],
+  [errorCodes.FENCED_LEADER_EPOCH, notLeaderResult],
   [errorCodes.UNKNOWN_TOPIC_OR_PARTITION, errorResult(errorCodes.UNKNOWN_TOPIC_OR_PARTITION)],
-  [errorCodes.INVALID_REQUEST, noState],
+  [errorCodes.INVALID_REQUEST, uninitializedResult],
 ])
 
 function writeResult(errorCode: number): ShareResult {
   if (errorCode === errorCodes.NONE) return success
   if (errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) return errorResult(errorCode)
-  if (errorCode !== errorCodes.COORDINATOR_NOT_AVAILABLE) return notLeader
+  if (errorCode !== errorCodes.COORDINATOR_NOT_AVAILABLE) return notLeaderResult
   const errorMessage =
     'The acknowledgement is not stored yet, since __share_group_state has no leader or too few replicas in sync. The records may be delivered again.'
   return { errorCode, errorMessage }

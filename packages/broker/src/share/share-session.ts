@@ -1,4 +1,4 @@
-import { ByPartition, must } from '@trimaran/common'
+import { TopicPartitionMap, must } from '@trimaran/common'
 import type { PartitionName, Requester } from '../replication/types.ts'
 import type { ShareContext } from './context.ts'
 import { type Delivery, ShareFetch, type ShareFetchLimits } from './share-fetch.ts'
@@ -24,7 +24,7 @@ export class ShareSession {
   unbind: () => void = () => {}
   readonly #context: ShareContext
   readonly #partitionOf: (name: PartitionName) => SharePartition
-  readonly #partitions = new ByPartition<SessionPartition>()
+  readonly #partitions = new TopicPartitionMap<SessionPartition>()
   /** The member no longer fetches these, but may still have locks in them. */
   readonly #leaving = new Set<SharePartition>()
   #fetch: ShareFetch | null = null
@@ -46,7 +46,7 @@ export class ShareSession {
     return this.#partitions.size
   }
 
-  get isParked(): boolean {
+  get hasDelayedFetch(): boolean {
     return this.#fetch !== null
   }
 
@@ -86,7 +86,7 @@ export class ShareSession {
   /** Leaves the forgotten partitions in which the member no longer holds locks. */
   leaveForgottenPartitions(): void {
     for (const partition of this.#leaving) {
-      if (partition.window?.holdsLocks(this.memberId) === true) continue
+      if (partition.window?.hasLocksOf(this.memberId) === true) continue
       this.#leaving.delete(partition)
       partition.leave(this.memberId)
     }

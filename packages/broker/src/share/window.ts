@@ -19,7 +19,7 @@ import {
   applyEdits,
   undeliveredRun,
   findRunIndex,
-  isDone,
+  isTerminal,
   isGap,
   lengthOf,
   type Run,
@@ -153,7 +153,7 @@ export class ShareWindow {
     return range
   }
 
-  holdsLocks(memberId: string): boolean {
+  hasLocksOf(memberId: string): boolean {
     return this.#runs.some(run => run.state === acquired && run.memberId === memberId)
   }
 
@@ -271,7 +271,7 @@ export class ShareWindow {
       this.#runs[index] = { ...run, isChanged: false }
       const isLocked = run.state === acquired
       const deliveryCount = isLocked ? run.deliveryCount - 1 : run.deliveryCount
-      if (deliveryCount === 0 && !isDone(run)) continue
+      if (deliveryCount === 0 && !isTerminal(run)) continue
       const deliveryState = isLocked ? available : run.state
       batches.push({ firstOffset: run.first, lastOffset: run.last, deliveryState, deliveryCount })
     }
@@ -310,7 +310,7 @@ export class ShareWindow {
 
   /** Advances the start offset past finished runs, and recomputes the derived fields. */
   #set(runs: Run[]): void {
-    const doneCount = runs.findIndex(run => !isDone(run))
+    const doneCount = runs.findIndex(run => !isTerminal(run))
     const before = this.#runs[0]?.first ?? 0
     this.#runs = doneCount === 0 ? runs : runs.slice(doneCount)
     assert(this.startOffset >= before, 'the start offset of a share partition must not decrease')
@@ -353,7 +353,7 @@ const invalidState = (errorMessage: string): ShareResult => ({
 })
 
 function notLockedError(run: Run, offset: Offset): ShareResult {
-  if (isDone(run)) return invalidState(`The offset ${offset} is already acknowledged or archived.`)
+  if (isTerminal(run)) return invalidState(`The offset ${offset} is already acknowledged or archived.`)
   const currentState =
     run.state === acquired ? 'another member holds it' : 'it will be delivered again'
   return invalidState(

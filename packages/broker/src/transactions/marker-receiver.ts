@@ -45,7 +45,7 @@ export class MarkerReceiver {
       this.#timers.cancel(deadline)
       resolve({ results: [...results] })
     }
-    const deadline = this.#timers.at(this.#clock.monotonicMs() + responseWaitMs, respond)
+    const deadline = this.#timers.scheduleAt(this.#clock.monotonicMs() + responseWaitMs, respond)
     let remainingCount = writes.length
     for (const [index, write] of writes.entries()) {
       const key = `${brokerId} ${brokerEpoch} ${write.id} ${write.topicId} ${write.leaderEpoch}`

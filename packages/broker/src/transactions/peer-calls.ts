@@ -5,7 +5,7 @@ import { type BrokerId, ClusterError } from '@trimaran/common'
  * Each of the two transaction RPCs may use a quarter, so that neither starves the other, or
  * heartbeats and fetches.
  */
-export const openCallsMax = 1024
+export const inFlightCallsMax = 1024
 
 /** Limits the in-flight calls of one kind to each broker. */
 export class PeerCalls {
@@ -16,7 +16,7 @@ export class PeerCalls {
     brokerId: BrokerId,
     call: () => Promise<Response>,
   ): Promise<Response | null> {
-    if (this.#inFlightCount(brokerId) >= openCallsMax) return null
+    if (this.#inFlightCount(brokerId) >= inFlightCallsMax) return null
     this.#inFlightCounts.set(brokerId, this.#inFlightCount(brokerId) + 1)
     try {
       return await call()

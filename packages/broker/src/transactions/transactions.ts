@@ -46,7 +46,7 @@ export interface TransactionsOptions {
 
 export interface TransactionStatus extends TransactionCounts, OpenTransactions {
   /** The number of markers that this broker's coordinator still has to deliver. */
-  readonly markersDue: number
+  readonly pendingMarkerCount: number
 }
 
 /**
@@ -105,7 +105,7 @@ export class Transactions {
     return {
       ...this.coordinator.counts(),
       ...collectOpenTransactions(replicas, clock.wallMs(), config.transactions.maxTimeoutMs),
-      markersDue: this.#sender.size,
+      pendingMarkerCount: this.#sender.size,
     }
   }
 
@@ -155,7 +155,7 @@ export class Transactions {
     if (!verifyOnly && !partitions.every(exists)) {
       // The leader may have newer metadata. The marker sender would treat a partition that is
       // unknown here as deleted.
-      await imageWaiters.until(() => partitions.every(exists))
+      await imageWaiters.waitUntil(() => partitions.every(exists))
       if (!partitions.every(exists)) return rejection(errorCodes.COORDINATOR_NOT_AVAILABLE)
     }
     if (this.#coordinatorOf(transactionalId) !== nodeId)

@@ -12,7 +12,7 @@ test('the high watermarks of logs that wait for their directories cost no write 
     log.appendAsLeader(batchOf(1), 0)
     return { ...name, log, highWatermark: 1 }
   })
-  const options = { logs, context: { table: { checkpointDue: new Set(partitions) } } }
+  const options = { logs, context: { table: { awaitingCheckpoint: new Set(partitions) } } }
   const housekeeping = new Housekeeping(
     options as unknown as ConstructorParameters<typeof Housekeeping>[0],
   )

@@ -4,14 +4,14 @@ import { expect, test } from 'vitest'
 import type { ReplicationContext } from '../../src/replication/context.ts'
 import { Cleaner } from '../../src/replication/maintenance/cleaner.ts'
 
-const room = { spareBytes: () => Infinity }
+const room = { availableBytesFor: () => Infinity }
 
 test('the cleaner takes its next step, and begins its next pass, only when the disk has done the last', async () => {
   const clock = new SimClock()
   let stepCount = 0
   let endWrite = (): void => {}
   const pass = {
-    movedBytes: 0,
+    processedBytes: 0,
     stepAsync: () => {
       const hasMore = ++stepCount % 2 === 1
       return new Promise<boolean>(resolve => (endWrite = () => resolve(hasMore)))
@@ -20,7 +20,7 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
   const table = [
     {
       image: { isr: [1], replicas: [1] },
-      log: { room, prepareCompaction: () => null, startCompaction: () => pass },
+      log: { diskCapacity: room, prepareCompaction: () => null, startCompaction: () => pass },
     },
   ]
   const context = {
@@ -39,8 +39,8 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
 
 test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when that is raised', async () => {
   const clock = new SimClock()
-  const pass = { movedBytes: 0, stepAsync: async () => (pass.movedBytes += 1000) < 100_000 }
-  const log = { room, prepareCompaction: () => null, startCompaction: () => pass }
+  const pass = { processedBytes: 0, stepAsync: async () => (pass.processedBytes += 1000) < 100_000 }
+  const log = { diskCapacity: room, prepareCompaction: () => null, startCompaction: () => pass }
   const rates = { cleaner: 500 }
   const context = {
     clock,
@@ -50,8 +50,8 @@ test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when
   }
   new Cleaner(context as unknown as ReplicationContext).start()
   await clock.run(5000 + 8500)
-  expect(pass.movedBytes).toBe(5000)
+  expect(pass.processedBytes).toBe(5000)
   rates.cleaner = Infinity
   await clock.run(1000)
-  expect(pass.movedBytes).toBe(100_000)
+  expect(pass.processedBytes).toBe(100_000)
 })

@@ -12,7 +12,7 @@ async function diverged(isr: readonly number[]): Promise<Cluster> {
   for (let at = 0; at < 3; at++) await cluster.appendWithin(100, 1)
   await cluster.cutOff(1)
   await cluster.appendWithin(10, 1, { acks: 1 })
-  cluster.node(1).disk.damage(`data/orders-0/${'0'.repeat(20)}.log`, bytes => bytes.fill(0))
+  cluster.node(1).disk.corruptFile(`data/orders-0/${'0'.repeat(20)}.log`, bytes => bytes.fill(0))
   cluster.node(1).isCutOff = false
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, leader: 2, isr })
   void cluster.append(2, { acks: 1 })

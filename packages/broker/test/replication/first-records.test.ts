@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { unwrittenBytesMax } from '../../src/replication/follower/fetcher.ts'
+import { pendingWriteBytesMax } from '../../src/replication/follower/fetcher.ts'
 import { Cluster, startedCluster, watch } from '../support/replica-cluster.ts'
 
 test('first records that are not on the disk yet are not acknowledged, neither for acks 1 nor for all', async () => {
@@ -41,8 +41,8 @@ test('a follower whose disk is slower than its leader fetches no more than it ma
     void cluster.append(1, { partition, acks: 1, records: 30_000 })
   await cluster.clock.run(2_000)
   const heldBytes = sizeOf()
-  expect(heldBytes).toBeGreaterThan(unwrittenBytesMax)
-  expect(heldBytes).toBeLessThan(unwrittenBytesMax * 1.1)
+  expect(heldBytes).toBeGreaterThan(pendingWriteBytesMax)
+  expect(heldBytes).toBeLessThan(pendingWriteBytesMax * 1.1)
   endWrites()
   await cluster.clock.run(100)
   expect(sizeOf()).toBeGreaterThan(heldBytes * 1.2)

@@ -37,7 +37,7 @@ function open() {
     recovering: false,
   }
   const partition = new Partition({
-    checkpointDue: new Set(),
+    awaitingCheckpoint: new Set(),
     log,
     image,
     config: { log: config, minInsyncReplicas: 1 },

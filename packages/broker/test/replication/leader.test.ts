@@ -313,7 +313,7 @@ test('a fetch from an earlier incarnation does not count (B09)', () => {
   const leader = leaderOf({ image: { isr: [1, 2] } })
   expect(fetched(leader, 3, 3, 0, newest, 200)).toBe(true)
   expect(fetched(leader, 3, 10)).toBe(false)
-  expect(leader.progress.find(({ brokerId }) => brokerId === 3)?.logEndOffset).toBe(3)
+  expect(leader.followerProgress.find(({ brokerId }) => brokerId === 3)?.logEndOffset).toBe(3)
   // The newer incarnation is not in the metadata yet.
   fetched(leader, 3, 10, 0, newest, 200)
   expect(leader.isrState.kind).toBe('committed')

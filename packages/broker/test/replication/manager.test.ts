@@ -424,7 +424,7 @@ test('a broker reports its replica of a leaderless partition immediately, and re
     logStartOffset: 0,
     logEndOffset: 3,
   }
-  expect(isTold()).toMatchObject([{ partitions: [{ ...report, isDamaged: false }] }])
+  expect(isTold()).toMatchObject([{ partitions: [{ ...report, isCorrupt: false }] }])
   // The report is repeated, because a new controller would not have it.
   await cluster.clock.run(2_100)
   expect(isTold()).toHaveLength(3)

@@ -61,12 +61,12 @@ test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)
     each.replica(3).raiseHighWatermark(offset)
     for (const id of [1, 2]) {
       each.log(id).incrementLogStartOffset(1)
-      each.node(id).logs.missingPrefixes.setDeletedBelow(each.log(id), 0)
+      each.node(id).logs.missingPrefixes.setIntentionallyDeletedBelow(each.log(id), 0)
     }
   })
   const { phrases, logs } = cluster.node(3)
   expect(phrases).toContain(rebuildMessage)
-  expect([...logs.strayFolders()]).toMatchObject([{ reason: 'cut', firstOffset: 0 }])
+  expect([...logs.strayDirectories()]).toMatchObject([{ reason: 'cut', firstOffset: 0 }])
 })
 
 test.each([

@@ -10,9 +10,9 @@ import { Cluster, topicId } from '../support/replica-cluster.ts'
  */
 function damageAtStart(logs: LogDirectory): readonly unknown[] {
   const error = new ClusterError('CORRUPT', 'simulated')
-  const survivingData = { gaps: { needsUncleanElection: true } }
+  const readableState = { gaps: { needsUncleanElection: true } }
   const damaged = [
-    { topicId, topicName: 'orders', partition: 0, directory: 'x', error, survivingData },
+    { topicId, topicName: 'orders', partition: 0, directory: 'x', error, readableState },
   ]
   logs.corruptLog = (_topicId, partition) => damaged.find(log => log.partition === partition)
   logs.quarantine = () => void damaged.pop()

@@ -1,4 +1,4 @@
-import { pause } from '@trimaran/common'
+import { sleepFor } from '@trimaran/common'
 import { apis, errorCodes, forEachBatch } from '@trimaran/protocol'
 import { describe, expect, test } from 'vitest'
 import { shareGroupStateTopic } from '../../src/topics.ts'
@@ -67,7 +67,7 @@ async function lookUp(tiered, timestamp: number, timeoutMs = 0) {
 
 function delayReads(tiered, delayMs: number): void {
   tiered.intercept = (method, key) =>
-    method === 'get' && key.includes('/topics/') && pause(tiered.cluster.clock, delayMs)
+    method === 'get' && key.includes('/topics/') && sleepFor(tiered.cluster.clock, delayMs)
 }
 
 function deleteFirstChunk({ bucket: { objects } }): void {
@@ -188,7 +188,7 @@ describe('Fetch', () => {
     log.isInMemory = () => false
     log.fetchAsync = async (...args) => {
       tiered.cluster.setTopicConfig('orders', 'local.retention.bytes', '0')
-      while (log.logStartOffset === 0) await pause(tiered.cluster.clock, 100)
+      while (log.logStartOffset === 0) await sleepFor(tiered.cluster.clock, 100)
       return read(...args)
     }
     expect(await fetchAt(tiered, 0, { maxWaitMs: 5000 })).toMatchObject({
@@ -209,7 +209,7 @@ describe('Fetch', () => {
     expect((await fetchAt(tiered, 0, { brokerId: 2 })).errorCode).toBe(
       errorCodes.OFFSET_NOT_AVAILABLE,
     )
-    const { monitor } = tiered.manager.tier.context
+    const { monitor } = tiered.manager.tiering.context
     expect(monitor.problems).toMatchObject([
       { message: expect.stringContaining('before offset 2') },
     ])

@@ -1,7 +1,7 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
 import {
-  PartitionEvents,
+  PartitionEventLogger,
   partitionEventsPerIteration,
 } from '../../src/replication/partition-events.ts'
 import { StepRunner } from '../../src/replication/step-runner.ts'
@@ -29,14 +29,14 @@ test('one event loop iteration respects the step limit, and jobs run in order', 
   turns.run(steps('a', 5))
   turns.run(steps('b', 2))
   expect(done).toEqual(['a0', 'a1', 'a2'])
-  clock.turn()
+  clock.runIteration()
   expect(done).toEqual(['a0', 'a1', 'a2', 'a3', 'a4', 'b0'])
-  clock.turn()
-  clock.turn()
+  clock.runIteration()
+  clock.runIteration()
   expect(done.slice(6)).toEqual(['b1'])
   expect(turns.isIdle).toBe(true)
   expect(turnCount()).toBeGreaterThanOrEqual(3)
-  clock.turn()
+  clock.runIteration()
   turns.run(steps('c', 3))
   expect(done.slice(7)).toEqual(['c0', 'c1', 'c2'])
 })
@@ -55,7 +55,7 @@ test('no step is taken after a stop', () => {
   const { clock, done, turns, steps } = open(1)
   turns.run(steps('a', 5))
   turns.stop()
-  clock.turn()
+  clock.runIteration()
   turns.run(steps('b', 1))
   expect(done).toEqual(['a0'])
 })
@@ -63,7 +63,7 @@ test('no step is taken after a stop', () => {
 test('an event of thousands of partitions is logged singly for the first ones, and in one line for the rest', () => {
   const clock = new SimClock()
   const lines: unknown[] = []
-  const events = new PartitionEvents(clock, (_level, phrase, fields) =>
+  const events = new PartitionEventLogger(clock, (_level, phrase, fields) =>
     lines.push([phrase, fields]),
   )
   const emit = (topic: string, partition: number): void =>

@@ -7,7 +7,7 @@ const upTo = count => Array.from({ length: count }, (_, offset) => offset)
 
 /** Acts as if an operator had deleted the leader's oldest segment files. */
 const deleteFilesBelow = (tiered, offset) =>
-  tiered.cluster.logs.get(1).missingPrefixes.dropDeleted(tiered.replica(1).log, offset)
+  tiered.cluster.logs.get(1).missingPrefixes.dropManuallyDeleted(tiered.replica(1).log, offset)
 
 async function isolateFollower(tiered) {
   tiered.cluster.unreachable.add(2)
@@ -77,7 +77,7 @@ test('uploads continue after uploaded segment files were deleted on a running le
   const missing = new ClusterError('DISK_FAILED', 'no such file', { cause: { code: 'ENOENT' } })
   log.fileState.segments.first.file.readAsync = () => Promise.reject(missing)
   log.fileState.tail.clear()
-  tiered.cluster.logs.get(1).missingPrefixes.findDeleted = async () => 5
+  tiered.cluster.logs.get(1).missingPrefixes.findManuallyDeleted = async () => 5
   const limits = { endOffset: 5, maxBytes: 1000, minOneBatch: true, reader: 'replica' }
   await expect(log.fetchAsync(0, limits)).rejects.toThrow('no such file')
   await tiered.run(3000)
@@ -125,7 +125,7 @@ test.each(wrongOffsets)(
     corruptBaseOffset(tiered, offset, offset + error)
     await endOutage(tiered)
     expect(tiered.remote).toBeUndefined()
-    expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isDamaged: true }])
+    expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isCorrupt: true }])
   },
 )
 
@@ -138,7 +138,7 @@ test('a batch whose wrong base offset is the start of the upload is not uploaded
   corruptBaseOffset(tiered, 1, 3)
   await tiered.configure({ 'remote.storage.enable': 'true' })
   expect(tiered.remote?.manifestKey ?? null).toBeNull()
-  expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isDamaged: true }])
+  expect(tiered.manager.incompleteReplicas()).toMatchObject([{ isCorrupt: true }])
 })
 
 test('local retention waits for adoption, which may find that the objects are gone', async () => {

@@ -140,7 +140,7 @@ describe('uploads', () => {
     await tiered.append()
     tiered.intercept = unavailable
     const { log } = tiered.leader
-    Object.defineProperty(log, 'room', { value: { ...log.room, isLow: true, state: 'full' } })
+    Object.defineProperty(log, 'diskCapacity', { value: { ...log.room, isLow: true, state: 'full' } })
     await tiered.run(10_000)
     expect(tiered.localStarts).toEqual([5])
     tiered.intercept = () => {}
@@ -158,7 +158,7 @@ describe('uploads', () => {
     await tiered.run(5000)
     await tiered.change(change)
     expect(tiered.remote).toBeUndefined()
-    expect(tiered.manager.tier.statusOf(tiered.name).pendingAgeMs / 1000).toBeCloseTo(7, 0)
+    expect(tiered.manager.tiering.statusOf(tiered.name).pendingAgeMs / 1000).toBeCloseTo(7, 0)
     await tiered.run(4000)
     expect(tiered.remote.endOffset).toBe(1)
   })
@@ -185,7 +185,7 @@ describe('uploads', () => {
     await tiered.change({ isr: [1, 3] })
     tiered.cluster.unreachable.clear()
     await tiered.change({ leader: 2, isr: [1, 2, 3] })
-    expect(tiered.manager.tier.statusOf(tiered.name).pendingAgeMs).toBeGreaterThan(23_000)
+    expect(tiered.manager.tiering.statusOf(tiered.name).pendingAgeMs).toBeGreaterThan(23_000)
   })
 
   test('the copy quota limits uploads, and can be raised while they wait', async () => {

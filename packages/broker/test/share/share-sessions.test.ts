@@ -220,7 +220,7 @@ describe('limits of a client', () => {
     await share.cluster.clock.run(2200)
     expect(share.cluster.broker(1).shares.status()).toMatchObject({
       lockedRecords: 0,
-      parkedFetches: 1,
+      delayedFetches: 1,
     })
     room.reserve.mockReturnValue(1e6)
     room.reserve.mock.lastCall[2]()

@@ -1,4 +1,4 @@
-import { anonymous, concatBytes, type Principal, type SecurityProtocol } from '@trimaran/common'
+import { anonymousPrincipal, concatBytes, type Principal, type SecurityProtocol } from '@trimaran/common'
 import {
   apis,
   decodeResponse,
@@ -18,7 +18,7 @@ export class TestConnection implements ConnectionContext {
   readonly id: number
   readonly listenerName: string
   securityProtocol: SecurityProtocol = 'PLAINTEXT'
-  principal: Principal | null = anonymous
+  principal: Principal | null = anonymousPrincipal
   readonly remoteAddress = '127.0.0.1'
   closed = false
   clientSoftware?: { readonly name: string; readonly version: string }

@@ -3,14 +3,14 @@ import {
   ClusterError,
   type LogEvent,
   must,
-  noThreads,
+  inlineThreads,
   type Threads,
   Prng,
   writeThrough,
 } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { emitToLog } from '@trimaran/journal/testing'
-import { settled, SimClock } from '@trimaran/common/testing/sim-clock'
+import { flushMicrotasks, SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { SimDisk } from '@trimaran/log/testing'
 import type { PartitionChangeRecord, TopicImage } from '@trimaran/metadata'
@@ -19,7 +19,7 @@ import { Broker, type BrokerChannel, brokerConfig } from '../../src/index.ts'
 import { topicReplicaConfig } from '../../src/topic-configs.ts'
 import { TestClient, TestConnection } from './client.ts'
 import { StandInController } from './stand-in-controller.ts'
-import { hashingWith } from '../../../runtime/src/hashing.ts'
+import { createHashing } from '../../../runtime/src/hashing.ts'
 
 const directoryIdOf = (id: BrokerId): string => `directory${String(id).padStart(12, '0')}A`
 
@@ -118,7 +118,7 @@ export class TestCluster {
       properties = {},
       racks = [],
       clusterId = 'cluster-of-the-test',
-      threads = noThreads,
+      threads = inlineThreads,
       objectStore,
     }: TestClusterOptions,
   ): void {
@@ -167,7 +167,7 @@ export class TestCluster {
       ports: {
         clock,
         random: new Prng(nodeId),
-        hashing: hashingWith(new Prng(nodeId)),
+        hashing: createHashing(new Prng(nodeId)),
         threads,
         objectStore,
         logEvent,
@@ -224,4 +224,4 @@ export function batchOf(
   })
 }
 
-export { settled }
+export { flushMicrotasks }

@@ -13,13 +13,13 @@ export interface KeyOutcome {
   readonly partition: PartitionName
   readonly key: string
   /** The last acknowledged write of the key. */
-  readonly last: KeyedWrite
+  readonly lastAcked: KeyedWrite
   /** The last write of the key that was found when the partition was read to its end. */
-  readonly found: KeyedWrite | undefined
+  readonly lastRead: KeyedWrite | undefined
   /** True if the key must still have a record, either `last` or a later one. */
   readonly mustExist: boolean
   /** The number of earlier acknowledged writes that compaction removed. */
-  readonly cleaned: number
+  readonly compactedCount: number
 }
 
 /** Yields the outcome of the final read for every key with an acknowledged write. */
@@ -36,15 +36,15 @@ export function* keyOutcomes(
     if (history.deleted.has(partition) || !history.finallyRead.has(partition)) continue
     for (const [key, writes] of log.keyed.writesByKey) {
       const guaranteed = writes.filter(isGuaranteed)
-      const last = guaranteed.findLast(({ offset }) => offset < Infinity) ?? guaranteed.at(-1)
-      if (last === undefined) continue
+      const lastAcked = guaranteed.findLast(({ offset }) => offset < Infinity) ?? guaranteed.at(-1)
+      if (lastAcked === undefined) continue
       yield {
         partition,
         key,
-        last,
-        found: writes.findLast(({ value }) => log.polled.has(value)),
-        mustExist: !mayBeDeleted(writes, last, log, log.keyed, readAt),
-        cleaned: guaranteed.filter(write => write !== last && !log.polled.has(write.value)).length,
+        lastAcked,
+        lastRead: writes.findLast(({ value }) => log.polled.has(value)),
+        mustExist: !mayBeDeleted(writes, lastAcked, log, log.keyed, readAt),
+        compactedCount: guaranteed.filter(write => write !== lastAcked && !log.polled.has(write.value)).length,
       }
     }
   }
@@ -53,15 +53,15 @@ export function* keyOutcomes(
 /** A write may legitimately be missing because of a tombstone, retention or DeleteRecords. */
 function mayBeDeleted(
   writes: readonly KeyedWrite[],
-  last: KeyedWrite,
+  lastAcked: KeyedWrite,
   log: SeenLog,
   keyed: KeyedLog,
   readAt: number,
 ): boolean {
   return (
-    last.offset < log.deletedBelow ||
-    keyed.expiresAt(last) <= readAt ||
-    writes.some(write => write.isTombstone && isSameOrLater(write, last))
+    lastAcked.offset < log.deletedBelow ||
+    keyed.expiresAt(lastAcked) <= readAt ||
+    writes.some(write => write.isTombstone && isSameOrLater(write, lastAcked))
   )
 }
 
@@ -87,21 +87,21 @@ export function* lostKeys(
   options: LostWriteOptions = { countLeaderAcks: false },
 ): Generator<Anomaly> {
   for (const outcome of keyOutcomes(history, logs, options)) {
-    const { partition, key, last, found, mustExist } = outcome
-    if (found === undefined ? !mustExist : isSameOrLater(found, last)) continue
-    const description = last.isTombstone ? `the tombstone ${last.value}` : `the value ${last.value}`
-    const location = last.offset < Infinity ? `${partition}@${last.offset}` : partition
+    const { partition, key, lastAcked, lastRead, mustExist } = outcome
+    if (lastRead === undefined ? !mustExist : isSameOrLater(lastRead, lastAcked)) continue
+    const description = lastAcked.isTombstone ? `the tombstone ${lastAcked.value}` : `the value ${lastAcked.value}`
+    const location = lastAcked.offset < Infinity ? `${partition}@${lastAcked.offset}` : partition
     yield {
       id: 'P1',
-      name: found === undefined ? 'lost-key' : 'stale-key',
+      name: lastRead === undefined ? 'lost-key' : 'stale-key',
       what:
-        `${found === undefined ? 'lost key' : 'stale key'}: ${description} of ${key}, acked at ${location}, is missing; ` +
-        (found === undefined
+        `${lastRead === undefined ? 'lost key' : 'stale key'}: ${description} of ${key}, acked at ${location}, is missing; ` +
+        (lastRead === undefined
           ? 'the key has no record'
-          : `found ${found.value} at ${found.offset} instead`),
+          : `found ${lastRead.value} at ${lastRead.offset} instead`),
       partition,
-      values: found === undefined ? [last.value] : [found.value, last.value],
-      offsets: [found, last].flatMap(write =>
+      values: lastRead === undefined ? [lastAcked.value] : [lastRead.value, lastAcked.value],
+      offsets: [lastRead, lastAcked].flatMap(write =>
         write === undefined || write.offset === Infinity ? [] : [write.offset],
       ),
     }
@@ -112,5 +112,5 @@ export function* lostKeys(
  * Returns true if the write is `last` or may follow it. If the offset of `last` is unknown, any
  * write may.
  */
-const isSameOrLater = (write: KeyedWrite, last: KeyedWrite): boolean =>
-  last.offset === Infinity || write.offset >= last.offset
+const isSameOrLater = (write: KeyedWrite, lastAcked: KeyedWrite): boolean =>
+  lastAcked.offset === Infinity || write.offset >= lastAcked.offset

@@ -188,7 +188,7 @@ function countKeys({ compacted }: History, outcomes: Iterable<KeyOutcome>): Verd
   let cleaned = 0
   for (const outcome of outcomes) {
     keys++
-    cleaned += outcome.cleaned
+    cleaned += outcome.compactedCount
   }
   return { topics: new Set([...compacted.keys()].map(topicOf)).size, keys, cleaned }
 }

@@ -4,7 +4,7 @@ import { alterConfigs, topicResource } from '@trimaran/admin/configs'
 import { createTopics } from '@trimaran/admin/topics'
 import { formatKafkaError, withClient } from '@trimaran/client'
 import { until } from '@trimaran/local-cluster/processes/wait-until'
-import { CliError, count } from '@trimaran/common/tool'
+import { CliError, formatCount } from '@trimaran/common/tool'
 import type {
   LabAction,
   LabControls,
@@ -19,7 +19,7 @@ import { Nemesis } from '../nemesis.ts'
 import { LocalTarget } from '../targets/local-target.ts'
 import type { TemporaryCluster } from '../targets/temporary-cluster.ts'
 import { lessons, type LessonContext, type Lesson, type Step } from './lessons.ts'
-import { Orders, partitions, topic } from './orders.ts'
+import { OrderWorkload, partitions, topic } from './orders.ts'
 
 export const labNodes = 3
 
@@ -53,7 +53,7 @@ const stepTimeoutMs = 60_000
 
 export interface LabOptions {
   /** The workload's initial rate and acks. */
-  readonly pace: LoadSettings
+  readonly loadSettings: LoadSettings
   /** Called just before each fault is injected or reverted. */
   readonly onAction: (action: Action, node: number) => void
 }
@@ -75,7 +75,7 @@ interface LessonRun {
 export class Lab implements LabControls {
   readonly #cluster: TemporaryCluster
   readonly #nemesis: Nemesis
-  readonly #orders: Orders
+  readonly #orders: OrderWorkload
   readonly #initialLoadSettings: LoadSettings
   #partitions: readonly PartitionStatus[] = []
   #hasController = true
@@ -86,12 +86,12 @@ export class Lab implements LabControls {
 
   constructor(cluster: TemporaryCluster, options: LabOptions) {
     this.#cluster = cluster
-    this.#initialLoadSettings = options.pace
+    this.#initialLoadSettings = options.loadSettings
     this.#nemesis = new Nemesis(
       new LocalTarget(cluster.processes, [topic], cluster.network),
       options.onAction,
     )
-    this.#orders = new Orders(cluster.bootstrapServers, options.pace, () => this.#partitions)
+    this.#orders = new OrderWorkload(cluster.bootstrapServers, options.loadSettings, () => this.#partitions)
   }
 
   async open(): Promise<void> {
@@ -123,8 +123,8 @@ export class Lab implements LabControls {
     return {
       topic,
       nodes,
-      pace: this.#orders.pace,
-      tally: this.#orders.tally,
+      pace: this.#orders.loadSettings,
+      tally: this.#orders.counts,
       lessons: lessons.map(({ title }) => title),
       lesson: this.#lessonRun === null ? null : toLessonState(this.#lessonRun),
       busyWith: this.#busyWith,
@@ -132,7 +132,7 @@ export class Lab implements LabControls {
     }
   }
 
-  act(action: LabAction, node: number): void {
+  runAction(action: LabAction, node: number): void {
     const availableActions = this.state.nodes.find(({ id }) => id === node)?.can
     if (availableActions === undefined) throw new CliError(`The lab has no node ${node}.`)
     if (!availableActions.includes(action))
@@ -147,8 +147,8 @@ export class Lab implements LabControls {
     })
   }
 
-  setPace(settings: LoadSettings): void {
-    this.#orders.pace = settings
+  setLoad(settings: LoadSettings): void {
+    this.#orders.loadSettings = settings
   }
 
   beginLesson(number: number): void {
@@ -160,8 +160,8 @@ export class Lab implements LabControls {
     this.#runExclusive('preparing the cluster', async () => {
       this.#lessonRun = null
       await this.#recover()
-      if (this.#orders.pace.recordsPerSecond === 0)
-        this.setPace({ ...this.#initialLoadSettings, acks: 'all' })
+      if (this.#orders.loadSettings.recordsPerSecond === 0)
+        this.setLoad({ ...this.#initialLoadSettings, acks: 'all' })
       const context = this.#contextFor(await this.#nemesis.leader(0))
       const steps = lesson.steps(context)
       this.#lessonRun = {
@@ -169,7 +169,7 @@ export class Lab implements LabControls {
         context,
         steps,
         sinceMs: Date.now(),
-        before: this.#orders.tally,
+        before: this.#orders.counts,
         step: 0,
         result: null,
       }
@@ -217,15 +217,15 @@ export class Lab implements LabControls {
     await this.#nemesis.revertAll()
     await this.#nemesis.healed()
     await this.#configure(topicSettings)
-    this.setPace({ ...this.#orders.pace, acks: 'all' })
+    this.setLoad({ ...this.#orders.loadSettings, acks: 'all' })
     await this.#until('the records are counted', this.#orders.auditBarrier())
   }
 
   async #finishLesson({ lesson, before }: LessonRun): Promise<string> {
     await this.#recover()
-    const now = this.#orders.tally
+    const now = this.#orders.counts
     const [lost, duplicated] = [now.lost - before.lost, now.duplicated - before.duplicated]
-    const acknowledged = count(now.acknowledged - before.acknowledged, 'acknowledged record')
+    const acknowledged = formatCount(now.acknowledged - before.acknowledged, 'acknowledged record')
     const lossSummary = `${lost === 0 ? 'none' : lost} of ${acknowledged} ${lost <= 1 ? 'was' : 'were'} lost`
     return `In this lesson ${lossSummary}${duplicated === 0 ? '' : `, and ${duplicated} were duplicated`}. ${lesson.conclusion}`
   }
@@ -245,10 +245,10 @@ export class Lab implements LabControls {
     return {
       leader,
       followers: [first, second],
-      act: (action, node) => this.#applyAction(action, node),
+      applyAction: (action, node) => this.#applyAction(action, node),
       configure: settings => this.#configure(settings),
       setAcks: async acks => {
-        this.setPace({ ...this.#orders.pace, acks })
+        this.setLoad({ ...this.#orders.loadSettings, acks })
         await sleep(pollIntervalMs)
       },
       untilLeaderIsNot: node =>
@@ -265,7 +265,7 @@ export class Lab implements LabControls {
         await this.#until('there is no controller', () => !this.#hasController)
         await sleep(quorumLossReportMs)
       },
-      linger: () => sleep(workloadRunMs),
+      letWorkloadRun: () => sleep(workloadRunMs),
     }
   }
 

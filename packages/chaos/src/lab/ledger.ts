@@ -39,7 +39,7 @@ export class Ledger {
     return this.#position
   }
 
-  get tally(): DeliveryCounts {
+  get counts(): DeliveryCounts {
     return {
       acknowledged: this.#acknowledged,
       lost: this.#finalCounts.lost + this.#provisionalCounts.lost,

@@ -10,14 +10,14 @@ export interface LessonContext {
   /** The node that led partition 0 when the lesson began, and the other two. */
   readonly leader: number
   readonly followers: readonly [number, number]
-  act(action: Action, node: number): Promise<void>
+  applyAction(action: Action, node: number): Promise<void>
   configure(settings: Readonly<Record<string, string>>): Promise<void>
   setAcks(acks: LoadSettings['acks']): Promise<void>
   untilLeaderIsNot(node: number): Promise<void>
   untilOutOfSync(node: number): Promise<void>
   untilQuorumIsLost(): Promise<void>
   /** Lets the load run for a moment. */
-  linger(): Promise<void>
+  letWorkloadRun(): Promise<void>
 }
 
 export interface Step {
@@ -43,14 +43,14 @@ const leaderFailover: Lesson = {
       text: `Node ${leader} leads partition 0. With acks=all, a record is acknowledged once every in-sync replica (ISR) has it, and the high watermark moves past it.`,
       button: `Kill node ${leader}`,
       run: async context => {
-        await context.act('kill', leader)
+        await context.applyAction('kill', leader)
         await context.untilLeaderIsNot(leader)
       },
     },
     {
       text: `Another replica from the ISR is now the leader, in a new leader epoch. Node ${leader} has left the ISR, and its log has stopped growing.`,
       button: `Start node ${leader}`,
-      run: context => context.act('start', leader),
+      run: context => context.applyAction('start', leader),
     },
   ],
   conclusion:
@@ -69,15 +69,15 @@ const tooFewInSync: Lesson = {
       text: 'Every write now needs all three replicas, so the partition cannot tolerate a failure.',
       button: `Kill node ${follower}`,
       run: async context => {
-        await context.act('kill', follower)
+        await context.applyAction('kill', follower)
         await context.untilOutOfSync(follower)
-        await context.linger()
+        await context.letWorkloadRun()
       },
     },
     {
       text: 'The leader is running but rejects every write, so the count of acknowledged records has stopped rising. Consumers can still read.',
       button: `Start node ${follower}`,
-      run: context => context.act('start', follower),
+      run: context => context.applyAction('start', follower),
     },
   ],
   conclusion:
@@ -88,7 +88,7 @@ const isolate = (leader: number, text: string): Step => ({
   text,
   button: `Isolate node ${leader}`,
   run: async context => {
-    await context.act('cut', leader)
+    await context.applyAction('cut', leader)
     await context.untilLeaderIsNot(leader)
   },
 })
@@ -96,7 +96,7 @@ const isolate = (leader: number, text: string): Step => ({
 const reconnect = (leader: number, text: string): Step => ({
   text,
   button: `Reconnect node ${leader}`,
-  run: context => context.act('reconnect', leader),
+  run: context => context.applyAction('reconnect', leader),
 })
 
 const twoLeaders: Lesson = {
@@ -122,7 +122,7 @@ const noQuorum: Lesson = {
       text: 'The controller elects partition leaders. Each of its decisions needs a majority of the three voters.',
       button: `Kill node ${follower}`,
       run: async context => {
-        await context.act('kill', follower)
+        await context.applyAction('kill', follower)
         await context.untilOutOfSync(follower)
       },
     },
@@ -130,14 +130,14 @@ const noQuorum: Lesson = {
       text: 'Two of three voters are a majority, so everything works.',
       button: `Kill node ${leader}`,
       run: async context => {
-        await context.act('kill', leader)
+        await context.applyAction('kill', leader)
         await context.untilQuorumIsLost()
       },
     },
     {
       text: `Node ${remainingNode} has every record, but there is no controller to elect it leader. It cannot distinguish two failed nodes from a network partition.`,
       button: 'Start both',
-      run: context => Promise.all([context.act('start', leader), context.act('start', follower)]),
+      run: context => Promise.all([context.applyAction('start', leader), context.applyAction('start', follower)]),
     },
   ],
   conclusion:
@@ -180,23 +180,23 @@ const uncleanElection: Lesson = {
       run: async context => {
         // Stop them sequentially, so that each leaves the ISR while a controller can still record
         // the change.
-        for (const node of followers) await context.act('stop', node)
-        await context.linger()
+        for (const node of followers) await context.applyAction('stop', node)
+        await context.letWorkloadRun()
       },
     },
     {
       text: `Only node ${leader} has the newest records, and it has acknowledged them.`,
       button: `Kill node ${leader}, start the others`,
       run: async context => {
-        await context.act('kill', leader)
-        await Promise.all(followers.map(node => context.act('start', node)))
+        await context.applyAction('kill', leader)
+        await Promise.all(followers.map(node => context.applyAction('start', node)))
         await context.untilLeaderIsNot(leader)
       },
     },
     {
       text: `A replica without those records is now the leader. When node ${leader} restarts, it must truncate its log to match.`,
       button: `Start node ${leader}`,
-      run: context => context.act('start', leader),
+      run: context => context.applyAction('start', leader),
     },
   ],
   conclusion:

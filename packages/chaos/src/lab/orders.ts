@@ -4,12 +4,12 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, earliest, type OutgoingRecord } from '@trimaran/client'
-import { fetchedRecords } from '@trimaran/client/fetched-records'
+import { decodeFetchedRecords } from '@trimaran/client/fetched-records'
 import { Subscription } from '@trimaran/client/subscription'
 import type { LoadSettings, DeliveryCounts } from '@trimaran/console/lab'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server'
-import { errorBackoffMs, sleepMsMax, recordsPerSendMax, Sender } from '../load/partition-writer.ts'
+import { errorBackoffMs, sleepMsMax, recordsPerSendMax, PartitionSender } from '../load/partition-writer.ts'
 import { Ledger } from './ledger.ts'
 
 export const topic = 'orders'
@@ -36,8 +36,8 @@ function parseOrderNumber(key: Uint8Array | null, offset: number): number {
   return digits === undefined ? -1 - offset : Number(digits)
 }
 
-export class Orders {
-  pace: LoadSettings
+export class OrderWorkload {
+  loadSettings: LoadSettings
   readonly #bootstrapServers: string
   readonly #currentPartitions: () => readonly PartitionStatus[]
   readonly #ledgers = Array.from({ length: partitions }, () => new Ledger())
@@ -48,17 +48,17 @@ export class Orders {
   /** `currentPartitions` returns the topic's partitions from the node with the newest metadata. */
   constructor(
     bootstrapServers: string,
-    pace: LoadSettings,
+    loadSettings: LoadSettings,
     currentPartitions: () => readonly PartitionStatus[],
   ) {
     this.#bootstrapServers = bootstrapServers
-    this.pace = pace
+    this.loadSettings = loadSettings
     this.#currentPartitions = currentPartitions
   }
 
-  get tally(): DeliveryCounts {
+  get counts(): DeliveryCounts {
     const sum = (key: keyof DeliveryCounts): number =>
-      this.#ledgers.reduce((all, { tally }) => all + tally[key], 0)
+      this.#ledgers.reduce((all, { counts }) => all + counts[key], 0)
     return { acknowledged: sum('acknowledged'), lost: sum('lost'), duplicated: sum('duplicated') }
   }
 
@@ -85,22 +85,22 @@ export class Orders {
   }
 
   async #produce(client: ClusterClient, partition: number, ledger: Ledger): Promise<void> {
-    let sender: Sender | null = null
-    let { acks } = this.pace
+    let sender: PartitionSender | null = null
+    let { acks } = this.loadSettings
     let pendingRecords = 0
     for (let lastMs = performance.now(); !this.#isStopped; await sleep(sleepMsMax)) {
       const nowMs = performance.now()
       pendingRecords = Math.min(
-        pendingRecords + ((nowMs - lastMs) * this.pace.recordsPerSecond) / partitions / 1000,
+        pendingRecords + ((nowMs - lastMs) * this.loadSettings.recordsPerSecond) / partitions / 1000,
         recordsPerSendMax,
       )
       lastMs = nowMs
       const numbers = Array.from({ length: Math.floor(pendingRecords) }, () => this.#nextNumber++)
       pendingRecords -= numbers.length
       if (numbers.length === 0) continue
-      if (acks !== this.pace.acks) [sender, acks] = [null, this.pace.acks]
+      if (acks !== this.loadSettings.acks) [sender, acks] = [null, this.loadSettings.acks]
       try {
-        sender ??= await Sender.open({
+        sender ??= await PartitionSender.open({
           client,
           topic: { name: topic },
           partition,
@@ -137,14 +137,14 @@ export class Orders {
       findTopics: async () => [await client.topic(topic)],
       groupId: group,
       readCommitted: true,
-      startAt: earliest,
+      autoOffsetReset: earliest,
       autoCommitMs: 500,
       onOffsetReset: () => {},
     })
     while (!this.#isStopped) {
       // Poll errors are expected, since the lab injects faults.
       const records = await subscription.poll().catch(() => [])
-      for (const record of records) subscription.done(record)
+      for (const record of records) subscription.markProcessed(record)
       await sleep(errorBackoffMs)
     }
   }
@@ -186,7 +186,7 @@ async function fetchIntoLedger(
   if (response.logStartOffset > ledger.position)
     return ledger.setLogStartOffset(response.logStartOffset)
   if (response.errorCode !== errorCodes.NONE) return
-  const { records, nextOffset } = fetchedRecords(
+  const { records, nextOffset } = decodeFetchedRecords(
     response.records ?? new Uint8Array(),
     ledger.position,
     null,

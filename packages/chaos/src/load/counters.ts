@@ -5,10 +5,10 @@ import { CorruptBatchError } from '@trimaran/client/fetched-records'
  * operation in detail.
  */
 export class LoadCounters {
-  unknown = 0
+  unknownOutcomeCount = 0
   errors = 0
-  read = 0
-  committed = 0
+  readCount = 0
+  committedTransactionCount = 0
   lastError = ''
   /**
    * The first checksum error. It is kept here because a corrupt batch is never decoded, and so

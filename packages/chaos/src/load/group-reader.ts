@@ -122,7 +122,7 @@ export class GroupReader implements LoadMember {
     this.#mustJoin = true
     const owned = await this.#member.join(() => {})
     const { generationId: generation, memberId } = this.#member
-    file.assign({
+    file.recordAssignment({
       process,
       group,
       generation,
@@ -155,7 +155,7 @@ export class GroupReader implements LoadMember {
     if ((await this.#commit(positions)) && this.#offsets.lastCoordinator === coordinator) {
       for (const assigned of owned) {
         const partition = historyPartitionName(assigned)
-        file.offsetFetch({
+        file.recordOffsetFetch({
           process,
           group,
           partition,
@@ -191,12 +191,12 @@ export class GroupReader implements LoadMember {
       const { memberId } = member
       await commitOffsets(this.#offsets, group, offsets, { memberId, generationId: generation })
     } catch (error) {
-      for (const op of ops) file.end('commit', op, 'info')
+      for (const op of ops) file.endOperation('commit', op, 'info')
       counters.recordError(error as Error)
       await sleep(errorBackoffMs)
       return false
     }
-    for (const op of ops) file.end('commit', op, 'ok')
+    for (const op of ops) file.endOperation('commit', op, 'ok')
     for (const position of positions) this.#committed.set(position, position.nextOffset)
     return true
   }

@@ -3,7 +3,7 @@
  * client operation, and is checked after the run.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { alterConfigs, toDefault, type ConfigChange } from '@trimaran/admin/configs'
+import { alterConfigs, resetToDefault, type ConfigChange } from '@trimaran/admin/configs'
 import {
   type ClientOptions,
   type ClusterClient,
@@ -110,7 +110,7 @@ export class GroupLoad {
       if (!done) laggingGroups.push(`group ${group} did not consume all records before the timeout`)
       for (let partition = 0; done && partition < topic.partitions; partition++) {
         const limit = type === 'share' ? { deliveryLimit } : {}
-        file.drained({ group, partition: `${topic.name}/${partition}`, ...limit })
+        file.recordDrained({ group, partition: `${topic.name}/${partition}`, ...limit })
       }
     }
     this.#isStopped = true
@@ -211,7 +211,7 @@ export async function removeGroups(
       (await client.coordinator(groupId)).request(apis.deleteGroups, { groupsNames: [groupId] }),
     )
   }
-  const defaults = shareGroupConfigs.map(([key]) => toDefault(key))
+  const defaults = shareGroupConfigs.map(([key]) => resetToDefault(key))
   if (types.includes('share')) await configureShareGroup(client, topic, defaults)
 }
 

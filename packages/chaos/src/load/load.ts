@@ -10,7 +10,7 @@ import { remoteConsumerProcess } from '../history/staleness.ts'
 import { LoadCounters } from './counters.ts'
 import { GroupLoad, type GroupType } from './groups.ts'
 import { writePartition } from './partition-writer.ts'
-import { awaitLastStableOffsets, consumeContinuously, readAll } from './reading.ts'
+import { awaitLastStableOffsets, consumeContinuously, performFinalRead } from './reading.ts'
 import { RemoteConsumer } from './tiered-topics.ts'
 import type { LoadTopic } from './topics.ts'
 import { TransactionWriter } from './transaction-writer.ts'
@@ -79,7 +79,7 @@ export class Load {
     for (const { name, partitions, compaction } of topics) {
       if (compaction === null) continue
       for (let partition = 0; partition < partitions; partition++) {
-        file.compacted(`${name}/${partition}`, compaction.retentionMs)
+        file.recordCompactedPartition(`${name}/${partition}`, compaction.retentionMs)
       }
     }
     const writers = Array.from({ length: producers }, (_, producer) => {
@@ -192,7 +192,7 @@ export class Load {
     if (this.#remoteConsumer !== null) onWait?.('uploads to catch up')
     const laggingUploads = (await this.#remoteConsumer?.awaitUploads()) ?? []
     onWait?.('the final read')
-    const unread = await readAll(reading, blockedPartitions)
+    const unread = await performFinalRead(reading, blockedPartitions)
     this.#stopReading = true
     await this.#reading
     const { corruption } = this.counters

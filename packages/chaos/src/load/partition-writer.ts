@@ -33,7 +33,7 @@ export const recordsPerSendMax = 100
  * accepts 1 MiB.
  */
 const batchBytes = 1_000_000
-export const timeouts = {
+export const producerTimeouts = {
   /**
    * After 4/3 of this time, the client abandons an unresponsive broker and retries on the current
    * leader.
@@ -54,7 +54,7 @@ export const sleepMsMax = 50
 export async function writePartition(options: PartitionWriterOptions): Promise<void> {
   const { recordsPerSecond, counters, isStopped } = options
   const intervalMs = 1000 / recordsPerSecond
-  let sender: Sender | null = null
+  let sender: PartitionSender | null = null
   let nextSendMs = performance.now()
   while (!isStopped()) {
     const waitMs = nextSendMs - performance.now()
@@ -63,7 +63,7 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
       continue
     }
     try {
-      sender ??= await Sender.open(options)
+      sender ??= await PartitionSender.open(options)
     } catch (error) {
       counters.recordError(error as Error)
       await sleep(errorBackoffMs)
@@ -72,7 +72,7 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
     const scheduledCount = Math.floor(-waitMs / intervalMs) + 1
     const count = Math.min(scheduledCount, recordsPerSendMax)
     nextSendMs = scheduledCount > count ? performance.now() : nextSendMs + count * intervalMs
-    if (await writeOnce(options, count, sender.send)) continue
+    if (await sendAndRecordBatch(options, count, sender.send)) continue
     // The batch may have used up its sequence numbers, so continue with a new producer ID.
     sender = null
   }
@@ -82,7 +82,7 @@ export async function writePartition(options: PartitionWriterOptions): Promise<v
  * Builds a batch, sends it and records the outcome in the history. Returns false if the outcome is
  * unknown.
  */
-export async function writeOnce(
+export async function sendAndRecordBatch(
   options: PartitionWriterOptions & { readonly transaction?: number },
   count: number,
   send: (records: readonly OutgoingRecord[]) => Promise<number>,
@@ -113,7 +113,7 @@ export async function writeOnce(
     return true
   }
   file.recordUnknown(op, outcome.message)
-  counters.unknown += count
+  counters.unknownOutcomeCount += count
   counters.recordError(outcome.message)
   return false
 }
@@ -126,7 +126,7 @@ type SenderOptions = Pick<
 }
 
 /** Sends one batch at a time to one partition. */
-export class Sender {
+export class PartitionSender {
   readonly #producer: Producer
   readonly #partition: number
   #delivery: Delivery | null = null
@@ -138,13 +138,13 @@ export class Sender {
       acks,
       compression,
       batchBytes,
-      ...timeouts,
+      ...producerTimeouts,
       onDelivery: delivery => (this.#delivery = delivery),
     })
   }
 
-  static async open(options: SenderOptions): Promise<Sender> {
-    const sender = new Sender(options)
+  static async open(options: SenderOptions): Promise<PartitionSender> {
+    const sender = new PartitionSender(options)
     await sender.#producer.open()
     return sender
   }

@@ -54,7 +54,7 @@ export function recordPolls(
   group?: string,
 ): void {
   for (const [partition, polled] of Map.groupBy(records, historyPartitionName)) {
-    file.poll({
+    file.recordPoll({
       process,
       ...(group !== undefined && { group }),
       partition,
@@ -63,7 +63,7 @@ export function recordPolls(
       records: polled.map(record => ({ offset: record.offset, value: parseRecordNumber(record) })),
     })
   }
-  counters.read += records.length
+  counters.readCount += records.length
 }
 
 /** Returns the log start offset of every partition, or 0 if its leader is unavailable. */
@@ -167,7 +167,7 @@ export async function awaitLastStableOffsets(
  * Performs the final read of every partition except those in `blockedPartitions`, and records it in
  * the history. Returns the partitions that were not read to the end.
  */
-export async function readAll(
+export async function performFinalRead(
   options: ReadingOptions,
   blockedPartitions: ReadonlySet<string>,
 ): Promise<readonly string[]> {
@@ -220,7 +220,7 @@ async function readOnce(
   }
   const isRead = (position: Position): boolean => ends.has(position) && !isBehind(position)
   for (const position of positions.filter(isRead)) {
-    file.readToEnd(
+    file.recordFinalRead(
       historyPartitionName(position),
       currentStreamName(historyPartitionName(position)),
     )

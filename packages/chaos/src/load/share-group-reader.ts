@@ -53,12 +53,12 @@ export class ShareGroupReader implements LoadMember {
       })
       ops.push([op, partition])
     }
-    counters.read += records.length
+    counters.readCount += records.length
     const failures = await this.#consumer.commit()
     for (const { reason } of failures) counters.recordError(reason)
     const failed = new Set(failures.map(historyPartitionName))
     for (const [op, partition] of ops)
-      file.end('deliver', op, failed.has(partition) ? 'info' : 'ok')
+      file.endOperation('deliver', op, failed.has(partition) ? 'info' : 'ok')
   }
 
   async leave(): Promise<void> {

@@ -41,7 +41,7 @@ const compaction: Settings = {
 }
 
 /** Makes the log cleaner and retention run almost continuously in a temporary cluster. */
-export const cleaningSettings: Settings = {
+export const logCleanerSettings: Settings = {
   'log.cleaner.backoff.ms': '200',
   'log.retention.check.interval.ms': '1000',
   'log.segment.delete.delay.ms': '500',

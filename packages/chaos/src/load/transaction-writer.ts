@@ -12,8 +12,8 @@ import {
   errorBackoffMs,
   sleepMsMax,
   recordsPerSendMax,
-  timeouts,
-  writeOnce,
+  producerTimeouts,
+  sendAndRecordBatch,
 } from './partition-writer.ts'
 import type { LoadTopic } from './topics.ts'
 
@@ -111,7 +111,7 @@ export class TransactionWriter {
   async #openProducer(): Promise<TransactionalProducer> {
     const { client, topics, process, versionMax, compression = 'none' } = this.#options
     const transactionalId = `${topics[0]?.name}-${process}-${this.#idNumber}`
-    const options = { ...timeouts, transactionalId, transactionTimeoutMs, versionMax, compression }
+    const options = { ...producerTimeouts, transactionalId, transactionTimeoutMs, versionMax, compression }
     this.#producer = await TransactionalProducer.open(client, options)
     return this.#producer
   }
@@ -129,7 +129,7 @@ export class TransactionWriter {
           outcome = 'info'
           await producer.commit()
           outcome = 'ok'
-          counters.committed++
+          counters.committedTransactionCount++
           this.#hasCommitted = true
           break
         case 'abort':
@@ -153,7 +153,7 @@ export class TransactionWriter {
           this.#idNumber++
       }
     } finally {
-      file.end('txn', transaction, outcome)
+      file.endOperation('txn', transaction, outcome)
     }
   }
 
@@ -187,7 +187,7 @@ export class TransactionWriter {
       ({ topic, partition }) => {
         const count = random.between(1, countMax)
         this.#nextTransactionMs += (count * 1000) / recordsPerSecond
-        return writeOnce(
+        return sendAndRecordBatch(
           { ...this.#options, topic, partition, acks: -1, transaction },
           count,
           records => producer.send(topic.name, partition, records),

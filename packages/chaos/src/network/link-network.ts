@@ -1,4 +1,4 @@
-import type { LocalCluster, LocalNode } from '@trimaran/local-cluster/processes/state'
+import type { LocalClusterState, LocalNode } from '@trimaran/local-cluster/processes/state'
 import type { Fault } from '../faults.ts'
 import { LinkProxy } from './link-proxy.ts'
 
@@ -33,7 +33,7 @@ export class LinkNetwork {
     this.#clients = clients
   }
 
-  static async open({ nodes }: LocalCluster): Promise<LinkNetwork> {
+  static async open({ nodes }: LocalClusterState): Promise<LinkNetwork> {
     const links: Link[] = []
     const clients = new Map<number, LinkProxy>()
     for (const to of nodes) {

@@ -1,6 +1,6 @@
 import type { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import { CliError } from '@trimaran/common/tool'
-import { faults, mechanismOf, routes, type Action, type Fault } from '../faults.ts'
+import { faults, mechanismOf, faultRoutes, type Action, type Fault } from '../faults.ts'
 import type { Injector } from './remote-target.ts'
 
 /** Injects faults into the containers of a compose project. */
@@ -19,8 +19,8 @@ export function composeInjector(cluster: ComposeCluster): Injector {
   return {
     bootstrapServers: cluster.bootstrapServers,
     nodes: cluster.nodes.map(({ id }) => id),
-    can: new Set(faults.filter(isSupported)),
-    act: (action, node) => applyAction(cluster, action, node),
+    supportedFaults: new Set(faults.filter(isSupported)),
+    applyAction: (action, node) => applyAction(cluster, action, node),
   }
 }
 
@@ -30,21 +30,21 @@ async function applyAction(cluster: ComposeCluster, action: Action, node: number
     case 'stop':
     case 'pause':
     case 'resume':
-      return cluster.act(action, node)
+      return cluster.applyAction(action, node)
     case 'start':
       return cluster.start(node)
     case 'unplug':
-      return cluster.unplug(node)
+      return cluster.disconnectNetwork(node)
     case 'reconnect':
       return cluster.reconnect(node)
     case 'slow-disk':
     case 'repair-disk':
     case 'fill-disk':
-      return cluster.post(node, routes[action])
+      return cluster.post(node, faultRoutes[action])
     case 'cut-power':
       // The node dies before it responds.
-      await cluster.post(node, routes[action]).catch(() => {})
-      return cluster.waitUntilGone(node)
+      await cluster.post(node, faultRoutes[action]).catch(() => {})
+      return cluster.waitUntilExited(node)
     default:
       throw new CliError(
         `The fault ${action} is not supported for containers. Use a temporary cluster instead.`,

@@ -1,8 +1,8 @@
 import { spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
-import { shellWord } from '@trimaran/common'
-import { signal } from '@trimaran/local-cluster/processes/processes'
+import { shellQuote } from '@trimaran/common'
+import { sendSignal } from '@trimaran/local-cluster/processes/processes'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { faults, isDestructive, isFault, revertActionOf, type Action } from '../faults.ts'
 import type { Injector } from './remote-target.ts'
@@ -30,8 +30,8 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
   const configuredFaults = Object.keys(commands).filter(isFault)
   return {
     bootstrapServers,
-    can: new Set(configuredFaults.filter(fault => commands[revertActionOf(fault)] !== undefined)),
-    async act(action, node) {
+    supportedFaults: new Set(configuredFaults.filter(fault => commands[revertActionOf(fault)] !== undefined)),
+    async applyAction(action, node) {
       const command = commands[action]
       if (command === undefined) throw new CliError(`There is no command for ${action}.`)
       await runShell(command.replaceAll('{}', String(node)))
@@ -45,7 +45,7 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
  */
 export async function loadHookCommands(file: string): Promise<Hooks['commands']> {
   if (!existsSync(file)) throw new UsageError(`There is no file ${file}.`)
-  const command = shellWord(resolve(file))
+  const command = shellQuote(resolve(file))
   const words = (await runShell(`${command} can`)).split(/\s+/).filter(word => word !== '')
   const invalid = words.filter(word => !isFault(word) || isDestructive(word))
   if (invalid.length > 0 || words.length === 0) {
@@ -78,7 +78,7 @@ export function runShell(text: string, timeoutMs = commandTimeoutMs): Promise<st
     const timer = setTimeout(() => {
       hasTimedOut = true
       // Kill the process group. Killing only the shell would leave its child running.
-      if (child.pid !== undefined) signal(-child.pid, 'SIGKILL')
+      if (child.pid !== undefined) sendSignal(-child.pid, 'SIGKILL')
     }, timeoutMs)
     child.once('error', error => {
       clearTimeout(timer)

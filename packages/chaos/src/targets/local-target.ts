@@ -3,10 +3,10 @@ import { join } from 'node:path'
 import { postToNode } from '@trimaran/local-cluster/processes/node-control'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import {
-  signal,
+  sendSignal,
   spawnNode,
   stopNodes,
-  waitUntilGone,
+  waitUntilExited,
 } from '@trimaran/local-cluster/processes/processes'
 import { waitUntilReady } from '@trimaran/local-cluster/processes/startup'
 import { nodeDirectory, readPid, requireNode } from '@trimaran/local-cluster/processes/state'
@@ -14,7 +14,7 @@ import { CliError } from '@trimaran/common/tool'
 import type { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
 import { untilRecovered, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import type { LinkNetwork } from '../network/link-network.ts'
-import { faults, mechanismOf, routes, type Action, type Fault } from '../faults.ts'
+import { faults, mechanismOf, faultRoutes, type Action, type Fault } from '../faults.ts'
 import type { NodeFiles } from './node-files.ts'
 import type { NodeLogDirs } from './node-log-dirs.ts'
 import { pendingQuorumCondition } from './quorum-recovery.ts'
@@ -40,7 +40,7 @@ const recoveryTimeoutMs = 600_000
 /** Injects the faults of a chaos run into a cluster of local processes. */
 export class LocalTarget implements Target {
   readonly nodes: readonly number[]
-  readonly can: ReadonlySet<Fault>
+  readonly supportedFaults: ReadonlySet<Fault>
   readonly electionTimeoutMs = 30_000
   readonly #cluster: ProcessCluster
   /**
@@ -80,18 +80,18 @@ export class LocalTarget implements Target {
       logDirs: route && logDirs !== null,
       store: route && isEnabled('remote.log.storage.system.enable'),
     }
-    this.can = new Set(faults.filter(fault => supportedMechanisms[mechanismOf(fault)]))
+    this.supportedFaults = new Set(faults.filter(fault => supportedMechanisms[mechanismOf(fault)]))
   }
 
-  async act(action: Action, node: number): Promise<void> {
+  async applyAction(action: Action, node: number): Promise<void> {
     switch (action) {
       case 'kill':
-        signal(this.#cluster.pid(node), 'SIGKILL')
+        sendSignal(this.#cluster.pid(node), 'SIGKILL')
         return this.#requireExit(node, action, exitTimeoutMs)
       case 'pause':
-        return signal(this.#cluster.pid(node), 'SIGSTOP')
+        return sendSignal(this.#cluster.pid(node), 'SIGSTOP')
       case 'resume':
-        return signal(this.#cluster.pid(node), 'SIGCONT')
+        return sendSignal(this.#cluster.pid(node), 'SIGCONT')
       case 'stop':
         return this.#stop(node)
       case 'start':
@@ -111,10 +111,10 @@ export class LocalTarget implements Target {
       case 'hang-store':
       case 'flaky-store':
       case 'repair-store':
-        return this.#post(node, routes[action])
+        return this.#post(node, faultRoutes[action])
       case 'cut-power':
         // The node dies before it responds.
-        await this.#post(node, routes[action]).catch(() => {})
+        await this.#post(node, faultRoutes[action]).catch(() => {})
         return this.#requireExit(node, action, powerCutTimeoutMs)
       case 'fail-log-dir':
       case 'lose-log-dir':
@@ -129,7 +129,7 @@ export class LocalTarget implements Target {
       case 'kill-during-move':
       case 'cut-power-during-move':
         return this.#requireLogDirs(action).crashDuringMoves(node, () =>
-          this.act(action === 'kill-during-move' ? 'kill' : 'cut-power', node),
+          this.applyAction(action === 'kill-during-move' ? 'kill' : 'cut-power', node),
         )
       default:
         if (this.#files === null)
@@ -147,7 +147,7 @@ export class LocalTarget implements Target {
     throw new CliError(`${action} requires a temporary cluster with --log-dirs 2 or more.`)
   }
 
-  async healed(onWait?: (awaited: string) => void): Promise<void> {
+  async awaitRecovery(onWait?: (awaited: string) => void): Promise<void> {
     const problem = async (): Promise<string | null> => {
       const pending =
         (await this.#pendingCondition()) ?? (await this.#logDirs?.pendingCondition()) ?? null
@@ -169,7 +169,7 @@ export class LocalTarget implements Target {
     )
   }
 
-  async view(): Promise<Leaders> {
+  async currentLeaders(): Promise<Leaders> {
     const [newest] = await this.#cluster.statuses()
     if (newest === undefined) return { leaders: [], controller: -1 }
     const leaders: number[] = []
@@ -192,7 +192,7 @@ export class LocalTarget implements Target {
   }
 
   async #requireExit(node: number, action: Action, timeoutMs: number): Promise<void> {
-    if (await waitUntilGone(this.#cluster.directory, node, timeoutMs)) return
+    if (await waitUntilExited(this.#cluster.directory, node, timeoutMs)) return
     throw new CliError(`Node ${node} is still running ${timeoutMs / 1000} s after ${action}.`)
   }
 

@@ -14,7 +14,7 @@ import {
 } from '@trimaran/local-cluster/processes/state'
 import { until, type PendingCondition } from '@trimaran/local-cluster/processes/wait-until'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { routes } from '../faults.ts'
+import { faultRoutes } from '../faults.ts'
 
 const stepTimeoutMs = 60_000
 /**
@@ -56,7 +56,7 @@ export class NodeLogDirs {
     const path = this.#random.pick(paths.slice(1))
     const index = paths.indexOf(path)
     if (isLost) this.#lostPaths.add(path)
-    const route = `${routes['fail-log-dir']}?index=${index}`
+    const route = `${faultRoutes['fail-log-dir']}?index=${index}`
     await postToNode(requireNode(this.#cluster.state, node), route)
     await this.#withBroker(node, broker => {
       const isOffline = async (): Promise<boolean> =>

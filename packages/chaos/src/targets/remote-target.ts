@@ -9,8 +9,8 @@ export interface Injector {
   readonly bootstrapServers: string
   /** Defaults to the brokers that are alive at the start of the run. */
   readonly nodes?: readonly number[]
-  readonly can: ReadonlySet<Fault>
-  act(action: Action, node: number): Promise<void>
+  readonly supportedFaults: ReadonlySet<Fault>
+  applyAction(action: Action, node: number): Promise<void>
 }
 
 /** A JVM may need this long to recover its log and return to the ISR. */
@@ -24,7 +24,7 @@ const queryTimeoutMs = 1000
  */
 export class RemoteTarget implements Target {
   readonly nodes: readonly number[]
-  readonly can: ReadonlySet<Fault>
+  readonly supportedFaults: ReadonlySet<Fault>
   readonly electionTimeoutMs = 60_000
   readonly #injector: Injector
   readonly #topic: string
@@ -42,7 +42,7 @@ export class RemoteTarget implements Target {
     this.#topics = topics
     this.#client = client
     this.nodes = nodes
-    this.can = injector.can
+    this.supportedFaults = injector.supportedFaults
   }
 
   /**
@@ -76,11 +76,11 @@ export class RemoteTarget implements Target {
     }
   }
 
-  act(action: Action, node: number): Promise<void> {
-    return this.#injector.act(action, node)
+  applyAction(action: Action, node: number): Promise<void> {
+    return this.#injector.applyAction(action, node)
   }
 
-  healed(onWait?: (awaited: string) => void): Promise<void> {
+  awaitRecovery(onWait?: (awaited: string) => void): Promise<void> {
     return untilRecovered(async () => {
       const pending = await this.#pendingCondition().catch(({ message }: Error) => ({
         awaited: 'a node to respond',
@@ -91,7 +91,7 @@ export class RemoteTarget implements Target {
     }, recoveryTimeoutMs)
   }
 
-  async view(): Promise<Leaders> {
+  async currentLeaders(): Promise<Leaders> {
     const leaders: number[] = []
     try {
       const { partitions } = await this.#client.topic(this.#topic)

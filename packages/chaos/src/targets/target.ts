@@ -7,21 +7,21 @@ import type { Action, Fault } from '../faults.ts'
 export interface Target {
   readonly nodes: readonly number[]
   /** The supported faults. The target must also support the actions that revert them. */
-  readonly can: ReadonlySet<Fault>
+  readonly supportedFaults: ReadonlySet<Fault>
   /** How long to wait for a leader or controller election. */
   readonly electionTimeoutMs: number
   /**
    * Resolves when the action has taken effect: a started node is ready, a killed one has exited.
    * Starting a running node does nothing.
    */
-  act(action: Action, node: number): Promise<void>
+  applyAction(action: Action, node: number): Promise<void>
   /**
    * Resolves when every node is ready and every replica is in sync. Until then, `onWait` is called
    * with the pending condition.
    */
-  healed(onWait?: (awaited: string) => void): Promise<void>
+  awaitRecovery(onWait?: (awaited: string) => void): Promise<void>
   /** Returns the current leaders, with -1 where there is none or no node responds. */
-  view(): Promise<Leaders>
+  currentLeaders(): Promise<Leaders>
 }
 
 export interface Leaders {

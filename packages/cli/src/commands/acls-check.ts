@@ -9,7 +9,7 @@ import {
   aclJson,
   decisionText,
   pairOperations,
-  operationWord,
+  formatOperation,
   toUserPrincipal,
   type ResourceOptions,
   parseAclResources,
@@ -43,7 +43,7 @@ export async function check(
     printWarning('Some ACLs apply to a specific client address. Pass --host to evaluate them.')
   const authorizer = new Authorizer(acls, settings)
   const decisions = requests.map(request => ({
-    operation: operationWord(request.operation),
+    operation: formatOperation(request.operation),
     resource: resourceText(request),
     decision: authorizer.decide({ ...request, principal, host }),
   }))

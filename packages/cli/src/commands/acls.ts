@@ -8,7 +8,7 @@ import {
 } from '@trimaran/admin/acls'
 import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
-import { CliError, count, UsageError } from '@trimaran/common/tool'
+import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import { type Acl, aclPermissions, Authorizer, patternTypes } from '@trimaran/protocol'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, printWarning, table } from '@trimaran/terminal/output'
@@ -139,7 +139,7 @@ export async function remove(options: RemoveOptions): Promise<void> {
       throw new CliError('No ACLs match these filters. To see all ACLs: trimaran acls list')
     await warnAboutOpenResources(client, found)
     if (options.dryRun === true) return found
-    const question = `${formatTable(found)}\nThis deletes ${count(found.length, 'ACL')}.`
+    const question = `${formatTable(found)}\nThis deletes ${formatCount(found.length, 'ACL')}.`
     if (options.yes !== true && !(await confirm(question)))
       throw new CliError('Nothing was deleted.')
     // Delete only the ACLs that were shown, not matching ones added since.

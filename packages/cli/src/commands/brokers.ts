@@ -1,5 +1,5 @@
-import { count } from '@trimaran/common/tool'
-import { green, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
+import { formatCount } from '@trimaran/common/tool'
+import { green, colouredCell, printJson, printLine, red, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 
@@ -26,10 +26,10 @@ export async function list(options: ClientCommandOptions): Promise<void> {
       }
     })
   if (options.json === true) return printJson({ clusterId, brokers: all })
-  printLine(`cluster ${clusterId ?? 'without an id'}, ${count(brokers.length, 'broker')} up`)
+  printLine(`cluster ${clusterId ?? 'without an id'}, ${formatCount(brokers.length, 'broker')} up`)
   const rows = all.map(each => [
     each.id,
-    each.isUp ? painted(green, 'up') : painted(red, 'down'),
+    each.isUp ? colouredCell(green, 'up') : colouredCell(red, 'down'),
     each.host ?? '-',
     each.port ?? '-',
     each.rack ?? '-',

@@ -6,15 +6,15 @@ import type { ComposeCluster } from '@trimaran/local-cluster/containers/compose-
 import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { respawnSync } from '@trimaran/local-cluster/processes/processes'
 import { Prng } from '@trimaran/common'
-import { count, UsageError, parseOverrides } from '@trimaran/common/tool'
+import { formatCount, UsageError, parseOverrides } from '@trimaran/common/tool'
 import { ProcessCluster } from '@trimaran/local-cluster/processes/process-cluster'
 import { isDestructive, isFault, isStoreFault, mechanismOf } from '@trimaran/chaos/faults'
 import { groupSettings } from '@trimaran/chaos/load/groups'
 import { createBucket } from '@trimaran/chaos/load/tiered-topics'
-import { cleaningSettings } from '@trimaran/chaos/load/topics'
+import { logCleanerSettings } from '@trimaran/chaos/load/topics'
 import { transactionSettings } from '@trimaran/chaos/load/transaction-writer'
 import type { Progress } from '@trimaran/chaos/progress'
-import type { Rescue } from '@trimaran/chaos/run'
+import type { RestoreNodeOnExit } from '@trimaran/chaos/run'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { composeInjector } from '@trimaran/chaos/targets/compose-injector'
 import { loadHookCommands, hookInjector } from '@trimaran/chaos/targets/hook-injector'
@@ -26,15 +26,15 @@ import type { Target } from '@trimaran/chaos/targets/target'
 import { TemporaryCluster } from '@trimaran/chaos/targets/temporary-cluster'
 import {
   composeCommand,
-  howToStart,
+  startClusterHint,
   isRunning,
   searchCluster,
-  securityFor,
-  type FoundCluster,
+  resolveClientSecurity,
+  type DevelopmentCluster,
 } from '../find-cluster.ts'
 import { bold, dim } from '@trimaran/terminal/output'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
-import { clusterVariable } from '../program/which-cluster.ts'
+import { clusterDirEnvVar } from '../program/which-cluster.ts'
 
 export interface ChaosClusterOptions extends PropertyOptions {
   readonly scenario?: string
@@ -66,7 +66,7 @@ export interface ChaosCluster {
   /** Starts or resumes nodes that were down or paused before the run. */
   readonly prepare?: () => Promise<void>
   /** Restarts or resumes a node synchronously, for use when this process must exit immediately. */
-  readonly rescue?: Rescue
+  readonly restoreNodeSync?: RestoreNodeOnExit
   /**
    * Deletes the run's data, or keeps it after a failure and returns lines that give its location.
    */
@@ -112,10 +112,10 @@ export async function selectCluster(
       : 'Use --here to test the cluster running in this directory instead.'
     return temporaryCluster(options, context, advice)
   }
-  const { cluster, warning } = await searchCluster(dir ?? process.env[clusterVariable])
+  const { cluster, warning } = await searchCluster(dir ?? process.env[clusterDirEnvVar])
   if (warning !== null) context.print(warning)
   if (cluster !== null && isRunning(cluster)) {
-    const security = await securityFor(cluster, options)
+    const security = await resolveClientSecurity(cluster, options)
     return cluster instanceof LocalNodes
       ? localCluster(cluster, security, context)
       : composeCluster(cluster, security, context)
@@ -124,7 +124,7 @@ export async function selectCluster(
     throw new UsageError(
       `The cluster in ${dir} is not running. Start it with: trimaran cluster up --dir ${dir}`,
     )
-  if (here) throw new UsageError(`No cluster is running in this directory. ${howToStart()}`)
+  if (here) throw new UsageError(`No cluster is running in this directory. ${startClusterHint()}`)
   return temporaryCluster(options, context, 'No cluster was found running in this directory.')
 }
 
@@ -200,7 +200,7 @@ async function hookCluster(
   )
   return {
     kind: 'hooks',
-    ...(await remoteCluster(injector, await securityFor(null, options), context)),
+    ...(await remoteCluster(injector, await resolveClientSecurity(null, options), context)),
   }
 }
 
@@ -209,7 +209,7 @@ async function composeCluster(
   security: ClientSecurity,
   context: RunContext,
 ): Promise<ChaosCluster> {
-  const description = `${count(cluster.nodes.length, 'container')} of the compose project "${cluster.project}"`
+  const description = `${formatCount(cluster.nodes.length, 'container')} of the compose project "${cluster.project}"`
   printClusterHeader(context, description, cluster.bootstrapServers)
   return {
     kind: 'compose',
@@ -217,7 +217,7 @@ async function composeCluster(
     diskFaultsHint: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
     // This also waits for containers that are still starting.
     prepare: () => startAll(cluster, context, id => cluster.start(id)),
-    rescue: (node, isKilled) => (isKilled ? cluster.restartSync(node) : cluster.wakeSync(node)),
+    restoreNodeSync: (node, isKilled) => (isKilled ? cluster.restartSync(node) : cluster.resumeAndReconnectSync(node)),
   }
 }
 
@@ -249,7 +249,7 @@ function localCluster(
   const target = new LocalTarget(cluster, context.topics, null)
   printClusterHeader(
     context,
-    `${count(state.nodes.length, 'process', 'processes')} of "cluster up" in ${directory}`,
+    `${formatCount(state.nodes.length, 'process', 'processes')} of "cluster up" in ${directory}`,
     bootstrapServers,
   )
   return {
@@ -260,9 +260,9 @@ function localCluster(
     diskFaultsHint: 'trimaran cluster up --override test.faults=true',
     prepare: () => {
       cluster.signalAll('SIGCONT')
-      return startAll(nodes, context, id => target.act('start', id))
+      return startAll(nodes, context, id => target.applyAction('start', id))
     },
-    rescue: (node, isKilled) => {
+    restoreNodeSync: (node, isKilled) => {
       cluster.signalAll('SIGCONT')
       if (isKilled) respawnSync(directory, state, node)
     },
@@ -272,7 +272,7 @@ function localCluster(
 
 /** Starts all nodes concurrently, because none becomes ready without a quorum. */
 async function startAll(
-  cluster: FoundCluster,
+  cluster: DevelopmentCluster,
   { progress, print }: RunContext,
   start: (id: number) => Promise<void>,
 ): Promise<void> {
@@ -307,7 +307,7 @@ async function temporaryCluster(
     isTiered || mechanisms.includes('route') || mechanisms.includes('logDirs')
   const settings = [
     ...Object.entries(needsFaultEndpoints ? { 'test.faults': 'true' } : {}),
-    ...Object.entries(scenario.compacts === true || isTiered ? cleaningSettings : {}),
+    ...Object.entries(scenario.compacts === true || isTiered ? logCleanerSettings : {}),
     ...Object.entries(options.transactions === true ? transactionSettings : {}),
     ...Object.entries(options.groups === true ? groupSettings : {}),
     ...Object.entries(scenario.settings ?? {}),
@@ -332,7 +332,7 @@ async function temporaryCluster(
   try {
     printClusterHeader(
       context,
-      `temporary, ${count(nodes, 'node')} in ${directory}`,
+      `temporary, ${formatCount(nodes, 'node')} in ${directory}`,
       bootstrapServers,
     )
     if (hint !== null) print(`          ${dim(hint)}`)

@@ -11,7 +11,7 @@ import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { withClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import { renderReport, type Report, type ReportTable } from '@trimaran/diagnostics/report'
-import { capital, duration, formatNumber, nodes } from '@trimaran/diagnostics/words'
+import { capitalizeFirst, formatDuration, formatNumber, formatNodeList } from '@trimaran/diagnostics/words'
 import { formatHeadline } from './chaos-report.ts'
 import type { ChaosCluster } from './chaos-cluster.ts'
 
@@ -35,7 +35,7 @@ export async function writeReport(path: string, run: CompletedRun): Promise<void
   const report = renderReport({
     title: `Chaos run ${scenario.name}, seed ${seed}`,
     ...formatHeadline(verdict, run.countLeaderAcks),
-    paragraphs: [`${capital(scenario.words)}.`, ...notes],
+    paragraphs: [`${capitalizeFirst(scenario.words)}.`, ...notes],
     figures: summaryMetrics(verdict),
     tables: reportTables(verdict),
     events: [...run.faults, ...events],
@@ -58,7 +58,7 @@ async function fetchJournal({
     )
     const missing = [...unresponsive, ...unsupported]
     const notes = [
-      ...(missing.length === 0 ? [] : [`No event journal was received from ${nodes(missing)}.`]),
+      ...(missing.length === 0 ? [] : [`No event journal was received from ${formatNodeList(missing)}.`]),
       ...(isTruncated ? ['The oldest events are omitted.'] : []),
     ]
     return { events, notes }
@@ -91,8 +91,8 @@ function summaryMetrics({
       ? []
       : [['Commits', formatNumber(transactions.committed)] as const]),
     ['Faults', formatNumber(progress.faults)],
-    ['No progress, median', duration(progress.silenceMedianMs)],
-    ['No progress, max', duration(progress.silenceMaxMs)],
+    ['No progress, median', formatDuration(progress.silenceMedianMs)],
+    ['No progress, max', formatDuration(progress.silenceMaxMs)],
   ]
 }
 
@@ -109,7 +109,7 @@ const reportTables = ({ evidence, progress }: Verdict): ReportTable[] => [
       formatElapsed(fault.at).trim(),
       fault.what,
       String(fault.node),
-      duration(silenceMs),
+      formatDuration(silenceMs),
     ]),
   },
 ]

@@ -2,7 +2,7 @@
  * Formats the verdict of a chaos run for the terminal. The verdict is the result of checking the
  * run's history (its log of client operations) for violated guarantees.
  */
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { median, type FaultCost } from '@trimaran/chaos/history/progress'
 import {
@@ -15,7 +15,7 @@ import {
 } from '@trimaran/chaos/history'
 import { formatElapsed } from '@trimaran/chaos/history-file'
 import { columnsMax } from '@trimaran/chaos/progress'
-import { bold, dim, green, red, wrap, yellow } from '@trimaran/terminal/output'
+import { bold, dim, green, red, wrapWords, yellow } from '@trimaran/terminal/output'
 
 const colours = { good: green, bad: red, warn: yellow }
 
@@ -35,7 +35,7 @@ export function verdictLines(
   const summary = [
     bold(colours[severity](headline)),
     '',
-    `  acknowledged  ${count(records.acknowledged, 'record')}${unknown}`,
+    `  acknowledged  ${formatCount(records.acknowledged, 'record')}${unknown}`,
     `  lost          ${anomalyCount(lost)}${uncheckedRecordsText(records.leaderOnly, countLeaderAcks)}`,
     `  duplicated    ${anomalyCount(duplicated)}`,
     `  reordered     ${anomalyCount(reordered)}`,
@@ -49,7 +49,7 @@ export function verdictLines(
     ...(report === null ? [] : [`  report        ${report}`]),
   ]
   return [
-    ...summary.flatMap(line => wrap(line, columnsMax)),
+    ...summary.flatMap(line => wrapWords(line, columnsMax)),
     ...verdict.evidence.flatMap(evidenceLines),
   ]
 }
@@ -62,7 +62,7 @@ const uncheckedRecordsText = (leaderOnly: number, countLeaderAcks: boolean): str
   leaderOnly === 0 || countLeaderAcks
     ? ''
     : yellow(
-        ` (${count(leaderOnly, 'record')} acknowledged with acks=1 not checked; use --count-acks-1 to include them)`,
+        ` (${formatCount(leaderOnly, 'record')} acknowledged with acks=1 not checked; use --count-acks-1 to include them)`,
       )
 
 /** Returns the first line of the verdict. Scripts match its wording. */
@@ -98,7 +98,7 @@ function transactionLines(verdict: Verdict): string[] {
   if (!hasTransactions(verdict)) return []
   const { committed, aborted, unknown } = verdict.transactions
   return [
-    `  transactions  ${count(committed, 'commit')}, ${count(aborted, 'abort')}, ${count(unknown, 'unknown outcome')}`,
+    `  transactions  ${formatCount(committed, 'commit')}, ${formatCount(aborted, 'abort')}, ${formatCount(unknown, 'unknown outcome')}`,
     ...[...transactionLabels].map(
       ([name, label]) =>
         `  ${label.padEnd(13)} ${anomalyCount(verdict.anomalies[name as AnomalyName] ?? 0)}`,
@@ -115,9 +115,9 @@ const groupLines = ({ groups }: Verdict): string[] =>
     const label = /^chaos-.*-(classic|consumer|share)$/.exec(group)?.[1] ?? printable(group)
     const summaryText =
       generations === 0
-        ? count(confirmed, 'acknowledgement')
-        : `${count(confirmed, 'commit')} in ${count(generations, 'generation')}`
-    return `  ${label.padEnd(13)} ${count(delivered, 'record')} read, ${summaryText}`
+        ? formatCount(confirmed, 'acknowledgement')
+        : `${formatCount(confirmed, 'commit')} in ${formatCount(generations, 'generation')}`
+    return `  ${label.padEnd(13)} ${formatCount(delivered, 'record')} read, ${summaryText}`
   })
 
 function otherAnomalyLines(verdict: Verdict): string[] {
@@ -138,9 +138,9 @@ function compactionLines({ compaction }: Verdict): string[] {
   const summaryText =
     cleaned === 0
       ? yellow('no segment was cleaned, so compaction was not tested')
-      : `${count(cleaned, 'old record')} removed`
+      : `${formatCount(cleaned, 'old record')} removed`
   return [
-    `  compacted     ${count(topics, 'topic')}, ${count(keys, 'key')} checked; ${summaryText}`,
+    `  compacted     ${formatCount(topics, 'topic')}, ${formatCount(keys, 'key')} checked; ${summaryText}`,
   ]
 }
 
@@ -170,7 +170,7 @@ function faultLines(faultResults: readonly FaultCost[]): string[] {
   return [...kinds].map(([kind, each]) => {
     const gapsMs = each.map(({ silenceMs }) => silenceMs)
     const longestMs = Math.max(...gapsMs)
-    return `    ${kind.padEnd(width)} ${secondsText(median(gapsMs))} median, ${secondsText(longestMs)} at most, ${count(each.length, 'fault')}`
+    return `    ${kind.padEnd(width)} ${secondsText(median(gapsMs))} median, ${secondsText(longestMs)} at most, ${formatCount(each.length, 'fault')}`
   })
 }
 

@@ -25,7 +25,7 @@ import { scenarios } from '@trimaran/chaos/scenarios'
 import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
-import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { formatCount, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { type CompletedRun, writeReport } from './chaos-page.ts'
 import { verdictLines } from './chaos-report.ts'
 import { ChaosScreen } from './chaos-screen.ts'
@@ -85,7 +85,7 @@ export async function runChaosCommand(options: ChaosRunOptions): Promise<void> {
   validateOptions(options, seconds, isTiered)
   const seed = options.seed ?? Math.floor(Math.random() * 1_000_000)
   const screen = new ChaosScreen(options.json === true ? process.stderr : process.stdout)
-  const print = (line: string): void => screen.say(line)
+  const print = (line: string): void => screen.printLine(line)
   const progress = new Progress(screen)
   const path = options.history ?? `chaos-${scenario.name}-${seed}.jsonl`
   const interrupt = new AbortController()
@@ -155,7 +155,7 @@ function validateOptions(
     options.consumers + Number(hasRemoteConsumer) + (groups === true ? groupTypes.length : 0)
   if (rate * seconds * (2 + consumers) > historyEntriesMax) {
     throw new UsageError(
-      `${rate} records/s for ${seconds} s with ${count(consumers + 1, 'consumer')} produce a history too large to check. --rate times --duration must not exceed ${Math.floor(historyEntriesMax / (2 + consumers))}.`,
+      `${rate} records/s for ${seconds} s with ${formatCount(consumers + 1, 'consumer')} produce a history too large to check. --rate times --duration must not exceed ${Math.floor(historyEntriesMax / (2 + consumers))}.`,
     )
   }
   if (report !== undefined && resolve(report) === resolve(history ?? ''))
@@ -171,7 +171,7 @@ function requireFaults(
 ): void {
   if (target.nodes.length < nodesMin)
     throw new UsageError(`${name} needs at least ${nodesMin} nodes, not ${target.nodes.length}.`)
-  const missing = needs.filter(capability => !target.can.has(capability))
+  const missing = needs.filter(capability => !target.supportedFaults.has(capability))
   if (missing.length === 0) return
   // Disk faults use the `route` mechanism: an HTTP endpoint that needs `test.faults=true`.
   const needsDiskFaults = missing.every(
@@ -182,7 +182,7 @@ function requireFaults(
       ? `If its data is disposable, enable disk faults by starting it with: ${diskFaultsHint}`
       : 'A temporary cluster (omit --here, --dir and -b) supports all faults.'
   throw new UsageError(
-    `Scenario ${name} requires support for ${missing.join(' and ')}, but this cluster supports ${[...target.can].join(', ') || 'no faults'}. ${advice}`,
+    `Scenario ${name} requires support for ${missing.join(' and ')}, but this cluster supports ${[...target.supportedFaults].join(', ') || 'no faults'}. ${advice}`,
   )
 }
 
@@ -252,7 +252,7 @@ async function executeRun(
   const { acks, rate, partitions, producers, consumers, transactions = false } = options
   const { bootstrapServers, security, target } = chaosCluster
   // Wait until the cluster is healthy before starting the load.
-  await progress.watch(target).healed()
+  await progress.wrapTarget(target).awaitRecovery()
   const file = new HistoryFile(path)
   const sinceMs = Date.now()
   const faults = new FaultEvents('chaos')
@@ -271,7 +271,7 @@ async function executeRun(
     inconclusiveReasons = await runChaos({
       scenario,
       target,
-      rescue: chaosCluster.rescue,
+      restoreNodeOnExit: chaosCluster.restoreNodeSync,
       onAction: faults.add,
       seed,
       durationMs: seconds * 1000,
@@ -296,7 +296,7 @@ async function executeRun(
   }
   // Check the history as read back from the file, so that `chaos check` reaches the same verdict.
   // The check blocks the event loop, so announce it first.
-  progress.event('checking the history')
+  progress.reportEvent('checking the history')
   const countLeaderAcks = acks === '1'
   const checked = judge(await readHistory(path), { countLeaderAcks })
   const verdict = {

@@ -1,6 +1,6 @@
 /** The terminal output of `trimaran chaos run`. */
-import { columnsMax, type Screen } from '@trimaran/chaos/progress'
-import { dim, sanitize, wrap } from '@trimaran/terminal/output'
+import { columnsMax, type ProgressOutput } from '@trimaran/chaos/progress'
+import { dim, sanitize, wrapWords } from '@trimaran/terminal/output'
 
 export interface Output {
   readonly isTTY?: boolean
@@ -14,7 +14,7 @@ const eraseLine = '\r\u001b[K'
  * Shows progress on a single, updating status line in a terminal. Pipes and files receive every
  * update as a separate line.
  */
-export class ChaosScreen implements Screen {
+export class ChaosScreen implements ProgressOutput {
   readonly #output: Output
   readonly #isLive: boolean
   #isShowing = false
@@ -25,14 +25,14 @@ export class ChaosScreen implements Screen {
   }
 
   /** Prints a permanent line. */
-  say(line: string): void {
+  printLine(line: string): void {
     this.clear()
-    this.#output.write(`${wrap(sanitize(line), columnsMax).join('\n')}\n`)
+    this.#output.write(`${wrapWords(sanitize(line), columnsMax).join('\n')}\n`)
   }
 
   /** Replaces the status line. */
-  show(line: string): void {
-    if (!this.#isLive) return this.say(line)
+  showStatus(line: string): void {
+    if (!this.#isLive) return this.printLine(line)
     // A wrapped line cannot be erased, so truncate it. Keep the end, which says what the run is
     // waiting for.
     const width = this.#output.columns || columnsMax

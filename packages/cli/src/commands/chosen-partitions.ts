@@ -2,7 +2,7 @@ import type { TopicMetadata } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 
 /** Returns the specified partition after checking that it exists, or all partitions in order. */
-export function chosenPartitions(
+export function selectPartitionIds(
   topic: TopicMetadata,
   requestedPartition: number | undefined,
 ): number[] {

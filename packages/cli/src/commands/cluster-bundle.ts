@@ -5,7 +5,7 @@ import { join, resolve } from 'node:path'
 import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
 import { readLogTail } from '@trimaran/local-cluster/processes/node-log'
 import { fetchText } from '@trimaran/local-cluster/processes/node-status'
-import { shownSettings } from '@trimaran/local-cluster/processes/settings'
+import { redactSettings } from '@trimaran/local-cluster/processes/settings'
 import { type LocalNode, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { CliError } from '@trimaran/common/tool'
 import { placementFileName } from '@trimaran/log'
@@ -37,7 +37,7 @@ export async function bundle(
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-bundle-'))
   try {
     const { clusterId, nodes } = state
-    const settings = await shownSettings(state.settings)
+    const settings = await redactSettings(state.settings)
     writeJson(join(directory, 'cluster.json'), {
       clusterId,
       settings,
@@ -67,7 +67,7 @@ export async function bundle(
 }
 
 const redactNodes = (nodes: readonly LocalNode[]): Promise<unknown[]> =>
-  Promise.all(nodes.map(async node => ({ ...node, settings: await shownSettings(node.settings) })))
+  Promise.all(nodes.map(async node => ({ ...node, settings: await redactSettings(node.settings) })))
 
 async function collectNodeFiles(
   cluster: string,
@@ -78,7 +78,7 @@ async function collectNodeFiles(
   mkdirSync(nodeOutput)
   writeFileSync(join(nodeOutput, 'node.log'), readLogTail(cluster, node.id, logBytesMax))
   const settings = await settingsInFile(cluster, node.id)
-  writeJson(join(nodeOutput, 'settings.json'), await shownSettings(Object.fromEntries(settings)))
+  writeJson(join(nodeOutput, 'settings.json'), await redactSettings(Object.fromEntries(settings)))
   const data =
     settings.get('log.dirs')?.split(',')[0] ?? join(nodeDirectory(cluster, node.id), 'data')
   copyJournal(join(data, journalDirectoryName), join(nodeOutput, journalDirectoryName))

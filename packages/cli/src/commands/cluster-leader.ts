@@ -7,8 +7,8 @@ import {
   type PartitionView,
 } from '@trimaran/local-cluster/processes/cluster-view'
 import type { ManagedCluster } from '@trimaran/local-cluster/processes/managed-cluster'
-import { CliError, count, UsageError } from '@trimaran/common/tool'
-import { dirOption, requireCluster } from '../find-cluster.ts'
+import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
+import { formatDirFlag, requireCluster } from '../find-cluster.ts'
 import { dim, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
 
@@ -34,9 +34,9 @@ export async function killLeader(text: string, options: ClusterCommandOptions): 
   const { topic, partition, leader: id } = before
   const name = `${topic}-${partition}`
   const records = recordCount(before)
-  await cluster.act('kill', id)
+  await cluster.applyAction('kill', id)
   if (options.json !== true) {
-    const recordsText = records === 0 ? 'no records yet' : count(records, 'record')
+    const recordsText = records === 0 ? 'no records yet' : formatCount(records, 'record')
     printLine(`Killed node ${id}, the leader of ${name} (${recordsText}).`)
   }
   const next = await waitForFailover(cluster, before)
@@ -48,9 +48,9 @@ export async function killLeader(text: string, options: ClusterCommandOptions): 
   printLine(
     typeof next === 'string'
       ? `No new leader was elected: ${next}.`
-      : `Node ${next.leader} is the new leader and has ${count(recordCount(next, next.logEndOffset), 'record')}.`,
+      : `Node ${next.leader} is the new leader and has ${formatCount(recordCount(next, next.logEndOffset), 'record')}.`,
   )
-  printLine(dim(`To restart the node: trimaran cluster restart ${id}${dirOption(options.dir)}`))
+  printLine(dim(`To restart the node: trimaran cluster restart ${id}${formatDirFlag(options.dir)}`))
 }
 
 function parsePartitionSelector(text: string): PartitionSelector {
@@ -116,7 +116,7 @@ async function waitForFailover(
       ({ id, state }) => quorum.voters.includes(id) && state !== 'down' && state !== 'paused',
     )
     if (alive.length * 2 <= quorum.voters.length)
-      return `an election needs more than ${alive.length} of ${count(quorum.voters.length, 'voter')}`
+      return `an election needs more than ${alive.length} of ${formatCount(quorum.voters.length, 'voter')}`
     const waitedMs = performance.now() - startedMs
     if (waitedMs > failoverTimeoutMs) return `timed out after ${failoverTimeoutMs / 1000} s`
     if (waitedMs > progressDelayMs && !isAnnounced) {

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { containerLog } from '@trimaran/local-cluster/containers/container-log'
+import { followContainerLog } from '@trimaran/local-cluster/containers/container-log'
 import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
-import { fileLog } from '@trimaran/local-cluster/processes/node-log'
+import { followLogFile } from '@trimaran/local-cluster/processes/node-log'
 import { requireNode } from '@trimaran/local-cluster/processes/state'
 import { printableJson, printableLines } from '@trimaran/common/printable'
-import { logText } from '@trimaran/runtime/log-text'
-import { dim, red, writeOut, yellow } from '@trimaran/terminal/output'
+import { formatTextLogLine } from '@trimaran/runtime/log-text'
+import { dim, red, writeStdout, yellow } from '@trimaran/terminal/output'
 import { requireCluster } from '../find-cluster.ts'
 import type { ClusterCommandOptions } from '../program/options.ts'
 
@@ -37,8 +37,8 @@ export async function logs(requestedIds: readonly number[], options: LogsOptions
   const readers = ids.map(id => ({
     id,
     read: isLocal
-      ? fileLog(cluster.directory, requireNode(cluster, id).id, options.tail)
-      : containerLog(requireNode(cluster, id).containerId, options.tail),
+      ? followLogFile(cluster.directory, requireNode(cluster, id).id, options.tail)
+      : followContainerLog(requireNode(cluster, id).containerId, options.tail),
   }))
   const show = options.json === true ? formatJsonLine : formatTextLine
   for (let isFirst = true; ; isFirst = false) {
@@ -47,7 +47,7 @@ export async function logs(requestedIds: readonly number[], options: LogsOptions
     )
     const all = read.flat().toSorted((a, b) => Number(a.time > b.time) - Number(a.time < b.time))
     const lines = isFirst ? all.slice(Math.max(0, all.length - options.tail)) : all
-    if (!(await writeOut(lines.map(show).join(''))) || options.follow !== true) return
+    if (!(await writeStdout(lines.map(show).join(''))) || options.follow !== true) return
     await sleep(isLocal ? pollIntervalMs.files : pollIntervalMs.containers)
   }
 }
@@ -75,7 +75,7 @@ const formatJsonLine = ({ id, text, event }: Line): string =>
   `${printableJson(event === null ? JSON.stringify({ nodeId: id, msg: text }) : text)}\n`
 
 function formatTextLine({ id, text, event }: Line): string {
-  const message = event === null ? text : logText(text, ['nodeId', 'roles']).trimEnd()
+  const message = event === null ? text : formatTextLogLine(text, ['nodeId', 'roles']).trimEnd()
   const level = event?.level ?? 0
   const paint = level >= levels.error ? red : level >= levels.warn ? yellow : String
   return printableLines(message)

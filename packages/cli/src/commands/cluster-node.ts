@@ -3,7 +3,7 @@
  * Docker Compose cluster.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { count, CliError, UsageError } from '@trimaran/common/tool'
+import { formatCount, CliError, UsageError } from '@trimaran/common/tool'
 import {
   hasLiveLeader,
   fetchView,
@@ -43,7 +43,7 @@ export async function actOnNode(
   requireNode(cluster, id)
   if ((await cluster.stateOf(id)).state === 'down') throw new CliError(`Node ${id} is not running.`)
   if (action === 'stop') await warnAboutImpact(cluster, id)
-  await cluster.act(action, id)
+  await cluster.applyAction(action, id)
   await printState(cluster, id, options)
 }
 
@@ -124,7 +124,7 @@ function pendingConditions(view: ClusterView, id: number): readonly string[] {
   if (node.waitsFor.length > 0) return node.waitsFor
   // A container may run 0.1.0, which does not report readiness.
   const remaining = node.isReady === true ? 0 : outOfSyncCount(view, id)
-  return remaining === 0 ? [] : [`${count(remaining, 'replica')} to catch up`]
+  return remaining === 0 ? [] : [`${formatCount(remaining, 'replica')} to catch up`]
 }
 
 const outOfSyncCount = (view: ClusterView, id: number): number =>
@@ -143,7 +143,7 @@ async function warnAboutImpact(cluster: ManagedCluster, id: number): Promise<voi
   const impacts: string[] = []
   if (quorum.canDecide && remaining.length * 2 <= quorum.voters.length) {
     impacts.push(
-      `leaves ${remaining.length} of ${count(quorum.voters.length, 'voter')}: no topic, config or leader can change`,
+      `leaves ${remaining.length} of ${formatCount(quorum.voters.length, 'voter')}: no topic, config or leader can change`,
     )
   }
   const atMinIsr = topics
@@ -151,7 +151,7 @@ async function warnAboutImpact(cluster: ManagedCluster, id: number): Promise<voi
     .filter(({ isr, minInSyncReplicas }) => isr.includes(id) && isr.length <= minInSyncReplicas)
   if (atMinIsr.length > 0) {
     impacts.push(
-      `takes ${count(atMinIsr.length, 'partition')} below min.insync.replicas: writes are rejected`,
+      `takes ${formatCount(atMinIsr.length, 'partition')} below min.insync.replicas: writes are rejected`,
     )
   }
   if (impacts.length === 0) return

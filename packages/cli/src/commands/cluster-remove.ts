@@ -14,8 +14,8 @@ import {
   removeVoters,
   unregister,
   fetchVoters,
-} from '@trimaran/admin/balance/removal'
-import { registeredBrokers } from '@trimaran/admin/every-node'
+} from '@trimaran/admin/balance/decommission'
+import { registeredBrokers } from '@trimaran/admin/query-all-nodes'
 import { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import {
@@ -25,21 +25,21 @@ import {
   requireNode,
   writeState,
 } from '@trimaran/local-cluster/processes/state'
-import { shellWord } from '@trimaran/common'
+import { shellQuote } from '@trimaran/common'
 import { capitalize, formatNodes } from '@trimaran/common/format'
-import { count, CliError, exitCodes, UsageError } from '@trimaran/common/tool'
+import { formatCount, CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
-import { dirOption, requireAnyCluster, securityFor } from '../find-cluster.ts'
+import { formatDirFlag, requireAnyCluster, resolveClientSecurity } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
-import { isFullyOnline, retireNode, listUnrestoredStrays } from '../strays/removed-nodes.ts'
+import { isFullyOnline, deleteOrKeepNodeDirectory, listUnrestoredStrays } from '../strays/removed-nodes.ts'
 import {
   reassignWithProgress,
   planText,
   planReport,
   type ThrottleOptions,
 } from './reassignment-progress.ts'
-import { countedNames } from './name-lists.ts'
+import { formatCountAndNames } from './name-lists.ts'
 import { straysTable } from './strays.ts'
 
 interface RemoveOptions extends AnyClusterOptions, ThrottleOptions {
@@ -99,7 +99,7 @@ export async function removeNodes(
   const brokers =
     'bootstrapServer' in cluster
       ? cluster
-      : { bootstrapServer: cluster.bootstrapServers, security: await securityFor(cluster, options) }
+      : { bootstrapServer: cluster.bootstrapServers, security: await resolveClientSecurity(cluster, options) }
   await withClient(brokers, async client => {
     const layout = await readLayout(client)
     const idsAbove = layout.brokers
@@ -132,10 +132,10 @@ function connectionFlagsFor(
   servers: string,
 ): string {
   const { context, commandConfig } = options
-  const config = commandConfig === undefined ? '' : ` --command-config ${shellWord(commandConfig)}`
-  if (local !== null) return dirOption(local.directory) + config
-  if (context !== undefined) return ` --context ${shellWord(context)}${config}`
-  return options.bootstrapServer === undefined ? config : ` -b ${shellWord(servers)}${config}`
+  const config = commandConfig === undefined ? '' : ` --command-config ${shellQuote(commandConfig)}`
+  if (local !== null) return formatDirFlag(local.directory) + config
+  if (context !== undefined) return ` --context ${shellQuote(context)}${config}`
+  return options.bootstrapServer === undefined ? config : ` -b ${shellQuote(servers)}${config}`
 }
 
 function showQuarantined({ ids, print }: Removal, { directory }: LocalNodes): void {
@@ -185,7 +185,7 @@ async function cancel(
   const cancelledPartitions = await cancelMoves(client, leaving)
   if (options.json === true) printJson({ nodes: ids, cancelledPartitions })
   const uncordonedText = uncordoned.length === 0 ? '' : ` ${nodesAre(uncordoned)} not cordoned.`
-  print(`Cancelled ${count(cancelledPartitions, 'reassignment')}.${uncordonedText}`)
+  print(`Cancelled ${formatCount(cancelledPartitions, 'reassignment')}.${uncordonedText}`)
 }
 
 /** Prints the plan. Throws, before changing anything, if the nodes cannot be removed. */
@@ -208,7 +208,7 @@ async function planRemoval(
     .filter(({ from, replicas }) => replicas.length < from.length)
     .map(toPartitionName)
   if (shrinking.length > 0)
-    print(`The replication factor drops for ${countedNames(shrinking, 'partition')}.`)
+    print(`The replication factor drops for ${formatCountAndNames(shrinking, 'partition')}.`)
   return { ...report, leavingVoters: voters.filter(id => ids.includes(id)) }
 }
 
@@ -220,7 +220,7 @@ function reportDryRun(
   if (leavingVoters.length > 0)
     print(`${nodesText(leavingVoters)} would be removed from the voters.`)
   print(isDrained ? 'The nodes have no replicas and are not voters.' : 'Nothing was changed.')
-  if (options.check && !isDrained) process.exitCode = exitCodes.partly
+  if (options.check && !isDrained) process.exitCode = exitCodes.partialFailure
   return { isDrained }
 }
 
@@ -228,7 +228,7 @@ function reportDryRun(
 async function remove(removal: Removal, layout: Layout, local: LocalNodes | null) {
   const { client, ids, options, print } = removal
   const movedPartitions = await drain(removal, layout)
-  print(`${count(movedPartitions, 'partition')} moved to the other nodes.`)
+  print(`${formatCount(movedPartitions, 'partition')} moved to the other nodes.`)
   const voters = await removeVoters(client, ids)
   if (voters.length > 0) print(`${nodesAre(voters)} removed from the voters.`)
   if (local === null && ids.length > 0) {
@@ -298,7 +298,7 @@ async function unregisterStopped({ client, ids, options, print }: Removal): Prom
     print(
       `${nodesAre(running)} drained but still running. Stop ${them}, then rerun this command to unregister ${them}.`,
     )
-    if (options.wait !== undefined) process.exitCode = exitCodes.partly
+    if (options.wait !== undefined) process.exitCode = exitCodes.partialFailure
   }
   return unregistered
 }
@@ -323,7 +323,7 @@ async function deleteLocal(
   await withClient(remainingCluster, rest => unregister(rest, ids))
   writeState(directory, { ...state, nodes: others })
   const wasUp = new Set(brokers.filter(isFullyOnline).map(({ id }) => id))
-  const keptDirectories = ids.flatMap(id => retireNode(directory, id, !wasUp.has(id)) ?? [])
+  const keptDirectories = ids.flatMap(id => deleteOrKeepNodeDirectory(directory, id, !wasUp.has(id)) ?? [])
   const remainingIds = others.map(({ id }) => id).join(', ')
   const data = keptDirectories.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
   print(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${remainingIds}.`)
@@ -331,7 +331,7 @@ async function deleteLocal(
     print(straysTable(listUnrestoredStrays(path)))
     printWarning(
       `${path} is kept because it may hold the only copy of quarantined records. ` +
-        `Delete it when you no longer need them. To restore them: trimaran strays restore --all${dirOption(directory)}`,
+        `Delete it when you no longer need them. To restore them: trimaran strays restore --all${formatDirFlag(directory)}`,
     )
   }
   return keptDirectories

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import { printableJson } from '@trimaran/common/printable'
 import type { Cell } from '@trimaran/common/text-table'
-import { directoryOfLosses, otherStrayLines } from '@trimaran/server/stray-lines'
+import { directoryWithLostRecords, otherStrayLines } from '@trimaran/server/stray-lines'
 import { unreachableLines } from '@trimaran/server/warning-lines'
 import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-cluster'
 import {
@@ -14,20 +14,20 @@ import {
   type NodeView,
   type PartitionView,
 } from '@trimaran/local-cluster/processes/cluster-view'
-import { isInternal } from '@trimaran/local-cluster/processes/node-status'
+import { isInternalTopicName } from '@trimaran/local-cluster/processes/node-status'
 import { isUnderReplicated } from '@trimaran/diagnostics/partition-health'
-import { count, exitCodes } from '@trimaran/common/tool'
+import { formatCount, exitCodes } from '@trimaran/common/tool'
 import {
-  dirOption,
+  formatDirFlag,
   requireAnyCluster,
-  type FoundCluster,
+  type DevelopmentCluster,
   type RemoteCluster,
 } from '../find-cluster.ts'
 import {
   bold,
   dim,
   green,
-  painted,
+  colouredCell,
   printJson,
   printLine,
   printWarning,
@@ -53,7 +53,7 @@ const partitionRowsMax = 40
 export async function status(options: StatusOptions): Promise<void> {
   const cluster = await requireAnyCluster(options)
   const includesTopic = (topic: string): boolean =>
-    options.excludeInternal !== true || !isInternal(topic)
+    options.excludeInternal !== true || !isInternalTopicName(topic)
   if (!isRemote(cluster)) {
     if (options.commandConfig !== undefined || options.commandProperty.length > 0)
       printWarning('Client properties have no effect on the status of a local cluster.')
@@ -70,7 +70,7 @@ export async function status(options: StatusOptions): Promise<void> {
   )
 }
 
-type AnyCluster = FoundCluster | RemoteCluster
+type AnyCluster = DevelopmentCluster | RemoteCluster
 
 const isRemote = (cluster: AnyCluster): cluster is RemoteCluster => 'bootstrapServer' in cluster
 
@@ -82,9 +82,9 @@ async function printStatus(
   if (options.watch === undefined) {
     const view = await fetchStatus()
     if (options.json === true) printJson(view)
-    else printLine(draw(view, cluster).join('\n'))
+    else printLine(formatStatus(view, cluster).join('\n'))
     // `well` means that no health rule found a problem.
-    if (options.check === true && view.health.rule !== 'well') process.exitCode = exitCodes.partly
+    if (options.check === true && view.health.rule !== 'well') process.exitCode = exitCodes.partialFailure
     return
   }
   const intervalMs = watchSeconds(options.watch) * 1000
@@ -96,7 +96,7 @@ async function printStatus(
     }
     const footer = dim(`${new Date().toLocaleTimeString()} · Ctrl-C to exit`)
     process.stdout.write(
-      `\u001b[H\u001b[2J${sanitize(fitToWindow(draw(view, cluster)).join('\n'))}\n${footer}\n`,
+      `\u001b[H\u001b[2J${sanitize(fitToWindow(formatStatus(view, cluster)).join('\n'))}\n${footer}\n`,
     )
   }
 }
@@ -114,7 +114,7 @@ function watchSeconds(watch: boolean | string): number {
 function fitToWindow(lines: readonly string[]): readonly string[] {
   const height = (process.stdout.rows ?? Infinity) - 3
   if (lines.length <= height) return lines
-  return [...lines.slice(0, height - 1), dim(`… ${count(lines.length - height + 1, 'line')} more`)]
+  return [...lines.slice(0, height - 1), dim(`… ${formatCount(lines.length - height + 1, 'line')} more`)]
 }
 
 /**
@@ -125,16 +125,16 @@ function restoreCommands({ nodes }: ClusterView, cluster: AnyCluster): readonly 
   if (isRemote(cluster))
     return [`trimaran strays restore DATA_DIRECTORY -b ${cluster.bootstrapServer}`]
   if (!(cluster instanceof ComposeCluster))
-    return [`trimaran strays restore${dirOption(cluster.directory)}`]
+    return [`trimaran strays restore${formatDirFlag(cluster.directory)}`]
   return nodes.flatMap(node => {
-    const directory = directoryOfLosses(node)
+    const directory = directoryWithLostRecords(node)
     const name = cluster.nodes.find(({ id }) => id === node.id)?.name
     return directory === null ? [] : `docker exec -it ${name} trimaran strays restore ${directory}`
   })
 }
 
 const stateText = (state: NodeView['state']): Cell =>
-  painted(
+  colouredCell(
     state === 'running' ? green : state === 'down' || state === 'unresponsive' ? red : yellow,
     state,
   )
@@ -147,7 +147,7 @@ function lastErrorText({ lastWords: fatalError }: NodeView): string {
   return line.length > lastErrorLengthMax ? `${line.slice(0, lastErrorLengthMax - 1)}…` : line
 }
 
-export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string[] {
+export function formatStatus(view: ViewWithHealth, cluster: AnyCluster): readonly string[] {
   const nodes = table(
     [
       'NODE',
@@ -160,19 +160,19 @@ export function draw(view: ViewWithHealth, cluster: AnyCluster): readonly string
     ],
     view.nodes.map(node => [
       node.id,
-      node.isCordoned === true ? painted(yellow, `${node.state}, cordoned`) : stateText(node.state),
+      node.isCordoned === true ? colouredCell(yellow, `${node.state}, cordoned`) : stateText(node.state),
       node.roles.join('+') || '-',
       ...(isRemote(cluster)
         ? [node.host ?? '-', node.port < 0 ? '-' : node.port]
         : [node.port, node.pid ?? '-']),
       node.leaderOf,
       node.replicaOf,
-      node.id === view.controller ? painted(bold, 'active controller') : lastErrorText(node),
+      node.id === view.controller ? colouredCell(bold, 'active controller') : lastErrorText(node),
     ]),
   )
   // Internal topics come last: __consumer_offsets alone has fifty partitions.
   const topics = view.topics.toSorted(
-    (a, b) => Number(isInternal(a.name)) - Number(isInternal(b.name)),
+    (a, b) => Number(isInternalTopicName(a.name)) - Number(isInternalTopicName(b.name)),
   )
   const partitions = topics.flatMap(topic => topic.partitions)
   const hasLostQuorum = view.health.conditions.some(({ rule }) => rule === 'noQuorum')
@@ -213,10 +213,10 @@ function formatPartitionTable(partitions: readonly PartitionView[]): string {
       return [
         partition.topic,
         partition.partition,
-        partition.leader < 0 ? painted(red, 'none') : partition.leader,
+        partition.leader < 0 ? colouredCell(red, 'none') : partition.leader,
         partition.leaderEpoch,
         partition.isr.join(','),
-        outOfSync.length === 0 ? '-' : painted(yellow, outOfSync.join(',')),
+        outOfSync.length === 0 ? '-' : colouredCell(yellow, outOfSync.join(',')),
         partition.highWatermark ?? '-',
         partition.logEndOffset ?? '-',
       ]

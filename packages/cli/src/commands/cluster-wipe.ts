@@ -4,18 +4,18 @@
  */
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type LocalCluster, nodeDirectory } from '@trimaran/local-cluster/processes/state'
-import { count } from '@trimaran/common/tool'
+import { type LocalClusterState, nodeDirectory } from '@trimaran/local-cluster/processes/state'
+import { formatCount } from '@trimaran/common/tool'
 import { emptyImage } from '@trimaran/metadata'
-import { readStore } from '@trimaran/storage/quorum-store/survivor-files'
-import { readSurvivor } from '@trimaran/server/recovery/recover-quorum'
+import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
+import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
 import { printWarning } from '@trimaran/terminal/output'
 import { removedNodeDirectories } from '../strays/stray-directories.ts'
 import { listUnrestoredStrays } from '../strays/removed-nodes.ts'
-import { countedNames } from './name-lists.ts'
+import { formatCountAndNames } from './name-lists.ts'
 
 /** Deletes the data of a stopped local cluster and returns a summary of what was deleted. */
-export async function wipe(directory: string, state: LocalCluster) {
+export async function wipe(directory: string, state: LocalClusterState) {
   const nodes = state.nodes.map(({ id }) => nodeDirectory(directory, id))
   const all = [...nodes, ...removedNodeDirectories(directory)]
   const deleted = await summarizeData(all).catch((error: Error) => {
@@ -30,10 +30,10 @@ export async function wipe(directory: string, state: LocalCluster) {
   if (deleted === null) return { deleted, text: 'Deleted all data.' }
   const { topics, users, aclCount, quarantinedPartitions: quarantined } = deleted
   const items = [
-    topics === null ? 'all topics, users and ACLs' : countedNames(topics, 'topic'),
-    quarantined.length > 0 && `quarantined records of ${countedNames(quarantined, 'partition')}`,
-    users.length > 0 && countedNames(users, 'user'),
-    aclCount > 0 && count(aclCount, 'ACL'),
+    topics === null ? 'all topics, users and ACLs' : formatCountAndNames(topics, 'topic'),
+    quarantined.length > 0 && `quarantined records of ${formatCountAndNames(quarantined, 'partition')}`,
+    users.length > 0 && formatCountAndNames(users, 'user'),
+    aclCount > 0 && formatCount(aclCount, 'ACL'),
     state.isSecured === true && 'the certificates and passwords',
     'and all group offsets, quotas and settings',
   ]
@@ -45,7 +45,7 @@ async function summarizeData(nodeDirectories: readonly string[]) {
   let image = emptyImage
   for (const path of nodeDirectories) {
     // Replay the node's metadata log, and keep the most recent image of all nodes.
-    const stored = readSurvivor((await readStore(join(path, 'data', 'quorum'))).durable)
+    const stored = readSurvivingMetadata((await readStore(join(path, 'data', 'quorum'))).durable)
     if (stored.endOffset > image.endOffset) ({ image } = stored)
   }
   const strays = nodeDirectories.flatMap(listUnrestoredStrays).map(({ metadata: stray }) => stray)

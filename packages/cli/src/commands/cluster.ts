@@ -2,10 +2,10 @@
  * `trimaran cluster up`, `add` and `down`, which manage a development cluster whose nodes are
  * processes on this machine.
  */
-import { count, CliError, parseOverrides, UsageError } from '@trimaran/common/tool'
+import { formatCount, CliError, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
-import { withEdits } from '@trimaran/local-cluster/processes/node-config'
-import { fetchStatus, isInternal } from '@trimaran/local-cluster/processes/node-status'
+import { withUserEdits } from '@trimaran/local-cluster/processes/node-config'
+import { fetchStatus, isInternalTopicName } from '@trimaran/local-cluster/processes/node-status'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import {
   withRegistry,
@@ -13,12 +13,12 @@ import {
 } from '@trimaran/local-cluster/processes/registry-ports'
 import {
   mergeNodeSettings,
-  shownSettings,
+  redactSettings,
   prepareTieredStorage,
   withOverrides,
   type Settings,
 } from '@trimaran/local-cluster/processes/settings'
-import { printIgnored } from '@trimaran/local-cluster/processes/shell-environment'
+import { printIgnoredVariables } from '@trimaran/local-cluster/processes/shell-environment'
 import { joinNode, newCluster, startNodes } from '@trimaran/local-cluster/processes/startup'
 import {
   formatBootstrapServers,
@@ -29,9 +29,9 @@ import {
   registryUrlsOf,
   requireNode,
   requireState,
-  secretsIn,
+  secretsDirectoryOf,
   writeState,
-  type LocalCluster,
+  type LocalClusterState,
   type LocalNode,
 } from '@trimaran/local-cluster/processes/state'
 import {
@@ -41,7 +41,7 @@ import {
 } from '@trimaran/local-cluster/processes/terminal'
 import {
   composeCommand,
-  dirOption,
+  formatDirFlag,
   isRunning,
   requireLocalNodes,
   searchContainers,
@@ -56,7 +56,7 @@ import {
 } from '@trimaran/terminal/output'
 import type { Command } from 'commander'
 import type { ClusterCommandOptions, LocalCommandOptions } from '../program/options.ts'
-import { type ConsoleLink, localLink } from './console-link.ts'
+import { type ConsoleLink, localConsoleLink } from './console-link.ts'
 
 interface UpOptions extends LocalCommandOptions, RegistryOptions {
   readonly nodes: number
@@ -72,7 +72,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   const existing = readState(options.dir)
   if (existing !== null && options.secure === true && existing.isSecured !== true) {
     throw new UsageError(
-      `The cluster in ${options.dir} was created without --secure. Use another --dir for a new cluster, or delete this one first: trimaran cluster down --wipe${dirOption(options.dir)}`,
+      `The cluster in ${options.dir} was created without --secure. Use another --dir for a new cluster, or delete this one first: trimaran cluster down --wipe${formatDirFlag(options.dir)}`,
     )
   }
   if (existing !== null) warnOfIgnoredOptions(existing, options, command)
@@ -82,7 +82,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
     warnings,
   } = existing === null
     ? { state: await createLocalCluster(options), edits: [], warnings: [] }
-    : await withEdits(options.dir, existing)
+    : await withUserEdits(options.dir, existing)
   const before = withRegistry(edited, options)
   const tiering = prepareTieredStorage(before, options)
   const state = withOverrides(before, [...tiering, ...options.override])
@@ -90,7 +90,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   const changesRegistry = registryUrlsOf(edited).join() !== registryUrlsOf(state).join()
   if (changesRegistry && toStart.length < state.nodes.length) {
     throw new CliError(
-      `To change the schema registry, stop the cluster first: trimaran cluster down${dirOption(options.dir)}`,
+      `To change the schema registry, stop the cluster first: trimaran cluster down${formatDirFlag(options.dir)}`,
     )
   }
   if (toStart.length === 0) {
@@ -98,7 +98,7 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
       `The cluster in ${options.dir} is already running. See: trimaran cluster status --dir ${options.dir}`,
     )
   }
-  await printIgnored()
+  await printIgnoredVariables()
   for (const warning of warnings) printWarning(warning)
   if (state.settings?.['log.dirs'] !== undefined)
     printWarning('--override log.dirs has no effect. Use --dir and --log-dirs.')
@@ -119,14 +119,14 @@ export async function up(options: UpOptions, command: Command): Promise<void> {
   else claimForeground(options.dir)
   printStartupSummary(options, state, {
     tookMs,
-    settings: await shownSettings(state.settings),
+    settings: await redactSettings(state.settings),
     topicCount: existing === null ? null : await fetchTopicCount(state),
-    consoleLink: await localLink(options.dir, state),
+    consoleLink: await localConsoleLink(options.dir, state),
   })
   if (options.detach !== true) await stopOnSignal(options.dir)
 }
 
-async function createLocalCluster(options: UpOptions): Promise<LocalCluster> {
+async function createLocalCluster(options: UpOptions): Promise<LocalClusterState> {
   const { nodes, port, logDirs, secure, dir } = options
   const state = newCluster(nodes, port, logDirs)
   if (secure !== true) return state
@@ -140,13 +140,13 @@ async function createLocalCluster(options: UpOptions): Promise<LocalCluster> {
  * `-b` supplies no credentials.
  */
 const connectionOption = (
-  state: LocalCluster,
+  state: LocalClusterState,
   directory: string,
   port: number | undefined,
-): string => (state.isSecured === true ? dirOption(directory) : ` -b 127.0.0.1:${port}`)
+): string => (state.isSecured === true ? formatDirFlag(directory) : ` -b 127.0.0.1:${port}`)
 
 /** Warns that `--nodes`, `--port` and `--log-dirs` apply only to a new cluster. */
-function warnOfIgnoredOptions(state: LocalCluster, options: UpOptions, command: Command): void {
+function warnOfIgnoredOptions(state: LocalClusterState, options: UpOptions, command: Command): void {
   const { nodes, logDirCount = 1 } = state
   if (command.getOptionValueSource('logDirs') === 'cli' && options.logDirs !== logDirCount)
     printWarning(
@@ -160,7 +160,7 @@ function warnOfIgnoredOptions(state: LocalCluster, options: UpOptions, command: 
     if (command.getOptionValueSource(key) !== 'cli' || acceptedValues[key].includes(options[key]))
       continue
     printWarning(
-      `--${key} has no effect: the cluster in ${options.dir} already exists, with ${count(nodes.length, 'node')} starting at port ${port}. Use another --dir to create a new cluster.`,
+      `--${key} has no effect: the cluster in ${options.dir} already exists, with ${formatCount(nodes.length, 'node')} starting at port ${port}. Use another --dir to create a new cluster.`,
     )
   }
 }
@@ -178,10 +178,10 @@ async function containerPortConflict(nodes: readonly LocalNode[]): Promise<CliEr
 }
 
 /** Returns the number of non-internal topics, or null if the node does not respond. */
-async function fetchTopicCount({ nodes }: LocalCluster): Promise<number | null> {
+async function fetchTopicCount({ nodes }: LocalClusterState): Promise<number | null> {
   const status = await fetchStatus(nodes[0] as LocalNode)
   if (status === null) return null
-  const names = status.partitions.map(({ topic }) => topic).filter(name => !isInternal(name))
+  const names = status.partitions.map(({ topic }) => topic).filter(name => !isInternalTopicName(name))
   return new Set(names).size
 }
 
@@ -199,7 +199,7 @@ export async function add(
       `The cluster in ${dir} is not running. Start it with: trimaran cluster up --dir ${dir}`,
     )
   }
-  await printIgnored()
+  await printIgnoredVariables()
   const settings = Object.fromEntries(parseOverrides(options.override))
   const { id, port } = await joinNode(dir, state, settings)
   const connectionFlag = connectionOption(state, dir, port)
@@ -219,7 +219,7 @@ export async function add(
 
 function printStartupSummary(
   options: UpOptions,
-  state: LocalCluster,
+  state: LocalClusterState,
   {
     tookMs,
     settings,
@@ -253,12 +253,12 @@ function printStartupSummary(
   const server =
     port === 9092 && state.isSecured !== true ? '' : connectionOption(state, options.dir, port)
   printLine(
-    `${bold(`${count(state.nodes.length, 'node')} up`)} after ${(tookMs / 1000).toFixed(2)} s ${dim(`(cluster ${state.clusterId}, data in ${options.dir})`)}`,
+    `${bold(`${formatCount(state.nodes.length, 'node')} up`)} after ${(tookMs / 1000).toFixed(2)} s ${dim(`(cluster ${state.clusterId}, data in ${options.dir})`)}`,
   )
   printLine(
     topicCount === null
       ? 'Created a new cluster with no topics.'
-      : `Restarted with ${count(topicCount, 'topic')}.`,
+      : `Restarted with ${formatCount(topicCount, 'topic')}.`,
   )
   printLine()
   printLine(`  bootstrap.servers  ${bold(bootstrapServers)}`)
@@ -282,7 +282,7 @@ function printStartupSummary(
 }
 
 function printCredentials(directory: string, server: string): void {
-  const secrets = secretsIn(directory)
+  const secrets = secretsDirectoryOf(directory)
   printLine(`  security.protocol  ${bold('SASL_SSL')}, with SCRAM-SHA-512`)
   printLine(`  users              admin, alice ${dim('(all topics)')}, bob ${dim('(read-only)')}`)
   printLine(`  their passwords    ${secrets}/USER.properties`)
@@ -294,7 +294,7 @@ function printCredentials(directory: string, server: string): void {
   )
   printLine(`  kcat -L -b ${server} -F ${secrets}/alice.kcat -X ssl.ca.location=${secrets}/ca.pem`)
   printLine(
-    `  npx trimaran topics list --command-config ${secrets}/bob.properties${dirOption(directory)}`,
+    `  npx trimaran topics list --command-config ${secrets}/bob.properties${formatDirFlag(directory)}`,
   )
 }
 
@@ -363,7 +363,7 @@ export async function down(
     printJson({ stopped: running, killed, wiped: wiped !== null, deleted: wiped?.deleted })
   else {
     printLine(
-      `Stopped ${count(running.length, 'node')}${killed.length > 0 ? `, had to kill ${killed.join(', ')}` : ''}.`,
+      `Stopped ${formatCount(running.length, 'node')}${killed.length > 0 ? `, had to kill ${killed.join(', ')}` : ''}.`,
     )
     if (wiped !== null) printLine(wiped.text)
   }

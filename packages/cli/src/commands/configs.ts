@@ -1,6 +1,6 @@
 import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { ignoredKeyWarnings } from '@trimaran/config/ignored-keys'
-import { printable, printableWord } from '@trimaran/common/printable'
+import { printable, printableShellQuote } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type KafkaConnection } from '@trimaran/client'
 import { CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -15,8 +15,8 @@ import {
   overrideSourceOf,
   describeConfigs,
   alterConfigs,
-  toDefault,
-  type Resource,
+  resetToDefault,
+  type ConfigResource,
 } from '@trimaran/admin/configs'
 import { reportOutcomes } from './outcomes.ts'
 
@@ -32,7 +32,7 @@ const sources: Readonly<Record<number, string>> = {
 /** The sources of dynamic configs, as opposed to defaults and server.properties. */
 const dynamicSources = new Set([1, 2, 3, 8])
 
-function parseResource(kind: string, name: string): Resource {
+function parseResource(kind: string, name: string): ConfigResource {
   // Also accept the plural forms, which kafka-configs.sh uses for --entity-type.
   if (kind === 'topic' || kind === 'topics') return topicResource(name)
   if (kind === 'broker' || kind === 'brokers') return brokerResource(name === 'default' ? '' : name)
@@ -41,7 +41,7 @@ function parseResource(kind: string, name: string): Resource {
 }
 
 /** A broker's own configs must be requested from that broker. */
-async function connectionFor(client: ClusterClient, resource: Resource): Promise<KafkaConnection> {
+async function connectionFor(client: ClusterClient, resource: ConfigResource): Promise<KafkaConnection> {
   if (resource.resourceType === resourceTypes.brokers && resource.resourceName !== '') {
     if (!/^\d+$/.test(resource.resourceName))
       throw new UsageError(`The broker id must be a number, not "${resource.resourceName}".`)
@@ -55,7 +55,7 @@ type Config = IncomingResponseOf<typeof apis.describeConfigs>['results'][number]
 /** Returns all configs if `keys` is null. */
 async function fetchConfigs(
   connection: KafkaConnection,
-  resource: Resource,
+  resource: ConfigResource,
   keys: readonly string[] | null,
 ): Promise<readonly Config[]> {
   const [result] = await describeConfigs(connection, [resource], { keys })
@@ -108,7 +108,7 @@ export async function alter(kind: string, name: string, options: AlterOptions): 
   const resource = parseResource(kind, name)
   const configs = [
     ...options.set.map(text => parseSetting('--set', text)),
-    ...options.delete.map(toDefault),
+    ...options.delete.map(resetToDefault),
   ]
   if (configs.length === 0)
     throw new UsageError('Nothing to change. Specify --set key=value or --delete key.')
@@ -151,10 +151,10 @@ function printChanges(
     const formatConfigValue = (config: Config | undefined): string =>
       config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
     printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(updated)}`))
-    if (old?.configSource !== overrideSource) revertFlags.push(`--delete ${printableWord(key)}`)
+    if (old?.configSource !== overrideSource) revertFlags.push(`--delete ${printableShellQuote(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
     else if (!old.isSensitive)
-      revertFlags.push(`--set ${printableWord(`${key}=${old.value ?? ''}`)}`)
+      revertFlags.push(`--set ${printableShellQuote(`${key}=${old.value ?? ''}`)}`)
   }
   if (isTiered(before) && !isTiered(after))
     printNotice('Tiered storage is now disabled, and the remote records are permanently deleted.')
@@ -162,7 +162,7 @@ function printChanges(
     printNotice('To stop uploads and keep the remote records, set remote.log.copy.disable=true.')
   else if (revertFlags.length > 0)
     printNotice(
-      `To revert: trimaran configs alter ${kind} ${printableWord(name)} ${revertFlags.join(' ')}`,
+      `To revert: trimaran configs alter ${kind} ${printableShellQuote(name)} ${revertFlags.join(' ')}`,
     )
 }
 

@@ -7,15 +7,15 @@ import { ComposeCluster } from '@trimaran/local-cluster/containers/compose-clust
 import { docker } from '@trimaran/local-cluster/containers/docker'
 import { mergeNodeSettings } from '@trimaran/local-cluster/processes/settings'
 import {
-  type LocalCluster,
+  type LocalClusterState,
   nodeDirectory,
   processState,
   readState,
 } from '@trimaran/local-cluster/processes/state'
 import { isWildcardHost, type HostPort } from '@trimaran/common'
 import { CliError, UsageError } from '@trimaran/common/tool'
-import { createLoginLink } from '@trimaran/security/link-codes'
-import { keyFileOf, readKey } from '@trimaran/server/console/key-file'
+import { createLoginLink } from '@trimaran/security/login-codes'
+import { consoleKeyPath, readConsoleKey } from '@trimaran/server/console/key-file'
 import { isRunning, searchCluster } from '../find-cluster.ts'
 import { readConsoleLocation } from '@trimaran/container/image/health'
 
@@ -29,18 +29,18 @@ const formatConsoleUrl = ({ host, port }: HostPort, scheme = 'http'): string =>
   `${scheme}://${isWildcardHost(host) ? 'localhost' : host.includes(':') ? `[${host}]` : host}:${port}`
 
 async function createConsoleLink(url: string, dataDirectory: string): Promise<ConsoleLink> {
-  const key = await readKey(dataDirectory).catch(({ code }: NodeJS.ErrnoException) => {
+  const key = await readConsoleKey(dataDirectory).catch(({ code }: NodeJS.ErrnoException) => {
     throw new CliError(
-      `${keyFileOf(dataDirectory)} cannot be read (${code}). Run this command as the user that runs the node.`,
+      `${consoleKeyPath(dataDirectory)} cannot be read (${code}). Run this command as the user that runs the node.`,
     )
   })
   return { url, link: createLoginLink(url, key) }
 }
 
 /** Returns null if no running node has the console enabled. */
-export async function localLink(
+export async function localConsoleLink(
   directory: string,
-  state: LocalCluster,
+  state: LocalClusterState,
   url?: string,
 ): Promise<ConsoleLink | null> {
   const node = state.nodes.find(
@@ -53,7 +53,7 @@ export async function localLink(
   return createConsoleLink(url ?? nodeUrl, join(nodeDirectory(directory, node.id), 'data'))
 }
 
-export async function linkByConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
+export async function consoleLinkFromConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
   const [{ loadConfig }, { parseConsoleConfig }, { hasHttpTls }, { readText }] = await Promise.all([
     import('@trimaran/config/server-config'),
     import('@trimaran/config/console-config'),
@@ -73,9 +73,9 @@ export async function linkByConfig(file: string, url: string | undefined): Promi
     config.dataDirectory,
   )
   // A link carries its login code in the URL fragment. Without one, the key file was missing.
-  if (!consoleConfig.hasKey || consoleLink.link.includes('#')) return consoleLink
+  if (!consoleConfig.hasAccessKey || consoleLink.link.includes('#')) return consoleLink
   throw new CliError(
-    `${keyFileOf(config.dataDirectory)} does not exist. Start the node first, and run this command in its working directory.`,
+    `${consoleKeyPath(config.dataDirectory)} does not exist. Start the node first, and run this command in its working directory.`,
   )
 }
 
@@ -93,7 +93,7 @@ async function composeLink(
  * Tries the node in this container, then `cluster up`, then `docker-compose up`. Returns null if
  * none is running.
  */
-export async function findLink(
+export async function findConsoleLink(
   directory: string | undefined,
   url: string | undefined,
 ): Promise<ConsoleLink | null> {
@@ -107,5 +107,5 @@ export async function findLink(
   if (cluster === null || !isRunning(cluster)) return null
   if (cluster instanceof ComposeCluster) return composeLink(cluster, url)
   const state = readState(cluster.directory)
-  return state && localLink(cluster.directory, state, url)
+  return state && localConsoleLink(cluster.directory, state, url)
 }

@@ -16,8 +16,8 @@ import {
 } from '@trimaran/container/image/health'
 import { readContexts } from '../program/context-file.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
-import { type ConsoleLink, findLink, linkByConfig } from './console-link.ts'
+import { bootstrapServerEnvVar, clusterDirEnvVar, contextEnvVar } from '../program/which-cluster.ts'
+import { type ConsoleLink, findConsoleLink, consoleLinkFromConfig } from './console-link.ts'
 
 interface Options extends ClientCommandOptions {
   readonly config?: string
@@ -55,12 +55,12 @@ export async function openConsole(options: Options, command: Command): Promise<v
       throw new UsageError(
         '--config only prints a login link and can only be combined with --url and --json.',
       )
-    return printLink(await linkByConfig(options.config, url), options)
+    return printLink(await consoleLinkFromConfig(options.config, url), options)
   }
   const printsLinkOnly =
     serverOptions.length === 0 && (options.dir !== undefined || !targetsRemoteCluster())
   const consoleLink = printsLinkOnly
-    ? await findLink(options.dir ?? process.env[clusterVariable], url)
+    ? await findConsoleLink(options.dir ?? process.env[clusterDirEnvVar], url)
     : null
   return consoleLink === null
     ? serve(options, url, isOnCommandLine('bootstrapServer') || isOnCommandLine('context'))
@@ -76,7 +76,7 @@ function targetsRemoteCluster(): boolean {
   if (isContainerConsole() || env['KAFKA_BROKERS']) return true
   if (readConsoleLocation() !== null) return false
   return (
-    Boolean(env[bootstrapVariable] || env[contextVariable]) ||
+    Boolean(env[bootstrapServerEnvVar] || env[contextEnvVar]) ||
     typeof readContexts().current === 'string'
   )
 }

@@ -11,21 +11,21 @@ import {
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { printNotice, writeOut } from '@trimaran/terminal/output'
+import { printNotice, writeStdout } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { Command } from 'commander'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { formatter } from '../records/formats.ts'
+import { createRecordFormatter } from '../records/formats.ts'
 import {
   parseStartPosition,
   startOffsets,
-  type Start,
+  type StartPosition,
   type StartOptions,
 } from '../records/start.ts'
 import { newestRecords } from '../records/tail.ts'
 import type { DecoderOptions } from '../schemas/record-decoder.ts'
-import { chosenPartitions } from './chosen-partitions.ts'
+import { selectPartitionIds } from './chosen-partitions.ts'
 
 interface ConsumeOptions extends ClientCommandOptions, StartOptions, DecoderOptions {
   readonly follow?: boolean
@@ -54,7 +54,7 @@ export async function consume(
   const topics = [...new Set(topicArguments)]
   const start = parseStartPosition(options, Date.now())
   checkOptions(topics, options, command)
-  const format = formatter({
+  const format = createRecordFormatter({
     ...options,
     format: options.json === true ? 'json' : options.format,
     isTerminal: process.stdout.isTTY === true,
@@ -83,7 +83,7 @@ export async function consume(
         for (const record of records) {
           const output = decoder === null ? record : await stop.race(decoder.decode(record))
           if (output === 'stopped') return
-          if (output !== 'skipped' && !(await writeOut(format(output)))) return
+          if (output !== 'skipped' && !(await writeStdout(format(output)))) return
           source.markPrinted(record)
           lastRecordMs = performance.now()
           if (output !== 'skipped' && ++printed === options.maxMessages) return
@@ -144,12 +144,12 @@ async function assignedSource(
   client: ClusterClient,
   topics: readonly string[],
   options: ConsumeOptions,
-  start: Start,
+  start: StartPosition,
 ): Promise<Source> {
   const readCommitted = options.isolation === 'read_committed'
   const positions: Position[] = []
   for (const topic of topics) {
-    const partitions = chosenPartitions(await client.topic(topic), options.partition)
+    const partitions = selectPartitionIds(await client.topic(topic), options.partition)
     if (start.kind === 'offset' && (partitions.length > 1 || topics.length > 1))
       throw new UsageError('--offset requires --partition, because offsets are per partition.')
     const starts = await startOffsets(client, { topic, partitions, readCommitted }, start)
@@ -200,14 +200,14 @@ function groupSource(
     findTopics: () => Promise.all(topics.map(topic => client.topic(topic))),
     groupId,
     readCommitted: options.isolation === 'read_committed',
-    startAt: options.fromBeginning === true ? earliest : latest,
+    autoOffsetReset: options.fromBeginning === true ? earliest : latest,
     member: { protocol: options.groupProtocol === 'consumer' ? 'consumer' : 'classic' },
     autoCommitMs: commitIntervalMs,
     onOffsetReset: printOffsetReset,
   })
   return {
     poll: () => subscription.poll(),
-    markPrinted: record => subscription.done(record),
+    markPrinted: record => subscription.markProcessed(record),
     isAtEnd: () => subscription.hasConsumedAssignment(),
     close: () => subscription.close(),
   }

@@ -14,7 +14,7 @@ import {
   type ContextFile,
 } from '../program/context-file.ts'
 import { commandLineProperties, type PropertyOptions } from '../program/command-line-properties.ts'
-import { bootstrapVariable, clusterVariable, contextVariable } from '../program/which-cluster.ts'
+import { bootstrapServerEnvVar, clusterDirEnvVar, contextEnvVar } from '../program/which-cluster.ts'
 
 interface ContextOptions extends PropertyOptions {
   readonly bootstrapServer?: string
@@ -104,7 +104,7 @@ export function use(name: string | undefined, { none }: { readonly none?: boolea
 }
 
 function warnAboutOverride(): void {
-  const variable = [bootstrapVariable, contextVariable, clusterVariable].find(
+  const variable = [bootstrapServerEnvVar, contextEnvVar, clusterDirEnvVar].find(
     each => process.env[each],
   )
   if (variable !== undefined)

@@ -1,5 +1,5 @@
 import { printable } from '@trimaran/common/printable'
-import { count, CliError, UsageError } from '@trimaran/common/tool'
+import { formatCount, CliError, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -13,7 +13,7 @@ import {
   type ResetTarget,
 } from '@trimaran/admin/offset-reset'
 import { parsePartitionName } from '@trimaran/admin/partitions'
-import { chosenPartitions } from './chosen-partitions.ts'
+import { selectPartitionIds } from './chosen-partitions.ts'
 
 export interface ResetOptions extends ClientCommandOptions {
   readonly topic?: string
@@ -41,7 +41,7 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
         : [options.topic]
     const described = await Promise.all([...topics].map(topic => client.topic(topic)))
     const partitions = described.flatMap(each =>
-      chosenPartitions(each, options.partition).map(partition => ({
+      selectPartitionIds(each, options.partition).map(partition => ({
         topic: each.name ?? '',
         partition,
       })),
@@ -51,7 +51,7 @@ export async function reset(groupId: string, options: ResetOptions): Promise<voi
     const problem =
       memberCount === 0
         ? null
-        : `Group "${printable(groupId)}" has ${count(memberCount, 'member')}. Offsets can only be reset while the group is empty. Stop its consumers first.`
+        : `Group "${printable(groupId)}" has ${formatCount(memberCount, 'member')}. Offsets can only be reset while the group is empty. Stop its consumers first.`
     if (options.execute === true) {
       if (problem !== null) throw new CliError(problem)
       await executeReset(client, groupId, offsets, type)

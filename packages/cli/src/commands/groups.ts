@@ -1,8 +1,8 @@
 import type { ClusterClient } from '@trimaran/client'
-import { count, CliError } from '@trimaran/common/tool'
+import { formatCount, CliError } from '@trimaran/common/tool'
 import { printable } from '@trimaran/common/printable'
 import { describeEvent } from '@trimaran/diagnostics/sentences'
-import { duration } from '@trimaran/diagnostics/words'
+import { formatDuration } from '@trimaran/diagnostics/words'
 import { dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import { describeEvents } from '@trimaran/admin/events'
@@ -73,12 +73,12 @@ export async function describe(groupId: string, options: ClientCommandOptions): 
     const lagSummary = rows.length === 0 ? '' : `, ${lagText(totalLag(rows))} records behind`
     const type = group.type === 'classic' ? '' : ` (${group.type} group, epoch ${group.epoch})`
     printLine(
-      `${printable(groupId)}: ${group.state || 'Empty'}, ${count(group.members.length, 'member')}${lagSummary}${type}`,
+      `${printable(groupId)}: ${group.state || 'Empty'}, ${formatCount(group.members.length, 'member')}${lagSummary}${type}`,
     )
     printOffsets(group, rows)
     if (group.type !== 'classic' && group.members.length > 0) printLine(`\n${memberTable(group)}`)
     if (rebalance !== null) {
-      const ago = duration(Math.max(1, Date.now() - rebalance.timeMs))
+      const ago = formatDuration(Math.max(1, Date.now() - rebalance.timeMs))
       printLine(dim(`${printable(rebalance.sentence)}, ${ago} ago.`))
     }
   })
@@ -166,7 +166,7 @@ function printOffsets({ type }: DescribedGroup, rows: readonly PartitionLag[]): 
   const { lagMax, unread } = totalLag(rows.filter(({ end }) => end !== null))
   if (unread !== lagMax)
     printLine(
-      dim(`The lag includes deleted records. Still readable: ${count(unread ?? 0, 'record')}.`),
+      dim(`The lag includes deleted records. Still readable: ${formatCount(unread ?? 0, 'record')}.`),
     )
   if (rows.some(({ lag }) => (lag ?? 0) < 0))
     printLine(

@@ -4,12 +4,12 @@
  * the other rule names are part of the `--json` output.
  */
 import type { ViewWithHealth } from '@trimaran/local-cluster/processes/cluster-view'
-import { quorumFault } from '@trimaran/local-cluster/processes/quorum-view'
+import { describeUnavailableQuorum } from '@trimaran/local-cluster/processes/quorum-view'
 import type { TopicPartitions } from '@trimaran/common'
-import { count } from '@trimaran/common/tool'
-import type { Rule } from '@trimaran/diagnostics/findings/finding'
+import { formatCount } from '@trimaran/common/tool'
+import type { HealthRuleName } from '@trimaran/diagnostics/findings/finding'
 import { partitionCount, userTopicsFirst } from '@trimaran/diagnostics/words'
-import { lossLines } from '@trimaran/server/stray-lines'
+import { lostRecordLines } from '@trimaran/server/stray-lines'
 import { warningLines } from '@trimaran/server/warning-lines'
 import { dim, green, red, yellow } from '@trimaran/terminal/output'
 
@@ -17,7 +17,7 @@ const namesMax = 5
 
 export function healthLines(view: ViewWithHealth, restoreCommands: readonly string[]): string[] {
   const { status, rule, why: rootCause, conditions, unchecked } = view.health
-  const total = count(view.topics.flatMap(topic => topic.partitions).length, 'partition')
+  const total = formatCount(view.topics.flatMap(topic => topic.partitions).length, 'partition')
   const uncheckedLines = unchecked.map(check => dim(`Not checked: ${check}.`))
   // `well` means that no health rule found a problem.
   if (rule === 'well') {
@@ -57,14 +57,14 @@ function buildHeadings(
   total: string,
   restoreCommands: readonly string[],
 ): Partial<
-  Record<Rule, (topics: readonly TopicPartitions[], sentence: string) => readonly string[]>
+  Record<HealthRuleName, (topics: readonly TopicPartitions[], sentence: string) => readonly string[]>
 > {
   const stateOf = (id: number): string => nodes.find(node => node.id === id)?.state ?? 'gone'
   const affectedText = (topics: readonly TopicPartitions[]): string =>
     `${partitionCount(topics)} of ${total} (${firstPartitionNames(topics).join(', ')})`
-  const losses = lossLines(nodes)
+  const losses = lostRecordLines(nodes)
   return {
-    noQuorum: () => [quorumFault(quorum, stateOf)],
+    noQuorum: () => [describeUnavailableQuorum(quorum, stateOf)],
     offline: topics => [`OFFLINE: ${affectedText(topics)}`],
     writesRefused: topics => [`WRITES REFUSED: ${affectedText(topics)}`],
     quarantined: (_, sentence) => [
@@ -73,7 +73,7 @@ function buildHeadings(
       ...restoreCommands.map(each => `  To restore them: ${each}`),
     ],
     fragile: topics =>
-      topics.length === 0 ? [] : [`${count(partitionCount(topics), 'partition')} under-replicated`],
+      topics.length === 0 ? [] : [`${formatCount(partitionCount(topics), 'partition')} under-replicated`],
   }
 }
 

@@ -1,11 +1,11 @@
 import { printable } from '@trimaran/common/printable'
-import { CliError, count, parseOverrides, UsageError } from '@trimaran/common/tool'
+import { CliError, formatCount, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { splitList } from '@trimaran/config/listeners'
-import { roughDuration, sizeText } from '@trimaran/diagnostics/words'
+import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/words'
 import { executeImport, type ImportPlan, planImport } from '@trimaran/kafka-import'
 import { loadNodeConfig } from '@trimaran/server/run-node'
 import { bold, printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'
-import { countedNames } from './name-lists.ts'
+import { formatCountAndNames } from './name-lists.ts'
 import { ProgressLine } from './progress-line.ts'
 
 interface ImportOptions {
@@ -62,8 +62,8 @@ async function executeWithProgress(plan: ImportPlan): Promise<void> {
   const show = (copiedBytes: number): void => {
     const leftMs = ((totalBytes - copiedBytes) * (performance.now() - startMs)) / copiedBytes
     // The small files finish first, and say nothing about the throughput.
-    const estimate = copiedBytes > totalBytes / 100 ? ` · about ${roughDuration(leftMs)} left` : ''
-    line.update(`${sizeText(copiedBytes)} of ${sizeText(totalBytes)}${estimate}`)
+    const estimate = copiedBytes > totalBytes / 100 ? ` · about ${formatApproximateDuration(leftMs)} left` : ''
+    line.update(`${formatSize(copiedBytes)} of ${formatSize(totalBytes)}${estimate}`)
   }
   try {
     await executeImport(plan, show).finally(() => line.clear())
@@ -82,9 +82,9 @@ function summarize({ source, image, placements, targets, errors, warnings }: Imp
     aclCount: image.acls.size,
     quotaCount: image.clientQuotas.size,
     delegationTokenCount: image.delegationTokens.size,
-    logDirs: placements.map(({ path, folders, sizeBytes }) => ({
+    logDirs: placements.map(({ path, partitionDirectories, sizeBytes }) => ({
       path,
-      partitions: folders.map(({ name }) => name).toSorted(),
+      partitions: partitionDirectories.map(({ name }) => name).toSorted(),
       sizeBytes,
     })),
     metadataDirectory: targets.metadataDirectory,
@@ -95,18 +95,18 @@ function summarize({ source, image, placements, targets, errors, warnings }: Imp
 
 function summaryText(summary: ReturnType<typeof summarize>): string {
   const metadata = [
-    countedNames(summary.topics, 'topic'),
-    countedNames(summary.users, 'user'),
-    count(summary.aclCount, 'ACL'),
-    count(summary.quotaCount, 'quota'),
-    count(summary.delegationTokenCount, 'delegation token'),
+    formatCountAndNames(summary.topics, 'topic'),
+    formatCountAndNames(summary.users, 'user'),
+    formatCount(summary.aclCount, 'ACL'),
+    formatCount(summary.quotaCount, 'quota'),
+    formatCount(summary.delegationTokenCount, 'delegation token'),
   ]
   return [
     bold(`Node ${summary.nodeId} of Kafka cluster ${printable(summary.clusterId)}`),
     `Metadata: ${metadata.join(', ')}`,
     ...summary.logDirs.map(
       ({ path, partitions, sizeBytes }) =>
-        `Records:  ${sizeText(sizeBytes)} in ${count(partitions.length, 'partition')}, to ${printable(path)}`,
+        `Records:  ${formatSize(sizeBytes)} in ${formatCount(partitions.length, 'partition')}, to ${printable(path)}`,
     ),
   ].join('\n')
 }

@@ -2,7 +2,7 @@ import { createInterface } from 'node:readline'
 import { FaultEvents } from '@trimaran/chaos/fault-events'
 import { Lab, labNodes, labSettings } from '@trimaran/chaos/lab/lab'
 import { TemporaryCluster } from '@trimaran/chaos/targets/temporary-cluster'
-import { count, UsageError } from '@trimaran/common/tool'
+import { formatCount, UsageError } from '@trimaran/common/tool'
 import { assets } from '@trimaran/console/assets'
 import { labRoutes, recordsPerSecondMax } from '@trimaran/console/lab'
 import { serveConsole } from '@trimaran/console/serve'
@@ -35,7 +35,7 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
   })
   const faults = new FaultEvents('lab')
   const lab = new Lab(cluster, {
-    pace: { recordsPerSecond: rate, acks: 'all' },
+    loadSettings: { recordsPerSecond: rate, acks: 'all' },
     onAction: faults.add,
   })
   const closers: (() => Promise<void> | void)[] = [
@@ -48,8 +48,8 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
       port: consolePort,
       isLab: true,
       assets,
-      moreRoutes: labRoutes(lab),
-      moreEvents: () => faults.all,
+      extraRoutes: labRoutes(lab),
+      extraEvents: () => faults.all,
     })
     closers.push(() => webConsole.close())
     printLine(dim(`Starting ${labNodes} nodes in ${cluster.processes.directory}…`))
@@ -67,7 +67,7 @@ export async function runLab({ port, consolePort, rate }: LabOptions): Promise<v
     await stop.race(new Promise(() => {}))
     const { acknowledged, lost, duplicated } = lab.state.tally
     printLine(
-      `${count(acknowledged, 'record')} acknowledged, ${lost} lost, ${duplicated} duplicated.`,
+      `${formatCount(acknowledged, 'record')} acknowledged, ${lost} lost, ${duplicated} duplicated.`,
     )
   } finally {
     for (const close of closers.reverse()) await close()

@@ -6,7 +6,7 @@ import { apis, errorCodes } from '@trimaran/protocol'
 import {
   explainCorruptLeader,
   explainLeaderless,
-  type KnownReplica,
+  type ReportedReplica,
   type LeaderlessReport,
 } from '@trimaran/diagnostics/leaderless'
 import {
@@ -21,7 +21,7 @@ import { describeLogDirs } from '@trimaran/admin/log-dirs'
 import { describeNode } from '@trimaran/admin/nodes'
 import { describePartitions } from '@trimaran/admin/partitions'
 
-type ElectionBlocker = NonNullable<KnownReplica['electionBlocker']>
+type ElectionBlocker = NonNullable<ReportedReplica['electionBlocker']>
 
 /**
  * The timeout of each request made here. Explanations only supplement a command's main output, so
@@ -48,12 +48,12 @@ export async function findLeaderless(
         partition: each.partitionIndex,
         replicas: each.replicaNodes,
         isr: each.isrNodes,
-        up: each.replicaNodes.filter(id => !each.offlineReplicas.includes(id)),
+        liveBrokers: each.replicaNodes.filter(id => !each.offlineReplicas.includes(id)),
       })),
   )
   if (leaderless.length === 0) return []
   const names = [...new Set(leaderless.map(({ topic }) => topic))]
-  const brokerIds = [...new Set(leaderless.flatMap(({ up }) => up))]
+  const brokerIds = [...new Set(leaderless.flatMap(({ liveBrokers }) => liveBrokers))]
   const [metadata, described, ...storedReplicas] = await Promise.all([
     nullIfUnavailable(async () =>
       (await client.anyBroker()).request(
@@ -79,10 +79,10 @@ export async function findLeaderless(
     }
     // A replica that is offline on a live broker is in an offline log directory.
     const offlineReplicas = each.replicas.filter(
-      id => !each.up.includes(id) && metadata?.brokers.some(({ nodeId }) => nodeId === id),
+      id => !each.liveBrokers.includes(id) && metadata?.brokers.some(({ nodeId }) => nodeId === id),
     )
     return explainLeaderless(
-      { ...each, ...eligible, offlineReplicas, copies: replicaDetails },
+      { ...each, ...eligible, offlineReplicas, replicaReports: replicaDetails },
       bootstrapServers,
     )
   })
@@ -136,7 +136,7 @@ async function fetchReplicasWithBlockers(
   broker: KafkaConnection,
   nodeId: number,
   leaderless: readonly { readonly topic: string; readonly partition: number }[],
-): Promise<Map<string, KnownReplica>> {
+): Promise<Map<string, ReportedReplica>> {
   const storedReplicas = await fetchReplicas(broker, nodeId, leaderless)
   const topics = [...new Set(leaderless.map(({ topic }) => topic))]
   const node = await nullIfUnavailable(() => describeNode(broker, { topics }))
@@ -155,7 +155,7 @@ async function fetchReplicas(
   broker: KafkaConnection,
   nodeId: number,
   leaderless: readonly { readonly topic: string; readonly partition: number }[],
-): Promise<Map<string, KnownReplica>> {
+): Promise<Map<string, ReportedReplica>> {
   const directories = await describeLogDirs(broker, leaderless, timeoutMs)
   return new Map(
     directories

@@ -1,10 +1,10 @@
-import { registeredBrokers } from '@trimaran/admin/every-node'
+import { registeredBrokers } from '@trimaran/admin/query-all-nodes'
 import { activeLogDirMoves, type ReplicaLocation } from '@trimaran/admin/log-dir-moves'
 import { isOnline, type LogDir, queryLogDirs, replicaUsage } from '@trimaran/admin/log-dirs'
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, exitCodes } from '@trimaran/common/tool'
-import { painted, printJson, printLine, printWarning, red, table } from '@trimaran/terminal/output'
+import { colouredCell, printJson, printLine, printWarning, red, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { sizeText } from './topic-sizes.ts'
@@ -24,18 +24,18 @@ export async function listLogDirs(options: LogDirsOptions): Promise<void> {
     if (node !== undefined && !registered.includes(node))
       throw new CliError(`There is no broker ${node}. Brokers: ${registered.join(', ')}.`)
     const ids = node === undefined ? registered : [node]
-    const { answers } = await queryLogDirs(client, ids, null)
-    const logDirs = [...answers].flatMap(([nodeId, directories]) =>
+    const { responses } = await queryLogDirs(client, ids, null)
+    const logDirs = [...responses].flatMap(([nodeId, directories]) =>
       directories.map(each => toRow(nodeId, each, options)),
     )
-    const moves = activeLogDirMoves(answers)
-    const unavailableNodes = ids.filter(id => !answers.has(id))
+    const moves = activeLogDirMoves(responses)
+    const unavailableNodes = ids.filter(id => !responses.has(id))
     if (options.json === true) printJson({ logDirs, moves, unavailableNodes })
     else printTables(logDirs, moves)
     for (const id of unavailableNodes)
       printWarning(`Node ${id} is down or did not respond, so its directories are not listed.`)
     if (unavailableNodes.length > 0)
-      process.exitCode = answers.size > 0 ? exitCodes.partly : exitCodes.failed
+      process.exitCode = responses.size > 0 ? exitCodes.partialFailure : exitCodes.failed
   })
 }
 
@@ -57,7 +57,7 @@ function printTables(rows: ReturnType<typeof toRow>[], moves: readonly ReplicaLo
         nodeId,
         path,
         ...(state === 'offline'
-          ? [painted(red, state), '-', '-']
+          ? [colouredCell(red, state), '-', '-']
           : [state, replicaCount, sizeText(sizeBytes)]),
         ...[freeBytes, totalBytes].map(bytes => (bytes === null ? '-' : sizeText(bytes))),
       ]),
@@ -87,8 +87,8 @@ export const logDirMovesTable = (moves: readonly ReplicaLocation[]): string =>
 
 /** Returns the moves in progress on all live brokers. */
 export async function fetchLogDirMoves(client: ClusterClient): Promise<ReplicaLocation[]> {
-  const { answers, silent } = await queryLogDirs(client, null, null)
-  for (const id of silent)
+  const { responses, unresponsive } = await queryLogDirs(client, null, null)
+  for (const id of unresponsive)
     printWarning(`Node ${id} did not respond, so its moves between log directories are unknown.`)
-  return activeLogDirMoves(answers)
+  return activeLogDirMoves(responses)
 }

@@ -33,5 +33,5 @@ export function reportOutcomes(
     }
   }
   const failed = outcomes.filter(({ ok }) => !ok).length
-  if (failed > 0) process.exitCode = failed === items.length ? exitCodes.failed : exitCodes.partly
+  if (failed > 0) process.exitCode = failed === items.length ? exitCodes.failed : exitCodes.partialFailure
 }

@@ -6,13 +6,13 @@ import {
   type TopicMetadata,
   type Delivery,
 } from '@trimaran/client'
-import { count, CliError, exitCodes } from '@trimaran/common/tool'
+import { formatCount, CliError, exitCodes } from '@trimaran/common/tool'
 import { dim, printJson, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { inputReader, type InputRecord } from '../records/input.ts'
+import { createInputReader, type InputRecord } from '../records/input.ts'
 import type { EncoderOptions } from '../schemas/record-encoder.ts'
-import { chosenPartitions } from './chosen-partitions.ts'
+import { selectPartitionIds } from './chosen-partitions.ts'
 
 interface ProduceOptions extends ClientCommandOptions, EncoderOptions {
   /** False with `--no-create`. */
@@ -29,14 +29,14 @@ const lingerMs = 5
  * acknowledged.
  */
 export async function produce(topic: string, options: ProduceOptions): Promise<void> {
-  const read = inputReader(options)
+  const read = createInputReader(options)
   // Load the schemas first, so that a missing one cannot auto-create the topic.
   const encode = hasSchemaOptions(options)
     ? await (await import('../schemas/record-encoder.ts')).recordEncoder(topic, options)
     : undefined
   await withClient(options, async client => {
     const metadata = await fetchOrCreateTopic(client, topic, options)
-    chosenPartitions(metadata, options.partition)
+    selectPartitionIds(metadata, options.partition)
     const totals = { acknowledged: 0, failed: 0, firstError: '' }
     const onDelivery = (delivery: Delivery): void => {
       if (delivery.error === null) totals.acknowledged += delivery.records.length
@@ -66,14 +66,14 @@ export async function produce(topic: string, options: ProduceOptions): Promise<v
     else if (process.stderr.isTTY === true || totals.failed > 0) {
       process.stderr.write(
         dim(
-          `${count(totals.acknowledged, 'record')} ${acks === 0 ? 'sent' : 'acknowledged'} in ${seconds.toFixed(2)} s\n`,
+          `${formatCount(totals.acknowledged, 'record')} ${acks === 0 ? 'sent' : 'acknowledged'} in ${seconds.toFixed(2)} s\n`,
         ),
       )
     }
     if (totals.failed > 0) {
       throw new CliError(
-        `${count(totals.failed, 'record')} not acknowledged (${totals.firstError}).`,
-        exitCodes.partly,
+        `${formatCount(totals.failed, 'record')} not acknowledged (${totals.firstError}).`,
+        exitCodes.partialFailure,
       )
     }
   })
@@ -98,7 +98,7 @@ async function fetchOrCreateTopic(
   const topic = await client.topic(name, true)
   if (existing?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
     printWarning(
-      `Topic "${name}" did not exist and was auto-created with ${count(topic.partitions.length, 'partition')}. Use --no-create to prevent this.`,
+      `Topic "${name}" did not exist and was auto-created with ${formatCount(topic.partitions.length, 'partition')}. Use --no-create to prevent this.`,
     )
   }
   return topic
@@ -121,7 +121,7 @@ async function send(
   let linger: NodeJS.Timeout | null = null
   try {
     for await (const record of records) {
-      if (record.partition !== undefined) chosenPartitions(topic, record.partition)
+      if (record.partition !== undefined) selectPartitionIds(topic, record.partition)
       await producer.send(record, record.partition)
       linger ??= setTimeout(() => {
         linger = null

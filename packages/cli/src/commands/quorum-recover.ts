@@ -5,17 +5,17 @@
 import { join, resolve } from 'node:path'
 import { ClusterClient, type ClientSecurity } from '@trimaran/client'
 import { isSecurityError } from '@trimaran/client/errors'
-import { isDenial, outcomeText } from '@trimaran/client/outcome'
+import { isAuthorizationErrorCode, outcomeText } from '@trimaran/client/outcome'
 import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
 import { stopNodes } from '@trimaran/local-cluster/processes/processes'
 import { nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import { ClusterError, type Voter } from '@trimaran/common'
-import { CliError, count, parseOverrides, UsageError } from '@trimaran/common/tool'
+import { CliError, formatCount, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { apis } from '@trimaran/protocol'
 import { loadConfig } from '@trimaran/config/server-config'
 import {
   executeRecovery,
-  compareSurvivors,
+  compareRecoveryPlans,
   planRecovery,
   requireAllLogDirs,
   type RecoveryPlan,
@@ -30,11 +30,11 @@ import { requestRecovery } from '@trimaran/server/recovery/recovery-request'
 import { readConfigFile } from '@trimaran/server/run-node'
 import { missingLogDirText } from '@trimaran/server/stored-log-dirs'
 import { confirm } from '@trimaran/terminal/confirm'
-import { requireLocalNodes, securityFor } from '../find-cluster.ts'
+import { requireLocalNodes, resolveClientSecurity } from '../find-cluster.ts'
 import { bold, printJson, printLine } from '@trimaran/terminal/output'
 import type { ClusterCommandOptions } from '../program/options.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
-import { countedNames, nameList } from './name-lists.ts'
+import { formatCountAndNames, formatNameList } from './name-lists.ts'
 
 interface RecoverOptions extends ClusterCommandOptions, PropertyOptions {
   readonly config?: string
@@ -102,10 +102,10 @@ export async function recover(
  * Asks the running node to perform the recovery, and returns the path of its previous metadata log.
  */
 async function recoverRunning(
-  { place, identity: { nodeId } }: RecoveryPlan,
+  { nodeConfig, identity: { nodeId } }: RecoveryPlan,
   from: string | undefined,
 ): Promise<string | null> {
-  const outcome = await requestRecovery(place.metadataDirectory, from && resolve(from))
+  const outcome = await requestRecovery(nodeConfig.metadataDirectory, from && resolve(from))
   if (outcome === null) {
     throw new CliError(
       `Node ${nodeId} is running. Stop it first; nothing was changed. A running node can only be recovered while it has no quorum leader.`,
@@ -151,7 +151,7 @@ async function planFromBestNode(local: LocalNodes, options: RecoverOptions): Pro
       if (!isLost || options.id !== undefined || options.from !== undefined) throw error
     }
   }
-  const [best] = plans.toSorted(compareSurvivors)
+  const [best] = plans.toSorted(compareRecoveryPlans)
   if (best !== undefined) return best
   const which = options.id === undefined ? 'No node' : `No node ${options.id}`
   throw new CliError(`${which} of the cluster in ${local.directory} has data to recover from.`)
@@ -162,7 +162,7 @@ async function planFromBestNode(local: LocalNodes, options: RecoverOptions): Pro
  * recovered one, so a recovery would destroy it.
  */
 async function requireNoLeader(voters: readonly Voter[], options: PropertyOptions): Promise<void> {
-  const security = await securityFor(null, options)
+  const security = await resolveClientSecurity(null, options)
   const leaders = await Promise.all(voters.map(voter => queryLeaderId(voter, security)))
   const index = leaders.findIndex(leaderId => leaderId !== null)
   if (index < 0) return
@@ -198,7 +198,7 @@ async function queryLeaderId(
       return null
     })
     .finally(() => client.close())
-  if (response !== null && isDenial(response.errorCode))
+  if (response !== null && isAuthorizationErrorCode(response.errorCode))
     throw unverifiedError(outcomeText(response.errorCode))
   const quorum = response?.topics[0]?.partitions[0]
   return quorum?.errorCode === 0 && quorum.leaderId >= 0 ? quorum.leaderId : null
@@ -208,8 +208,8 @@ async function queryLeaderId(
  * Returns the partitions for which this node is in neither the ISR nor the ELR, and so may be
  * missing records.
  */
-function partitionsElsewhere({ survivor, identity: { nodeId } }: RecoveryPlan): string[] {
-  return [...survivor.image.topicsByName.values()]
+function partitionsElsewhere({ survivingMetadata, identity: { nodeId } }: RecoveryPlan): string[] {
+  return [...survivingMetadata.image.topicsByName.values()]
     .flatMap(({ name, partitions }) =>
       partitions
         .filter(({ isr, elr = [] }) => !isr.includes(nodeId) && !elr.includes(nodeId))
@@ -225,8 +225,8 @@ function partitionsElsewhere({ survivor, identity: { nodeId } }: RecoveryPlan): 
  * nodes can lead.
  */
 function toPlanJson(plan: RecoveryPlan) {
-  const { identity, survivor, problem, knownOffset, rebuiltTopics, otherVoters } = plan
-  const { history, lastEpoch, endOffset, image } = survivor
+  const { identity, survivingMetadata, problem, knownOffset, rebuiltTopics, otherVoters } = plan
+  const { history, lastEpoch, endOffset, image } = survivingMetadata
   return {
     nodeId: identity.nodeId,
     history,
@@ -260,9 +260,9 @@ const lockdownLines = [
  * bucket, named after its tier ID. The recovered cluster gets a new tier, and can only read its
  * earlier one.
  */
-function tierLines({ survivor, place }: RecoveryPlan): (string | false)[] {
-  const { tier } = survivor.image
-  const isEnabled = new Settings(place.properties).boolean('remote.log.storage.system.enable')
+function tierLines({ survivingMetadata, nodeConfig }: RecoveryPlan): (string | false)[] {
+  const { tier } = survivingMetadata.image
+  const isEnabled = new Settings(nodeConfig.properties).boolean('remote.log.storage.system.enable')
   if (tier === null && !isEnabled) return []
   return [
     tier === null
@@ -284,10 +284,10 @@ function planText(plan: RecoveryPlan): string {
       ? bold(`Node ${nodeId} has no metadata log.`)
       : `${bold(`Node ${nodeId} has the metadata up to offset ${endOffset}, epoch ${lastEpoch}.`)} Recover from the node with the highest epoch, then the highest offset.`,
     problem !== null && `The rest of its log is corrupt: ${problem}.`,
-    `Keeps:  ${countedNames(topics, 'topic')}, ${countedNames(rest.users, 'user')}, ${count(rest.aclCount, 'ACL')}, and the records on every disk.`,
+    `Keeps:  ${formatCountAndNames(topics, 'topic')}, ${formatCountAndNames(rest.users, 'user')}, ${formatCount(rest.aclCount, 'ACL')}, and the records on every disk.`,
     rebuiltTopics.length > 0 &&
-      `        Rebuilt from partition directories: ${nameList(rebuiltTopics)}. These topics get one replica and unlimited retention. Reapply their configs, and check their partition counts: if the highest-numbered partitions were empty or had no replica on this node, they are not recovered and must be added again.`,
-    `Loses:  topics, configs, users, ACLs, quotas, delegation tokens and reassignments known only to other nodes${knownOffset > endOffset ? `, including ${count(knownOffset - endOffset, 'entry', 'entries')} that this node previously had` : ''}. The data of lost topics is quarantined: trimaran strays list`,
+      `        Rebuilt from partition directories: ${formatNameList(rebuiltTopics)}. These topics get one replica and unlimited retention. Reapply their configs, and check their partition counts: if the highest-numbered partitions were empty or had no replica on this node, they are not recovered and must be added again.`,
+    `Loses:  topics, configs, users, ACLs, quotas, delegation tokens and reassignments known only to other nodes${knownOffset > endOffset ? `, including ${formatCount(knownOffset - endOffset, 'entry', 'entries')} that this node previously had` : ''}. The data of lost topics is quarantined: trimaran strays list`,
     lastEpoch > 0 &&
       '        Deletions and password changes that this node has missed are undone. Check: trimaran users list, trimaran acls list',
     otherVoters.length > 0 &&
@@ -295,11 +295,11 @@ function planText(plan: RecoveryPlan): string {
     ...(rest.isLockedDown ? lockdownLines : []),
     ...tierLines(plan),
     partitionsLedElsewhere.length > 0 &&
-      `Waits:  ${count(partitionsLedElsewhere.length, 'partition')} (${nameList(partitionsLedElsewhere)}) will be offline until other nodes return. To elect out-of-sync replicas instead, which can lose records: trimaran elect --type unclean`,
+      `Waits:  ${formatCount(partitionsLedElsewhere.length, 'partition')} (${formatNameList(partitionsLedElsewhere)}) will be offline until other nodes return. To elect out-of-sync replicas instead, which can lose records: trimaran elect --type unclean`,
     ...plan.missingLogDirs.map(
       each => `Disk:   some replicas are offline. ${missingLogDirText(each)}`,
     ),
-    `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${nameList(otherVoters)} will rejoin after catching up` : ''}.`,
+    `Voters: node ${nodeId} alone${otherVoters.length > 0 ? `; ${formatNameList(otherVoters)} will rejoin after catching up` : ''}.`,
   ]
   return lines.filter(line => line !== false).join('\n')
 }

@@ -1,7 +1,7 @@
 /** Adds and removes voters of the metadata quorum, one at a time (KIP-853). */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { parseBootstrap, type ClusterClient } from '@trimaran/client'
-import { count, CliError } from '@trimaran/common/tool'
+import { formatCount, CliError } from '@trimaran/common/tool'
 import { bold, dim, printJson, printLine } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -130,7 +130,7 @@ function printResult(
  */
 function faultToleranceText(voterCount: number): string {
   const toleratedFailures = Math.floor((voterCount - 1) / 2)
-  const tolerance = `${count(voterCount, 'voter')} can tolerate ${toleratedFailures === 0 ? 'no failures' : count(toleratedFailures, 'failure')}`
+  const tolerance = `${formatCount(voterCount, 'voter')} can tolerate ${toleratedFailures === 0 ? 'no failures' : formatCount(toleratedFailures, 'failure')}`
   return voterCount % 2 === 0
     ? `${tolerance}; ${voterCount + 1} would tolerate ${toleratedFailures + 1}.`
     : `${tolerance}.`

@@ -1,4 +1,4 @@
-import { ago, bold, dim, printJson, printLine, table } from '@trimaran/terminal/output'
+import { formatTimeAgo, bold, dim, printJson, printLine, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { describeQuorum } from '@trimaran/admin/quorum'
@@ -38,8 +38,8 @@ export async function status(options: ClientCommandOptions): Promise<void> {
           replica.directoryId,
           replica.logEndOffset < 0 ? '-' : replica.logEndOffset,
           replica.lag ?? '-',
-          replica.role === 'leader' ? '-' : ago(replica.lastFetchTimestampMs, nowMs),
-          replica.role === 'leader' ? '-' : ago(replica.lastCaughtUpTimestampMs, nowMs),
+          replica.role === 'leader' ? '-' : formatTimeAgo(replica.lastFetchTimestampMs, nowMs),
+          replica.role === 'leader' ? '-' : formatTimeAgo(replica.lastCaughtUpTimestampMs, nowMs),
         ]),
       ),
     )

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { printable } from '@trimaran/common/printable'
 import { outcomeText, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { count, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
+import { formatCount, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import {
   printJson,
@@ -23,7 +23,7 @@ import {
   proposeAssignments,
   parsePlan,
   withLogDirs,
-  type Move,
+  type PartitionAssignment,
 } from '@trimaran/admin/reassign-plan'
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -121,7 +121,7 @@ const hasPlanArguments = (topics: readonly string[], options: ReassignOptions): 
   (topics[0] ?? options.file ?? options.partition ?? options.replicas ?? options.logDirs) !==
   undefined
 
-const loadPlan = (client: ClusterClient, file: string): Promise<readonly Move[]> =>
+const loadPlan = (client: ClusterClient, file: string): Promise<readonly PartitionAssignment[]> =>
   resolvePlanLogDirs(client, parsePlan(readText(file), file, printWarning), printWarning)
 
 const visibleLogDirMoves = async (client: ClusterClient) =>
@@ -131,7 +131,7 @@ async function loadMoves(
   client: ClusterClient,
   topics: readonly string[],
   options: ReassignOptions,
-): Promise<readonly Move[]> {
+): Promise<readonly PartitionAssignment[]> {
   const { file, partition, replicas } = options
   const [topic] = topics
   if (file !== undefined) {
@@ -171,7 +171,7 @@ async function fetchTopics(
 
 async function execute(
   client: ClusterClient,
-  moves: readonly Move[],
+  moves: readonly PartitionAssignment[],
   options: ReassignOptions,
 ): Promise<void> {
   const topics = await fetchTopics(
@@ -229,7 +229,7 @@ async function releaseThrottlesIfIdle(
     await releaseThrottle(client, distinctTopics(moves)),
     await releaseLogDirThrottle(client, logDirNodes),
   ])
-  if (outcomes.has('stays'))
+  if (outcomes.has('retained'))
     printNotice('The throttle remains until --verify finds that all reassignments are complete.')
   else if (outcomes.has('removed')) printNotice('The throttle was removed.')
 }
@@ -269,7 +269,7 @@ async function changeThrottle(
 /** Waits for the reassignments to complete. Ctrl-C stops waiting but does not cancel them. */
 async function waitForCompletion(
   client: ClusterClient,
-  moves: readonly Move[],
+  moves: readonly PartitionAssignment[],
   options: Pick<ReassignOptions, 'json'>,
 ): Promise<readonly ReassignmentProgress[]> {
   process.once('SIGINT', exitOnInterrupt)
@@ -289,7 +289,7 @@ function exitOnInterrupt(): void {
 
 async function pollUntilComplete(
   client: ClusterClient,
-  moves: readonly Move[],
+  moves: readonly PartitionAssignment[],
   options: Pick<ReassignOptions, 'json'>,
 ): Promise<readonly ReassignmentProgress[]> {
   let rechecks = 0
@@ -322,11 +322,11 @@ function waitingText(moving: readonly ReassignmentProgress[]): string {
   if (down.length === 0) return ''
   const blocked = moving.filter(each => each.down.length > 0).length
   const verb = blocked === 1 ? 'is waiting' : 'are waiting'
-  return `${count(blocked, 'partition')} ${verb} for ${formatNodes(down, null)}, which ${down.length === 1 ? 'is' : 'are'} down.`
+  return `${formatCount(blocked, 'partition')} ${verb} for ${formatNodes(down, null)}, which ${down.length === 1 ? 'is' : 'are'} down.`
 }
 
-function progressText(moving: readonly ReassignmentProgress[], moves: readonly Move[]): string {
-  const moved = `${moves.length - moving.length} of ${count(moves.length, 'partition')} moved`
+function progressText(moving: readonly ReassignmentProgress[], moves: readonly PartitionAssignment[]): string {
+  const moved = `${moves.length - moving.length} of ${formatCount(moves.length, 'partition')} moved`
   const [first] = moving
   const blocker =
     first === undefined
@@ -335,7 +335,7 @@ function progressText(moving: readonly ReassignmentProgress[], moves: readonly M
   return `${moved} · ${waitingText(moving) || blocker}`
 }
 
-const targetText = ({ replicas, logDirs }: Move): string =>
+const targetText = ({ replicas, logDirs }: PartitionAssignment): string =>
   replicas.map((id, index) => (logDirs === undefined ? id : `${id}:${logDirs[index]}`)).join(',')
 
 function printResult(
@@ -360,12 +360,12 @@ function printResult(
   }
   const failed = progress.filter(({ state }) => state === 'failed' || state === 'elsewhere')
   if (failed.length > 0)
-    process.exitCode = failed.length === progress.length ? exitCodes.failed : exitCodes.partly
+    process.exitCode = failed.length === progress.length ? exitCodes.failed : exitCodes.partialFailure
 }
 
 async function verify(
   client: ClusterClient,
-  moves: readonly Move[],
+  moves: readonly PartitionAssignment[],
   options: ReassignOptions,
 ): Promise<void> {
   const progress = await reassignmentProgress(client, moves)
@@ -387,7 +387,7 @@ async function verify(
   const done = progress.filter(({ state }) => state === 'done').length
   const hasActiveOrDone = progress.some(({ state }) => state !== 'failed' && state !== 'elsewhere')
   if (done < progress.length)
-    process.exitCode = hasActiveOrDone ? exitCodes.partly : exitCodes.failed
+    process.exitCode = hasActiveOrDone ? exitCodes.partialFailure : exitCodes.failed
   await releaseThrottlesIfIdle(client, moves, distinctNodes(logDirTargets(moves)), options)
 }
 
@@ -434,7 +434,7 @@ async function cancel(
     throw new UsageError('--partition requires exactly one topic.')
   const named =
     file === undefined ? null : new Set((await loadPlan(client, file)).map(toPartitionName))
-  const isSelected = (each: Pick<Move, 'topic' | 'partition'>): boolean =>
+  const isSelected = (each: Pick<PartitionAssignment, 'topic' | 'partition'>): boolean =>
     (named?.has(toPartitionName(each)) ?? true) &&
     (topics.length === 0 || topics.includes(each.topic)) &&
     (partition === undefined || each.partition === partition)

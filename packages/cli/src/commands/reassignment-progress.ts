@@ -8,8 +8,8 @@ import {
 } from '@trimaran/admin/balance/plan-executor'
 import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { count } from '@trimaran/common/tool'
-import { roughDuration, sizeText } from '@trimaran/diagnostics/words'
+import { formatCount } from '@trimaran/common/tool'
+import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/words'
 import { printNotice, table } from '@trimaran/terminal/output'
 import { ProgressLine } from './progress-line.ts'
 
@@ -68,7 +68,7 @@ export function planText(report: ReturnType<typeof planReport>, options: Throttl
       rack ?? '-',
       change('replicas'),
       change('leaders'),
-      change('bytes', sizeText),
+      change('bytes', formatSize),
       state,
     ]
   })
@@ -76,12 +76,12 @@ export function planText(report: ReturnType<typeof planReport>, options: Throttl
   const moves = report.partitions
   if (moves.length === 0) return loads
   const newReplicas = moves.reduce((sum, move) => sum + addedReplicas(move).length, 0)
-  const rate = options.unthrottled ? '' : `, at up to ${sizeText(options.throttle)}/s per node`
+  const rate = options.unthrottled ? '' : `, at up to ${formatSize(options.throttle)}/s per node`
   const copying =
     newReplicas === 0
       ? 'nothing to copy'
-      : `${count(newReplicas, 'replica')} with ${sizeText(report.bytesToCopy)} to copy${rate}`
-  return `${loads}\n\n${count(moves.length, 'partition')} to reassign: ${copying}.`
+      : `${formatCount(newReplicas, 'replica')} with ${formatSize(report.bytesToCopy)} to copy${rate}`
+  return `${loads}\n\n${formatCount(moves.length, 'partition')} to reassign: ${copying}.`
 }
 
 export const reassignWithProgress = (
@@ -126,12 +126,12 @@ export function progressFormatter(
     initialRemainingBytes ??= remainingBytes
     if (remainingBytes < lastProgress.remainingBytes || doneCount > lastProgress.doneCount)
       lastProgress = { remainingBytes, doneCount, atMs: nowMs }
-    const done = `${doneCount.toLocaleString('en-US')} of ${count(totalCount, 'partition')}`
+    const done = `${doneCount.toLocaleString('en-US')} of ${formatCount(totalCount, 'partition')}`
     if (down.length > 0) return `${done} · waiting for node ${down.join(', ')} to come back`
     if (nowMs - lastProgress.atMs > stallTimeoutMs)
       return `${done} · not catching up; try a higher --throttle, or see trimaran why`
-    const bytes = `${done} · ${sizeText(copiedBytes)} of ${sizeText(totalBytes)}`
+    const bytes = `${done} · ${formatSize(copiedBytes)} of ${formatSize(totalBytes)}`
     if (remainingBytes === 0 || remainingBytes >= initialRemainingBytes) return bytes
-    return `${bytes} · about ${roughDuration((remainingBytes * (nowMs - startMs)) / (initialRemainingBytes - remainingBytes))} left`
+    return `${bytes} · about ${formatApproximateDuration((remainingBytes * (nowMs - startMs)) / (initialRemainingBytes - remainingBytes))} left`
   }
 }

@@ -19,8 +19,8 @@ import { anyLogDir } from '@trimaran/admin/reassign-plan'
 import { releaseLogDirThrottle } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { CliError, count, UsageError } from '@trimaran/common/tool'
-import { sizeText } from '@trimaran/diagnostics/words'
+import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
+import { formatSize } from '@trimaran/diagnostics/words'
 import { printJson, printLine, printWarning, table } from '@trimaran/terminal/output'
 import { logDirState } from './log-dirs.ts'
 import { planReport, type ThrottleOptions, withProgress } from './reassignment-progress.ts'
@@ -66,14 +66,14 @@ function printPlan({ logDirs, logDirMoves: moves }: LogDirPlan, options: Options
     nodeId,
     path,
     change(`${before.replicas}`, `${after.replicas}`),
-    change(sizeText(before.bytes), sizeText(after.bytes)),
+    change(formatSize(before.bytes), formatSize(after.bytes)),
     state === 'online' ? '' : state,
   ])
   printLine(`\n${table(['NODE', 'DIRECTORY', 'REPLICAS', 'SIZE', ''], rows)}`)
   if (moves.length === 0) return
-  const rate = options.unthrottled ? '' : `, at up to ${sizeText(options.throttle)}/s per node`
+  const rate = options.unthrottled ? '' : `, at up to ${formatSize(options.throttle)}/s per node`
   printLine(
-    `\n${count(moves.length, 'replica')} with ${sizeText(totalSize(moves))} to move between directories${rate}.`,
+    `\n${formatCount(moves.length, 'replica')} with ${formatSize(totalSize(moves))} to move between directories${rate}.`,
   )
 }
 
@@ -194,6 +194,6 @@ export async function cancelDrain(
   if (options.json === true) printJson({ cancelledPartitions: 0, cancelledMoves: moves.length })
   else
     printLine(
-      `Cancelled ${count(moves.length, 'move')}. ${path} on node ${nodeId} is now uncordoned.`,
+      `Cancelled ${formatCount(moves.length, 'move')}. ${path} on node ${nodeId} is now uncordoned.`,
     )
 }

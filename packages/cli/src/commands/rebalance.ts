@@ -11,11 +11,11 @@ import {
   withActiveReassignments,
   type Layout,
 } from '@trimaran/admin/balance/layout'
-import { cancelMoves, electPreferred } from '@trimaran/admin/balance/plan-executor'
+import { cancelMoves, electPreferredLeaders } from '@trimaran/admin/balance/plan-executor'
 import { planRebalance } from '@trimaran/admin/balance/planner'
 import { requestLogDirMoves, toCancellation, tryLogDirQuery } from '@trimaran/admin/log-dir-moves'
 import { releaseLogDirThrottle } from '@trimaran/admin/replication-throttles'
-import { CliError, count, UsageError } from '@trimaran/common/tool'
+import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
@@ -60,9 +60,9 @@ async function cancel(client: ClusterClient, options: RebalanceOptions): Promise
   await requestLogDirMoves(client, moves.map(toCancellation))
   if (found !== null) await releaseLogDirThrottle(client)
   if (options.json === true) return printJson({ cancelledPartitions, cancelledMoves: moves.length })
-  const movesText = moves.length === 0 ? '' : ` and ${count(moves.length, 'log directory move')},`
+  const movesText = moves.length === 0 ? '' : ` and ${formatCount(moves.length, 'log directory move')},`
   printLine(
-    `Cancelled ${count(cancelledPartitions, 'reassignment')}${movesText} and removed the throttle.`,
+    `Cancelled ${formatCount(cancelledPartitions, 'reassignment')}${movesText} and removed the throttle.`,
   )
 }
 
@@ -87,14 +87,14 @@ async function runRebalance(client: ClusterClient, options: RebalanceOptions): P
   let elected = 0
   if (!options.dryRun) {
     await reassignWithProgress(client, moves, options)
-    elected = await electPreferred(client, await readPartitions(client, null))
+    elected = await electPreferredLeaders(client, await readPartitions(client, null))
   }
   const plan = await balanceLogDirs(client, layout, moves, options)
   if (moves.length + plan.logDirMoves.length > 0)
     print(options.dryRun ? 'Nothing was changed.' : 'The cluster is rebalanced.')
   else {
     print('\nThe cluster is already balanced.')
-    if (elected > 0) print(`Elected the preferred leader for ${count(elected, 'partition')}.`)
+    if (elected > 0) print(`Elected the preferred leader for ${formatCount(elected, 'partition')}.`)
   }
   if (options.json === true) printJson(reportWithLogDirs(layout, moves, plan))
 }

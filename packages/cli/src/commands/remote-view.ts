@@ -4,9 +4,9 @@
  */
 import { partitionName, type ClusterClient, type Metadata } from '@trimaran/client'
 import { isCordoned } from '@trimaran/admin/balance/layout'
-import { queryAllNodes } from '@trimaran/admin/every-node'
+import { queryAllNodes } from '@trimaran/admin/query-all-nodes'
 import { describeLogDirs, logDirsTimeoutMs } from '@trimaran/admin/log-dirs'
-import { diagnose, type Responses } from '@trimaran/admin/diagnosis'
+import { diagnose, type DiagnosisResponses } from '@trimaran/admin/diagnosis'
 import { computeHealth, type Health } from '@trimaran/diagnostics/health'
 import {
   withTotals,
@@ -25,7 +25,7 @@ export async function describeRemoteCluster(
   bootstrapServers: string,
   includesTopic: (topic: string) => boolean,
 ): Promise<ViewWithHealth> {
-  const { responses, view: snapshot, history } = await diagnose(client, { includeReplicas: true })
+  const { responses, snapshot, history } = await diagnose(client, { includeReplicas: true })
   const { brokers, descriptions, metadata } = responses
   const health = computeHealth(snapshot, history, includesTopic)
   const quorum = quorumView(responses, health)
@@ -60,7 +60,7 @@ export async function describeRemoteCluster(
  * In the result, `answering` lists the voters that respond, and `canDecide` is true if the quorum
  * is available.
  */
-function quorumView({ quorum, brokers, descriptions }: Responses, health: Health): QuorumView {
+function quorumView({ quorum, brokers, descriptions }: DiagnosisResponses, health: Health): QuorumView {
   if (quorum === null) return { leader: -1, voters: [], answering: [], canDecide: false }
   const { leaderId, voters, missing } = quorum
   const responds = (id: number): boolean =>
@@ -76,7 +76,7 @@ function quorumView({ quorum, brokers, descriptions }: Responses, health: Health
 
 function nodeView(
   id: number,
-  { brokers, descriptions }: Responses,
+  { brokers, descriptions }: DiagnosisResponses,
   quorum: QuorumView,
 ): Omit<NodeView, 'leaderOf' | 'replicaOf' | 'warnings'> {
   const broker = brokers.find(({ nodeId }) => nodeId === id)
@@ -110,7 +110,7 @@ function nodeView(
 
 async function topicViews(
   client: ClusterClient,
-  { descriptions, metadata: { topics } }: Responses,
+  { descriptions, metadata: { topics } }: DiagnosisResponses,
   snapshot: HealthSnapshot,
   bootstrapServers: string,
 ): Promise<ClusterView['topics']> {

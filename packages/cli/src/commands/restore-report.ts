@@ -4,7 +4,7 @@
  */
 import { formatBytes } from '@trimaran/common/format'
 import type { RestoredTopic, RestoreReport } from '@trimaran/common/restore-report'
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { printLine, printWarning, table } from '@trimaran/terminal/output'
 
 /**
@@ -44,9 +44,9 @@ export function printRestoreReport(report: RestoreReport): void {
     `Cluster ${report.sourceClusterId}, tier ID ${report.sourceTierId} in ${report.location}`,
   )
   const contents = [
-    count(topics.length, 'topic'),
-    count(report.aclCount, 'ACL'),
-    count(report.userCount, 'user'),
+    formatCount(topics.length, 'topic'),
+    formatCount(report.aclCount, 'ACL'),
+    formatCount(report.userCount, 'user'),
   ]
   printLine(`Metadata as of ${formatTime(report.metadataTimeMs)}: ${contents.join(', ')}`)
   const rows = topics.flatMap(rowsOf)

@@ -4,7 +4,7 @@
  * cluster only reads the old cluster's tier until `tier take-over` makes it the owner.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { queryAllNodes } from '@trimaran/admin/every-node'
+import { queryAllNodes } from '@trimaran/admin/query-all-nodes'
 import {
   type ClusterClient,
   ConnectionError,
@@ -15,7 +15,7 @@ import {
 } from '@trimaran/client'
 import { formatBytes } from '@trimaran/common/format'
 import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
-import { CliError, count } from '@trimaran/common/tool'
+import { CliError, formatCount } from '@trimaran/common/tool'
 import { errorCodes, privateApis, type RequestOf } from '@trimaran/protocol'
 import { printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -109,7 +109,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
     await waitForBrokers(client)
     await waitForLeaders(client)
     if (options.json === true) return printJson({ isDone: true, ...report })
-    printLine(`Restored ${count(report.topics.length, 'topic')}.`)
+    printLine(`Restored ${formatCount(report.topics.length, 'topic')}.`)
     printLine(
       "Retention deletes none of the old cluster's objects until this cluster is their only owner. Once the old cluster is permanently shut down, run: trimaran tier take-over",
     )

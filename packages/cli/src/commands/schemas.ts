@@ -131,7 +131,7 @@ export async function check(
           return { isCompatible: true, messages: [] }
         throw error
       })
-    if (!isCompatible) process.exitCode = exitCodes.partly
+    if (!isCompatible) process.exitCode = exitCodes.partialFailure
     if (options.json === true) return printJson({ subject, isCompatible, isNewSubject, messages })
     if (isCompatible && isNewSubject)
       return printLine(`The schema would be the first version of the new ${subjectText(subject)}.`)

@@ -7,7 +7,7 @@ import { CliError, exitCodes, parseOverrides } from '@trimaran/common/tool'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { checkExposure } from '@trimaran/server/exposure/check'
 import type { ExposedSocket } from '@trimaran/server/exposure/exposure'
-import type { Finding } from '@trimaran/server/exposure/protection'
+import type { SecurityFinding } from '@trimaran/server/exposure/protection'
 import { loadNodeConfig } from '@trimaran/server/run-node'
 import {
   dim,
@@ -37,7 +37,7 @@ export async function check(options: CheckOptions): Promise<void> {
       // Scripts must be able to tell an invalid configuration from an exposed one.
       throw new CliError(formatErrorMessage(error), exitCodes.usage)
     })
-  const withSeverity = (level: Finding['severity']): Finding[] =>
+  const withSeverity = (level: SecurityFinding['severity']): SecurityFinding[] =>
     findings.filter(({ severity }) => severity === level)
   const [errors, warnings] = [withSeverity('error').length, withSeverity('warning').length]
   const passed = errors === 0 && (options.strict !== true || warnings === 0)
@@ -65,11 +65,11 @@ async function loadConfig(
     return { config, settings: options.config ?? 'environment' }
   }
   const { preprocessEnvironment } = await import('@trimaran/container/image/environment')
-  const { configure } = await import('@trimaran/container/image/start')
-  const { config, settings } = await configure(sources, preprocessEnvironment(environment))
+  const { configure: loadContainerConfig } = await import('@trimaran/container/image/start')
+  const { config, settings } = await loadContainerConfig(sources, preprocessEnvironment(environment))
   if ((environment['CUSTOM_INIT_SCRIPT'] ?? '') === '') return { config, settings }
-  const phrase = 'CUSTOM_INIT_SCRIPT was not run, and may change the configuration at startup'
-  const notices = [...config.notices, { level: 'warn', phrase, fields: {} } as const]
+  const message = 'CUSTOM_INIT_SCRIPT was not run, and may change the configuration at startup'
+  const notices = [...config.notices, { level: 'warn', message, fields: {} } as const]
   return { config: { ...config, notices }, settings }
 }
 
@@ -98,7 +98,7 @@ function printSockets(sockets: readonly ExposedSocket[]): void {
     if (note !== undefined) printLine(dim(printable(`${addresses.join(', ')}: ${note}`)))
 }
 
-function printFinding({ id, severity, message, details }: Finding): void {
+function printFinding({ id, severity, message, details }: SecurityFinding): void {
   printLine()
   printLine(`${colors[severity](`${severity}:`)} ${printable(message)} ${dim(`[${id}]`)}`)
   for (const [key, value] of Object.entries(details))

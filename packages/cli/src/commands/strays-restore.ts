@@ -5,8 +5,8 @@
  */
 import type { Command } from 'commander'
 import type { ClusterClient } from '@trimaran/client'
-import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
-import { isLoss } from '@trimaran/log/formats'
+import { CliError, formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
+import { containsLostRecords } from '@trimaran/log/formats'
 import { withClient } from '@trimaran/terminal/with-client'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printWarning } from '@trimaran/terminal/output'
@@ -20,10 +20,10 @@ import {
   type StrayDirectory,
   hasUnknownOrigin,
   markRestored,
-  waitUntilUnreported,
+  waitForStrayStatusUpdate,
 } from '../strays/stray-directories.ts'
-import { type Plan, planFor, type PlanOptions, type Progress, totalCounts } from '../strays/plan.ts'
-import { securityFor } from '../find-cluster.ts'
+import { type RestorePlan, planPartitionRestore, type PlanOptions, type ProgressCallback, totalCounts } from '../strays/plan.ts'
+import { resolveClientSecurity } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
 import { skippedTailsWarning } from '../strays/skipped-tails.ts'
@@ -80,24 +80,24 @@ export async function restore(
   if (logs.length === 0 && options.json === true) printJson([])
   if (logs.length > 0) {
     const security =
-      localCluster === null ? options.security : await securityFor(localCluster, options)
+      localCluster === null ? options.security : await resolveClientSecurity(localCluster, options)
     await withClient({ bootstrapServer, security }, async client => {
       if (!hasExplicitBootstrap) await requireSameCluster(client, logs, bootstrapServer)
       const plans = await planRestores(client, logs, options)
       if (options.json === true) printJson(plans.map(planJson))
       else for (const line of planLines(plans)) printLine(line)
       if (options.dryRun === true) return
-      const question = `This writes ${count(totalCounts(plans).missing, 'record')}.`
+      const question = `This writes ${formatCount(totalCounts(plans).missing, 'record')}.`
       if (options.yes !== true && !(await confirm(question)))
         throw new CliError('Nothing was restored.')
       const restoredCount = await executePlans(client, plans, options, done)
-      print(`Restored ${count(restoredCount, 'record')}.`)
+      print(`Restored ${formatCount(restoredCount, 'record')}.`)
     })
   }
-  await waitUntilUnreported(found, done)
+  await waitForStrayStatusUpdate(found, done)
   if (done.length > 0)
     print(
-      `Marked ${count(done.length, 'directory', 'directories')} as restored. The nodes delete restored directories within a week.`,
+      `Marked ${formatCount(done.length, 'directory', 'directories')} as restored. The nodes delete restored directories within a week.`,
     )
   for (const topic of new Set(
     selectedLogs.filter(isInternal).map(({ metadata }) => metadata.topic),
@@ -108,7 +108,7 @@ export async function restore(
   if (warning !== null) printWarning(warning)
   const unrestoredCount = selected.size - done.length
   if (unrestoredCount === 0 || options.dryRun === true) return
-  const unrestoredText = count(
+  const unrestoredText = formatCount(
     unrestoredCount,
     'directory still contains',
     'directories still contain',
@@ -116,7 +116,7 @@ export async function restore(
   process.stderr.write(
     `${unrestoredText} records that were not restored. To discard them: trimaran strays delete\n`,
   )
-  process.exitCode = exitCodes.partly
+  process.exitCode = exitCodes.partialFailure
 }
 
 const nothingSelectedMessage =
@@ -138,7 +138,7 @@ function isSelected(
   // An `outdated` directory is a replica that fell behind compaction and was rebuilt. The only
   // records that it has and the partition lacks are those of keys that have since been deleted.
   if (metadata.restoredAtMs !== null || metadata.reason === 'outdated') return false
-  return all === true || isLoss(metadata) || metadata.reason === 'unidentified'
+  return all === true || containsLostRecords(metadata) || metadata.reason === 'unidentified'
 }
 
 /**
@@ -163,16 +163,16 @@ async function planRestores(
   client: ClusterClient,
   logs: readonly QuarantinedLog[],
   options: RestoreOptions,
-): Promise<Plan[]> {
-  const plans: Plan[] = []
-  const onRecord = createProgressPrinter(done => `Comparing: ${count(done, 'record')} read`)
+): Promise<RestorePlan[]> {
+  const plans: RestorePlan[] = []
+  const onRecord = createProgressPrinter(done => `Comparing: ${formatCount(done, 'record')} read`)
   for (const [name, ofTopic] of Map.groupBy(logs, ({ metadata }) => options.to ?? metadata.topic)) {
     const reader = new TargetReader(client, await fetchTargetTopic(client, name))
     const byPartition = Map.groupBy(ofTopic, ({ metadata }) => metadata.partition)
     const rangeOf = await reader.ranges([...byPartition.keys()])
     for (const [partition, partitionLogs] of [...byPartition].sort(([a], [b]) => a - b)) {
       const input = { partition, range: rangeOf(partition), logs: partitionLogs }
-      plans.push(await planFor(reader, input, options, onRecord))
+      plans.push(await planPartitionRestore(reader, input, options, onRecord))
     }
   }
   return plans
@@ -184,13 +184,13 @@ async function planRestores(
  */
 async function executePlans(
   client: ClusterClient,
-  plans: readonly Plan[],
+  plans: readonly RestorePlan[],
   options: RestoreOptions,
   done: StrayDirectory[],
 ): Promise<number> {
   const total = totalCounts(plans).missing
   const onRecord = createProgressPrinter(
-    written => `Writing: ${count(written, 'record')} of ${total.toLocaleString('en-US')}`,
+    written => `Writing: ${formatCount(written, 'record')} of ${total.toLocaleString('en-US')}`,
   )
   let restoredCount = 0
   for (const [target, ofTopic] of Map.groupBy(plans, plan => plan.target)) {
@@ -226,22 +226,22 @@ const isComplete = ({ counts }: LogComparison): boolean => counts.open === 0 && 
  */
 async function refreshPlan(
   client: ClusterClient,
-  plan: Plan,
+  plan: RestorePlan,
   options: RestoreOptions,
-): Promise<Plan> {
+): Promise<RestorePlan> {
   const { target, partition, comparisons } = plan
   if (!target.isCompacted || totalCounts([plan]).missing === 0) return plan
   const reader = new TargetReader(client, target)
   const range = (await reader.ranges([partition]))(partition)
   if (range.endOffset === plan.range.endOffset) return plan
   const logs = comparisons.map(({ log }) => log)
-  return planFor(reader, { partition, range, logs }, options, () => {})
+  return planPartitionRestore(reader, { partition, range, logs }, options, () => {})
 }
 
 const progressIntervalMs = 2000
 
 /** Returns a callback that prints progress periodically. Short operations print nothing. */
-function createProgressPrinter(formatLine: (done: number) => string): Progress {
+function createProgressPrinter(formatLine: (done: number) => string): ProgressCallback {
   let done = 0
   let nextReportMs = performance.now() + progressIntervalMs
   return () => {

@@ -3,14 +3,14 @@
  * records: log segments that a node moved aside instead of deleting them.
  */
 import { rmSync } from 'node:fs'
-import { CliError, count, UsageError } from '@trimaran/common/tool'
+import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import type { Cell } from '@trimaran/common/text-table'
-import { expires, isLoss, type StrayNote } from '@trimaran/log/formats'
+import { isExpirable, containsLostRecords, type StrayMetadata } from '@trimaran/log/formats'
 import { offsetsText, strayReasonTexts } from '@trimaran/server/stray-lines'
 import { confirm } from '@trimaran/terminal/confirm'
 import {
-  ago,
-  painted,
+  formatTimeAgo,
+  colouredCell,
   printJson,
   printLine,
   printWarning,
@@ -22,7 +22,7 @@ import {
   findStrays,
   type StrayDirectory,
   hasUnknownOrigin,
-  waitUntilUnreported,
+  waitForStrayStatusUpdate,
 } from '../strays/stray-directories.ts'
 import { sizeText } from './topic-sizes.ts'
 
@@ -51,44 +51,44 @@ export async function remove(
     directories.some(each => !each.isExplicitPath)
   )
     throw new UsageError('Specify the directories to delete, or use --topic or --all.')
-  const losses = directories.filter(({ metadata }) => isLoss(metadata)).length
-  const warning = `${count(losses, 'directory has', 'directories have')} committed records that may not exist anywhere else.`
+  const losses = directories.filter(({ metadata }) => containsLostRecords(metadata)).length
+  const warning = `${formatCount(losses, 'directory has', 'directories have')} committed records that may not exist anywhere else.`
   if (options.json === true) printJson(directories.map(toStrayJson))
   else printLine(directories.length === 0 ? noStraysMessage : straysTable(directories))
   if (losses > 0) process.stderr.write(`${warning}\n`)
   const unverified = directories.filter(
-    ({ metadata }) => !isLoss(metadata) && !expires(metadata),
+    ({ metadata }) => !containsLostRecords(metadata) && !isExpirable(metadata),
   ).length
   if (unverified > 0) {
     printWarning(
-      `${count(unverified, 'directory', 'directories')} in the state "kept" (never deleted automatically) may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
+      `${formatCount(unverified, 'directory', 'directories')} in the state "kept" (never deleted automatically) may have records that do not exist anywhere else. To compare: trimaran strays restore --all --dry-run`,
     )
   }
   if (options.dryRun === true || directories.length === 0) return
-  const question = `This permanently deletes ${count(directories.length, 'directory', 'directories')}.`
+  const question = `This permanently deletes ${formatCount(directories.length, 'directory', 'directories')}.`
   if (options.yes !== true && !(await confirm(question))) throw new CliError('Nothing was deleted.')
   for (const { path } of directories) rmSync(path, { recursive: true, force: true })
-  await waitUntilUnreported(found, directories)
+  await waitForStrayStatusUpdate(found, directories)
   if (options.json !== true)
-    printLine(`Deleted ${count(directories.length, 'directory', 'directories')}.`)
+    printLine(`Deleted ${formatCount(directories.length, 'directory', 'directories')}.`)
 }
 
 const toStrayJson = ({ path, metadata }: StrayDirectory) => ({
   path,
   ...metadata,
   ...(hasUnknownOrigin(metadata) && { firstOffset: null, endOffset: null }),
-  isLoss: isLoss(metadata),
-  expires: expires(metadata),
+  isLoss: containsLostRecords(metadata),
+  expires: isExpirable(metadata),
 })
 
 /**
  * `LOSS`: the directory has committed records that the cluster lost. `expires`: its node deletes it
  * automatically. `kept`: it stays until an operator deletes it.
  */
-function formatStrayState(metadata: StrayNote): Cell {
+function formatStrayState(metadata: StrayMetadata): Cell {
   if (metadata.restoredAtMs !== null) return 'restored'
-  if (isLoss(metadata)) return painted(red, 'LOSS')
-  return expires(metadata) ? 'expires' : 'kept'
+  if (containsLostRecords(metadata)) return colouredCell(red, 'LOSS')
+  return isExpirable(metadata) ? 'expires' : 'kept'
 }
 
 export function straysTable(directories: readonly StrayDirectory[]): string {
@@ -100,7 +100,7 @@ export function straysTable(directories: readonly StrayDirectory[]): string {
       metadata.partition,
       metadata.endOffset === metadata.firstOffset ? '-' : (offsetsText(metadata) ?? '-'),
       sizeText(metadata.sizeBytes ?? 0),
-      ago(metadata.setAsideAtMs ?? -1, nowMs),
+      formatTimeAgo(metadata.setAsideAtMs ?? -1, nowMs),
       formatStrayState(metadata),
       strayReasonTexts[metadata.reason],
       path,

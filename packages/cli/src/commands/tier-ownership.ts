@@ -6,8 +6,8 @@
  */
 import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
-import { CliError, count } from '@trimaran/common/tool'
-import { duration } from '@trimaran/diagnostics/words'
+import { CliError, formatCount } from '@trimaran/common/tool'
+import { formatDuration } from '@trimaran/diagnostics/words'
 import { errorCodes, type IncomingResponseOf, privateApis } from '@trimaran/protocol'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice } from '@trimaran/terminal/output'
@@ -56,13 +56,13 @@ const describeTakeover = ({ location, targets }: Plan): string[] => [
     `  ${location}${tierId}/`,
     ...(ownerAgeMs < 0
       ? []
-      : [`    The cluster that owns it last renewed its lease ${duration(ownerAgeMs)} ago.`]),
+      : [`    The cluster that owns it last renewed its lease ${formatDuration(ownerAgeMs)} ago.`]),
     ...(deletedTopicCount === 0
       ? []
-      : [`    The objects of ${count(deletedTopicCount, 'deleted topic')} will be deleted.`]),
+      : [`    The objects of ${formatCount(deletedTopicCount, 'deleted topic')} will be deleted.`]),
     ...(unknownTopicCount === 0
       ? []
-      : [`    The objects of ${count(unknownTopicCount, 'unknown topic')} will be kept.`]),
+      : [`    The objects of ${formatCount(unknownTopicCount, 'unknown topic')} will be kept.`]),
   ]),
   'Any other cluster that writes there stops uploading. This cluster will permanently delete old',
   'backups and the records that its partitions do not contain, including those that expired here',
@@ -91,7 +91,7 @@ function run(operation: Operation, options: Options): Promise<void> {
     const result = await alterTier(client, operation, plan.tierId)
     const summary = isFork
       ? 'Created a new tier (prefix in the bucket).'
-      : `Took over ${count(result.targets.length, 'tier')}.`
+      : `Took over ${formatCount(result.targets.length, 'tier')}.`
     report(true, result, [`${summary} The cluster writes to ${result.location}${result.tierId}/.`])
   })
 }

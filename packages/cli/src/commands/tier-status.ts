@@ -9,12 +9,12 @@ import { must } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 import { CliError, exitCodes } from '@trimaran/common/tool'
 import { tierErrorText, tierFailureText } from '@trimaran/diagnostics/findings/tier'
-import { duration } from '@trimaran/diagnostics/words'
+import { formatDuration } from '@trimaran/diagnostics/words'
 import { dim, printJson, printLine, printWarning, red, table } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { sizeText } from './topic-sizes.ts'
-import { describedTopics } from './topics.ts'
+import { fetchTopicMetadata } from './topics.ts'
 
 const enableHint = (topic: string): string =>
   `trimaran configs alter topic ${topic} --set remote.storage.enable=true`
@@ -24,7 +24,7 @@ export async function status(
   options: ClientCommandOptions,
 ): Promise<void> {
   await withClient(options, async client => {
-    const topics = await describedTopics(client, names)
+    const topics = await fetchTopicMetadata(client, names)
     const query = { topics: names.length === 0 ? null : names, includeReplicas: true }
     const described = await describeNodes(client, query)
     const report = buildTierReport(described, topics)
@@ -38,14 +38,14 @@ export async function status(
       printWarning(
         `Node ${id} did not report its tiered storage status, so its replicas and backups are not included.`,
       )
-    if (report.unavailableNodes.length > 0) process.exitCode = exitCodes.partly
+    if (report.unavailableNodes.length > 0) process.exitCode = exitCodes.partialFailure
   })
 }
 
 /** Explains why no broker reported on tiered storage. */
-function explainMissingReport({ nodes, unable }: NodeDescriptions): string {
+function explainMissingReport({ nodes, unsupported }: NodeDescriptions): string {
   if (nodes.size === 0)
-    return unable.length > 0
+    return unsupported.length > 0
       ? 'This command needs a Trimaran cluster that supports tiered storage.'
       : 'No broker responded in time. See: trimaran why'
   return [...nodes.values()].some(({ node }) => node === null)
@@ -64,8 +64,8 @@ function printReport(report: TierReport, listsPartitions: boolean): void {
   field('Tier', tierId === null ? 'not created yet' : `${tierId} (${state})`)
   for (const { id, isTakenOver } of report.inherited)
     field('Inherited tier', `${id} (${isTakenOver ? 'taken over' : 'read-only'})`)
-  const age = ageMs === null ? 'unknown' : ageMs === 0 ? 'current' : `${duration(ageMs)} ago`
-  field('Recovery point', `${age} (target ${duration(recoveryPointTargetMs)})`)
+  const age = ageMs === null ? 'unknown' : ageMs === 0 ? 'current' : `${formatDuration(ageMs)} ago`
+  field('Recovery point', `${age} (target ${formatDuration(recoveryPointTargetMs)})`)
   printLine()
   if (report.topics.length === 0)
     printLine(`No topic is tiered. To tier one: ${enableHint('NAME')}`)
@@ -99,7 +99,7 @@ const sizeHeaders = ['LOCAL', 'REMOTE', 'PENDING', 'LAG']
 
 const sizeCells = ({ localBytes, remoteBytes, pendingBytes, pendingAgeMs }: Sizes): string[] => [
   ...[localBytes, remoteBytes, pendingBytes].map(bytes => (bytes === null ? '-' : sizeText(bytes))),
-  pendingAgeMs === null ? '-' : duration(pendingAgeMs),
+  pendingAgeMs === null ? '-' : formatDuration(pendingAgeMs),
 ]
 
 const topicTable = ({ topics }: TierReport): string =>

@@ -1,13 +1,13 @@
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { earliest, latest, listOffsets, outcomeText, type ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
+import { CliError, formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
 import { errorCodes } from '@trimaran/protocol'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, red } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { chosenPartitions } from './chosen-partitions.ts'
+import { selectPartitionIds } from './chosen-partitions.ts'
 import type { ConfirmOptions } from './strays.ts'
 
 interface TruncateOptions extends ClientCommandOptions, ConfirmOptions {
@@ -76,8 +76,8 @@ async function planTruncations(
   const metadata = await client.topic(topic)
   const partitions =
     requested.length === 0
-      ? chosenPartitions(metadata, undefined)
-      : [...new Set(requested)].flatMap(each => chosenPartitions(metadata, each))
+      ? selectPartitionIds(metadata, undefined)
+      : [...new Set(requested)].flatMap(each => selectPartitionIds(metadata, each))
   const starts = await listOffsets(client, topic, partitions, earliest)
   const ends = await listOffsets(client, topic, partitions, latest)
   return partitions.map((partition): Truncation => {
@@ -101,7 +101,7 @@ function truncationSummary(truncations: readonly Truncation[]): string {
     0,
   )
   const topics = [...new Set(truncations.map(({ topic }) => topic))].join(', ')
-  return `${count(records, 'record')} in ${count(truncations.length, 'partition')} of ${topics}`
+  return `${formatCount(records, 'record')} in ${formatCount(truncations.length, 'partition')} of ${topics}`
 }
 
 function describeErrorCode(errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR): string | null {
@@ -116,7 +116,7 @@ function describeErrorCode(errorCode: number = errorCodes.UNKNOWN_SERVER_ERROR):
 function report(outcomes: readonly TruncationResult[], { json }: TruncateOptions): void {
   const done = outcomes.filter(({ error }) => error === null)
   if (done.length < outcomes.length)
-    process.exitCode = done.length === 0 ? exitCodes.failed : exitCodes.partly
+    process.exitCode = done.length === 0 ? exitCodes.failed : exitCodes.partialFailure
   if (json === true) return printJson({ isDone: true, partitions: outcomes })
   if (done.length > 0) printLine(`Deleted ${truncationSummary(done)}.`)
   for (const [error, failed] of Map.groupBy(outcomes, each => each.error))

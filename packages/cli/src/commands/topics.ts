@@ -2,10 +2,10 @@ import { apis, errorCodes, type IncomingResponseOf } from '@trimaran/protocol'
 import { leaderlessLines } from '@trimaran/diagnostics/leaderless'
 import type { ClusterClient, TopicMetadata } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { count, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
+import { formatCount, CliError, UsageError, parseSetting } from '@trimaran/common/tool'
 import type { Command } from 'commander'
 import {
-  painted,
+  colouredCell,
   printJson,
   printLine,
   printWarning,
@@ -18,7 +18,7 @@ import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 import { reportOutcomes } from './outcomes.ts'
-import { permittedTopics } from '@trimaran/admin/client'
+import { fetchAuthorizedTopics } from '@trimaran/admin/client'
 
 interface CreateOptions extends ClientCommandOptions {
   readonly partitions?: number
@@ -113,7 +113,7 @@ export async function describe(
   command: Command,
 ): Promise<void> {
   await withClient(options, async client => {
-    const topics = await describedTopics(client, names)
+    const topics = await fetchTopicMetadata(client, names)
     // Suggested commands include -b only if the user passed it.
     const isExplicit = command.getOptionValueSource('bootstrapServer') === 'cli'
     const explicitBootstrapServer = isExplicit ? options.bootstrapServer : null
@@ -147,7 +147,7 @@ export async function describe(
     if (names.length > 0) {
       for (const topic of topics) {
         printLine(
-          `${topic.name}  ${topic.topicId}  ${count(topic.partitions.length, 'partition')}, replication factor ${topic.partitions[0]?.replicaNodes.length ?? 0}`,
+          `${topic.name}  ${topic.topicId}  ${formatCount(topic.partitions.length, 'partition')}, replication factor ${topic.partitions[0]?.replicaNodes.length ?? 0}`,
         )
       }
     }
@@ -161,11 +161,11 @@ export async function describe(
         rows.map(row => [
           row.topic,
           row.partition,
-          row.leader < 0 ? painted(red, 'none') : row.leader,
+          row.leader < 0 ? colouredCell(red, 'none') : row.leader,
           row.leaderEpoch,
           row.replicas.join(','),
-          painted(row.isr.length < row.replicas.length ? yellow : String, row.isr.join(',')),
-          row.offline.length === 0 ? '-' : painted(red, row.offline.join(',')),
+          colouredCell(row.isr.length < row.replicas.length ? yellow : String, row.isr.join(',')),
+          row.offline.length === 0 ? '-' : colouredCell(red, row.offline.join(',')),
         ]),
       ),
     )
@@ -181,11 +181,11 @@ export async function describe(
 const isFiltered = (options: DescribeOptions): boolean =>
   options.unavailablePartitions === true || options.underReplicatedPartitions === true
 
-export async function describedTopics(
+export async function fetchTopicMetadata(
   client: ClusterClient,
   names: readonly string[],
 ): Promise<readonly TopicMetadata[]> {
-  const topics = await permittedTopics(client, names.length === 0 ? null : names)
+  const topics = await fetchAuthorizedTopics(client, names.length === 0 ? null : names)
   for (const topic of topics) {
     const isUnknown = topic.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION
     if (isUnknown) throw new CliError(`There is no topic "${topic.name}".`)

@@ -1,5 +1,5 @@
 import type { AssignedPartition, ClusterClient } from '@trimaran/client'
-import { printable, printableWord } from '@trimaran/common/printable'
+import { printable, printableShellQuote } from '@trimaran/common/printable'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, exitCodes, UsageError } from '@trimaran/common/tool'
 import { withClient } from '@trimaran/terminal/with-client'
@@ -8,9 +8,9 @@ import {
   describeTransaction,
   fenceProducer,
   listTransactions,
-  openStates,
+  openTransactionStates,
 } from '@trimaran/admin/transactions'
-import { ago, dim, painted, printJson, printLine, red, table } from '@trimaran/terminal/output'
+import { formatTimeAgo, dim, colouredCell, printJson, printLine, red, table } from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
 
 interface ListOptions extends ClientCommandOptions {
@@ -33,7 +33,7 @@ export function list(options: ListOptions): Promise<void> {
 }
 
 async function listIds(client: ClusterClient, { open, json }: ListOptions): Promise<void> {
-  const stateFilters = open === true ? openStates : []
+  const stateFilters = open === true ? openTransactionStates : []
   const { transactions, isComplete } = await listTransactions(client, { stateFilters })
   const rows = transactions.map(each => [
     each.transactionalId,
@@ -47,7 +47,7 @@ async function listIds(client: ClusterClient, { open, json }: ListOptions): Prom
   process.stderr.write(
     'A transaction coordinator is unavailable or failing over, so this list may be incomplete.\n',
   )
-  process.exitCode = exitCodes.partly
+  process.exitCode = exitCodes.partialFailure
 }
 
 async function listInPartitions(
@@ -65,8 +65,8 @@ async function listInPartitions(
     each.startOffset ?? '-',
     each.producerId,
     each.producerEpoch,
-    ago(each.lastTimestampMs, Date.now()),
-    each.transactionalId ?? painted(red, 'none (hanging)'),
+    formatTimeAgo(each.lastTimestampMs, Date.now()),
+    each.transactionalId ?? colouredCell(red, 'none (hanging)'),
   ])
   printLine(table(['TOPIC', 'PARTITION', 'START', 'PRODUCER', 'EPOCH', 'LAST WRITE', 'ID'], rows))
   const first = shown.find(isHanging)
@@ -85,8 +85,8 @@ export async function describe(id: string, options: ClientCommandOptions): Promi
   printLine(`  producer     ${found.producerId}, epoch ${found.producerEpoch}`)
   printLine(`  coordinator  ${found.coordinator}`)
   printLine(`  timeout      ${found.timeoutMs / 1000} s`)
-  if (!openStates.includes(found.state)) return
-  printLine(`  started      ${ago(found.startedMs ?? -1, Date.now())}`)
+  if (!openTransactionStates.includes(found.state)) return
+  printLine(`  started      ${formatTimeAgo(found.startedMs ?? -1, Date.now())}`)
   printLine(`  partitions   ${found.partitions.map(toPartitionName).join(', ')}`)
 }
 
@@ -138,7 +138,7 @@ async function abortHanging(
   if (hanging.length === 0) {
     throw new CliError(
       `The transaction at offset ${first.startOffset} of ${name} is not hanging, and aborting it in one partition would break its atomicity. ` +
-        `To abort the whole transaction: trimaran transactions abort ${printableWord(first.transactionalId ?? '')}`,
+        `To abort the whole transaction: trimaran transactions abort ${printableShellQuote(first.transactionalId ?? '')}`,
     )
   }
   for (const each of hanging) {

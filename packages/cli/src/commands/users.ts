@@ -8,7 +8,7 @@ import {
   isScramMechanism,
   setCredential,
 } from '@trimaran/admin/users'
-import { printable, printableWord } from '@trimaran/common/printable'
+import { printable, printableShellQuote } from '@trimaran/common/printable'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { CliError } from '@trimaran/common/tool'
 import { type ScramMechanism, scramMechanisms } from '@trimaran/protocol'
@@ -81,6 +81,6 @@ export async function remove(name: string, options: ClientCommandOptions): Promi
   if (options.json === true) return printJson({ name })
   printLine(`Deleted user ${printable(name)}.`)
   printNotice(
-    `Open connections keep their permissions until you run: trimaran acls delete --user ${printableWord(name)}`,
+    `Open connections keep their permissions until you run: trimaran acls delete --user ${printableShellQuote(name)}`,
   )
 }

@@ -21,23 +21,23 @@ import {
 } from '@trimaran/diagnostics/incidents'
 import { incidentLines, treeLines } from '@trimaran/diagnostics/text'
 import { activeConditions } from '@trimaran/diagnostics/cluster-state'
-import { sortedUnique, capital, counted, displayName, nodes } from '@trimaran/diagnostics/words'
+import { sortedUnique, capitalizeFirst, pluralize, displayName, formatNodeList } from '@trimaran/diagnostics/words'
 import { formatErrorMessage, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
-import { dirOption } from '../find-cluster.ts'
+import { formatDirFlag } from '../find-cluster.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { parseWholeNumber } from '../program/define-command.ts'
 import { parseTime } from '../records/start.ts'
 import {
-  clock,
-  day,
+  formatTimeOfDay,
+  formatDate,
   eventLines,
   paragraph,
   remedyLines,
-  styleAt,
+  textStyleAt,
   verdictLines,
 } from '../why/lines.ts'
-import { Sources, type ClusterReport } from '../why/sources.ts'
+import { DiagnosisSource, type ClusterReport } from '../why/sources.ts'
 
 interface WhyOptions extends ClientCommandOptions {
   readonly since?: string
@@ -80,7 +80,7 @@ export async function why(args: string[], options: WhyOptions, command: Command)
   const context = isOnCommandLine('context') ? options.context : undefined
   const hasExplicitBootstrap =
     isOnCommandLine('bootstrapServer') && (options.dir ?? context) === undefined
-  const sources = new Sources({ ...options, context, hasExplicitBootstrap })
+  const sources = new DiagnosisSource({ ...options, context, hasExplicitBootstrap })
   const limit = eventsMax[(since ?? event ?? args[0]) === undefined ? 'currentState' : 'history']
   await withClient({ ...options, retryTimeoutMs }, async (client: ClusterClient) => {
     const read = (): Promise<ClusterReport> => sources.read(client, limit)
@@ -93,8 +93,8 @@ export async function why(args: string[], options: WhyOptions, command: Command)
     // `well` means that no health rule found a problem. Without a snapshot, no node responded and
     // only journal files were read, so the cluster is unhealthy regardless of its last recorded
     // state.
-    if (options.check === true && (report.verdict.rule !== 'well' || report.view === null))
-      process.exitCode = exitCodes.partly
+    if (options.check === true && (report.verdict.rule !== 'well' || report.snapshot === null))
+      process.exitCode = exitCodes.partialFailure
   })
 }
 
@@ -102,10 +102,10 @@ const printJsonLine = (value: unknown): void => printLine(printableJson(JSON.str
 
 /** Returns the `--json` output. Its field names are part of the public interface. */
 const jsonDocument = (
-  { verdict, view, reportingNodes, unresponsive, isTruncated }: ClusterReport,
+  { verdict, snapshot, reportingNodes, unresponsive, isTruncated }: ClusterReport,
   incidents: readonly Incident[],
 ) => ({
-  source: view === null ? 'files' : 'cluster',
+  source: snapshot === null ? 'files' : 'cluster',
   verdict,
   incidents,
   tellers: sortedUnique(reportingNodes),
@@ -115,7 +115,7 @@ const jsonDocument = (
 
 function parseSubject(
   [first, second]: readonly string[],
-  { view, history }: ClusterReport,
+  { snapshot, history }: ClusterReport,
 ): Subject | undefined {
   if (first === undefined) return undefined
   if (second !== undefined)
@@ -123,7 +123,7 @@ function parseSubject(
       ? { group: second }
       : { node: parseWholeNumber('the node id', second, 0) }
   const isTopic = (topic: string): boolean =>
-    view?.topics.some(({ name }) => name === topic) === true ||
+    snapshot?.topics.some(({ name }) => name === topic) === true ||
     history.events.some(event => isAbout(event, { topic }))
   if (isTopic(first)) return { topic: first }
   const [, topic = '', partition = ''] = /^(.+)[-:](\d+)$/.exec(first) ?? []
@@ -131,7 +131,7 @@ function parseSubject(
     throw new CliError(
       `Topic "${displayName(first)}" does not exist or you are not authorized to see it, and no events mention it. For a group, use: group NAME`,
     )
-  const count = view?.topics.find(({ name }) => name === topic)?.partitions.length ?? Infinity
+  const count = snapshot?.topics.find(({ name }) => name === topic)?.partitions.length ?? Infinity
   if (Number(partition) >= count)
     throw new CliError(`${topic} has partitions 0 to ${count - 1}, not ${partition}.`)
   return { topic, partition: Number(partition) }
@@ -166,16 +166,16 @@ function incidentsFor(report: ClusterReport, { args, sinceMs, event }: WhyQuery)
   return { subject, shown, omittedCount: all.length - shown.length }
 }
 
-function formatDiagnosis(report: ClusterReport, query: WhyQuery, sources: Sources): string[] {
-  const { verdict, history, view } = report
+function formatDiagnosis(report: ClusterReport, query: WhyQuery, sources: DiagnosisSource): string[] {
+  const { verdict, history, snapshot } = report
   const { subject, shown, omittedCount } = incidentsFor(report, query)
-  const causeTrees = incidentLines(shown, styleAt(view === null ? verdict.atMs : Date.now()))
+  const causeTrees = incidentLines(shown, textStyleAt(snapshot === null ? verdict.atMs : Date.now()))
   const event = history.find(query.event ?? null)
   if (event !== undefined) {
-    const isOngoing = history.conditions.open.some(each => each.event.id === event.id)
+    const isOngoing = history.conditions.active.some(each => each.event.id === event.id)
     return joinBlocks(eventLines(event, history, { isOngoing }), causeTrees)
   }
-  const stoppedSummary = view === null ? stoppedClusterSummary(report, sources) : null
+  const stoppedSummary = snapshot === null ? stoppedClusterSummary(report, sources) : null
   const noEventsText = `The journal has no event${subject === undefined ? '' : ` about ${displayName(query.args.join(' '))}`}${query.sinceMs === undefined ? '' : ' in that period'}.`
   return joinBlocks(
     paragraph(stoppedSummary?.heading ?? ''),
@@ -192,17 +192,17 @@ function formatDiagnosis(report: ClusterReport, query: WhyQuery, sources: Source
 /** Describes the state of the node processes when only the cluster's files could be read. */
 function stoppedClusterSummary(
   { verdict, history, reportingNodes }: ClusterReport,
-  sources: Sources,
+  sources: DiagnosisSource,
 ) {
-  const heading = `Last recorded state, from ${day(verdict.atMs)} at ${clock(verdict.atMs)}:`
+  const heading = `Last recorded state, from ${formatDate(verdict.atMs)} at ${formatTimeOfDay(verdict.atMs)}:`
   if (!sources.isLocal) return { heading, remedies: [] }
-  const dir = dirOption(sources.directory ?? undefined)
+  const dir = formatDirFlag(sources.directory ?? undefined)
   if (sources.hasRunningNode) {
     const { paused } = sources
     const state =
       paused.length === 0
         ? ''
-        : `, and ${nodes(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`
+        : `, and ${formatNodeList(paused)} ${paused.length === 1 ? 'is' : 'are'} paused`
     return {
       heading: `No node is responding${state}. ${heading}`,
       remedies: paused.map(id => ({
@@ -212,10 +212,10 @@ function stoppedClusterSummary(
     }
   }
   // An active `away` condition means that the journal records the node as down.
-  const stopped = new Set(activeConditions(history, 'away').map(({ node }) => node))
+  const stopped = new Set(activeConditions(history, 'nodeDown').map(({ node }) => node))
   const withoutShutdown = reportingNodes.filter(id => !stopped.has(id))
   const end =
-    withoutShutdown.length === 0 ? '' : `, and ${nodes(withoutShutdown)} did not record a shutdown`
+    withoutShutdown.length === 0 ? '' : `, and ${formatNodeList(withoutShutdown)} did not record a shutdown`
   return {
     heading: `No node is running${end}. ${heading}`,
     remedies: [{ text: 'Start the cluster.', command: `trimaran cluster up${dir}` }],
@@ -229,9 +229,9 @@ const joinBlocks = (...all: readonly (readonly string[])[]): string[] =>
     .flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]))
 
 /** Describes the current state of the queried partition. */
-function stateLines({ view }: ClusterReport, subject: Subject | undefined): string[] {
+function stateLines({ snapshot }: ClusterReport, subject: Subject | undefined): string[] {
   if (subject === undefined || !('topic' in subject)) return []
-  const found = view?.topics
+  const found = snapshot?.topics
     .find(({ name }) => name === subject.topic)
     ?.partitions.find(each => each.partition === subject.partition)
   if (found === undefined) return []
@@ -241,7 +241,7 @@ function stateLines({ view }: ClusterReport, subject: Subject | undefined): stri
   const inSync =
     outOfSync.length === 0
       ? 'All of its replicas are'
-      : `${capital(nodes(outOfSync))} ${outOfSync.length === 1 ? 'is' : 'are'} not`
+      : `${capitalizeFirst(formatNodeList(outOfSync))} ${outOfSync.length === 1 ? 'is' : 'are'} not`
   return paragraph(`${subject.topic}-${partition} ${leaderText}. ${inSync} in sync.`)
 }
 
@@ -254,12 +254,12 @@ function footnotes(
     return ['No responding node has an event journal, so causes cannot be determined.']
   return [
     ...(omittedCount > 0
-      ? [`Use --since to show ${counted(omittedCount, 'earlier incident')}.`]
+      ? [`Use --since to show ${pluralize(omittedCount, 'earlier incident')}.`]
       : []),
     ...(isTruncated && sinceMs !== undefined ? ['The oldest events were not read.'] : []),
     ...(unresponsive.length > 0
       ? [
-          `Reported by ${nodes(reportingNodes)}; the ${unresponsive.length === 1 ? 'journal' : 'journals'} of ${nodes(unresponsive)} could not be read.`,
+          `Reported by ${formatNodeList(reportingNodes)}; the ${unresponsive.length === 1 ? 'journal' : 'journals'} of ${formatNodeList(unresponsive)} could not be read.`,
         ]
       : []),
   ]
@@ -274,8 +274,8 @@ async function watch(
 ): Promise<void> {
   const stop = stopSignal()
   const subject = parseSubject(query.args, first)
-  const toVerdictKey = ({ verdict, view }: ClusterReport): string =>
-    `${verdict.rule} ${verdict.incidentId} ${view === null}`
+  const toVerdictKey = ({ verdict, snapshot }: ClusterReport): string =>
+    `${verdict.rule} ${verdict.incidentId} ${snapshot === null}`
   let last = first
   let failure = ''
   while ((await stop.race(sleep(watchEveryMs))) !== 'stopped') {
@@ -315,11 +315,11 @@ async function watch(
       )
       return treeLines(
         steps.filter(({ event }) => causeIds.has(event.id)),
-        styleAt(Date.now()),
+        textStyleAt(Date.now()),
       )
     })
     const verdict =
-      report.view === null
+      report.snapshot === null
         ? paragraph('No node is responding.', 'bad')
         : [...verdictLines(report.verdict), ...remedyLines(report.verdict.remedies)]
     printLine(['', ...joinBlocks(...causeTrees, isNewVerdict ? verdict : [])].join('\n'))

@@ -1,7 +1,7 @@
 /** Computes shell completion candidates from the command declarations. */
 import type { Argument, Command, Option } from 'commander'
 import { suggestions, type ExplicitOptions } from '../program/define-command.ts'
-import { leadingOptions, sortWords } from '../program/word-order.ts'
+import { leadingOptions, splitCommandLine } from '../program/word-order.ts'
 
 export interface Candidate {
   readonly word: string
@@ -19,7 +19,7 @@ export async function candidatesFor(
   lookUpNames: NameLookup,
 ): Promise<Candidates> {
   const current = words.at(-1) ?? ''
-  const { command, leading, rest } = sortWords(program, words.slice(0, -1))
+  const { command, leading, rest } = splitCommandLine(program, words.slice(0, -1))
   const isGroup = command.commands.length > 0
   if (isGroup && rest.length > 0 && rest[0] !== 'help') return []
   const options = isGroup ? optionsBeforeCommand(program) : command.options
@@ -44,7 +44,7 @@ export async function candidatesFor(
 /** Returns the options allowed before a command, taken from a command that declares all of them. */
 function optionsBeforeCommand(program: Command): readonly Option[] {
   const flags = [...leadingOptions.withValue, ...leadingOptions.switches]
-  const { options } = sortWords(program, ['topics', 'list']).command
+  const { options } = splitCommandLine(program, ['topics', 'list']).command
   return options.filter(({ long = '' }) => flags.includes(long))
 }
 

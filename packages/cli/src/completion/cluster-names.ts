@@ -2,19 +2,19 @@ import { withClient } from '@trimaran/client'
 import { resolveBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { apis } from '@trimaran/protocol'
 import type { ExplicitOptions } from '../program/define-command.ts'
-import { bootstrapVariable, chooseBrokers, clusterVariable } from '../program/which-cluster.ts'
+import { bootstrapServerEnvVar, resolveBrokerConnection, clusterDirEnvVar } from '../program/which-cluster.ts'
 
 /** Fetches names from the cluster that the command being completed would connect to. */
 export async function clusterNames(
   kind: 'topic' | 'group',
   explicitOptions: ExplicitOptions,
 ): Promise<readonly string[]> {
-  const { value, security } = await chooseBrokers(explicitOptions)
+  const { value, security } = await resolveBrokerConnection(explicitOptions)
   const bootstrapServer = String(
     value ??
       (explicitOptions['bootstrapServer'] as string | undefined) ??
-      process.env[bootstrapVariable] ??
-      resolveBootstrapServers(process.env[clusterVariable]),
+      process.env[bootstrapServerEnvVar] ??
+      resolveBootstrapServers(process.env[clusterDirEnvVar]),
   )
   return withClient({ bootstrapServer, security, retryTimeoutMs: 0 }, async client => {
     const { brokers, topics } = await client.metadata(kind === 'topic' ? null : [])

@@ -125,7 +125,7 @@ export const quorum = commandGroup('quorum', 'inspect, resize and recover the me
       ...propertyOptions,
       ...clusterOptions,
     },
-    noEffect: ({ config, override }, operands) => ({
+    ignoredOptions: ({ config, override }, operands) => ({
       dir:
         (config !== undefined || override.length + operands.length > 0) &&
         'with a directory, --config or --override',

@@ -121,7 +121,7 @@ export const cluster = commandGroup(
         '--cancel': 'cancel a removal: cancel its reassignments and uncordon the nodes',
         ...anyClusterOptions,
       },
-      noEffect: ({ cancel, dryRun, check, drainOnly, unthrottled }) => {
+      ignoredOptions: ({ cancel, dryRun, check, drainOnly, unthrottled }) => {
         const cancels = cancel === true && 'with --cancel'
         const changesNothing =
           cancels || ((dryRun ?? check) === true && 'with --dry-run or --check')
@@ -150,7 +150,7 @@ export const cluster = commandGroup(
         '--check': 'exit code 4 if the cluster is unhealthy or a node does not respond',
         ...anyClusterOptions,
       },
-      noEffect: ({ watch }) => ({ check: watch !== undefined && 'with --watch' }),
+      ignoredOptions: ({ watch }) => ({ check: watch !== undefined && 'with --watch' }),
       examples: [
         'trimaran cluster status',
         'trimaran cluster status --watch',
@@ -198,7 +198,7 @@ export const cluster = commandGroup(
         '--no-wait': 'do not wait for the replicas to catch up',
         ...clusterOptions,
       },
-      noEffect: ({ rolling }) => ({ wait: rolling === true && 'with --rolling' }),
+      ignoredOptions: ({ rolling }) => ({ wait: rolling === true && 'with --rolling' }),
       examples: ['trimaran cluster restart 1', 'trimaran cluster restart --rolling'],
       load: async () => (await import('../commands/cluster-node.ts')).restartNodes,
     }),

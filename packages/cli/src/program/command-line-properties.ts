@@ -2,7 +2,7 @@
 import {
   isConnectionProperty,
   isRegistryProperty,
-  keysText,
+  formatPropertyKeys,
   parseClientProperties,
   readClientProperties,
   withAbsolutePaths,
@@ -30,6 +30,6 @@ export function commandLineProperties({
   ]
   const others = all.map(([key]) => key).filter(key => !isSupported(key))
   if (others.length > 0)
-    printWarning(`Only connection properties are supported here. Ignoring ${keysText(others)}.`)
+    printWarning(`Only connection properties are supported here. Ignoring ${formatPropertyKeys(others)}.`)
   return new Map(all.filter(([key]) => isSupported(key)))
 }

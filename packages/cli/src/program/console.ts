@@ -1,5 +1,5 @@
 import { clientOptions } from './options.ts'
-import { orVariable, repeatable, defineCommand, wholeNumber } from './define-command.ts'
+import { envOption, repeatable, defineCommand, wholeNumber } from './define-command.ts'
 
 export const consoleCommand = defineCommand('console', {
   summary: 'print a login link for the web console, or run it standalone',
@@ -7,7 +7,7 @@ export const consoleCommand = defineCommand('console', {
     'print a login link for the web console of the local cluster; with a connection or server option, run a standalone console for any Kafka cluster',
   options: {
     '-c, --config <file>': 'print a login link for the node that uses this server.properties',
-    '--url <url>': orVariable(
+    '--url <url>': envOption(
       'TRIMARAN_CONSOLE_URL',
       'the external URL of the console, as seen by the browser',
     ),

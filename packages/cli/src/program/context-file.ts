@@ -76,7 +76,7 @@ const isStringMap = (value: unknown): boolean =>
  * Returns a warning if other users can read the file. The CLI writes it with mode 600, but a copy
  * or an editor may change that.
  */
-export function exposureWarning(): string | null {
+export function contextFilePermissionWarning(): string | null {
   const path = contextFilePath()
   const isOpen = process.platform !== 'win32' && (statSync(path).mode & 0o077) !== 0
   return isOpen ? `Other users can read the credentials in ${path}. Run: chmod 600 ${path}` : null
@@ -94,7 +94,7 @@ export function requireContext({ contexts }: ContextFile, name: string): Context
 }
 
 /** Rejects a context with unknown keys, because they may require encryption or authentication. */
-export function usableContext(file: ContextFile, name: string): Context {
+export function requireSupportedContext(file: ContextFile, name: string): Context {
   const context = requireContext(file, name)
   const unknown = Object.keys(context).find(key => !contextKeys.includes(key))
   if (unknown === undefined) return context

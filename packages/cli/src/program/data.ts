@@ -2,7 +2,7 @@ import { bootstrapOption, clientOptions, registryOption } from './options.ts'
 import {
   oneOf,
   repeatable,
-  suggesting,
+  withSuggestions,
   defineCommand,
   wholeNumber,
   withDefault,
@@ -30,13 +30,13 @@ export const produce = defineCommand('produce', {
     '--no-create': 'fail if the topic does not exist',
     '--acks <acks>': oneOf(['all', '0', '1'], 'how many replicas must acknowledge a record'),
     '-z, --compression <codec>': oneOf(['none', 'gzip', 'snappy', 'lz4', 'zstd']),
-    '--value-schema <schema>': suggesting(
+    '--value-schema <schema>': withSuggestions(
       ['latest'],
       'encode JSON values with a registered schema: latest, a version number, or id:ID',
     ),
     '--value-subject <subject>': 'the subject of the value schema; defaults to TOPIC-value',
     '--value-message <name>': 'the Protobuf message type of values; defaults to the first',
-    '--key-schema <schema>': suggesting(['latest'], 'like --value-schema, for keys'),
+    '--key-schema <schema>': withSuggestions(['latest'], 'like --value-schema, for keys'),
     '--key-subject <subject>': 'the subject of the key schema; defaults to TOPIC-key',
     '--key-message <name>': 'the Protobuf message type of keys; defaults to the first',
     ...registryOption,
@@ -61,7 +61,7 @@ export const consume = defineCommand('consume', {
   options: {
     '--from-beginning':
       'start at the oldest record (with --group: only for partitions without a committed offset)',
-    '-o, --offset <offset>': suggesting(
+    '-o, --offset <offset>': withSuggestions(
       ['earliest', 'latest'],
       'start at this offset of --partition; -5 is five before the end of each partition',
     ),
@@ -80,7 +80,7 @@ export const consume = defineCommand('consume', {
     '--timeout-ms <ms>': wholeNumber('exit if no record arrives for this long', 1),
     '-f, --format <format>': withDefault(
       'value',
-      suggesting(
+      withSuggestions(
         ['value', 'key-value', 'json'],
         'value, key-value, json, or a template with %t %p %o %T %k %v %h %K %S \\n \\t',
       ),
@@ -98,7 +98,7 @@ export const consume = defineCommand('consume', {
     ...registryOption,
     ...bootstrapOption,
   },
-  noEffect: ({ offset, tail, group, decodeKeys, decodeValues }) => ({
+  ignoredOptions: ({ offset, tail, group, decodeKeys, decodeValues }) => ({
     registry: !decodeKeys && !decodeValues && withoutDecoding,
     skipUndecodable: !decodeKeys && !decodeValues && withoutDecoding,
     fromBeginning: offset !== undefined && 'with --offset',

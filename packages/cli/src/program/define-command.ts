@@ -32,7 +32,7 @@ export interface Discovery<T> {
 }
 
 /** An option that always has a value. */
-export type Present<T> = OptionSpec<T> & { readonly isPresent: true }
+export type OptionWithValue<T> = OptionSpec<T> & { readonly isPresent: true }
 
 /**
  * Keyed by flags as shown in the help. A string value is the help text of a boolean or free-text
@@ -64,7 +64,7 @@ type PlainValue<Flags> = Flags extends `${string}>`
 type OptionValues<O> = {
   [F in keyof O as NameOf<F>]?: O[F] extends OptionSpec<infer T> ? T : PlainValue<F>
 } & {
-  [F in keyof O as O[F] extends Present<unknown> ? NameOf<F> : never]: O[F] extends OptionSpec<
+  [F in keyof O as O[F] extends OptionWithValue<unknown> ? NameOf<F> : never]: O[F] extends OptionSpec<
     infer T
   >
     ? T
@@ -91,7 +91,7 @@ interface CommandSpec<A, O, Run> {
    * Returns, for each option, the condition under which it is ignored, such as
    * `without --generate`. Passing an ignored option prints a warning.
    */
-  readonly noEffect?: (
+  readonly ignoredOptions?: (
     options: OptionValues<NoInfer<O>>,
     operands: readonly string[],
     explicit: ExplicitOptions,
@@ -154,7 +154,7 @@ export function defineCommand(
     if (spec.notes !== undefined) command.addHelpText('after', spec.notes)
     command.action(async (...values) => {
       const explicit = explicitOptions(command)
-      const ignored = spec.noEffect?.(command.opts(), command.args, explicit) ?? {}
+      const ignored = spec.ignoredOptions?.(command.opts(), command.args, explicit) ?? {}
       const warnings = [...repeated(), ...ignoredOptionWarnings(command, explicit, ignored)]
       for (const [key, discover] of discoveries) {
         const found = await discover(explicit)
@@ -235,44 +235,44 @@ const normalizeOptionSpec = <T>(spec: string | OptionSpec<T>): OptionSpec<T> =>
 function withRequiredValue<T>(
   spec: string | OptionSpec<T>,
   finish: (option: Option) => Option,
-): Present<T> {
+): OptionWithValue<T> {
   const { help, configure } = normalizeOptionSpec(spec)
   return { help, isPresent: true, configure: option => finish(configure?.(option) ?? option) }
 }
 
-export const required = <T = string>(spec: string | OptionSpec<T>): Present<NoInfer<T>> =>
+export const required = <T = string>(spec: string | OptionSpec<T>): OptionWithValue<NoInfer<T>> =>
   withRequiredValue(spec, option => option.makeOptionMandatory())
 
 export const withDefault = <T = string>(
   value: NoInfer<T>,
   spec: string | OptionSpec<T>,
-): Present<NoInfer<T>> => withRequiredValue(spec, option => option.default(value))
+): OptionWithValue<NoInfer<T>> => withRequiredValue(spec, option => option.default(value))
 
 /** An option that defaults to the environment variable, then to `fallback`. */
-export const withVariable = (
+export const envOptionWithDefault = (
   variable: string,
   fallback: () => string,
   help: string,
-): Present<string> => withRequiredValue(help, option => option.env(variable).default(fallback()))
+): OptionWithValue<string> => withRequiredValue(help, option => option.env(variable).default(fallback()))
 
 /** An option that defaults to the environment variable. */
-export const orVariable = (variable: string, help: string): OptionSpec<string> => ({
+export const envOption = (variable: string, help: string): OptionSpec<string> => ({
   help,
   configure: option => option.env(variable),
 })
 
 /** The first choice is the default. */
-export const oneOf = <const T extends string>(choices: readonly T[], help = ''): Present<T> =>
+export const oneOf = <const T extends string>(choices: readonly T[], help = ''): OptionWithValue<T> =>
   withRequiredValue(help, option => option.choices(choices).default(choices[0]))
 
-export const repeatable = (help: string): Present<readonly string[]> =>
+export const repeatable = (help: string): OptionWithValue<readonly string[]> =>
   withRequiredValue(`${help} (repeatable)`, option =>
     option
       .argParser((value, previous: readonly string[]) => [...previous, value])
       .default([], 'none'),
   )
 
-export const wholeNumbers = (help: string, min?: number): Present<readonly number[]> =>
+export const wholeNumbers = (help: string, min?: number): OptionWithValue<readonly number[]> =>
   withRequiredValue(`${help} (repeatable)`, option =>
     option
       .argParser((text, before: readonly number[]) => [
@@ -285,7 +285,7 @@ export const wholeNumbers = (help: string, min?: number): Present<readonly numbe
 /** Values that completion suggests for options that also accept other values. */
 export const suggestions = new WeakMap<Option | Argument, readonly string[]>()
 
-export const suggesting = (values: readonly string[], help: string): OptionSpec<string> => ({
+export const withSuggestions = (values: readonly string[], help: string): OptionSpec<string> => ({
   help,
   configure: option => {
     suggestions.set(option, values)

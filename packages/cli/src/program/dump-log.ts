@@ -17,7 +17,7 @@ export const dumpLog = defineCommand('dump-log', {
     '--metadata': "print the metadata log in a node's data directory",
     '--json': 'print one JSON object per line',
   },
-  noEffect: ({ metadata, verifyIndexOnly, indexSanityCheck, printData, deep }) => {
+  ignoredOptions: ({ metadata, verifyIndexOnly, indexSanityCheck, printData, deep }) => {
     const withMetadata = metadata === true && 'with --metadata'
     const withIndexes = (verifyIndexOnly ?? indexSanityCheck) === true && 'in an index check'
     const withoutRecords = (printData ?? deep) !== true && 'without --print-data or --deep'

@@ -1,7 +1,7 @@
 import { clientOptions } from './options.ts'
 import {
   commandGroup,
-  suggesting,
+  withSuggestions,
   defineCommand,
   wholeNumber,
   withDefault,
@@ -32,7 +32,7 @@ export const groups = commandGroup(
         '--all-topics': 'all topics for which the group has committed offsets',
         '--to <position>': withDefault(
           'earliest',
-          suggesting(
+          withSuggestions(
             ['earliest', 'latest'],
             'earliest, latest, an offset, or a time such as 2026-12-01T10:00',
           ),
@@ -43,7 +43,7 @@ export const groups = commandGroup(
         '--execute': 'apply the reset (default: dry run)',
         ...clientOptions,
       },
-      noEffect: ({ by }) => ({ to: by !== undefined && 'with --by' }),
+      ignoredOptions: ({ by }) => ({ to: by !== undefined && 'with --by' }),
       examples: [
         'trimaran groups reset billing --topic orders --to earliest --execute',
         'trimaran groups reset billing --all-topics --to 2026-12-01T10:00',

@@ -3,20 +3,20 @@ import type { ClientSecurity } from '@trimaran/client'
 import { resolveBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { defaultDirectory } from '@trimaran/local-cluster/processes/state'
 import {
-  orVariable,
+  envOption,
   repeatable,
   wholeNumber,
   withDefault,
-  withVariable,
+  envOptionWithDefault,
   type ExplicitOptions,
-  type Present,
+  type OptionWithValue,
 } from './define-command.ts'
 import {
-  bootstrapVariable,
-  chooseBrokers,
-  clusterVariable,
-  contextVariable,
-  registryVariable,
+  bootstrapServerEnvVar,
+  resolveBrokerConnection,
+  clusterDirEnvVar,
+  contextEnvVar,
+  registryUrlEnvVar,
 } from './which-cluster.ts'
 
 export const jsonOption = { '--json': 'print the result as JSON' }
@@ -33,14 +33,14 @@ export const propertyOptions = {
  */
 const brokerOptions = (usesClusterFiles: boolean) => ({
   '-b, --bootstrap-server <host:port,…>': {
-    ...withVariable(
-      bootstrapVariable,
-      () => resolveBootstrapServers(process.env[clusterVariable]),
+    ...envOptionWithDefault(
+      bootstrapServerEnvVar,
+      () => resolveBootstrapServers(process.env[clusterDirEnvVar]),
       'bootstrap servers; defaults to the current context, or the cluster running in this directory',
     ),
-    discover: (explicit: ExplicitOptions) => chooseBrokers(explicit, usesClusterFiles),
+    discover: (explicit: ExplicitOptions) => resolveBrokerConnection(explicit, usesClusterFiles),
   },
-  '--context <context>': orVariable(contextVariable, 'connect using this saved context'),
+  '--context <context>': envOption(contextEnvVar, 'connect using this saved context'),
   ...propertyOptions,
 })
 
@@ -64,8 +64,8 @@ export interface ClientCommandOptions {
  * cluster, so the value passed to the command is the whole set of explicit options, not just the
  * URLs.
  */
-const registry: Present<ExplicitOptions> = {
-  help: `schema registry URLs; defaults to schema.registry.url, ${registryVariable}, the local cluster's registry, or http://localhost:8081`,
+const registry: OptionWithValue<ExplicitOptions> = {
+  help: `schema registry URLs; defaults to schema.registry.url, ${registryUrlEnvVar}, the local cluster's registry, or http://localhost:8081`,
   isPresent: true,
   discover: async explicit => ({ value: explicit, source: 'default' }),
 }
@@ -77,8 +77,8 @@ export interface RegistryOptions {
 
 /** The options of every command that manages an existing local cluster. */
 export const clusterOptions = {
-  '--dir <directory>': orVariable(
-    clusterVariable,
+  '--dir <directory>': envOption(
+    clusterDirEnvVar,
     `directory of a \`cluster up\` cluster; defaults to ${defaultDirectory}, or the containers of docker-compose up`,
   ),
   ...jsonOption,
@@ -116,8 +116,8 @@ export const throttleOptions = {
 
 /** The options of `cluster up`. */
 export const localOptions = {
-  '--dir <directory>': withVariable(
-    clusterVariable,
+  '--dir <directory>': envOptionWithDefault(
+    clusterDirEnvVar,
     () => defaultDirectory,
     'the directory of the cluster',
   ),

@@ -15,7 +15,7 @@ const loadOptions = {
   ...bootstrapOptionWithoutDir,
   ...localOptions,
 }
-const ignoredWithBrokers = (
+const ignoredPerfOptions = (
   { profile }: { readonly profile?: string },
   _: unknown,
   explicit: ExplicitOptions,
@@ -64,7 +64,7 @@ export const perf = commandGroup(
         ...producerOptions,
         ...loadOptions,
       },
-      noEffect: ignoredWithBrokers,
+      ignoredOptions: ignoredPerfOptions,
       examples: [
         'trimaran perf produce orders --num-records 1000000 --record-size 1024',
         'trimaran perf produce orders --duration 30 --throughput 1000 --producer-property linger.ms=5',
@@ -84,7 +84,7 @@ export const perf = commandGroup(
           'start at the oldest record; without --messages or --duration, stop at the end of every partition',
         ...loadOptions,
       },
-      noEffect: ignoredWithBrokers,
+      ignoredOptions: ignoredPerfOptions,
       examples: [
         'trimaran perf consume orders --from-beginning',
         'trimaran perf consume orders --group billing --members 3 --messages 1000000 --from-beginning',
@@ -105,7 +105,7 @@ export const perf = commandGroup(
         ...producerOptions,
         ...loadOptions,
       },
-      noEffect: ignoredWithBrokers,
+      ignoredOptions: ignoredPerfOptions,
       examples: [
         'trimaran perf e2e orders',
         'trimaran perf e2e orders --throughput 10000 --num-records 100000 --record-size 1024 --warm-up 5',

@@ -13,7 +13,7 @@ export const rebalance = defineCommand('rebalance', {
       'cancel reassignments and moves in progress and remove their throttle; with --drain, also uncordon the directory',
     ...clientOptions,
   },
-  noEffect: ({ cancel, unthrottled, drain }) => ({
+  ignoredOptions: ({ cancel, unthrottled, drain }) => ({
     logDirsOnly: drain !== undefined && 'with --drain',
     throttle: cancel ? 'with --cancel' : unthrottled === true && 'with --unthrottled',
     unthrottled: cancel === true && 'with --cancel',
@@ -63,7 +63,7 @@ export const reassign = defineCommand('reassign', {
     '--replication-factor <number>': wholeNumber('with --generate: the new replication factor', 1),
     ...clientOptions,
   },
-  noEffect: ({
+  ignoredOptions: ({
     generate = false,
     list = false,
     cancel = false,

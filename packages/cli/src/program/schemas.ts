@@ -2,7 +2,7 @@ import {
   commandGroup,
   defineCommand,
   repeatable,
-  suggesting,
+  withSuggestions,
   wholeNumber,
 } from './define-command.ts'
 import { clientOptions, registryOption } from './options.ts'
@@ -60,7 +60,7 @@ export const schemas = commandGroup('schemas', 'manage the schemas in a schema r
     description: 'test a schema without registering it; exit with 4 if it is incompatible',
     arguments: fileArguments,
     options: {
-      '--against <version>': suggesting(
+      '--against <version>': withSuggestions(
         ['latest'],
         'compare with this version, instead of those that the compatibility level requires',
       ),
@@ -85,13 +85,13 @@ export const schemas = commandGroup('schemas', 'manage the schemas in a schema r
     description: 'show or set the compatibility level and mode, globally or for a subject',
     arguments: ['[subject]'],
     options: {
-      '--level <level>': suggesting(compatibilityLevels, compatibilityLevels.join(', ')),
-      '--mode <mode>': suggesting(registryModes, registryModes.join(', ')),
+      '--level <level>': withSuggestions(compatibilityLevels, compatibilityLevels.join(', ')),
+      '--mode <mode>': withSuggestions(registryModes, registryModes.join(', ')),
       '--force': 'with --mode IMPORT: change the mode even if schemas exist',
       '--reset': 'make the subject use the global level and mode',
       ...commonOptions,
     },
-    noEffect: ({ mode }) => ({
+    ignoredOptions: ({ mode }) => ({
       force: mode?.toUpperCase() !== 'IMPORT' && 'without --mode IMPORT',
     }),
     examples: [

@@ -123,7 +123,7 @@ export const users = commandGroup('users|user', 'manage SCRAM users', [
       '--replace': 'without --password-file: generate a new password for an existing user',
       ...clientOptions,
     },
-    noEffect: ({ passwordFile }) => ({
+    ignoredOptions: ({ passwordFile }) => ({
       replace: passwordFile !== undefined && 'with --password-file',
     }),
     examples: ['trimaran users create shop', 'trimaran users set shop --password-file shop.secret'],

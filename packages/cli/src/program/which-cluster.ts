@@ -4,25 +4,25 @@
  */
 import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
 import {
-  clientPropertiesIn,
+  findClientPropertiesFile,
   findRunningBootstrapServers,
 } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { UsageError } from '@trimaran/common/tool'
 import {
-  exposureWarning,
+  contextFilePermissionWarning,
   readContexts,
-  usableContext,
+  requireSupportedContext,
   type Context,
   type ContextFile,
 } from './context-file.ts'
 import type { Discovery, ExplicitOptions } from './define-command.ts'
 
-export const bootstrapVariable = 'TRIMARAN_BOOTSTRAP_SERVER'
-/** The client properties file that applies only to `bootstrapVariable` and `registryVariable`. */
+export const bootstrapServerEnvVar = 'TRIMARAN_BOOTSTRAP_SERVER'
+/** The client properties file that applies only to `bootstrapServerEnvVar` and `registryUrlEnvVar`. */
 const commandConfigEnvVar = 'TRIMARAN_COMMAND_CONFIG'
-export const contextVariable = 'TRIMARAN_CONTEXT'
-export const clusterVariable = 'TRIMARAN_CLUSTER_DIR'
-export const registryVariable = 'TRIMARAN_REGISTRY_URL'
+export const contextEnvVar = 'TRIMARAN_CONTEXT'
+export const clusterDirEnvVar = 'TRIMARAN_CLUSTER_DIR'
+export const registryUrlEnvVar = 'TRIMARAN_REGISTRY_URL'
 
 /**
  * The timeout for finding Compose containers. It is short because the command can fall back to the
@@ -43,22 +43,22 @@ interface DiscoveredCluster extends Discovery<string> {
  * environment variable or its default. With `usesClusterFiles`, the command also uses `--dir` to
  * access files, so `--dir` may be combined with `--bootstrap-server` or `--context`.
  */
-export async function chooseBrokers(
+export async function resolveBrokerConnection(
   explicit: ExplicitOptions,
   usesClusterFiles = false,
 ): Promise<Discovery<string>> {
-  const { found, inheritedProperties, explicitProperties } = await selectCluster(
+  const { discovered, inheritedProperties, explicitProperties } = await selectCluster(
     explicit,
     usesClusterFiles,
   )
-  if (inheritedProperties === null && explicitProperties.size === 0) return found
+  if (inheritedProperties === null && explicitProperties.size === 0) return discovered
   const { loadClientSecurity } = await import('@trimaran/terminal/client-properties')
   const properties = new Map([...(inheritedProperties ?? []), ...explicitProperties])
-  return { ...found, security: await loadClientSecurity(properties) }
+  return { ...discovered, security: await loadClientSecurity(properties) }
 }
 
 export interface SelectedCluster {
-  readonly found: Omit<DiscoveredCluster, 'properties'>
+  readonly discovered: Omit<DiscoveredCluster, 'properties'>
   /** The properties of the context or the local cluster. */
   readonly inheritedProperties: ReadonlyMap<string, string> | null
   /** The properties from the command line. */
@@ -91,16 +91,16 @@ async function findCluster(
   const explicitProperties = await loadClientProperties(explicit)
   const serversFromProperties = explicitProperties.get('bootstrap.servers')
   // Never send the credentials of a context or local cluster to brokers specified elsewhere.
-  const { properties, ...found }: DiscoveredCluster =
+  const { properties, ...discovered }: DiscoveredCluster =
     serversFromProperties !== undefined && (bootstrapServer ?? context ?? dir) === undefined
       ? { value: serversFromProperties, source: 'cli' }
       : await findBrokers(explicit, usesClusterFiles)
   const inherited = explicit['commandConfig'] === undefined ? (properties ?? null) : null
   const inheritedProperties =
     typeof inherited === 'string'
-      ? (await import('@trimaran/terminal/client-properties')).readFoundProperties(inherited)
+      ? (await import('@trimaran/terminal/client-properties')).readClusterClientProperties(inherited)
       : inherited && new Map(Object.entries(inherited))
-  return { found, inheritedProperties, explicitProperties }
+  return { discovered, inheritedProperties, explicitProperties }
 }
 
 async function loadClientProperties(
@@ -135,17 +135,17 @@ async function findBrokers(
   if (dir === undefined) return defaultBrokers()
   // For backward compatibility, TRIMARAN_BOOTSTRAP_SERVER takes precedence over `--dir` for
   // commands that use the cluster's files.
-  if (usesClusterFiles && process.env[bootstrapVariable] !== undefined)
+  if (usesClusterFiles && process.env[bootstrapServerEnvVar] !== undefined)
     return {
       source: 'default',
-      warning: `Using the brokers in ${bootstrapVariable} instead of those of --dir.`,
+      warning: `Using the brokers in ${bootstrapServerEnvVar} instead of those of --dir.`,
     }
   const value = findRunningBootstrapServers(dir)
   if (value !== null)
     return {
       value,
       source: usesClusterFiles ? 'default' : 'cli',
-      properties: clientPropertiesIn(dir),
+      properties: findClientPropertiesFile(dir),
     }
   const problem = `No cluster is running in ${dir}`
   if (!usesClusterFiles)
@@ -154,8 +154,8 @@ async function findBrokers(
 }
 
 function fromContext(file: ContextFile, name: string): DiscoveredCluster {
-  const { bootstrapServer, clientProperties } = usableContext(file, name)
-  const warning = clientProperties === undefined ? null : exposureWarning()
+  const { bootstrapServer, clientProperties } = requireSupportedContext(file, name)
+  const warning = clientProperties === undefined ? null : contextFilePermissionWarning()
   return {
     value: bootstrapServer,
     source: 'default',
@@ -167,15 +167,15 @@ function fromContext(file: ContextFile, name: string): DiscoveredCluster {
 async function defaultBrokers(): Promise<DiscoveredCluster> {
   const { env } = process
   const source = 'default'
-  if (env[bootstrapVariable] !== undefined)
+  if (env[bootstrapServerEnvVar] !== undefined)
     return { source, properties: env[commandConfigEnvVar] || null }
-  const shellContext = env[contextVariable] ?? ''
+  const shellContext = env[contextEnvVar] ?? ''
   if (shellContext !== '') return fromContext(readContexts(), shellContext)
-  const directory = env[clusterVariable]
+  const directory = env[clusterDirEnvVar]
   const isLocalClusterRunning = findRunningBootstrapServers(directory) !== null
   const local: DiscoveredCluster = {
     source,
-    properties: isLocalClusterRunning ? clientPropertiesIn(directory) : null,
+    properties: isLocalClusterRunning ? findClientPropertiesFile(directory) : null,
   }
   if (directory !== undefined) return local
   const file = readContexts()
@@ -188,12 +188,12 @@ async function defaultBrokers(): Promise<DiscoveredCluster> {
   }
   if (compose === null) return local
   const { findComposeBrokers } = await import('@trimaran/local-cluster/containers/compose-project')
-  const found = await findComposeBrokers(compose, dockerTimeoutMs)
-  if (found === null) return { source }
+  const discovered = await findComposeBrokers(compose, dockerTimeoutMs)
+  if (discovered === null) return { source }
   return {
-    value: found.addresses,
+    value: discovered.addresses,
     source,
-    properties: found.clientProperties,
-    registryUrls: found.registryUrls,
+    properties: discovered.clientProperties,
+    registryUrls: discovered.registryUrls,
   }
 }

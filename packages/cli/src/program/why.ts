@@ -36,7 +36,7 @@ export const why = defineCommand('why', {
     '--dir <directory>':
       "a `cluster up` directory (running or not), a node's data directory, or a directory containing several of those",
   },
-  noEffect: ({ watch, event }) => ({
+  ignoredOptions: ({ watch, event }) => ({
     check: watch === true && event === undefined && 'with --watch',
     since: event !== undefined && 'with --event',
     watch: event !== undefined && 'with --event',

@@ -35,7 +35,7 @@ export function firstCommand(words: readonly string[]): string | undefined {
   return length === 0 ? words[0] : firstCommand(words.slice(length))
 }
 
-export interface SortedWords {
+export interface CommandLineParts {
   /** The innermost command or command group named by the words. */
   readonly command: Command
   readonly path: readonly string[]
@@ -47,7 +47,7 @@ export interface SortedWords {
  * Splits a command line into the command names (`path`), the options that precede the last of those
  * names (`leading`), and the remaining words.
  */
-export function sortWords(program: Command, words: readonly string[]): SortedWords {
+export function splitCommandLine(program: Command, words: readonly string[]): CommandLineParts {
   const path: string[] = []
   const leading: string[] = []
   const rest = [...words]
@@ -67,7 +67,7 @@ export function sortWords(program: Command, words: readonly string[]): SortedWor
 
 /** Moves the leading options after the command, which then rejects any that it does not support. */
 export function moveCommandFirst(program: Command, words: readonly string[]): string[] {
-  const { command, path, leading, rest } = sortWords(program, words)
+  const { command, path, leading, rest } = splitCommandLine(program, words)
   // Without a complete command, drop the options so that the help or error is about the missing
   // command.
   return [...path, ...(command.commands.length === 0 ? leading : []), ...rest]

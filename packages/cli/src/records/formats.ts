@@ -21,7 +21,7 @@ const patterns = new Map([
   ['key-value', '%k\t%v\n'],
 ])
 
-export function formatter(options: FormatOptions): RecordFormatter {
+export function createRecordFormatter(options: FormatOptions): RecordFormatter {
   const { format } = options
   if (format === 'json') return record => formatJsonLine(record, options)
   const pattern = patterns.get(format) ?? format.replaceAll('\\n', '\n').replaceAll('\\t', '\t')

@@ -2,7 +2,7 @@
 import type { OutgoingRecord } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { readLines } from '@trimaran/terminal/lines'
-import { decoded, quoted, type EncodingOptions } from '@trimaran/client/encodings'
+import { decodeInput, quoteForMessage, type EncodingOptions } from '@trimaran/client/encodings'
 import { parseJsonLine } from './record-json.ts'
 
 export interface InputOptions extends EncodingOptions {
@@ -30,7 +30,7 @@ type Input = AsyncIterable<Uint8Array>
 const rawBytesMax = 100 * 1024 * 1024
 
 /** Validates the options eagerly, so that a usage error cannot auto-create a topic. */
-export function inputReader(
+export function createInputReader(
   options: InputOptions,
 ): (input: Input, encode?: RecordEncoder) => AsyncGenerator<InputRecord> {
   checkOptions(options)
@@ -84,7 +84,7 @@ function checkOptions(options: InputOptions): void {
 
 function fixedKey(text: string, { keyEncoding }: InputOptions): Buffer {
   try {
-    return decoded(Buffer.from(text), keyEncoding)
+    return decodeInput(Buffer.from(text), keyEncoding)
   } catch (error) {
     throw new UsageError(`--key: ${(error as Error).message}`)
   }
@@ -100,16 +100,16 @@ function parseHeader(text: string): NonNullable<OutgoingRecord['headers']>[numbe
 
 function fromText(line: Buffer, options: InputOptions): InputRecord {
   const { keySeparator: separator, keyEncoding, valueEncoding } = options
-  if (separator === undefined) return { key: null, value: decoded(line, valueEncoding) }
+  if (separator === undefined) return { key: null, value: decodeInput(line, valueEncoding) }
   const index = line.indexOf(separator)
   if (index < 0) {
     throw new CliError(
-      `The line ${quoted(line.toString())} has no key separator ${quoted(separator)}.`,
+      `The line ${quoteForMessage(line.toString())} has no key separator ${quoteForMessage(separator)}.`,
     )
   }
   return {
-    key: decoded(line.subarray(0, index), keyEncoding),
-    value: decoded(line.subarray(index + Buffer.byteLength(separator)), valueEncoding),
+    key: decodeInput(line.subarray(0, index), keyEncoding),
+    value: decodeInput(line.subarray(index + Buffer.byteLength(separator)), valueEncoding),
   }
 }
 

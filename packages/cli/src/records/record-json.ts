@@ -2,7 +2,7 @@
 import { isUtf8 } from 'node:buffer'
 import type { OutgoingRecord } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
-import { decoded, encodings, quoted } from '@trimaran/client/encodings'
+import { decodeInput, encodings, quoteForMessage } from '@trimaran/client/encodings'
 import type { Encoding, EncodingOptions } from '@trimaran/client/encodings'
 
 type Field = 'key' | 'value'
@@ -58,7 +58,7 @@ function parseJson(text: string): unknown {
     return JSON.parse(text)
   } catch {
     throw new CliError(
-      `${quoted(text)} is not valid JSON. Expected a line like {"key":"a","value":"b"}.`,
+      `${quoteForMessage(text)} is not valid JSON. Expected a line like {"key":"a","value":"b"}.`,
     )
   }
 }
@@ -66,12 +66,12 @@ function parseJson(text: string): unknown {
 function requireJsonObject(json: unknown, fields: readonly string[]): Json {
   if (typeof json !== 'object' || json === null || Array.isArray(json))
     throw new CliError(
-      `${quoted(JSON.stringify(json))} is not an object like {"key":"a","value":"b"}.`,
+      `${quoteForMessage(JSON.stringify(json))} is not an object like {"key":"a","value":"b"}.`,
     )
   const unknown = Object.keys(json).find(key => !fields.includes(key))
   if (unknown === undefined) return json as Json
   throw new CliError(
-    `Unknown field ${quoted(unknown)}. Supported fields: ${fields.join(', ')}. To send JSON lines as record values, omit -f json.`,
+    `Unknown field ${quoteForMessage(unknown)}. Supported fields: ${fields.join(', ')}. To send JSON lines as record values, omit -f json.`,
   )
 }
 
@@ -83,5 +83,5 @@ function decodeBytesField(json: Json, name: Field, fallback: Encoding): Buffer |
   const encoding = encodings.find(each => each === encodingName)
   if (encoding === undefined)
     throw new CliError(`"${name}Encoding" must be one of ${encodings.join(', ')}.`)
-  return decoded(Buffer.from(text), encoding)
+  return decodeInput(Buffer.from(text), encoding)
 }

@@ -10,7 +10,7 @@ export interface StartOptions {
   readonly tail?: number
 }
 
-export type Start =
+export type StartPosition =
   | { readonly kind: 'earliest' | 'latest' }
   | { readonly kind: 'offset' | 'beforeEnd' | 'time'; readonly value: number }
 
@@ -23,7 +23,7 @@ const namedStarts = new Map<string, 'earliest' | 'latest'>([
   ['end', 'latest'],
 ])
 
-export function parseStartPosition(options: StartOptions, nowMs: number): Start {
+export function parseStartPosition(options: StartOptions, nowMs: number): StartPosition {
   const { fromBeginning, offset, since, tail } = options
   if ([offset ?? fromBeginning, since, tail].filter(each => each !== undefined).length > 1) {
     throw new UsageError('Specify only one of --from-beginning, --offset, --since and --tail.')
@@ -63,7 +63,7 @@ export function parseTime(text: string, nowMs: number): number {
   )
 }
 
-export interface Partitions {
+export interface PartitionSelection {
   readonly topic: string
   readonly partitions: readonly number[]
   readonly readCommitted: boolean
@@ -71,8 +71,8 @@ export interface Partitions {
 
 export async function startOffsets(
   client: ClusterClient,
-  { topic, partitions, readCommitted }: Partitions,
-  start: Start,
+  { topic, partitions, readCommitted }: PartitionSelection,
+  start: StartPosition,
 ): Promise<ReadonlyMap<number, number>> {
   const offsetsAt = (timestamp: number): Promise<Map<number, number>> =>
     listOffsets(client, topic, partitions, timestamp, readCommitted)

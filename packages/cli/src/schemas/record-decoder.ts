@@ -2,7 +2,7 @@
 import { partitionName, type ConsumedRecord } from '@trimaran/client'
 import type { EncodingOptions } from '@trimaran/client/encodings'
 import { printable } from '@trimaran/common/printable'
-import { CliError, count, exitCodes, UsageError } from '@trimaran/common/tool'
+import { CliError, formatCount, exitCodes, UsageError } from '@trimaran/common/tool'
 import type { RegistryClient, SchemaName } from '@trimaran/registry/rest-client'
 import { SchemaError, type ParsedSchema } from '@trimaran/schema/format'
 import { parseSchema } from '@trimaran/schema/parse'
@@ -71,7 +71,7 @@ export class RecordDecoder {
 
   requireNoneSkipped(): void {
     if (this.#skipped > 0)
-      throw new CliError(`Skipped ${count(this.#skipped, 'undecodable record')}.`, exitCodes.partly)
+      throw new CliError(`Skipped ${formatCount(this.#skipped, 'undecodable record')}.`, exitCodes.partialFailure)
   }
 
   async #toJson(record: ConsumedRecord, part: RecordPart): Promise<string> {

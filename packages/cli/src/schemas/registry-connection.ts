@@ -22,7 +22,7 @@ export async function withRegistry(
   options: RegistryOptions,
   work: (registry: RegistryClient) => Promise<void>,
 ): Promise<void> {
-  const { warning } = (await selectCluster(options.registry)).found
+  const { warning } = (await selectCluster(options.registry)).discovered
   if (warning !== undefined) printWarning(warning)
   await work(await connectToRegistry(options.registry)).catch(rethrowAsCliError)
 }
@@ -37,7 +37,7 @@ export function rethrowAsCliError(error: unknown): never {
   const text = [sentence, adviceFor(error) ?? []].flat().join(' ')
   if (failure === 'unreachable' || (status ?? 0) >= 500)
     throw new CliError(text, exitCodes.unreachable)
-  throw new CliError(text, status === 409 ? exitCodes.partly : exitCodes.failed)
+  throw new CliError(text, status === 409 ? exitCodes.partialFailure : exitCodes.failed)
 }
 
 function adviceFor({ failure, status, errorCode, message }: RegistryClientError): string | null {

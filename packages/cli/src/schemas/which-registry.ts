@@ -12,9 +12,9 @@ import type { ClientProperties } from '@trimaran/terminal/client-properties'
 import { printWarning } from '@trimaran/terminal/output'
 import type { ExplicitOptions } from '../program/define-command.ts'
 import {
-  bootstrapVariable,
-  clusterVariable,
-  registryVariable,
+  bootstrapServerEnvVar,
+  clusterDirEnvVar,
+  registryUrlEnvVar,
   selectCluster,
 } from '../program/which-cluster.ts'
 
@@ -34,17 +34,17 @@ export async function selectRegistry(explicit: ExplicitOptions): Promise<Selecte
   const { registry, bootstrapServer, context, dir } = explicit as Readonly<
     Record<string, string | undefined>
   >
-  const { found, inheritedProperties, explicitProperties } = await selectCluster(explicit)
+  const { discovered, inheritedProperties, explicitProperties } = await selectCluster(explicit)
   const inherited = inheritedProperties ?? new Map<string, string>()
-  const brokers = found.value ?? bootstrapServer ?? process.env[bootstrapVariable]
-  const localUrls = found.registryUrls?.length
-    ? found.registryUrls
-    : findLocalUrls(dir ?? process.env[clusterVariable] ?? defaultDirectory, brokers)
-  const environmentUrls = parseUrls(registryVariable, process.env[registryVariable] || undefined)
+  const brokers = discovered.value ?? bootstrapServer ?? process.env[bootstrapServerEnvVar]
+  const localUrls = discovered.registryUrls?.length
+    ? discovered.registryUrls
+    : findLocalUrls(dir ?? process.env[clusterDirEnvVar] ?? defaultDirectory, brokers)
+  const environmentUrls = parseUrls(registryUrlEnvVar, process.env[registryUrlEnvVar] || undefined)
   const hasExplicitCluster = (context ?? dir) !== undefined
   // TRIMARAN_BOOTSTRAP_SERVER, TRIMARAN_COMMAND_CONFIG and TRIMARAN_REGISTRY_URL are assumed to
   // describe the same cluster.
-  const isFromEnvironment = !hasExplicitCluster && process.env[bootstrapVariable] !== undefined
+  const isFromEnvironment = !hasExplicitCluster && process.env[bootstrapServerEnvVar] !== undefined
   const clusterUrls =
     urlsInProperties(inherited) ?? localUrls ?? (isFromEnvironment ? environmentUrls : null)
   const urls =

@@ -5,7 +5,7 @@
  */
 import type { DecodedRecord } from '@trimaran/protocol'
 import type { QuarantinedLog, TransactionOutcome } from './quarantined-log.ts'
-import { contentDigest, Digests, keyDigest } from './digests.ts'
+import { contentDigest, DigestSet, keyDigest } from './digests.ts'
 
 export interface ComparisonOptions {
   /** If true, only the newest value of each key is restored, and never over a newer one. */
@@ -86,7 +86,7 @@ export class LogComparison {
   }
 }
 
-export async function compare(
+export async function compareWithPartition(
   logs: readonly QuarantinedLog[],
   options: ComparisonOptions,
 ): Promise<LogComparison[]> {
@@ -120,8 +120,8 @@ class ComparisonPass {
   readonly #options: ComparisonOptions
   readonly #passIndex: bigint
   readonly #passCount: bigint
-  readonly #contents = new Digests()
-  readonly #keys = new Digests()
+  readonly #contents = new DigestSet()
+  readonly #keys = new DigestSet()
 
   constructor(
     comparisons: readonly LogComparison[],
@@ -220,14 +220,14 @@ class ComparisonPass {
 
 /** Tracks the newest quarantined record of each key, and whether it needs to be restored. */
 class NewestValues {
-  readonly #keys: Digests
+  readonly #keys: DigestSet
   readonly #contents: BigUint64Array
   readonly #timestampsMs: Float64Array
   readonly #comparisons: LogComparison[] = []
   /** 1 if the partition already has that record, or a newer one, as the key's latest value. */
   readonly #isUpToDate: Uint8Array
 
-  constructor(keys: Digests) {
+  constructor(keys: DigestSet) {
     this.#keys = keys
     this.#contents = new BigUint64Array(keys.size)
     this.#timestampsMs = new Float64Array(keys.size).fill(-Infinity)

@@ -22,7 +22,7 @@ export function contentDigest(record: DecodedRecord, withTimestamp: boolean): bi
  * A set that stores each digest in 8 bytes and assigns it an index. All additions must precede the
  * first lookup.
  */
-export class Digests {
+export class DigestSet {
   #digests = new BigUint64Array(1024)
   #size = 0
   #isSorted = false

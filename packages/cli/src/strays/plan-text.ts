@@ -3,18 +3,18 @@
  * Quarantined records are those that a node moved to a `*-stray` directory instead of deleting
  * them.
  */
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { table } from '@trimaran/terminal/output'
-import { type Plan, totalCounts } from './plan.ts'
+import { type RestorePlan, totalCounts } from './plan.ts'
 
-const listStrayPaths = ({ comparisons }: Plan): string[] =>
+const listStrayPaths = ({ comparisons }: RestorePlan): string[] =>
   comparisons.flatMap(({ log }) => log.directories.map(({ path }) => path))
 
-const countCorruptRanges = ({ comparisons }: Plan): number =>
+const countCorruptRanges = ({ comparisons }: RestorePlan): number =>
   comparisons.reduce((sum, { log }) => sum + log.summary.corruptRangeCount, 0)
 
 /** Returns the plan for `--json`. Its field names are part of the public interface. */
-export function planJson(plan: Plan) {
+export function planJson(plan: RestorePlan) {
   const { missing, ...otherCounts } = totalCounts([plan])
   return {
     topic: plan.target.name,
@@ -26,14 +26,14 @@ export function planJson(plan: Plan) {
   }
 }
 
-export function planLines(plans: readonly Plan[]): string[] {
+export function planLines(plans: readonly RestorePlan[]): string[] {
   const rows = plans.map(plan => {
     const { missing, present } = totalCounts([plan])
     return [plan.target.name, plan.partition, listStrayPaths(plan).length, missing, present]
   })
   const { missing, aborted, open, deleted, superseded, pastRetention } = totalCounts(plans)
   const corruptRanges = plans.reduce((sum, plan) => sum + countCorruptRanges(plan), 0)
-  const records = (amount: number): string => count(amount, 'record')
+  const records = (amount: number): string => formatCount(amount, 'record')
   const notes: readonly (readonly [amount: number, text: string])[] = [
     [
       missing,
@@ -55,7 +55,7 @@ export function planLines(plans: readonly Plan[]): string[] {
     ],
     [
       corruptRanges,
-      `Lost: the records in ${count(corruptRanges, 'corrupt range')}. For details: trimaran dump-log DIRECTORY`,
+      `Lost: the records in ${formatCount(corruptRanges, 'corrupt range')}. For details: trimaran dump-log DIRECTORY`,
     ],
     [
       pastRetention,
@@ -70,11 +70,11 @@ export function planLines(plans: readonly Plan[]): string[] {
   ]
 }
 
-function topicLines(plans: readonly Plan[]): string[] {
+function topicLines(plans: readonly RestorePlan[]): string[] {
   const last = plans.findLast(plan => totalCounts([plan]).missing > 0)
   if (last === undefined) return []
   const { name, topicId, partitionCount, isCompacted, keepsTimestamps } = last.target
-  const partitions = count(last.partition + 1, 'partition')
+  const partitions = formatCount(last.partition + 1, 'partition')
   if (topicId === null)
     return [
       `${name} is created with ${partitions} and unlimited retention. For other settings, create it first.`,

@@ -2,9 +2,9 @@
  * Plans `strays restore`: compares quarantined records (those in `*-stray` directories) with the
  * partition that they are to be restored into.
  */
-import { compare, emptyCounts, type RecordCounts, type LogComparison } from './comparison.ts'
+import { compareWithPartition, emptyCounts, type RecordCounts, type LogComparison } from './comparison.ts'
 import type { QuarantinedLog } from './quarantined-log.ts'
-import type { Range, Target, TargetReader } from './target.ts'
+import type { OffsetRange, TargetTopic, TargetReader } from './target.ts'
 
 export interface PlanOptions {
   readonly withOpenTransactions?: boolean
@@ -12,22 +12,22 @@ export interface PlanOptions {
 }
 
 /** The restore plan for one partition. */
-export interface Plan {
-  readonly target: Target
+export interface RestorePlan {
+  readonly target: TargetTopic
   readonly partition: number
-  readonly range: Range
+  readonly range: OffsetRange
   readonly comparisons: readonly LogComparison[]
 }
 
 /** Called once per processed record. */
-export type Progress = () => void
+export type ProgressCallback = () => void
 
-export async function planFor(
+export async function planPartitionRestore(
   reader: TargetReader,
-  { partition, range, logs }: { partition: number; range: Range; logs: readonly QuarantinedLog[] },
+  { partition, range, logs }: { partition: number; range: OffsetRange; logs: readonly QuarantinedLog[] },
   options: PlanOptions,
-  onRecord: Progress,
-): Promise<Plan> {
+  onRecord: ProgressCallback,
+): Promise<RestorePlan> {
   const { target } = reader
   // Quarantined offsets are meaningless in another topic, even a recreated one with the same name.
   const isFromTarget = ({ metadata }: QuarantinedLog): boolean =>
@@ -49,7 +49,7 @@ export async function planFor(
       (a.metadata.firstOffset ?? 0) - (b.metadata.firstOffset ?? 0) ||
       (a.metadata.endOffset ?? 0) - (b.metadata.endOffset ?? 0),
   )
-  const comparisons = await compare(inOrder, {
+  const comparisons = await compareWithPartition(inOrder, {
     isCompacted: target.isCompacted,
     keepsTimestamps: target.keepsTimestamps,
     retainedSinceMs:
@@ -69,7 +69,7 @@ export async function planFor(
  * Sums the counts. Aborted, open and deleted records are counted in every quarantined log that has
  * them, so for those the largest count within a partition is used.
  */
-export function totalCounts(plans: readonly Plan[]): RecordCounts {
+export function totalCounts(plans: readonly RestorePlan[]): RecordCounts {
   const sum = emptyCounts()
   for (const { comparisons } of plans) {
     for (const key of Object.keys(sum) as (keyof RecordCounts)[]) {

@@ -1,5 +1,5 @@
 import { dirname, resolve } from 'node:path'
-import type { StrayNote } from '@trimaran/log/formats'
+import type { StrayMetadata } from '@trimaran/log/formats'
 import {
   type BatchHeader,
   type Compression,
@@ -31,7 +31,7 @@ export interface LogSummary {
 export class QuarantinedLog {
   readonly directories: readonly StrayDirectory[]
   /** The `stray.json` metadata of the first directory. */
-  readonly metadata: StrayNote
+  readonly metadata: StrayMetadata
   #summary: LogSummary | null = null
 
   constructor(directories: readonly [StrayDirectory, ...StrayDirectory[]]) {
@@ -85,7 +85,7 @@ export class QuarantinedLog {
  * leader was missing. `tail`: it truncated records in a failover that are not known to be
  * committed.
  */
-const wasTruncated = ({ reason }: StrayNote): boolean =>
+const wasTruncated = ({ reason }: StrayMetadata): boolean =>
   reason === 'cut' || reason === 'uncleanElection' || reason === 'tail'
 
 const transactionKey = ({ producerId, baseOffset }: BatchHeader): string =>

@@ -7,7 +7,7 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import type { Layout } from '@trimaran/admin/balance/layout'
 import { isOnline } from '@trimaran/admin/log-dirs'
-import { logDirsIn, nodeDirectory } from '@trimaran/local-cluster/processes/state'
+import { listLogDirsOfNode, nodeDirectory } from '@trimaran/local-cluster/processes/state'
 import {
   formatStrayMetadata,
   parsePartitionDirectoryName,
@@ -15,7 +15,7 @@ import {
   parseSegmentFileName,
   parseStrayName,
   parseStrayMetadata,
-  retiredDirectoryName,
+  suffixedDirectoryName,
   strayMetadataFileName,
 } from '@trimaran/log/formats'
 import { type StrayDirectory, straysOfNode, removedNodePrefix } from './stray-directories.ts'
@@ -35,16 +35,16 @@ export const isFullyOnline = ({ isUp, logDirs }: Layout['brokers'][number]): boo
  * down has not reconciled its replicas with their leaders, which may be missing records after an
  * unclean election.
  */
-export function retireNode(clusterDirectory: string, id: number, wasDown: boolean): string | null {
+export function deleteOrKeepNodeDirectory(clusterDirectory: string, id: number, wasDown: boolean): string | null {
   const nodePath = nodeDirectory(clusterDirectory, id)
-  const replicas = wasDown ? logDirsIn(nodePath).flatMap(replicasIn) : []
+  const replicas = wasDown ? listLogDirsOfNode(nodePath).flatMap(replicasIn) : []
   if (replicas.length === 0 && listUnrestoredStrays(nodePath).length === 0) {
     fs.rmSync(nodePath, { recursive: true, force: true })
     return null
   }
   const keptPath = join(clusterDirectory, `${removedNodePrefix}${id}-${Date.now()}`)
   fs.renameSync(nodePath, keptPath)
-  for (const logDir of wasDown ? logDirsIn(keptPath) : [])
+  for (const logDir of wasDown ? listLogDirsOfNode(keptPath) : [])
     for (const name of replicasIn(logDir)) quarantine(logDir, name)
   return keptPath
 }
@@ -84,5 +84,5 @@ function quarantine(logDir: string, name: string): void {
     formatStrayMetadata({ ...strayMetadata, reason: 'moved', setAsideAtMs }),
   )
   const unique = `${topicId ?? 'unknown'}.${setAsideAtMs}`
-  fs.renameSync(path, join(logDir, retiredDirectoryName({ ...parsed, unique, suffix: 'stray' })))
+  fs.renameSync(path, join(logDir, suffixedDirectoryName({ ...parsed, unique, suffix: 'stray' })))
 }

@@ -3,7 +3,7 @@
  * log after a failover, it keeps the removed records in a `*-stray` directory with the reason
  * `tail`.
  */
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { QuarantinedLog } from './quarantined-log.ts'
 import type { StrayDirectory } from './stray-directories.ts'
 
@@ -27,10 +27,10 @@ export function skippedTailsWarning(skipped: readonly StrayDirectory[]): string 
   if (tails.length === 0) return null
   const total = tails.reduce((sum, { recordCount }) => sum + recordCount, 0)
   return [
-    `Skipped ${count(total, 'record')} in ${count(tails.length, 'directory', 'directories')}:`,
+    `Skipped ${formatCount(total, 'record')} in ${formatCount(tails.length, 'directory', 'directories')}:`,
     ...tails.map(
       ({ directory, recordCount }) =>
-        `  ${directory.path}: ${count(recordCount, 'record')}, expires ${formatExpiry(directory)}`,
+        `  ${directory.path}: ${formatCount(recordCount, 'record')}, expires ${formatExpiry(directory)}`,
     ),
     'These records are not known to be committed, but they may have been acknowledged to producers.',
     'A directory can expire after only one day if its node is low on disk space or has many stray directories.',

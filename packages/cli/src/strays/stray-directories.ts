@@ -6,8 +6,8 @@ import { existsSync, readdirSync, readFileSync, renameSync, statSync, writeFileS
 import { basename, dirname, join, resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { LocalNodes } from '@trimaran/local-cluster/processes/local-nodes'
-import { logDirsIn, nodeDirectory } from '@trimaran/local-cluster/processes/state'
-import { ClusterError, dataLossReportWindowMs, shellWord } from '@trimaran/common'
+import { listLogDirsOfNode, nodeDirectory } from '@trimaran/local-cluster/processes/state'
+import { ClusterError, dataLossReportWindowMs, shellQuote } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import {
   draftMetadataFileName,
@@ -15,10 +15,10 @@ import {
   parseSegmentFileName,
   parseStrayName,
   parseStrayMetadata,
-  type StrayNote,
+  type StrayMetadata,
   strayMetadataFileName,
 } from '@trimaran/log/formats'
-import { attempt } from '@trimaran/dump/read-only-file'
+import { withReadErrors } from '@trimaran/dump/read-only-file'
 import { recordedSecondaryPaths } from '@trimaran/server/stored-log-dirs'
 import { printWarning } from '@trimaran/terminal/output'
 import { requireLocalNodes } from '../find-cluster.ts'
@@ -27,7 +27,7 @@ import type { ClusterCommandOptions } from '../program/options.ts'
 export interface StrayDirectory {
   readonly path: string
   /** The contents of the directory's `stray.json`. */
-  readonly metadata: StrayNote
+  readonly metadata: StrayMetadata
   /** The segment paths, in offset order. */
   readonly segments: readonly string[]
   /** True if the user specified this directory itself rather than its data directory. */
@@ -38,7 +38,7 @@ export interface StrayDirectory {
  * True for a directory that was quarantined because a new partition needed its name. Its metadata
  * file describes the new, empty partition, so the origin of the records is unknown.
  */
-export const hasUnknownOrigin = ({ reason, firstOffset, endOffset }: StrayNote): boolean =>
+export const hasUnknownOrigin = ({ reason, firstOffset, endOffset }: StrayMetadata): boolean =>
   reason === 'replaced' && endOffset !== null && endOffset === firstOffset
 
 export interface FindOptions extends ClusterCommandOptions {
@@ -85,7 +85,7 @@ function warnAboutOtherLogDirs(paths: readonly string[]): void {
       const others = recordedSecondaryPaths(path).filter(each => !requestedPaths.has(each))
       if (others.length > 0)
         printWarning(
-          `The node has more log directories. To include them, add: ${others.map(shellWord).join(' ')}`,
+          `The node has more log directories. To include them, add: ${others.map(shellQuote).join(' ')}`,
         )
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
@@ -104,17 +104,17 @@ export const removedNodeDirectories = (clusterDirectory: string): string[] =>
 
 /** `nodePath` is the directory of a local node. Its log directories may be missing. */
 export function straysOfNode(nodePath: string): StrayDirectory[] {
-  return attempt(nodePath, () => logDirsIn(nodePath)).flatMap(logDir => {
-    const names = attempt(logDir, () => readdirSync(logDir)).toSorted()
+  return withReadErrors(nodePath, () => listLogDirsOfNode(nodePath)).flatMap(logDir => {
+    const names = withReadErrors(logDir, () => readdirSync(logDir)).toSorted()
     return names.flatMap(name => readStray(join(logDir, name), false))
   })
 }
 
 function straysAt(path: string): StrayDirectory[] {
-  if (!attempt(path, () => statSync(path)).isDirectory())
+  if (!withReadErrors(path, () => statSync(path)).isDirectory())
     throw new UsageError(`${path} is a file. Specify a *-stray directory or a data directory.`)
   if (parseStrayName(basename(resolve(path))) !== null) return readStray(path, true)
-  const names = attempt(path, () => readdirSync(path)).toSorted()
+  const names = withReadErrors(path, () => readdirSync(path)).toSorted()
   const strays = names.filter(name => parseStrayName(name) !== null)
   if (strays.length === 0 && !names.includes('meta.properties'))
     throw new UsageError(`${path} is neither a *-stray directory nor the data directory of a node.`)
@@ -126,18 +126,18 @@ function readStray(path: string, isExplicitPath: boolean): StrayDirectory[] {
   const parsedName = parseStrayName(basename(resolve(path)))
   if (parsedName === null || statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true)
     return []
-  const names = attempt(path, () => readdirSync(path)).toSorted()
+  const names = withReadErrors(path, () => readdirSync(path)).toSorted()
   const segments = names
     .filter(name => parseSegmentFileName(name)?.kind === 'log')
     .map(name => join(path, name))
   const sizeBytes = segments.reduce(
-    (sum, each) => sum + attempt(each, () => statSync(each)).size,
+    (sum, each) => sum + withReadErrors(each, () => statSync(each)).size,
     0,
   )
   if (sizeBytes === 0 || names.includes(draftMetadataFileName)) return []
   const metadataPath = join(path, strayMetadataFileName)
   const bytes = existsSync(metadataPath)
-    ? attempt(metadataPath, () => readFileSync(metadataPath))
+    ? withReadErrors(metadataPath, () => readFileSync(metadataPath))
     : null
   return [
     {
@@ -153,7 +153,7 @@ function readStray(path: string, isExplicitPath: boolean): StrayDirectory[] {
 export function readClusterId({ path }: StrayDirectory): string | null {
   const file = join(dirname(resolve(path)), 'meta.properties')
   if (!existsSync(file)) return null
-  return /^cluster\.id=(.+)$/m.exec(attempt(file, () => readFileSync(file, 'utf8')))?.[1] ?? null
+  return /^cluster\.id=(.+)$/m.exec(withReadErrors(file, () => readFileSync(file, 'utf8')))?.[1] ?? null
 }
 
 /**
@@ -174,7 +174,7 @@ const pollIntervalMs = 100
  * Waits until the running nodes stop reporting these directories, so that the next `cluster status`
  * is accurate.
  */
-export async function waitUntilUnreported(
+export async function waitForStrayStatusUpdate(
   { cluster }: FoundStrays,
   directories: readonly StrayDirectory[],
 ): Promise<void> {

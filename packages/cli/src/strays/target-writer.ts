@@ -5,8 +5,8 @@
 import { type ClusterClient, Producer } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import type { Compression } from '@trimaran/protocol'
-import type { Plan, Progress } from './plan.ts'
-import { ensurePartitions, type Target } from './target.ts'
+import type { RestorePlan, ProgressCallback } from './plan.ts'
+import { ensurePartitions, type TargetTopic } from './target.ts'
 
 const batchBytes = 256 * 1024
 /** Flush at this size, to limit how much is written after a failed batch. */
@@ -24,8 +24,8 @@ export class TargetWriter {
   /** Creates the topic or the partitions that the plans write to. */
   static async open(
     client: ClusterClient,
-    target: Target,
-    plans: readonly Plan[],
+    target: TargetTopic,
+    plans: readonly RestorePlan[],
   ): Promise<TargetWriter> {
     const needed = { partitionCount: 0, batchBytesMax: 0 }
     let compression: Compression = 'none'
@@ -43,7 +43,7 @@ export class TargetWriter {
     return writer
   }
 
-  private constructor(client: ClusterClient, target: Target, compression: Compression) {
+  private constructor(client: ClusterClient, target: TargetTopic, compression: Compression) {
     this.#producer = new Producer(client, {
       topic: target.name,
       acks: -1,
@@ -54,7 +54,7 @@ export class TargetWriter {
   }
 
   /** Produces the missing records in their original order. */
-  async write(plan: Plan, onRecord: Progress): Promise<void> {
+  async write(plan: RestorePlan, onRecord: ProgressCallback): Promise<void> {
     let unflushedBytes = 0
     for (const comparison of plan.comparisons) {
       for (const { key, value, headers, timestampMs } of comparison.missingRecords()) {
@@ -76,7 +76,7 @@ export class TargetWriter {
     await this.#flush(plan)
   }
 
-  async #flush({ target, partition }: Plan): Promise<void> {
+  async #flush({ target, partition }: RestorePlan): Promise<void> {
     await this.#producer.flush()
     if (this.#failure === null) return
     throw new CliError(

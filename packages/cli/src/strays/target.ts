@@ -15,7 +15,7 @@ import { requireSuccess } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 
-export interface Target {
+export interface TargetTopic {
   readonly name: string
   /** Null if the topic does not exist. */
   readonly topicId: string | null
@@ -35,7 +35,7 @@ const defaultBatchBytesMax = 1_048_588
  */
 const stallTimeoutMs = 75_000
 
-export async function fetchTargetTopic(client: ClusterClient, name: string): Promise<Target> {
+export async function fetchTargetTopic(client: ClusterClient, name: string): Promise<TargetTopic> {
   const [listed] = (await client.metadata([name])).topics
   if (listed?.errorCode === errorCodes.UNKNOWN_TOPIC_OR_PARTITION) {
     const settings = { isCompacted: false, keepsTimestamps: true, retentionMs: -1 }
@@ -70,7 +70,7 @@ export async function fetchTargetTopic(client: ClusterClient, name: string): Pro
  */
 export async function ensurePartitions(
   client: ClusterClient,
-  target: Target,
+  target: TargetTopic,
   needed: { readonly partitionCount: number; readonly batchBytesMax: number },
 ): Promise<void> {
   const { name } = target
@@ -89,7 +89,7 @@ export async function ensurePartitions(
   for (const outcome of outcomes) requireSuccess(outcome)
 }
 
-export interface Range {
+export interface OffsetRange {
   readonly startOffset: number
   readonly endOffset: number
 }
@@ -99,11 +99,11 @@ export interface Range {
  * large.
  */
 export class TargetReader {
-  readonly target: Target
+  readonly target: TargetTopic
   readonly #client: ClusterClient
   readonly #reader: PartitionReader
 
-  constructor(client: ClusterClient, target: Target) {
+  constructor(client: ClusterClient, target: TargetTopic) {
     this.target = target
     this.#client = client
     // If retention deletes records during the read, silently reset to the earliest offset.
@@ -115,7 +115,7 @@ export class TargetReader {
    * Returns a lookup function for the partitions' offset ranges. A nonexistent partition has an
    * empty range.
    */
-  async ranges(partitions: readonly number[]): Promise<(partition: number) => Range> {
+  async ranges(partitions: readonly number[]): Promise<(partition: number) => OffsetRange> {
     const { name, partitionCount } = this.target
     const existing = partitions.filter(partition => partition < partitionCount)
     if (existing.length === 0) return () => ({ startOffset: 0, endOffset: 0 })
@@ -130,7 +130,7 @@ export class TargetReader {
   /** Reads with read_committed isolation, waiting for open transactions within the range. */
   async *read(
     partition: number,
-    { startOffset, endOffset }: Range,
+    { startOffset, endOffset }: OffsetRange,
   ): AsyncGenerator<readonly DecodedRecord[]> {
     const topic = this.target.name
     const position = { topic, partition, nextOffset: startOffset, highWatermark: -1 }

@@ -2,13 +2,13 @@
  * Formats the output of `trimaran why` for 80 columns: the cluster's current health (the verdict),
  * events from the nodes' event journals, and suggested fixes (remedies).
  */
-import { offsetOf } from '@trimaran/journal/file-format'
-import type { Step } from '@trimaran/diagnostics/incidents'
+import { metadataOffsetOf } from '@trimaran/journal/file-format'
+import type { IncidentStep } from '@trimaran/diagnostics/incidents'
 import { describeEvent, type Severity } from '@trimaran/diagnostics/sentences'
 import type { EventHistory, HistoryEvent } from '@trimaran/diagnostics/event-history'
 import { wrapText, type TextStyle } from '@trimaran/diagnostics/text'
 import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
-import { duration, formatNumber, displayName, partitionList } from '@trimaran/diagnostics/words'
+import { formatDuration, formatNumber, displayName, formatPartitionList } from '@trimaran/diagnostics/words'
 import { bold, dim, green, red, yellow } from '@trimaran/terminal/output'
 
 const columns = 80
@@ -16,21 +16,21 @@ const colours = { bad: red, warn: yellow, good: green, faint: dim, plain: (text:
 const twoDigits = (...values: number[]): string[] =>
   values.map(each => String(each).padStart(2, '0'))
 
-export function clock(timeMs: number): string {
+export function formatTimeOfDay(timeMs: number): string {
   const date = new Date(timeMs)
   return twoDigits(date.getHours(), date.getMinutes(), date.getSeconds()).join(':')
 }
 
-export function day(timeMs: number): string {
+export function formatDate(timeMs: number): string {
   const date = new Date(timeMs)
   return twoDigits(date.getFullYear(), date.getMonth() + 1, date.getDate()).join('-')
 }
 
-export const styleAt = (nowMs: number): TextStyle => ({
+export const textStyleAt = (nowMs: number): TextStyle => ({
   columns,
-  clock,
-  day,
-  today: day(nowMs),
+  clock: formatTimeOfDay,
+  day: formatDate,
+  today: formatDate(nowMs),
   paint: (text, tone) => colours[tone](text),
 })
 
@@ -61,7 +61,7 @@ export function verdictLines({
   unchecked,
 }: HealthVerdict): string[] {
   const since =
-    sinceMs === null ? '' : ` Duration: ${duration(atMs - sinceMs)}, since ${clock(sinceMs)}.`
+    sinceMs === null ? '' : ` Duration: ${formatDuration(atMs - sinceMs)}, since ${formatTimeOfDay(sinceMs)}.`
   return [
     ...paragraph(sentence, severity).map(bold),
     ...paragraph(
@@ -87,7 +87,7 @@ const labelWidth = 12
 export function eventLines(
   event: HistoryEvent,
   history: EventHistory,
-  step: Pick<Step, 'isOngoing'>,
+  step: Pick<IncidentStep, 'isOngoing'>,
 ): string[] {
   const {
     sentence,
@@ -101,19 +101,19 @@ export function eventLines(
   const cause = history.find(event.cause)
   // An event has an offset if it is replicated in the metadata log. Otherwise it is local to the
   // node that reported it.
-  const offset = offsetOf(event.id)
+  const offset = metadataOffsetOf(event.id)
   const unknown =
     event.cause === null
       ? 'No cause was recorded.'
       : `Event ${displayName(event.cause)}, which is not in the event journals that were read.`
   const rows = {
-    When: `${day(event.time)} ${clock(event.time)}${step.isOngoing ? ', ongoing' : ''}`,
+    When: `${formatDate(event.time)} ${formatTimeOfDay(event.time)}${step.isOngoing ? ', ongoing' : ''}`,
     [event.certainty === 'probable' && cause !== undefined ? 'Probably' : 'Because']:
       cause === undefined ? unknown : `${describeEvent(cause).sentence} (${displayName(cause.id)})`,
     Rule: rule,
     Lost: dataLoss,
     Cost: impact,
-    Partitions: partitionList(event.about.topics) || null,
+    Partitions: formatPartitionList(event.about.topics) || null,
     Initiator: event.by && displayName(event.by),
     [offset === null ? 'Reported by' : 'Decided by']:
       event.kind === 'node.away'

@@ -26,14 +26,14 @@ import {
 } from '@trimaran/diagnostics/verdict'
 import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
 import { journalDirectoryName, readJournal } from '@trimaran/server/journal/read-files'
-import { clusterVariable } from '../program/which-cluster.ts'
+import { clusterDirEnvVar } from '../program/which-cluster.ts'
 
 export interface ClusterReport {
   /** The cluster's current health, with its cause and suggested fixes. */
   readonly verdict: HealthVerdict
   readonly history: EventHistory
   /** Null if only files were read. */
-  readonly view: HealthSnapshot | null
+  readonly snapshot: HealthSnapshot | null
   /** The nodes whose journals were read. */
   readonly reportingNodes: readonly NodeId[]
   readonly unresponsive: readonly NodeId[]
@@ -49,9 +49,9 @@ export interface SourceOptions {
   readonly hasExplicitBootstrap: boolean
 }
 
-const kafkaDefault = 'localhost:9092'
+const defaultKafkaAddress = 'localhost:9092'
 
-export class Sources {
+export class DiagnosisSource {
   /** The directory that contains the cluster's files, if known. */
   readonly directory: string | null
   readonly #options: SourceOptions
@@ -60,13 +60,13 @@ export class Sources {
   constructor(options: SourceOptions) {
     this.#options = options
     const { dir, hasExplicitBootstrap, context, bootstrapServer } = options
-    const localDirectory = process.env[clusterVariable] ?? defaultDirectory
+    const localDirectory = process.env[clusterDirEnvVar] ?? defaultDirectory
     const nodes =
       hasExplicitBootstrap || context !== undefined || dir !== undefined
         ? undefined
         : readState(localDirectory)?.nodes
     const isLocalCluster =
-      nodes !== undefined && [formatBootstrapServers(nodes), kafkaDefault].includes(bootstrapServer)
+      nodes !== undefined && [formatBootstrapServers(nodes), defaultKafkaAddress].includes(bootstrapServer)
     this.directory = dir ?? (isLocalCluster ? localDirectory : null)
   }
 
@@ -112,7 +112,7 @@ export class Sources {
     return {
       startedBy: isLocalCluster ? 'cluster up' : isCompose ? 'container' : 'unknown',
       directory: dir,
-      clientWords: [
+      connectionArgs: [
         ...cluster,
         ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
       ],
@@ -144,7 +144,7 @@ export class Sources {
     const found = await diagnose(client, {
       ...this.#remedyContext(processes.length > 0),
       paused: this.paused,
-      moreEvents: stoppedJournals.flat(),
+      extraEvents: stoppedJournals.flat(),
       eventsMax,
       previous: this.#previous,
     })
@@ -155,7 +155,7 @@ export class Sources {
     return {
       verdict: found.verdict,
       history: found.history,
-      view: found.view,
+      snapshot: found.snapshot,
       isTruncated: found.isTruncated,
       reportingNodes: [...found.reportingNodes, ...readFromDisk],
       unresponsive: found.unresponsive.filter(id => !readFromDisk.includes(id)),
@@ -200,7 +200,7 @@ export class Sources {
     return {
       verdict: evaluateStoppedCluster(events, this.#remedyContext(processes.length > 0), paused),
       history: new EventHistory(events, { paused }),
-      view: null,
+      snapshot: null,
       reportingNodes: [...reportingNodes],
       unresponsive: [...nodesWithEvent(({ kind }) => kind === 'broker.registered')].filter(
         id => !reportingNodes.has(id) && !unregistered.has(id),

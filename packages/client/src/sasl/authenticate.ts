@@ -27,7 +27,7 @@ export async function authenticate(
   await negotiateMechanism(handshake, credentials.mechanism, version === null ? 0 : 1)
   if (version === null)
     throw authenticationError(
-      `${handshake.name} is older than Kafka 1.0, which this client requires for SASL.`,
+      `${handshake.brokerAddress} is older than Kafka 1.0, which this client requires for SASL.`,
     )
   let lifetimeMs = 0
   try {
@@ -43,7 +43,7 @@ export async function authenticate(
     if (!(error instanceof SaslFailure)) throw error
     const reason = printable(error.message.slice(0, reasonCharsMax)).replace(/\.$/, '')
     throw new SaslRejectedError(
-      `SASL authentication with ${handshake.name} failed: ${reason}. ${troubleshootingHint(credentials)}`,
+      `SASL authentication with ${handshake.brokerAddress} failed: ${reason}. ${troubleshootingHint(credentials)}`,
     )
   }
   return lifetimeMs
@@ -67,11 +67,11 @@ async function negotiateMechanism(
   if (errorCode === errorCodes.NONE) return
   if (errorCode === errorCodes.UNSUPPORTED_SASL_MECHANISM) {
     throw new SaslRejectedError(
-      `${handshake.name} does not support ${mechanism}. Set sasl.mechanism to an enabled mechanism: ${printable(mechanisms.join(', '))}.`,
+      `${handshake.brokerAddress} does not support ${mechanism}. Set sasl.mechanism to an enabled mechanism: ${printable(mechanisms.join(', '))}.`,
     )
   }
   throw protocolMismatch(
-    `${handshake.name} does not use SASL (${errorInfo(errorCode).name}). Use the port of a SASL listener, or set security.protocol to PLAINTEXT or SSL.`,
+    `${handshake.brokerAddress} does not use SASL (${errorInfo(errorCode).name}). Use the port of a SASL listener, or set security.protocol to PLAINTEXT or SSL.`,
   )
 }
 

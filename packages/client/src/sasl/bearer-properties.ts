@@ -1,10 +1,10 @@
 /** Converts Java and librdkafka client properties to SASL/OAUTHBEARER settings. */
 import { fileURLToPath } from 'node:url'
-import { filled, createSettingsLookup, type Settings } from '@trimaran/security/settings'
+import { nonBlank, createSettingsLookup, type Settings } from '@trimaran/security/settings'
 import type { BearerLogin, ClientTls, TokenEndpoint, UnsecuredToken } from '../security.ts'
 import {
   firstSetting,
-  isTrue,
+  parseBooleanSetting,
   readPem,
   loadClientTls,
   invalidProperty,
@@ -38,7 +38,7 @@ export async function parseBearerCredentials(
       'the name must contain only letters and must not be "auth", and the value must be printable ASCII.',
     )
   }
-  const url = filled(settings(urlKey))?.value.trim()
+  const url = nonBlank(settings(urlKey))?.value.trim()
   const token =
     url === undefined
       ? buildUnsecuredToken(jaas, config)
@@ -49,7 +49,7 @@ export async function parseBearerCredentials(
 }
 
 function rejectJwtAssertionSettings(settings: Settings): void {
-  const retriever = filled(settings(`${prefix}jwt.retriever.class`))
+  const retriever = nonBlank(settings(`${prefix}jwt.retriever.class`))
   const builtInRetriever = /^org\.apache\.kafka\..*\.(Default|ClientCredentials|File)JwtRetriever$/
   const unsupportedSetting =
     firstSetting(settings, `${prefix}assertion.file`, `${prefix}assertion.private.key.file`) ??
@@ -94,11 +94,11 @@ async function parseTokenEndpoint(
         key,
         `it is required by ${urlKey}. Set it, or set ${option} in sasl.jaas.config.`,
       )
-    return isTrue(filled(settings(`${prefix}header.urlencode`)))
+    return parseBooleanSetting(nonBlank(settings(`${prefix}header.urlencode`)))
       ? new URLSearchParams({ v: value }).toString().slice(2)
       : value
   }
-  const scope = filled(settings(`${prefix}scope`))?.value.trim() ?? jaas.get('scope')
+  const scope = nonBlank(settings(`${prefix}scope`))?.value.trim() ?? jaas.get('scope')
   const timeout = firstSetting(
     settings,
     'sasl.login.read.timeout.ms',
@@ -120,7 +120,7 @@ async function parseTokenEndpoint(
  */
 async function loadProviderTls(reader: PropertyReader, jaas: Options): Promise<ClientTls> {
   const { settings } = reader
-  const ca = filled(settings('https.ca.pem')) ?? (await readPem(settings('https.ca.location')))
+  const ca = nonBlank(settings('https.ca.pem')) ?? (await readPem(settings('https.ca.location')))
   const moduleSettings = createSettingsLookup(jaas)
   return loadClientTls({
     ...reader,

@@ -2,7 +2,7 @@
 import { readFile } from 'node:fs/promises'
 import { decodeTextFile } from '@trimaran/common/text-file'
 import { parseJaasConfig, parseJaasFile, type JaasModule } from '@trimaran/security/jaas'
-import { filled } from '@trimaran/security/settings'
+import { nonBlank } from '@trimaran/security/settings'
 import type { BearerLogin, PasswordLogin } from '../security.ts'
 import { firstSetting, invalidProperty, type PropertyReader } from '../tls-properties.ts'
 import { parseBearerCredentials } from './bearer-properties.ts'
@@ -39,15 +39,15 @@ export async function parseCredentials(
       `${problem}; use one of ${mechanisms.join(', ')}.`,
     )
   }
-  for (const key of classKeys) requireBuiltIn(key, filled(settings(key))?.value.trim())
-  const username = filled(settings('sasl.username'))?.value
+  for (const key of classKeys) requireBuiltIn(key, nonBlank(settings(key))?.value.trim())
+  const username = nonBlank(settings('sasl.username'))?.value
   const hasUsernameProperty = username !== undefined && mechanism !== 'OAUTHBEARER'
   const { key, options } = await loadJaasOptions(reader, hasUsernameProperty)
   if (mechanism === 'OAUTHBEARER') return parseBearerCredentials(reader, options)
   const credentials = {
     mechanism,
     username: username ?? options.get('username') ?? '',
-    password: filled(settings('sasl.password'))?.value ?? options.get('password') ?? '',
+    password: nonBlank(settings('sasl.password'))?.value ?? options.get('password') ?? '',
   }
   if (credentials.username === '' || credentials.password === '') {
     const module = mechanism === 'PLAIN' ? 'plain.Plain' : 'scram.Scram'
@@ -83,7 +83,7 @@ async function loadJaasOptions(
   { settings, systemProperties }: PropertyReader,
   hasUsername: boolean,
 ): Promise<{ readonly key: string; readonly options: JaasModule['options'] }> {
-  const text = filled(settings('sasl.jaas.config'))
+  const text = nonBlank(settings('sasl.jaas.config'))
   const path = hasUsername
     ? undefined
     : systemProperties.get(jaasFileKey)?.replace(/^=?(file:(\/\/)?)?/, '')

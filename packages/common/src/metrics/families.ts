@@ -1,6 +1,6 @@
 /** The data model of the metrics registry: metric names, families and series. */
 import type { Histogram } from './histogram.ts'
-import type { Meter, RecentValues } from './rates.ts'
+import type { Meter, DecayingHistogram } from './rates.ts'
 
 export type MetricKind = 'counter' | 'gauge' | 'histogram'
 export type MetricLabels = Readonly<Record<string, string>>
@@ -43,7 +43,7 @@ export interface Series {
   /** The rates of a counter. Null until the first sample after the counter became nonzero. */
   meter: Meter | null
   /** The recent distribution of a histogram. Null until the first sample that finds a value. */
-  recent: RecentValues | null
+  recent: DecayingHistogram | null
 }
 
 export const readMetricValue = (metric: Counter | (() => number)): number =>

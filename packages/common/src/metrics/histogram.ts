@@ -1,32 +1,32 @@
 /** The upper bounds of `count` buckets, starting at `smallest` and doubling each time. */
-export interface Bounds {
+export interface BucketBounds {
   readonly smallest: number
   readonly count: number
 }
 
 /** The buckets are in milliseconds and range from 62.5 µs to 33 s. */
-export const timeBounds: Bounds = { smallest: 1 / 16, count: 20 }
+export const timeBounds: BucketBounds = { smallest: 1 / 16, count: 20 }
 /**
  * The buckets are in milliseconds and range from 4 µs to 2 s, for work that stays within a process.
  */
-export const shortTimeBounds: Bounds = { smallest: 1 / 256, count: 20 }
+export const shortTimeBounds: BucketBounds = { smallest: 1 / 256, count: 20 }
 /** The buckets are in bytes and range from 64 B to 64 MiB. */
-export const sizeBounds: Bounds = { smallest: 64, count: 21 }
+export const sizeBounds: BucketBounds = { smallest: 64, count: 21 }
 /** The buckets range from 1 to 1,048,576. */
-export const countBounds: Bounds = { smallest: 1, count: 21 }
+export const countBounds: BucketBounds = { smallest: 1, count: 21 }
 
 /** An exponential histogram. Recording computes the bucket directly instead of searching for it. */
 export class Histogram {
   count = 0
   sum = 0
-  readonly bounds: Bounds
+  readonly bounds: BucketBounds
   /** Counts per bucket, not cumulative. The last bucket holds values above every bound. */
   readonly counts: number[]
   readonly #inverseSmallestBound: number
   /** The largest bound, as a multiple of the smallest. */
   readonly #stepsMax: number
 
-  constructor(bounds: Bounds) {
+  constructor(bounds: BucketBounds) {
     this.bounds = bounds
     this.counts = Array.from({ length: bounds.count + 1 }, () => 0)
     this.#inverseSmallestBound = 1 / bounds.smallest

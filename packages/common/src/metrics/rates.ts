@@ -57,7 +57,7 @@ const decayPerSecond = 0.015
  * An exponentially decaying copy of a histogram, from which recent quantiles are estimated. Old
  * values decay only when new ones arrive, so an idle histogram keeps its last quantiles.
  */
-export class RecentValues {
+export class DecayingHistogram {
   readonly #histogram: Histogram
   readonly #weights: number[]
   readonly #sampledCounts: number[]

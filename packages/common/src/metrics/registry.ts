@@ -5,11 +5,11 @@
  *
  * Callers keep the counter object, so the hot path is one addition with no lookup.
  */
-import { Histogram, type Bounds } from './histogram.ts'
+import { Histogram, type BucketBounds } from './histogram.ts'
 import { Counter, readMetricValue } from './families.ts'
 import type { Family, MetricKind, MetricLabels, MetricName, Series } from './families.ts'
 import { familiesText, labelText } from './prometheus-text.ts'
-import { Meter, RecentValues } from './rates.ts'
+import { Meter, DecayingHistogram } from './rates.ts'
 
 /** Limits cardinality, because label values may come from clients. */
 const seriesPerFamilyMax = 10_000
@@ -29,7 +29,7 @@ export class MetricsRegistry {
   }
 
   /** All series of a family must be given the same `bounds`. */
-  histogram(name: MetricName, bounds: Bounds, labels: MetricLabels = {}): Histogram {
+  histogram(name: MetricName, bounds: BucketBounds, labels: MetricLabels = {}): Histogram {
     const family = this.#family(name, 'histogram')
     const key = labelText(labels)
     const existing = family.series.get(key)
@@ -54,12 +54,12 @@ export class MetricsRegistry {
   }
 
   /** Registers a counter whose value is kept elsewhere. */
-  counted(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
+  functionCounter(name: MetricName, read: () => number, labels: MetricLabels = {}): void {
     this.#register(this.#family(name, 'counter'), labelText(labels), labels, read)
   }
 
   /** Removes every series with this label value, for example after a topic is deleted. */
-  forget(label: string, value: string): void {
+  removeByLabel(label: string, value: string): void {
     for (const family of this.#families.values()) {
       for (const [key, series] of family.series) {
         if (series.labels[label] === value) family.series.delete(key)
@@ -89,7 +89,7 @@ export class MetricsRegistry {
       for (const each of series.values()) {
         if (each.metric instanceof Histogram) {
           if (each.metric.count === 0) continue
-          each.recent ??= new RecentValues(each.metric, sinceMs)
+          each.recent ??= new DecayingHistogram(each.metric, sinceMs)
           each.recent.sample(nowMs)
           continue
         }

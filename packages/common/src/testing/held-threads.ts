@@ -19,12 +19,12 @@ export function runOnClones<Input, Output>(
 }
 
 /** Fake threads whose jobs complete only when the test calls `finish`. */
-export class HeldThreads implements Threads {
+export class ManualThreads implements Threads {
   /** While false, jobs run immediately. */
-  isHolding = true
+  isManual = true
   readonly #pending: ((elapsedMs: number) => void)[] = []
 
-  get heldCount(): number {
+  get pendingCount(): number {
     return this.#pending.length
   }
 
@@ -32,7 +32,7 @@ export class HeldThreads implements Threads {
     job: Job<Input, Output>,
     input: JobPayload<Input>,
   ): JobPayload<Output> | Promise<OffloadedResult<Output>> {
-    if (!this.isHolding) return job.run(input)
+    if (!this.isManual) return job.run(input)
     return new Promise<number>(resolve => this.#pending.push(resolve)).then(elapsedMs =>
       runOnClones(job, input, elapsedMs),
     )

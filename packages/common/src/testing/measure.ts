@@ -29,12 +29,12 @@ export interface BenchmarkComparison {
 }
 
 /** One micro-benchmark of a package's `bench/*.bench.ts`, which exports them as `measures`. */
-export interface Measure {
+export interface Microbenchmark {
   readonly name: string
   /** Describes the naive implementation that serves as the baseline. */
   readonly naive: string
   /** The minimum required speedup over the naive implementation. */
-  readonly must: number
+  readonly speedupMin: number
   readonly prepare: (
     environment: BenchmarkEnvironment,
   ) => BenchmarkComparison | Promise<BenchmarkComparison>

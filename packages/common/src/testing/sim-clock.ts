@@ -32,7 +32,7 @@ export class SimClock implements Clock {
       deadlineMs: Math.max(deadlineMs, this.nowMs),
       order: this.#nextOrder++,
       wake,
-      place: -1,
+      heapIndex: -1,
     }
     this.#timers.put(entry)
     return () => this.#timers.remove(entry)
@@ -61,7 +61,7 @@ export class SimClock implements Clock {
   /** Like `advance`, but lets promise chains run to completion between timers. */
   async run(ms: number): Promise<void> {
     const untilMs = this.nowMs + ms
-    do await settled()
+    do await flushMicrotasks()
     while (this.step(untilMs))
     this.nowMs = untilMs
   }
@@ -70,7 +70,7 @@ export class SimClock implements Clock {
    * Runs one event loop iteration: the timers due now, but not those they schedule. Returns false
    * if none was due.
    */
-  turn(): boolean {
+  runIteration(): boolean {
     const end = this.#nextOrder
     const hasExpiredTimer = (): boolean => {
       const { first } = this.#timers
@@ -88,6 +88,6 @@ export class SimClock implements Clock {
 }
 
 /** Resolves once all promises that do not depend on the clock have settled. */
-export async function settled(): Promise<void> {
+export async function flushMicrotasks(): Promise<void> {
   for (let iteration = 0; iteration < 50; iteration++) await Promise.resolve()
 }

@@ -5,7 +5,7 @@ import {
   aclText,
   decisionText,
   parseOperation,
-  operationWord,
+  formatOperation,
   toUserPrincipal,
   resourceText,
 } from '@trimaran/admin/acl-text'
@@ -20,8 +20,8 @@ import {
   type AclResource,
 } from '@trimaran/admin/acls'
 import type { ClusterClient } from '@trimaran/client'
-import { printableWord } from '@trimaran/common/printable'
-import { counted } from '@trimaran/diagnostics/words'
+import { printableShellQuote } from '@trimaran/common/printable'
+import { pluralize } from '@trimaran/diagnostics/words'
 import {
   type Acl,
   aclOperations,
@@ -168,7 +168,7 @@ function buildNewAcls(input: Input<typeof createFields>): Acl[] {
     if (isOperationOf(acl.resourceType, acl.operation)) return acl
     throw new HttpError(
       400,
-      `${operationWord(acl.operation)} is not a valid operation for resource type ${input.resourceType}.`,
+      `${formatOperation(acl.operation)} is not a valid operation for resource type ${input.resourceType}.`,
     )
   })
 }
@@ -182,7 +182,7 @@ const createAcl = action({
     if (options === null)
       throw new HttpError(400, 'The cluster resource does not accept a name or a prefix.')
     const before = await fetchAcls(context.client)
-    const operations = acls.map(acl => operationWord(acl.operation)).join()
+    const operations = acls.map(acl => formatOperation(acl.operation)).join()
     return {
       sentences: acls.map(acl => `${aclSentence(acl)}.`),
       warnings: await sideEffectWarnings(
@@ -205,7 +205,7 @@ const createAcl = action({
   async run({ client }, input) {
     const acls = buildNewAcls(input)
     await createAcls(client, acls)
-    return { sentence: `Added ${counted(acls.length, 'ACL')}.` }
+    return { sentence: `Added ${pluralize(acls.length, 'ACL')}.` }
   },
 })
 
@@ -233,7 +233,7 @@ function deleteCommand(context: RequestContext, input: Input<typeof deleteFields
     ['--operation', operation.replaceAll('-', ''), '--resource-pattern-type', patternType],
     resources[resourceType] ?? [`--${resourceType}`, resourceName],
   ]
-  return `trimaran script kafka-acls ${args.flat().map(printableWord).join(' ')}`
+  return `trimaran script kafka-acls ${args.flat().map(printableShellQuote).join(' ')}`
 }
 
 const deleteAcl = action({
@@ -258,7 +258,7 @@ const deleteAcl = action({
   },
   async run({ client }, input) {
     const deleted = await deleteAcls(client, [buildAcl(input, input.operation)])
-    return { sentence: `Deleted ${counted(deleted.length, 'ACL')}.` }
+    return { sentence: `Deleted ${pluralize(deleted.length, 'ACL')}.` }
   },
 })
 
@@ -321,7 +321,7 @@ const check = get({
       rows: operations.map(operation => {
         const decision = authorizer.decide({ ...resource, principal, host, operation })
         const { isAllowed } = decision
-        return { operation: operationWord(operation), isAllowed, reason: decisionText(decision) }
+        return { operation: formatOperation(operation), isAllowed, reason: decisionText(decision) }
       }),
       warnings: [
         settings.isHidden &&
@@ -333,7 +333,7 @@ const check = get({
       command: equivalentCommand(
         context,
         'acls check',
-        [input.principal, operations.map(operationWord).join()],
+        [input.principal, operations.map(formatOperation).join()],
         {
           [input.resourceType]: input.resourceType === 'cluster' || resource.resourceName,
           host: host || undefined,

@@ -8,7 +8,7 @@ import {
   setCredential,
 } from '@trimaran/admin/users'
 import { userPrincipal } from '@trimaran/common'
-import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, abbreviatedList } from '@trimaran/diagnostics/words'
 import { scramMechanisms } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, oneOf, optional, paginate, paging, text, type Input } from '../input.ts'
@@ -73,7 +73,7 @@ const deleteUser = action({
       sentences: [`${name} will no longer be able to authenticate with SCRAM.`],
       warnings: [
         ...(principal === context.principal ? ['You are logged in as this user.'] : []),
-        `The user's open connections${acls.length === 0 ? '' : `, ${counted(acls.length, 'ACL')}`} and quotas are not removed.`,
+        `The user's open connections${acls.length === 0 ? '' : `, ${pluralize(acls.length, 'ACL')}`} and quotas are not removed.`,
       ],
       command: equivalentCommand(context, 'users delete', [name]),
       mechanisms: user.credentials.map(each => each.mechanism).filter(isScramMechanism),

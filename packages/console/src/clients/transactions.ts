@@ -1,9 +1,9 @@
 /** The console's routes that list producers and transactions, and abort transactions. */
 import { hasAuthorizer } from '@trimaran/admin/acls'
-import { NodeRound } from '@trimaran/admin/node-round'
+import { RequestRound } from '@trimaran/admin/request-round'
 import { isHanging, openTransactions, writeAbortMarker } from '@trimaran/admin/partition-producers'
 import { partitionsWithLeaders } from '@trimaran/admin/leader-queries'
-import { byPartition } from '@trimaran/admin/partitions'
+import { comparePartitions } from '@trimaran/admin/partitions'
 import {
   findBlockingTransactions,
   describeLeaderProducers,
@@ -12,7 +12,7 @@ import {
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, abbreviatedList } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, optional, paginate, paging, rowsMax, text } from '../input.ts'
 import { permissionDenied, HttpError } from '../http-error.ts'
@@ -23,7 +23,7 @@ const partitionsShownMax = 5
 const transactions = get({
   input: { search: optional(text({ mayBeEmpty: true }), ''), ...paging },
   async handle({ client }, { search, ...page }) {
-    const round = new NodeRound(client)
+    const round = new RequestRound(client)
     const blocking = await findBlockingTransactions(round, (await round.metadata(null)).topics)
     const open = new Map(blocking.open.map(each => [each.transactionalId, each]))
     const rows = blocking.listed
@@ -45,8 +45,8 @@ const transactions = get({
           (a.startedMs ?? Number.MAX_VALUE) - (b.startedMs ?? Number.MAX_VALUE) ||
           (a.transactionalId < b.transactionalId ? -1 : 1),
       )
-    const holds = blocking.holds
-      .toSorted((a, b) => Number(b.hangs) - Number(a.hangs) || byPartition(a, b))
+    const holds = blocking.blockingTransactions
+      .toSorted((a, b) => Number(b.hangs) - Number(a.hangs) || comparePartitions(a, b))
       .map(({ producer, ...hold }) => ({
         ...hold,
         producerId: producer?.producerId ?? null,
@@ -69,14 +69,14 @@ const producers = get({
   input: { topic: text(), ...paging },
   permissions: ({ topic }) => [['read', 'topic', topic]],
   async handle({ client }, { topic, ...page }) {
-    const round = new NodeRound(client)
+    const round = new RequestRound(client)
     const topics = [await client.topic(topic)]
     const found = await describeLeaderProducers(round, [...partitionsWithLeaders(topics).values()])
     if (found.deniedTopics.size > 0) throw permissionDenied(['read', 'topic', topic])
     const blocking = await findBlockingTransactions(round, topics)
     const ids = new Map(blocking.listed.map(each => [each.producerId, each.transactionalId]))
     const hanging = new Set(
-      blocking.holds
+      blocking.blockingTransactions
         .filter(each => each.hangs)
         .map(each => `${each.partition} ${each.startOffset}`),
     )
@@ -97,7 +97,7 @@ const abortTransaction = action({
   input: { id: text() },
   permissions: ({ id }) => [['write', 'transactionalId', id]],
   async preview(context, { id }) {
-    const { open, isComplete } = await describeAllTransactions(new NodeRound(context.client))
+    const { open, isComplete } = await describeAllTransactions(new RequestRound(context.client))
     const found = open.find(each => each.transactionalId === id)
     if (found === undefined && !isComplete)
       throw new HttpError(
@@ -165,7 +165,7 @@ const abortHanging = action({
         `Aborts the transaction of producer ${found.producerId} that starts at offset ${startOffset} of ${name}.`,
         others === 0
           ? 'This unblocks consumers with read_committed.'
-          : `The partition will still have ${counted(others, 'open transaction')}.`,
+          : `The partition will still have ${pluralize(others, 'open transaction')}.`,
       ],
       warnings: [
         'Consumers with read_committed will never receive its records.',

@@ -5,17 +5,17 @@ import {
   groupTypes,
   pendingAssignmentChanges,
 } from '@trimaran/admin/group-members'
-import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
+import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import type { AssignedPartition } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
-import { nodes as nodesText } from '@trimaran/diagnostics/words'
+import { formatNodeList as nodesText } from '@trimaran/diagnostics/words'
 import { aclOperations } from '@trimaran/protocol'
 import { paginate } from '../input.ts'
 import { HttpError, permissionDenied } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { historyMs } from './lag-history.ts'
-import { GroupLagView, topicsOf, withinTopic } from './rows.ts'
+import { GroupLagView, topicsOf, restrictToTopic } from './rows.ts'
 import { startGroupMonitor, type GroupSnapshot } from './watch.ts'
 
 const membersShownMax = 500
@@ -29,7 +29,7 @@ const curveSteps = 120
 export async function requireGroup(
   context: RequestContext,
   id: string,
-): Promise<[SurveyedGroup, GroupSnapshot]> {
+): Promise<[GroupWithOffsets, GroupSnapshot]> {
   const snapshot = await context.shared(startGroupMonitor).takeSnapshot(context.client, id)
   const [group] = snapshot.groups
   if (group?.isDenied === true) throw permissionDenied(['describe', 'group', id])
@@ -48,7 +48,7 @@ export async function requireGroup(
 async function denialReasons(
   context: RequestContext,
   { round }: GroupSnapshot,
-  group: SurveyedGroup,
+  group: GroupWithOffsets,
 ) {
   const type = groupTypes.find(each => each === group.type) ?? 'classic'
   const reported = await round.request(group.coordinatorId, node =>
@@ -75,7 +75,7 @@ export async function groupDetail(
   const [group, groupSnapshot] = await requireGroup(context, id)
   const lagView = new GroupLagView(context.client, context.shared(startGroupMonitor), groupSnapshot)
   const groupPartitions = group.partitions ?? []
-  await lagView.lookUpAges([group], 500)
+  await lagView.fetchTimeLags([group], 500)
   const [whyNotReset = null, whyNotDelete = null] = await denialReasons(
     context,
     groupSnapshot,
@@ -95,7 +95,7 @@ export async function groupDetail(
     whyNotDelete,
     curve: lagView.buildLagCurve(group, historyMs, curveSteps),
     topics: topicsOf(group).flatMap(topic =>
-      withinTopic(group, topic).map(subset => {
+      restrictToTopic(group, topic).map(subset => {
         const { lag, lagMax, behindMs, partitions, owned, outlook } = lagView.buildRow(subset)
         return { topic, lag, lagMax, behindMs, partitions, owned, outlook }
       }),

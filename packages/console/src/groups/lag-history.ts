@@ -2,7 +2,7 @@
  * One hour of consumer lag history per group and topic. All users share it, so callers pass only
  * the topics that the requesting user may see, and get the sum over those topics.
  */
-import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-snapshot'
+import type { GroupPartition, GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import { consumerLag, totalLag } from '@trimaran/common'
 
 interface Point {
@@ -54,7 +54,7 @@ export class LagHistory {
     return [...this.#series.values()].reduce((sum, { points }) => sum + points.length, 0)
   }
 
-  record(groups: readonly SurveyedGroup[], atMs: number): void {
+  record(groups: readonly GroupWithOffsets[], atMs: number): void {
     const { pointsMax, seriesMax } = this.#limits
     const entries = groups.flatMap(({ groupId, partitions }) =>
       Array.from(

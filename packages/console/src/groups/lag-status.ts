@@ -1,9 +1,9 @@
 /** Classifies a consumer group's lag, for example as stalled, increasing or catching up. */
-import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
+import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
 import type { Lag } from '@trimaran/common'
 import type { Trend } from './lag-history.ts'
-import type { Age } from './time-lag.ts'
+import type { TimeLag } from './time-lag.ts'
 
 /**
  * A group's lag status and trend, which the API returns as `outlook`. The web console turns it into
@@ -49,7 +49,7 @@ export type LagStatus =
 export interface PartitionLag extends Lag {
   readonly topic: string
   readonly partition: number
-  readonly age: Age
+  readonly age: TimeLag
   /** The stall time: how long the partition has had unread records without a commit. */
   readonly stillMs: number
   /** True if an open transaction blocks a read_committed consumer at this offset. */
@@ -74,7 +74,7 @@ const caughtUpWithinMs = 6000
 const steadyFraction = 0.05
 
 export function computeLagStatus(
-  group: SurveyedGroup,
+  group: GroupWithOffsets,
   partitionLags: readonly PartitionLag[],
   trend: Trend | null,
 ): LagStatus {

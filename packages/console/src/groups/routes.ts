@@ -1,6 +1,6 @@
 /** The console's routes that list and describe groups, reset their offsets and delete them. */
 import { requireSuccess } from '@trimaran/admin/client'
-import type { SurveyedGroup } from '@trimaran/admin/group-snapshot'
+import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import { deleteGroup } from '@trimaran/admin/groups'
 import {
   executeReset,
@@ -11,7 +11,7 @@ import {
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { counted, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, abbreviatedList } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
@@ -47,9 +47,9 @@ function resolveResetTarget({ to, by, topic, partition }: Input<typeof resetFiel
   )
 }
 
-function activeMembersError({ groupId, members, state }: SurveyedGroup): string | null {
+function activeMembersError({ groupId, members, state }: GroupWithOffsets): string | null {
   if (state === 'Empty' || members?.length === 0) return null
-  const membersLabel = members === null ? 'members' : counted(members.length, 'member')
+  const membersLabel = members === null ? 'members' : pluralize(members.length, 'member')
   return `${groupId} has ${membersLabel}. Stop its consumers first.`
 }
 
@@ -95,12 +95,12 @@ const resetGroup = action({
     const topics = abbreviatedList([...new Set(offsets.map(each => each.topic))])
     return {
       sentences: [
-        `Resets the offsets of ${input.group} in ${counted(offsets.length, 'partition')} of ${topics}.`,
-        ...(reprocessed > 0 ? [`The group will reprocess ${counted(reprocessed, 'record')}.`] : []),
+        `Resets the offsets of ${input.group} in ${pluralize(offsets.length, 'partition')} of ${topics}.`,
+        ...(reprocessed > 0 ? [`The group will reprocess ${pluralize(reprocessed, 'record')}.`] : []),
       ],
       warnings: [
         ...(blocked === null ? [] : [blocked]),
-        ...(skipped > 0 ? [`The group will skip ${counted(skipped, 'unread record')}.`] : []),
+        ...(skipped > 0 ? [`The group will skip ${pluralize(skipped, 'unread record')}.`] : []),
         ...(outside.length > 0
           ? [
               `Offset ${to} is out of range for ${abbreviatedList(outside.map(toPartitionName))}; the nearest valid offset will be used.`,
@@ -124,7 +124,7 @@ const resetGroup = action({
     if (blocked !== null) throw new HttpError(409, blocked)
     await executeReset(context.client, group, offsets, isShare ? 'share' : 'classic')
     context.shared(startGroupMonitor).clearSnapshots()
-    return { sentence: `Reset the offsets of ${group} in ${counted(offsets.length, 'partition')}.` }
+    return { sentence: `Reset the offsets of ${group} in ${pluralize(offsets.length, 'partition')}.` }
   },
 })
 

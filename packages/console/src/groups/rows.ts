@@ -1,12 +1,12 @@
 /** Builds the rows of the console's consumer group list, with each group's lag and its trend. */
-import { nodeTimeoutMs } from '@trimaran/admin/every-node'
-import type { GroupPartition, SurveyedGroup } from '@trimaran/admin/group-snapshot'
+import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
+import type { GroupPartition, GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import type { ClusterClient } from '@trimaran/client'
 import { consumerLag, type Lag, totalLag } from '@trimaran/common'
 import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import { computeLagStatus, urgencyRankOf, type LagStatus, type PartitionLag } from './lag-status.ts'
-import type { Age, UnreadPartition } from './time-lag.ts'
+import type { TimeLag, UnreadPartition } from './time-lag.ts'
 import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './watch.ts'
 
 export interface GroupRow extends Lag {
@@ -85,7 +85,7 @@ async function listGroupRows(
   const searchText = search.toLowerCase()
   const groups = snapshot.groups
     .filter(({ groupId }) => groupId.toLowerCase().includes(searchText))
-    .flatMap(group => (topic === undefined ? group : withinTopic(group, topic)))
+    .flatMap(group => (topic === undefined ? group : restrictToTopic(group, topic)))
   const page = groups
     .map(group => ({ group, row: lagView.summarize(group) }))
     .toSorted((a, b) => orders[order](a.row, b.row))
@@ -94,7 +94,7 @@ async function listGroupRows(
   // Skip the time lag if this request has already waited for an unresponsive node. A later request
   // fetches it.
   if (snapshot.round.silent.length === 0 || performance.now() - startedMs < nodeTimeoutMs)
-    await lagView.lookUpAges(page, agesPerRowMax)
+    await lagView.fetchTimeLags(page, agesPerRowMax)
   const rows = page.map(group => ({
     ...lagView.buildRow(group),
     curve: lagView.buildLagCurve(group, curveMs, curveSteps).lags,
@@ -111,7 +111,7 @@ async function listGroupRows(
 }
 
 /** Returns the group with only its partitions of `topic`, or an empty list if it has none. */
-export function withinTopic(group: SurveyedGroup, topic: string): SurveyedGroup[] {
+export function restrictToTopic(group: GroupWithOffsets, topic: string): GroupWithOffsets[] {
   const partitions = group.partitions?.filter(each => each.topic === topic) ?? []
   return partitions.length === 0 ? [] : [{ ...group, partitions }]
 }
@@ -126,7 +126,7 @@ const orders = {
   worst: (a, b) => urgencyRankOf(a.outlook) - urgencyRankOf(b.outlook) || byLag(a, b),
 } satisfies Record<string, Order>
 
-export const topicsOf = ({ partitions }: SurveyedGroup): string[] => [
+export const topicsOf = ({ partitions }: GroupWithOffsets): string[] => [
   ...new Set(partitions?.map(each => each.topic)),
 ]
 
@@ -156,7 +156,7 @@ export class GroupLagView {
     )
   }
 
-  async lookUpAges(groups: readonly SurveyedGroup[], perGroupMax: number): Promise<void> {
+  async fetchTimeLags(groups: readonly GroupWithOffsets[], perGroupMax: number): Promise<void> {
     const { atMs, round } = this.#snapshot
     const { history } = this.#monitor
     const groupPartitions = groups.flatMap(({ groupId, partitions }): UnreadPartition[] => {
@@ -178,7 +178,7 @@ export class GroupLagView {
     const { topic, partition, offset, start, stable, end } = groupPartition
     const { lag, lagMax, unread } = consumerLag(groupPartition)
     const removed = offset === null ? 0 : (start ?? 0) - offset
-    const age: Age =
+    const age: TimeLag =
       lag === null
         ? 'unknown'
         : unread === 0
@@ -199,7 +199,7 @@ export class GroupLagView {
     }
   }
 
-  buildLagCurve(group: SurveyedGroup, spanMs: number, steps: number) {
+  buildLagCurve(group: GroupWithOffsets, spanMs: number, steps: number) {
     const { history } = this.#monitor
     const curve = history.curve(group.groupId, topicsOf(group), this.#snapshot.atMs, spanMs, steps)
     return { fromMs: curve.fromMs, toMs: curve.toMs, lags: curve.points.map(each => each.lag) }
@@ -209,7 +209,7 @@ export class GroupLagView {
    * Computes the trend and status. Topics that the members no longer consume are ignored, since
    * their offsets remain for days.
    */
-  #computeTrend(group: SurveyedGroup, groupPartitions: readonly PartitionLag[]) {
+  #computeTrend(group: GroupWithOffsets, groupPartitions: readonly PartitionLag[]) {
     const owned = new Set(
       group.partitions?.flatMap(each => (each.member === null ? [] : each.topic)),
     )
@@ -227,7 +227,7 @@ export class GroupLagView {
   }
 
   /** Computes only the fields needed for sorting, since the list does this for every group. */
-  summarize(group: SurveyedGroup): Summary {
+  summarize(group: GroupWithOffsets): Summary {
     const groupPartitions = (group.partitions ?? []).map(groupPartition =>
       this.computePartitionLag(group.groupId, groupPartition),
     )
@@ -239,7 +239,7 @@ export class GroupLagView {
     }
   }
 
-  buildRow(group: SurveyedGroup): Omit<GroupRow, 'curve'> {
+  buildRow(group: GroupWithOffsets): Omit<GroupRow, 'curve'> {
     const { groupId: id, type, protocolType, state, partitions } = group
     const topics = topicsOf(group)
     const groupPartitions = (partitions ?? []).map(groupPartition =>

@@ -1,11 +1,11 @@
 /** Fetches and caches time lag: the age of the first record that a group has not consumed. */
 import type { GroupPartition } from '@trimaran/admin/group-snapshot'
-import type { NodeRound } from '@trimaran/admin/node-round'
+import type { RequestRound } from '@trimaran/admin/request-round'
 import { queryLeaders, firstRecordTime, type RecordTime } from '@trimaran/admin/leader-queries'
 import { toPartitionName } from '@trimaran/client/partition-name'
 
 /** The age of the first unread record in milliseconds, or the reason why it is unavailable. */
-export type Age = RecordTime
+export type TimeLag = RecordTime
 
 export interface UnreadPartition extends GroupPartition {
   readonly groupId: string
@@ -38,7 +38,7 @@ const nextOffsetOf = ({ offset, start }: GroupPartition): number =>
 export class TimeLagCache {
   readonly #entries = new Map<string, { offset: number; time: RecordTime; atMs: number }>()
 
-  ageOf(groupId: string, groupPartition: GroupPartition, nowMs: number): Age {
+  ageOf(groupId: string, groupPartition: GroupPartition, nowMs: number): TimeLag {
     const entry = this.#entries.get(toCacheKey(groupPartition, groupId))
     if (entry === undefined) return 'unknown'
     const hasAdvanced = entry.offset !== nextOffsetOf(groupPartition)
@@ -48,7 +48,7 @@ export class TimeLagCache {
 
   /** Refreshes expired ages, least recently fetched first. Ties keep their input order. */
   async lookUp(
-    round: NodeRound,
+    round: RequestRound,
     groupPartitions: readonly UnreadPartition[],
     nowMs: number,
   ): Promise<void> {

@@ -1,7 +1,7 @@
 /** Polls consumer groups and their offsets for the console, and records their lag history. */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { describeAllGroups, type GroupsSnapshot } from '@trimaran/admin/group-snapshot'
-import { NodeRound } from '@trimaran/admin/node-round'
+import { RequestRound } from '@trimaran/admin/request-round'
 import type { ClusterClient } from '@trimaran/client'
 import type { Scope } from '../route.ts'
 import { LagHistory } from './lag-history.ts'
@@ -9,7 +9,7 @@ import { TimeLagCache } from './time-lag.ts'
 
 export interface GroupSnapshot extends GroupsSnapshot {
   readonly atMs: number
-  readonly round: NodeRound
+  readonly round: RequestRound
 }
 
 /**
@@ -57,7 +57,7 @@ export class GroupMonitor {
   }
 
   async takeSnapshot(client: ClusterClient, groupId?: string): Promise<GroupSnapshot> {
-    const round = new NodeRound(client)
+    const round = new RequestRound(client)
     const described = await describeAllGroups(round, groupId)
     const atMs = this.#nowMs()
     this.history.record(described.groups, atMs)

@@ -8,7 +8,7 @@ import {
   describeConfigs,
   overrideSourceOf,
   topicResource,
-  type Resource,
+  type ConfigResource,
 } from '@trimaran/admin/configs'
 import type { TopicMetadata } from '@trimaran/client'
 import { paginate, type Page } from '../input.ts'
@@ -56,7 +56,7 @@ function topicEntry({ topicId, partitions }: TopicMetadata): Entry {
   }
 }
 
-function configEntry(context: RequestContext, resource: Resource, view: AuthorizedView): Entry {
+function configEntry(context: RequestContext, resource: ConfigResource, view: AuthorizedView): Entry {
   const value = async () => {
     const broker = view.brokers.find(
       each =>

@@ -1,5 +1,5 @@
 /** Combines each node's view of the metadata quorum into one summary. */
-import type { NodeFacts } from '@trimaran/admin/nodes'
+import type { NodeInfo } from '@trimaran/admin/nodes'
 import type { Quorum } from '@trimaran/admin/quorum'
 import type { NodeId } from '@trimaran/common'
 import type { AuthorizedView } from '../authorized-view.ts'
@@ -38,7 +38,7 @@ const fetchTimeoutMs = 3000
  * ZooKeeper-based.
  */
 export function getAuthorizedQuorum(userView: AuthorizedView): QuorumSummary | null {
-  const facts = new Map<NodeId, NodeFacts>()
+  const facts = new Map<NodeId, NodeInfo>()
   for (const { nodeId } of userView.brokers) {
     const node = userView.node(nodeId)
     if (node?.facts && !node.isUnresponsive) facts.set(nodeId, node.facts)
@@ -51,7 +51,7 @@ export function getAuthorizedQuorum(userView: AuthorizedView): QuorumSummary | n
  * there is one, and takes precedence over those reports.
  */
 export function summarizeQuorum(
-  facts: ReadonlyMap<NodeId, NodeFacts>,
+  facts: ReadonlyMap<NodeId, NodeInfo>,
   described: Quorum | null,
   nowMs: number,
 ): QuorumSummary | null {
@@ -93,7 +93,7 @@ export function summarizeQuorum(
  * whether or not they respond to the console.
  */
 export function collectQuorumContacts(
-  facts: readonly NodeFacts[],
+  facts: readonly NodeInfo[],
   described: Quorum | null,
   nowMs: number,
 ): ReadonlySet<NodeId> {

@@ -1,13 +1,13 @@
 /** Builds the rows of the console's node list: each node's health, replica counts and traffic. */
-import type { NodeFacts } from '@trimaran/admin/nodes'
+import type { NodeInfo } from '@trimaran/admin/nodes'
 import type { NodeId } from '@trimaran/common'
 import { isLogDirFull } from '@trimaran/diagnostics/health-snapshot'
 import type { Points } from '../time-series.ts'
 import { unknownRates, type Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
 import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
-import { sparkPointCount, sparkSpanMs } from '../topics/rows.ts'
-import type { State } from '../topics/states.ts'
+import { sparklinePointCount, sparklineSpanMs } from '../topics/rows.ts'
+import type { HealthLabel } from '../topics/states.ts'
 import { getAuthorizedQuorum, type QuorumSummary } from './quorum.ts'
 
 /**
@@ -53,7 +53,7 @@ export interface NodeRow {
   readonly isBroker: boolean
   readonly isVoter: boolean
   readonly isActiveController: boolean
-  readonly state: State & { readonly health: NodeHealth }
+  readonly state: HealthLabel & { readonly health: NodeHealth }
   readonly uptimeMs: number | null
   readonly version: string | null
   /** For an unresponsive node, its last contact with the console or the quorum leader. */
@@ -65,11 +65,11 @@ export interface NodeRow {
   /** For an unresponsive node, the last reported values. */
   readonly disk: { readonly totalBytes: number; readonly usableBytes: number } | null
   readonly connectionCount: number | null
-  readonly unreachable: NodeFacts['unreachable']
+  readonly unreachable: NodeInfo['unreachable']
   readonly warnings: readonly string[]
 }
 
-const states: Readonly<Record<NodeHealth, State>> = {
+const states: Readonly<Record<NodeHealth, HealthLabel>> = {
   up: { tone: 'good', text: 'Up' },
   starting: { tone: 'warn', text: 'Starting' },
   notReady: { tone: 'warn', text: 'Not ready' },
@@ -84,7 +84,7 @@ const states: Readonly<Record<NodeHealth, State>> = {
   down: { tone: 'bad', text: 'Down' },
 }
 
-const unreachableState: State = { tone: 'plain', text: 'Up, but unreachable from the console' }
+const unreachableState: HealthLabel = { tone: 'plain', text: 'Up, but unreachable from the console' }
 
 /** Returns all nodes by ID: brokers, voters, and nodes that appear only in replica assignments. */
 export async function nodeRows(context: RequestContext): Promise<NodeRow[]> {
@@ -114,7 +114,7 @@ function buildNodeRow(
   const node = view.node(nodeId)
   const facts = node?.isUnresponsive === false ? node.facts : null
   const isBroker = broker !== undefined || replicas !== undefined
-  const isUnresponsive = view.unresponsive.includes(nodeId)
+  const isUnresponsive = view.unresponsiveNodes.includes(nodeId)
   const waitsFor = facts?.waitsFor ?? []
   const runningHealth = waitsFor.length > 0 ? 'notReady' : 'up'
   const deriveNodeHealth = (): NodeHealth => {
@@ -122,14 +122,14 @@ function buildNodeRow(
     if (broker === undefined) return 'down'
     if (broker.isFenced && isUnresponsive) return 'down'
     if (view.downNodes.includes(nodeId)) return 'silent'
-    if (broker.isFenced && facts?.brokerState === 'RUNNING' && view.stale.includes(nodeId))
+    if (broker.isFenced && facts?.brokerState === 'RUNNING' && view.staleNodes.includes(nodeId))
       return 'cutOff'
     return (
       (facts &&
         findProblem(
           facts,
           view.brokers.filter(
-            each => each.nodeId !== nodeId && !view.unresponsive.includes(each.nodeId),
+            each => each.nodeId !== nodeId && !view.unresponsiveNodes.includes(each.nodeId),
           ),
         )) ??
       (broker.isFenced ? 'fenced' : runningHealth)
@@ -150,7 +150,7 @@ function buildNodeRow(
     lastHeardMs: health === 'down' || health === 'silent' ? (node?.timeMs ?? fetchedMs) : null,
     replicas: replicas ?? noReplicas(),
     rates: node?.isUnresponsive === false ? node.rates : unknownRates,
-    curve: view.nodeRateSeries(nodeId, sparkSpanMs, sparkPointCount).bytesIn,
+    curve: view.nodeRateSeries(nodeId, sparklineSpanMs, sparklinePointCount).bytesIn,
     disk: node?.disk
       ? { totalBytes: node.disk.totalBytes, usableBytes: node.disk.usableBytes }
       : null,
@@ -169,7 +169,7 @@ function buildNodeRow(
  * rather than isolated.
  */
 function findProblem(
-  { brokerState, disk, logDirs, unreachable }: NodeFacts,
+  { brokerState, disk, logDirs, unreachable }: NodeInfo,
   others: readonly { readonly nodeId: NodeId }[],
 ): NodeHealth | null {
   const isUnreachable = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>

@@ -3,7 +3,7 @@
  * verdict is the result of the cluster health check, and an incident is a root cause with its
  * effects.
  */
-import { NodeRound } from '@trimaran/admin/node-round'
+import { RequestRound } from '@trimaran/admin/request-round'
 import { buildIncidents } from '@trimaran/diagnostics/incidents'
 import { apis } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
@@ -79,7 +79,7 @@ export interface Name {
 }
 
 async function allNames({ client }: RequestContext): Promise<Name[]> {
-  const round = new NodeRound(client)
+  const round = new RequestRound(client)
   const { brokers, topics } = await round.metadata(null)
   const lists = await Promise.all(
     brokers.map(({ nodeId }) => round.request(nodeId, node => node.request(apis.listGroups, {}))),

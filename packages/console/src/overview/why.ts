@@ -14,10 +14,10 @@ import {
   type Incident,
   type Subject,
 } from '@trimaran/diagnostics/incidents'
-import { buildLanes } from '@trimaran/diagnostics/lanes'
+import { buildTimelineLanes } from '@trimaran/diagnostics/lanes'
 import { renderReport } from '@trimaran/diagnostics/report'
 import type { EventHistory } from '@trimaran/diagnostics/event-history'
-import { isInternal } from '@trimaran/diagnostics/words'
+import { isInternalTopic } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { seriesStepMs } from '../time-series.ts'
 import { type Input, integer, long, optional, paginate, paging, text } from '../input.ts'
@@ -44,16 +44,16 @@ const hourMs = 3_600_000
 const diagnosesInFlight = new WeakMap<ClusterClient, Promise<Diagnosis>>()
 
 function diagnoseFor(
-  { client, settings, moreEvents }: RequestContext,
+  { client, settings, extraEvents }: RequestContext,
   eventsMax?: number,
 ): Promise<Diagnosis> {
   const { nodeId: via, startedBy, bootstrapServers } = settings
   return diagnose(client, {
     via,
     startedBy,
-    clientWords: ['-b', bootstrapServers],
+    connectionArgs: ['-b', bootstrapServers],
     eventsMax,
-    moreEvents: moreEvents(),
+    extraEvents: extraEvents(),
   })
 }
 
@@ -94,7 +94,7 @@ function parseSubject({
 }
 
 /** Returns the filter options: all nodes, and the topics and groups in the most recent events. */
-function listFilterSubjects({ history, view }: Diagnosis): Subject[] {
+function listFilterSubjects({ history, snapshot }: Diagnosis): Subject[] {
   const newest = history.events.slice(-500).reverse()
   const firstDistinct = (names: readonly string[]): string[] =>
     [...new Set(names)].slice(0, subjectsMax).sort()
@@ -102,8 +102,8 @@ function listFilterSubjects({ history, view }: Diagnosis): Subject[] {
     ({ about }) => about.topics?.slice(0, subjectsMax).map(({ name }) => name) ?? [],
   )
   return [
-    ...view.nodes.map(({ id }) => ({ node: id })),
-    ...firstDistinct(topics.filter(name => !isInternal(name))).map(topic => ({ topic })),
+    ...snapshot.nodes.map(({ id }) => ({ node: id })),
+    ...firstDistinct(topics.filter(name => !isInternalTopic(name))).map(topic => ({ topic })),
     ...firstDistinct(newest.flatMap(({ about }) => about.group ?? [])).map(group => ({ group })),
   ]
 }
@@ -178,8 +178,8 @@ async function buildWhyResponse(
     diagnosisForRange(context, spanMs),
     loadAuthorizedView(context),
   ])
-  const { history, view, verdict, reportingNodes, unresponsive, isTruncated } = diagnosis
-  const toMs = view.nowMs
+  const { history, snapshot, verdict, reportingNodes, unresponsive, isTruncated } = diagnosis
+  const toMs = snapshot.nowMs
   const fromMs = computeAxisStart(history, spanMs, toMs)
   const incidents = buildIncidents(history, { about, sinceMs: fromMs })
   const wanted = history.find(event ?? null)?.id
@@ -194,7 +194,7 @@ async function buildWhyResponse(
   return {
     fromMs,
     toMs,
-    lanes: buildLanes(history, { about, sinceMs: fromMs, nodes: view.nodes.map(({ id }) => id) }),
+    lanes: buildTimelineLanes(history, { about, sinceMs: fromMs, nodes: snapshot.nodes.map(({ id }) => id) }),
     writes: await writeRateSeries(context, about, fromMs, toMs),
     incident: requestedIncident ?? defaultIncident(incidents, verdict.incidentId) ?? null,
     /** The requested event, or the event that it was merged into. */
@@ -207,10 +207,10 @@ async function buildWhyResponse(
     tellers: reportingNodes,
     silent: unresponsive,
     /** The nodes that respond, but have no event journal. */
-    unable: view.nodes
+    unable: snapshot.nodes
       .filter(
-        ({ id, answers }) =>
-          answers === true && !reportingNodes.includes(id) && !unresponsive.includes(id),
+        ({ id, isResponsive }) =>
+          isResponsive === true && !reportingNodes.includes(id) && !unresponsive.includes(id),
       )
       .map(({ id }) => id),
     /** True if the list was truncated, so older events are missing. */
@@ -226,7 +226,7 @@ export const whyRoutes = {
     input: spanFields,
     async file(context, { spanMs, ...subject }) {
       const about = parseSubject(subject)
-      const { history, view, verdict, unresponsive } = await diagnosisForRange(context, spanMs)
+      const { history, snapshot, verdict, unresponsive } = await diagnosisForRange(context, spanMs)
       const { sentence, severity, why, safe, risk, remedies, unchecked } = verdict
       const missing = [
         ...unresponsive.map(id => `The journal of node ${id} could not be read.`),
@@ -255,11 +255,11 @@ export const whyRoutes = {
               ],
         events: history,
         about,
-        nodes: view.nodes.map(({ id }) => id),
-        sinceMs: computeAxisStart(history, spanMs, view.nowMs),
-        untilMs: view.nowMs,
+        nodes: snapshot.nodes.map(({ id }) => id),
+        sinceMs: computeAxisStart(history, spanMs, snapshot.nowMs),
+        untilMs: snapshot.nowMs,
       })
-      const name = `trimaran-${new Date(view.nowMs).toISOString().slice(0, 19).replaceAll(':', '')}.html`
+      const name = `trimaran-${new Date(snapshot.nowMs).toISOString().slice(0, 19).replaceAll(':', '')}.html`
       return { name, type: 'text/html; charset=utf-8', chunks: [html] }
     },
   }),
@@ -281,7 +281,7 @@ export const whyRoutes = {
         unresponsive,
         isTruncated,
       } = await describeEvents(context.client, { sinceMs, untilMs })
-      const more = context.moreEvents().filter(({ time }) => time >= sinceMs && time <= untilMs)
+      const more = context.extraEvents().filter(({ time }) => time >= sinceMs && time <= untilMs)
       const wanted = [...journalEvents, ...more]
         .filter(each => about === undefined || isAbout(each, about))
         .filter(each => kind === undefined || `${each.kind}.`.startsWith(`${kind}.`))

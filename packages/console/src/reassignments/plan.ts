@@ -1,15 +1,15 @@
 /** Previews and starts a partition reassignment, whether generated or manual. */
 import { requireSuccess } from '@trimaran/admin/client'
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
-import { NodeRound } from '@trimaran/admin/node-round'
-import type { Move } from '@trimaran/admin/reassign-plan'
+import { RequestRound } from '@trimaran/admin/request-round'
+import type { PartitionAssignment } from '@trimaran/admin/reassign-plan'
 import { startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
 import { releaseThrottle, distinctTopics } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { counted, nodes as nodesText, sizeText, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { rowsMax } from '../input.ts'
 import { HttpError } from '../http-error.ts'
@@ -44,7 +44,7 @@ export async function requireTopics(client: ClusterClient, names: readonly strin
   }
 }
 
-function toReplicaChanges(moves: readonly Move[], metadata: Metadata): Omit<Change, 'bytes'>[] {
+function toReplicaChanges(moves: readonly PartitionAssignment[], metadata: Metadata): Omit<Change, 'bytes'>[] {
   const known = new Map(
     listPartitionPlacements(metadata.topics).map(each => [toPartitionName(each), each]),
   )
@@ -84,7 +84,7 @@ function freeSpaceWarnings(changes: readonly Change[], sizes: Sizes): string[] {
   return [...incomingBytesByNode(changes)].flatMap(([id, bytes]) => {
     const free = sizes.get(id)?.freeBytes ?? Infinity
     return bytes > free
-      ? `Node ${id} would receive ${sizeText(bytes)}, but has only ${sizeText(free)} free.`
+      ? `Node ${id} would receive ${formatSize(bytes)}, but has only ${formatSize(free)} free.`
       : []
   })
 }
@@ -113,7 +113,7 @@ async function replicationFactorWarnings(
 
 export async function previewReassignment(
   client: ClusterClient,
-  moves: readonly Move[],
+  moves: readonly PartitionAssignment[],
   metadata: Metadata,
   throttle: number | undefined,
 ) {
@@ -122,7 +122,7 @@ export async function previewReassignment(
   const replaced = moves.map(toPartitionName).filter(name => inProgress.has(name))
   if (planned.length === 0 && replaced.length === 0)
     throw new HttpError(409, 'All partitions already have this assignment.')
-  const sizes = await fetchReplicaSizes(new NodeRound(client), nodeIdsOf(metadata), planned)
+  const sizes = await fetchReplicaSizes(new RequestRound(client), nodeIdsOf(metadata), planned)
   const changes = planned.map(each => ({
     ...each,
     bytes: largestReplicaBytes(sizes, each, each.from),
@@ -137,12 +137,12 @@ export async function previewReassignment(
   const minutes = Math.ceil(Math.max(0, ...incoming) / (throttle ?? Infinity) / 60)
   return {
     sentences: [
-      `Reassigns ${counted(changes.length, 'partition')} of ${abbreviatedList(distinctTopics(moves))}.`,
+      `Reassigns ${pluralize(changes.length, 'partition')} of ${abbreviatedList(distinctTopics(moves))}.`,
       newReplicaCount === 0
         ? 'No data has to be copied.'
-        : `${counted(newReplicaCount, 'new replica')}: ${isExact ? '' : 'at least '}${sizeText(bytes)} to copy.`,
+        : `${pluralize(newReplicaCount, 'new replica')}: ${isExact ? '' : 'at least '}${formatSize(bytes)} to copy.`,
       ...(minutes > 1
-        ? [`With this throttle, it will take at least ${counted(minutes, 'minute')}.`]
+        ? [`With this throttle, it will take at least ${pluralize(minutes, 'minute')}.`]
         : []),
     ],
     warnings: [
@@ -169,7 +169,7 @@ export async function previewReassignment(
 /** The equivalent of `trimaran reassign --no-wait`. */
 export async function startReassignment(
   client: ClusterClient,
-  moves: readonly Move[],
+  moves: readonly PartitionAssignment[],
   throttle: number | undefined,
 ): Promise<void> {
   const rejected = await startReassignments(client, moves, { throttle })

@@ -5,7 +5,7 @@ import {
   currentAssignments,
   planJson,
   proposeAssignments,
-  type Move,
+  type PartitionAssignment,
 } from '@trimaran/admin/reassign-plan'
 import { cancelReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments } from '@trimaran/admin/reassignments'
@@ -17,8 +17,8 @@ import {
 } from '@trimaran/admin/replication-throttles'
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { shellWord } from '@trimaran/common'
-import { counted, nodes as nodesText, sizeText, abbreviatedList } from '@trimaran/diagnostics/words'
+import { shellQuote } from '@trimaran/common'
+import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {
@@ -65,7 +65,7 @@ const reassignFromStdinCommand = (context: RequestContext, throttle: number | un
   equivalentCommand(context, 'reassign', [], { file: '/dev/stdin', throttle, 'no-wait': true })
 
 const startedResult = (count: number) => ({
-  sentence: `Started reassigning ${counted(count, 'partition')}.`,
+  sentence: `Started reassigning ${pluralize(count, 'partition')}.`,
 })
 
 const generatedPlanFields = {
@@ -119,12 +119,12 @@ const reassignTopics = action({
 
 function reassignCommand(
   context: RequestContext,
-  moves: readonly Move[],
+  moves: readonly PartitionAssignment[],
   throttle: number | undefined,
 ): string {
   const [only] = moves
   if (only === undefined || moves.length > 1)
-    return `echo ${shellWord(planJson(moves))} | ${reassignFromStdinCommand(context, throttle)}`
+    return `echo ${shellQuote(planJson(moves))} | ${reassignFromStdinCommand(context, throttle)}`
   const { topic, partition, replicas } = only
   const options = { partition, replicas: replicas.join(), throttle, 'no-wait': true }
   return equivalentCommand(context, 'reassign', [topic], options)
@@ -185,7 +185,7 @@ const cancelAction = action({
     const cancelled = await cancelReassignments(client, reassignments)
     for (const each of cancelled) requireSuccess(each)
     await releaseThrottle(client, distinctTopics(reassignments))
-    return { sentence: `Cancelled the reassignment of ${counted(cancelled.length, 'partition')}.` }
+    return { sentence: `Cancelled the reassignment of ${pluralize(cancelled.length, 'partition')}.` }
   },
 })
 
@@ -200,7 +200,7 @@ const throttleAction = action({
         sentences: [
           'Removes the throttle rates of all running nodes and the throttled replica lists.',
         ],
-        warnings: size === 0 ? [] : [`${counted(size, 'reassignment')} will continue unthrottled.`],
+        warnings: size === 0 ? [] : [`${pluralize(size, 'reassignment')} will continue unthrottled.`],
         command: equivalentCommand(context, 'reassign', [], { unthrottle: true }),
       }
     }
@@ -208,7 +208,7 @@ const throttleAction = action({
       throw new HttpError(409, 'No reassignment is in progress, so there is nothing to throttle.')
     return {
       sentences: [
-        `Limits each node to sending and fetching ${sizeText(throttle)}/s for ${counted(size, 'reassignment')}.`,
+        `Limits each node to sending and fetching ${formatSize(throttle)}/s for ${pluralize(size, 'reassignment')}.`,
       ],
       warnings: ['A reassignment never completes if producers write faster than the throttle.'],
       command: equivalentCommand(context, 'reassign', [], { throttle }),
@@ -216,7 +216,7 @@ const throttleAction = action({
   },
   async run({ client }, { throttle }) {
     await (throttle === null ? removeThrottle(client) : setThrottles(client, [], throttle))
-    const now = throttle === null ? 'removed' : `${sizeText(throttle)}/s`
+    const now = throttle === null ? 'removed' : `${formatSize(throttle)}/s`
     return { sentence: `The throttle is ${now}.` }
   },
 })
@@ -270,7 +270,7 @@ const electPreferred = action({
       failed.length === 0
         ? ''
         : ` The preferred leader of ${abbreviatedList(failed.map(toPartitionName))} is not available yet.`
-    return { sentence: `Elected ${counted(needed.length - failed.length, 'leader')}.${rest}` }
+    return { sentence: `Elected ${pluralize(needed.length - failed.length, 'leader')}.${rest}` }
   },
 })
 

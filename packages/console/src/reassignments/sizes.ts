@@ -1,6 +1,6 @@
 /** Fetches replica sizes and free disk space, to estimate how much a reassignment has to copy. */
 import { describeLogDirs } from '@trimaran/admin/log-dirs'
-import type { NodeRound } from '@trimaran/admin/node-round'
+import type { RequestRound } from '@trimaran/admin/request-round'
 import { toPartitionName, type AssignedPartition } from '@trimaran/client/partition-name'
 import { ResponseError } from '@trimaran/admin/client'
 import { currentReplicas } from '../node-sample.ts'
@@ -14,7 +14,7 @@ export interface NodeSizes {
 export type Sizes = ReadonlyMap<number, NodeSizes>
 
 export async function fetchReplicaSizes(
-  round: NodeRound,
+  round: RequestRound,
   nodeIds: readonly number[],
   partitions: readonly AssignedPartition[],
 ): Promise<Sizes> {

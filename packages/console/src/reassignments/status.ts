@@ -1,7 +1,7 @@
 /** Builds the response for the Reassignments screen: progress, throttles and leader balance. */
 import { brokerResource, describeConfigs } from '@trimaran/admin/configs'
-import { NodeRound } from '@trimaran/admin/node-round'
-import { byPartition } from '@trimaran/admin/partitions'
+import { RequestRound } from '@trimaran/admin/request-round'
+import { comparePartitions } from '@trimaran/admin/partitions'
 import { copyProgress } from '@trimaran/admin/reassignment-control'
 import {
   listReassignments,
@@ -9,7 +9,7 @@ import {
   targetReplicas,
   type ActiveReassignment,
 } from '@trimaran/admin/reassignments'
-import { rateKeys } from '@trimaran/admin/replication-throttles'
+import { throttleRateKeys } from '@trimaran/admin/replication-throttles'
 import type { Metadata } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { paginate, type Input, type paging } from '../input.ts'
@@ -31,15 +31,15 @@ export const listPartitionPlacements = (topics: Metadata['topics']) =>
         isr: each.isrNodes,
       })),
     )
-    .toSorted(byPartition)
+    .toSorted(comparePartitions)
 
-export type PlacedPartition = ReturnType<typeof listPartitionPlacements>[number]
+export type PartitionPlacement = ReturnType<typeof listPartitionPlacements>[number]
 
 /**
  * Returns the partitions that are not led by their preferred leader. `isElectable` is true if the
  * preferred leader is in the ISR, which an election requires.
  */
-export const withNonPreferredLeader = (partitions: readonly PlacedPartition[]) =>
+export const withNonPreferredLeader = (partitions: readonly PartitionPlacement[]) =>
   partitions
     .filter(({ leader, replicas }) => leader !== replicas[0])
     .map(each => ({ ...each, isElectable: each.isr.includes(each.replicas[0] ?? -1) }))
@@ -48,8 +48,8 @@ export const nodeIdsOf = ({ brokers }: Metadata): number[] =>
   brokers.map(({ nodeId }) => nodeId).toSorted((a, b) => a - b)
 
 /** Returns an empty map if the node is unresponsive or denies the user DescribeConfigs. */
-async function fetchBrokerConfigs(round: NodeRound, nodeId: number) {
-  const keys = [...rateKeys, autoRebalanceKey, intervalKey]
+async function fetchBrokerConfigs(round: RequestRound, nodeId: number) {
+  const keys = [...throttleRateKeys, autoRebalanceKey, intervalKey]
   const results = await round.request(nodeId, node =>
     describeConfigs(node, [brokerResource(String(nodeId))], { keys }),
   )
@@ -61,7 +61,7 @@ async function fetchBrokerConfigs(round: NodeRound, nodeId: number) {
  * throttle. Kafka represents no throttle as the largest 64-bit integer.
  */
 function readThrottleRate(settings: ReadonlyMap<string, string | null>): number | null {
-  const lowest = Math.min(...rateKeys.map(key => Number(settings.get(key) ?? Infinity)))
+  const lowest = Math.min(...throttleRateKeys.map(key => Number(settings.get(key) ?? Infinity)))
   return lowest <= Number.MAX_SAFE_INTEGER ? lowest : null
 }
 
@@ -97,10 +97,10 @@ function reassignmentProgress(
 
 export async function reassignmentStatus(context: RequestContext, page: Input<typeof paging>) {
   const { client } = context
-  const round = new NodeRound(client)
+  const round = new RequestRound(client)
   const metadata = await round.metadata(null)
   const live = nodeIdsOf(metadata)
-  const reassignments = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
+  const reassignments = [...(await listReassignments(client, null)).values()].toSorted(comparePartitions)
   const [sizes, settings] = await Promise.all([
     fetchReplicaSizes(round, reassignments.length === 0 ? [] : live, reassignments),
     Promise.all(live.map(nodeId => fetchBrokerConfigs(round, nodeId))),
@@ -119,7 +119,7 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
   const schedule = [settings[live.indexOf(metadata.controllerId)], ...settings].find(each =>
     each?.has(intervalKey),
   )
-  const countPartitions = (predicate: (partition: PlacedPartition) => boolean): number =>
+  const countPartitions = (predicate: (partition: PartitionPlacement) => boolean): number =>
     partitions.reduce((sum, each) => sum + Number(predicate(each)), 0)
   const ids = [...new Set([...live, ...partitions.flatMap(each => each.replicas)])]
   return {

@@ -3,8 +3,8 @@
  * when needed.
  */
 import { toBuffer } from '@trimaran/client/encodings'
-import { AbortedProducers, type AbortedTransaction } from '@trimaran/client/fetched-records'
-import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
+import { AbortedBatchFilter, type AbortedTransaction } from '@trimaran/client/fetched-records'
+import { formatNumber, formatSize } from '@trimaran/diagnostics/words'
 import {
   BATCH_OVERHEAD,
   forEachBatch,
@@ -20,12 +20,12 @@ import {
  * The outcome of a batch's transaction. `open` applies to every transactional batch at or after the
  * last stable offset, even a completed one, since brokers report no outcomes beyond that offset.
  */
-export type Transaction = 'committed' | 'aborted' | 'open'
+export type TransactionOutcome = 'committed' | 'aborted' | 'open'
 
 export interface Batch {
   readonly header: BatchHeader
   readonly bytes: Uint8Array
-  readonly transaction: Transaction | null
+  readonly transaction: TransactionOutcome | null
 }
 
 export interface StoredRecord {
@@ -55,7 +55,7 @@ export function splitIntoBatches(
   aborted: readonly AbortedTransaction[] | null,
 ): Batch[] | string {
   const batches: Batch[] = []
-  const producers = new AbortedProducers(aborted ?? [])
+  const producers = new AbortedBatchFilter(aborted ?? [])
   try {
     forEachBatch(records, (header, at) => {
       const isAborted = producers.isAborted(header, records, at)
@@ -81,7 +81,7 @@ export class DecompressedBatch {
   readonly #starts: Uint32Array
 
   /** Returns an error message if the batch cannot be read. */
-  static of({ header, bytes }: Batch, partition: number): DecompressedBatch | string {
+  static decompress({ header, bytes }: Batch, partition: number): DecompressedBatch | string {
     try {
       if (!verifyBatchCrc(bytes, 0, bytes.length)) throw new ProtocolError('checksum mismatch')
       return new DecompressedBatch(header, recordCursor(bytes, 0, header, decompressedBytesMax))
@@ -91,7 +91,7 @@ export class DecompressedBatch {
       const offsets = first === last ? `offset ${first}` : `offsets ${first} to ${last}`
       const reason =
         error instanceof OutputTooLargeError
-          ? `its ${sizeText(bytes.length - BATCH_OVERHEAD)} of ${header.compression} data decompress to more than ${sizeText(decompressedBytesMax)}`
+          ? `its ${formatSize(bytes.length - BATCH_OVERHEAD)} of ${header.compression} data decompress to more than ${formatSize(decompressedBytesMax)}`
           : error.message
       return `Skipped the batch at ${offsets} of partition ${partition}: ${reason}.`
     }
@@ -136,7 +136,7 @@ export class DecompressedBatch {
     return low
   }
 
-  at(index: number): StoredRecord {
+  recordAt(index: number): StoredRecord {
     const cursor = this.#cursorAt(index)
     const { baseOffset, baseTimestampMs, maxTimestampMs, timestampType } = this.#header
     const headers: StoredRecord['headers'][number][] = []
@@ -151,8 +151,8 @@ export class DecompressedBatch {
         timestampType === 'logAppendTime'
           ? maxTimestampMs
           : baseTimestampMs + cursor.timestampDelta,
-      key: this.#sliceOrNull(cursor.keyAt, cursor.keyLength),
-      value: this.#sliceOrNull(cursor.valueAt, cursor.valueLength),
+      key: this.#sliceOrNull(cursor.keyPosition, cursor.keyLength),
+      value: this.#sliceOrNull(cursor.valuePosition, cursor.valueLength),
       headers,
     }
   }

@@ -1,5 +1,5 @@
 import { describeConfigs, topicResource } from '@trimaran/admin/configs'
-import { isBelowCeiling } from '../permissions.ts'
+import { isWithinPermissionLimit } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 
 /**
@@ -7,10 +7,10 @@ import type { RequestContext } from '../route.ts'
  * skip their own checks of the policy, and leave them to the broker.
  */
 export async function fetchCleanupPolicy(
-  { client, ceiling }: RequestContext,
+  { client, permissionLimit }: RequestContext,
   topic: string,
 ): Promise<string | null> {
-  if (!isBelowCeiling(ceiling, ['describeConfigs', 'topic', topic])) return null
+  if (!isWithinPermissionLimit(permissionLimit, ['describeConfigs', 'topic', topic])) return null
   const [result] = await describeConfigs(client, [topicResource(topic)], {
     keys: ['cleanup.policy'],
   })

@@ -1,7 +1,7 @@
 /** The bytes of a key, value or header, with lazy decoding. */
 import { isUtf8 } from 'node:buffer'
-import { sizeText } from '@trimaran/diagnostics/words'
-import { parseWithDigits } from './digits.ts'
+import { formatSize } from '@trimaran/diagnostics/words'
+import { parseWithRawNumbers } from './digits.ts'
 
 export type Format = 'json' | 'text' | 'binary' | 'avro' | 'protobuf' | 'kafka'
 
@@ -37,7 +37,7 @@ export class Content {
   #text: string | undefined
   #unescaped: string | undefined
   #tree: { readonly value: unknown } | undefined
-  #treeWithDigits: { readonly value: unknown } | undefined
+  #treeWithRawNumbers: { readonly value: unknown } | undefined
   /**
    * The reason why a filter could not search the fields. Null if it could, or if no filter tried.
    */
@@ -96,16 +96,16 @@ export class Content {
    * Returns the parsed JSON, or undefined if the content has no fields. With `exactNumbers`,
    * numbers keep their original digits, which is slower (see raw-numbers.ts).
    */
-  tree(withDigits: boolean): unknown {
+  tree(exactNumbers: boolean): unknown {
     const tree = this.#parseTree()
     if (tree === undefined) this.searchError = this.decoded?.problem ?? this.#sizeError
-    if (tree === undefined || !withDigits) return tree
-    return (this.#treeWithDigits ??= { value: parseWithDigits(this.text) }).value
+    if (tree === undefined || !exactNumbers) return tree
+    return (this.#treeWithRawNumbers ??= { value: parseWithRawNumbers(this.text) }).value
   }
 
   get #sizeError(): string | null {
     return this.bytes.length > parsedBytesMax
-      ? `Fields are parsed only in values of up to ${sizeText(parsedBytesMax)}.`
+      ? `Fields are parsed only in values of up to ${formatSize(parsedBytesMax)}.`
       : null
   }
 

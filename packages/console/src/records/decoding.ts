@@ -2,7 +2,7 @@
  * Finds the schema of each key and value: from a header, from the schema registry's five-byte
  * prefix, or by topic name.
  */
-import { sizeText } from '@trimaran/diagnostics/words'
+import { formatSize } from '@trimaran/diagnostics/words'
 import {
   decodeConsumerOffsetsKey,
   decodeGroupMetadataValue,
@@ -166,7 +166,7 @@ function decode(schema: Schema, frame: Frame | Unframed): Decoded {
     problem,
   })
   if (payload.length > parsedBytesMax)
-    return failure(`Schemas are applied only to values of up to ${sizeText(parsedBytesMax)}.`)
+    return failure(`Schemas are applied only to values of up to ${formatSize(parsedBytesMax)}.`)
   if (schema.format === 'none') return { ...failure(schema.problem), ...decodeWithoutSchema(frame) }
   const success = { format: schema.format, schema: label, problem: null }
   try {

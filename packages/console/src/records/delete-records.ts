@@ -1,9 +1,9 @@
 /** Deletes the oldest records of a topic: all, those before a time, or those before an offset. */
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 import { ClientError, outcomeText } from '@trimaran/client'
-import { withDetails } from '@trimaran/client/error-details'
-import { shellWord } from '@trimaran/common'
-import { counted, formatNumber, abbreviatedList } from '@trimaran/diagnostics/words'
+import { withErrorDetails } from '@trimaran/client/error-details'
+import { shellQuote } from '@trimaran/common'
+import { pluralize, formatNumber, abbreviatedList } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, long, optional, text, type Input } from '../input.ts'
@@ -11,7 +11,7 @@ import { HttpError } from '../http-error.ts'
 import { action, type RequestContext } from '../route.ts'
 import { fetchCleanupPolicy } from './cleanup-policy.ts'
 import { unreadableMessages } from './range.ts'
-import { TopicLog } from './topic-log.ts'
+import { TopicReader } from './topic-log.ts'
 
 const fields = {
   topic: text(),
@@ -32,7 +32,7 @@ export interface DeletedRange {
  * records.
  */
 const recordCountText = (ranges: readonly DeletedRange[]): string =>
-  `up to ${counted(
+  `up to ${pluralize(
     ranges.reduce((sum, { from, to }) => sum + to - from, 0),
     'record',
   )}`
@@ -42,7 +42,7 @@ async function fetchDeletedRanges(
   input: Input<typeof fields>,
 ): Promise<DeletedRange[]> {
   const { topic, beforeOffset, beforeMs } = input
-  const log = await TopicLog.open(context.client, topic)
+  const log = await TopicReader.open(context.client, topic)
   const partitions = log.partitions(input.partitions)
   if (beforeOffset !== undefined && beforeMs !== undefined)
     throw new HttpError(400, 'Specify an offset or a time, but not both.')
@@ -55,7 +55,7 @@ async function fetchDeletedRanges(
         503,
         `${unreadableMessages([[partition, bounds]]).join()} No records were deleted.`,
       )
-    const to = beforeOffset ?? bounds.atTimes[0] ?? bounds.end
+    const to = beforeOffset ?? bounds.offsetsForTimes[0] ?? bounds.end
     if (to > bounds.end)
       throw new HttpError(
         400,
@@ -80,8 +80,8 @@ function commandFor(
     version: 1,
     partitions: ranges.map(({ partition, to }) => ({ topic, partition, offset: to })),
   })
-  const address = shellWord(context.settings.bootstrapServers)
-  return `echo ${shellWord(json)} | trimaran script kafka-delete-records.sh --offset-json-file /dev/stdin --bootstrap-server ${address}`
+  const address = shellQuote(context.settings.bootstrapServers)
+  return `echo ${shellQuote(json)} | trimaran script kafka-delete-records.sh --offset-json-file /dev/stdin --bootstrap-server ${address}`
 }
 
 export const deleteRecords = action({
@@ -130,7 +130,7 @@ export const deleteRecords = action({
     const [first] = failed
     if (first === undefined) return { sentence }
     const partitionsText = `${failed.length === 1 ? 'partition' : 'partitions'} ${abbreviatedList(failed.map(([partition]) => String(partition)))}`
-    throw withDetails(
+    throw withErrorDetails(
       new ClientError(
         `${done.length === 0 ? '' : `${sentence} `}Deletion failed in ${partitionsText}: ${outcomeText(first[1].errorCode, null, { topic })}`,
       ),

@@ -7,24 +7,24 @@
  * A number with its original digits: the result of `JSON.rawJSON`, which `JSON.stringify` writes
  * back unchanged.
  */
-export interface Digits {
+export interface RawNumber {
   readonly rawJSON: string
 }
 
 /** Available since Node 21, but missing from TypeScript's library types. */
 const sourceJson = JSON as unknown as {
-  rawJSON(text: string): Digits
-  isRawJSON(value: unknown): value is Digits
+  rawJSON(text: string): RawNumber
+  isRawJSON(value: unknown): value is RawNumber
   parse(
     text: string,
     revive: (key: string, value: unknown, at: { source: string }) => unknown,
   ): unknown
 }
 
-export const isDigits = (value: unknown): value is Digits => sourceJson.isRawJSON(value)
+export const isRawNumber = (value: unknown): value is RawNumber => sourceJson.isRawJSON(value)
 
 /** Parses JSON with each number as `RawNumber`. This is several times slower than `JSON.parse`. */
-export const parseWithDigits = (text: string): unknown =>
+export const parseWithRawNumbers = (text: string): unknown =>
   sourceJson.parse(text, (_key, value, at) =>
     typeof value === 'number' ? sourceJson.rawJSON(at.source) : value,
   )

@@ -4,7 +4,7 @@
  */
 import { formatJsonLine } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
-import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
+import { formatNumber, formatSize } from '@trimaran/diagnostics/words'
 import { integer, oneOf, optional, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
@@ -13,7 +13,7 @@ import { formatCell, type FilterRecord } from './filter.ts'
 import type { ScannedRecord } from './lane.ts'
 import {
   cursorField,
-  cursorText,
+  encodeCursor,
   filterField,
   resolveRange,
   parseCursor,
@@ -69,7 +69,7 @@ export async function* exportRecords(
         ? formatCsvLine(scanned, filterRecord, matcher.columns)
         : formatJsonLine({ ...record, topic, partition }, asText)
     scan.notice(
-      `Skipped offset ${formatNumber(record.offset)} of partition ${partition}: its size of ${sizeText(size)} exceeds the export limit of ${sizeText(parsedBytesMax)} per record. Download it individually.`,
+      `Skipped offset ${formatNumber(record.offset)} of partition ${partition}: its size of ${formatSize(size)} exceeds the export limit of ${formatSize(parsedBytesMax)} per record. Download it individually.`,
     )
     return null
   }
@@ -110,7 +110,7 @@ function remainingRange(input: Input<typeof exportFields>): Input<typeof rangeFi
   )
   if (spans.length === 0)
     throw new HttpError(400, 'There is nothing to export: the search has not read any partition.')
-  const cursor = input.cursor ?? cursorText({ ...found, isBackward: false, spans })
+  const cursor = input.cursor ?? encodeCursor({ ...found, isBackward: false, spans })
   return { ...input, partitions: spans.map(span => span.partition), cursor }
 }
 

@@ -1,6 +1,6 @@
 /** Evaluates filters against records, decoding only as much of each record as necessary. */
 import type { Content } from './content.ts'
-import { compare, compareNumerals, isDigits, isNumeral } from './digits.ts'
+import { compare, compareNumerals, isRawNumber, isNumeral } from './digits.ts'
 import { pathText, type Comparison, type Condition, type Path, type Step } from './filter-parser.ts'
 
 /** A record in the form that filters evaluate. */
@@ -101,7 +101,7 @@ function compareWithLiteral(
   if (typeof value === 'number') {
     return Number.isNaN(rounded) ? NaN : compare(value, rounded)
   }
-  if (isDigits(value)) return isNumeral(text) ? compareNumerals(value.rawJSON, text) : NaN
+  if (isRawNumber(value)) return isNumeral(text) ? compareNumerals(value.rawJSON, text) : NaN
   if (typeof value === 'boolean' || value === null)
     return type === 'constant' && text === String(value) ? 0 : NaN
   if (typeof value !== 'string') return NaN
@@ -114,7 +114,7 @@ function compareWithLiteral(
 const stringifyValue = (value: unknown): string =>
   typeof value === 'string' ? value : JSON.stringify(value)
 
-function valuesAt(record: FilterRecord, { root, steps }: Path, withDigits: boolean): unknown[] {
+function valuesAt(record: FilterRecord, { root, steps }: Path, exactNumbers: boolean): unknown[] {
   switch (root) {
     case 'partition':
     case 'offset':
@@ -128,7 +128,7 @@ function valuesAt(record: FilterRecord, { root, steps }: Path, withDigits: boole
     case 'value': {
       const content = record[root]
       if (steps.length === 0) return [content?.comparisonText ?? null]
-      const tree = content?.tree(withDigits)
+      const tree = content?.tree(exactNumbers)
       return tree === undefined ? [] : steps.reduce<unknown[]>(stepInto, [tree])
     }
   }
@@ -137,7 +137,7 @@ function valuesAt(record: FilterRecord, { root, steps }: Path, withDigits: boole
 function stepInto(values: readonly unknown[], step: Step): unknown[] {
   const found: unknown[] = []
   for (const value of values) {
-    if (typeof value !== 'object' || value === null || isDigits(value)) continue
+    if (typeof value !== 'object' || value === null || isRawNumber(value)) continue
     if (step === null) for (const each of Object.values(value)) found.push(each)
     else if (Object.hasOwn(value, step) && !(step === 'length' && Array.isArray(value)))
       found.push((value as Record<string, unknown>)[step])

@@ -5,12 +5,12 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
 import type { Input } from '../input.ts'
 import type { RequestContext } from '../route.ts'
-import type { Span } from './lane.ts'
+import type { ScanRange } from './lane.ts'
 import { selectionFields, filterField, unreadableMessages } from './range.ts'
 import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
 import { Scan } from './scan.ts'
 import { searchBudget } from './search.ts'
-import { openForReading, type Bounds, type TopicLog, type ReadError } from './topic-log.ts'
+import { openForReading, type PartitionOffsets, type TopicReader, type ReadError } from './topic-log.ts'
 
 export const followFields = { ...selectionFields, filter: filterField }
 
@@ -68,7 +68,7 @@ export async function* follow(
 class Tail {
   readonly #context: RequestContext
   readonly #input: Input<typeof followFields>
-  readonly #log: TopicLog
+  readonly #log: TopicReader
   readonly #matcher: Matcher
   /**
    * The initial partitions, which are tailed from their end. Partitions added later are read from
@@ -82,7 +82,7 @@ class Tail {
   constructor(
     context: RequestContext,
     input: Input<typeof followFields>,
-    log: TopicLog,
+    log: TopicReader,
     matcher: Matcher,
   ) {
     this.#context = context
@@ -94,7 +94,7 @@ class Tail {
 
   async poll(): Promise<Extract<FollowLine, { kind: 'rows' }>> {
     const { partitions, committed, topic } = this.#input
-    const spans: [Span, Bounds][] = []
+    const spans: [ScanRange, PartitionOffsets][] = []
     const unread: [number, ReadError][] = []
     for (const [partition, bounds] of await this.#log.bounds(this.#log.partitions(partitions))) {
       if ('why' in bounds) {

@@ -9,13 +9,13 @@ import {
   type Batch,
   type StoredRecord,
 } from './batches.ts'
-import type { Bounds, TopicLog, ReadError } from './topic-log.ts'
+import type { PartitionOffsets, TopicReader, ReadError } from './topic-log.ts'
 
 /**
  * The offsets from `from` (inclusive) to `to` (exclusive). `position` is the read position, in
  * either direction.
  */
-export interface Span {
+export interface ScanRange {
   readonly partition: number
   readonly from: number
   readonly position: number
@@ -35,7 +35,7 @@ export interface ScannedRecord {
 /** The options and budget shared by all readers of a scan. */
 export interface ScanContext<Row> {
   /** The topic being read. */
-  readonly log: TopicLog
+  readonly log: TopicReader
   readonly isBackward: boolean
   readonly hidesAborted: boolean
   readonly fetchBytes: number
@@ -82,10 +82,10 @@ const firstWindowOffsets = 64
  */
 const windowFraction = 0.85
 
-export class Lane<Row> {
+export class PartitionReader<Row> {
   readonly partition: number
   readonly #scan: ScanContext<Row>
-  readonly #span: Span
+  readonly #span: ScanRange
   #lastStableOffset: number
   /** `#low` (inclusive) to `#high` (exclusive) is the part of the span that is still in the log. */
   #low: number
@@ -109,7 +109,7 @@ export class Lane<Row> {
   #reachedMs: number | null = null
   readError: ReadError | null = null
 
-  constructor(context: ScanContext<Row>, span: Span, bounds: Bounds) {
+  constructor(context: ScanContext<Row>, span: ScanRange, bounds: PartitionOffsets) {
     this.partition = span.partition
     this.#scan = context
     this.#span = span
@@ -120,7 +120,7 @@ export class Lane<Row> {
     this.#narrowTo(bounds)
   }
 
-  #narrowTo({ start, stable, end }: Bounds): void {
+  #narrowTo({ start, stable, end }: PartitionOffsets): void {
     this.#lastStableOffset = stable
     this.#high = Math.max(this.#span.from, Math.min(this.#high, end))
     this.#low = Math.min(Math.max(this.#low, start), this.#high)
@@ -146,7 +146,7 @@ export class Lane<Row> {
   }
 
   /** The span, with `position` advanced only past the rows that were consumed. */
-  get span(): Span {
+  get span(): ScanRange {
     const end = this.#scan.isBackward ? this.#span.from : this.#span.to
     return {
       ...this.#span,
@@ -243,7 +243,7 @@ export class Lane<Row> {
       for (let done = 0; done < count; done++) {
         if (this.#weight >= this.#scan.capacity) return false
         const pending = this.#scanRecord(
-          records.at(first + (isBackward ? count - 1 - done : done)),
+          records.recordAt(first + (isBackward ? count - 1 - done : done)),
           batch,
         )
         if (pending !== undefined) await pending
@@ -257,7 +257,7 @@ export class Lane<Row> {
   }
 
   #decompress(batch: Batch): DecompressedBatch | null {
-    const records = DecompressedBatch.of(batch, this.partition)
+    const records = DecompressedBatch.decompress(batch, this.partition)
     const compressed = batch.bytes.length
     const isFailed = typeof records === 'string'
     const failedBytes = batch.header.compression === 'none' ? compressed : decompressedBytesMax

@@ -1,17 +1,17 @@
 /** Reads a single record, for the detail pane and for downloads. */
-import { Slots } from '@trimaran/common'
+import { Semaphore } from '@trimaran/common'
 import { formatNumber } from '@trimaran/diagnostics/words'
 import type { BatchHeader } from '@trimaran/protocol'
 import { rawFields } from '@trimaran/schema/protobuf-decoder'
 import { integer, long, oneOf, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
-import { DecompressedBatch, type Transaction } from './batches.ts'
+import { DecompressedBatch, type TransactionOutcome } from './batches.ts'
 import type { Content } from './content.ts'
 import type { ScannedRecord } from './lane.ts'
 import { unreadableMessages } from './range.ts'
 import { truncateUtf8, buildExcerpt, openDecoder, type Excerpt } from './rows.ts'
-import { openForReading, type Bounds, type ReadError } from './topic-log.ts'
+import { openForReading, type PartitionOffsets, type ReadError } from './topic-log.ts'
 
 export const locationFields = { topic: text(), partition: integer(), offset: long() }
 export const partFields = { ...locationFields, part: oneOf('key', 'value') }
@@ -44,7 +44,7 @@ export interface RecordDetail extends Pick<BatchHeader, 'timestampType' | 'compr
   readonly headerCount: number
   readonly producerId: number | null
   readonly leaderEpoch: number
-  readonly transaction: Transaction | null
+  readonly transaction: TransactionOutcome | null
 }
 
 /** The amounts of text and hex that the page can render without freezing. */
@@ -56,7 +56,7 @@ const nameBytesMax = 256
 const chunkBytes = 192 * 1024
 
 /** Fetching a record fetches its entire batch, which may be huge, so concurrency is limited. */
-const createReadSlots = (): Slots => new Slots(2)
+const createReadSlots = (): Semaphore => new Semaphore(2)
 
 export function readRecord(
   context: RequestContext,
@@ -74,7 +74,7 @@ export function readRecord(
         `Partition ${partition} of ${topic} has no record at offset ${formatNumber(offset)}: ${reason}.`,
       )
     const bounds = (await log.bounds(log.partitions([partition]))).get(partition) as
-      | Bounds
+      | PartitionOffsets
       | ReadError
     if ('why' in bounds) throw unreadableError(bounds)
     if (offset < bounds.start)
@@ -93,10 +93,10 @@ export function readRecord(
     )
     if (batch === undefined) throw notFoundError('compaction has removed it')
     if (batch.header.isControl) throw notFoundError('that offset is a transaction marker')
-    const records = DecompressedBatch.of(batch, partition)
+    const records = DecompressedBatch.decompress(batch, partition)
     if (typeof records === 'string') throw new HttpError(422, records)
     const index = records.indexOf(offset)
-    const record = index < records.count ? records.at(index) : null
+    const record = index < records.count ? records.recordAt(index) : null
     if (record?.offset !== offset) throw notFoundError('compaction has removed it')
     return { partition, record, batch, gap: 0 }
   })
@@ -143,7 +143,7 @@ function buildRecordPart(content: Content): RecordPart {
 }
 
 /** Streams a key or value in chunks, to avoid building one huge string. */
-export async function* recordBytes(
+export async function* streamRecordBytes(
   context: RequestContext,
   input: Input<typeof partFields>,
 ): AsyncGenerator<{ readonly base64: string }> {

@@ -6,13 +6,13 @@ import {
   type Delivery,
   type OutgoingRecord,
 } from '@trimaran/client'
-import { decoded, encodings } from '@trimaran/client/encodings'
-import { withDetails } from '@trimaran/client/error-details'
+import { decodeInput, encodings } from '@trimaran/client/encodings'
+import { withErrorDetails } from '@trimaran/client/error-details'
 import { outcomeText } from '@trimaran/client/outcome'
 import { encodeBytesFields } from '@trimaran/client/record-line'
 import { printableJson } from '@trimaran/common/printable'
-import { shellWord } from '@trimaran/common'
-import { counted, formatNumber, sizeText } from '@trimaran/diagnostics/words'
+import { shellQuote } from '@trimaran/common'
+import { pluralize, formatNumber, formatSize } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, nullable, oneOf, optional, shape, text, type Input } from '../input.ts'
@@ -46,7 +46,7 @@ type Target = Input<typeof target>
 const deliveryTimeoutMs = 10_000
 
 const decodePart = (part: ReturnType<typeof encodedField.read>): Buffer | null =>
-  part && decoded(Buffer.from(part.text), part.encoding)
+  part && decodeInput(Buffer.from(part.text), part.encoding)
 
 const toOutgoingRecord = ({
   key,
@@ -80,7 +80,7 @@ export const produce = action({
     const value = record.value && new Content(Buffer.from(record.value))
     if (value?.format === 'text' && /^\s*[[{]/.test(value.text))
       warnings.push('The value looks like JSON but is not valid JSON. It will be sent unchanged.')
-    const command = `printf '%s\\n' ${shellWord(printableJson(line))} | ${produceCommand(context, input)}`
+    const command = `printf '%s\\n' ${shellQuote(printableJson(line))} | ${produceCommand(context, input)}`
     return { sentences, warnings, command }
   },
   run: (context, input) => send(context, input, toOutgoingRecord(input)),
@@ -142,11 +142,11 @@ async function previewProduce(
   const keyPartition = key === null ? undefined : partitionForKey(key, partitions.length)
   const chosen = partition ?? keyPartition
   const recordText =
-    value === null ? 'A tombstone' : `A record with a value of ${sizeText(value.length)}`
+    value === null ? 'A tombstone' : `A record with a value of ${formatSize(value.length)}`
   const withHeaders =
     headers.length === 0
       ? ''
-      : `${value === null ? ' with' : ' and'} ${counted(headers.length, 'header')}`
+      : `${value === null ? ' with' : ' and'} ${pluralize(headers.length, 'header')}`
   const partitionText = chosen === undefined ? 'any partition' : `partition ${chosen}`
   const warnings: string[] = []
   if (keyPartition !== undefined && chosen !== keyPartition)
@@ -179,7 +179,7 @@ async function send(context: RequestContext, { topic, partition }: Target, recor
     // The producer's public API reports a failed delivery only as text.
     const errorCode = errorCodes.TOPIC_AUTHORIZATION_FAILED
     const isDenied = error === outcomeText(errorCode, null, { topic })
-    throw isDenied ? withDetails(failure, { errorCode, topic }) : failure
+    throw isDenied ? withErrorDetails(failure, { errorCode, topic }) : failure
   }
   return {
     sentence: `Produced the record at offset ${formatNumber(offset)} of partition ${stored} of ${topic}.`,

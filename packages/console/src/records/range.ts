@@ -6,8 +6,8 @@ import { formatNumber, abbreviatedList } from '@trimaran/diagnostics/words'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { filterLengthMax } from './filter-parser.ts'
-import type { Span } from './lane.ts'
-import { topicRecreated, type Bounds, type TopicLog, type ReadError } from './topic-log.ts'
+import type { ScanRange } from './lane.ts'
+import { topicRecreated, type PartitionOffsets, type TopicReader, type ReadError } from './topic-log.ts'
 
 export const selectionFields = {
   topic: text(),
@@ -38,14 +38,14 @@ export const orderField = optional(oneOf('newest', 'oldest'), 'newest')
 export interface Cursor {
   readonly topicId: string
   readonly isBackward: boolean
-  readonly spans: readonly Span[]
+  readonly spans: readonly ScanRange[]
 }
 
 /**
  * Encodes a cursor as `TOPIC_ID.ORDER.SPAN.SPAN…`. Each span is four base-36 numbers: the
  * partition, the first offset, and the offset counts below and above the read position.
  */
-export function cursorText({ topicId, isBackward, spans }: Cursor): string {
+export function encodeCursor({ topicId, isBackward, spans }: Cursor): string {
   const texts = spans.map(({ partition, from, position, to }) =>
     [partition, from, position - from, to - position].map(each => each.toString(36)).join('-'),
   )
@@ -67,17 +67,17 @@ export function parseCursor(cursor: string): Cursor {
   return { topicId, isBackward: order === 'newest', spans }
 }
 
-export const offsetsLeft = ({ from, position, to }: Span, isBackward: boolean): number =>
+export const offsetsLeft = ({ from, position, to }: ScanRange, isBackward: boolean): number =>
   isBackward ? position - from : to - position
 
 export interface ResolvedRange {
-  readonly spans: (readonly [Span, Bounds])[]
+  readonly spans: (readonly [ScanRange, PartitionOffsets])[]
   readonly unreadable: [partition: number, ReadError][]
   /**
    * The cursor's spans for currently unreadable partitions. They are carried into the next cursor
    * unchanged.
    */
-  readonly carriedOver: Span[]
+  readonly carriedOver: ScanRange[]
 }
 
 /**
@@ -86,7 +86,7 @@ export interface ResolvedRange {
  * range.
  */
 export async function resolveRange(
-  log: TopicLog,
+  log: TopicReader,
   input: Input<typeof rangeFields>,
   isBackward: boolean,
 ): Promise<ResolvedRange> {
@@ -110,7 +110,7 @@ export async function resolveRange(
   )
   const range: ResolvedRange = { spans: [], unreadable: [], carriedOver: [] }
   for (const partition of partitions) {
-    const bounds = reported.get(partition) as Bounds | ReadError
+    const bounds = reported.get(partition) as PartitionOffsets | ReadError
     const span = cursorSpans.get(partition)
     if ('why' in bounds) {
       range.unreadable.push([partition, bounds])
@@ -121,12 +121,12 @@ export async function resolveRange(
     const from = Math.max(
       bounds.start,
       fromOffset,
-      (sinceMs === undefined ? 0 : bounds.atTimes[0]) ?? 0,
+      (sinceMs === undefined ? 0 : bounds.offsetsForTimes[0]) ?? 0,
     )
     const last = Math.min(
       end,
       toOffset + 1,
-      (untilMs === undefined ? end : bounds.atTimes.at(-1)) ?? end,
+      (untilMs === undefined ? end : bounds.offsetsForTimes.at(-1)) ?? end,
     )
     const to = Math.max(from, last)
     range.spans.push([span ?? { partition, from, position: isBackward ? to : from, to }, bounds])

@@ -3,7 +3,7 @@ import type { RequestContext } from '../route.ts'
 import type { RecordLocation } from './one-record.ts'
 
 /** A list of consumer groups. */
-export interface Readers {
+export interface GroupNames {
   /** The first few groups by name; `total` counts all of them. */
   readonly groups: readonly string[]
   readonly total: number
@@ -15,9 +15,9 @@ const groupsMax = 5
 export async function groupsByProgress(
   context: RequestContext,
   { topic, partition, offset }: RecordLocation,
-): Promise<{ readonly past: Readers; readonly before: Readers }> {
+): Promise<{ readonly past: GroupNames; readonly before: GroupNames }> {
   const { groups } = await context.shared(startGroupMonitor).snapshotAll(context.client)
-  const readers = (isWanted: (committed: number) => boolean): Readers => {
+  const readers = (isWanted: (committed: number) => boolean): GroupNames => {
     const matching = groups.filter(group =>
       group.partitions?.some(
         each =>

@@ -4,7 +4,7 @@ import { get, stream } from '../route.ts'
 import { deleteRecords } from './delete-records.ts'
 import { exportFields, exportRecords } from './export.ts'
 import { follow, followFields } from './follow.ts'
-import { describeRecord, partFields, locationFields, recordBytes } from './one-record.ts'
+import { describeRecord, partFields, locationFields, streamRecordBytes } from './one-record.ts'
 import { produce, produceAgain } from './produce.ts'
 import { groupsByProgress } from './readers.ts'
 import { browseFields, search, searchFields } from './search.ts'
@@ -41,7 +41,7 @@ export const recordRoutes = {
     input: partFields,
     permissions,
     concurrency: reads,
-    lines: recordBytes,
+    lines: streamRecordBytes,
   }),
   'actions/produce': produce,
   'actions/produce-again': produceAgain,

@@ -1,8 +1,8 @@
 /** Converts records to list rows. */
-import { counted } from '@trimaran/diagnostics/words'
+import { pluralize } from '@trimaran/diagnostics/words'
 import { HttpError } from '../http-error.ts'
 import type { Scope, RequestContext } from '../route.ts'
-import type { Transaction } from './batches.ts'
+import type { TransactionOutcome } from './batches.ts'
 import type { Content, Format } from './content.ts'
 import { RecordDecoder } from './decoding.ts'
 import { FilterError, parseFilter, pathText, type Condition, type Path } from './filter-parser.ts'
@@ -28,7 +28,7 @@ export interface RecordRow {
   readonly value: Excerpt | null
   /** The record's value for each filter column. */
   readonly cells: readonly (string | null)[]
-  readonly transaction: Transaction | null
+  readonly transaction: TransactionOutcome | null
   /** The number of offsets that compaction removed before this record, in reading order. */
   readonly gap: number
 }
@@ -126,7 +126,7 @@ export class Matcher {
     return unsearchedCount === 0
       ? []
       : [
-          `The fields of ${counted(unsearchedCount, 'record')} were not searched. ${this.#unsearchedReason}`,
+          `The fields of ${pluralize(unsearchedCount, 'record')} were not searched. ${this.#unsearchedReason}`,
         ]
   }
 }

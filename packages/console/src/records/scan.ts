@@ -4,8 +4,8 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
-import { Lane, type ScanContext, type Span } from './lane.ts'
-import type { Bounds, ReadError } from './topic-log.ts'
+import { PartitionReader, type ScanContext, type ScanRange } from './lane.ts'
+import type { PartitionOffsets, ReadError } from './topic-log.ts'
 
 export interface Budget {
   readonly rows: number
@@ -50,7 +50,7 @@ const noticesMax = 20
 
 export class Scan<Row> {
   readonly #options: ScanOptions<Row>
-  readonly #readers: Lane<Row>[]
+  readonly #readers: PartitionReader<Row>[]
   readonly #startMs = performance.now()
   readonly #rate: TokenBucket
   readonly #notices = new Set<string>()
@@ -59,7 +59,7 @@ export class Scan<Row> {
   /** The bytes fetched, plus the bytes added by decompression. */
   cost = 0
 
-  constructor(options: ScanOptions<Row>, spans: readonly (readonly [Span, Bounds])[]) {
+  constructor(options: ScanOptions<Row>, spans: readonly (readonly [ScanRange, PartitionOffsets])[]) {
     const { budget, bytesOf } = options
     this.#options = options
     this.#rate = new TokenBucket(budget.bytesPerSecond, burstBytes, this.#startMs)
@@ -85,7 +85,7 @@ export class Scan<Row> {
       isPastDeadline: () => options.signal.aborted || this.tookMs >= budget.timeMs,
       notice: message => this.notice(message),
     }
-    this.#readers = spans.map(([span, bounds]) => new Lane(context, span, bounds))
+    this.#readers = spans.map(([span, bounds]) => new PartitionReader(context, span, bounds))
   }
 
   /** Yields after each step, even without rows, so that the caller can report progress. */
@@ -116,9 +116,9 @@ export class Scan<Row> {
    * Returns the reader with the next row by timestamp, or one that must be read first because it
    * may have an earlier row.
    */
-  #nextReader(mayRead: boolean): Lane<Row> | undefined {
+  #nextReader(mayRead: boolean): PartitionReader<Row> | undefined {
     const { isBackward, bytesOf } = this.#options
-    let best: Lane<Row> | undefined
+    let best: PartitionReader<Row> | undefined
     let bestRank = Infinity
     for (const reader of this.#readers) {
       if (!reader.hasRow && !(mayRead && reader.canRead)) continue
@@ -161,7 +161,7 @@ export class Scan<Row> {
     return this.#nextReader(true)?.timeMs ?? null
   }
 
-  get spans(): Span[] {
+  get spans(): ScanRange[] {
     return this.#readers.map(reader => reader.span)
   }
 

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { decodeTextFile } from '@trimaran/common/text-file'
-import { sizeText } from '@trimaran/diagnostics/words'
+import { formatSize } from '@trimaran/diagnostics/words'
 import { SchemaError, type SchemaSource } from '@trimaran/schema/format'
 import { parseDescriptorSet } from '@trimaran/schema/protobuf-decoder'
 import { ElementBudget } from '@trimaran/schema/protobuf-limits'
@@ -48,7 +48,7 @@ async function readSchemaFile(directory: string, file: string): Promise<Buffer> 
   const path = join(directory, file)
   const { size } = await stat(path).catch(unreadable(file))
   if (size > schemaBytesMax)
-    throw new SchemaError(`${file} is larger than ${sizeText(schemaBytesMax)}`)
+    throw new SchemaError(`${file} is larger than ${formatSize(schemaBytesMax)}`)
   return readFile(path).catch(unreadable(file))
 }
 

@@ -5,7 +5,7 @@
 import { integer, optional, rowsMax, type Input } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import {
-  cursorText,
+  encodeCursor,
   filterField,
   offsetsLeft,
   resolveRange,
@@ -17,7 +17,7 @@ import {
 } from './range.ts'
 import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
 import { Scan, type Budget, type PauseReason } from './scan.ts'
-import { openForReading, type TopicLog } from './topic-log.ts'
+import { openForReading, type TopicReader } from './topic-log.ts'
 
 export const browseFields = {
   ...rangeFields,
@@ -109,7 +109,7 @@ export async function* search(
 function computeCoverage<Row>(
   scan: Scan<Row>,
   range: ResolvedRange,
-  log: TopicLog,
+  log: TopicReader,
   isBackward: boolean,
 ): Coverage {
   const spans = [...scan.spans, ...range.carriedOver]
@@ -120,7 +120,7 @@ function computeCoverage<Row>(
     reachedMs: scan.reachedMs,
     offsets: spans.reduce((sum, { from, to }) => sum + to - from, 0),
     offsetsLeft: spans.reduce((sum, span) => sum + offsetsLeft(span, isBackward), 0),
-    cursor: cursorText({ topicId: log.id, isBackward, spans }),
+    cursor: encodeCursor({ topicId: log.id, isBackward, spans }),
     notices: [...unreadableMessages([...range.unreadable, ...scan.unreadable]), ...scan.notices],
   }
 }
@@ -128,7 +128,7 @@ function computeCoverage<Row>(
 export function computeSearchEnd<Row>(
   scan: Scan<Row>,
   range: ResolvedRange,
-  log: TopicLog,
+  log: TopicReader,
   isBackward: boolean,
 ): SearchEnd {
   const hasUnreadable = range.unreadable.length + scan.unreadable.length > 0

@@ -12,26 +12,26 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
-import { withDetails } from '@trimaran/client/error-details'
+import { withErrorDetails } from '@trimaran/client/error-details'
 import { requestOffsets } from '@trimaran/client/list-offsets'
-import { formatNumber, sizeText } from '@trimaran/diagnostics/words'
+import { formatNumber, formatSize } from '@trimaran/diagnostics/words'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { HttpError } from '../http-error.ts'
-import { firstDenied, isBelowCeiling, permissionText } from '../permissions.ts'
+import { firstDeniedPermission, isWithinPermissionLimit, permissionText } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 import { splitIntoBatches, type Batch } from './batches.ts'
 
 /** A partition's offsets: `start` is the log start offset, and `end` the high watermark. */
-export interface Bounds {
+export interface PartitionOffsets {
   readonly start: number
   /** The last stable offset. */
   readonly stable: number
   readonly end: number
   /** The first offset at or after each requested time; `end` if no record is that recent. */
-  readonly atTimes: readonly number[]
+  readonly offsetsForTimes: readonly number[]
 }
 
-export interface Chunk {
+export interface FetchedBatches {
   readonly batches: Batch[]
   readonly bytes: number
 }
@@ -64,7 +64,7 @@ const fetchWaitMs = 200
 const attemptsMax = 4
 const retryBackoffMs = 150
 
-export class TopicLog {
+export class TopicReader {
   readonly #client: ClusterClient
   readonly name: string
   #metadata: TopicMetadata
@@ -78,8 +78,8 @@ export class TopicLog {
     this.#setMetadata(metadata)
   }
 
-  static async open(client: ClusterClient, name: string): Promise<TopicLog> {
-    return new TopicLog(client, name, await client.topic(name))
+  static async open(client: ClusterClient, name: string): Promise<TopicReader> {
+    return new TopicReader(client, name, await client.topic(name))
   }
 
   get id(): string {
@@ -123,8 +123,8 @@ export class TopicLog {
   async bounds(
     partitions: readonly number[],
     timesMs: readonly number[] = [],
-  ): Promise<Map<number, Bounds | ReadError>> {
-    const reported = new Map<number, Bounds | ReadError>()
+  ): Promise<Map<number, PartitionOffsets | ReadError>> {
+    const reported = new Map<number, PartitionOffsets | ReadError>()
     let pending = partitions
     for (let attempt = 0; attempt < 2 && pending.length > 0; attempt++) {
       if (attempt > 0) await sleep(retryBackoffMs).then(() => this.#refresh())
@@ -150,7 +150,7 @@ export class TopicLog {
     leaderId: number,
     partitions: readonly number[],
     timesMs: readonly number[],
-  ): Promise<Map<number, Bounds | ReadError>> {
+  ): Promise<Map<number, PartitionOffsets | ReadError>> {
     const wanted = partitions.map(partition => ({ topic: this.name, partition }))
     const listOffsets = async (timestamp: number, readCommitted = false) => {
       const leader = await this.#client.broker(leaderId)
@@ -166,20 +166,20 @@ export class TopicLog {
     ]).catch(ignoreConnectionError)
     if (responses === null) return new Map()
     return new Map(
-      partitions.map((partition): [number, Bounds | ReadError] => {
+      partitions.map((partition): [number, PartitionOffsets | ReadError] => {
         const reported = responses.map(result => result.get(partition))
         const codes = reported.map(each => each?.errorCode ?? errorCodes.UNKNOWN_TOPIC_OR_PARTITION)
         const errorCode = codes.find(code => code !== errorCodes.NONE)
         if (errorCode !== undefined) return [partition, this.#toReadError(errorCode)]
         const [start = 0, stable = 0, end = 0, ...rest] = reported.map(each => each?.offset ?? 0)
-        return [partition, { start, stable, end, atTimes: rest.map(at => (at < 0 ? end : at)) }]
+        return [partition, { start, stable, end, offsetsForTimes: rest.map(at => (at < 0 ? end : at)) }]
       }),
     )
   }
 
   #toReadError(errorCode: number): ReadError {
     if (errorCode === errorCodes.TOPIC_AUTHORIZATION_FAILED)
-      throw withDetails(new ClientError(outcomeText(errorCode, null, { topic: this.name })), {
+      throw withErrorDetails(new ClientError(outcomeText(errorCode, null, { topic: this.name })), {
         errorCode,
         topic: this.name,
       })
@@ -199,7 +199,7 @@ export class TopicLog {
     partition: number,
     offset: number,
     { maxBytes, isStable }: { readonly maxBytes: number; readonly isStable: boolean },
-  ): Promise<Chunk | ReadError> {
+  ): Promise<FetchedBatches | ReadError> {
     for (let attempt = 1; ; attempt++) {
       const leaderId = this.#leaderOf(partition)
       if (this.#unresponsive.has(leaderId)) return leaderUnavailable(leaderId)
@@ -226,7 +226,7 @@ export class TopicLog {
     fetchOffset: number,
     maxBytes: number,
     isStable: boolean,
-  ): Promise<Chunk | ReadError> {
+  ): Promise<FetchedBatches | ReadError> {
     const leader = await this.#client.broker(leaderId)
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: maxBytes }]
     const request = {
@@ -259,12 +259,12 @@ export class TopicLog {
  * missing permission.
  */
 export async function openForReading(
-  { client, ceiling }: RequestContext,
+  { client, permissionLimit }: RequestContext,
   name: string,
-): Promise<TopicLog> {
+): Promise<TopicReader> {
   const permission = ['read', 'topic', name] as const
-  if (isBelowCeiling(ceiling, permission) && (await firstDenied(client, [permission])) === null)
-    return TopicLog.open(client, name)
+  if (isWithinPermissionLimit(permissionLimit, permission) && (await firstDeniedPermission(client, [permission])) === null)
+    return TopicReader.open(client, name)
   throw new HttpError(
     403,
     `Not authorized to read ${name}: it requires READ on the topic.`,
@@ -288,7 +288,7 @@ function tooLargeToRelay(error: unknown, leaderId: number, offset: number): Read
   const size =
     error instanceof ConnectionError && /the answer has (\d+) bytes/.exec(error.message)?.[1]
   if (!size) return null
-  const why = `the batch at offset ${formatNumber(offset)} is ${sizeText(Number(size))}, too large to relay, so only the console of node ${leaderId} can read it`
+  const why = `the batch at offset ${formatNumber(offset)} is ${formatSize(Number(size))}, too large to relay, so only the console of node ${leaderId} can read it`
   return { why, isPermanent: true }
 }
 

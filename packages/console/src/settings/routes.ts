@@ -8,18 +8,18 @@ import {
   overrideSourceOf,
   topicResource,
   type ConfigChange,
-  type Resource,
+  type ConfigResource,
 } from '@trimaran/admin/configs'
 import type { KafkaConnection } from '@trimaran/client'
-import { isDenial } from '@trimaran/client/outcome'
-import { counted } from '@trimaran/diagnostics/words'
+import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
+import { pluralize } from '@trimaran/diagnostics/words'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { Permission, Operation } from '../permissions.ts'
 import { action, get, type RequestContext } from '../route.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
-import { requireValid } from '../topics/checks.ts'
+import { throwOnValidationError } from '../topics/checks.ts'
 import { byName, buildTopicRow } from '../topics/rows.ts'
 import { dataLossWarning, settingWarnings } from './warnings.ts'
 
@@ -47,7 +47,7 @@ const ownerFields = { of: oneOf('topic', 'node'), name: text() }
 type Owner = Input<typeof ownerFields>
 const changeFields = { ...ownerFields, settings: mapOf(nullable(text({ mayBeEmpty: true }))) }
 
-function toConfigResource({ of, name }: Owner): Resource {
+function toConfigResource({ of, name }: Owner): ConfigResource {
   if (of === 'topic') return topicResource(name)
   if (name === 'default' || /^\d{1,10}$/.test(name))
     return brokerResource(name === 'default' ? '' : String(Number(name)))
@@ -72,7 +72,7 @@ async function connectionFor(
   const view = await loadAuthorizedView(context, [])
   const broker = view.brokers.find(({ nodeId }) => nodeId === Number(name))
   if (broker === undefined) throw new HttpError(404, `There is no broker ${name}.`)
-  if (view.unresponsive.includes(broker.nodeId))
+  if (view.unresponsiveNodes.includes(broker.nodeId))
     throw new HttpError(503, `Node ${name} is not responding, so its settings cannot be read.`)
   return context.client.nodeAt(broker)
 }
@@ -144,7 +144,7 @@ async function fetchReadableSettings(
   try {
     return new Map((await fetchSettings(context, settingsOwner)).map(row => [row.name, row]))
   } catch (error) {
-    if (error instanceof ResponseError && isDenial(error.status.errorCode)) return null
+    if (error instanceof ResponseError && isAuthorizationErrorCode(error.status.errorCode)) return null
     throw error
   }
 }
@@ -188,7 +188,7 @@ const changeSettings = action({
       changes,
       { validateOnly: true },
     )
-    await requireValid(context, permissionsFor('alterConfigs')(input), results)
+    await throwOnValidationError(context, permissionsFor('alterConfigs')(input), results)
     const [currentSettings, replicas] = await Promise.all([
       fetchReadableSettings(context, input),
       fetchReplicationFactor(context, input),
@@ -250,7 +250,7 @@ const changeSettings = action({
     for (const result of results) requireSuccess(result)
     const [only] = input.settings.size === 1 ? input.settings.keys() : []
     return {
-      sentence: `Changed ${only ?? counted(input.settings.size, 'setting')} of ${formatResourceLabel(input)}.`,
+      sentence: `Changed ${only ?? pluralize(input.settings.size, 'setting')} of ${formatResourceLabel(input)}.`,
       wayBack,
     }
   },

@@ -2,7 +2,7 @@
  * Warnings about risky config changes. Broker keys are first mapped to their topic-level
  * equivalents.
  */
-import { counted, duration, sizeText } from '@trimaran/diagnostics/words'
+import { pluralize, formatDuration, formatSize } from '@trimaran/diagnostics/words'
 
 const topicKeys: ReadonlyMap<string, string> = new Map([
   ['log.retention.ms', 'retention.ms'],
@@ -29,7 +29,7 @@ export function settingWarnings(key: string, rawValue: string, replicas: number 
     case 'min.insync.replicas':
       if (replicas !== null && replicas > 1 && number >= replicas)
         return [
-          `With ${counted(replicas, 'replica')}, writes with acks=all fail whenever one of them is down, even during a restart.`,
+          `With ${pluralize(replicas, 'replica')}, writes with acks=all fail whenever one of them is down, even during a restart.`,
         ]
       return number === 1 && replicas !== 1
         ? ['A write with acks=all may then be acknowledged while only one node has it.']
@@ -37,14 +37,14 @@ export function settingWarnings(key: string, rawValue: string, replicas: number 
     case 'max.message.bytes':
       return number < 16_384
         ? [
-            `Producers send batches of up to 16 kB by default, and those over ${sizeText(number)} will be rejected.`,
+            `Producers send batches of up to 16 kB by default, and those over ${formatSize(number)} will be rejected.`,
           ]
         : []
     case 'segment.bytes':
       return number < 10_000_000 ? ['Small segments create many files.'] : []
     case 'segment.ms':
       return number < 60_000
-        ? [`An active partition will roll a new segment every ${duration(number)}.`]
+        ? [`An active partition will roll a new segment every ${formatDuration(number)}.`]
         : []
     case 'flush.messages':
       return number === 1 ? ['Each write then waits for an fsync.'] : []
@@ -72,10 +72,10 @@ export function dataLossWarning(
   const isLower = parseLimit(to) < parseLimit(from)
   switch (asTopicKey(key)) {
     case 'retention.ms':
-      return isLower ? `Records older than ${duration(parseLimit(to))} will be deleted.` : null
+      return isLower ? `Records older than ${formatDuration(parseLimit(to))} will be deleted.` : null
     case 'retention.bytes':
       return isLower
-        ? `The oldest records will be deleted from partitions larger than ${sizeText(parseLimit(to))}.`
+        ? `The oldest records will be deleted from partitions larger than ${formatSize(parseLimit(to))}.`
         : null
     case 'remote.storage.enable':
       return isTrue(from ?? 'true') && !isTrue(to)

@@ -3,10 +3,10 @@ import { errorMessageOf, requireSuccess } from '@trimaran/admin/client'
 import { createPartitions, createTopics } from '@trimaran/admin/topics'
 import { deleteTopics } from '@trimaran/client/delete-topics'
 import {
-  counted,
+  pluralize,
   formatNumber,
-  nodes,
-  sizeText,
+  formatNodeList,
+  formatSize,
   abbreviatedList,
 } from '@trimaran/diagnostics/words'
 import { errorCodes } from '@trimaran/protocol'
@@ -17,7 +17,7 @@ import type { Permission } from '../permissions.ts'
 import { action } from '../route.ts'
 import { settingWarnings } from '../settings/warnings.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
-import { requireValid } from './checks.ts'
+import { throwOnValidationError } from './checks.ts'
 import { buildTopicRow } from './rows.ts'
 
 const newTopic = {
@@ -42,7 +42,7 @@ export const createTopic = action({
     const results = await createTopics(context.client, buildTopicSpecs(input), {
       validateOnly: true,
     })
-    await requireValid(context, createPermissions(input), results)
+    await throwOnValidationError(context, createPermissions(input), results)
     const [result] = results
     const ifPositive = (value: number | undefined): number | undefined =>
       (value ?? -1) > 0 ? value : undefined
@@ -51,9 +51,9 @@ export const createTopic = action({
     const size =
       partitions === undefined
         ? 'the default number of partitions'
-        : counted(partitions, 'partition')
+        : pluralize(partitions, 'partition')
     const replicasText =
-      replicas === undefined ? 'the default number of replicas' : counted(replicas, 'replica')
+      replicas === undefined ? 'the default number of replicas' : pluralize(replicas, 'replica')
     const config = [...settings].map(([key, value]) => `${key}=${value}`)
     const options = {
       partitions: input.partitions,
@@ -100,17 +100,17 @@ export const addPartitions = action({
       if (count >= input.partitions)
         throw new HttpError(
           400,
-          `${name} already has ${counted(count, 'partition')}, and partitions cannot be removed. Specify a higher count.`,
+          `${name} already has ${pluralize(count, 'partition')}, and partitions cannot be removed. Specify a higher count.`,
         )
     }
-    await requireValid(
+    await throwOnValidationError(
       context,
       addPartitionsPermissions(input),
       await createPartitions(context.client, buildPartitionSpecs(input), { validateOnly: true }),
     )
     const more =
       counts.length > 10
-        ? [`The same applies to ${counted(counts.length - 10, 'more topic')}.`]
+        ? [`The same applies to ${pluralize(counts.length - 10, 'more topic')}.`]
         : []
     return {
       sentences: [
@@ -162,13 +162,13 @@ export const deleteTopic = action({
     const downNodes = row.brokerIds.filter(
       id => view.downNodes.includes(id) || !view.brokers.some(each => each.nodeId === id),
     )
-    const size = row.sizeBytes ? ` (${sizeText(row.sizeBytes)} across all replicas)` : ''
-    const records = row.records ? `about ${counted(row.records, 'record')}` : 'all its records'
+    const size = row.sizeBytes ? ` (${formatSize(row.sizeBytes)} across all replicas)` : ''
+    const records = row.records ? `about ${pluralize(row.records, 'record')}` : 'all its records'
     return {
       sentences: [
-        `Deletes ${name} with its ${counted(row.partitionCount, 'partition')} and ${records}${size}.`,
+        `Deletes ${name} with its ${pluralize(row.partitionCount, 'partition')} and ${records}${size}.`,
         ...(row.remoteBytes
-          ? [`This includes ${sizeText(row.remoteBytes)} in tiered storage.`]
+          ? [`This includes ${formatSize(row.remoteBytes)} in tiered storage.`]
           : []),
         'The offsets that groups have committed for it are deleted too.',
       ],
@@ -179,7 +179,7 @@ export const deleteTopic = action({
         ...(row.rates.records ? ['Producers are writing to it right now.'] : []),
         ...(downNodes.length > 0
           ? [
-              `The files on ${nodes(downNodes)} remain until ${downNodes.length === 1 ? 'it is' : 'they are'} back.`,
+              `The files on ${formatNodeList(downNodes)} remain until ${downNodes.length === 1 ? 'it is' : 'they are'} back.`,
             ]
           : []),
       ],

@@ -5,7 +5,7 @@
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
-import { nodes } from '@trimaran/diagnostics/words'
+import { formatNodeList } from '@trimaran/diagnostics/words'
 import type { RequestContext } from '../route.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
 
@@ -64,7 +64,7 @@ const causeClause = (
   removedNodes: readonly NodeId[],
 ): string | null =>
   reason
-    ? `because ${reason.replace('@', removedNodes.length === 0 ? 'a node' : nodes(removedNodes, 'or'))}`
+    ? `because ${reason.replace('@', removedNodes.length === 0 ? 'a node' : formatNodeList(removedNodes, 'or'))}`
     : null
 
 function eventToChange(event: ClusterEvent): Change | null {
@@ -83,7 +83,7 @@ function eventToChange(event: ClusterEvent): Change | null {
       return change(
         event.facts.from.length === 0
           ? 'Leader elected'
-          : `Leader moved from ${nodes(event.facts.from, 'or')}`,
+          : `Leader moved from ${formatNodeList(event.facts.from, 'or')}`,
         event.facts.reason,
         event.facts.from,
       )
@@ -91,12 +91,12 @@ function eventToChange(event: ClusterEvent): Change | null {
       return change('Went offline', event.facts.reason, event.facts.from)
     case 'isr.shrunk':
       return change(
-        `ISR shrank by ${nodes(event.facts.removed, 'or')}`,
+        `ISR shrank by ${formatNodeList(event.facts.removed, 'or')}`,
         event.facts.reason,
         event.facts.removed,
       )
     case 'isr.expanded':
-      return change(`ISR expanded by ${nodes(event.facts.added, 'or')}`, event.facts.reason, [])
+      return change(`ISR expanded by ${formatNodeList(event.facts.added, 'or')}`, event.facts.reason, [])
     default:
       return null
   }
@@ -112,7 +112,7 @@ export async function lastChanges(
 ) {
   const view = await loadAuthorizedView(context, [topic])
   const { partitions } = view.topic(topic)
-  const responsive = view.brokers.filter(({ nodeId }) => !view.unresponsive.includes(nodeId))
+  const responsive = view.brokers.filter(({ nodeId }) => !view.unresponsiveNodes.includes(nodeId))
   const { events } = await describeEvents(context.client, {
     streams: ['metadata'],
     limit: eventsMax,

@@ -1,6 +1,6 @@
 /** Validation shared by the previews of topic and config actions. */
 import { requireSuccess, type ItemStatus } from '@trimaran/admin/client'
-import { isDenial } from '@trimaran/client/outcome'
+import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
 import type { Permission } from '../permissions.ts'
 import type { RequestContext } from '../route.ts'
 
@@ -9,14 +9,14 @@ import type { RequestContext } from '../route.ts'
  * ignored if the preview will report the missing permission anyway, so that the user still sees the
  * preview and its equivalent CLI command.
  */
-export async function requireValid(
+export async function throwOnValidationError(
   context: RequestContext,
   permissions: readonly Permission[],
   statuses: readonly ItemStatus[],
 ): Promise<void> {
   const isExplained =
-    statuses.some(each => isDenial(each.errorCode)) &&
+    statuses.some(each => isAuthorizationErrorCode(each.errorCode)) &&
     (await context.denialReason(permissions)) !== null
   for (const status of statuses)
-    if (!isExplained || !isDenial(status.errorCode)) requireSuccess(status)
+    if (!isExplained || !isAuthorizationErrorCode(status.errorCode)) requireSuccess(status)
 }

@@ -1,6 +1,6 @@
 /** A topic's partition table, and the live replica diagram of one partition. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { nodeTimeoutMs } from '@trimaran/admin/every-node'
+import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
 import { startGroupMonitor } from '../groups/watch.ts'
@@ -16,7 +16,7 @@ import {
   partitionStates,
   type Health,
   type PartitionMetadata,
-  type State,
+  type HealthLabel,
 } from './states.ts'
 
 /** An offset is null if the leader does not report it. */
@@ -27,7 +27,7 @@ export interface PartitionRow {
   /** The preferred leader comes first. */
   readonly replicas: readonly NodeId[]
   readonly isr: readonly NodeId[]
-  readonly state: State & { readonly health: Health }
+  readonly state: HealthLabel & { readonly health: Health }
   readonly logStartOffset: number | null
   readonly highWatermark: number | null
   /** The leader's records above the high watermark. */
@@ -100,15 +100,15 @@ export async function partitionRows(
   const view = await loadAuthorizedView(context, [name])
   const topic = view.topic(name)
   const poller = new ReplicaPoller(context.client, offset, limit)
-  await poller.poll(topic, view.brokers, view.unresponsive, nodeTimeoutMs)
+  await poller.poll(topic, view.brokers, view.unresponsiveNodes, nodeTimeoutMs)
   const rows = buildPartitionRows(view, topic, poller).map(({ copies: _copies, ...row }) => row)
-  return { rows, offset, total: topic.partitions.length, silent: view.unresponsive }
+  return { rows, offset, total: topic.partitions.length, silent: view.unresponsiveNodes }
 }
 
 /**
  * Returns the groups to mark in the diagram: active ones first, then by highest committed offset.
  */
-export async function fetchPartitionReaders(
+export async function fetchPartitionGroupOffsets(
   context: RequestContext,
   { topic, partition }: { readonly topic: string; readonly partition: number },
 ) {
@@ -138,7 +138,7 @@ export async function* streamPartitionSnapshots(
   for (let timeoutMs = nodeTimeoutMs; !context.signal.aborted; timeoutMs = frameMs) {
     const frameDelay = sleep(frameMs)
     const topic = view.topic(name)
-    await poller.poll(topic, view.brokers, view.unresponsive, timeoutMs)
+    await poller.poll(topic, view.brokers, view.unresponsiveNodes, timeoutMs)
     const [row] = buildPartitionRows(view, topic, poller)
     if (row === undefined)
       throw new HttpError(

@@ -1,6 +1,6 @@
 /** Polls the replica state of a range of a topic's partitions, using the user's client. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { nodeTimeoutMs, type NodeAddress } from '@trimaran/admin/every-node'
+import { nodeTimeoutMs, type NodeAddress } from '@trimaran/admin/query-all-nodes'
 import { describeNode, type NodeReplica } from '@trimaran/admin/nodes'
 import {
   ConnectionError,
@@ -10,7 +10,7 @@ import {
   type TopicMetadata,
 } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
-import { offsetsAt } from '../node-sample.ts'
+import { listOffsetsFromLeader } from '../node-sample.ts'
 import { findDivergence } from './divergence.ts'
 import type { PartitionMetadata } from './states.ts'
 
@@ -130,7 +130,7 @@ export class ReplicaPoller {
           .filter(each => each.leaderId === node.nodeId)
           .map(each => each.partitionIndex)
         const fetchOffsets = async (timestamp: number) =>
-          (await offsetsAt(connection, [{ name, partitions }], timestamp)).get(name)
+          (await listOffsetsFromLeader(connection, [{ name, partitions }], timestamp)).get(name)
         const [starts, highWatermarks] = await Promise.all([
           fetchOffsets(earliest),
           fetchOffsets(latest),

@@ -10,7 +10,7 @@ import { loadAuthorizedView } from '../authorized-view.ts'
 import { chartPointCount, chartSpanMs, buildTrafficCharts, buildMeterRows } from '../traffic.ts'
 import { addPartitions, createTopic, deleteTopic } from './actions.ts'
 import { lastChanges } from './changes.ts'
-import { partitionRows, fetchPartitionReaders, streamPartitionSnapshots } from './partitions.ts'
+import { partitionRows, fetchPartitionGroupOffsets, streamPartitionSnapshots } from './partitions.ts'
 import { byName, buildTopicRow, topicRows, worstFirst, type TopicRow } from './rows.ts'
 
 const measures = {
@@ -87,7 +87,7 @@ const topics = get({
       rates: sumRates(rows.map(row => row.rates)),
       deletions: deletions.sort(byName).slice(0, input.limit),
       /** The unresponsive nodes. */
-      silent: userView.unresponsive,
+      silent: userView.unresponsiveNodes,
       sampledMs: userView.sampledMs,
       curvesSinceMs: userView.curvesSinceMs,
       createCommand: equivalentCommand(context, 'topics create', ['orders']),
@@ -120,7 +120,7 @@ const topic = get({
       nodes: row.brokerIds.map(summarizeNode),
       meters: (await context.isTrimaran()) ? buildMeterRows(view.statsOf(found).traffic) : [],
       ...buildTrafficCharts(view, view.topicRateSeries(found, chartSpanMs, chartPointCount)),
-      silent: view.unresponsive,
+      silent: view.unresponsiveNodes,
       /**
        * For each action, the reason why it is disabled, or null. `grow` is adding partitions, and
        * `move` is reassigning them.
@@ -151,7 +151,7 @@ export const topicRoutes = {
   'topic/readers': get({
     input: { topic: text(), partition: integer() },
     permissions: describePermissions,
-    handle: fetchPartitionReaders,
+    handle: fetchPartitionGroupOffsets,
   }),
   'topic/replicas': stream({
     input: { topic: text(), partition: integer() },

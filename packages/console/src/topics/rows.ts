@@ -5,7 +5,7 @@ import type { Points } from '../time-series.ts'
 import type { Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
 import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
-import { derivePartitionHealth, healths, topicStateOf, type Health, type State } from './states.ts'
+import { derivePartitionHealth, healths, topicStateOf, type Health, type HealthLabel } from './states.ts'
 
 /**
  * CMAK's metrics of how evenly a topic is distributed over the brokers, as fractions from 0 to 1.
@@ -28,7 +28,7 @@ export interface TopicRow {
   readonly name: string
   readonly topicId: string
   readonly isInternal: boolean
-  readonly state: State & { readonly health: Health }
+  readonly state: HealthLabel & { readonly health: Health }
   readonly partitionCount: number
   readonly replicationFactor: number
   readonly minInSyncReplicas: number | null
@@ -48,8 +48,8 @@ export interface TopicRow {
 }
 
 /** The time range and resolution of the sparklines in the topic and node lists. */
-export const sparkSpanMs = 15 * 60_000
-export const sparkPointCount = 30
+export const sparklineSpanMs = 15 * 60_000
+export const sparklinePointCount = 30
 
 export const byName = (a: { readonly name: string }, b: { readonly name: string }): number =>
   a.name < b.name ? -1 : Number(a.name > b.name)
@@ -85,7 +85,7 @@ export function buildTopicRow(view: AuthorizedView, topic: TopicMetadata): Topic
     remoteBytes: stats.remoteBytes,
     records: stats.records,
     rates: stats.rates,
-    curve: view.topicRateSeries(topic, sparkSpanMs, sparkPointCount).records,
+    curve: view.topicRateSeries(topic, sparklineSpanMs, sparklinePointCount).records,
     brokerIds: [...new Set(partitions.flatMap(each => each.replicaNodes))].sort((a, b) => a - b),
     balance: computeBalance(partitions, view.brokers.length),
   }

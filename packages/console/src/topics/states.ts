@@ -8,7 +8,7 @@ import {
 } from '@trimaran/diagnostics/partition-health'
 import type { TopicStats } from '../authorized-view.ts'
 
-export interface State {
+export interface HealthLabel {
   /** `bad` means that clients are affected, and `warn` that one more failure may affect them. */
   readonly tone: 'good' | 'plain' | 'warn' | 'bad'
   readonly text: string
@@ -23,13 +23,13 @@ export function derivePartitionHealth(
   { underMinIsr, minInSyncReplicas }: TopicStats,
   downNodes: readonly NodeId[],
 ): Health {
-  const isBelowMinimum = underMinIsr.has(partitionIndex)
-  const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isBelowMinimum }
+  const isReportedUnderMinIsr = underMinIsr.has(partitionIndex)
+  const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isReportedUnderMinIsr }
   return partitionHealth(partition, minInSyncReplicas, downNodes)
 }
 
 /** The keys are `health` values of the HTTP API. `text` gives the Kafka term for each. */
-export const partitionStates: Readonly<Record<Health, State>> = {
+export const partitionStates: Readonly<Record<Health, HealthLabel>> = {
   offline: { tone: 'bad', text: 'Offline' },
   leaderSilent: { tone: 'bad', text: 'Leader not responding' },
   refusing: { tone: 'bad', text: 'Under min ISR' },
@@ -46,7 +46,7 @@ const countSuffixes: Partial<Record<Health, readonly [one: string, many: string]
 }
 
 /** A topic's state is that of its least healthy partition. */
-export function topicStateOf(all: readonly Health[]): State & { readonly health: Health } {
+export function topicStateOf(all: readonly Health[]): HealthLabel & { readonly health: Health } {
   const health = healths.find(each => all.includes(each)) ?? 'well'
   const count = all.filter(each => each === health).length
   const suffix = countSuffixes[health]?.[count === 1 ? 0 : 1]

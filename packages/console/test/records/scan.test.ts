@@ -1,12 +1,12 @@
 import { ConnectionError } from '@trimaran/client'
-import { encodeBatch, encodeMarkerBatch, stampBatch } from '@trimaran/protocol'
+import { encodeBatch, encodeMarkerBatch, assignOffsetAndEpoch } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { splitIntoBatches, DecompressedBatch } from '../../src/records/batches.ts'
-import { cursorText, parseCursor } from '../../src/records/range.ts'
+import { encodeCursor, parseCursor } from '../../src/records/range.ts'
 import { Scan } from '../../src/records/scan.ts'
 import { searchBudget } from '../../src/records/search.ts'
-import { TopicLog } from '../../src/records/topic-log.ts'
+import { TopicReader } from '../../src/records/topic-log.ts'
 
 const seeded = { seed: 38, numRuns: 150 }
 
@@ -37,7 +37,7 @@ function partitionOf(plans, partition: number) {
       own.length === 0
         ? encodeMarkerBatch(marker, end++ * 10 + partition)
         : encodeBatch({ records: own, compression })
-    stampBatch(bytes, 0, baseOffset, 0)
+    assignOffsetAndEpoch(bytes, 0, baseOffset, 0)
     batches.push({ bytes, end })
   }
   return { batches, records, end }
@@ -119,7 +119,7 @@ test('paging by cursor returns each matching record once and in order, for any b
           found.push(...page)
           searched += scan.searched
           pause = scan.pause
-          spans = parseCursor(cursorText({ topicId: 'a-b_c', isBackward, spans: scan.spans })).spans
+          spans = parseCursor(encodeCursor({ topicId: 'a-b_c', isBackward, spans: scan.spans })).spans
         }
         // A paused search returns what it has, though another partition may still hold an earlier
         // record.
@@ -169,7 +169,7 @@ function hugeLog() {
     async fetch(_partition: number, offset: number, { maxBytes }) {
       const bytes = Buffer.concat([batch, batch, batch]).subarray(0, maxBytes)
       for (const at of [0, 1])
-        stampBatch(bytes, at * batch.length, offset - (offset % 10) + 10 * at, 0)
+        assignOffsetAndEpoch(bytes, at * batch.length, offset - (offset % 10) + 10 * at, 0)
       log.fetched += bytes.length
       return { batches: splitIntoBatches(bytes, []), bytes: bytes.length }
     },
@@ -237,7 +237,7 @@ test('a search pauses in the middle of a large batch at its time limit', async (
 test('a record with more than 10,000 headers is reported and skipped', () => {
   const headers = Array.from({ length: 10_001 }, () => ({ key: '', value: null }))
   const [batch] = splitIntoBatches(encodeBatch({ records: [{ timestampMs: 1, headers }] }), [])
-  expect(DecompressedBatch.of(batch, 3)).toBe(
+  expect(DecompressedBatch.decompress(batch, 3)).toBe(
     'Skipped the batch at offset 0 of partition 3: a record has more than 10,000 headers.',
   )
 })
@@ -249,7 +249,7 @@ test('a batch that is too large to relay is requested only once', async () => {
     throw new ConnectionError('a:1: the answer has 70000000 bytes, and a console gets 67108864')
   }
   const topic = async () => ({ topicId: 'id', partitions: [{ partitionIndex: 0, leaderId: 2 }] })
-  const log = await TopicLog.open({ topic, broker: async () => ({ request }) }, 'orders')
+  const log = await TopicReader.open({ topic, broker: async () => ({ request }) }, 'orders')
   const { why } = await log.fetch(0, 7, { maxBytes: 1, isStable: true })
   expect([why, fetches]).toEqual([
     'the batch at offset 7 is 70 MB, too large to relay, so only the console of node 2 can read it',

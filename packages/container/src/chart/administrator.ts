@@ -23,7 +23,7 @@ import { CliError } from '@trimaran/common/tool'
 import { errorInfo } from '@trimaran/protocol'
 import { formatErrorMessage, printLine } from '@trimaran/terminal/output'
 import type { RunCommand } from '../image/command-line.ts'
-import type { Plan } from './plan.ts'
+import type { ReleaseValues } from './plan.ts'
 
 /**
  * How long a hook waits for the cluster to become available. Provisioning volumes and pulling
@@ -38,7 +38,7 @@ const authenticationTimeoutMs = 20_000
 const backoffMs = 500
 
 export function withAdminClient<T>(
-  { bootstrapServer }: Plan,
+  { bootstrapServer }: ReleaseValues,
   credentials: Login,
   work: (client: ClusterClient) => Promise<T>,
 ): Promise<T> {
@@ -80,8 +80,8 @@ export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
 }
 
 /** Returns whether the cluster accepts these credentials. */
-export const isAccepted = (plan: Plan, credentials: Login): Promise<boolean> =>
-  withAdminClient(plan, credentials, client => client.metadata([])).then(
+export const areCredentialsAccepted = (release: ReleaseValues, credentials: Login): Promise<boolean> =>
+  withAdminClient(release, credentials, client => client.metadata([])).then(
     () => true,
     (error: unknown) => (isSecurityError(error) ? false : Promise.reject(error as Error)),
   )
@@ -91,27 +91,27 @@ export const isAccepted = (plan: Plan, credentials: Login): Promise<boolean> =>
  * password.
  */
 export const findValidCredentials = (
-  plan: Plan,
+  release: ReleaseValues,
   configured: Login,
-  knownPassword: string | undefined,
+  lastAcceptedPassword: string | undefined,
 ): Promise<Login> =>
   withRetries(async () => {
     if (
-      knownPassword !== undefined &&
+      lastAcceptedPassword !== undefined &&
       configured.password !== undefined &&
-      knownPassword !== configured.password
+      lastAcceptedPassword !== configured.password
     ) {
-      const previous = { ...configured, password: knownPassword }
-      if (await isAccepted(plan, previous)) return previous
+      const previous = { ...configured, password: lastAcceptedPassword }
+      if (await areCredentialsAccepted(release, previous)) return previous
     }
-    await withAdminClient(plan, configured, client => client.metadata([]))
+    await withAdminClient(release, configured, client => client.metadata([]))
     return configured
   })
 
 /** Runs `trimaran cluster remove`, and throws `failureMessage` unless it succeeds. */
 export async function clusterRemove(
   run: RunCommand,
-  { bootstrapServer }: Plan,
+  { bootstrapServer }: ReleaseValues,
   credentials: Login,
   args: readonly (string | number)[],
   failureMessage: string,

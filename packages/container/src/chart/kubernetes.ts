@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { CliError } from '@trimaran/common/tool'
 
 export type StringMap = Readonly<Record<string, string>>
-export type Kind = 'secrets' | 'configmaps'
+export type ResourceKind = 'secrets' | 'configmaps'
 
 export interface ListedObject {
   readonly name: string
@@ -18,11 +18,11 @@ export interface ListedObject {
 }
 
 /** The objects of one namespace. */
-export interface Namespace {
+export interface NamespaceClient {
   /** Returns null if the object does not exist. */
-  read(kind: Kind, name: string): Promise<StringMap | null>
+  read(kind: ResourceKind, name: string): Promise<StringMap | null>
   /** Creates the object, or updates the given keys. */
-  write(kind: Kind, name: string, data: StringMap): Promise<void>
+  write(kind: ResourceKind, name: string, data: StringMap): Promise<void>
   /** Lists Trimaran's objects, excluding those being deleted. */
   list(kind: 'pods' | 'persistentvolumeclaims'): Promise<ListedObject[]>
 }
@@ -94,7 +94,7 @@ const transcode = (data: StringMap, from: BufferEncoding, to: BufferEncoding): S
  * Created objects are labeled as part of `owner`. They omit Helm's release label, which would make
  * Argo CD prune them.
  */
-export function createNamespaceClient(namespace: string, owner: string): Namespace {
+export function createNamespaceClient(namespace: string, owner: string): NamespaceClient {
   const base = `namespaces/${namespace}`
   const labels = { 'app.kubernetes.io/name': 'trimaran', 'app.kubernetes.io/part-of': owner }
   return {
@@ -121,6 +121,6 @@ export function createNamespaceClient(namespace: string, owner: string): Namespa
   }
 }
 
-export async function labelsOfNode(name: string): Promise<StringMap> {
+export async function fetchNodeLabels(name: string): Promise<StringMap> {
   return (await call('GET', `nodes/${name}`))?.metadata.labels ?? {}
 }

@@ -13,7 +13,7 @@ import {
 } from '@trimaran/admin/configs'
 import type { ClusterClient } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { printWarning } from '@trimaran/terminal/output'
 import { collectErrors } from './reconcile.ts'
 
@@ -72,7 +72,7 @@ async function availabilityRisk(
   const [first] = affected
   if (first === undefined) return null
   return (
-    `${count(affected.length, 'topic')}, including ${printable(first.resourceName)}, would reject ` +
+    `${formatCount(affected.length, 'topic')}, including ${printable(first.resourceName)}, would reject ` +
     'writes now or whenever a broker restarts. Wait for replicas that are out of sync, or add ' +
     'replicas with trimaran reassign.'
   )

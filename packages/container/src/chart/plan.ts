@@ -2,7 +2,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import type { Login } from '@trimaran/local-cluster/secure/credentials'
 import type { Acl } from '@trimaran/protocol'
-import type { Namespace } from './kubernetes.ts'
+import type { NamespaceClient } from './kubernetes.ts'
 
 type OneOrMore = string | readonly string[]
 
@@ -43,7 +43,7 @@ export interface ReleaseParameters {
  * The values of a release, as passed by the chart's `hooks.yaml` and already validated by its
  * schema.
  */
-export interface Plan extends ReleaseParameters {
+export interface ReleaseValues extends ReleaseParameters {
   readonly name: string
   readonly namespace: string
   readonly bootstrapServer: string
@@ -67,44 +67,44 @@ export interface Plan extends ReleaseParameters {
 /**
  * The resources created from the Helm values. Only these are deleted when removed from the values.
  */
-export interface Managed {
+export interface ManagedResources {
   readonly users: readonly string[]
   readonly acls: readonly Acl[]
   readonly quotas: readonly (readonly [user: string, key: string])[]
   readonly configs: readonly (readonly [topic: string, key: string])[]
 }
 
-export const nothingManaged: Managed = { users: [], acls: [], quotas: [], configs: [] }
+export const noManagedResources: ManagedResources = { users: [], acls: [], quotas: [], configs: [] }
 
 /**
  * The hooks' persistent state. Like the PVCs, it outlives the release. `replicas` counts the
  * brokers that may hold data.
  */
-export interface State extends ReleaseParameters {
-  readonly managed: Managed
+export interface HookState extends ReleaseParameters {
+  readonly managed: ManagedResources
   /** The lowest broker id that an unfinished scale-down started to drain. */
   readonly drainedFrom: number | null
 }
 
-export async function readState(namespace: Namespace, { name }: Plan): Promise<State | null> {
+export async function readState(namespace: NamespaceClient, { name }: ReleaseValues): Promise<HookState | null> {
   const { state, managed } = (await namespace.read('configmaps', `${name}-state`)) ?? {}
   if (state === undefined || managed === undefined) return null
   const decompressed = gunzipSync(Buffer.from(managed, 'base64')).toString()
-  return { ...(JSON.parse(state) as State), managed: JSON.parse(decompressed) as Managed }
+  return { ...(JSON.parse(state) as HookState), managed: JSON.parse(decompressed) as ManagedResources }
 }
 
 /** Compresses `managed`, because 7,000 uncompressed ACLs would fill a ConfigMap's 1 MiB. */
 export const writeState = (
-  namespace: Namespace,
-  { name }: Plan,
-  { managed, ...state }: State,
+  namespace: NamespaceClient,
+  { name }: ReleaseValues,
+  { managed, ...state }: HookState,
 ): Promise<void> =>
   namespace.write('configmaps', `${name}-state`, {
     state: JSON.stringify(state),
     managed: gzipSync(JSON.stringify(managed)).toString('base64'),
   })
 
-export function releaseParameters(plan: Plan): ReleaseParameters {
-  const { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum } = plan
+export function releaseParameters(release: ReleaseValues): ReleaseParameters {
+  const { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum } = release
   return { protocol, clusterId, voters, controllers, replicas, volumeBytes, podsChecksum }
 }

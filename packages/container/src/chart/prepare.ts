@@ -1,18 +1,18 @@
 /** The pre-install, pre-upgrade and pre-rollback hook. If it fails, Helm changes nothing. */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { administrator } from '@trimaran/local-cluster/secure/users'
+import { adminUserName } from '@trimaran/local-cluster/secure/users'
 import { usesSasl } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import type { RunCommand } from '../image/command-line.ts'
 import { clusterRemove, findValidCredentials } from './administrator.ts'
-import type { ListedObject, Namespace } from './kubernetes.ts'
+import type { ListedObject, NamespaceClient } from './kubernetes.ts'
 import {
-  nothingManaged,
+  noManagedResources,
   readState,
   releaseParameters,
   writeState,
-  type Plan,
-  type State,
+  type ReleaseValues,
+  type HookState,
 } from './plan.ts'
 import { managedResources } from './reconcile.ts'
 import { unreadyDuringRollout, findUpgradeError } from './upgrade-checks.ts'
@@ -22,72 +22,72 @@ import { ReleaseSecrets } from './release-secrets.ts'
 const readyTimeoutMs = 30_000
 
 export async function prepare(
-  namespace: Namespace,
-  plan: Plan,
+  namespace: NamespaceClient,
+  release: ReleaseValues,
   run: RunCommand,
   timeoutMs = readyTimeoutMs,
 ): Promise<void> {
   // Validate the ACLs before changing anything.
-  managedResources(plan)
-  const releaseNamePattern = new RegExp(`^(data-)?${plan.name}(-controller)?-\\d+$`)
+  managedResources(release)
+  const releaseNamePattern = new RegExp(`^(data-)?${release.name}(-controller)?-\\d+$`)
   const listReleaseObjects = async (
-    kind: Parameters<Namespace['list']>[0],
+    kind: Parameters<NamespaceClient['list']>[0],
   ): Promise<ListedObject[]> =>
     (await namespace.list(kind)).filter(({ name }) => releaseNamePattern.test(name))
   const hasData = (await listReleaseObjects('persistentvolumeclaims')).length > 0
-  const previousState = hasData ? await readState(namespace, plan) : null
+  const previousState = hasData ? await readState(namespace, release) : null
   const rejection =
-    previousState && findUpgradeError(plan, previousState, await listReleaseObjects('pods'))
+    previousState && findUpgradeError(release, previousState, await listReleaseObjects('pods'))
   if (rejection !== null) throw new CliError(rejection)
   if (
     previousState !== null &&
-    previousState.podsChecksum !== plan.podsChecksum &&
-    !plan.restartWhileUnready
+    previousState.podsChecksum !== release.podsChecksum &&
+    !release.restartWhileUnready
   )
     await requireSafeRollout(() => listReleaseObjects('pods'), timeoutMs)
 
-  const secrets = new ReleaseSecrets(namespace, plan)
-  const knownPassword = hasData ? await secrets.knownPassword() : undefined
+  const secrets = new ReleaseSecrets(namespace, release)
+  const lastAcceptedPassword = hasData ? await secrets.lastAcceptedPassword() : undefined
   const hadCredentials =
-    hasData && usesSasl(plan.protocol) && usesSasl((previousState ?? plan).protocol)
+    hasData && usesSasl(release.protocol) && usesSasl((previousState ?? release).protocol)
   if (
     hadCredentials &&
-    (knownPassword ?? (await secrets.readPassword(administrator))) === undefined
+    (lastAcceptedPassword ?? (await secrets.readPassword(adminUserName))) === undefined
   ) {
     throw new CliError(
-      `The PVCs data-${plan.name}-… contain a cluster whose secrets are missing, and it would reject a new password. Create the secret ${plan.name}-user-admin with the previous "password", or delete the PVCs to start a new cluster.`,
+      `The PVCs data-${release.name}-… contain a cluster whose secrets are missing, and it would reject a new password. Create the secret ${release.name}-user-admin with the previous "password", or delete the PVCs to start a new cluster.`,
     )
   }
   await secrets.ensureNodeSecrets()
   await secrets.ensureCertificate()
   const [admin] = await secrets.ensureCredentials()
-  if (knownPassword === undefined && admin.password !== undefined)
-    await secrets.setKnownPassword(admin.password)
+  if (lastAcceptedPassword === undefined && admin.password !== undefined)
+    await secrets.setLastAcceptedPassword(admin.password)
 
-  const isShrinking = previousState !== null && plan.replicas < previousState.replicas
-  const isDraining = isShrinking && plan.scaleDown === 'drain'
+  const isShrinking = previousState !== null && release.replicas < previousState.replicas
+  const isDraining = isShrinking && release.scaleDown === 'drain'
   const drainedFrom = previousState?.drainedFrom ?? null
-  const state: State = {
-    ...releaseParameters(plan),
+  const state: HookState = {
+    ...releaseParameters(release),
     // The provision hook updates `replicas`, `podsChecksum` and `volumeBytes` after the upgrade has
     // been applied.
-    replicas: Math.max(plan.replicas, previousState?.replicas ?? 0),
-    podsChecksum: (previousState ?? plan).podsChecksum,
-    volumeBytes: (previousState ?? plan).volumeBytes,
-    managed: previousState?.managed ?? nothingManaged,
-    drainedFrom: isDraining ? Math.min(plan.replicas, drainedFrom ?? Infinity) : drainedFrom,
+    replicas: Math.max(release.replicas, previousState?.replicas ?? 0),
+    podsChecksum: (previousState ?? release).podsChecksum,
+    volumeBytes: (previousState ?? release).volumeBytes,
+    managed: previousState?.managed ?? noManagedResources,
+    drainedFrom: isDraining ? Math.min(release.replicas, drainedFrom ?? Infinity) : drainedFrom,
   }
-  await writeState(namespace, plan, state)
+  await writeState(namespace, release, state)
   if (!isShrinking) return
   const advice = isDraining
     ? 'Draining failed; rerun the upgrade to continue.'
-    : `Drain them first, or set scaleDown=drain: trimaran cluster remove --above ${plan.replicas - 1} --drain-only`
+    : `Drain them first, or set scaleDown=drain: trimaran cluster remove --above ${release.replicas - 1} --drain-only`
   await clusterRemove(
     run,
-    plan,
-    await findValidCredentials(plan, admin, knownPassword),
-    ['--above', plan.replicas - 1, isDraining ? '--drain-only' : '--check'],
-    `Brokers ${plan.replicas} and above still hold partitions and cannot be removed. ${advice}`,
+    release,
+    await findValidCredentials(release, admin, lastAcceptedPassword),
+    ['--above', release.replicas - 1, isDraining ? '--drain-only' : '--check'],
+    `Brokers ${release.replicas} and above still hold partitions and cannot be removed. ${advice}`,
   )
 }
 

@@ -13,13 +13,13 @@ import type { RunCommand } from '../image/command-line.ts'
 import {
   withAdminClient,
   clusterRemove,
-  isAccepted,
+  areCredentialsAccepted,
   findValidCredentials,
   withRetries,
 } from './administrator.ts'
-import type { Namespace } from './kubernetes.ts'
+import type { NamespaceClient } from './kubernetes.ts'
 import { reconcileMinInsync } from './min-insync.ts'
-import { readState, releaseParameters, writeState, type Plan, type State } from './plan.ts'
+import { readState, releaseParameters, writeState, type ReleaseValues, type HookState } from './plan.ts'
 import {
   removedResources,
   managedResources,
@@ -36,54 +36,54 @@ const brokersTimeoutMs = 120_000
 /** How long to wait for the pods removed by a scale-down to terminate. */
 const stopTimeoutSeconds = 120
 
-export async function provision(namespace: Namespace, plan: Plan, run: RunCommand): Promise<void> {
-  const previousState = await readState(namespace, plan)
+export async function provision(namespace: NamespaceClient, release: ReleaseValues, run: RunCommand): Promise<void> {
+  const previousState = await readState(namespace, release)
   if (previousState === null)
-    throw new CliError(`The ConfigMap ${plan.name}-state is missing. Rerun the upgrade.`)
-  const managed = managedResources(plan)
+    throw new CliError(`The ConfigMap ${release.name}-state is missing. Rerun the upgrade.`)
+  const managed = managedResources(release)
   const removed = removedResources(previousState.managed, managed)
   // Record both the old and new resources first, so that the next hook can clean up if this one is
   // interrupted.
   const pendingState = {
     ...previousState,
-    ...releaseParameters(plan),
+    ...releaseParameters(release),
     replicas: previousState.replicas,
   }
-  await writeState(namespace, plan, { ...pendingState, managed: mergeManaged(managed, removed) })
+  await writeState(namespace, release, { ...pendingState, managed: mergeManaged(managed, removed) })
 
   await withRetries(async () => {
-    if (usesTls(plan.protocol) && !(await namespace.read('secrets', plan.tlsSecret))?.['tls.crt'])
-      throw new RetriableError(`the secret ${plan.tlsSecret} has no tls.crt`, true)
+    if (usesTls(release.protocol) && !(await namespace.read('secrets', release.tlsSecret))?.['tls.crt'])
+      throw new RetriableError(`the secret ${release.tlsSecret} has no tls.crt`, true)
   })
-  const secrets = new ReleaseSecrets(namespace, plan)
+  const secrets = new ReleaseSecrets(namespace, release)
   const [admin, ...users] = await secrets.ensureCredentials()
-  const accepted = await findValidCredentials(plan, admin, await secrets.knownPassword())
+  const accepted = await findValidCredentials(release, admin, await secrets.lastAcceptedPassword())
   if (accepted !== admin)
-    await withRetries(() => withAdminClient(plan, accepted, client => setPassword(client, admin)))
-  if (admin.password !== undefined) await secrets.setKnownPassword(admin.password)
+    await withRetries(() => withAdminClient(release, accepted, client => setPassword(client, admin)))
+  if (admin.password !== undefined) await secrets.setLastAcceptedPassword(admin.password)
 
   const problems = await withRetries(() =>
-    withAdminClient(plan, admin, async client => {
-      if (usesSasl(plan.protocol)) {
-        await reconcileAccess(client, plan, removed)
+    withAdminClient(release, admin, async client => {
+      if (usesSasl(release.protocol)) {
+        await reconcileAccess(client, release, removed)
         const existing = new Set((await describeUsers(client)).map(({ name }) => name))
         for (const credentials of users) {
           const isSet =
-            existing.has(credentials.username ?? '') && (await isAccepted(plan, credentials))
+            existing.has(credentials.username ?? '') && (await areCredentialsAccepted(release, credentials))
           if (!isSet) await setPassword(client, credentials)
         }
       }
-      await waitForBrokers(client, plan)
-      const { minInsyncReplicas = 0 } = plan
+      await waitForBrokers(client, release)
+      const { minInsyncReplicas = 0 } = release
       return [
-        ...(await reconcileTopics(client, plan, removed)),
+        ...(await reconcileTopics(client, release, removed)),
         ...(minInsyncReplicas > 0 ? await reconcileMinInsync(client, minInsyncReplicas) : []),
       ]
     }),
   )
-  await finishScaling(run, plan, previousState, admin)
-  await writeState(namespace, plan, {
-    ...releaseParameters(plan),
+  await finishScaling(run, release, previousState, admin)
+  await writeState(namespace, release, {
+    ...releaseParameters(release),
     drainedFrom: null,
     managed:
       problems.length === 0
@@ -103,7 +103,7 @@ async function setPassword(client: ClusterClient, { username = '', password = ''
   printLine(`Set the password of ${username}.`)
 }
 
-async function waitForBrokers(client: ClusterClient, { topics, replicas }: Plan): Promise<void> {
+async function waitForBrokers(client: ClusterClient, { topics, replicas }: ReleaseValues): Promise<void> {
   const deadlineMs = performance.now() + brokersTimeoutMs
   while (performance.now() < deadlineMs) {
     const found = await client.metadata(Object.keys(topics))
@@ -117,21 +117,21 @@ async function waitForBrokers(client: ClusterClient, { topics, replicas }: Plan)
 
 async function finishScaling(
   run: RunCommand,
-  plan: Plan,
-  previousState: State,
+  release: ReleaseValues,
+  previousState: HookState,
   admin: Login,
 ): Promise<void> {
-  const { replicas } = plan
+  const { replicas } = release
   const first = previousState.drainedFrom ?? replicas
   if (first < replicas) {
     const remainingIds = Array.from({ length: replicas - first }, (_, index) => first + index)
     const failure = 'The interrupted scale-down could not be rolled back. Rerun the upgrade.'
-    await clusterRemove(run, plan, admin, [...remainingIds, '--cancel'], failure)
+    await clusterRemove(run, release, admin, [...remainingIds, '--cancel'], failure)
   }
   if (previousState.replicas <= replicas) return
   await clusterRemove(
     run,
-    plan,
+    release,
     admin,
     ['--above', replicas - 1, '--wait', stopTimeoutSeconds],
     `Brokers ${replicas} and above are still registered. Rerun the upgrade after their pods have terminated.`,

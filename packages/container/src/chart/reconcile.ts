@@ -26,14 +26,14 @@ import {
   type ClusterClient,
   type TopicMetadata,
 } from '@trimaran/client'
-import { administrator } from '@trimaran/local-cluster/secure/users'
+import { adminUserName } from '@trimaran/local-cluster/secure/users'
 import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
 import { aclPermissions, errorCodes, errorInfo, type Acl } from '@trimaran/protocol'
 import { formatErrorMessage, printLine } from '@trimaran/terminal/output'
-import type { Managed, Plan, DesiredAcl, DesiredTopic } from './plan.ts'
+import type { ManagedResources, ReleaseValues, DesiredAcl, DesiredTopic } from './plan.ts'
 
-type DesiredState = Pick<Plan, 'users' | 'topics'>
+type DesiredState = Pick<ReleaseValues, 'users' | 'topics'>
 
 /** The controller accepts at most 10,000 records per request. */
 const aclsPerRequest = 1000
@@ -69,10 +69,10 @@ const toConfigEntries = ({ config = {} }: DesiredTopic): [key: string, value: st
   Object.entries(config).flatMap(([key, value]) => (value === null ? [] : [[key, String(value)]]))
 
 /** Returns the resources that the Helm values define. Throws for an ACL that could never apply. */
-export function managedResources({ users, topics }: DesiredState): Managed {
+export function managedResources({ users, topics }: DesiredState): ManagedResources {
   const userEntries = Object.entries(users)
   return {
-    users: Object.keys(users).filter(user => user !== administrator),
+    users: Object.keys(users).filter(user => user !== adminUserName),
     acls: userEntries.flatMap(([user, { acls = [] }]) =>
       acls.flatMap(rule => buildAcls(user, rule)),
     ),
@@ -91,14 +91,14 @@ function without<T>(all: readonly T[], others: readonly T[], keyOf: (item: T) =>
 }
 
 /** Returns the resources that are in `before` but not in `after`. */
-export const removedResources = (before: Managed, after: Managed): Managed => ({
+export const removedResources = (before: ManagedResources, after: ManagedResources): ManagedResources => ({
   users: without(before.users, after.users),
   acls: without(before.acls, after.acls, aclKey),
   quotas: without(before.quotas, after.quotas),
   configs: without(before.configs, after.configs),
 })
 
-export const mergeManaged = (a: Managed, b: Managed): Managed => ({
+export const mergeManaged = (a: ManagedResources, b: ManagedResources): ManagedResources => ({
   users: [...a.users, ...b.users],
   acls: [...a.acls, ...b.acls],
   quotas: [...a.quotas, ...b.quotas],
@@ -120,14 +120,14 @@ async function sendInChunks(
 export async function reconcileAccess(
   client: ClusterClient,
   desired: DesiredState,
-  removed: Managed,
+  removed: ManagedResources,
 ): Promise<void> {
   // Add DENY rules first and delete them last, so that access never exceeds what the old or new
   // values allow.
-  const isDenial = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
+  const isAuthorizationErrorCode = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
   const missing = without(managedResources(desired).acls, await describeAcls(client), aclKey)
-  const added = missing.toSorted((a, b) => isDenial(b) - isDenial(a))
-  const deleted = removed.acls.toSorted((a, b) => isDenial(a) - isDenial(b))
+  const added = missing.toSorted((a, b) => isAuthorizationErrorCode(b) - isAuthorizationErrorCode(a))
+  const deleted = removed.acls.toSorted((a, b) => isAuthorizationErrorCode(a) - isAuthorizationErrorCode(b))
   await sendInChunks(added, 'Added', part => createAcls(client, part))
   await sendInChunks(deleted, 'Deleted', part => deleteAcls(client, part))
   for (const [user, { quotas }] of Object.entries(desired.users))
@@ -206,7 +206,7 @@ async function reconcileConfigs(
 export async function reconcileTopics(
   client: ClusterClient,
   { topics }: DesiredState,
-  removed: Managed,
+  removed: ManagedResources,
 ): Promise<string[]> {
   const { topics: found } = await client.metadata(Object.keys(topics))
   const existing = new Map(

@@ -7,25 +7,25 @@ import {
   type Login,
 } from '@trimaran/local-cluster/secure/credentials'
 import { defaultAuthentication } from '@trimaran/local-cluster/secure/node-settings'
-import { administrator, randomPassword } from '@trimaran/local-cluster/secure/users'
+import { adminUserName, randomPassword } from '@trimaran/local-cluster/secure/users'
 import { usesSasl, usesTls } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { formatCredentialText } from '@trimaran/config/initial-users'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
+import { formatCredentialForPassword } from '@trimaran/config/initial-users'
 import { printLine } from '@trimaran/terminal/output'
-import type { Namespace, StringMap } from './kubernetes.ts'
-import type { Plan } from './plan.ts'
+import type { NamespaceClient, StringMap } from './kubernetes.ts'
+import type { ReleaseValues } from './plan.ts'
 
 /** The chart's self-signed certificates are not renewed automatically. */
 const validityMs = 10 * 365 * 24 * 3_600_000
 
 export class ReleaseSecrets {
-  readonly #namespace: Namespace
-  readonly #release: Plan
+  readonly #namespace: NamespaceClient
+  readonly #release: ReleaseValues
 
-  constructor(namespace: Namespace, plan: Plan) {
+  constructor(namespace: NamespaceClient, release: ReleaseValues) {
     this.#namespace = namespace
-    this.#release = plan
+    this.#release = release
   }
 
   async #read(name: string): Promise<StringMap> {
@@ -75,7 +75,7 @@ export class ReleaseSecrets {
       'authority',
       existingData => {
         if (existingData['ca.key'] !== undefined) return existingData
-        const authority = createAuthority({
+        const authority = createCertificateAuthority({
           subject: `Trimaran ${this.#release.clusterId}`,
           notAfter,
         })
@@ -128,14 +128,14 @@ export class ReleaseSecrets {
       }))
       return credentials
     }
-    const allCredentials: [Login, ...Login[]] = [await ensureUser(administrator)]
+    const allCredentials: [Login, ...Login[]] = [await ensureUser(adminUserName)]
     for (const user of Object.keys(users))
-      if (user !== administrator) allCredentials.push(await ensureUser(user))
+      if (user !== adminUserName) allCredentials.push(await ensureUser(user))
     return allCredentials
   }
 
   /** Returns the admin password that the cluster was last known to accept. */
-  async knownPassword(): Promise<string | undefined> {
+  async lastAcceptedPassword(): Promise<string | undefined> {
     return (await this.#read(`${this.#release.name}-nodes`))['admin-password']
   }
 
@@ -143,11 +143,11 @@ export class ReleaseSecrets {
    * Records the admin password that the cluster accepts. A new cluster is bootstrapped with it, and
    * when the password changes, the hooks authenticate with it to set the new one.
    */
-  async setKnownPassword(password: string): Promise<void> {
-    if ((await this.knownPassword()) === password) return
+  async setLastAcceptedPassword(password: string): Promise<void> {
+    if ((await this.lastAcceptedPassword()) === password) return
     await this.#ensureSecret('nodes', () => ({
       'admin-password': password,
-      'first-users': formatCredentialText(defaultAuthentication.mechanism, administrator, password),
+      'first-users': formatCredentialForPassword(defaultAuthentication.mechanism, adminUserName, password),
     }))
   }
 }

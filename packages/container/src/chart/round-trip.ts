@@ -4,7 +4,7 @@ import { requireSuccess } from '@trimaran/admin/client'
 import { createTopics } from '@trimaran/admin/topics'
 import { PartitionReader, Producer, type ClusterClient } from '@trimaran/client'
 import { deleteTopics } from '@trimaran/client/delete-topics'
-import { CliError, count } from '@trimaran/common/tool'
+import { CliError, formatCount } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 
 const timeoutMs = 30_000
@@ -29,7 +29,7 @@ export async function roundTrip(client: ClusterClient, replicas: number): Promis
   } finally {
     await deleteTopics(client, [topic])
   }
-  printLine(`${count(replicas, 'broker')} stored and served a record.`)
+  printLine(`${formatCount(replicas, 'broker')} stored and served a record.`)
 }
 
 async function write(client: ClusterClient, topic: string, partitions: readonly number[]) {

@@ -8,8 +8,8 @@ import { CliError, UsageError } from '@trimaran/common/tool'
 import { readText } from '@trimaran/terminal/read-text'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { CommandLine } from '../image/command-line.ts'
-import { labelsOfNode, createNamespaceClient } from './kubernetes.ts'
-import type { Plan } from './plan.ts'
+import { fetchNodeLabels, createNamespaceClient } from './kubernetes.ts'
+import type { ReleaseValues } from './plan.ts'
 import { prepare } from './prepare.ts'
 import { provision } from './provision.ts'
 import { roundTrip } from './round-trip.ts'
@@ -25,17 +25,17 @@ export async function runChartStep(
     throw new UsageError(
       `Unknown chart step "${step}". Use the chart version that matches this image.`,
     )
-  const plan = JSON.parse(readText(first)) as Plan
+  const release = JSON.parse(readText(first)) as ReleaseValues
   return { prepare, provision }[step](
-    createNamespaceClient(plan.namespace, plan.name),
-    plan,
+    createNamespaceClient(release.namespace, release.name),
+    release,
     cli.run,
   )
 }
 
 async function writeRack(label: string, file: string): Promise<void> {
   const nodeName = process.env['NODE_NAME'] ?? ''
-  const rack = (await labelsOfNode(nodeName))[label]
+  const rack = (await fetchNodeLabels(nodeName))[label]
   if (rack === undefined)
     throw new CliError(
       `Kubernetes node ${nodeName} has no label ${label}. Label it, or change rack.nodeLabel.`,

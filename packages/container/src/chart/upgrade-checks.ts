@@ -1,27 +1,27 @@
 /** Checks whether an installation or upgrade over existing data is safe. */
 import type { ListedObject } from './kubernetes.ts'
-import type { Plan, State } from './plan.ts'
+import type { ReleaseValues, HookState } from './plan.ts'
 
 export function findUpgradeError(
-  plan: Plan,
-  state: State,
+  release: ReleaseValues,
+  state: HookState,
   pods: readonly ListedObject[],
 ): string | null {
-  const newClusterHint = `For a new cluster, first uninstall this one and delete its PVCs (data-${plan.name}-…).`
-  if (plan.controllers !== state.controllers)
+  const newClusterHint = `For a new cluster, first uninstall this one and delete its PVCs (data-${release.name}-…).`
+  if (release.controllers !== state.controllers)
     return `controllers.replicas cannot change after installation: set it back to ${state.controllers}. ${newClusterHint}`
-  if (plan.voters !== state.voters)
+  if (release.voters !== state.voters)
     return `The voters cannot change after installation, since a different list could bootstrap a second quorum: set voters=${state.voters}, and keep at least as many replicas. ${newClusterHint}`
-  if (plan.clusterId !== state.clusterId)
+  if (release.clusterId !== state.clusterId)
     return `The volumes belong to another cluster id: set clusterId=${state.clusterId}. ${newClusterHint}`
-  if (plan.volumeBytes < state.volumeBytes)
+  if (release.volumeBytes < state.volumeBytes)
     return `persistence.size is less than the current volume size of ${state.volumeBytes / 2 ** 20}Mi. Volumes cannot shrink, and the lower retention limit would delete records.`
   if (pods.length === 0) {
-    if (plan.replicas >= state.replicas) return null
-    return `The volumes belong to ${state.replicas} brokers, and the highest-numbered ones may hold the only copies of records. Install with replicas=${state.replicas}, and then upgrade to ${plan.replicas}.`
+    if (release.replicas >= state.replicas) return null
+    return `The volumes belong to ${state.replicas} brokers, and the highest-numbered ones may hold the only copies of records. Install with replicas=${state.replicas}, and then upgrade to ${release.replicas}.`
   }
-  if (plan.protocol !== state.protocol)
-    return `The nodes use ${state.protocol} and cannot communicate with nodes that use ${plan.protocol}. To change tls.enabled or auth.enabled, uninstall and reinstall; the data is kept.`
+  if (release.protocol !== state.protocol)
+    return `The nodes use ${state.protocol} and cannot communicate with nodes that use ${release.protocol}. To change tls.enabled or auth.enabled, uninstall and reinstall; the data is kept.`
   return null
 }
 

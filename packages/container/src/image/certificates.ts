@@ -6,7 +6,7 @@ import { accessSync, constants, existsSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import type { ConfigNotice } from '@trimaran/config/notices'
 
-type Variables = Record<string, string | undefined>
+type EnvironmentVariables = Record<string, string | undefined>
 
 /**
  * The config directories of Bitnami's image, in order of precedence: that image copies the first
@@ -19,7 +19,7 @@ const bitnamiDirectories = ['/bitnami/kafka/config', '/opt/bitnami/kafka/config'
  * KAFKA_CFG_SSL_….
  */
 export function findBitnamiStores(
-  variables: Variables,
+  variables: EnvironmentVariables,
   readVariableFile: (name: string, path: string) => string,
   directories: readonly string[] = bitnamiDirectories,
 ): void {
@@ -89,7 +89,7 @@ export async function withCachedStores(
   return [
     {
       level: 'warn',
-      phrase: 'TLS stores were read as root, so changing them requires a restart',
+      message: 'TLS stores were read as root, so changing them requires a restart',
       fields,
     },
   ]

@@ -2,7 +2,7 @@
  * Runs the image as a standalone web console, so that it can replace a CMAK (Kafka Manager)
  * container.
  */
-import type { Variables } from './environment.ts'
+import type { EnvironmentVariables } from './environment.ts'
 import { markContainerConsole } from './health.ts'
 import { containerUser } from './owner.ts'
 
@@ -14,7 +14,7 @@ const nodeVariable =
  * Returns true if the environment is that of a CMAK service. Node variables take precedence,
  * because nodes may share an env file with CMAK.
  */
-export function isCmakEnvironment(variables: Variables): boolean {
+export function isCmakEnvironment(variables: EnvironmentVariables): boolean {
   const names = Object.keys(variables)
   return names.some(name => cmakVariable.test(name)) && !names.some(name => nodeVariable.test(name))
 }
@@ -22,7 +22,7 @@ export function isCmakEnvironment(variables: Variables): boolean {
 /**
  * Prepares this process to run as the container's standalone console, and drops root privileges.
  */
-export function prepareContainerConsole(assignments: Variables): void {
+export function prepareContainerConsole(assignments: EnvironmentVariables): void {
   Object.assign(process.env, assignments)
   markContainerConsole()
   if (process.getuid?.() !== 0) return

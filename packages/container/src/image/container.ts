@@ -1,6 +1,6 @@
 import type { CommandLine } from './command-line.ts'
 import { prepareContainerConsole, isCmakEnvironment } from './console-container.ts'
-import { readVariables, type Variables } from './environment.ts'
+import { parseEnvAssignments, type EnvironmentVariables } from './environment.ts'
 import { findProgram, execProgram } from './other-program.ts'
 import { extractRedpandaArguments, translateRedpanda } from './redpanda.ts'
 
@@ -16,12 +16,12 @@ const assignmentPattern = /^([A-Za-z_][A-Za-z0-9_]*)=(.*)$/s
  */
 export async function runContainer(
   args: readonly string[],
-  environment: Variables,
+  environment: EnvironmentVariables,
   cli: CommandLine,
 ): Promise<number> {
   const first = args.findIndex(arg => !assignmentPattern.test(arg))
   const rest = first < 0 ? [] : args.slice(first)
-  const assignments = readVariables(first < 0 ? args : args.slice(0, first), assignmentPattern)
+  const assignments = parseEnvAssignments(first < 0 ? args : args.slice(0, first), assignmentPattern)
   const [name] = rest
   if (
     name === 'console' ||

@@ -21,7 +21,7 @@ export async function withDefaultRegistry(
     return loadWithDefaults({ [key]: `http://${host.includes(':') ? `[${host}]` : host}:${port}` })
   const notice = {
     level: 'warn',
-    phrase: 'the default schema registry is disabled',
+    message: 'the default schema registry is disabled',
     fields: { reason, hint: 'to enable it, set KAFKA_SCHEMA_REGISTRY_LISTENER' },
   } as const
   return { ...config, notices: [...config.notices, notice] }

@@ -14,9 +14,9 @@ import { findBitnamiStores } from './certificates.ts'
  */
 const commandTimeoutMs = 30_000
 
-export type Variables = Readonly<Record<string, string | undefined>>
+export type EnvironmentVariables = Readonly<Record<string, string | undefined>>
 
-export const readVariables = (args: readonly string[], pattern: RegExp): Variables =>
+export const parseEnvAssignments = (args: readonly string[], pattern: RegExp): EnvironmentVariables =>
   Object.fromEntries(
     args.map(arg => {
       const [, name = '', value = ''] = pattern.exec(arg) ?? []
@@ -26,9 +26,9 @@ export const readVariables = (args: readonly string[], pattern: RegExp): Variabl
 
 /** Preprocesses the environment as the entry scripts of common Kafka images do. */
 export function preprocessEnvironment(
-  environment: Variables,
+  environment: EnvironmentVariables,
   secretsDirectory = '/etc/kafka/secrets',
-): Variables {
+): EnvironmentVariables {
   const variables: Record<string, string | undefined> = { ...environment }
   resolveFileVariables(variables)
   readCredentials(variables, secretsDirectory)
@@ -140,7 +140,7 @@ function resolveCommandVariables(variables: Record<string, string | undefined>):
   }
 }
 
-function runVariableCommand(name: string, command: string, variables: Variables): string {
+function runVariableCommand(name: string, command: string, variables: EnvironmentVariables): string {
   const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', command], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -63,7 +63,7 @@ export const isContainerConsole = (): boolean => isConsoleProcess
  * broker, a KRaft broker and the Kafka process. The second message carries two more of Kafka's log
  * lines, which Testcontainers for Rust waits for.
  */
-export async function announceServing({
+export async function logReadinessLines({
   config,
   logEvent,
   whenServing,

@@ -3,17 +3,17 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { CliError } from '@trimaran/common/tool'
-import type { Variables } from './environment.ts'
+import type { EnvironmentVariables } from './environment.ts'
 
 /** Wurstmeister's image runs this command before each start. It may change files. */
-export function runCustomScript(variables: Variables): void {
+export function runCustomScript(variables: EnvironmentVariables): void {
   const command = variables['CUSTOM_INIT_SCRIPT'] ?? ''
   if (command !== '') runShell('CUSTOM_INIT_SCRIPT', ['-c', command], variables)
 }
 
 /** Bitnami's image runs these scripts once for each volume. */
 export function runInitScripts(
-  variables: Variables,
+  variables: EnvironmentVariables,
   dataDirectory: string,
   scripts = '/docker-entrypoint-initdb.d',
 ): void {
@@ -22,7 +22,7 @@ export function runInitScripts(
   for (const name of files.toSorted()) runShell(name, [join(scripts, name)], variables)
 }
 
-function runShell(name: string, args: readonly string[], variables: Variables): void {
+function runShell(name: string, args: readonly string[], variables: EnvironmentVariables): void {
   const { status } = spawnSync('bash', ['--norc', ...args], {
     env: variables,
     stdio: ['ignore', 'inherit', 'inherit'],

@@ -74,7 +74,7 @@ const dataLocations = (machine: string): readonly DataLocation[] => [
  * Returns the default data directory: a volume mounted at another Kafka image's data path, or this
  * image's own. A directory that already holds data takes precedence.
  */
-export function dataDirectory(
+export function defaultDataDirectory(
   mountPoints: ReadonlySet<string>,
   { machine = hostname(), hasData = holdsData }: DataDirectoryOptions = {},
 ): string {

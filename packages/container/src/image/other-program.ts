@@ -1,7 +1,7 @@
 /** Runs a container command that is not Trimaran, such as `bash`. */
 import { accessSync, constants, statSync } from 'node:fs'
 import { delimiter, join, resolve } from 'node:path'
-import type { Variables } from './environment.ts'
+import type { EnvironmentVariables } from './environment.ts'
 
 /** Returns null if there is no program of that name. */
 export function findProgram(name: string, path = ''): string | null {
@@ -25,7 +25,7 @@ function isProgram(file: string): boolean {
  * program would inherit Node's ignored SIGPIPE, so `env` restores the default to make `… | head`
  * work.
  */
-export function execProgram(program: string, args: readonly string[], variables: Variables): never {
+export function execProgram(program: string, args: readonly string[], variables: EnvironmentVariables): never {
   const environment = Object.fromEntries(
     Object.entries(variables).filter((entry): entry is [string, string] => entry[1] !== undefined),
   )

@@ -70,7 +70,7 @@ export function takeSecondaryOwnership(paths: readonly string[], owner: Owner): 
     } catch (err) {
       if ((err as NodeJS.ErrnoException).syscall === undefined) throw err
       const fields = { path, reason: (err as Error).message }
-      return { level: 'warn', phrase: 'cannot take ownership of a log directory', fields } as const
+      return { level: 'warn', message: 'cannot take ownership of a log directory', fields } as const
     }
   })
 }

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path'
 import { isWildcardHost } from '@trimaran/common'
 import { UsageError } from '@trimaran/common/tool'
 import type { ConfigNotice } from '@trimaran/config/notices'
-import type { Variables } from './environment.ts'
+import type { EnvironmentVariables } from './environment.ts'
 
 export interface TranslatedCommand {
   readonly overrides: Readonly<Record<string, string>>
@@ -93,7 +93,7 @@ const formatListeners = (addresses: readonly Address[]): string =>
 function parseAddresses(
   option: keyof typeof addressOptions,
   options: readonly Option[],
-  environment: Variables,
+  environment: EnvironmentVariables,
 ): readonly Address[] {
   const values = options.filter(([name]) => name === option).map(([, value]) => value)
   if (values.includes('')) throw new UsageError(`redpanda start: ${option} needs an address`)
@@ -115,7 +115,7 @@ function parseAddresses(
 
 function translateAddresses(
   options: readonly Option[],
-  environment: Variables,
+  environment: EnvironmentVariables,
 ): Pick<TranslatedCommand, 'overrides' | 'defaults'> {
   const read = (option: keyof typeof addressOptions) => parseAddresses(option, options, environment)
   const [listeners, advertised] = [read('--kafka-addr'), read('--advertise-kafka-addr')]
@@ -149,7 +149,7 @@ function translateAddresses(
 
 function translateRegistry(
   options: readonly Option[],
-  environment: Variables,
+  environment: EnvironmentVariables,
 ): Pick<TranslatedCommand, 'overrides' | 'defaultRegistryPort'> {
   const key = 'schema.registry.listener'
   const urls = parseAddresses('--schema-registry-addr', options, environment).map(
@@ -167,7 +167,7 @@ function translateRegistry(
  * Throws if an untranslated option, a Redpanda config file or Redpanda data cannot safely be
  * ignored. The errors name options but never their values, which may be secrets.
  */
-function rejectUnsafe(ignored: readonly Option[], environment: Variables, root: string): void {
+function rejectUnsafe(ignored: readonly Option[], environment: EnvironmentVariables, root: string): void {
   const enablesSecurity = ([name, value]: Option): boolean =>
     // A property's value can hold further properties.
     securityPattern.test(name.startsWith('-') ? name : `${name} ${value}`) &&
@@ -195,7 +195,7 @@ function rejectUnsafe(ignored: readonly Option[], environment: Variables, root: 
 /** Throws UsageError for settings that can be neither translated nor safely ignored. */
 export function translateRedpanda(
   args: readonly string[],
-  environment: Variables,
+  environment: EnvironmentVariables,
   root = '/',
 ): TranslatedCommand {
   const options = parseOptions(args)
@@ -211,7 +211,7 @@ export function translateRedpanda(
   })
   const notice: ConfigNotice = {
     level: 'warn',
-    phrase: 'Redpanda options without an equivalent are ignored',
+    message: 'Redpanda options without an equivalent are ignored',
     fields: {
       options: ignored.map(([name]) => name),
       hint: "Redpanda's HTTP proxy and admin API are not served",

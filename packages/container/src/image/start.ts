@@ -4,13 +4,13 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
-import { announce } from '@trimaran/kafka-scripts/server/start'
+import { registerRunningNode } from '@trimaran/kafka-scripts/server/start'
 import { withCachedStores } from './certificates.ts'
-import { preprocessEnvironment, type Variables } from './environment.ts'
-import { writeBrokerAddress, writeHealthAddress, announceServing } from './health.ts'
+import { preprocessEnvironment, type EnvironmentVariables } from './environment.ts'
+import { writeBrokerAddress, writeHealthAddress, logReadinessLines } from './health.ts'
 import { runCustomScript, runInitScripts } from './init-scripts.ts'
 import { requireWriteAccess, dropPrivileges } from './owner.ts'
-import { dataDirectory, mountedConfig, readMountPoints } from './mounts.ts'
+import { defaultDataDirectory, mountedConfig, readMountPoints } from './mounts.ts'
 import type { TranslatedCommand } from './redpanda.ts'
 
 /** A JVM option of `kafka-server-start`, which is ignored. */
@@ -28,12 +28,12 @@ const defaultHttpListener = '0.0.0.0:8080'
  */
 export async function startContainer(
   args: readonly string[],
-  rawEnvironment: Variables,
+  rawEnvironment: EnvironmentVariables,
   translated?: TranslatedCommand,
 ): Promise<number> {
   const environment = preprocessEnvironment(rawEnvironment)
   runCustomScript(environment)
-  const { config, settings } = await configure(
+  const { config, settings } = await loadContainerConfig(
     { ...readArguments(args), ...translated },
     environment,
   )
@@ -62,7 +62,7 @@ export async function startContainer(
   }
   const notice = {
     level: 'info',
-    phrase: 'container prepared',
+    message: 'container prepared',
     fields: { settings, dataDirectory: config.dataDirectory, uid: process.getuid?.() },
   } as const
   const { runConfiguredNode } = await import('@trimaran/server/run-node')
@@ -79,8 +79,8 @@ export async function startContainer(
       startedBy: 'container',
       onHttp: address => writeHealthAddress(address, hasConsole ? config.dataDirectory : ''),
       onStarted(node) {
-        announce(node, null)
-        void announceServing(node)
+        registerRunningNode(node, null)
+        void logReadinessLines(node)
       },
     },
   )
@@ -116,9 +116,9 @@ function readArguments(args: readonly string[]): Arguments {
 }
 
 /** Returns the configuration and its source: a file path or `environment`. */
-export async function configure(
+export async function loadContainerConfig(
   { configFile, overrides, defaults, defaultRegistryPort = null }: Arguments,
-  environment: Variables,
+  environment: EnvironmentVariables,
 ): Promise<{ readonly config: ServerConfig; readonly settings: string }> {
   const [{ loadConfig }, { parseServerProperties }, { readConfigFile }] = await Promise.all([
     import('@trimaran/config/server-config'),
@@ -132,7 +132,7 @@ export async function configure(
     loadConfig({
       defaults: {
         'http.listener': defaultHttpListener,
-        'log.dirs': dataDirectory(readMountPoints()),
+        'log.dirs': defaultDataDirectory(readMountPoints()),
         ...defaults,
         ...extraDefaults,
       },
@@ -149,11 +149,11 @@ export async function configure(
   }
   const { httpListener } = config
   // If the default port is in use, the node replaces it with a free one.
-  const isSpare =
-    httpListener?.isSpare ?? `${httpListener?.host}:${httpListener?.port}` === defaultHttpListener
+  const isDefaultPort =
+    httpListener?.isDefaultPort ?? `${httpListener?.host}:${httpListener?.port}` === defaultHttpListener
   return {
     config:
-      httpListener === null ? config : { ...config, httpListener: { ...httpListener, isSpare } },
+      httpListener === null ? config : { ...config, httpListener: { ...httpListener, isDefaultPort } },
     settings: location?.file ?? 'environment',
   }
 }

@@ -1,5 +1,5 @@
 import type { ClientOrigin, Clock, EventId, NodeId, Offset } from '@trimaran/common'
-import { type ChangeOrigin, replicatedEventId, type StampedEvent } from '@trimaran/metadata'
+import { type ChangeOrigin, replicatedEventId, type AuditEvent } from '@trimaran/metadata'
 import type { RecentEvents } from './recent-events.ts'
 
 /**
@@ -7,7 +7,7 @@ import type { RecentEvents } from './recent-events.ts'
  * cluster's event journal. Their IDs are derived from the offset that the entry will have.
  */
 export class EventCollector {
-  readonly events: StampedEvent[] = []
+  readonly events: AuditEvent[] = []
   readonly recent: RecentEvents
   /** The wall time of the decision. */
   readonly time: number
@@ -35,7 +35,7 @@ export class EventCollector {
     return { by: principal, facts: { client: { id: clientId, host } } }
   }
 
-  emit(event: StampedEvent): EventId {
+  emit(event: AuditEvent): EventId {
     const id = replicatedEventId(this.#offset, this.events.length)
     this.events.push(event)
     this.recent.add({ ...event, id, time: event.time ?? this.time })

@@ -5,7 +5,7 @@ import { slowDiskEventIntervalMs } from './broker-events.ts'
 import { aboutNode, type EventCollector } from './event-collector.ts'
 
 type Request = ControllerRequests['alterPartition']['request']
-type Reason = NonNullable<Request['partitions'][number]['trouble']>['reason'] | 'unknown'
+type Reason = NonNullable<Request['partitions'][number]['shrinkReason']>['reason'] | 'unknown'
 
 /**
  * Requests within this window (the default `replica.lag.time.max.ms`) share one event. Each leader
@@ -51,7 +51,7 @@ export function emitIsrChanges(
         : undefined
       return { reason: 'caughtUp', cause: reassignment?.id ?? causeOfCatchingUp(collector, added) }
     }
-    const { reason = 'unknown', lagMs = null, lagRecords = null } = item.trouble ?? {}
+    const { reason = 'unknown', lagMs = null, lagRecords = null } = item.shrinkReason ?? {}
     const key = `${node}/${reason}`
     const failure = failures.get(key) ?? { node, reason, lagMs, lagRecords }
     failure.lagMs = maxOrNull(failure.lagMs, lagMs)

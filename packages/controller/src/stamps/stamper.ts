@@ -7,7 +7,7 @@ import type {
   Image,
   MetadataRecord,
   RecordCause,
-  Stamp,
+  AuditHeader,
 } from '@trimaran/metadata'
 import type { Command, ChangeStep, UnfinishedChange } from '../cluster.ts'
 import {
@@ -24,7 +24,7 @@ import { emitQuorumChanges } from './quorum-events.ts'
 import { RecentEvents } from './recent-events.ts'
 import { aboutNode, type NodeLostEvent, EventCollector, emitNodeLost } from './event-collector.ts'
 
-export type FenceTrigger = 'peerGone' | 'peerUnresponsive' | 'sessionTimeout'
+export type FenceTrigger = 'peerDisconnected' | 'peerUnresponsive' | 'sessionTimeout'
 
 /** The request or event that triggers a controller write. */
 export type WriteTrigger =
@@ -32,10 +32,10 @@ export type WriteTrigger =
   | { readonly kind: FenceTrigger; readonly brokerId: BrokerId }
   | { readonly kind: 'logDirState'; readonly request: ControllerRequests['heartbeat']['request'] }
   | { readonly kind: 'nextStep'; readonly change: UnfinishedChange }
-  | { readonly kind: 'takeOver' | 'rebalance' | 'maintenance' }
+  | { readonly kind: 'failover' | 'rebalance' | 'maintenance' }
 
 /** The part of the metadata log that `AuditHeaderBuilder` uses. */
-export interface StampedLog {
+export interface AuditedLog {
   readonly nodeId: NodeId
   readonly nextOffset: Offset
   /** The elections and voter changes since the last entry that a controller wrote. */
@@ -44,21 +44,21 @@ export interface StampedLog {
 }
 
 /** Returns the audit header for the entry that holds records `start` to `end` of a step. */
-export type StampForRange = (start: number, end: number) => Stamp
+export type HeaderForRange = (start: number, end: number) => AuditHeader
 
 /**
  * State that standby controllers also keep, so that a new controller can attribute causes
  * immediately.
  */
 export class PeerObservations {
-  readonly committed = new RecentEvents()
+  readonly committedEvents = new RecentEvents()
   /** When each node last disconnected, in monotonic time. */
   readonly disconnectedAtMs = new Map<NodeId, number>()
   /**
    * Nodes suspected of being unresponsive, with the time of last contact and the timeout that
    * expired.
    */
-  suspects: ReadonlyMap<NodeId, { readonly sinceMs: number; readonly patienceMs: number }> =
+  suspects: ReadonlyMap<NodeId, { readonly lastContactMs: number; readonly timeoutMs: number }> =
     new Map()
 }
 
@@ -81,9 +81,9 @@ const toChangeKey = (change: UnfinishedChange): string =>
  * offset of the first entry of a multi-entry change, and `goesOn` means that the change continues
  * in the next entry.
  */
-export class Stamper {
+export class AuditHeaderBuilder {
   readonly #clock: Clock
-  readonly #log: StampedLog
+  readonly #log: AuditedLog
   readonly #observations: PeerObservations
   readonly #epoch: QuorumEpoch
   readonly #activeAtMs: number
@@ -95,13 +95,13 @@ export class Stamper {
   /** A registration is written in two steps; only the first emits its event. */
   #lastRegistration: object | null = null
 
-  constructor(clock: Clock, log: StampedLog, observations: PeerObservations, epoch: QuorumEpoch) {
+  constructor(clock: Clock, log: AuditedLog, observations: PeerObservations, epoch: QuorumEpoch) {
     this.#clock = clock
     this.#log = log
     this.#observations = observations
     this.#epoch = epoch
     this.#activeAtMs = clock.monotonicMs()
-    this.#recent = new RecentEvents(observations.committed)
+    this.#recent = new RecentEvents(observations.committedEvents)
   }
 
   recordContact(brokerId: BrokerId): void {
@@ -113,11 +113,11 @@ export class Stamper {
    * Builds the headers of a non-empty step, whose entries must be appended next. `image` is the
    * metadata before the step.
    */
-  stampStep(
+  headersForStep(
     image: Image,
     trigger: WriteTrigger,
     { records, unfinished }: ChangeStep,
-  ): StampForRange {
+  ): HeaderForRange {
     const { nextOffset } = this.#log
     const { collector, base } = this.#startHeader(nextOffset, trigger)
     const key = continuedChangeKey(image, trigger)
@@ -143,7 +143,7 @@ export class Stamper {
   }
 
   /** Returns the header for an entry without records, or null if there are no events to write. */
-  stampEmptyEntry(image: Image, trigger: WriteTrigger): Stamp | null {
+  headerForEmptyEntry(image: Image, trigger: WriteTrigger): AuditHeader | null {
     const key = trigger.kind === 'nextStep' ? toChangeKey(trigger.change) : ''
     const ongoing = this.#multiStepChanges.get(key)
     const disk = this.#newDiskReport(image, trigger)
@@ -151,7 +151,7 @@ export class Stamper {
     // While a new controller waits for the first heartbeats, its election event is deferred to the
     // first entry with records, so that no extra entry delays the failover.
     const isNew = changes.some(({ kind }) => kind === 'leader')
-    const isUnreported = changes.length > 0 && (!isNew || trigger.kind === 'takeOver')
+    const isUnreported = changes.length > 0 && (!isNew || trigger.kind === 'failover')
     if (ongoing === undefined && disk === null && !isUnreported) return null
     this.#multiStepChanges.delete(key)
     const { collector, base } = this.#startHeader(this.#log.nextOffset, trigger)
@@ -184,7 +184,7 @@ export class Stamper {
     return isReportable ? { brokerId, report } : null
   }
 
-  #startHeader(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: Stamp } {
+  #startHeader(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: AuditHeader } {
     const requester = requesterOf(trigger)
     const collector = new EventCollector(this.#clock, this.#recent, offset, requester)
     const changes = this.#log.unreportedChanges()
@@ -214,7 +214,7 @@ export class Stamper {
   ): RecordCause | RecordCause[] {
     const { by, facts } = collector.requesterFields
     switch (trigger.kind) {
-      case 'peerGone':
+      case 'peerDisconnected':
       case 'peerUnresponsive':
       case 'sessionTimeout':
         return this.#emitLost(collector, image.brokers.get(trigger.brokerId), trigger.kind)
@@ -256,7 +256,7 @@ export class Stamper {
         const cause = collector.emit({ kind: 'leaders.rebalanced', about: {}, facts: {} })
         return { reason: 'rebalance', cause }
       }
-      case 'takeOver':
+      case 'failover':
       case 'nextStep':
         return { reason: 'newController', cause: this.#activationEventId }
       case 'reportReplicas':
@@ -284,8 +284,8 @@ export class Stamper {
     const { id } = broker
     const suspicion =
       fenceTrigger === 'peerUnresponsive' ? this.#observations.suspects.get(id) : undefined
-    const lastContactMs = suspicion?.sinceMs ?? this.#lastContactMs.get(id)
-    const isDisconnected = fenceTrigger === 'peerGone'
+    const lastContactMs = suspicion?.lastContactMs ?? this.#lastContactMs.get(id)
+    const isDisconnected = fenceTrigger === 'peerDisconnected'
     const atMs = isDisconnected
       ? this.#observations.disconnectedAtMs.get(id)
       : (lastContactMs ?? this.#activeAtMs)
@@ -302,7 +302,7 @@ export class Stamper {
         reason,
         cause: loss.id,
         lastContactMs,
-        patienceMs: suspicion?.patienceMs,
+        patienceMs: suspicion?.timeoutMs,
       }),
       lostAt: loss.time,
     }
@@ -356,7 +356,7 @@ function continuedChangeKey(image: Image, trigger: WriteTrigger): string {
   return `${broker.inControlledShutdown || wantFence ? 'fence' : 'shutdown'}/${brokerId}`
 }
 
-function causeFields(causeByRecord: readonly RecordCause[]): Pick<Stamp, 'motives' | 'motiveOf'> {
+function causeFields(causeByRecord: readonly RecordCause[]): Pick<AuditHeader, 'motives' | 'motiveOf'> {
   const indexes = new Map<string, number>()
   const motives: RecordCause[] = []
   const motiveOf = causeByRecord.map(recordCause => {

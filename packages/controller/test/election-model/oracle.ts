@@ -49,7 +49,7 @@ function reportOf(disk: Disk, logStartOffset: number, highWatermark: number): Re
     previousEndOffset: disk.formerEnd,
     isKnownEmpty: disk.isKnownEmpty,
     hasLostSyncedRecords: false,
-    isDamaged: false,
+    isCorrupt: false,
     gaps: null,
     epochStarts,
   }

@@ -4,7 +4,7 @@
  */
 import { must, type TopicId } from '@trimaran/common'
 import type { StepCounter, Work } from '@trimaran/common/work'
-import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
+import { assign, type MemberTarget, listOperationCost } from './assignor.ts'
 
 interface Partition {
   readonly topicId: TopicId
@@ -47,7 +47,7 @@ export function* assignEvenly(
   for (const assignee of assignees) {
     const partitions = previousPartitions(assignee, byTopic)
     allocations.push({ assignee, partitions })
-    if (steps.shouldYield(stepsPerList * (1 + partitions.length))) yield
+    if (steps.shouldYield(listOperationCost * (1 + partitions.length))) yield
   }
   const slotCount = all.length * membersPerPartition
   const quota = Math.floor(slotCount / assignees.length)
@@ -56,7 +56,7 @@ export function* assignEvenly(
   for (const { assignee, partitions } of allocations) {
     for (const { topicId, index } of partitions) {
       assign(assignee, topicId, index)
-      if (steps.shouldYield(stepsPerList)) yield
+      if (steps.shouldYield(listOperationCost)) yield
     }
   }
 }
@@ -110,9 +110,9 @@ function* retainPrevious(
     const count =
       previous.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, previous.length)
     // Keep an evenly spaced subset, so that a member does not lose an entire topic.
-    allocation.partitions = previous.filter((_, at) => (at * count) % previous.length < count)
+    allocation.partitions = previous.filter((_, position) => (position * count) % previous.length < count)
     for (const partition of allocation.partitions) partition.openSlots--
-    if (steps.shouldYield(stepsPerList + previous.length)) yield
+    if (steps.shouldYield(listOperationCost + previous.length)) yield
   }
 }
 
@@ -135,11 +135,11 @@ function* assignRemaining(
         // Every member has reached the quota, so give the partition to one that has no extra
         // partition yet. If `membersPerPartition` is above 1, the quota is 1 and a member's only
         // partition may be this one. Skip such members.
-        const at = withoutExtra.findLastIndex(({ partitions }) => partitions[0] !== partition)
-        must(withoutExtra[at], 'no member can take the remaining partition').partitions.push(
+        const position = withoutExtra.findLastIndex(({ partitions }) => partitions[0] !== partition)
+        must(withoutExtra[position], 'no member can take the remaining partition').partitions.push(
           partition,
         )
-        withoutExtra.splice(at, 1)
+        withoutExtra.splice(position, 1)
       } else {
         next++
         if (allocation.partitions.push(partition) < quota) queue.push(allocation)

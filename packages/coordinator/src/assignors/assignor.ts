@@ -118,11 +118,11 @@ export function* finalizeTargets(
       partitions.sort((a, b) => a - b)
       const before = member.target.get(topicId)
       isUnchanged &&=
-        before?.length === partitions.length && partitions.every((each, at) => each === before[at])
-      if (steps.shouldYield(stepsPerList + partitions.length)) yield
+        before?.length === partitions.length && partitions.every((each, index) => each === before[index])
+      if (steps.shouldYield(listOperationCost + partitions.length)) yield
     }
     targets.set(member.memberId, isUnchanged ? member.target : target)
-    if (steps.shouldYield(stepsPerList)) yield
+    if (steps.shouldYield(listOperationCost)) yield
   }
   return targets
 }
@@ -131,4 +131,4 @@ export function* finalizeTargets(
  * The cost of creating or sorting a short list or inserting into a map, in the work units ("steps")
  * that `StepCounter` counts to decide when to yield.
  */
-export const stepsPerList = 5
+export const listOperationCost = 5

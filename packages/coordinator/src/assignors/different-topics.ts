@@ -5,7 +5,7 @@
  */
 import { Heap, must, type TopicId } from '@trimaran/common'
 import type { StepCounter, Work } from '@trimaran/common/work'
-import { assign, type MemberTarget, stepsPerList } from './assignor.ts'
+import { assign, type MemberTarget, listOperationCost } from './assignor.ts'
 
 /** The same limit as Kafka's. The next assignment continues with any remaining imbalance. */
 const roundsMax = 16
@@ -28,17 +28,17 @@ interface Topic {
   readonly quotas: Map<MemberLoad, number>
 }
 
-/** A member in a heap that is ordered by load. `place` is its index, which `Heap` maintains. */
+/** A member in a heap that is ordered by load. `heapIndex` is its index, which `Heap` maintains. */
 interface HeapEntry {
   readonly memberLoad: MemberLoad
   load: number
-  place: number
+  heapIndex: number
 }
 
 const isLessLoaded = (a: HeapEntry, b: HeapEntry): boolean =>
   (a.load - b.load || a.memberLoad.rank - b.memberLoad.rank) < 0
 
-export function* balanceDifferentTopics(
+export function* assignHeterogeneous(
   assignees: readonly MemberTarget[],
   byTopic: ReadonlyMap<TopicId, readonly MemberTarget[]>,
   partitionCounts: ReadonlyMap<TopicId, number>,
@@ -61,7 +61,7 @@ export function* balanceDifferentTopics(
     for (const memberLoad of topic.subscribers) {
       const kept = claimPrevious(memberLoad.assignee, topicId, isTaken, topic.count).length
       if (kept > 0) addPartitions(topic, memberLoad, kept)
-      if (steps.shouldYield(stepsPerList + kept)) yield
+      if (steps.shouldYield(listOperationCost + kept)) yield
     }
     topics.push(topic)
   }
@@ -112,7 +112,7 @@ function* createHeap(
 ): Work<Heap<HeapEntry>> {
   const heap = new Heap(isBefore)
   for (const memberLoad of memberLoads) {
-    heap.put({ memberLoad, load: memberLoad.load, place: -1 })
+    heap.put({ memberLoad, load: memberLoad.load, heapIndex: -1 })
     if (steps.shouldYield(2)) yield
   }
   return heap
@@ -171,7 +171,7 @@ function* choosePartitions({ topicId, count, quotas }: Topic, steps: StepCounter
   for (const [{ assignee }, quota] of quotas) {
     for (const partition of claimPrevious(assignee, topicId, isTaken, quota))
       assign(assignee, topicId, partition)
-    if (steps.shouldYield(stepsPerList + quota)) yield
+    if (steps.shouldYield(listOperationCost + quota)) yield
   }
   let free = -1
   for (const [{ assignee }, quota] of quotas) {
@@ -183,6 +183,6 @@ function* choosePartitions({ topicId, count, quotas }: Topic, steps: StepCounter
       free = isTaken.indexOf(0, free + 1)
       assign(assignee, topicId, free)
     }
-    if (steps.shouldYield(stepsPerList + quota)) yield
+    if (steps.shouldYield(listOperationCost + quota)) yield
   }
 }

@@ -5,7 +5,7 @@ import {
   assign,
   type MemberTarget,
   createEmptyTargets,
-  stepsPerList,
+  listOperationCost,
   groupSubscribers,
   finalizeTargets,
 } from './assignor.ts'
@@ -32,11 +32,11 @@ export const range: Assignor = function* (members, partitionCounts) {
     const count = partitionCounts.get(topicId) ?? 0
     const quota = Math.floor(count / subscribers.length)
     let partition = 0
-    for (const [at, assignee] of subscribers.entries()) {
+    for (const [index, assignee] of subscribers.entries()) {
       if (partition === count) break
-      const end = partition + quota + Number(at < count % subscribers.length)
+      const end = partition + quota + Number(index < count % subscribers.length)
       while (partition < end) assign(assignee, topicId, partition++)
-      if (steps.shouldYield(stepsPerList + quota)) yield
+      if (steps.shouldYield(listOperationCost + quota)) yield
     }
   }
   return yield* finalizeTargets(assignees, steps)

@@ -1,6 +1,6 @@
 import { StepCounter } from '@trimaran/common/work'
 import { type Assignor, createEmptyTargets, groupSubscribers, finalizeTargets } from './assignor.ts'
-import { balanceDifferentTopics } from './different-topics.ts'
+import { assignHeterogeneous } from './different-topics.ts'
 import { assignEvenly } from './assign-evenly.ts'
 
 /**
@@ -13,7 +13,7 @@ export const uniform: Assignor = function* (members, partitionCounts) {
   const assignees = createEmptyTargets(members)
   const { byTopic, commonSubscribers } = yield* groupSubscribers(assignees, partitionCounts, steps)
   if (commonSubscribers === null)
-    yield* balanceDifferentTopics(assignees, byTopic, partitionCounts, steps)
+    yield* assignHeterogeneous(assignees, byTopic, partitionCounts, steps)
   else {
     const topics = new Map<string, number[]>()
     for (const topicId of byTopic.keys()) {

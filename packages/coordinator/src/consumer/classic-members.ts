@@ -21,12 +21,12 @@ import type {
 } from '../requests.ts'
 import { encodeAssignment, readClassicMember } from './classic-format.ts'
 import { finishOrDowngrade } from './downgrade.ts'
-import { Draft } from './draft.ts'
+import { DecisionBuilder } from './draft.ts'
 import type { ConsumerGroup } from './group.ts'
 import { mergePartitions } from './member.ts'
 import {
   armRebalanceDeadline,
-  armSession,
+  armSessionTimer,
   cancelRebalanceDeadline,
   upsertMember,
   hasRebalanceDeadline,
@@ -39,7 +39,7 @@ import { refreshTarget } from './targets.ts'
 
 export const classicMembers: ClassicMembers<ConsumerGroup> = { join, sync, heartbeat, leave }
 
-function joinErrorCode({ group, settings }: Draft, request: JoinGroupRequest): number {
+function joinErrorCode({ group, settings }: DecisionBuilder, request: JoinGroupRequest): number {
   const { memberId, groupInstanceId, protocolType, protocols } = request
   const isSupported =
     protocolType === 'consumer' &&
@@ -83,8 +83,8 @@ function join(
   group: ConsumerGroup,
   request: JoinGroupRequest,
 ): Decision<JoinGroupResponse> {
-  const draft = new Draft(context, group)
-  const errorCode = joinErrorCode(draft, request)
+  const builder = new DecisionBuilder(context, group)
+  const errorCode = joinErrorCode(builder, request)
   if (errorCode !== errorCodes.NONE) return { response: joinError(errorCode, request.memberId) }
   const memberId = request.memberId || newMemberId(context, request)
   const groupInstanceId = request.groupInstanceId ?? group.members.get(memberId)?.instanceId ?? null
@@ -93,25 +93,25 @@ function join(
   const protocols = copyProtocols(request)
   const read = readClassicMember(
     { ...request, groupInstanceId, protocols, rebalanceTimeoutMs: rebalanceTimeoutOf(request) },
-    draft.topics,
+    builder.topics,
   )
   if (read === null)
     return { response: joinError(errorCodes.INCONSISTENT_GROUP_PROTOCOL, request.memberId) }
   const isReplacing = (group.staticMemberId(groupInstanceId) ?? memberId) !== memberId
-  const hasNewSubscription = upsertMember(draft, memberId, read.memberMetadata, request.reason)
-  refreshTarget(draft)
-  const next = reconcile(group, { memberId, ...read, hasNewSubscription }, draft.topics)
-  if (next !== null) draft.writeCurrentAssignment(memberId, next)
-  armSession(draft, memberId)
-  armRebalanceDeadline(draft, memberId, 'sync')
+  const hasNewSubscription = upsertMember(builder, memberId, read.memberMetadata, request.reason)
+  refreshTarget(builder)
+  const next = reconcile(group, { memberId, ...read, hasNewSubscription }, builder.topics)
+  if (next !== null) builder.writeCurrentAssignment(memberId, next)
+  armSessionTimer(builder, memberId)
+  armRebalanceDeadline(builder, memberId, 'sync')
   const response: JoinGroupResponse = {
     ...joinError(errorCodes.NONE, memberId),
     generationId: group.currentAssignmentOf(memberId).epoch,
     protocolType: group.protocolType,
     protocolName: must(protocols[0], 'the joining member has no protocols').name,
   }
-  if (!isReplacing) return draft.end(response)
-  return finishOrDowngrade(draft, response, ({ generation, protocolName }) => ({
+  if (!isReplacing) return builder.build(response)
+  return finishOrDowngrade(builder, response, ({ generation, protocolName }) => ({
     ...response,
     generationId: generation,
     protocolName,
@@ -138,14 +138,14 @@ function sync(
   )
     return { response: syncError(errorCodes.INCONSISTENT_GROUP_PROTOCOL) }
   const { epoch, state, assigned } = group.currentAssignmentOf(memberId)
-  const draft = new Draft(context, group)
-  armSession(draft, memberId)
+  const builder = new DecisionBuilder(context, group)
+  armSessionTimer(builder, memberId)
   const isOutdated = epoch < group.targetEpoch && state !== 'unrevoked'
-  if (isOutdated || state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'join')
-  else cancelRebalanceDeadline(draft, memberId)
-  if (isOutdated) return draft.end(syncError(errorCodes.REBALANCE_IN_PROGRESS))
-  const assignment = encodeAssignment(memberMetadata, mergePartitions(assigned), draft.topics)
-  return draft.end({ errorCode, protocolType, protocolName, assignment })
+  if (isOutdated || state === 'unrevoked') armRebalanceDeadline(builder, memberId, 'join')
+  else cancelRebalanceDeadline(builder, memberId)
+  if (isOutdated) return builder.build(syncError(errorCodes.REBALANCE_IN_PROGRESS))
+  const assignment = encodeAssignment(memberMetadata, mergePartitions(assigned), builder.topics)
+  return builder.build({ errorCode, protocolType, protocolName, assignment })
 }
 
 function heartbeat(
@@ -156,19 +156,19 @@ function heartbeat(
   const { memberId } = request
   const errorCode = generationErrorCode(group, request)
   if (errorCode !== errorCodes.NONE) return { response: { errorCode } }
-  const draft = new Draft(context, group)
-  refreshTarget(draft)
-  armSession(draft, memberId)
-  if (!mustRejoin(draft, memberId)) return draft.end({ errorCode })
-  if (!hasRebalanceDeadline(draft, memberId)) armRebalanceDeadline(draft, memberId, 'join')
-  return draft.end({ errorCode: errorCodes.REBALANCE_IN_PROGRESS })
+  const builder = new DecisionBuilder(context, group)
+  refreshTarget(builder)
+  armSessionTimer(builder, memberId)
+  if (!mustRejoin(builder, memberId)) return builder.build({ errorCode })
+  if (!hasRebalanceDeadline(builder, memberId)) armRebalanceDeadline(builder, memberId, 'join')
+  return builder.build({ errorCode: errorCodes.REBALANCE_IN_PROGRESS })
 }
 
 /**
  * A member waiting for partitions rejoins only if that changes its assignment, because a rejoin may
  * pause consumption (KAFKA-20272).
  */
-function mustRejoin({ group, topics }: Draft, memberId: string): boolean {
+function mustRejoin({ group, topics }: DecisionBuilder, memberId: string): boolean {
   const { epoch, state } = group.currentAssignmentOf(memberId)
   if (epoch < group.targetEpoch || state === 'unrevoked') return true
   const memberMetadata = must(group.members.get(memberId), 'the member is not in the group')
@@ -187,14 +187,14 @@ function leave(
   group: ConsumerGroup,
   request: LeaveGroupRequest,
 ): Decision<LeaveGroupResponse> {
-  const draft = new Draft(context, group)
+  const builder = new DecisionBuilder(context, group)
   const members = request.members.map(({ memberId, groupInstanceId, reason }) => {
     const leaving = memberId || (group.staticMemberId(groupInstanceId) ?? '')
     const errorCode =
       identityRejection(group, leaving, groupInstanceId)?.errorCode ?? errorCodes.NONE
-    if (errorCode === errorCodes.NONE) removeMember(draft, leaving, 'left', reason)
+    if (errorCode === errorCodes.NONE) removeMember(builder, leaving, 'left', reason)
     return { memberId, groupInstanceId, errorCode }
   })
   const response = { errorCode: errorCodes.NONE, members }
-  return draft.isEpochBumped ? finishOrDowngrade(draft, response) : draft.end(response)
+  return builder.isEpochBumped ? finishOrDowngrade(builder, response) : builder.build(response)
 }

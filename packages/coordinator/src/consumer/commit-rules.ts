@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { CommitRules } from '../group/summary.ts'
+import type { OffsetValidator } from '../group/summary.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import type { CommitOffsetsRequest } from '../requests.ts'
 import type { ConsumerGroup } from './group.ts'
@@ -29,18 +29,18 @@ const staleEpochError = ({ classic }: MemberMetadata): number =>
   classic === null ? errorCodes.STALE_MEMBER_EPOCH : errorCodes.ILLEGAL_GENERATION
 
 /** The checks of a consumer group (KIP-848) for offset commits and fetches. */
-export const createCommitRules = (group: ConsumerGroup): CommitRules => ({
-  admitCommit(request, topics) {
+export const createOffsetValidator = (group: ConsumerGroup): OffsetValidator => ({
+  validateOffsetCommit(request, topics) {
     // Admin clients may commit only to an empty group.
     if (request.generationId < 0 && group.isEmpty) return errorCodes.NONE
     const memberMetadata = group.members.get(request.memberId)
     if (memberMetadata === undefined) return errorCodes.UNKNOWN_MEMBER_ID
-    if (memberMetadata.classic === null && !request.knowsGroupIdNotFound)
+    if (memberMetadata.classic === null && !request.supportsMemberEpoch)
       return errorCodes.UNSUPPORTED_VERSION
     return mayCommit(group, request, topics) ? errorCodes.NONE : staleEpochError(memberMetadata)
   },
 
-  admitTransactionalCommit(request, topics) {
+  validateTransactionalOffsetCommit(request, topics) {
     const { generationId, memberId, groupInstanceId } = request
     // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
     const hasNoMemberId = memberId === '' && groupInstanceId === null
@@ -50,7 +50,7 @@ export const createCommitRules = (group: ConsumerGroup): CommitRules => ({
     return mayCommit(group, request, topics) ? errorCodes.NONE : errorCodes.ILLEGAL_GENERATION
   },
 
-  admitFetch({ memberId, memberEpoch = -1 }) {
+  validateOffsetFetch({ memberId, memberEpoch = -1 }) {
     if (!memberId && memberEpoch < 0) return errorCodes.NONE
     const memberMetadata = group.members.get(memberId ?? '')
     if (memberMetadata === undefined) return errorCodes.UNKNOWN_MEMBER_ID

@@ -5,7 +5,7 @@ import type { RebalanceCause } from '../group/group-events.ts'
 import type { GroupMetadata } from '../group/records.ts'
 import type { Decision } from '../modern/group-type.ts'
 import { encodeAssignment } from './classic-format.ts'
-import type { Draft } from './draft.ts'
+import type { DecisionBuilder } from './draft.ts'
 import { memberFactsOf, emitConverted } from './events.ts'
 import { mergePartitions } from './member.ts'
 
@@ -14,21 +14,21 @@ import { mergePartitions } from './member.ts'
  * In that case `asClassic` builds the response from the classic group's record.
  */
 export function finishOrDowngrade<Response>(
-  draft: Draft,
+  builder: DecisionBuilder,
   response: Response,
   asClassic: (metadata: GroupMetadata) => Response = () => response,
 ): Decision<Response> {
-  const { context, group } = draft
+  const { context, group } = builder
   const { groupId } = group
-  const value = buildClassicMetadata(draft)
-  const decision = draft.end(response)
+  const value = buildClassicMetadata(builder)
+  const decision = builder.build(response)
   // The tombstones of a very large group may not fit in one batch. It then stays a consumer group.
   if (
     value === null ||
     context.apply(groupId, [{ kind: 'group', groupId, value }]) !== errorCodes.NONE
   )
     return decision
-  const { reason = 'converted', member, clientReason } = draft.causes[0] ?? {}
+  const { reason = 'converted', member, clientReason } = builder.causes[0] ?? {}
   const classicRebalance: RebalanceCause = {
     reason,
     member: member && memberFactsOf(member),
@@ -37,7 +37,7 @@ export function finishOrDowngrade<Response>(
   return {
     response: asClassic(value),
     effects: () => {
-      draft.writeLog()
+      builder.writeLog()
       emitConverted(context, groupId, 'down', value.members.length)
     },
     ...(value.leader === null && { classicRebalance }),
@@ -45,22 +45,22 @@ export function finishOrDowngrade<Response>(
 }
 
 /** Returns null if the group stays a consumer group. */
-function buildClassicMetadata(draft: Draft): GroupMetadata | null {
-  const { context, group, topics } = draft
-  const { migrationPolicy } = draft.settings
-  if (!draft.leavesOnlyClassic || group.size > context.config.maxSize) return null
+function buildClassicMetadata(builder: DecisionBuilder): GroupMetadata | null {
+  const { context, group, topics } = builder
+  const { migrationPolicy } = builder.settings
+  if (!builder.hasOnlyClassicMembersLeft || group.size > context.config.maxSize) return null
   if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'downgrade') return null
   const [first] = group.members
   const protocolName = first?.[1].classic?.protocols.find(({ name }) =>
     group.allClassicMembersSupport(name),
   )?.name
   if (first === undefined || protocolName === undefined) return null
-  const isReconciled = group.state === 'Stable' && !draft.isEpochBumped
+  const isReconciled = group.state === 'Stable' && !builder.isEpochBumped
   return {
     protocolType: 'consumer',
     // If this decision bumped the group epoch, the members still have the previous one, and will
     // send it as their generation.
-    generation: draft.isEpochBumped ? group.epoch - 1 : group.epoch,
+    generation: builder.isEpochBumped ? group.epoch - 1 : group.epoch,
     protocolName,
     // A null leader makes the group rebalance when it is loaded.
     leader: isReconciled ? first[0] : null,

@@ -7,7 +7,7 @@ import {
   noDecision,
 } from '../modern/group-type.ts'
 import type { TopicsView } from '../modern/topics.ts'
-import { type EpochBumpCause, rebalanceEmitter } from './events.ts'
+import { type EpochBumpCause, createRebalanceEmitter } from './events.ts'
 import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import { forEachOwned, type CurrentAssignment } from './member.ts'
 import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
@@ -18,7 +18,7 @@ import type { ConsumerKind, ConsumerRecord, ValueOf } from './records.ts'
  * rolls them back in `build`. The group changes permanently only when the log accepts them. `build`
  * must be called within the operation that created the builder.
  */
-export class Draft {
+export class DecisionBuilder {
   readonly context: ModernGroupContext
   readonly group: ConsumerGroup
   readonly topics: TopicsView
@@ -31,7 +31,7 @@ export class Draft {
   readonly #logLines: Parameters<LogEvent>[] = []
   readonly #records: ConsumerRecord[] = []
   readonly #overwritten: ConsumerRecord[] = []
-  readonly #hadUnsealedTargets: boolean
+  readonly #hadTargetsWithoutEpochRecord: boolean
   readonly #sizeBefore: number
   readonly #wasAllClassic: boolean
   #isEpochBumped = false
@@ -41,7 +41,7 @@ export class Draft {
     this.group = group
     this.topics = context.topics()
     this.settings = context.config.settingsOf(group.groupId).consumer
-    this.#hadUnsealedTargets = group.hasUnsealedTargets
+    this.#hadTargetsWithoutEpochRecord = group.hasTargetsWithoutEpochRecord
     this.#sizeBefore = group.size
     this.#wasAllClassic = group.classicMemberCount === group.size
   }
@@ -84,7 +84,7 @@ export class Draft {
   }
 
   /** True if this decision removed the last consumer protocol member and classic members remain. */
-  get leavesOnlyClassic(): boolean {
+  get hasOnlyClassicMembersLeft(): boolean {
     const { classicMemberCount, size } = this.group
     return !this.#wasAllClassic && size > 0 && classicMemberCount === size
   }
@@ -122,15 +122,15 @@ export class Draft {
   }
 
   /** Rolls the records back from the group, and returns them in a decision for the shard. */
-  end<Response>(response: Response): Decision<Response> {
+  build<Response>(response: Response): Decision<Response> {
     const { group, deadlines, effects } = this
     const records = this.#records
     const isChanged = records.length > 0
     if (this.#logLines.length > 0) effects.push(() => this.writeLog())
     if (isChanged || this.causes.length > 0)
-      effects.push(rebalanceEmitter(this.context, group, this.causes, this.#sizeBefore))
+      effects.push(createRebalanceEmitter(this.context, group, this.causes, this.#sizeBefore))
     for (const record of this.#overwritten.toReversed()) group.replay(record)
-    group.hasUnsealedTargets = this.#hadUnsealedTargets
+    group.hasTargetsWithoutEpochRecord = this.#hadTargetsWithoutEpochRecord
     return {
       response,
       deadlines,

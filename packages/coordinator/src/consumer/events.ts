@@ -4,7 +4,7 @@
  * meanwhile.
  */
 import type { EventId, RebalanceReason } from '@trimaran/common'
-import { truncate, memberEventFacts, removedMax } from '../group/group-events.ts'
+import { truncate, memberEventFacts, removedMembersPerEventMax } from '../group/group-events.ts'
 import type { ModernGroupContext } from '../modern/group-type.ts'
 import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import type { MemberMetadata } from './member.ts'
@@ -31,7 +31,7 @@ export const memberFactsOf = ({
  * Captures the group's state after a decision, and returns a callback that emits its events on
  * commit.
  */
-export function rebalanceEmitter(
+export function createRebalanceEmitter(
   context: ModernGroupContext,
   group: ConsumerGroup,
   causes: readonly EpochBumpCause[],
@@ -64,7 +64,7 @@ export function rebalanceEmitter(
       } else if (
         isRemoval === true &&
         memberFacts !== null &&
-        transient.rebalance.removed.length < removedMax
+        transient.rebalance.removed.length < removedMembersPerEventMax
       )
         transient.rebalance.removed.push({ ...memberFacts, reason })
     }

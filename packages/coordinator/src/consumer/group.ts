@@ -1,9 +1,9 @@
 import type { TopicId } from '@trimaran/common'
-import type { CommitRules, TopicNames } from '../group/summary.ts'
+import type { OffsetValidator, TopicNames } from '../group/summary.ts'
 import type { Rebalance } from '../group/group-events.ts'
 import type { ModernGroup, ModernGroupContext } from '../modern/group-type.ts'
 import type { Partitions } from '../modern/target.ts'
-import { createCommitRules } from './commit-rules.ts'
+import { createOffsetValidator } from './commit-rules.ts'
 import {
   forEachOwned,
   hasName,
@@ -37,7 +37,7 @@ export interface PatternResolution {
 /** In-memory group state that is not persisted. Losing it only causes repeated work. */
 export class TransientState {
   /** The topics version and group epoch at which the metadata hash was last verified. */
-  checked = { topicsVersion: -1, epoch: -1 }
+  lastHashCheck = { topicsVersion: -1, epoch: -1 }
   /**
    * The earliest monotonic time to start the next target assignment. Infinity while one is being
    * computed in the background.
@@ -71,14 +71,14 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   readonly type = 'consumer'
   readonly protocolType = 'consumer'
   readonly groupId: string
-  readonly commitRules: CommitRules = createCommitRules(this)
+  readonly offsetValidator: OffsetValidator = createOffsetValidator(this)
   readonly transient: TransientState = new TransientState()
   /**
    * True if a member's target record was written after the last target epoch record, which
    * completes a target assignment. `DecisionBuilder` restores this flag when it rolls back its
    * records.
    */
-  hasUnsealedTargets = false
+  hasTargetsWithoutEpochRecord = false
 
   #epoch: GroupEpoch | null = null
   #targetEpoch: TargetEpoch | null = null
@@ -134,7 +134,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
    * two epochs.
    */
   get isTargetPartlyWritten(): boolean {
-    return this.hasUnsealedTargets && this.needsTarget
+    return this.hasTargetsWithoutEpochRecord && this.needsTarget
   }
 
   get members(): ReadonlyMap<string, MemberMetadata> {
@@ -146,7 +146,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   }
 
   /** The topics that each resolved regex subscription matches, keyed by the pattern. */
-  get matches(): ReadonlyMap<string, ResolvedPattern> {
+  get resolvedPatterns(): ReadonlyMap<string, ResolvedPattern> {
     return this.#resolvedPatterns
   }
 
@@ -167,7 +167,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
   }
 
   /** True if the group has no records left, not even an epoch. */
-  get isVacant(): boolean {
+  get isNonexistent(): boolean {
     const entries =
       this.size + this.#targets.size + this.#currentAssignments.size + this.#resolvedPatterns.size
     return (
@@ -278,7 +278,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
         break
       case 'consumerTargetEpoch':
         this.#targetEpoch = value
-        this.hasUnsealedTargets = false
+        this.hasTargetsWithoutEpochRecord = false
         break
       case 'consumerMember':
         this.#indexMember(key, -1)
@@ -287,7 +287,7 @@ export class ConsumerGroup implements ModernGroup<ConsumerRecord> {
         break
       case 'consumerTarget':
         put(this.#targets, key, value)
-        this.hasUnsealedTargets ||= value !== null
+        this.hasTargetsWithoutEpochRecord ||= value !== null
         break
       case 'consumerCurrentAssignment':
         this.#indexAssignment(key, -1)

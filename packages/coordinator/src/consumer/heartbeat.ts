@@ -7,7 +7,7 @@ import { patternProblem } from '@trimaran/common/patterns'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import { finishOrDowngrade } from './downgrade.ts'
-import { Draft } from './draft.ts'
+import { DecisionBuilder } from './draft.ts'
 import { ConsumerGroup, findConsumerGroup } from './group.ts'
 import {
   staticLeaveEpoch,
@@ -25,7 +25,7 @@ import {
 } from './member.ts'
 import {
   armRebalanceDeadline,
-  armSession,
+  armSessionTimer,
   cancelRebalanceDeadline,
   upsertMember,
   hasCapacityFor,
@@ -74,15 +74,15 @@ export function heartbeat(context: ModernGroupContext, received: Request): Decis
   const group = findConsumerGroup(context, groupId)
   if (group === undefined && memberEpoch !== joinEpoch)
     return reject(missingGroup(context, request))
-  const draft = new Draft(context, group ?? new ConsumerGroup(groupId))
+  const builder = new DecisionBuilder(context, group ?? new ConsumerGroup(groupId))
   const rejection =
     memberEpoch < joinEpoch
-      ? identityRejection(draft.group, request.memberId, request.instanceId)
-      : (patternRejection(draft.group, request) ??
-        (group === undefined ? createGroup(draft) : null) ??
-        memberRejection(draft, request))
+      ? identityRejection(builder.group, request.memberId, request.instanceId)
+      : (patternRejection(builder.group, request) ??
+        (group === undefined ? createGroup(builder) : null) ??
+        memberRejection(builder, request))
   if (rejection === null)
-    return memberEpoch < joinEpoch ? leave(draft, request) : draft.end(joinOrUpdate(draft, request))
+    return memberEpoch < joinEpoch ? leave(builder, request) : builder.build(joinOrUpdate(builder, request))
   // Only the temporary instance of a new group can have been modified, so there is nothing to roll
   // back.
   return reject(rejection)
@@ -115,7 +115,7 @@ function patternRejection(group: ConsumerGroup, request: Request): MemberRejecti
   }
 }
 
-function memberRejection({ group, settings }: Draft, request: Request): MemberRejection | null {
+function memberRejection({ group, settings }: DecisionBuilder, request: Request): MemberRejection | null {
   const { memberId, instanceId } = request
   if (request.memberEpoch !== joinEpoch)
     return identityRejection(group, memberId, instanceId) ?? epochRejection(group, request)
@@ -161,40 +161,40 @@ function epochRejection(
   )
 }
 
-function leave(draft: Draft, { memberId, memberEpoch }: Request): Decision<Response> {
+function leave(builder: DecisionBuilder, { memberId, memberEpoch }: Request): Decision<Response> {
   const response = { ...consumerHeartbeatError(errorCodes.NONE), memberId, memberEpoch }
   if (memberEpoch === leaveEpoch) {
-    removeMember(draft, memberId, 'left')
-    return finishOrDowngrade(draft, response)
+    removeMember(builder, memberId, 'left')
+    return finishOrDowngrade(builder, response)
   }
-  const before = draft.group.currentAssignmentOf(memberId)
-  if (before.epoch === staticLeaveEpoch) return draft.end(response)
+  const before = builder.group.currentAssignmentOf(memberId)
+  if (before.epoch === staticLeaveEpoch) return builder.build(response)
   // A static member is leaving temporarily. Its partitions stay reserved until its session expires.
   // Their assignment epochs are reset to 0, the epoch at which its replacement starts.
   const assigned = new OwnedPartitionsBuilder()
   forEachOwned(before.assigned, (topicId, partition) => assigned.put(topicId, partition, joinEpoch))
-  draft.writeCurrentAssignment(memberId, {
+  builder.writeCurrentAssignment(memberId, {
     epoch: staticLeaveEpoch,
     previousEpoch: before.epoch,
     state: 'stable',
     assigned,
     revoking: noOwnedPartitions,
   })
-  cancelRebalanceDeadline(draft, memberId)
-  return draft.end(response)
+  cancelRebalanceDeadline(builder, memberId)
+  return builder.build(response)
 }
 
-function joinOrUpdate(draft: Draft, request: Request): Response {
-  const { group, topics } = draft
+function joinOrUpdate(builder: DecisionBuilder, request: Request): Response {
+  const { group, topics } = builder
   const { memberId, memberEpoch, topicPartitions: reported } = request
   const memberMetadata = updatedMetadata(group, request)
-  const hasNewSubscription = upsertMember(draft, memberId, memberMetadata)
-  const awaitsPattern = refreshPattern(draft, {
+  const hasNewSubscription = upsertMember(builder, memberId, memberMetadata)
+  const awaitsPattern = refreshPattern(builder, {
     memberId,
     pattern: memberMetadata.pattern,
     mayDescribe: request.mayDescribe,
   })
-  refreshTarget(draft)
+  refreshTarget(builder)
   const before = group.currentAssignmentOf(memberId)
   // If the client missed a response, resend the current epoch and assignment without reconciling.
   // Otherwise a second lost response would leave the client two epochs behind, and it would be
@@ -213,12 +213,12 @@ function joinOrUpdate(draft: Draft, request: Request): Response {
         },
         topics,
       )
-  if (next !== null) draft.writeCurrentAssignment(memberId, next)
-  if (next?.state === 'unrevoked') armRebalanceDeadline(draft, memberId, 'revocation')
-  else if (next !== null || memberEpoch === joinEpoch) cancelRebalanceDeadline(draft, memberId)
+  if (next !== null) builder.writeCurrentAssignment(memberId, next)
+  if (next?.state === 'unrevoked') armRebalanceDeadline(builder, memberId, 'revocation')
+  else if (next !== null || memberEpoch === joinEpoch) cancelRebalanceDeadline(builder, memberId)
   if (next?.state === 'unreleased' && before.state !== 'unreleased')
-    draft.log('debug', 'member waiting for a partition', { memberId })
-  armSession(draft, memberId)
+    builder.log('debug', 'member waiting for a partition', { memberId })
+  armSessionTimer(builder, memberId)
   const { epoch, state, assigned } = next ?? before
   // Resend the assignment while the member reports partitions but has not revoked. It may have
   // missed the response that asked it to, and librdkafka does not always follow a lost response
@@ -231,7 +231,7 @@ function joinOrUpdate(draft: Draft, request: Request): Response {
     memberId,
     memberEpoch: epoch,
     heartbeatIntervalMs: nextHeartbeatIntervalMs(
-      draft,
+      builder,
       request,
       state === 'unreleased',
       awaitsPattern || isBehind,
@@ -282,12 +282,12 @@ function updatedMetadata(group: ConsumerGroup, request: Request): MemberMetadata
  * in bursts.
  */
 function nextHeartbeatIntervalMs(
-  draft: Draft,
+  builder: DecisionBuilder,
   { clientSoftware = '' }: Request,
   awaitsOwner: boolean,
   awaitsCoordinator: boolean,
 ): number {
-  const { context, group, settings } = draft
+  const { context, group, settings } = builder
   const configuredMs = settings.heartbeatIntervalMs
   const minMs = librdkafkaSoftware.test(clientSoftware)
     ? librdkafkaIntervalMinMs
@@ -298,6 +298,6 @@ function nextHeartbeatIntervalMs(
   // A member that waits for another member's partition polls fast, but only for two intervals. The
   // owner is asked to revoke within one interval, so after two it is probably stuck.
   if (awaitsCoordinator || (awaitsOwner && targetAgeMs < 2 * configuredMs)) return clamp(0)
-  if (group.needsTarget) return clamp(nextTargetInMs(draft))
+  if (group.needsTarget) return clamp(nextTargetInMs(builder))
   return group.size === 1 ? configuredMs : clamp(targetAgeMs / 2)
 }

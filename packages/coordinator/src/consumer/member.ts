@@ -119,7 +119,7 @@ export const sortedNames = (names: readonly string[]): readonly string[] =>
   [...new Set(names)].sort()
 
 export const sameNames = (a: readonly string[], b: readonly string[]): boolean =>
-  a === b || (a.length === b.length && a.every((name, at) => name === b[at]))
+  a === b || (a.length === b.length && a.every((name, index) => name === b[index]))
 
 /** Binary search in a sorted list. */
 export function hasName(names: readonly string[], name: string): boolean {

@@ -4,7 +4,7 @@
 import { equalBytes, must, type RebalanceReason } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
-import { Draft } from './draft.ts'
+import { DecisionBuilder } from './draft.ts'
 import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import { initialAssignment, type MemberMetadata, sameNames } from './member.ts'
 import { finishOrDowngrade } from './downgrade.ts'
@@ -58,28 +58,28 @@ const noSubscription = { topicNames: [], pattern: '' }
  * Returns true if the subscription changed.
  */
 export function upsertMember(
-  draft: Draft,
+  builder: DecisionBuilder,
   memberId: string,
   memberMetadata: MemberMetadata,
   clientReason: string | null = null,
 ): boolean {
-  const { group, settings } = draft
+  const { group, settings } = builder
   const predecessor = group.staticMemberId(memberMetadata.instanceId) ?? memberId
   const before = group.members.get(predecessor)
   if (predecessor === memberId && before !== undefined && sameMetadata(before, memberMetadata))
     return false
   const assignorBefore = group.preferredAssignor(settings.assignors)
-  if (predecessor === memberId) draft.write('consumerMember', memberId, memberMetadata)
-  else replaceStaticMember(draft, predecessor, memberId, memberMetadata)
+  if (predecessor === memberId) builder.write('consumerMember', memberId, memberMetadata)
+  else replaceStaticMember(builder, predecessor, memberId, memberMetadata)
   const { topicNames, pattern } = before ?? noSubscription
-  releasePattern(draft, pattern)
+  releasePattern(builder, pattern)
   const hasNewNames = !sameNames(topicNames, memberMetadata.topicNames)
   const hasNewPattern = pattern !== memberMetadata.pattern
   // If the member had no pattern and its new one is not resolved yet, the group epoch is bumped
   // later, when the pattern is resolved.
-  const bumpsForPattern = pattern !== '' || group.matches.has(memberMetadata.pattern)
+  const bumpsForPattern = pattern !== '' || group.resolvedPatterns.has(memberMetadata.pattern)
   const bump = (reason: RebalanceReason) =>
-    draft.bumpGroupEpoch({
+    builder.bumpGroupEpoch({
       reason: before === undefined ? 'joined' : reason,
       member: { memberId, memberMetadata },
       clientReason,
@@ -106,8 +106,8 @@ function sameMetadata(a: MemberMetadata, b: MemberMetadata): boolean {
     a.classic?.sessionTimeoutMs === b.classic?.sessionTimeoutMs &&
     mine.length === theirs.length &&
     mine.every(
-      ({ name, metadata }, at) =>
-        name === theirs[at]?.name && equalBytes(metadata, theirs[at].metadata),
+      ({ name, metadata }, index) =>
+        name === theirs[index]?.name && equalBytes(metadata, theirs[index].metadata),
     )
   )
 }
@@ -117,54 +117,54 @@ function sameMetadata(a: MemberMetadata, b: MemberMetadata): boolean {
  * and partitions.
  */
 function replaceStaticMember(
-  draft: Draft,
+  builder: DecisionBuilder,
   oldMemberId: string,
   memberId: string,
   memberMetadata: MemberMetadata,
 ): void {
-  const { group } = draft
-  if (group.members.has(memberId)) removeMember(draft, memberId, 'replaced')
+  const { group } = builder
+  if (group.members.has(memberId)) removeMember(builder, memberId, 'replaced')
   const target = group.targets.get(oldMemberId) ?? null
   const { assigned } = group.currentAssignmentOf(oldMemberId)
-  writeMemberTombstones(draft, oldMemberId)
-  draft.write('consumerMember', memberId, memberMetadata)
-  draft.write('consumerTarget', memberId, target)
-  draft.writeCurrentAssignment(memberId, { ...initialAssignment, assigned })
-  draft.log('info', 'static member replaced', {
+  writeMemberTombstones(builder, oldMemberId)
+  builder.write('consumerMember', memberId, memberMetadata)
+  builder.write('consumerTarget', memberId, target)
+  builder.writeCurrentAssignment(memberId, { ...initialAssignment, assigned })
+  builder.log('info', 'static member replaced', {
     instanceId: memberMetadata.instanceId,
     oldMemberId,
     memberId,
   })
 }
 
-function writeMemberTombstones(draft: Draft, memberId: string): void {
-  draft.write('consumerCurrentAssignment', memberId, null)
-  draft.write('consumerTarget', memberId, null)
-  draft.write('consumerMember', memberId, null)
-  draft.deadlines.push({ name: sessionName(memberId), afterMs: null })
-  cancelRebalanceDeadline(draft, memberId)
+function writeMemberTombstones(builder: DecisionBuilder, memberId: string): void {
+  builder.write('consumerCurrentAssignment', memberId, null)
+  builder.write('consumerTarget', memberId, null)
+  builder.write('consumerMember', memberId, null)
+  builder.deadlines.push({ name: sessionDeadlineName(memberId), afterMs: null })
+  cancelRebalanceDeadline(builder, memberId)
 }
 
-function releasePattern(draft: Draft, pattern: string): void {
-  if (pattern === '' || draft.group.usesPattern(pattern)) return
-  draft.write('consumerPattern', pattern, null)
-  draft.group.transient.patternResolutions.delete(pattern)
+function releasePattern(builder: DecisionBuilder, pattern: string): void {
+  if (pattern === '' || builder.group.usesPattern(pattern)) return
+  builder.write('consumerPattern', pattern, null)
+  builder.group.transient.patternResolutions.delete(pattern)
 }
 
 /**
  * Removes a member and frees its partitions. The decision must be built with `finishOrDowngrade`.
  */
 export function removeMember(
-  draft: Draft,
+  builder: DecisionBuilder,
   memberId: string,
   reason: RebalanceReason,
   clientReason: string | null = null,
 ): void {
-  const { group } = draft
+  const { group } = builder
   const memberMetadata = must(group.members.get(memberId), 'cannot remove an unknown member')
-  writeMemberTombstones(draft, memberId)
-  releasePattern(draft, memberMetadata.pattern)
-  draft.bumpGroupEpoch({
+  writeMemberTombstones(builder, memberId)
+  releasePattern(builder, memberMetadata.pattern)
+  builder.bumpGroupEpoch({
     reason,
     member: { memberId, memberMetadata },
     isRemoval: true,
@@ -174,8 +174,8 @@ export function removeMember(
   // now. The zero timestamp lets the next member get a target without waiting for the assignment
   // interval (KAFKA-20442).
   if (group.isEmpty) {
-    draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: 0 })
-    draft.write('consumerTargetEpoch', '', { epoch: group.epoch, timestampMs: 0 })
+    builder.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: 0 })
+    builder.write('consumerTargetEpoch', '', { epoch: group.epoch, timestampMs: 0 })
   }
 }
 
@@ -194,7 +194,7 @@ const reasons = {
   sync: 'syncTimeout',
 } as const satisfies Record<PendingAction | 'session', RebalanceReason>
 
-export const sessionName = (memberId: string): string => `session ${memberId}`
+export const sessionDeadlineName = (memberId: string): string => `session ${memberId}`
 const rebalanceDeadlineName = (memberId: string): string => `rebalance ${memberId}`
 
 function fence(
@@ -205,55 +205,55 @@ function fence(
 ): Decision<void> {
   const group = findConsumerGroup(context, groupId)
   if (group?.members.has(memberId) !== true) return noDecision
-  const draft = new Draft(context, group)
-  removeMember(draft, memberId, reasons[deadlineKind])
-  draft.log('info', 'member fenced', { memberId, reason: deadlineKind })
-  return finishOrDowngrade(draft, undefined)
+  const builder = new DecisionBuilder(context, group)
+  removeMember(builder, memberId, reasons[deadlineKind])
+  builder.log('info', 'member fenced', { memberId, reason: deadlineKind })
+  return finishOrDowngrade(builder, undefined)
 }
 
 function armDeadline(
-  draft: Draft,
+  builder: DecisionBuilder,
   memberId: string,
   deadlineKind: keyof typeof reasons,
   afterMs: number,
 ): void {
-  const { context } = draft
-  const { groupId } = draft.group
+  const { context } = builder
+  const { groupId } = builder.group
   const expired = () => fence(context, groupId, memberId, deadlineKind)
-  draft.deadlines.push({
-    name: (deadlineKind === 'session' ? sessionName : rebalanceDeadlineName)(memberId),
+  builder.deadlines.push({
+    name: (deadlineKind === 'session' ? sessionDeadlineName : rebalanceDeadlineName)(memberId),
     afterMs,
     expired,
   })
 }
 
-export function armSession(draft: Draft, memberId: string): void {
-  const classic = draft.group.members.get(memberId)?.classic
-  armDeadline(draft, memberId, 'session', (classic ?? draft.settings).sessionTimeoutMs)
+export function armSessionTimer(builder: DecisionBuilder, memberId: string): void {
+  const classic = builder.group.members.get(memberId)?.classic
+  armDeadline(builder, memberId, 'session', (classic ?? builder.settings).sessionTimeoutMs)
 }
 
 /** A member has one pending action at a time, so this replaces any earlier rebalance deadline. */
-export function armRebalanceDeadline(draft: Draft, memberId: string, action: PendingAction): void {
+export function armRebalanceDeadline(builder: DecisionBuilder, memberId: string, action: PendingAction): void {
   const { rebalanceTimeoutMs } = must(
-    draft.group.members.get(memberId),
+    builder.group.members.get(memberId),
     'cannot set a rebalance deadline for an unknown member',
   )
-  armDeadline(draft, memberId, action, rebalanceTimeoutMs)
+  armDeadline(builder, memberId, action, rebalanceTimeoutMs)
 }
 
-export const hasRebalanceDeadline = ({ context, group }: Draft, memberId: string): boolean =>
+export const hasRebalanceDeadline = ({ context, group }: DecisionBuilder, memberId: string): boolean =>
   context.isArmed(group.groupId, rebalanceDeadlineName(memberId))
 
-export function cancelRebalanceDeadline(draft: Draft, memberId: string): void {
-  draft.deadlines.push({ name: rebalanceDeadlineName(memberId), afterMs: null })
+export function cancelRebalanceDeadline(builder: DecisionBuilder, memberId: string): void {
+  builder.deadlines.push({ name: rebalanceDeadlineName(memberId), afterMs: null })
 }
 
 /** Starts all members' timers after a load or a conversion. */
-export function armAllDeadlines(draft: Draft): void {
-  const { group } = draft
+export function armAllDeadlines(builder: DecisionBuilder): void {
+  const { group } = builder
   for (const [memberId, { classic }] of group.members) {
-    armSession(draft, memberId)
+    armSessionTimer(builder, memberId)
     if (group.currentAssignmentOf(memberId).state === 'unrevoked')
-      armRebalanceDeadline(draft, memberId, classic === null ? 'revocation' : 'join')
+      armRebalanceDeadline(builder, memberId, classic === null ? 'revocation' : 'join')
   }
 }

@@ -3,8 +3,8 @@ import { namesMatching, PatternError } from '@trimaran/common/patterns'
 import { StepCounter, type Work } from '@trimaran/common/work'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
-import { runInSlices } from '../modern/slices.ts'
-import { Draft } from './draft.ts'
+import { runInTimeSlices } from '../modern/slices.ts'
+import { DecisionBuilder } from './draft.ts'
 import type { EpochBumpCause } from './events.ts'
 import { type ConsumerGroup, findConsumerGroup, type PatternResolution } from './group.ts'
 import { joinEpoch, sameNames, sortedNames } from './member.ts'
@@ -47,12 +47,12 @@ function needsResolution(
 }
 
 /** Starts resolving the pattern if that is due. Returns true if a result is pending. */
-export function refreshPattern(draft: Draft, subscriber: Subscriber): boolean {
-  const { context, group } = draft
+export function refreshPattern(builder: DecisionBuilder, subscriber: Subscriber): boolean {
+  const { context, group } = builder
   const { pattern } = subscriber
   if (!needsResolution(context, group, pattern))
     return group.transient.patternResolutions.get(pattern)?.endedMs === Infinity
-  draft.afterAppend(stored => {
+  builder.afterAppend(stored => {
     if (!needsResolution(context, stored, pattern)) return
     const { transient } = stored
     const resolution: PatternResolution = {
@@ -82,23 +82,23 @@ async function resolve(
   if (!isStillCurrent()) return
   const startedMs = context.monotonicMs()
   const topics = context.topics()
-  const result = await runInSlices(context, visibleMatches(subscriber, topics.names()))
+  const result = await runInTimeSlices(context, visibleMatches(subscriber, topics.names()))
   resolution.durationMs = context.monotonicMs() - startedMs
   const decide = (topicNames: readonly string[]): Decision<number> => {
-    const before = group.matches.get(pattern)
+    const before = group.resolvedPatterns.get(pattern)
     if (!isStillCurrent() || (before !== undefined && sameNames(before.topicNames, topicNames)))
       return { response: errorCodes.NONE }
-    const draft = new Draft(context, group)
-    draft.write('consumerPattern', pattern, {
+    const builder = new DecisionBuilder(context, group)
+    builder.write('consumerPattern', pattern, {
       topicNames,
       version: topics.version,
       timestampMs: context.wallMs(),
     })
     // As in Kafka, a new pattern without matches changes no assignment and keeps the group epoch.
-    if (before !== undefined) draft.bumpGroupEpoch({ reason: 'topicsChanged' })
-    else if (topicNames.length > 0) draft.bumpGroupEpoch(firstResolutionCause(group, subscriber))
-    draft.log('info', 'regex resolved', { topics: topicNames.length })
-    return draft.end(errorCodes.NONE)
+    if (before !== undefined) builder.bumpGroupEpoch({ reason: 'topicsChanged' })
+    else if (topicNames.length > 0) builder.bumpGroupEpoch(firstResolutionCause(group, subscriber))
+    builder.log('info', 'regex resolved', { topics: topicNames.length })
+    return builder.build(errorCodes.NONE)
   }
   const finishResolution = (errorCode: number): void => {
     const isTooLarge = errorCode === errorCodes.UNKNOWN_SERVER_ERROR

@@ -280,8 +280,8 @@ function decodeCurrentAssignment(bytes: Uint8Array): CurrentAssignment {
     for (const { topicId, partitions, assignmentEpochs } of topics) {
       // Records from before KIP-1251 have no assignment epochs, so only the current member epoch
       // may commit.
-      for (const [at, partition] of partitions.entries())
-        builder.put(topicId, partition, assignmentEpochs?.[at] ?? Math.max(stored.memberEpoch, 0))
+      for (const [index, partition] of partitions.entries())
+        builder.put(topicId, partition, assignmentEpochs?.[index] ?? Math.max(stored.memberEpoch, 0))
     }
     return builder
   }

@@ -3,13 +3,13 @@ import { assert, must, type TopicId } from '@trimaran/common'
 import { StepCounter, type Work } from '@trimaran/common/work'
 import { type AssignorMember, consumerAssignors, type Targets } from '../assignors/index.ts'
 import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
-import { runInSlices } from '../modern/slices.ts'
+import { runInTimeSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import { metadataHash } from '../modern/topics.ts'
-import { Draft } from './draft.ts'
+import { DecisionBuilder } from './draft.ts'
 import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import type { MemberMetadata } from './member.ts'
-import { sessionName } from './membership.ts'
+import { sessionDeadlineName } from './membership.ts'
 
 /**
  * Larger groups need more than one time slice, so their targets are computed in the background and
@@ -35,7 +35,7 @@ interface ComputedTarget {
   readonly targets: Targets
 }
 
-export function nextTargetInMs({ context, group, settings }: Draft): number {
+export function nextTargetInMs({ context, group, settings }: DecisionBuilder): number {
   const floorMs = group.size <= smallGroupSizeMax ? 0 : Math.ceil(group.size * intervalMsPerMember)
   const intervalMs = Math.max(settings.assignmentIntervalMs, floorMs)
   return targetDelayMs(group.targetTimestampMs, intervalMs, context.wallMs())
@@ -45,35 +45,35 @@ export function nextTargetInMs({ context, group, settings }: Draft): number {
  * Computes a new target assignment, inline or in the background, if one is needed and the
  * assignment interval has passed.
  */
-export function refreshTarget(draft: Draft): void {
-  const { context, group } = draft
-  bumpEpochIfTopicsChanged(draft)
+export function refreshTarget(builder: DecisionBuilder): void {
+  const { context, group } = builder
+  bumpEpochIfTopicsChanged(builder)
   if (!group.needsTarget) return
-  const delayMs = nextTargetInMs(draft)
+  const delayMs = nextTargetInMs(builder)
   if (delayMs > 0 || context.monotonicMs() < group.transient.nextTargetMs) {
-    if (draft.isEpochBumped) draft.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
+    if (builder.isEpochBumped) builder.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
     return
   }
   const first = group.size <= smallGroupSizeMax ? compute(context, group).next() : undefined
-  if (first?.done === true) store(draft, first.value)
-  else draft.afterAppend(stored => void computeInSlices(context, stored))
+  if (first?.done === true) store(builder, first.value)
+  else builder.afterAppend(stored => void computeInSlices(context, stored))
 }
 
 /**
  * Bumps the group epoch if the subscribed topics changed since the last target. A pending target
  * will see the change anyway.
  */
-function bumpEpochIfTopicsChanged(draft: Draft): void {
-  const { group, topics } = draft
-  const { checked } = group.transient
+function bumpEpochIfTopicsChanged(builder: DecisionBuilder): void {
+  const { group, topics } = builder
+  const { lastHashCheck } = group.transient
   if (
     group.needsTarget ||
-    (checked.topicsVersion === topics.version && checked.epoch === group.epoch)
+    (lastHashCheck.topicsVersion === topics.version && lastHashCheck.epoch === group.epoch)
   )
     return
   if (metadataHash(group.topicNames(), topics) !== group.metadataHash)
-    draft.bumpGroupEpoch({ reason: 'topicsChanged' })
-  else group.transient.checked = { topicsVersion: topics.version, epoch: group.epoch }
+    builder.bumpGroupEpoch({ reason: 'topicsChanged' })
+  else group.transient.lastHashCheck = { topicsVersion: topics.version, epoch: group.epoch }
 }
 
 /**
@@ -87,10 +87,10 @@ function* compute(context: ModernGroupContext, group: ConsumerGroup): Work<Compu
   const assignor = group.preferredAssignor(
     context.config.settingsOf(group.groupId).consumer.assignors,
   )
-  const [metadataByMember, before, matches] = [
+  const [metadataByMember, before, resolvedPatterns] = [
     new Map(group.members),
     new Map(group.targets),
-    new Map(group.matches),
+    new Map(group.resolvedPatterns),
   ]
   const steps = new StepCounter()
   const partitionCounts = new Map<TopicId, number>()
@@ -100,7 +100,7 @@ function* compute(context: ModernGroupContext, group: ConsumerGroup): Work<Compu
     const { topicNames, pattern, instanceId } = memberMetadata
     if (last?.memberMetadata.topicNames !== topicNames || last.memberMetadata.pattern !== pattern) {
       last = { memberMetadata, topicIds: new Set() }
-      for (const name of [...topicNames, ...(matches.get(pattern)?.topicNames ?? [])]) {
+      for (const name of [...topicNames, ...(resolvedPatterns.get(pattern)?.topicNames ?? [])]) {
         const topic = topics.byName(name)
         if (topic === undefined) continue
         last.topicIds.add(topic.id)
@@ -115,7 +115,7 @@ function* compute(context: ModernGroupContext, group: ConsumerGroup): Work<Compu
       target: before.get(memberId) ?? noPartitions,
       // The member whose session expires first has the oldest heartbeat, so its next one is due
       // first.
-      nextHeartbeatOrder: context.deadlineMs(group.groupId, sessionName(memberId)),
+      nextHeartbeatOrder: context.deadlineMs(group.groupId, sessionDeadlineName(memberId)),
     })
     if (steps.shouldYield(stepsPerEntry)) yield
   }
@@ -166,13 +166,13 @@ async function computeInSlices(context: ModernGroupContext, group: ConsumerGroup
   const { groupId, transient } = group
   if (transient.nextTargetMs === Infinity) return
   transient.nextTargetMs = Infinity
-  const computed = await runInSlices(context, compute(context, group))
+  const computed = await runInTimeSlices(context, compute(context, group))
   const decide = (): Decision<void> => {
     if (group !== findConsumerGroup(context, groupId) || computed.epoch <= group.targetEpoch)
       return noDecision
-    const draft = new Draft(context, group)
-    store(draft, computed)
-    return draft.end(undefined)
+    const builder = new DecisionBuilder(context, group)
+    store(builder, computed)
+    return builder.build(undefined)
   }
   let backoffMs = 0
   await context.run(groupId, () => void (backoffMs = retryMs), decide)
@@ -182,15 +182,15 @@ async function computeInSlices(context: ModernGroupContext, group: ConsumerGroup
 /**
  * Writes the target epoch last, so that the next coordinator recomputes a partly written target.
  */
-function store(draft: Draft, computed: ComputedTarget): void {
-  const { group, context } = draft
+function store(builder: DecisionBuilder, computed: ComputedTarget): void {
+  const { group, context } = builder
   const { epoch, metadataHash: hash, assignor } = computed
   assert(
     group.targetEpoch < epoch && epoch <= group.epoch,
     'the target epoch must increase and must not exceed the group epoch',
   )
   if (hash !== group.metadataHash)
-    draft.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: hash })
+    builder.write('consumerEpoch', '', { epoch: group.epoch, metadataHash: hash })
   const next = new Map<string, Partitions>()
   for (const { memberId, instanceId } of computed.members) {
     // A static member may have been replaced while the target was computed.
@@ -199,9 +199,9 @@ function store(draft: Draft, computed: ComputedTarget): void {
   }
   let changed = 0
   for (const [memberId, target] of changedTargets(next, id => group.targets.get(id))) {
-    draft.write('consumerTarget', memberId, target)
+    builder.write('consumerTarget', memberId, target)
     changed++
   }
-  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: context.wallMs() })
-  draft.log('info', 'target computed', { assignor, epoch, members: next.size, changed })
+  builder.write('consumerTargetEpoch', '', { epoch, timestampMs: context.wallMs() })
+  builder.log('info', 'target computed', { assignor, epoch, members: next.size, changed })
 }

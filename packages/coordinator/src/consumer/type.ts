@@ -8,7 +8,7 @@ import {
   noDecision,
 } from '../modern/group-type.ts'
 import { classicMembers } from './classic-members.ts'
-import { Draft } from './draft.ts'
+import { DecisionBuilder } from './draft.ts'
 import { emitCoordinatorMoved } from './events.ts'
 import { ConsumerGroup, findConsumerGroup } from './group.ts'
 import { armAllDeadlines } from './membership.ts'
@@ -31,17 +31,17 @@ export const consumerType: GroupType<ConsumerRecord, ConsumerGroup> = {
 }
 
 function onLoaded(context: ModernGroupContext, group: ConsumerGroup): Decision<void> {
-  const draft = new Draft(context, group)
+  const builder = new DecisionBuilder(context, group)
   const eventId = group.isEmpty ? undefined : emitCoordinatorMoved(context, group)
   if (eventId !== undefined && group.state !== 'Stable')
-    draft.causes.push({ reason: 'coordinatorMoved', eventId })
-  armAllDeadlines(draft)
-  draft.deadlines.push({
+    builder.causes.push({ reason: 'coordinatorMoved', eventId })
+  armAllDeadlines(builder)
+  builder.deadlines.push({
     name: 'repair',
     afterMs: 0,
     expired: () => repair(context, group.groupId),
   })
-  return draft.end(undefined)
+  return builder.build(undefined)
 }
 
 /**
@@ -52,7 +52,7 @@ function onLoaded(context: ModernGroupContext, group: ConsumerGroup): Decision<v
 function repair(context: ModernGroupContext, groupId: string): Decision<void> {
   const group = findConsumerGroup(context, groupId)
   if (group === undefined) return noDecision
-  const draft = new Draft(context, group)
+  const builder = new DecisionBuilder(context, group)
   const orphans = group
     .tombstones()
     .filter(({ kind, key }) =>
@@ -61,14 +61,14 @@ function repair(context: ModernGroupContext, groupId: string): Decision<void> {
         : (kind === 'consumerTarget' || kind === 'consumerCurrentAssignment') &&
           !group.members.has(key),
     )
-  for (const { kind, key } of orphans) draft.write(kind, key, null)
+  for (const { kind, key } of orphans) builder.write(kind, key, null)
   let epoch = group.targetEpoch
   for (const memberId of group.members.keys())
     epoch = Math.max(epoch, group.currentAssignmentOf(memberId).epoch)
   if (orphans.length > 0 || epoch > group.targetEpoch || epoch > group.epoch) {
-    draft.write('consumerEpoch', '', { epoch: Math.max(epoch, group.epoch) + 1, metadataHash: 0 })
-    draft.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
-    draft.log('warn', 'repaired group with missing records', { leftovers: orphans.length })
+    builder.write('consumerEpoch', '', { epoch: Math.max(epoch, group.epoch) + 1, metadataHash: 0 })
+    builder.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
+    builder.log('warn', 'repaired group with missing records', { leftovers: orphans.length })
   }
-  return draft.end(undefined)
+  return builder.build(undefined)
 }

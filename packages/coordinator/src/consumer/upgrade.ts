@@ -7,7 +7,7 @@ import type { ClassicGroup } from '../group/group.ts'
 import type { Member } from '../group/member.ts'
 import { metadataHash } from '../modern/topics.ts'
 import { byTopicId, readAssignment, readClassicMember } from './classic-format.ts'
-import type { Draft } from './draft.ts'
+import type { DecisionBuilder } from './draft.ts'
 import { emitConverted } from './events.ts'
 import { firstEpoch } from './group.ts'
 import {
@@ -23,29 +23,29 @@ import { armAllDeadlines, type MemberRejection } from './membership.ts'
  * Writes the first records of the builder's group. Returns an error if the ID cannot become a
  * consumer group.
  */
-export function createGroup(draft: Draft): MemberRejection | null {
-  const { context } = draft
-  const { groupId } = draft.group
+export function createGroup(builder: DecisionBuilder): MemberRejection | null {
+  const { context } = builder
+  const { groupId } = builder.group
   const rejection = (message: string) => ({ errorCode: errorCodes.GROUP_ID_NOT_FOUND, message })
   const classic = context.findClassicGroup(groupId)
   if (classic === undefined && context.summaryOf(groupId) !== null)
     return rejection(`Group ${groupId} is not a consumer group.`)
   const members = classic?.size ?? 0
   if (classic === undefined || members === 0)
-    draft.write('consumerEpoch', '', { epoch: firstEpoch, metadataHash: 0 })
+    builder.write('consumerEpoch', '', { epoch: firstEpoch, metadataHash: 0 })
   else {
-    const problem = upgradeProblem(draft, classic) ?? upgrade(draft, classic)
+    const problem = upgradeProblem(builder, classic) ?? upgrade(builder, classic)
     if (problem !== null)
       return rejection(`Classic group ${groupId} cannot become a consumer group: ${problem}.`)
   }
   if (classic !== undefined)
-    draft.effects.push(() =>
+    builder.effects.push(() =>
       emitConverted(context, groupId, members === 0 ? 'empty' : 'up', members),
     )
   return null
 }
 
-function upgradeProblem({ settings }: Draft, { protocolType, size }: ClassicGroup): string | null {
+function upgradeProblem({ settings }: DecisionBuilder, { protocolType, size }: ClassicGroup): string | null {
   const { migrationPolicy, maxSize } = settings
   if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'upgrade')
     return `it has members, and group.consumer.migration.policy is ${migrationPolicy}`
@@ -63,7 +63,7 @@ interface ConvertedMember {
   readonly reported: TopicPartitions
 }
 
-function convertMember({ topics }: Draft, member: Member): ConvertedMember | string {
+function convertMember({ topics }: DecisionBuilder, member: Member): ConvertedMember | string {
   const { memberId } = member
   const read = readClassicMember(member, topics)
   const assignment = readAssignment(member.assignment)
@@ -78,12 +78,12 @@ function convertMember({ topics }: Draft, member: Member): ConvertedMember | str
  * Converts the classic members, which keep their partitions. Their generation becomes their epoch.
  * Returns the reason if that is not possible.
  */
-function upgrade(draft: Draft, classic: ClassicGroup): string | null {
-  const { group, topics } = draft
+function upgrade(builder: DecisionBuilder, classic: ClassicGroup): string | null {
+  const { group, topics } = builder
   const convertedMembers: ConvertedMember[] = []
   for (const member of classic.members()) {
     // A member in its first join owns nothing and may not know its ID, so it is asked to rejoin.
-    const converted = member.isNew ? null : convertMember(draft, member)
+    const converted = member.isNew ? null : convertMember(builder, member)
     if (typeof converted === 'string') return converted
     if (converted !== null) convertedMembers.push(converted)
   }
@@ -111,9 +111,9 @@ function upgrade(draft: Draft, classic: ClassicGroup): string | null {
     isReconciled &&= state === 'stable'
     // A large write may be split only between two adjacent target records. In this order none are
     // adjacent, so the upgrade is written atomically in one batch.
-    draft.write('consumerMember', memberId, memberMetadata)
-    draft.write('consumerTarget', memberId, mergePartitions(assigned))
-    draft.write('consumerCurrentAssignment', memberId, {
+    builder.write('consumerMember', memberId, memberMetadata)
+    builder.write('consumerTarget', memberId, mergePartitions(assigned))
+    builder.write('consumerCurrentAssignment', memberId, {
       ...initialAssignment,
       epoch,
       state,
@@ -127,12 +127,12 @@ function upgrade(draft: Draft, classic: ClassicGroup): string | null {
     const topic = topics.byName(name)
     isReconciled &&= topic === undefined || owned.get(topic.id)?.size === topic.partitionCount
   }
-  draft.write('consumerEpoch', '', {
+  builder.write('consumerEpoch', '', {
     epoch,
     metadataHash: metadataHash(group.topicNames(), topics),
   })
-  draft.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
-  if (!isReconciled) draft.bumpGroupEpoch({ reason: 'converted' })
-  armAllDeadlines(draft)
+  builder.write('consumerTargetEpoch', '', { epoch, timestampMs: 0 })
+  if (!isReconciled) builder.bumpGroupEpoch({ reason: 'converted' })
+  armAllDeadlines(builder)
   return null
 }

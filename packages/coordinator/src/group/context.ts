@@ -1,6 +1,6 @@
 import type { LogEvent, Random, Timer, TimerQueue, EmitEvent } from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
-import type { WriteOutcome } from '../shard/append-queue.ts'
+import type { WriteCallbacks } from '../shard/append-queue.ts'
 import type { ClassicGroup } from './group.ts'
 import type { GroupRecord } from './records.ts'
 
@@ -27,7 +27,7 @@ export interface ClassicGroupContext {
    * Appends group records and blocks the group's operation queue until the write completes. The
    * records are replayed before `onComplete(NONE)`. With any other code they were not appended.
    */
-  write(groupId: string, records: readonly GroupRecord[], outcome: WriteOutcome): void
+  write(groupId: string, records: readonly GroupRecord[], callbacks: WriteCallbacks): void
   /** Calls `onComplete` once the current operation's write, if any, has completed. */
-  afterWrite(groupId: string, settled: (errorCode: number) => void): void
+  afterWrite(groupId: string, onComplete: (errorCode: number) => void): void
 }

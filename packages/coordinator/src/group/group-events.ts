@@ -26,7 +26,7 @@ export interface Rebalance {
 
 const type = 'classic'
 /** A `group.rebalanced` event lists at most this many removed members. */
-export const removedMax = 5
+export const removedMembersPerEventMax = 5
 /**
  * Client-supplied strings can be 32 kB each. The Java client truncates its reason to the same
  * length.
@@ -74,7 +74,7 @@ export function emitRebalancing(
 
 export function recordRemoval(group: ClassicGroup, member: Member, reason: RebalanceReason): void {
   const removed = group.rebalance?.removed
-  if (removed !== undefined && removed.length < removedMax)
+  if (removed !== undefined && removed.length < removedMembersPerEventMax)
     removed.push({ ...memberEventFacts(member), reason })
 }
 

@@ -1,9 +1,9 @@
 import { type Clock, type LogEvent, type Random, Timer, type EmitEvent } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
-import { type GroupConfig, pendingCommitsMax, pendingOffsetsMax } from '../config.ts'
-import { Decisions } from '../modern/decisions.ts'
+import { type GroupConfig, pendingAppendsMax, pendingOffsetsMax } from '../config.ts'
+import { DecisionExecutor } from '../modern/decisions.ts'
 import type { DeletedTopic } from '../modern/group-type.ts'
-import { typeNamed } from '../modern/group-types.ts'
+import { groupTypeByName } from '../modern/group-types.ts'
 import type { TransactionalCommitRequest } from '../requests.ts'
 import type { OffsetsLog } from '../shard/coordinator-log.ts'
 import { Shard } from '../shard/shard.ts'
@@ -11,7 +11,7 @@ import type { ShardContext } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
 import type { ClassicGroupContext } from './context.ts'
 import { expiredRecords, topicTombstones } from './offsets.ts'
-import { failParked, armSession, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
+import { failAwaitingRequests, armSessionTimer, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
 import {
   decodeGroupRecord,
   encodeGroupRecord,
@@ -45,7 +45,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   readonly emit: EmitEvent
   readonly monotonicMs: () => number
   readonly stored: StoredGroups
-  readonly decisions: Decisions
+  readonly decisionExecutor: DecisionExecutor
   readonly #log: OffsetsLog
   readonly #retentionTimer = new Timer(() => this.#onRetentionCheck())
   readonly #topicsDeletedDuringLoad = new Set<DeletedTopic>()
@@ -66,24 +66,24 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     this.monotonicMs = () => options.clock.monotonicMs()
     this.stored = stored
     this.#log = options.log
-    this.decisions = new Decisions(this)
+    this.decisionExecutor = new DecisionExecutor(this)
   }
 
   // Groups
 
   /** Returns the group's current state. The caller must not modify or retain it. */
   peek(groupId: string): ClassicGroup {
-    return this.subjectOf(groupId) ?? this.newSubject(groupId)
+    return this.keyStateOf(groupId) ?? this.createKeyState(groupId)
   }
 
   *groups(): Generator<ClassicGroup> {
-    yield* this.subjects()
+    yield* this.keyStates()
     for (const groupId of this.stored.groupIds()) {
-      if (this.subjectOf(groupId) === undefined) yield this.newSubject(groupId)
+      if (this.keyStateOf(groupId) === undefined) yield this.createKeyState(groupId)
     }
   }
 
-  protected newSubject(groupId: string): ClassicGroup {
+  protected createKeyState(groupId: string): ClassicGroup {
     const group: ClassicGroup = new ClassicGroup(groupId, {
       stored: this.stored,
       joinTimer: this.#timer(groupId, () => onJoinDeadline(this, group)),
@@ -101,15 +101,15 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     return group.summary.isEmpty && group.size === 0 && group.pendingMembers.size === 0
   }
 
-  protected onStalled(group: ClassicGroup, errorCode: number): void {
+  protected onWriteTimeout(group: ClassicGroup, errorCode: number): void {
     for (const member of group.members()) {
-      if (member.parkedJoin !== null || member.parkedSync !== null) armSession(this, member)
+      if (member.awaitingJoin !== null || member.awaitingSync !== null) armSessionTimer(this, member)
     }
-    failParked(group, errorCode)
+    failAwaitingRequests(group, errorCode)
   }
 
   protected onClosed(group: ClassicGroup): void {
-    failParked(group, errorCodes.NOT_COORDINATOR)
+    failAwaitingRequests(group, errorCodes.NOT_COORDINATOR)
     group.transitionTo('Dead')
   }
 
@@ -139,11 +139,11 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
     groupId: string,
     records: readonly GroupRecord[],
     transaction: TransactionalCommitRequest | undefined,
-    settled: (errorCode: number) => void,
+    onComplete: (errorCode: number) => void,
   ): void {
-    const isFull = transaction !== undefined && this.stored.pendingCount >= pendingOffsetsMax
-    if (isFull || this.appends.size >= pendingCommitsMax) {
-      settled(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    const isFull = transaction !== undefined && this.stored.pendingOffsetCount >= pendingOffsetsMax
+    if (isFull || this.appends.size >= pendingAppendsMax) {
+      onComplete(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
     }
     const batch = encodeGroupRecords(records, this.wallMs(), transaction)
@@ -153,8 +153,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
         if (transaction !== undefined) this.stored.abortOlderEpoch(transaction)
         for (const record of records) this.stored.replay(record, transaction)
       },
-      settled,
-      stalled: settled,
+      onComplete,
+      onTimeout: onComplete,
     })
   }
 
@@ -164,7 +164,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
    * because the transaction coordinator would only append the marker again.
    */
   writeMarker(marker: TransactionMarker, reply: (result: MarkerResult) => void): void {
-    if (this.appends.size >= pendingCommitsMax) {
+    if (this.appends.size >= pendingAppendsMax) {
       reply({ errorCode: errorCodes.NOT_ENOUGH_REPLICAS })
       return
     }
@@ -186,7 +186,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
             offsets,
           })
       },
-      settled: errorCode => {
+      onComplete: errorCode => {
         if (errorCode === errorCodes.NOT_COORDINATOR)
           reply({ errorCode: errorCodes.NOT_LEADER_OR_FOLLOWER })
         else reply({ errorCode, ...(producer && { producer }) })
@@ -197,7 +197,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   // Maintenance
 
   protected onLoaded(): void {
-    const offsets = this.stored.pendingCount
+    const offsets = this.stored.pendingOffsetCount
     if (offsets > 0)
       this.logEvent('debug', 'pending offsets loaded', { partition: this.partition, offsets })
     for (const groupId of this.stored.groupIds()) {
@@ -212,40 +212,40 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
 
   #restore(group: ClassicGroup): void {
     const { groupId } = group
-    const { metadata, modern, modernStates } = group.stored
+    const { metadata, modernGroup, modernStates } = group.stored
     if (modernStates.length + (metadata === null ? 0 : 1) > 1) {
       // Either a release that supports only classic groups used this ID, or the load missed a
       // tombstone. Applying an empty list of records writes tombstones for all types but the
       // current one.
       this.logEvent('warn', 'group of several types loaded', { groupId, kept: group.summary.type })
-      this.decisions.apply(groupId, [])
+      this.decisionExecutor.apply(groupId, [])
     }
-    if (modern !== null)
-      this.decisions.executeInBackground(
+    if (modernGroup !== null)
+      this.decisionExecutor.executeInBackground(
         groupId,
-        typeNamed(modern.type).onLoaded(this.decisions, modern),
+        groupTypeByName(modernGroup.type).onLoaded(this.decisionExecutor, modernGroup),
       )
     else if (metadata !== null && metadata.members.length > 0) restoreGroup(this, group, metadata)
   }
 
   topicDeleted(topic: DeletedTopic): void {
-    if (this.availability === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
+    if (this.availabilityErrorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
       this.#topicsDeletedDuringLoad.add(topic)
-    if (this.availability !== errorCodes.NONE) return
+    if (this.availabilityErrorCode !== errorCodes.NONE) return
     for (const groupId of this.stored.groupIds()) {
-      const { offsets, modern } = this.stored.get(groupId)
-      if (modern !== null && typeNamed(modern.type).onTopicDeleted !== undefined)
+      const { offsets, modernGroup } = this.stored.get(groupId)
+      if (modernGroup !== null && groupTypeByName(modernGroup.type).onTopicDeleted !== undefined)
         this.#notifyTopicDeleted(groupId, topic)
-      if (offsets.has(topic.name) || this.stored.pendingOf(groupId).has(topic.name))
+      if (offsets.has(topic.name) || this.stored.pendingOffsetsOf(groupId).has(topic.name))
         this.#deleteTopicOffsets(groupId, topic.name)
     }
   }
 
   #notifyTopicDeleted(groupId: string, topic: DeletedTopic): void {
-    const run = ({ stored: { modern } }: ClassicGroup) => {
+    const run = ({ stored: { modernGroup } }: ClassicGroup) => {
       const decision =
-        modern && typeNamed(modern.type).onTopicDeleted?.(this.decisions, modern, topic)
-      if (decision && !this.decisions.executeInBackground(groupId, decision))
+        modernGroup && groupTypeByName(modernGroup.type).onTopicDeleted?.(this.decisionExecutor, modernGroup, topic)
+      if (decision && !this.decisionExecutor.executeInBackground(groupId, decision))
         this.timers.arm(new Timer(() => this.#notifyTopicDeleted(groupId, topic)), tombstoneRetryMs)
     }
     this.enqueue(groupId, { run, reject: null })
@@ -259,14 +259,14 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
         const currentId = this.config.topicIdOf(topic)
         const records = topicTombstones(group, { name: topic, currentId })
         if (records.length === 0) return
-        const settled = (errorCode: number) => {
+        const onComplete = (errorCode: number) => {
           if (errorCode === errorCodes.NONE) return
           this.timers.arm(
             new Timer(() => this.#deleteTopicOffsets(groupId, topic)),
             tombstoneRetryMs,
           )
         }
-        this.write(groupId, records, { settled })
+        this.write(groupId, records, { onComplete })
       },
     })
   }
@@ -288,7 +288,7 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
           if (records.length === 0) return
           this.logEvent('info', 'offsets expired', { groupId, records: records.length })
           // If the log rejects the tombstones, the next check retries them.
-          this.write(groupId, records, { settled: () => this.decisions.onDeleted(groupId) })
+          this.write(groupId, records, { onComplete: () => this.decisionExecutor.onDeleted(groupId) })
         },
       })
     }

@@ -26,7 +26,7 @@ export class ClassicGroup implements GroupSummary {
   readonly #memberIdByInstance = new Map<string, string>()
   /** How many members offer each protocol. */
   readonly #protocolSupportCounts = new Map<string, number>()
-  #parkedJoins = 0
+  #awaitingJoinCount = 0
   #state: GroupState = 'Empty'
 
   /** Member IDs that were issued but have not joined yet (KIP-394), with their timers. */
@@ -68,11 +68,11 @@ export class ClassicGroup implements GroupSummary {
 
   /** The consumer or share group with this ID if there is one; otherwise this group. */
   get summary(): GroupSummary {
-    return this.stored.modern ?? this
+    return this.stored.modernGroup ?? this
   }
 
   get pendingOffsets(): GroupPendingOffsets {
-    return this.#stored.pendingOf(this.groupId)
+    return this.#stored.pendingOffsetsOf(this.groupId)
   }
 
   /** 0 before the first generation. */
@@ -96,12 +96,12 @@ export class ClassicGroup implements GroupSummary {
     return this.#state === 'Empty'
   }
 
-  get parkedJoins(): number {
-    return this.#parkedJoins
+  get awaitingJoinCount(): number {
+    return this.#awaitingJoinCount
   }
 
   /** True if the group has no members, no pending ones, and nothing stored. */
-  get isVacant(): boolean {
+  get isNonexistent(): boolean {
     return this.size === 0 && this.pendingMembers.size === 0 && !this.#stored.has(this.groupId)
   }
 
@@ -156,7 +156,7 @@ export class ClassicGroup implements GroupSummary {
     this.leaderId ??= member.memberId
     this.#members.set(member.memberId, member)
     this.#countProtocols(member.protocols, 1)
-    if (member.parkedJoin !== null) this.#parkedJoins++
+    if (member.awaitingJoin !== null) this.#awaitingJoinCount++
   }
 
   remove(memberId: string): Member {
@@ -165,7 +165,7 @@ export class ClassicGroup implements GroupSummary {
     this.pendingSync.delete(memberId)
     if (member.groupInstanceId !== null) this.#memberIdByInstance.delete(member.groupInstanceId)
     this.#countProtocols(member.protocols, -1)
-    if (member.parkedJoin !== null) this.#parkedJoins--
+    if (member.awaitingJoin !== null) this.#awaitingJoinCount--
     if (this.leaderId === memberId) this.leaderId = this.#members.keys().next().value ?? null
     return member
   }
@@ -188,20 +188,20 @@ export class ClassicGroup implements GroupSummary {
     this.#countProtocols(protocols, 1)
   }
 
-  parkJoin(member: Member, join: NonNullable<Member['parkedJoin']>): void {
-    if (member.parkedJoin === null) this.#parkedJoins++
-    member.parkedJoin = join
+  setAwaitingJoin(member: Member, join: NonNullable<Member['awaitingJoin']>): void {
+    if (member.awaitingJoin === null) this.#awaitingJoinCount++
+    member.awaitingJoin = join
   }
 
-  takeParkedJoin(member: Member): Member['parkedJoin'] {
-    const join = member.parkedJoin
-    if (join !== null) this.#parkedJoins--
-    member.parkedJoin = null
+  takeAwaitingJoin(member: Member): Member['awaitingJoin'] {
+    const join = member.awaitingJoin
+    if (join !== null) this.#awaitingJoinCount--
+    member.awaitingJoin = null
     return join
   }
 
   get hasAllMembersJoined(): boolean {
-    return this.#parkedJoins === this.size && this.pendingMembers.size === 0
+    return this.#awaitingJoinCount === this.size && this.pendingMembers.size === 0
   }
 
   /**

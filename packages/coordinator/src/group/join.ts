@@ -22,7 +22,7 @@ import {
   type Reply,
 } from './member.ts'
 import {
-  armSession,
+  armSessionTimer,
   generationRecord,
   joinError,
   joinResponse,
@@ -129,7 +129,7 @@ function hasCapacityFor(
       return true
     case 'PreparingRebalance': {
       const member = group.member(memberId)
-      return (member !== undefined && member.parkedJoin !== null) || group.parkedJoins < maxSize
+      return (member !== undefined && member.awaitingJoin !== null) || group.awaitingJoinCount < maxSize
     }
     case 'CompletingRebalance':
     case 'Stable':
@@ -203,7 +203,7 @@ function addMember(
   const { request, reply } = joining
   const member = memberFromRequest(request, memberId, newSession(context, group, memberId))
   member.isNew = true
-  member.parkedJoin = { reply, carriesNewMemberId: request.memberId === '' }
+  member.awaitingJoin = { reply, carriesNewMemberId: request.memberId === '' }
   if (group.size === 0) group.protocolType = request.protocolType
   group.add(member)
   if (group.initialDelayLeftMs !== null) group.joinedDuringDelay = true
@@ -223,7 +223,7 @@ function joinExisting(context: ClassicGroupContext, group: ClassicGroup, joining
   const rejoined = { reason: 'rejoined', member, clientReason: request.reason } as const
   switch (group.state) {
     case 'PreparingRebalance':
-      parkRejoin(group, member, joining)
+      updateMemberAndAwaitJoin(group, member, joining)
       maybeCompleteJoin(context, group)
       break
     case 'CompletingRebalance':
@@ -231,14 +231,14 @@ function joinExisting(context: ClassicGroupContext, group: ClassicGroup, joining
         // The member is retrying because it missed the first response.
         reply(joinResponse(group, member))
       } else {
-        parkRejoin(group, member, joining)
+        updateMemberAndAwaitJoin(group, member, joining)
         prepareRebalance(context, group, rejoined)
       }
       break
     case 'Stable':
       if (group.leaderId === memberId || !hasSameProtocols(member, request.protocols)) {
         // A leader rejoins to trigger a rebalance when it sees the topic metadata change.
-        parkRejoin(group, member, joining)
+        updateMemberAndAwaitJoin(group, member, joining)
         prepareRebalance(context, group, rejoined)
       } else {
         reply(joinResponse(group, member))
@@ -256,13 +256,13 @@ function joinExisting(context: ClassicGroupContext, group: ClassicGroup, joining
 /**
  * Updates the member and delays its response until the join completes. Fails an earlier request.
  */
-function parkRejoin(group: ClassicGroup, member: Member, { request, reply }: JoinCall): void {
-  const earlier = group.takeParkedJoin(member)
+function updateMemberAndAwaitJoin(group: ClassicGroup, member: Member, { request, reply }: JoinCall): void {
+  const earlier = group.takeAwaitingJoin(member)
   earlier?.reply(joinError(errorCodes.REBALANCE_IN_PROGRESS, member.memberId))
   group.setProtocols(member, copyProtocols(request))
   member.sessionTimeoutMs = request.sessionTimeoutMs
   member.rebalanceTimeoutMs = rebalanceTimeoutOf(request)
-  group.parkJoin(member, { reply, carriesNewMemberId: false })
+  group.setAwaitingJoin(member, { reply, carriesNewMemberId: false })
 }
 
 /**
@@ -288,8 +288,8 @@ function rejoinStatic(
   }
   assert(group.state !== 'Empty', 'an empty group must not have a static member')
   fenceAndReplace(context, group, oldMemberId, successor)
-  group.parkJoin(successor, { reply, carriesNewMemberId: true })
-  armSession(context, successor)
+  group.setAwaitingJoin(successor, { reply, carriesNewMemberId: true })
+  armSessionTimer(context, successor)
   // In CompletingRebalance the leader may be assigning partitions to the old ID, so rebalance
   // again.
   maybePrepareRebalance(context, group, { reason: 'replaced', member: successor })
@@ -315,14 +315,14 @@ function takeOverAssignment(
     leader: isLeader ? successor.memberId : oldLeaderId,
   })
   context.write(group.groupId, [record], {
-    stalled: errorCode => reply(joinError(errorCode, successor.memberId)),
-    settled: errorCode => {
+    onTimeout: errorCode => reply(joinError(errorCode, successor.memberId)),
+    onComplete: errorCode => {
       if (errorCode !== errorCodes.NONE) {
         reply(joinError(coordinatorError(errorCode), successor.memberId))
         return
       }
       fenceAndReplace(context, group, oldMemberId, successor)
-      armSession(context, successor)
+      armSessionTimer(context, successor)
       const skipAssignment = request.supportsSkippingAssignment && isLeader
       reply({
         ...joinResponse(group, successor),
@@ -344,9 +344,9 @@ function fenceAndReplace(
 ): void {
   const old = group.mustMember(oldMemberId)
   context.timers.cancel(old.session)
-  group.takeParkedJoin(old)?.reply(joinError(errorCodes.FENCED_INSTANCE_ID, oldMemberId))
-  old.parkedSync?.(syncError(errorCodes.FENCED_INSTANCE_ID))
-  old.parkedSync = null
+  group.takeAwaitingJoin(old)?.reply(joinError(errorCodes.FENCED_INSTANCE_ID, oldMemberId))
+  old.awaitingSync?.(syncError(errorCodes.FENCED_INSTANCE_ID))
+  old.awaitingSync = null
   const wasPendingSync = group.pendingSync.has(oldMemberId)
   group.replace(oldMemberId, successor)
   if (wasPendingSync) group.pendingSync.add(successor.memberId)

@@ -13,7 +13,7 @@ import type { MemberRecord } from './records.ts'
 export type Reply<T> = (response: T) => void
 
 /** A JoinGroup request that is waiting for the rebalance to complete. */
-export interface ParkedJoin {
+export interface AwaitingJoin {
   readonly reply: Reply<JoinGroupResponse>
   /**
    * True if this response carries the client's new member ID. If it is lost, the client rejoins as
@@ -32,9 +32,9 @@ export interface Member {
   protocols: readonly GroupProtocol[]
   /** The assignment in the current generation; empty until the leader's assignment is stored. */
   assignment: Uint8Array
-  parkedJoin: ParkedJoin | null
+  awaitingJoin: AwaitingJoin | null
   /** Responds to a SyncGroup request that is waiting for the leader's assignment. */
-  parkedSync: Reply<SyncGroupResponse> | null
+  awaitingSync: Reply<SyncGroupResponse> | null
   /** True while the member waits for its first JoinGroup response, and cannot send heartbeats. */
   isNew: boolean
   readonly session: Timer
@@ -50,8 +50,8 @@ export const metadataFor = (member: Member, protocolName: string | null): Uint8A
 export function hasSameProtocols(member: Member, protocols: readonly GroupProtocol[]): boolean {
   return (
     member.protocols.length === protocols.length &&
-    member.protocols.every((mine, at) => {
-      const theirs = protocols[at]
+    member.protocols.every((mine, index) => {
+      const theirs = protocols[index]
       return (
         theirs !== undefined &&
         mine.name === theirs.name &&
@@ -79,8 +79,8 @@ export function memberFromRequest(
     rebalanceTimeoutMs: rebalanceTimeoutOf(request),
     protocols: copyProtocols(request),
     assignment: emptyBytes,
-    parkedJoin: null,
-    parkedSync: null,
+    awaitingJoin: null,
+    awaitingSync: null,
     isNew: false,
     session,
   }
@@ -104,8 +104,8 @@ export function memberFromRecord(
       record.rebalanceTimeoutMs < 0 ? record.sessionTimeoutMs : record.rebalanceTimeoutMs,
     protocols: [{ name: protocolName ?? '', metadata: record.subscription }],
     assignment: record.assignment,
-    parkedJoin: null,
-    parkedSync: null,
+    awaitingJoin: null,
+    awaitingSync: null,
     isNew: false,
     session,
   }

@@ -16,7 +16,7 @@ import { removePendingMember } from './join.ts'
 import type { Member, Reply } from './member.ts'
 import {
   afterRemoval,
-  armSession,
+  armSessionTimer,
   dropMember,
   failSyncs,
   generationRecord,
@@ -48,14 +48,14 @@ export function sync(
     case 'CompletingRebalance':
       // If an earlier SyncGroup is still waiting, fail it: the member has abandoned that
       // connection.
-      member.parkedSync?.(syncError(errorCodes.REBALANCE_IN_PROGRESS))
-      member.parkedSync = reply
+      member.awaitingSync?.(syncError(errorCodes.REBALANCE_IN_PROGRESS))
+      member.awaitingSync = reply
       group.pendingSync.delete(member.memberId)
       if (group.leaderId === member.memberId) storeAssignments(context, group, request)
       break
     case 'Stable':
       group.pendingSync.delete(member.memberId)
-      armSession(context, member)
+      armSessionTimer(context, member)
       reply(syncResponse(group, member))
       break
     default:
@@ -89,7 +89,7 @@ function storeAssignments(
   const { generation, protocolName } = group
   const record = generationRecord(context, group, { generation, protocolName, assignments })
   context.write(group.groupId, [record], {
-    settled: writeError => {
+    onComplete: writeError => {
       if (writeError !== errorCodes.NONE) {
         failSyncs(context, group, coordinatorError(writeError))
         prepareRebalance(context, group, { reason: 'notStored' })
@@ -98,10 +98,10 @@ function storeAssignments(
       group.transitionTo('Stable')
       for (const member of group.members()) {
         member.assignment = assignments.get(member.memberId) ?? emptyBytes
-        const reply = member.parkedSync
-        member.parkedSync = null
+        const reply = member.awaitingSync
+        member.awaitingSync = null
         if (reply === null) continue
-        armSession(context, member)
+        armSessionTimer(context, member)
         reply(syncResponse(group, member))
       }
       emitRebalanced(context, group)
@@ -128,11 +128,11 @@ export function heartbeat(
     case 'Dead':
       return errorCodes.UNKNOWN_MEMBER_ID
     case 'PreparingRebalance':
-      armSession(context, group.mustMember(request.memberId))
+      armSessionTimer(context, group.mustMember(request.memberId))
       return errorCodes.REBALANCE_IN_PROGRESS
     case 'CompletingRebalance':
     case 'Stable':
-      armSession(context, group.mustMember(request.memberId))
+      armSessionTimer(context, group.mustMember(request.memberId))
       return errorCodes.NONE
     default:
       return group.state satisfies never

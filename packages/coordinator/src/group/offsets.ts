@@ -12,27 +12,27 @@ import type {
 import type { ClassicGroup } from './group.ts'
 import type { ClassicGroupContext } from './context.ts'
 import type { GroupPendingOffsets } from './pending-offsets.ts'
-import { armSession } from './rebalance.ts'
+import { armSessionTimer } from './rebalance.ts'
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import type { StoredGroup } from './stored-groups.ts'
 
 // Validation, storage and expiry of committed offsets.
 
 /** Returns NONE if the sender may commit offsets for the group, and renews its session. */
-export function admitCommit(
+export function validateOffsetCommit(
   context: ClassicGroupContext,
   group: ClassicGroup,
   request: CommitOffsetsRequest,
 ): number {
-  const { modern } = group.stored
-  if (modern !== null)
+  const { modernGroup } = group.stored
+  if (modernGroup !== null)
     return (
-      modern.commitRules?.admitCommit(request, context.config.topics()) ??
+      modernGroup.offsetValidator?.validateOffsetCommit(request, context.config.topics()) ??
       errorCodes.GROUP_ID_NOT_FOUND
     )
   const { generationId, memberId, groupInstanceId } = request
-  if (group.isVacant && generationId >= 0) {
-    return request.knowsGroupIdNotFound
+  if (group.isNonexistent && generationId >= 0) {
+    return request.supportsMemberEpoch
       ? errorCodes.GROUP_ID_NOT_FOUND
       : errorCodes.ILLEGAL_GENERATION
   }
@@ -44,7 +44,7 @@ export function admitCommit(
   if (errorCode !== errorCodes.NONE) return errorCode
   // This generation has no assignment yet, so the member cannot own the partitions that it commits.
   if (group.state === 'CompletingRebalance') return errorCodes.REBALANCE_IN_PROGRESS
-  armSession(context, group.mustMember(memberId))
+  armSessionTimer(context, group.mustMember(memberId))
   return errorCodes.NONE
 }
 
@@ -53,19 +53,19 @@ export function admitCommit(
  * not prove that the consumer is alive, so it renews no session. Producers do not handle
  * REBALANCE_IN_PROGRESS.
  */
-export function admitTransactionalCommit(
+export function validateTransactionalOffsetCommit(
   context: ClassicGroupContext,
   group: ClassicGroup,
   request: TransactionalCommitRequest,
 ): number {
-  const { modern } = group.stored
-  if (modern !== null)
+  const { modernGroup } = group.stored
+  if (modernGroup !== null)
     return (
-      modern.commitRules?.admitTransactionalCommit(request, context.config.topics()) ??
+      modernGroup.offsetValidator?.validateTransactionalOffsetCommit(request, context.config.topics()) ??
       errorCodes.GROUP_ID_NOT_FOUND
     )
   const { generationId, memberId, groupInstanceId } = request
-  if (group.isVacant && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
+  if (group.isNonexistent && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
   // Before v3 the request has no member ID, even if the group has members (KAFKA-18060).
   const hasNoMemberId = memberId === '' && groupInstanceId === null
   if (generationId < 0 && (hasNoMemberId || group.state === 'Empty')) return errorCodes.NONE
@@ -76,9 +76,9 @@ export function admitTransactionalCommit(
  * Returns NONE if the sender may fetch the group's offsets. Only consumer groups validate the
  * member.
  */
-export function admitFetch({ modern }: StoredGroup, request: FetchOffsetsRequest): number {
-  if (modern === null) return errorCodes.NONE
-  return modern.commitRules?.admitFetch(request) ?? errorCodes.NONE
+export function validateOffsetFetch({ modernGroup }: StoredGroup, request: FetchOffsetsRequest): number {
+  if (modernGroup === null) return errorCodes.NONE
+  return modernGroup.offsetValidator?.validateOffsetFetch(request) ?? errorCodes.NONE
 }
 
 /**
@@ -204,12 +204,12 @@ export function groupTombstones(group: ClassicGroup): GroupRecord[] {
 /** Returns tombstones for a group's non-offset records. Those of its current type come last. */
 function metadataTombstones({
   groupId,
-  stored: { metadata, modern, modernStates },
+  stored: { metadata, modernGroup, modernStates },
 }: ClassicGroup): GroupRecord[] {
   const modernTombstones = modernStates.flatMap(state => state.tombstones())
   const classicTombstones: GroupRecord[] =
     metadata === null ? [] : [{ kind: 'group', groupId, value: null }]
-  return modern === null
+  return modernGroup === null
     ? [...modernTombstones, ...classicTombstones]
     : [...classicTombstones, ...modernTombstones]
 }
@@ -244,7 +244,7 @@ export function deleteOffsetsDecision(
   readonly topics: readonly TopicErrors[]
 } {
   const errorResponse = (errorCode: number) => ({ errorCode, records: [], topics: [] })
-  if (group.isVacant || group.state === 'Dead' || group.stored.modern?.commitRules === null)
+  if (group.isNonexistent || group.state === 'Dead' || group.stored.modernGroup?.offsetValidator === null)
     return errorResponse(errorCodes.GROUP_ID_NOT_FOUND)
   const { summary } = group
   if (!summary.isEmpty && summary.protocolType !== 'consumer')
@@ -293,7 +293,7 @@ export function expiredRecords(
   const isAbandoned = retainedCount === 0 && group.pendingOffsets.size === 0 && isUnused
   // Share groups, which have no `offsetValidator`, never expire: without committed offsets there is
   // no sign of whether they are in use.
-  const expires = stored.modern?.commitRules !== null
+  const expires = stored.modernGroup?.offsetValidator !== null
   return isAbandoned && expires ? [...records, ...metadataTombstones(group)] : records
 }
 
@@ -301,7 +301,7 @@ function expiryPredicate(
   group: ClassicGroup,
   clock: { readonly nowMs: number; readonly retentionMs: number },
 ): (topic: string, offset: CommittedOffset) => boolean {
-  const { metadata, modern, changedMs } = group.stored
+  const { metadata, modernGroup, lastModernRecordMs } = group.stored
   const isPastRetention = (offset: CommittedOffset, baseMs: number) =>
     offset.expireTimestampMs >= 0
       ? clock.nowMs >= offset.expireTimestampMs
@@ -309,12 +309,12 @@ function expiryPredicate(
   if (group.summary.isEmpty) {
     // An offset commit to an empty group restarts that offset's retention, because it shows that
     // the group is in use.
-    const emptySinceMs = modern === null ? (metadata?.currentStateTimestampMs ?? -1) : changedMs
+    const emptySinceMs = modernGroup === null ? (metadata?.currentStateTimestampMs ?? -1) : lastModernRecordMs
     return (_topic, offset) =>
       isPastRetention(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
   }
   const subscribed =
-    modern !== null || group.state === 'Stable' ? group.summary.subscribedTopics() : null
+    modernGroup !== null || group.state === 'Stable' ? group.summary.subscribedTopics() : null
   if (subscribed === null) return () => false
   return (topic, offset) =>
     !subscribed.has(topic) && isPastRetention(offset, offset.commitTimestampMs)

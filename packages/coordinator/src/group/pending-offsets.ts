@@ -40,7 +40,7 @@ export class PendingOffsets {
     return this.#size
   }
 
-  of(groupId: string): GroupPendingOffsets {
+  forGroup(groupId: string): GroupPendingOffsets {
     return this.#byGroup.get(groupId) ?? none
   }
 

@@ -83,7 +83,7 @@ function completeJoin(context: ClassicGroupContext, group: ClassicGroup): void {
   context.timers.cancel(group.joinTimer)
   group.initialDelayLeftMs = null
   for (const member of group.members()) {
-    if (member.parkedJoin === null && member.groupInstanceId === null) {
+    if (member.awaitingJoin === null && member.groupInstanceId === null) {
       dropMember(context, group, member, 'joinTimeout')
     }
   }
@@ -103,9 +103,9 @@ function completeJoin(context: ClassicGroupContext, group: ClassicGroup): void {
  */
 function electJoinedLeader(group: ClassicGroup): boolean {
   const leader = group.leaderId === null ? undefined : group.member(group.leaderId)
-  if (leader !== undefined && leader.parkedJoin !== null) return true
+  if (leader !== undefined && leader.awaitingJoin !== null) return true
   for (const member of group.members()) {
-    if (member.parkedJoin === null) continue
+    if (member.awaitingJoin === null) continue
     group.leaderId = member.memberId
     return true
   }
@@ -118,7 +118,7 @@ function becomeEmpty(context: ClassicGroupContext, group: ClassicGroup): void {
     protocolName: null,
   })
   context.write(group.groupId, [record], {
-    settled: errorCode => {
+    onComplete: errorCode => {
       if (errorCode !== errorCodes.NONE) {
         context.timers.arm(group.joinTimer, emptyGroupRetryMs)
         return
@@ -137,7 +137,7 @@ function startGeneration(context: ClassicGroupContext, group: ClassicGroup): voi
     protocolName: group.selectProtocol(),
   })
   context.write(group.groupId, [record], {
-    settled: errorCode => {
+    onComplete: errorCode => {
       if (errorCode !== errorCodes.NONE) {
         failJoins(context, group, coordinatorError(errorCode))
         context.timers.arm(group.joinTimer, Math.max(group.rebalanceTimeoutMs, emptyGroupRetryMs))
@@ -146,9 +146,9 @@ function startGeneration(context: ClassicGroupContext, group: ClassicGroup): voi
       group.transitionTo('CompletingRebalance')
       for (const member of group.members()) {
         group.pendingSync.add(member.memberId)
-        const join = group.takeParkedJoin(member)
+        const join = group.takeAwaitingJoin(member)
         // A static member that has not rejoined keeps its current session deadline.
-        if (join !== null || member.isNew) armSession(context, member)
+        if (join !== null || member.isNew) armSessionTimer(context, member)
         member.isNew = false
         join?.reply(joinResponse(group, member))
       }
@@ -232,7 +232,7 @@ export const syncError = (errorCode: number): SyncGroupResponse => ({
   assignment: emptyBytes,
 })
 
-export function armSession(context: ClassicGroupContext, member: Member): void {
+export function armSessionTimer(context: ClassicGroupContext, member: Member): void {
   context.timers.arm(member.session, member.sessionTimeoutMs)
 }
 
@@ -242,20 +242,20 @@ export function armSession(context: ClassicGroupContext, member: Member): void {
  */
 function failJoins(context: ClassicGroupContext, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
-    const join = group.takeParkedJoin(member)
+    const join = group.takeAwaitingJoin(member)
     if (join === null) continue
     if (join.carriesNewMemberId && member.isNew) dropMember(context, group, member, 'notStored')
-    else armSession(context, member)
+    else armSessionTimer(context, member)
     join.reply(joinError(errorCode, member.memberId))
   }
 }
 
 /** Fails all waiting JoinGroup and SyncGroup requests, without changing the membership. */
-export function failParked(group: ClassicGroup, errorCode: number): void {
+export function failAwaitingRequests(group: ClassicGroup, errorCode: number): void {
   for (const member of group.members()) {
-    group.takeParkedJoin(member)?.reply(joinError(errorCode, member.memberId))
-    member.parkedSync?.(syncError(errorCode))
-    member.parkedSync = null
+    group.takeAwaitingJoin(member)?.reply(joinError(errorCode, member.memberId))
+    member.awaitingSync?.(syncError(errorCode))
+    member.awaitingSync = null
   }
 }
 
@@ -265,10 +265,10 @@ export function failSyncs(
   errorCode: number,
 ): void {
   for (const member of group.members()) {
-    const reply = member.parkedSync
-    member.parkedSync = null
+    const reply = member.awaitingSync
+    member.awaitingSync = null
     if (reply === null) continue
-    armSession(context, member)
+    armSessionTimer(context, member)
     reply(syncError(errorCode))
   }
 }
@@ -283,9 +283,9 @@ export function dropMember(
 ): void {
   context.timers.cancel(member.session)
   // The member may only be slow, so ask it to rejoin with a new ID.
-  group.takeParkedJoin(member)?.reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, ''))
-  member.parkedSync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID))
-  member.parkedSync = null
+  group.takeAwaitingJoin(member)?.reply(joinError(errorCodes.UNKNOWN_MEMBER_ID, ''))
+  member.awaitingSync?.(syncError(errorCodes.UNKNOWN_MEMBER_ID))
+  member.awaitingSync = null
   group.remove(member.memberId)
   recordRemoval(group, member, reason)
   context.logEvent('info', 'group member removed', {
@@ -338,7 +338,7 @@ export function onSessionDeadline(
   if (member === undefined) return
   // A member cannot heartbeat while it waits for a JoinGroup or SyncGroup response, so it counts as
   // alive. The exception is a new member, whose timer was set to `newMemberJoinTimeoutMs`.
-  const isAwaitingResponse = member.parkedJoin !== null || member.parkedSync !== null
+  const isAwaitingResponse = member.awaitingJoin !== null || member.awaitingSync !== null
   if (isAwaitingResponse && !member.isNew) return
   removeMember(context, group, member, 'sessionExpired')
 }

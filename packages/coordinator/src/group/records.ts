@@ -122,7 +122,7 @@ function encodeAs(
   const writer = new Writer()
   writer.int16(version)
   codecOf(offsetCommitValue, version).encode(writer, value)
-  return writer.finishOne()
+  return writer.finishAsBytes()
 }
 
 function encodeGroup(value: GroupMetadata): Uint8Array {

@@ -3,7 +3,7 @@ import type { ClassicGroup } from './group.ts'
 import { emitCoordinatorMoved, emitRebalancing } from './group-events.ts'
 import type { ClassicGroupContext } from './context.ts'
 import { memberFromRecord } from './member.ts'
-import { failParked, armSession, onSessionDeadline, prepareRebalance } from './rebalance.ts'
+import { failAwaitingRequests, armSessionTimer, onSessionDeadline, prepareRebalance } from './rebalance.ts'
 import type { GroupMetadata } from './records.ts'
 
 /**
@@ -47,7 +47,7 @@ export function restoreConverted(
  * JoinGroup or SyncGroup request get REBALANCE_IN_PROGRESS, so that they rejoin.
  */
 export function clearConvertedGroup(context: ClassicGroupContext, group: ClassicGroup): void {
-  failParked(group, errorCodes.REBALANCE_IN_PROGRESS)
+  failAwaitingRequests(group, errorCodes.REBALANCE_IN_PROGRESS)
   for (const { memberId, session } of group.members()) {
     context.timers.cancel(session)
     group.remove(memberId)
@@ -72,7 +72,7 @@ function restoreMembers(
     const session = context.timer(group, () => onSessionDeadline(context, group, memberId))
     const member = memberFromRecord(record, metadata.protocolName, session)
     group.add(member)
-    armSession(context, member)
+    armSessionTimer(context, member)
   }
   const leader = metadata.leader === null ? undefined : group.member(metadata.leader)
   if (leader !== undefined) group.leaderId = leader.memberId

@@ -11,7 +11,7 @@ export interface StoredGroup {
    * The KIP-848 consumer group or share group with this ID, if any. Both types are called "modern",
    * as in Kafka.
    */
-  readonly modern: ModernGroup | null
+  readonly modernGroup: ModernGroup | null
   /**
    * The replayed state of each consumer or share group that has records under this ID, most
    * recently written last. A load may find records of several types under one ID. The next write
@@ -20,25 +20,25 @@ export interface StoredGroup {
    */
   readonly modernStates: readonly ModernGroup[]
   /** The time of the last consumer or share group record; −1 if there is none. */
-  readonly changedMs: number
+  readonly lastModernRecordMs: number
   /** Maps topic → partition → offset. No inner map is empty. */
   readonly offsets: ReadonlyMap<string, ReadonlyMap<number, CommittedOffset>>
 }
 
 interface MutableGroup extends StoredGroup {
   metadata: GroupMetadata | null
-  modern: ModernGroup | null
+  modernGroup: ModernGroup | null
   modernStates: readonly ModernGroup[]
-  changedMs: number
+  lastModernRecordMs: number
   readonly offsets: Map<string, Map<number, CommittedOffset>>
 }
 
 const noModernStates: readonly ModernGroup[] = []
 const newGroup = (): MutableGroup => ({
   metadata: null,
-  modern: null,
+  modernGroup: null,
   modernStates: noModernStates,
-  changedMs: -1,
+  lastModernRecordMs: -1,
   offsets: new Map(),
 })
 const emptyGroup: StoredGroup = Object.freeze(newGroup())
@@ -52,7 +52,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
   readonly #pending = new PendingOffsets()
   readonly #groups = new Map<string, MutableGroup>()
 
-  get pendingCount(): number {
+  get pendingOffsetCount(): number {
     return this.#pending.size
   }
 
@@ -69,8 +69,8 @@ export class StoredGroups implements StoredState<GroupRecord> {
     return this.#groups.get(groupId) ?? emptyGroup
   }
 
-  pendingOf(groupId: string): GroupPendingOffsets {
-    return this.#pending.of(groupId)
+  pendingOffsetsOf(groupId: string): GroupPendingOffsets {
+    return this.#pending.forGroup(groupId)
   }
 
   /**
@@ -78,10 +78,10 @@ export class StoredGroups implements StoredState<GroupRecord> {
    * type. The type that stays is the one that `records` write, or else the group's current one.
    */
   supersededBy(groupId: string, records: readonly GroupRecord[]): GroupRecord[] {
-    const { metadata, modern, modernStates } = this.get(groupId)
+    const { metadata, modernGroup, modernStates } = this.get(groupId)
     const last = records.findLast(record => record.value !== null && record.kind !== 'offset')
     const written = last && (isModernRecord(last) ? typeOfRecord(last).name : 'classic')
-    const survivingType = written ?? modern?.type ?? 'classic'
+    const survivingType = written ?? modernGroup?.type ?? 'classic'
     const tombstones: GroupRecord[] = modernStates.flatMap(state =>
       state.type === survivingType || records.some(({ kind }) => kind.startsWith(state.type))
         ? []
@@ -100,10 +100,10 @@ export class StoredGroups implements StoredState<GroupRecord> {
     const group = this.#getOrCreateGroup(record.groupId)
     if (isModernRecord(record)) {
       replayModern(group, record)
-      group.changedMs = timestampMs
+      group.lastModernRecordMs = timestampMs
     } else if (record.kind === 'group') {
       group.metadata = record.value
-      group.modern = record.value === null ? (group.modernStates.at(-1) ?? null) : null
+      group.modernGroup = record.value === null ? (group.modernStates.at(-1) ?? null) : null
     } else if (producer !== undefined && record.value !== null) {
       this.#pending.add(record, record.value, producer)
     } else {
@@ -111,7 +111,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
       else this.#pending.supersede(record)
       replayOffset(group, record.topic, record.partition, record.value)
     }
-    if (record.value === null) this.#dropIfVacant(record.groupId)
+    if (record.value === null) this.#dropIfUnused(record.groupId)
   }
 
   /** Returns the number of the transaction's offsets that a later record had superseded. */
@@ -119,7 +119,7 @@ export class StoredGroups implements StoredState<GroupRecord> {
     let supersededCount = 0
     const ended = this.#pending.end(producerId, isCommit)
     for (const { groupId, topic, partition, value, isSuperseded } of ended) {
-      if (!isCommit) this.#dropIfVacant(groupId)
+      if (!isCommit) this.#dropIfUnused(groupId)
       else if (isSuperseded) supersededCount++
       else replayOffset(this.#getOrCreateGroup(groupId), topic, partition, value)
     }
@@ -145,10 +145,10 @@ export class StoredGroups implements StoredState<GroupRecord> {
     return group
   }
 
-  #dropIfVacant(groupId: string): void {
+  #dropIfUnused(groupId: string): void {
     const { metadata, modernStates, offsets } = this.get(groupId)
     const hasType = metadata !== null || modernStates.length > 0
-    if (!hasType && offsets.size === 0 && this.pendingOf(groupId).size === 0)
+    if (!hasType && offsets.size === 0 && this.pendingOffsetsOf(groupId).size === 0)
       this.#groups.delete(groupId)
   }
 }
@@ -158,13 +158,13 @@ function replayModern(group: MutableGroup, record: ModernRecord): void {
   const state =
     group.modernStates.find(each => each.type === type.name) ?? type.newGroup(record.groupId)
   state.replay(record)
-  if (state.isVacant) {
+  if (state.isNonexistent) {
     group.modernStates = group.modernStates.filter(each => each !== state)
-    if (group.modern === state)
-      group.modern = group.metadata === null ? (group.modernStates.at(-1) ?? null) : null
-  } else if (record.value !== null && group.modern !== state) {
+    if (group.modernGroup === state)
+      group.modernGroup = group.metadata === null ? (group.modernStates.at(-1) ?? null) : null
+  } else if (record.value !== null && group.modernGroup !== state) {
     group.modernStates = [...group.modernStates.filter(each => each !== state), state]
-    group.modern = state
+    group.modernGroup = state
   }
 }
 

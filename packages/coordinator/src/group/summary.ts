@@ -35,8 +35,8 @@ export interface GroupSummary {
  * Validates offset commits and fetches against group membership. Each method returns NONE or an
  * error for the entire request.
  */
-export interface CommitRules {
-  admitCommit(request: CommitOffsetsRequest, topics: TopicsView): number
-  admitTransactionalCommit(request: TransactionalCommitRequest, topics: TopicsView): number
-  admitFetch(request: FetchOffsetsRequest): number
+export interface OffsetValidator {
+  validateOffsetCommit(request: CommitOffsetsRequest, topics: TopicsView): number
+  validateTransactionalOffsetCommit(request: TransactionalCommitRequest, topics: TopicsView): number
+  validateOffsetFetch(request: FetchOffsetsRequest): number
 }

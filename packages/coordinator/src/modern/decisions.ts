@@ -35,7 +35,7 @@ const computeLingerMs = (size: number): number => Math.min(100, Math.floor(size 
  * result of one operation: this class writes its records, sets its deadlines, runs its effects and
  * sends its response, in that order.
  */
-export class Decisions implements ModernGroupContext {
+export class DecisionExecutor implements ModernGroupContext {
   readonly config: GroupConfig
   readonly random: Random
   readonly logEvent: LogEvent
@@ -63,7 +63,7 @@ export class Decisions implements ModernGroupContext {
   }
 
   get isActive(): boolean {
-    return this.#shard.availability === errorCodes.NONE
+    return this.#shard.availabilityErrorCode === errorCodes.NONE
   }
 
   wallMs(): number {
@@ -79,12 +79,12 @@ export class Decisions implements ModernGroupContext {
   }
 
   summaryOf(groupId: string): GroupSummary | null {
-    return this.#shard.stored.get(groupId).modern ?? this.findClassicGroup(groupId) ?? null
+    return this.#shard.stored.get(groupId).modernGroup ?? this.findClassicGroup(groupId) ?? null
   }
 
   findClassicGroup(groupId: string): ClassicGroup | undefined {
     const group = this.#shard.peek(groupId)
-    return group.isVacant || group.stored.modern !== null ? undefined : group
+    return group.isNonexistent || group.stored.modernGroup !== null ? undefined : group
   }
 
   deadlineMs(groupId: string, deadlineName: string): number {
@@ -111,20 +111,20 @@ export class Decisions implements ModernGroupContext {
 
   apply(groupId: string, records: readonly GroupRecord[]): number {
     const shard = this.#shard
-    const before = shard.stored.get(groupId).modern
+    const before = shard.stored.get(groupId).modernGroup
     const superseded = shard.stored.supersededBy(groupId, records)
     const all = superseded.length === 0 ? records : [...superseded, ...records]
     if (all.length === 0) return errorCodes.NONE
-    const errorCode = shard.writeAhead(
+    const errorCode = shard.writePipelined(
       groupId,
       all,
       isBetweenTargets,
       computeLingerMs(before?.size ?? 0),
     )
-    const { modern, metadata } = shard.stored.get(groupId)
-    if (modern !== before) {
+    const { modernGroup, metadata } = shard.stored.get(groupId)
+    if (modernGroup !== before) {
       if (before !== null) this.#deadlines.cancelAll(groupId)
-      if (modern !== null) clearConvertedGroup(shard, shard.peek(groupId))
+      if (modernGroup !== null) clearConvertedGroup(shard, shard.peek(groupId))
       else if (metadata !== null) restoreConverted(shard, shard.peek(groupId), metadata)
     }
     return coordinatorError(errorCode)
@@ -145,14 +145,14 @@ export class Decisions implements ModernGroupContext {
       return false
     }
     const shard = this.#shard
-    const isModern = shard.stored.get(groupId).modern !== null
+    const isModern = shard.stored.get(groupId).modernGroup !== null
     if (isModern) for (const deadline of deadlines) this.#deadlines.set(groupId, deadline)
     let hasTimedOut = false
-    const stalled = (code: number) => {
+    const onTimeout = (code: number) => {
       hasTimedOut = true
       reject(code)
     }
-    const settled = (code: number) => {
+    const onComplete = (code: number) => {
       if (code !== errorCodes.NONE) {
         reject(code)
         return
@@ -162,15 +162,15 @@ export class Decisions implements ModernGroupContext {
       reply(decision.response)
     }
     if (isModern || !shard.hasUncommittedWrites(groupId)) {
-      shard.whenCommitted(groupId, { settled, stalled }, effects !== undefined)
+      shard.whenCommitted(groupId, { onComplete, onTimeout }, effects !== undefined)
       return true
     }
     // The decision downgraded the group. A classic group responds without waiting for the log, so
     // block its requests until the downgrade is committed.
-    shard.holdUntilCommitted(groupId, {
-      stalled,
-      settled: code => {
-        settled(code)
+    shard.blockKeyUntilCommitted(groupId, {
+      onTimeout,
+      onComplete: code => {
+        onComplete(code)
         const group = shard.peek(groupId)
         const cause = decision.classicRebalance
         if (code === errorCodes.NONE && cause !== undefined && group.state === 'Stable')
@@ -187,7 +187,7 @@ export class Decisions implements ModernGroupContext {
 
   /** Cancels the deadlines of a group that was deleted outside a decision. */
   onDeleted(groupId: string): void {
-    if (this.#shard.stored.get(groupId).modern === null) this.#deadlines.cancelAll(groupId)
+    if (this.#shard.stored.get(groupId).modernGroup === null) this.#deadlines.cancelAll(groupId)
   }
 }
 

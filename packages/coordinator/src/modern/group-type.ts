@@ -16,7 +16,7 @@ import type {
   TopicId,
 } from '@trimaran/common'
 import type { GroupConfig } from '../config.ts'
-import type { CommitRules, GroupSummary, GroupTypeName } from '../group/summary.ts'
+import type { OffsetValidator, GroupSummary, GroupTypeName } from '../group/summary.ts'
 import type { ClassicGroup } from '../group/group.ts'
 import type { RebalanceCause } from '../group/group-events.ts'
 import type { GroupRecord } from '../group/records.ts'
@@ -48,9 +48,9 @@ export interface ModernGroup<Rec extends ModernRecord = ModernRecord> extends Gr
    * Null if the type has no committed offsets. Such a group never expires, and never becomes a
    * classic one.
    */
-  readonly commitRules: CommitRules | null
+  readonly offsetValidator: OffsetValidator | null
   /** True if all of the group's records are deleted, so that it can be dropped. */
-  readonly isVacant: boolean
+  readonly isNonexistent: boolean
   /** Must accept any record in any state, because compaction may have removed any earlier one. */
   replay(record: Rec): void
   /** Returns tombstones for all live records, ordered so that any prefix leaves a valid group. */

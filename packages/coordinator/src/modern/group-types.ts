@@ -17,7 +17,7 @@ function findType(matches: (type: GroupType) => boolean): GroupType | undefined 
   return matches(shareType) ? shareType : undefined
 }
 
-export const typeNamed = (name: ModernTypeName): GroupType =>
+export const groupTypeByName = (name: ModernTypeName): GroupType =>
   must(
     findType(type => type.name === name),
     'unknown group type',

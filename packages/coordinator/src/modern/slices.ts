@@ -37,7 +37,7 @@ const slicesByContext = new WeakMap<ModernGroupContext, Slices>()
  * Runs the work in time slices, without blocking any group's requests. If the shard closes, the
  * work is dropped and the promise never settles.
  */
-export function runInSlices<Result>(
+export function runInTimeSlices<Result>(
   context: ModernGroupContext,
   work: Work<Result>,
 ): Promise<Result> {

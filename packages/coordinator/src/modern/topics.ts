@@ -64,8 +64,8 @@ export function metadataHash(names: Iterable<string>, topics: TopicsView): numbe
 /** Mixes after each character, so that sums of hashes do not cancel out. */
 function hash32(text: string, oddFactor: number): number {
   let hash = oddFactor
-  for (let at = 0; at < text.length; at++) {
-    hash = Math.imul(hash ^ text.charCodeAt(at), oddFactor)
+  for (let index = 0; index < text.length; index++) {
+    hash = Math.imul(hash ^ text.charCodeAt(index), oddFactor)
     hash ^= hash >>> 15
   }
   return Math.imul(hash, oddFactor)

@@ -1,23 +1,23 @@
 import { type Clock, Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { Appending, AppendOutcome } from './coordinator-log.ts'
+import type { AppendOutcomeOrPromise, AppendOutcome } from './coordinator-log.ts'
 
-export interface WriteOutcome {
+export interface WriteCallbacks {
   /**
    * NONE: the records are committed and replayed. NOT_COORDINATOR: the shard has closed, and the
    * outcome is unknown until the next load. Any other code: the log rejected the records.
    */
-  readonly settled: (errorCode: number) => void
+  readonly onComplete: (errorCode: number) => void
   /**
    * Called if the write times out, with the error for waiting requests. `onComplete` is still
    * called later.
    */
-  readonly stalled?: (errorCode: number) => void
+  readonly onTimeout?: (errorCode: number) => void
 }
 
-export interface Append extends WriteOutcome {
+export interface Append extends WriteCallbacks {
   /** Appends the batch to the log immediately. */
-  start(): Appending
+  start(): AppendOutcomeOrPromise
   /** Applies the committed batch to the stored state. */
   replay(): void
 }
@@ -25,7 +25,7 @@ export interface Append extends WriteOutcome {
 interface PendingAppend {
   readonly append: Append
   readonly timesOutAtMs: number
-  isStalled: boolean
+  isTimedOut: boolean
   outcome: AppendOutcome | null
 }
 
@@ -34,7 +34,7 @@ interface AppendQueueOptions {
   readonly timers: TimerQueue
   readonly timeoutMs: number
   /** Called when an append's outcome is unknown, so that no later one can be replayed. */
-  readonly onLost: () => void
+  readonly onUnknownOutcome: () => void
   /** Called before each append, to flush buffered records that must reach the log first. */
   readonly beforeAdd: () => void
 }
@@ -66,11 +66,11 @@ export class AppendQueue {
     const { clock, timers, timeoutMs, beforeAdd } = this.#options
     beforeAdd()
     const timesOutAtMs = clock.monotonicMs() + timeoutMs
-    const pending: PendingAppend = { append, timesOutAtMs, isStalled: false, outcome: null }
+    const pending: PendingAppend = { append, timesOutAtMs, isTimedOut: false, outcome: null }
     this.#pending.push(pending)
     if (!this.#timeoutTimer.isArmed) timers.arm(this.#timeoutTimer, timeoutMs)
-    const appendResult: Appending = this.#isBroken ? { kind: 'lost' } : append.start()
-    if ('kind' in appendResult && appendResult.kind === 'lost') this.#isBroken = true
+    const appendResult: AppendOutcomeOrPromise = this.#isBroken ? { kind: 'unknown' } : append.start()
+    if ('kind' in appendResult && appendResult.kind === 'unknown') this.#isBroken = true
     void Promise.resolve(appendResult).then(outcome => {
       pending.outcome = outcome
       this.#completeInOrder()
@@ -78,23 +78,23 @@ export class AppendQueue {
   }
 
   close(): void {
-    for (const { append } of this.#pending.splice(0)) append.settled(errorCodes.NOT_COORDINATOR)
+    for (const { append } of this.#pending.splice(0)) append.onComplete(errorCodes.NOT_COORDINATOR)
   }
 
   #completeInOrder(): void {
     for (let head = this.#pending[0]; head !== undefined; head = this.#pending[0]) {
       const { append, outcome } = head
       if (outcome === null) return
-      if (outcome.kind === 'lost') {
-        this.#options.onLost()
+      if (outcome.kind === 'unknown') {
+        this.#options.onUnknownOutcome()
         return
       }
       this.#pending.shift()
       if (outcome.kind === 'committed') {
         append.replay()
-        append.settled(errorCodes.NONE)
+        append.onComplete(errorCodes.NONE)
       } else {
-        append.settled(outcome.errorCode)
+        append.onComplete(outcome.errorCode)
       }
     }
   }
@@ -107,13 +107,13 @@ export class AppendQueue {
     const { clock, timers } = this.#options
     const nowMs = clock.monotonicMs()
     for (const pending of this.#pending) {
-      if (pending.isStalled) continue
+      if (pending.isTimedOut) continue
       if (pending.timesOutAtMs > nowMs) {
         timers.arm(this.#timeoutTimer, pending.timesOutAtMs - nowMs)
         return
       }
-      pending.isStalled = true
-      pending.append.stalled?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
+      pending.isTimedOut = true
+      pending.append.onTimeout?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
     }
   }
 }

@@ -33,7 +33,7 @@ export interface SplitOptions<Rec> {
 
 export const emptyBatch = <Rec>(): Batch<Rec> => ({ records: [], encoded: [], bytes: 0 })
 
-export const mayExceed = <Rec>(batch: Batch<Rec>, batchBytesMax: number): boolean =>
+export const mayExceedMaxBatchSize = <Rec>(batch: Batch<Rec>, batchBytesMax: number): boolean =>
   batch.bytes + batchOverheadBytes > batchBytesMax
 
 /** Returns true if `addition` can be added to `batch` within the limits. */
@@ -58,12 +58,12 @@ export function splitIntoBatches<Rec>(
 ): Batch<Rec>[] {
   const batches: Batch<Rec>[] = []
   let unsplittable = emptyBatch<Rec>()
-  for (const [at, record] of records.entries()) {
+  for (const [index, record] of records.entries()) {
     const encoded = splitting.codec.encode(record)
     unsplittable.records.push(record)
     unsplittable.encoded.push(encoded)
     unsplittable.bytes += encoded.key.length + (encoded.value?.length ?? 0) + recordOverheadBytes
-    const next = records[at + 1]
+    const next = records[index + 1]
     if (next !== undefined && !splitting.maySplit(record, next)) continue
     const last = batches.at(-1)
     if (last !== undefined && fitsInto(last, unsplittable, splitting.batchBytesMax))

@@ -30,7 +30,7 @@ export interface CoordinatorLog {
     leaderEpoch: LeaderEpoch,
     batch: Uint8Array,
     guard?: TransactionGuard,
-  ): Appending
+  ): AppendOutcomeOrPromise
   /** The topic's max.message.bytes. If omitted, the default is assumed. */
   batchBytesMax?(): number
   /**
@@ -54,10 +54,10 @@ export interface OffsetsLog extends CoordinatorLog {
 
 export type AppendOutcome =
   | { readonly kind: 'committed'; readonly baseOffset: Offset }
-  | { readonly kind: 'refused'; readonly errorCode: number }
-  | { readonly kind: 'lost' }
+  | { readonly kind: 'rejected'; readonly errorCode: number }
+  | { readonly kind: 'unknown' }
 
-export type Appending = AppendOutcome | Promise<AppendOutcome>
+export type AppendOutcomeOrPromise = AppendOutcome | Promise<AppendOutcome>
 
 export interface LogBounds {
   readonly logStartOffset: Offset

@@ -115,20 +115,20 @@ export class ShardLoader<Rec> {
     if (this.#cancelled) return from
     const { codec, stored } = this.#options
     let next = from
-    forEachBatch(batches, (header, at) => {
+    forEachBatch(batches, (header, position) => {
       if (header.lastOffset < from) return
-      if (!verifyBatchCrc(batches, at, header.sizeBytes)) {
+      if (!verifyBatchCrc(batches, position, header.sizeBytes)) {
         throw new ProtocolError(`batch at offset ${header.baseOffset} has an invalid checksum`)
       }
       next = header.lastOffset + 1
       if (header.isControl) {
         // `marker` is null if compaction has emptied the batch. That happens only after the records
         // of its transaction are gone, so there is nothing to replay.
-        const marker = decodeMarkerBatch(batches, at)
+        const marker = decodeMarkerBatch(batches, position)
         if (marker !== null) stored.replayMarker?.(marker.producerId, marker.isCommit)
         return
       }
-      const { records } = decodeBatch(batches, at, { maxDecompressedBytes: decompressedBytesMax })
+      const { records } = decodeBatch(batches, position, { maxDecompressedBytes: decompressedBytesMax })
       const producer = header.isTransactional ? header : undefined
       for (const { key, value, timestampMs } of records) {
         const record = key === null ? null : codec.decode(key, value)

@@ -1,8 +1,8 @@
 import { assert } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 
-export interface Operation<Subject> {
-  run(subject: Subject): void
+export interface Operation<KeyState> {
+  run(keyState: KeyState): void
   /**
    * Called instead of `run` if the key cannot be served. Null if `run` must happen regardless, as
    * for a timer.
@@ -24,10 +24,10 @@ export interface Operation<Subject> {
  * An operation that waits for a write holds the operation queue, and no other runs until it is
  * released. A "concurrent write", such as an offset commit, does not hold it.
  */
-export class Mailbox<Subject> {
-  readonly subject: Subject
+export class OperationQueue<KeyState> {
+  readonly keyState: KeyState
   readonly #onIdle: () => void
-  readonly #queue: Operation<Subject>[] = []
+  readonly #queue: Operation<KeyState>[] = []
   #isHeld = false
   #isRejecting = false
   #isRunning = false
@@ -35,8 +35,8 @@ export class Mailbox<Subject> {
   #concurrentWrites = 0
   #timedOutWrites = 0
 
-  constructor(subject: Subject, onIdle: () => void) {
-    this.subject = subject
+  constructor(keyState: KeyState, onIdle: () => void) {
+    this.keyState = keyState
     this.#onIdle = onIdle
   }
 
@@ -49,7 +49,7 @@ export class Mailbox<Subject> {
     return !isBusy && this.#queue.length === 0
   }
 
-  enqueue(operation: Operation<Subject>, position: 'first' | 'last'): void {
+  enqueue(operation: Operation<KeyState>, position: 'first' | 'last'): void {
     if (this.#isRejecting && operation.reject !== null) {
       operation.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)
       return
@@ -81,7 +81,7 @@ export class Mailbox<Subject> {
    * Rejects queued operations, and new ones until the release. Operations that cannot be rejected
    * stay queued.
    */
-  stall(errorCode: number): void {
+  rejectUntilReleased(errorCode: number): void {
     this.#isRejecting = true
     this.#rejectWaiting(errorCode)
   }
@@ -98,7 +98,7 @@ export class Mailbox<Subject> {
   }
 
   /** Called when a concurrent write times out, so that requests stop waiting for it. */
-  stallConcurrentWrite(): void {
+  onConcurrentWriteTimeout(): void {
     this.#timedOutWrites++
     this.#drain()
   }
@@ -126,7 +126,7 @@ export class Mailbox<Subject> {
       }
       this.#queue.shift()
       if (head.requester?.closed === true) head.reject?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
-      else head.run(this.subject)
+      else head.run(this.keyState)
     }
     this.#isRunning = false
     if (this.isIdle) this.#onIdle()

@@ -14,17 +14,17 @@
  */
 import { type Clock, EndOfIterationTask, type Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { pendingCommitsMax } from '../config.ts'
-import type { AppendQueue, WriteOutcome } from './append-queue.ts'
-import { addTo, type Batch, serializeBatch, emptyBatch, fitsInto, mayExceed } from './batches.ts'
-import type { Appending } from './coordinator-log.ts'
+import { pendingAppendsMax } from '../config.ts'
+import type { AppendQueue, WriteCallbacks } from './append-queue.ts'
+import { addTo, type Batch, serializeBatch, emptyBatch, fitsInto, mayExceedMaxBatchSize } from './batches.ts'
+import type { AppendOutcomeOrPromise } from './coordinator-log.ts'
 import type { StoredState } from './stored-state.ts'
 
 /** A batch that is accepted but not yet committed. */
 interface InFlightBatch {
   readonly keys: Set<string>
-  readonly waiters: WriteOutcome[]
-  isStalled: boolean
+  readonly waiters: WriteCallbacks[]
+  isTimedOut: boolean
 }
 
 interface PipelineOptions<Rec> {
@@ -32,10 +32,10 @@ interface PipelineOptions<Rec> {
   readonly timers: TimerQueue
   readonly appends: AppendQueue
   readonly stored: StoredState<Rec>
-  readonly append: (batch: Uint8Array) => Appending
+  readonly append: (batch: Uint8Array) => AppendOutcomeOrPromise
 }
 
-const newInFlightBatch = (): InFlightBatch => ({ keys: new Set(), waiters: [], isStalled: false })
+const newInFlightBatch = (): InFlightBatch => ({ keys: new Set(), waiters: [], isTimedOut: false })
 
 export class Pipeline<Rec> {
   readonly #options: PipelineOptions<Rec>
@@ -62,16 +62,16 @@ export class Pipeline<Rec> {
     lingerMs: number,
   ): number {
     const { appends, stored, clock } = this.#options
-    if (this.#timedOutCount > 0 || appends.size >= pendingCommitsMax)
+    if (this.#timedOutCount > 0 || appends.size >= pendingAppendsMax)
       return errorCodes.COORDINATOR_NOT_AVAILABLE
-    if (batches.length > 1 && batches.some(batch => mayExceed(batch, batchBytesMax)))
+    if (batches.length > 1 && batches.some(batch => mayExceedMaxBatchSize(batch, batchBytesMax)))
       return errorCodes.MESSAGE_TOO_LARGE
     const timestampMs = clock.wallMs()
     for (const batch of batches) {
       const isFirst = batch === batches[0]
       if (this.#shared !== null && !fitsInto(this.#shared.batch, batch, batchBytesMax)) this.flush()
       if (isFirst && appends.isBroken) return errorCodes.NOT_COORDINATOR
-      const isAssumedAccepted = !isFirst || (this.#isSharing && !mayExceed(batch, batchBytesMax))
+      const isAssumedAccepted = !isFirst || (this.#isSharing && !mayExceedMaxBatchSize(batch, batchBytesMax))
       const inFlight = isAssumedAccepted ? this.#share(batch) : this.#appendNow(batch)
       if (typeof inFlight === 'number') return inFlight
       this.#shareFor(lingerMs)
@@ -86,10 +86,10 @@ export class Pipeline<Rec> {
    * Calls `onComplete` once all writes for the key are committed, synchronously if they already
    * are.
    */
-  whenCommitted(key: string, outcome: WriteOutcome): void {
+  whenCommitted(key: string, callbacks: WriteCallbacks): void {
     const inFlight = this.#lastInFlight.get(key)
-    if (inFlight === undefined) outcome.settled(errorCodes.NONE)
-    else inFlight.waiters.push(outcome)
+    if (inFlight === undefined) callbacks.onComplete(errorCodes.NONE)
+    else inFlight.waiters.push(callbacks)
   }
 
   hasUncommittedWrites(key: string): boolean {
@@ -97,8 +97,8 @@ export class Pipeline<Rec> {
   }
 
   /** True if the key's latest write has timed out. */
-  isStalled(key: string): boolean {
-    return this.#lastInFlight.get(key)?.isStalled === true
+  isTimedOut(key: string): boolean {
+    return this.#lastInFlight.get(key)?.isTimedOut === true
   }
 
   /**
@@ -111,8 +111,8 @@ export class Pipeline<Rec> {
     this.#shared = null
     this.#track(shared.inFlight, () => {
       const appendResult = this.#append(shared.batch)
-      return 'kind' in appendResult && appendResult.kind === 'refused'
-        ? { kind: 'lost' }
+      return 'kind' in appendResult && appendResult.kind === 'rejected'
+        ? { kind: 'unknown' }
         : appendResult
     })
   }
@@ -128,7 +128,7 @@ export class Pipeline<Rec> {
     const { timers, clock } = this.#options
     this.#isSharing = true
     if (lingerMs === 0) this.#endOfIteration.request()
-    else this.#linger ??= timers.at(clock.monotonicMs() + lingerMs, () => this.#endSharing())
+    else this.#linger ??= timers.scheduleAt(clock.monotonicMs() + lingerMs, () => this.#endSharing())
   }
 
   #endSharing(): void {
@@ -147,34 +147,34 @@ export class Pipeline<Rec> {
   /** Returns an error code if the log has not accepted the batch. */
   #appendNow(batch: Batch<Rec>): InFlightBatch | number {
     const appendResult = this.#append(batch)
-    if ('kind' in appendResult && appendResult.kind === 'refused') return appendResult.errorCode
+    if ('kind' in appendResult && appendResult.kind === 'rejected') return appendResult.errorCode
     const inFlight = newInFlightBatch()
     this.#track(inFlight, () => appendResult)
     return this.#options.appends.isBroken ? errorCodes.NOT_COORDINATOR : inFlight
   }
 
-  #append(batch: Batch<Rec>): Appending {
+  #append(batch: Batch<Rec>): AppendOutcomeOrPromise {
     return this.#options.append(serializeBatch(batch, this.#options.clock.wallMs()))
   }
 
-  #track(inFlight: InFlightBatch, start: () => Appending): void {
+  #track(inFlight: InFlightBatch, start: () => AppendOutcomeOrPromise): void {
     this.#options.appends.add({
       start,
       replay: () => {},
-      stalled: errorCode => {
-        inFlight.isStalled = true
+      onTimeout: errorCode => {
+        inFlight.isTimedOut = true
         this.#timedOutCount++
-        for (const waiter of inFlight.waiters) waiter.stalled?.(errorCode)
+        for (const waiter of inFlight.waiters) waiter.onTimeout?.(errorCode)
       },
-      settled: errorCode => this.#complete(inFlight, errorCode),
+      onComplete: errorCode => this.#complete(inFlight, errorCode),
     })
   }
 
   #complete(inFlight: InFlightBatch, errorCode: number): void {
-    if (inFlight.isStalled) this.#timedOutCount--
+    if (inFlight.isTimedOut) this.#timedOutCount--
     for (const key of inFlight.keys) {
       if (this.#lastInFlight.get(key) === inFlight) this.#lastInFlight.delete(key)
     }
-    for (const waiter of inFlight.waiters) waiter.settled(errorCode)
+    for (const waiter of inFlight.waiters) waiter.onComplete(errorCode)
   }
 }

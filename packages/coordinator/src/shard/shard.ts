@@ -18,10 +18,10 @@
  */
 import { assert, type LeaderEpoch, type LogEvent, must, TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { type Append, AppendQueue, type WriteOutcome } from './append-queue.ts'
+import { type Append, AppendQueue, type WriteCallbacks } from './append-queue.ts'
 import { serializeBatch, splitIntoBatches, type SplitOptions } from './batches.ts'
 import { type LoadOptions, ShardLoader } from './loader.ts'
-import { Mailbox, type Operation } from './mailbox.ts'
+import { OperationQueue, type Operation } from './mailbox.ts'
 import { Pipeline } from './pipeline.ts'
 import type { ShardContext } from './shards.ts'
 
@@ -40,7 +40,7 @@ export interface ShardOptions<Rec> extends LoadOptions<Rec>, ShardContext {
  * `Rec` is a decoded record. `KeyState` is the in-memory state that a key's operations share, in
  * addition to the stored state.
  */
-export abstract class Shard<Rec, Subject> {
+export abstract class Shard<Rec, KeyState> {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   readonly logEvent: LogEvent
@@ -50,7 +50,7 @@ export abstract class Shard<Rec, Subject> {
   readonly #options: ShardOptions<Rec>
   readonly #loader: ShardLoader<Rec>
   readonly #pipeline: Pipeline<Rec>
-  readonly #queues = new Map<string, Mailbox<Subject>>()
+  readonly #queues = new Map<string, OperationQueue<KeyState>>()
   #phase: 'loading' | 'active' | 'failed' | 'closed' = 'loading'
 
   constructor(options: ShardOptions<Rec>) {
@@ -65,10 +65,10 @@ export abstract class Shard<Rec, Subject> {
       clock,
       timers: this.timers,
       timeoutMs: options.writeTimeoutMs,
-      onLost: () => {
+      onUnknownOutcome: () => {
         this.logEvent('warn', `${options.name} lost its partition`, { partition })
         this.close()
-        options.onLost()
+        options.onUnknownOutcome()
       },
       beforeAdd: () => this.#pipeline.flush(),
     })
@@ -82,27 +82,27 @@ export abstract class Shard<Rec, Subject> {
   }
 
   /** Creates the in-memory state for a key that has no operation queue. */
-  protected abstract newSubject(key: string): Subject
+  protected abstract createKeyState(key: string): KeyState
   /**
    * True if `createKeyState` could recreate this state, so that its operation queue can be dropped
    * when idle.
    */
-  protected abstract isEvictable(subject: Subject): boolean
+  protected abstract isEvictable(keyState: KeyState): boolean
   /** Called when the load is complete and the shard starts serving requests. */
   protected abstract onLoaded(): void
   /**
    * Called when a write for the key times out. Must fail the key's waiting requests with this
    * error.
    */
-  protected abstract onStalled(subject: Subject, errorCode: number): void
+  protected abstract onWriteTimeout(keyState: KeyState, errorCode: number): void
   /**
    * Called when the shard closes. Must fail the key's waiting requests and cancel its work in
    * progress.
    */
-  protected abstract onClosed(subject: Subject): void
+  protected abstract onClosed(keyState: KeyState): void
 
   /** Returns NONE, or the error code that every request gets. */
-  get availability(): number {
+  get availabilityErrorCode(): number {
     switch (this.#phase) {
       case 'loading':
         return errorCodes.COORDINATOR_LOAD_IN_PROGRESS
@@ -149,12 +149,12 @@ export abstract class Shard<Rec, Subject> {
     this.#phase = 'closed'
     this.#loader.cancel()
     this.timers.stop()
-    for (const mailbox of this.#queues.values()) mailbox.stop()
+    for (const queue of this.#queues.values()) queue.stop()
     this.appends.close()
     this.#pipeline.close()
-    for (const mailbox of this.#queues.values()) {
-      this.onClosed(mailbox.subject)
-      mailbox.stall(errorCodes.NOT_COORDINATOR)
+    for (const queue of this.#queues.values()) {
+      this.onClosed(queue.keyState)
+      queue.rejectUntilReleased(errorCodes.NOT_COORDINATOR)
     }
     this.#queues.clear()
   }
@@ -166,37 +166,37 @@ export abstract class Shard<Rec, Subject> {
   // Operation queues
 
   /** Queues the operation. It runs synchronously if the operation queue is idle. */
-  enqueue(key: string, operation: Operation<Subject>, position: 'first' | 'last' = 'last'): void {
-    if (this.#phase === 'active') this.#getOrCreateMailbox(key).enqueue(operation, position)
-    else operation.reject?.(this.availability)
+  enqueue(key: string, operation: Operation<KeyState>, position: 'first' | 'last' = 'last'): void {
+    if (this.#phase === 'active') this.#getOrCreateQueue(key).enqueue(operation, position)
+    else operation.reject?.(this.availabilityErrorCode)
   }
 
   /**
    * Blocks the key's operation queue while the current operation awaits `step`, which must not
    * reject. `next` then runs with the result, or is rejected like any queued operation.
    */
-  holdDuring<T>(
+  blockKeyDuring<T>(
     key: string,
     step: Promise<T>,
-    next: Omit<Operation<Subject>, 'run'> & { run(subject: Subject, result: T): void },
+    next: Omit<Operation<KeyState>, 'run'> & { run(keyState: KeyState, result: T): void },
   ): void {
-    const mailbox = this.#hold(key)
+    const queue = this.#hold(key)
     let done: { readonly result: T } | undefined
-    const run = (subject: Subject) => next.run(subject, must(done, 'the step has not ended').result)
+    const run = (keyState: KeyState) => next.run(keyState, must(done, 'the step has not ended').result)
     this.enqueue(key, { ...next, run }, 'first')
     void step.then(result => {
       done = { result }
-      mailbox?.release()
+      queue?.release()
     })
   }
 
   /** Returns undefined if the key has no operation queue at the moment. */
-  subjectOf(key: string): Subject | undefined {
-    return this.#queues.get(key)?.subject
+  keyStateOf(key: string): KeyState | undefined {
+    return this.#queues.get(key)?.keyState
   }
 
-  *subjects(): Generator<Subject> {
-    for (const { subject } of this.#queues.values()) yield subject
+  *keyStates(): Generator<KeyState> {
+    for (const { keyState } of this.#queues.values()) yield keyState
   }
 
   /** True if the key has no running or queued operation and no write in flight. */
@@ -204,24 +204,24 @@ export abstract class Shard<Rec, Subject> {
     return this.#queues.get(key)?.isIdle ?? true
   }
 
-  #getOrCreateMailbox(key: string): Mailbox<Subject> {
-    let mailbox = this.#queues.get(key)
-    if (mailbox === undefined) {
-      const subject = this.newSubject(key)
-      mailbox = new Mailbox(subject, () => {
-        if (this.isEvictable(subject)) this.#queues.delete(key)
+  #getOrCreateQueue(key: string): OperationQueue<KeyState> {
+    let queue = this.#queues.get(key)
+    if (queue === undefined) {
+      const keyState = this.createKeyState(key)
+      queue = new OperationQueue(keyState, () => {
+        if (this.isEvictable(keyState)) this.#queues.delete(key)
       })
-      this.#queues.set(key, mailbox)
+      this.#queues.set(key, queue)
     }
-    return mailbox
+    return queue
   }
 
   /** Returns undefined if the shard has closed. */
-  #hold(key: string): Mailbox<Subject> | undefined {
+  #hold(key: string): OperationQueue<KeyState> | undefined {
     if (this.#phase !== 'active') return undefined
-    const mailbox = this.#getOrCreateMailbox(key)
-    mailbox.hold()
-    return mailbox
+    const queue = this.#getOrCreateQueue(key)
+    queue.hold()
+    return queue
   }
 
   // Writes
@@ -231,9 +231,9 @@ export abstract class Shard<Rec, Subject> {
    * may write again. A large write is split into batches, each of which can be rejected
    * independently.
    */
-  write(key: string, records: readonly Rec[], outcome: WriteOutcome): void {
+  write(key: string, records: readonly Rec[], callbacks: WriteCallbacks): void {
     assert(records.length > 0, `a write for ${key} has no records`)
-    const wrapped = this.#holdFor(key, outcome)
+    const wrapped = this.#holdFor(key, callbacks)
     if (wrapped !== undefined) this.#appendSplit(records, wrapped)
   }
 
@@ -245,13 +245,13 @@ export abstract class Shard<Rec, Subject> {
    * Records that exceed one batch are split where `maySplit` allows, and the next leader may find
    * only the first batches. The records may wait `lingerMs` to share a batch with later ones.
    */
-  writeAhead(
+  writePipelined(
     key: string,
     records: readonly Rec[],
     maySplit: SplitOptions<Rec>['maySplit'] = () => false,
     lingerMs = 0,
   ): number {
-    if (this.#phase !== 'active') return this.availability
+    if (this.#phase !== 'active') return this.availabilityErrorCode
     const splitting = this.#splitOptions(maySplit)
     return this.#pipeline.write(
       key,
@@ -271,19 +271,19 @@ export abstract class Shard<Rec, Subject> {
    * timed out, the callbacks are dropped unless `completesAfterTimeout` is set, so that requests do
    * not pile up while replicas are missing.
    */
-  whenCommitted(key: string, outcome: WriteOutcome, settlesAfterTimeout = false): void {
-    const isStalled = this.#pipeline.isStalled(key)
-    if (isStalled) outcome.stalled?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
-    if (!isStalled || settlesAfterTimeout) this.#pipeline.whenCommitted(key, outcome)
+  whenCommitted(key: string, callbacks: WriteCallbacks, completesAfterTimeout = false): void {
+    const isTimedOut = this.#pipeline.isTimedOut(key)
+    if (isTimedOut) callbacks.onTimeout?.(errorCodes.COORDINATOR_NOT_AVAILABLE)
+    if (!isTimedOut || completesAfterTimeout) this.#pipeline.whenCommitted(key, callbacks)
   }
 
   /**
    * Like `whenCommitted`, but also blocks the key's operation queue until then. The key must have
    * uncommitted writes.
    */
-  holdUntilCommitted(key: string, outcome: WriteOutcome): void {
+  blockKeyUntilCommitted(key: string, callbacks: WriteCallbacks): void {
     assert(this.hasUncommittedWrites(key), `${key} has no uncommitted writes`)
-    const wrapped = this.#holdFor(key, outcome)
+    const wrapped = this.#holdFor(key, callbacks)
     if (wrapped !== undefined) this.whenCommitted(key, wrapped, true)
   }
 
@@ -291,28 +291,28 @@ export abstract class Shard<Rec, Subject> {
    * Appends one record for each of many idle keys, such as their tombstones, and holds all their
    * operation queues.
    */
-  writeEach(records: ReadonlyMap<string, Rec>, settled: (errorCode: number) => void): void {
+  writeEach(records: ReadonlyMap<string, Rec>, onComplete: (errorCode: number) => void): void {
     if (this.#phase !== 'active' || records.size === 0) {
-      settled(this.availability)
+      onComplete(this.availabilityErrorCode)
       return
     }
-    const mailboxes = [...records.keys()].flatMap(key => this.#hold(key) ?? [])
+    const queues = [...records.keys()].flatMap(key => this.#hold(key) ?? [])
     this.#appendSplit([...records.values()], {
-      settled: errorCode => {
-        for (const mailbox of mailboxes) mailbox.release()
-        settled(errorCode)
+      onComplete: errorCode => {
+        for (const queue of queues) queue.release()
+        onComplete(errorCode)
       },
-      stalled: errorCode => {
-        for (const mailbox of mailboxes) this.#failOnTimeout(mailbox, errorCode)
+      onTimeout: errorCode => {
+        for (const queue of queues) this.#failOnTimeout(queue, errorCode)
       },
     })
   }
 
   /** Calls `onComplete` once the current operation's write, if any, has completed. */
-  afterWrite(key: string, settled: (errorCode: number) => void): void {
-    const mailbox = this.#queues.get(key)
-    if (mailbox?.isHeld !== true) settled(errorCodes.NONE)
-    else mailbox.enqueue({ run: () => settled(errorCodes.NONE), reject: settled }, 'first')
+  afterWrite(key: string, onComplete: (errorCode: number) => void): void {
+    const queue = this.#queues.get(key)
+    if (queue?.isHeld !== true) onComplete(errorCodes.NONE)
+    else queue.enqueue({ run: () => onComplete(errorCodes.NONE), reject: onComplete }, 'first')
   }
 
   /**
@@ -320,19 +320,19 @@ export abstract class Shard<Rec, Subject> {
    * wait for it.
    */
   protected writeConcurrently(key: string, append: Append): void {
-    const mailbox = this.#getOrCreateMailbox(key)
-    mailbox.beginConcurrentWrite()
-    let isStalled = false
+    const queue = this.#getOrCreateQueue(key)
+    queue.beginConcurrentWrite()
+    let isTimedOut = false
     this.appends.add({
       ...append,
-      stalled: errorCode => {
-        isStalled = true
-        append.stalled?.(errorCode)
-        mailbox.stallConcurrentWrite()
+      onTimeout: errorCode => {
+        isTimedOut = true
+        append.onTimeout?.(errorCode)
+        queue.onConcurrentWriteTimeout()
       },
-      settled: errorCode => {
-        append.settled(errorCode)
-        mailbox.endConcurrentWrite(isStalled)
+      onComplete: errorCode => {
+        append.onComplete(errorCode)
+        queue.endConcurrentWrite(isTimedOut)
       },
     })
   }
@@ -341,27 +341,27 @@ export abstract class Shard<Rec, Subject> {
    * Holds the operation queue until the returned `onComplete` is called. Returns undefined if the
    * shard has closed.
    */
-  #holdFor(key: string, outcome: WriteOutcome): Required<WriteOutcome> | undefined {
-    const mailbox = this.#hold(key)
-    if (mailbox === undefined) {
-      outcome.settled(errorCodes.NOT_COORDINATOR)
+  #holdFor(key: string, callbacks: WriteCallbacks): Required<WriteCallbacks> | undefined {
+    const queue = this.#hold(key)
+    if (queue === undefined) {
+      callbacks.onComplete(errorCodes.NOT_COORDINATOR)
       return undefined
     }
     return {
-      settled: errorCode => mailbox.release(() => outcome.settled(errorCode)),
-      stalled: errorCode => {
-        outcome.stalled?.(errorCode)
-        this.#failOnTimeout(mailbox, errorCode)
+      onComplete: errorCode => queue.release(() => callbacks.onComplete(errorCode)),
+      onTimeout: errorCode => {
+        callbacks.onTimeout?.(errorCode)
+        this.#failOnTimeout(queue, errorCode)
       },
     }
   }
 
-  #failOnTimeout(mailbox: Mailbox<Subject>, errorCode: number): void {
-    this.onStalled(mailbox.subject, errorCode)
-    mailbox.stall(errorCode)
+  #failOnTimeout(queue: OperationQueue<KeyState>, errorCode: number): void {
+    this.onWriteTimeout(queue.keyState, errorCode)
+    queue.rejectUntilReleased(errorCode)
   }
 
-  #appendSplit(all: readonly Rec[], outcome: Required<WriteOutcome>): void {
+  #appendSplit(all: readonly Rec[], callbacks: Required<WriteCallbacks>): void {
     const { log, stored } = this.#options
     const batches = splitIntoBatches(
       all,
@@ -376,10 +376,10 @@ export abstract class Shard<Rec, Subject> {
       this.appends.add({
         start: () => log.append(this.partition, this.leaderEpoch, bytes),
         replay: () => records.forEach(record => stored.replay(record, undefined, timestampMs)),
-        stalled: outcome.stalled,
-        settled: errorCode => {
+        onTimeout: callbacks.onTimeout,
+        onComplete: errorCode => {
           if (firstError === errorCodes.NONE) firstError = errorCode
-          if (--batchesLeft === 0) outcome.settled(firstError)
+          if (--batchesLeft === 0) callbacks.onComplete(firstError)
         },
       })
     }

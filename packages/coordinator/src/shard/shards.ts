@@ -6,7 +6,7 @@ export interface ShardContext {
   readonly partition: number
   readonly leaderEpoch: LeaderEpoch
   /** Leadership was lost during an append, so the state in memory may differ from the log. */
-  readonly onLost: () => void
+  readonly onUnknownOutcome: () => void
 }
 
 interface Loadable {
@@ -39,11 +39,11 @@ export class Shards<S extends Loadable> {
   }
 
   /** Returns undefined if this broker does not lead the key's partition. */
-  of(key: string): S | undefined {
-    return this.at(this.partitionFor(key))
+  forKey(key: string): S | undefined {
+    return this.forPartition(this.partitionFor(key))
   }
 
-  at(partition: number): S | undefined {
+  forPartition(partition: number): S | undefined {
     return this.#shards.get(partition)
   }
 
@@ -83,7 +83,7 @@ export class Shards<S extends Loadable> {
     const shard: S = this.#options.newShard({
       partition,
       leaderEpoch,
-      onLost: () => {
+      onUnknownOutcome: () => {
         // Reload from the log. If leadership has moved, `resigned` will close the new shard.
         // Otherwise this broker still leads in the same epoch, and no `elected` call would trigger
         // the load.

@@ -79,11 +79,11 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   }
 
   topicsDeleted(topicIds: ReadonlySet<TopicId>): void {
-    if (this.availability === errorCodes.NONE)
+    if (this.availabilityErrorCode === errorCodes.NONE)
       void this.#deleteWhere(topicId => topicIds.has(topicId))
   }
 
-  protected override newSubject(name: string): string {
+  protected override createKeyState(name: string): string {
     return name
   }
 
@@ -95,7 +95,7 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
     this.timers.arm(this.#maintenanceTimer, this.#options.config.pruneIntervalMs)
   }
 
-  protected override onStalled(): void {
+  protected override onWriteTimeout(): void {
     // No request waits outside the shard's own queues, so there is nothing to fail.
   }
 
@@ -192,17 +192,17 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   async #rewriteAll(rewrite: Rewrite): Promise<boolean> {
     const { byName } = this.stored
     const names = [...byName.keys()]
-    for (let at = 0; at < names.length; at += recordsPerStep) {
-      const step = names.slice(at, at + recordsPerStep).flatMap(name => {
+    for (let index = 0; index < names.length; index += recordsPerStep) {
+      const step = names.slice(index, index + recordsPerStep).flatMap(name => {
         const state = byName.get(name)
         const record = state === undefined ? null : rewrite(state)
         // For a share partition deleted during the pass, wait until its tombstone is committed.
         if (state !== undefined && record === null) return []
-        return new Promise<number>(settled => this.#commit(name, record, settled))
+        return new Promise<number>(onComplete => this.#commit(name, record, onComplete))
       })
       if ((await Promise.all(step)).some(errorCode => errorCode !== errorCodes.NONE)) return false
     }
-    return this.availability === errorCodes.NONE
+    return this.availabilityErrorCode === errorCodes.NONE
   }
 
   /**
@@ -212,10 +212,10 @@ export class ShareStateShard extends Shard<ShareStateRecord, string> {
   #commit(
     name: string,
     record: ShareStateRecord | null,
-    settled: (errorCode: number) => void,
+    onComplete: (errorCode: number) => void,
   ): void {
-    const errorCode = record === null ? errorCodes.NONE : this.writeAhead(name, [record])
-    if (errorCode !== errorCodes.NONE) settled(coordinatorError(errorCode))
-    else this.whenCommitted(name, { settled, stalled: settled })
+    const errorCode = record === null ? errorCodes.NONE : this.writePipelined(name, [record])
+    if (errorCode !== errorCodes.NONE) onComplete(coordinatorError(errorCode))
+    else this.whenCommitted(name, { onComplete, onTimeout: onComplete })
   }
 }

@@ -60,7 +60,7 @@ function mostAdvanced(
 /** Sorts and merges batches. Where they overlap, the most advanced state wins. */
 export function normalizeBatches(batches: readonly StateBatch[]): readonly StateBatch[] {
   const isInOrder = batches.every(
-    (batch, at) => batch.firstOffset > (batches[at - 1]?.lastOffset ?? -1),
+    (batch, index) => batch.firstOffset > (batches[index - 1]?.lastOffset ?? -1),
   )
   if (isInOrder || batches.length === 1) return batches
   const half = batches.length >> 1

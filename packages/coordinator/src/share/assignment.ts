@@ -6,13 +6,13 @@ import { assert, type TopicId } from '@trimaran/common'
 import { StepCounter, type Work } from '@trimaran/common/work'
 import { type AssignorMember, simple, type Targets } from '../assignors/index.ts'
 import { type ModernGroupContext, noDecision } from '../modern/group-type.ts'
-import { runInSlices } from '../modern/slices.ts'
+import { runInTimeSlices } from '../modern/slices.ts'
 import { changedTargets, noPartitions, type Partitions, targetDelayMs } from '../modern/target.ts'
 import type { TopicsView } from '../modern/topics.ts'
 import { emitRebalanced } from './events.ts'
 import type { ShareMember, ShareRecord, TopicStates } from './records.ts'
 import { type ShareGroup, findShareGroup } from './share-group.ts'
-import { runStep } from './state-changes.ts'
+import { runInGroupQueue } from './state-changes.ts'
 
 /**
  * Returns the time until the next target assignment is allowed. A group with no assigned partitions
@@ -24,7 +24,7 @@ export function nextTargetInMs(context: ModernGroupContext, group: ShareGroup): 
   return delayMs > 0 && [...group.targets.values()].some(target => target.size > 0) ? delayMs : 0
 }
 
-export interface Target {
+export interface ComputedTarget {
   readonly epoch: number
   /** The state of the topics that the target was computed from. */
   readonly topics: TopicStates
@@ -40,7 +40,7 @@ export function* computeTarget(
   group: ShareGroup,
   members: ReadonlyMap<string, ShareMember>,
   epoch: number,
-): Work<Target> {
+): Work<ComputedTarget> {
   const { topics } = group
   const before = new Map(group.targets)
   const view = context.topics()
@@ -71,7 +71,7 @@ export function* computeTarget(
 export function storeTarget(
   context: ModernGroupContext,
   group: ShareGroup,
-  { epoch, byMember }: Pick<Target, 'epoch' | 'byMember'>,
+  { epoch, byMember }: Pick<ComputedTarget, 'epoch' | 'byMember'>,
 ): { readonly records: ShareRecord[]; readonly effects: () => void } {
   assert(epoch > group.assignmentEpoch, 'the assignment epoch of a share group must increase')
   const { groupId } = group
@@ -103,13 +103,13 @@ export function storeTarget(
 export async function finishTarget(
   context: ModernGroupContext,
   groupId: string,
-  work: Work<Target>,
+  work: Work<ComputedTarget>,
 ): Promise<void> {
   const transient = findShareGroup(context, groupId)?.transient
   if (transient === undefined || transient.nextTargetMs === Infinity) return
   transient.nextTargetMs = Infinity
-  const { epoch, topics, byMember } = await runInSlices(context, work)
-  await runStep(context, groupId, group => {
+  const { epoch, topics, byMember } = await runInTimeSlices(context, work)
+  await runInGroupQueue(context, groupId, group => {
     const isOutdated =
       group.transient !== transient || topics !== group.topics || epoch <= group.assignmentEpoch
     if (isOutdated) return noDecision
@@ -120,7 +120,7 @@ export async function finishTarget(
 }
 
 export const sameNames = (a: readonly string[], b: readonly string[]): boolean =>
-  a === b || (a.length === b.length && a.every((name, at) => name === b[at]))
+  a === b || (a.length === b.length && a.every((name, index) => name === b[index]))
 
 const topicIdsOf = (names: readonly string[], view: TopicsView): Set<TopicId> =>
   new Set(names.flatMap(name => view.byName(name)?.id ?? []))

@@ -11,9 +11,9 @@ import {
   sendCommands,
   failedTopics,
   runSerially,
-  type StateCommand,
-  runStep,
-  topicsRecord,
+  type ShareStateCommand,
+  runInGroupQueue,
+  statePartitionMetadataRecord,
 } from './state-changes.ts'
 
 const { NONE } = errorCodes
@@ -31,7 +31,7 @@ export function markDeleting(
     )
   return markedTopics.length === 0
     ? []
-    : [group.epochBumpRecord(), topicsRecord(context, group, markedTopics)]
+    : [group.epochBumpRecord(), statePartitionMetadataRecord(context, group, markedTopics)]
 }
 
 /**
@@ -51,11 +51,11 @@ export async function finishDeleting(
   if (topicIds.length === 0) return new Map()
   // The commit of the record that marks the topics may have timed out. Wait for it before deleting
   // any state.
-  const errorCode = await runStep<number>(context, groupId, () => ({ response: NONE }))
+  const errorCode = await runInGroupQueue<number>(context, groupId, () => ({ response: NONE }))
   if (errorCode !== NONE) return allFail(errorCode)
   const commands = topicIds.flatMap(topicId => {
     const length = context.topics().byId(topicId)?.partitionCount ?? 0
-    return Array.from({ length }, (_, partition): StateCommand => ({
+    return Array.from({ length }, (_, partition): ShareStateCommand => ({
       kind: 'delete',
       topicId,
       partition,
@@ -66,9 +66,9 @@ export async function finishDeleting(
     .filter(topicId => !failed.has(topicId))
     .map(topicId => [topicId, null] as const)
   if (deleted.length === 0) return failed
-  const outcome = await runStep<number>(context, groupId, group => ({
+  const outcome = await runInGroupQueue<number>(context, groupId, group => ({
     response: NONE,
-    records: [topicsRecord(context, group, deleted)],
+    records: [statePartitionMetadataRecord(context, group, deleted)],
   }))
   return outcome === NONE ? failed : allFail(outcome)
 }
@@ -80,7 +80,7 @@ export function deleteAllState(context: ModernGroupContext, groupId: string): Pr
     groupId,
     errorCode => errorCode,
     async () => {
-      const errorCode = await runStep<number>(context, groupId, group =>
+      const errorCode = await runInGroupQueue<number>(context, groupId, group =>
         group.isEmpty
           ? { response: NONE, records: markDeleting(context, group, new Set(group.topics.keys())) }
           : { response: errorCodes.NON_EMPTY_GROUP },
@@ -98,5 +98,5 @@ export function deleteAllState(context: ModernGroupContext, groupId: string): Pr
 export function dropDeletedTopics(context: ModernGroupContext, group: ShareGroup): Decision<void> {
   const view = context.topics()
   if ([...group.topics.keys()].every(topicId => view.byId(topicId) !== undefined)) return noDecision
-  return { response: undefined, records: [topicsRecord(context, group)] }
+  return { response: undefined, records: [statePartitionMetadataRecord(context, group)] }
 }

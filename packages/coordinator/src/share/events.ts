@@ -3,11 +3,11 @@
  * target assignment includes it, so members that join together cause one rebalance.
  */
 import type { RebalanceReason } from '@trimaran/common'
-import { memberEventFacts, removedMax } from '../group/group-events.ts'
+import { memberEventFacts, removedMembersPerEventMax } from '../group/group-events.ts'
 import type { ModernGroupContext } from '../modern/group-type.ts'
 import type { ShareMember } from './records.ts'
 import { type ShareGroup, findShareGroup } from './share-group.ts'
-import type { StateCommand } from './state-changes.ts'
+import type { ShareStateCommand } from './state-changes.ts'
 
 interface Change {
   readonly reason: RebalanceReason
@@ -20,7 +20,7 @@ const type = 'share'
  * Captures the group's state before a decision, and returns a callback that emits the change's
  * events on commit.
  */
-export function changeEmitter(
+export function createChangeEmitter(
   context: ModernGroupContext,
   before: ShareGroup,
   change: Change,
@@ -45,7 +45,7 @@ export function changeEmitter(
         facts,
         removed: [],
       }
-    } else if (isRemoval && member !== null && transient.rebalance.removed.length < removedMax)
+    } else if (isRemoval && member !== null && transient.rebalance.removed.length < removedMembersPerEventMax)
       transient.rebalance.removed.push({ ...member, reason })
     if (members === 0) emitRebalanced(context, groupId, epoch + 1, members)
   }
@@ -76,7 +76,7 @@ export function emitRebalanced(
 export function reportLostState(
   context: ModernGroupContext,
   groupId: string,
-  lost: readonly StateCommand[],
+  lost: readonly ShareStateCommand[],
 ): void {
   for (const [topicId, commands] of Map.groupBy(lost, command => command.topicId)) {
     const name = context.topics().byId(topicId)?.name ?? topicId

@@ -11,9 +11,9 @@ import {
   sameNames,
   storeTarget,
   filterToSubscribed,
-  type Target,
+  type ComputedTarget,
 } from './assignment.ts'
-import { changeEmitter } from './events.ts'
+import { createChangeEmitter } from './events.ts'
 import {
   initializationRetryMs,
   initialize,
@@ -212,7 +212,7 @@ class HeartbeatDecision {
     const isJoining = this.#request.memberEpoch === joinEpoch
     const isNeeded =
       this.#hasUninitialized || (isJoining && !isStateConfirmed(this.#context, this.#group))
-    return isNeeded && this.#context.monotonicMs() >= transient.retryAtMs
+    return isNeeded && this.#context.monotonicMs() >= transient.initializationRetryAtMs
   }
 
   defer(): Decision<DeferredHeartbeat> {
@@ -252,7 +252,7 @@ class HeartbeatDecision {
     const group = this.#group
     const member = this.#member
     const { memberId } = this.#request
-    const names = group.subscribedWith(memberId, member.subscribedTopicNames)
+    const names = group.subscribedTopicsWith(memberId, member.subscribedTopicNames)
     const hash = metadataHash(names, context.topics())
     const hasNewSubscription =
       stored === undefined || !sameNames(stored.subscribedTopicNames, member.subscribedTopicNames)
@@ -263,7 +263,7 @@ class HeartbeatDecision {
       this.#isEpochNew = true
       const reason = stored === undefined ? 'joined' : 'subscriptionChanged'
       this.#effects.push(
-        changeEmitter(
+        createChangeEmitter(
           context,
           group,
           hasNewSubscription
@@ -276,7 +276,7 @@ class HeartbeatDecision {
   }
 
   /** Returns the new target, or null if the stored one stays for now. */
-  #refreshTarget(): Target | null {
+  #refreshTarget(): ComputedTarget | null {
     const context = this.#context
     const group = this.#group
     const { groupId, memberId } = this.#request

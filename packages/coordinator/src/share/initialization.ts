@@ -7,16 +7,16 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import type { TopicInfo } from '../modern/topics.ts'
 import { finishDeleting } from './deletion.ts'
-import { reportLostState, changeEmitter } from './events.ts'
+import { reportLostState, createChangeEmitter } from './events.ts'
 import { sortedUnique, emptyTopicState, type TopicState } from './records.ts'
 import { type ShareGroup, findShareGroup } from './share-group.ts'
 import {
   sendCommands,
   failedTopics,
   runSerially,
-  type StateCommand,
-  runStep,
-  topicsRecord,
+  type ShareStateCommand,
+  runInGroupQueue,
+  statePartitionMetadataRecord,
 } from './state-changes.ts'
 
 const { NONE } = errorCodes
@@ -33,7 +33,7 @@ export const initializationRetryMs = 1000
 const confirmationIntervalMs = 300_000
 
 export const isStateConfirmed = (context: ModernGroupContext, { transient }: ShareGroup): boolean =>
-  context.monotonicMs() < transient.confirmedMs + confirmationIntervalMs
+  context.monotonicMs() < transient.stateConfirmedMs + confirmationIntervalMs
 
 const topicsNamed = (context: ModernGroupContext, names: Iterable<string>): TopicInfo[] =>
   [...names].flatMap(name => context.topics().byName(name) ?? [])
@@ -64,7 +64,7 @@ export function initializeCommands(
   topicId: TopicId,
   state: TopicState,
   stateEpoch: number,
-): StateCommand[] {
+): ShareStateCommand[] {
   const startOffset = state.initialized.length > 0 ? 0 : -1
   return state.initializing.map(partition => ({
     kind: 'initialize',
@@ -88,12 +88,12 @@ export function markInitialized(
     return [[topicId, { ...state, initializing: [], initialized }] as const]
   })
   if (changes.length === 0) return { response: NONE }
-  const records = [group.epochBumpRecord(), topicsRecord(context, group, changes)]
+  const records = [group.epochBumpRecord(), statePartitionMetadataRecord(context, group, changes)]
   if (group.isEmpty) return { response: NONE, records }
   return {
     response: NONE,
     records,
-    effects: changeEmitter(context, group, { reason: 'topicsChanged' }),
+    effects: createChangeEmitter(context, group, { reason: 'topicsChanged' }),
   }
 }
 
@@ -103,17 +103,17 @@ export function markInitialized(
  */
 export function initialize(context: ModernGroupContext, groupId: string): Promise<void> {
   const group = findShareGroup(context, groupId)
-  if (group === undefined || context.monotonicMs() < group.transient.retryAtMs)
+  if (group === undefined || context.monotonicMs() < group.transient.initializationRetryAtMs)
     return Promise.resolve()
   const { transient } = group
   const verifiesState = !isStateConfirmed(context, group)
   const onEnd = (errorCode: number): void => {
-    const isFirstFailure = errorCode !== NONE && transient.retryAtMs === -Infinity
+    const isFirstFailure = errorCode !== NONE && transient.initializationRetryAtMs === -Infinity
     if (isFirstFailure && context.isActive)
       context.logEvent('warn', 'share state not initialized', { groupId, errorCode })
     if (errorCode === NONE && verifiesState && !group.isEmpty)
-      transient.confirmedMs = context.monotonicMs()
-    transient.retryAtMs =
+      transient.stateConfirmedMs = context.monotonicMs()
+    transient.initializationRetryAtMs =
       errorCode === NONE ? -Infinity : context.monotonicMs() + initializationRetryMs
     transient.initialization = null
   }
@@ -132,24 +132,24 @@ async function initializeAll(
   verifiesState: boolean,
 ): Promise<number> {
   const failedDeletions = await finishDeleting(context, groupId)
-  const planned = await runStep(context, groupId, group => plan(context, group, verifiesState))
+  const planned = await runInGroupQueue(context, groupId, group => plan(context, group, verifiesState))
   if (typeof planned === 'number') return planned
   const { commands, confirmationCount } = planned
   const results = await sendCommands(context, groupId, commands)
   // Find the partitions whose state was lost and has just been recreated. Existing state would have
   // an older state epoch than the command's, or the leader epoch of a leader that has read it.
   const lost = commands.filter(
-    ({ stateEpoch }, at) =>
-      at < confirmationCount &&
-      results[at]?.stateEpoch === stateEpoch &&
-      results[at]?.leaderEpoch === -1,
+    ({ stateEpoch }, index) =>
+      index < confirmationCount &&
+      results[index]?.stateEpoch === stateEpoch &&
+      results[index]?.leaderEpoch === -1,
   )
   reportLostState(context, groupId, lost)
   const failed = failedTopics(commands, results)
   const done = [...new Set(commands.map(({ topicId }) => topicId))].filter(
     topicId => !failed.has(topicId),
   )
-  const errorCode = await runStep(context, groupId, group => markInitialized(context, group, done))
+  const errorCode = await runInGroupQueue(context, groupId, group => markInitialized(context, group, done))
   const failures = [...failedDeletions, ...failed].filter(
     ([topicId]) => context.topics().byId(topicId) !== undefined,
   )
@@ -158,7 +158,7 @@ async function initializeAll(
 
 interface Plan {
   /** The first `confirmationCount` commands are for partitions that should already have state. */
-  readonly commands: readonly StateCommand[]
+  readonly commands: readonly ShareStateCommand[]
   readonly confirmationCount: number
 }
 
@@ -168,8 +168,8 @@ function plan(
   verifiesState: boolean,
 ): Decision<Plan> {
   const changes: [TopicId, TopicState][] = []
-  const commands: StateCommand[][] = []
-  const confirmations: StateCommand[][] = []
+  const commands: ShareStateCommand[][] = []
+  const confirmations: ShareStateCommand[][] = []
   for (const topic of topicsNamed(context, group.subscribedTopics().keys())) {
     const before = group.topics.get(topic.id)
     if (before?.isDeleting === true) continue
@@ -187,6 +187,6 @@ function plan(
       commands: [...confirmations, ...commands].flat(),
       confirmationCount: confirmations.flat().length,
     },
-    records: changes.length === 0 ? [] : [topicsRecord(context, group, changes)],
+    records: changes.length === 0 ? [] : [statePartitionMetadataRecord(context, group, changes)],
   }
 }

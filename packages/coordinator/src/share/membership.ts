@@ -6,10 +6,10 @@ import {
   noDecision,
 } from '../modern/group-type.ts'
 import { metadataHash } from '../modern/topics.ts'
-import { changeEmitter } from './events.ts'
+import { createChangeEmitter } from './events.ts'
 import { type ShareGroup, findShareGroup } from './share-group.ts'
 
-const sessionName = (memberId: string): string => `session ${memberId}`
+const sessionDeadlineName = (memberId: string): string => `session ${memberId}`
 
 export function sessionDeadline(
   context: ModernGroupContext,
@@ -17,7 +17,7 @@ export function sessionDeadline(
   memberId: string,
 ): Deadline {
   return {
-    name: sessionName(memberId),
+    name: sessionDeadlineName(memberId),
     afterMs: context.config.settingsOf(groupId).share.sessionTimeoutMs,
     expired: () => {
       const group = findShareGroup(context, groupId)
@@ -38,12 +38,12 @@ export function removeMember(
   const { groupId } = group
   const member = group.members.get(memberId)
   if (member === undefined) return noDecision
-  const hash = metadataHash(group.subscribedWith(memberId, []), context.topics())
-  const change = changeEmitter(context, group, { reason, member: { ...member, memberId } })
+  const hash = metadataHash(group.subscribedTopicsWith(memberId, []), context.topics())
+  const change = createChangeEmitter(context, group, { reason, member: { ...member, memberId } })
   return {
     response: undefined,
     records: [...group.memberTombstones(memberId), group.epochBumpRecord(hash)],
-    deadlines: [{ name: sessionName(memberId), afterMs: null }],
+    deadlines: [{ name: sessionDeadlineName(memberId), afterMs: null }],
     effects: () => {
       if (reason === 'sessionExpired')
         context.logEvent('info', 'member fenced', { groupId, memberId, reason: 'session' })

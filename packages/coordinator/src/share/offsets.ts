@@ -22,9 +22,9 @@ import {
   sendCommands,
   failedTopics,
   runSerially,
-  type StateCommand,
-  runStep,
-  topicsRecord,
+  type ShareStateCommand,
+  runInGroupQueue,
+  statePartitionMetadataRecord,
 } from './state-changes.ts'
 
 const { NONE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
@@ -33,7 +33,7 @@ export const describeError = (errorCode: number): DescribeShareOffsetsResponse =
   ...toShareOutcome(errorCode),
   topics: [],
 })
-export const changeError = (errorCode: number, errorMessage: string | null = null) => ({
+export const offsetChangeError = (errorCode: number, errorMessage: string | null = null) => ({
   ...toShareOutcome(errorCode, errorMessage),
   responses: [],
 })
@@ -43,7 +43,7 @@ export async function describeOffsets(
   context: ModernGroupContext,
   { groupId, topics: named }: DescribeShareOffsetsRequest,
 ): Promise<DescribeShareOffsetsResponse> {
-  const states = await runStep(context, groupId, group => ({ response: group.topics }))
+  const states = await runInGroupQueue(context, groupId, group => ({ response: group.topics }))
   if (typeof states === 'number' && states !== errorCodes.GROUP_ID_NOT_FOUND)
     return describeError(states)
   const initialized = [...(typeof states === 'number' ? [] : states)]
@@ -65,11 +65,11 @@ export async function describeOffsets(
   const commands = initialized.flatMap(({ topicId, partitions }) =>
     partitions
       .filter(partition => requested.has(partitionKey(topicId, partition)))
-      .map((partition): StateCommand => ({ kind: 'summarize', topicId, partition })),
+      .map((partition): ShareStateCommand => ({ kind: 'summarize', topicId, partition })),
   )
   const results = await sendCommands(context, groupId, commands)
   const byKey = new Map(
-    commands.map(({ topicId, partition }, at) => [partitionKey(topicId, partition), results[at]]),
+    commands.map(({ topicId, partition }, index) => [partitionKey(topicId, partition), results[index]]),
   )
   const describePartition = (topicId: TopicId, partitionIndex: number) => {
     const {
@@ -116,7 +116,7 @@ function requireEmptyGroup(
 const unknownTopic = (topicName: string): ShareOutcome =>
   toShareOutcome(UNKNOWN_TOPIC_OR_PARTITION, `Topic ${topicName} does not exist.`)
 
-function positionError(
+function startOffsetError(
   topic: TopicInfo,
   partition: number,
   startOffset: number,
@@ -139,7 +139,7 @@ export function alterOffsets(
   request: AlterShareOffsetsRequest,
 ): Promise<AlterShareOffsetsResponse> {
   const { groupId } = request
-  return runSerially<AlterShareOffsetsResponse>(context, groupId, changeError, async () => {
+  return runSerially<AlterShareOffsetsResponse>(context, groupId, offsetChangeError, async () => {
     const failedDeletions = await finishDeleting(context, groupId)
     const topics = request.topics.map(topic => ({
       ...topic,
@@ -153,7 +153,7 @@ export function alterOffsets(
         offsets: new Map<number, StartOffset>(),
       }
       for (const { partitionIndex, startOffset, checkpoint = null } of partitions) {
-        if (positionError(topicInfo, partitionIndex, startOffset) === null)
+        if (startOffsetError(topicInfo, partitionIndex, startOffset) === null)
           entry.offsets.set(partitionIndex, { startOffset, checkpoint })
       }
       if (entry.offsets.size > 0) startOffsets.set(topicInfo.id, entry)
@@ -163,13 +163,13 @@ export function alterOffsets(
       code => toShareOutcome(code),
       () => planReset(context, groupId, startOffsets),
     )
-    if ('errorCode' in commands) return changeError(commands.errorCode, commands.errorMessage)
+    if ('errorCode' in commands) return offsetChangeError(commands.errorCode, commands.errorMessage)
     const failed = failedTopics(commands, await sendCommands(context, groupId, commands))
     const done = [...startOffsets.keys()].filter(topicId => !failed.has(topicId))
-    const errorCode = await runStep(context, groupId, group =>
+    const errorCode = await runInGroupQueue(context, groupId, group =>
       markInitialized(context, group, done),
     )
-    if (errorCode !== NONE) return changeError(errorCode)
+    if (errorCode !== NONE) return offsetChangeError(errorCode)
     const responses = topics.map(({ topicName, topicInfo, partitions }) => ({
       topicName,
       topicId: topicInfo?.id ?? zeroUuid,
@@ -177,7 +177,7 @@ export function alterOffsets(
         partitionIndex,
         ...(topicInfo === undefined
           ? unknownTopic(topicName)
-          : (positionError(topicInfo, partitionIndex, startOffset) ??
+          : (startOffsetError(topicInfo, partitionIndex, startOffset) ??
             toShareOutcome(failedDeletions.get(topicInfo.id) ?? failed.get(topicInfo.id) ?? NONE))),
       })),
     }))
@@ -185,7 +185,7 @@ export function alterOffsets(
   })
 }
 
-type StartOffset = Pick<StateCommand, 'startOffset' | 'checkpoint'>
+type StartOffset = Pick<ShareStateCommand, 'startOffset' | 'checkpoint'>
 
 /** The new start offsets by topic and partition. */
 type StartOffsets = Map<
@@ -198,7 +198,7 @@ function planReset(
   context: ModernGroupContext,
   groupId: string,
   startOffsets: StartOffsets,
-): Decision<readonly StateCommand[] | ShareOutcome> {
+): Decision<readonly ShareStateCommand[] | ShareOutcome> {
   const group =
     context.summaryOf(groupId) === null
       ? new ShareGroup(groupId)
@@ -209,7 +209,7 @@ function planReset(
   const commands = [...startOffsets].flatMap(([topicId, { topicInfo, offsets }]) => {
     const state = withAllPartitions(group, topicInfo)
     changes.push([topicId, state])
-    const resets = Array.from(offsets, ([partition, start]): StateCommand => ({
+    const resets = Array.from(offsets, ([partition, start]): ShareStateCommand => ({
       kind: 'reset',
       topicId,
       partition,
@@ -223,7 +223,7 @@ function planReset(
   })
   return {
     response: commands,
-    records: [group.epochBumpRecord(), topicsRecord(context, group, changes)],
+    records: [group.epochBumpRecord(), statePartitionMetadataRecord(context, group, changes)],
   }
 }
 
@@ -232,7 +232,7 @@ export function deleteOffsets(
   request: DeleteShareOffsetsRequest,
 ): Promise<DeleteShareOffsetsResponse> {
   const { groupId } = request
-  return runSerially<DeleteShareOffsetsResponse>(context, groupId, changeError, async () => {
+  return runSerially<DeleteShareOffsetsResponse>(context, groupId, offsetChangeError, async () => {
     const topics = request.topics.map(({ topicName }) => ({
       topicName,
       topicId: context.topics().byName(topicName)?.id ?? zeroUuid,
@@ -246,7 +246,7 @@ export function deleteOffsets(
       return { response: topicIds, records: markDeleting(context, group, topicIds) }
     }
     const marked = await context.run(groupId, code => toShareOutcome(code), decide)
-    if ('errorCode' in marked) return changeError(marked.errorCode, marked.errorMessage)
+    if ('errorCode' in marked) return offsetChangeError(marked.errorCode, marked.errorMessage)
     const failed = await finishDeleting(context, groupId)
     const outcome = (topicId: TopicId, topicName: string): ShareOutcome => {
       if (topicId === zeroUuid) return unknownTopic(topicName)

@@ -23,7 +23,7 @@ export interface TransientState {
    */
   verifiedTopicsVersion: number
   /** The monotonic time at which the share coordinators last confirmed that they have the state. */
-  confirmedMs: number
+  stateConfirmedMs: number
   /**
    * The earliest monotonic time to start the next target assignment. Infinity while one is being
    * computed in the background.
@@ -32,7 +32,7 @@ export interface TransientState {
   /** The initialization in progress. */
   initialization: Promise<void> | null
   /** The earliest monotonic time to retry a failed initialization. */
-  retryAtMs: number
+  initializationRetryAtMs: number
   rebalance: Rebalance | null
 }
 
@@ -43,17 +43,17 @@ export interface TransientState {
 export class ShareGroup implements ModernGroup<ShareRecord> {
   readonly type = 'share'
   readonly protocolType = 'share'
-  readonly commitRules = null
+  readonly offsetValidator = null
   readonly groupId: string
   readonly members = new Map<string, ShareMember>()
   readonly targets = new Map<string, Partitions>()
   readonly currentAssignments = new Map<string, CurrentAssignment>()
   readonly transient: TransientState = {
     verifiedTopicsVersion: -1,
-    confirmedMs: -Infinity,
+    stateConfirmedMs: -Infinity,
     nextTargetMs: -Infinity,
     initialization: null,
-    retryAtMs: -Infinity,
+    initializationRetryAtMs: -Infinity,
     rebalance: null,
   }
   readonly #subscriberCounts = new Map<string, number>()
@@ -98,7 +98,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
   }
 
   /** True if the group has no records left, not even an epoch. */
-  get isVacant(): boolean {
+  get isNonexistent(): boolean {
     const memberRecordCount = this.members.size + this.targets.size + this.currentAssignments.size
     return memberRecordCount === 0 && (this.#epoch ?? this.#targetEpoch ?? this.#topics) === null
   }
@@ -115,7 +115,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
    * Returns the topics that the group would subscribe to if this member's subscription were
    * `names`.
    */
-  subscribedWith(memberId: string, names: readonly string[]): Set<string> {
+  subscribedTopicsWith(memberId: string, names: readonly string[]): Set<string> {
     const all = new Set(this.#subscriberCounts.keys())
     for (const name of this.members.get(memberId)?.subscribedTopicNames ?? []) {
       if (this.#subscriberCounts.get(name) === 1) all.delete(name)
@@ -139,7 +139,7 @@ export class ShareGroup implements ModernGroup<ShareRecord> {
         this.#countSubscriptions(this.members.get(record.memberId), -1)
         this.#countSubscriptions(record.value, 1)
         put(this.members, record.memberId, record.value)
-        if (this.isEmpty) this.transient.confirmedMs = -Infinity
+        if (this.isEmpty) this.transient.stateConfirmedMs = -Infinity
         this.transient.verifiedTopicsVersion = -1
         break
       case 'shareEpoch':

@@ -4,7 +4,7 @@ import { emitCoordinatorMoved } from './events.ts'
 import { sessionDeadline } from './membership.ts'
 import { decodeShareRecord, encodeShareRecord, shareKeyTypes, type ShareRecord } from './records.ts'
 import { ShareGroup } from './share-group.ts'
-import { runStep } from './state-changes.ts'
+import { runInGroupQueue } from './state-changes.ts'
 
 /** Registers share groups (KIP-932) as a group type of the shard. */
 export const shareType: GroupType<ShareRecord, ShareGroup> = {
@@ -23,7 +23,7 @@ export const shareType: GroupType<ShareRecord, ShareGroup> = {
       emitCoordinatorMoved(context, group)
       // Use a separate decision, so that the sessions are started even if the log rejects this
       // write.
-      void runStep(context, group.groupId, loaded => dropDeletedTopics(context, loaded))
+      void runInGroupQueue(context, group.groupId, loaded => dropDeletedTopics(context, loaded))
     },
   }),
   onTopicDeleted: dropDeletedTopics,

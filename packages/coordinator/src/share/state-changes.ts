@@ -50,7 +50,7 @@ export function runSerially<Result>(
  * Runs one step in the group's operation queue. Resolves with its result once committed, or with an
  * error code.
  */
-export function runStep<Response>(
+export function runInGroupQueue<Response>(
   context: ModernGroupContext,
   groupId: string,
   decide: (group: ShareGroup) => Decision<Response | number>,
@@ -69,7 +69,7 @@ export function runStep<Response>(
  * Returns the `shareTopics` record with these changes applied. Null entries and deleted topics are
  * removed.
  */
-export function topicsRecord(
+export function statePartitionMetadataRecord(
   context: ModernGroupContext,
   group: ShareGroup,
   changes: Iterable<readonly [TopicId, TopicState | null]> = [],
@@ -82,7 +82,7 @@ export function topicsRecord(
   return { kind: 'shareTopics', groupId: group.groupId, value: topics }
 }
 
-export interface StateCommand {
+export interface ShareStateCommand {
   readonly kind: Exclude<ShareStateOperation['kind'], 'read' | 'write'>
   readonly topicId: TopicId
   readonly partition: number
@@ -104,14 +104,14 @@ const commandsPerChunk = 2000
 export async function sendCommands(
   context: ModernGroupContext,
   groupId: string,
-  commands: readonly StateCommand[],
+  commands: readonly ShareStateCommand[],
 ): Promise<ShareStateResult[]> {
   const { leaderEpoch, config } = context
   const defaults = { groupId, leaderEpoch, stateEpoch: -1, startOffset: -1, batches: [] }
   const results: ShareStateResult[] = []
   let unavailable: ShareStateResult | undefined
-  for (let at = 0; at < commands.length; at += commandsPerChunk) {
-    const chunk = commands.slice(at, at + commandsPerChunk)
+  for (let index = 0; index < commands.length; index += commandsPerChunk) {
+    const chunk = commands.slice(index, index + commandsPerChunk)
     // After one timeout, skip the remaining chunks so that the timeouts do not add up.
     const responses = chunk.map(
       async command => unavailable ?? config.submitShareState({ ...defaults, ...command }),
@@ -127,12 +127,12 @@ export async function sendCommands(
 
 /** Returns the first error of each topic that has one. */
 export function failedTopics(
-  commands: readonly StateCommand[],
+  commands: readonly ShareStateCommand[],
   results: readonly ShareStateResult[],
 ): Map<TopicId, number> {
   const failed = new Map<TopicId, number>()
-  for (const [at, { topicId }] of commands.entries()) {
-    const errorCode = results[at]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
+  for (const [index, { topicId }] of commands.entries()) {
+    const errorCode = results[index]?.errorCode ?? errorCodes.UNKNOWN_SERVER_ERROR
     if (errorCode !== errorCodes.NONE && !failed.has(topicId)) failed.set(topicId, errorCode)
   }
   return failed

@@ -2,13 +2,13 @@ import { assert, type LogEvent, type ProducerId, Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { coordinatorError } from '../shard/coordinator-log.ts'
 import type { Shard } from '../shard/shard.ts'
-import { Completion } from './completion.ts'
+import { TransactionCompletion } from './completion.ts'
 import { completionLingerMs, completionWaitMs, retryBackoffMs } from './config.ts'
 import { completeTransaction, decideTimeout } from './decisions.ts'
 import type { TransactionPartition } from './requests.ts'
 import type { TransactionCoordinatorOptions } from './ports.ts'
 import type { TransactionRecord } from './records.ts'
-import { decideRound, type Round, type WaitingRequest } from './round.ts'
+import { decideRequestBatch, type RequestBatch, type WaitingRequest } from './round.ts'
 import type { StoredTransactions } from './stored-transactions.ts'
 import { isPrepared, isIdleState, isValidTransition, type Transaction } from './transaction.ts'
 
@@ -18,7 +18,7 @@ const eventPartitionsMax = 20
 interface TransactionShardContext extends Shard<TransactionRecord, TransactionStateMachine> {
   readonly options: TransactionCoordinatorOptions
   readonly stored: StoredTransactions
-  armCheck(timer: Timer, intervalMs: number, afterMs: number): void
+  armAtNextCheckInterval(timer: Timer, intervalMs: number, afterMs: number): void
 }
 
 /**
@@ -34,7 +34,7 @@ export class TransactionStateMachine {
   readonly #stepTimer = new Timer(() => this.#scheduleStep())
   readonly #waitTimer = new Timer(() => this.rejectWaiting(errorCodes.CONCURRENT_TRANSACTIONS))
   /** Non-null exactly while the committed state is PrepareCommit or PrepareAbort. */
-  #completion: Completion | null = null
+  #completion: TransactionCompletion | null = null
   #isTimedOut = false
   #isStepScheduled = false
 
@@ -51,7 +51,7 @@ export class TransactionStateMachine {
     return this.#shard.stored.get(this.#id)
   }
 
-  get completion(): Completion | null {
+  get completion(): TransactionCompletion | null {
     return this.#completion
   }
 
@@ -128,22 +128,22 @@ export class TransactionStateMachine {
     const wallMs = this.#shard.wallMs()
     const start =
       stored !== null && isPrepared(stored) ? completeTransaction(stored, wallMs) : stored
-    const round = decideRound(start, this.#waiting, {
+    const requestBatch = decideRequestBatch(start, this.#waiting, {
       config: options.config,
       wallMs,
       spareProducerId,
     })
     // The end of one transaction and the start of the next are written atomically in one batch.
-    const values = start === stored || start === round.next ? [round.next] : [start, round.next]
-    if (round.mustWrite || start !== stored) {
-      this.#write(values, round.responses, () => this.#respond(round))
+    const values = start === stored || start === requestBatch.next ? [requestBatch.next] : [start, requestBatch.next]
+    if (requestBatch.mustWrite || start !== stored) {
+      this.#write(values, requestBatch.responses, () => this.#respond(requestBatch))
       return
     }
-    this.#respond(round)
-    if (round.needsProducerId) this.#fetchProducerId()
+    this.#respond(requestBatch)
+    if (requestBatch.needsProducerId) this.#fetchProducerId()
   }
 
-  #respond({ diagnostics, responses }: Round): void {
+  #respond({ diagnostics, responses }: RequestBatch): void {
     for (const diagnostic of diagnostics) {
       if ('abortedFor' in diagnostic) this.#emitAbort(diagnostic.abortedFor)
       else this.#logEvent(...diagnostic)
@@ -161,7 +161,7 @@ export class TransactionStateMachine {
     })
   }
 
-  #awaitMarkers(completion: Completion): void {
+  #awaitMarkers(completion: TransactionCompletion): void {
     if (this.#waiting.length > 0 && !this.#waitTimer.isArmed) {
       this.#logEvent('debug', 'request waiting for transaction completion')
       this.#shard.timers.arm(this.#waitTimer, completionWaitMs)
@@ -175,7 +175,7 @@ export class TransactionStateMachine {
   }
 
   #fetchProducerId(): void {
-    this.#shard.holdDuring(this.#id, this.#shard.options.producerIds.next(), {
+    this.#shard.blockKeyDuring(this.#id, this.#shard.options.producerIds.next(), {
       run: (_self, next) => {
         if (next.kind === 'assigned') this.#step(next.producerId)
         else this.rejectWaiting(next.errorCode)
@@ -187,7 +187,7 @@ export class TransactionStateMachine {
   /** If the write fails or times out, the requests are removed from `responses` and rejected. */
   #write(
     values: readonly (Transaction | null)[],
-    responses: Round['responses'],
+    responses: RequestBatch['responses'],
     committed: () => void,
   ): void {
     const before = this.stored
@@ -206,11 +206,11 @@ export class TransactionStateMachine {
     }
     const records = values.map(value => ({ transactionalId: this.#id, value }))
     this.#shard.write(this.#id, records, {
-      stalled: errorCode => {
+      onTimeout: errorCode => {
         hasTimedOut = true
         rejectAll(errorCode)
       },
-      settled: errorCode => {
+      onComplete: errorCode => {
         if (errorCode !== errorCodes.NONE) {
           rejectAll(coordinatorError(errorCode))
           if (this.#completion !== null) this.#shard.timers.arm(this.#stepTimer, retryBackoffMs)
@@ -242,9 +242,9 @@ export class TransactionStateMachine {
     this.#completion = null
     if (transaction.state === 'Ongoing') {
       const leftMs = Math.max(0, transaction.timeoutMs - elapsedMs)
-      this.#shard.armCheck(this.#timeoutTimer, options.config.timeoutCheckIntervalMs, leftMs)
+      this.#shard.armAtNextCheckInterval(this.#timeoutTimer, options.config.timeoutCheckIntervalMs, leftMs)
     } else if (isPrepared(transaction)) {
-      this.#completion = new Completion(transaction, {
+      this.#completion = new TransactionCompletion(transaction, {
         coordinatorEpoch: leaderEpoch,
         sinceMs: options.clock.monotonicMs(),
         markers: options.markers,

@@ -29,7 +29,7 @@ interface MarkerRejection {
  * Writes a prepared transaction's marker to all its partitions. Acknowledgements are not persisted,
  * so a new coordinator resends every marker.
  */
-export class Completion {
+export class TransactionCompletion {
   readonly #options: CompletionOptions
   readonly #marker: Omit<TransactionMarker, 'coordinatorEpoch'>
   readonly #pendingPartitions: Set<TransactionPartition>

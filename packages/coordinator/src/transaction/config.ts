@@ -62,7 +62,7 @@ export const pendingRequestsMax = 10_000
  * Limits the memory for all transactional IDs in the cluster: about two million 30-character IDs.
  * Each `__transaction_state` partition gets an equal share, and rejects new IDs while that is full.
  */
-export const idsBytesMax = 512 << 20
+export const transactionalIdsBytesMax = 512 << 20
 
 /** Limits the in-flight tombstones for expired IDs per partition (KAFKA-13099). */
 export const expiringIdsMax = 1000
@@ -71,4 +71,4 @@ export const expiringIdsMax = 1000
  * Limits concurrent ListTransactions requests. Each holds its result in memory and uses a
  * millisecond per event loop iteration.
  */
-export const listingsMax = 8
+export const concurrentListingsMax = 8

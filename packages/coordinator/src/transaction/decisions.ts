@@ -11,9 +11,9 @@ import type {
   AddPartitionsRequest,
   AddPartitionsResponse,
   EndTransactionRequest,
-  IdentityResponse,
+  ProducerIdResponse,
   InitProducerIdRequest,
-  ProducerIdentity,
+  ProducerIdAndEpoch,
 } from './requests.ts'
 import { isIdleState, type Transaction } from './transaction.ts'
 
@@ -51,13 +51,13 @@ export type Decision<R> =
 
 const needsProducerId = { kind: 'needsProducerId' } as const
 
-export const identityError = (errorCode: number): IdentityResponse => ({
+export const producerIdErrorResponse = (errorCode: number): ProducerIdResponse => ({
   errorCode,
   producerId: -1,
   producerEpoch: -1,
 })
 
-const successResponse = ({ producerId, producerEpoch }: ProducerIdentity): IdentityResponse => ({
+const successResponse = ({ producerId, producerEpoch }: ProducerIdAndEpoch): ProducerIdResponse => ({
   errorCode: errorCodes.NONE,
   producerId,
   producerEpoch,
@@ -70,7 +70,7 @@ const successResponse = ({ producerId, producerEpoch }: ProducerIdentity): Ident
 const confirmByRewrite = <R>(current: Transaction | null, response: R) =>
   ({ kind: 'write', next: current, response }) as const
 
-function producerErrorCode(current: Transaction | null, identity: ProducerIdentity): number {
+function producerErrorCode(current: Transaction | null, identity: ProducerIdAndEpoch): number {
   if (current?.producerId !== identity.producerId) return errorCodes.INVALID_PRODUCER_ID_MAPPING
   return current.producerEpoch === identity.producerEpoch
     ? errorCodes.NONE
@@ -80,7 +80,7 @@ function producerErrorCode(current: Transaction | null, identity: ProducerIdenti
 /**
  * True if the request is from the current producer, which has not yet received its new ID or epoch.
  */
-function hasMissedEpochBump(current: Transaction, identity: ProducerIdentity): boolean {
+function hasMissedEpochBump(current: Transaction, identity: ProducerIdAndEpoch): boolean {
   const { producerId, previousProducerId, lastProducerEpoch } = current
   return (
     isIdleState(current) &&
@@ -94,7 +94,7 @@ export function decideInit(
   current: Transaction | null,
   request: InitProducerIdRequest,
   context: DecisionContext,
-): Decision<IdentityResponse> {
+): Decision<ProducerIdResponse> {
   const { spareProducerId, config, wallMs } = context
   const issueEpoch = (
     producerId: ProducerId,
@@ -127,7 +127,7 @@ export function decideInit(
   // Check the producer ID and epoch before aborting, so that a zombie producer cannot end its
   // successor's transaction.
   if (!isNewProducer && !isRetry && producerErrorCode(current, request) !== errorCodes.NONE) {
-    return confirmByRewrite(current, identityError(errorCodes.PRODUCER_FENCED))
+    return confirmByRewrite(current, producerIdErrorResponse(errorCodes.PRODUCER_FENCED))
   }
   if (current.state === 'Ongoing') {
     const next = prepareAbort(current, context, { mayContinue: !isNewProducer })
@@ -202,15 +202,15 @@ export function decideEnd(
   current: Transaction | null,
   request: EndTransactionRequest,
   context: DecisionContext,
-): Decision<IdentityResponse> {
+): Decision<ProducerIdResponse> {
   const bumpsEpoch = request.transactionVersion >= 2
   if (current !== null && bumpsEpoch && hasMissedEpochBump(current, request)) {
     if (current.state === 'Empty')
-      return confirmByRewrite(current, identityError(errorCodes.PRODUCER_FENCED))
+      return confirmByRewrite(current, producerIdErrorResponse(errorCodes.PRODUCER_FENCED))
     // A commit that lost the race with the timeout is not a client error (KAFKA-20785).
     if (current.state === 'CompleteAbort' && request.isCommit) {
       return {
-        ...confirmByRewrite(current, identityError(errorCodes.PRODUCER_FENCED)),
+        ...confirmByRewrite(current, producerIdErrorResponse(errorCodes.PRODUCER_FENCED)),
         diagnostic: ['debug', 'transaction end too late'],
       }
     }
@@ -218,7 +218,7 @@ export function decideEnd(
   }
   const errorCode = producerErrorCode(current, request)
   if (current === null || errorCode !== errorCodes.NONE)
-    return confirmByRewrite(current, identityError(errorCode))
+    return confirmByRewrite(current, producerIdErrorResponse(errorCode))
   if (!bumpsEpoch && current.state !== 'Ongoing') return decideRetriedEnd(current, request)
   const prepared = prepareEnd(current, request, context.wallMs)
   const next = bumpsEpoch ? withBumpedEpoch(prepared, context) : prepared
@@ -236,13 +236,13 @@ export function decideEnd(
 function decideRetriedEnd(
   current: Transaction,
   { isCommit }: EndTransactionRequest,
-): Decision<IdentityResponse> {
+): Decision<ProducerIdResponse> {
   return current.state === (isCommit ? 'CompleteCommit' : 'CompleteAbort')
     ? {
         ...confirmByRewrite(current, successResponse(current)),
         diagnostic: ['debug', 'transaction end repeated'],
       }
-    : confirmByRewrite(current, identityError(errorCodes.INVALID_TXN_STATE))
+    : confirmByRewrite(current, producerIdErrorResponse(errorCodes.INVALID_TXN_STATE))
 }
 
 /**
@@ -309,7 +309,7 @@ const producerAfterCompletion = ({
   producerId,
   producerEpoch,
   nextProducerId,
-}: Transaction): ProducerIdentity =>
+}: Transaction): ProducerIdAndEpoch =>
   nextProducerId < 0
     ? { producerId, producerEpoch }
     : { producerId: nextProducerId, producerEpoch: 0 }

@@ -1,4 +1,4 @@
-import { type Clock, type LogEvent, pause } from '@trimaran/common'
+import { type Clock, type LogEvent, sleepFor } from '@trimaran/common'
 import { Pattern, PatternError } from '@trimaran/common/patterns'
 import type { Work } from '@trimaran/common/work'
 import { errorCodes } from '@trimaran/protocol'
@@ -39,7 +39,7 @@ export async function listTransactions(
         )
         return { errorCode: errorCodes.NONE, unknownStateFilters, transactionStates: step.value }
       }
-      await pause(clock, 0)
+      await sleepFor(clock, 0)
     }
   } catch (error) {
     if (!(error instanceof PatternError)) throw error

@@ -41,6 +41,6 @@ export interface MarkerSender {
   send(
     marker: TransactionMarker,
     partitions: readonly TransactionPartition[],
-    settled: (partition: TransactionPartition, result: MarkerResult) => void,
+    onComplete: (partition: TransactionPartition, result: MarkerResult) => void,
   ): () => void
 }

@@ -4,7 +4,7 @@
  */
 import type { ProducerId } from '@trimaran/common'
 
-export interface ProducerIdentity {
+export interface ProducerIdAndEpoch {
   readonly producerId: ProducerId
   readonly producerEpoch: number
 }
@@ -14,7 +14,7 @@ export interface TransactionPartition {
   readonly partition: number
 }
 
-export interface TransactionRequest extends ProducerIdentity {
+export interface TransactionRequest extends ProducerIdAndEpoch {
   readonly transactionalId: string
   /**
    * A request is dropped if its connection closes while it is queued, because the client has
@@ -56,11 +56,11 @@ export interface EndTransactionRequest extends TransactionRequest {
 }
 
 /** The producer ID and epoch to continue with, or both −1 on error. */
-export interface IdentityResponse extends ProducerIdentity {
+export interface ProducerIdResponse extends ProducerIdAndEpoch {
   readonly errorCode: number
 }
 
-export interface DescribeTransactionResponse extends ProducerIdentity {
+export interface DescribeTransactionResponse extends ProducerIdAndEpoch {
   readonly errorCode: number
   readonly transactionalId: string
   readonly transactionState: string

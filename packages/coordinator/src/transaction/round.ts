@@ -14,7 +14,7 @@ export interface WaitingRequest<R = unknown> {
   reject(errorCode: number): void
 }
 
-export interface Round {
+export interface RequestBatch {
   /** The state that the decisions lead to. */
   next: Transaction | null
   /** True if the responses must wait for a commit even if the state is unchanged. */
@@ -26,12 +26,12 @@ export interface Round {
 }
 
 /** Decides requests from the head of `waiting`, and removes each one that gets a response. */
-export function decideRound(
+export function decideRequestBatch(
   start: Transaction | null,
   waiting: WaitingRequest[],
   context: DecisionContext,
-): Round {
-  const round: Round = {
+): RequestBatch {
+  const requestBatch: RequestBatch = {
     next: start,
     mustWrite: false,
     needsProducerId: false,
@@ -46,22 +46,22 @@ export function decideRound(
       request.reject(errorCodes.COORDINATOR_NOT_AVAILABLE)
       continue
     }
-    const current = round.next
+    const current = requestBatch.next
     if (current !== null && isPrepared(current)) break
     const decision = request.decide(current, context)
-    if (decision.kind === 'needsProducerId') return { ...round, needsProducerId: true }
+    if (decision.kind === 'needsProducerId') return { ...requestBatch, needsProducerId: true }
     if (decision.kind !== 'respond') {
       const { next } = decision
       const sharesRecord =
         next === current || (current?.state === 'Ongoing' && next?.state === 'Ongoing')
       if (current !== start && !sharesRecord) break
-      round.next = next
-      round.mustWrite = true
-      if (decision.diagnostic !== undefined) round.diagnostics.push(decision.diagnostic)
+      requestBatch.next = next
+      requestBatch.mustWrite = true
+      if (decision.diagnostic !== undefined) requestBatch.diagnostics.push(decision.diagnostic)
     }
     if (decision.kind === 'abortFirst') break
     waiting.shift()
-    round.responses.push({ request, response: decision.response })
+    requestBatch.responses.push({ request, response: decision.response })
   }
-  return round
+  return requestBatch
 }

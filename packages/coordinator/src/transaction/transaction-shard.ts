@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
 import { TransactionStateMachine } from './active-id.ts'
-import { expiringIdsMax, idsBytesMax, pendingRequestsMax, writeTimeoutMs } from './config.ts'
+import { expiringIdsMax, transactionalIdsBytesMax, pendingRequestsMax, writeTimeoutMs } from './config.ts'
 import type { TransactionCoordinatorOptions } from './ports.ts'
 import { transactionCodec, type TransactionRecord } from './records.ts'
 import type { TransactionRequest } from './requests.ts'
@@ -57,8 +57,8 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
     }
     const reject = (errorCode: number) => reply(errorResponse(errorCode))
     const request: WaitingRequest<R> = { connection, decide, reply, reject }
-    const active = this.subjectOf(transactionalId)
-    if (active !== undefined) active.submit(request)
+    const stateMachine = this.keyStateOf(transactionalId)
+    if (stateMachine !== undefined) stateMachine.submit(request)
     else this.enqueue(transactionalId, { run: created => created.submit(request), reject })
     return promise
   }
@@ -67,8 +67,8 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
    * Returns false if this partition's IDs have reached their memory limit. Logs a warning when that
    * first happens.
    */
-  admitsNewId(): boolean {
-    const isFull = this.stored.bytes >= idsBytesMax / this.options.config.statePartitionCount()
+  hasCapacityForNewId(): boolean {
+    const isFull = this.stored.bytes >= transactionalIdsBytesMax / this.options.config.statePartitionCount()
     if (isFull && !this.#wasFull) {
       this.logEvent('warn', 'new transactional ids are rejected until old ones expire', {
         partition: this.partition,
@@ -85,37 +85,37 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
    * arms the timer for the first such time more than `afterMs` from now. Because the times are
    * fixed, reloading the shard does not postpone a check, and no timer fires while nothing is due.
    */
-  armCheck(timer: Timer, intervalMs: number, afterMs: number): void {
+  armAtNextCheckInterval(timer: Timer, intervalMs: number, afterMs: number): void {
     const dueMs = Math.ceil(this.options.clock.monotonicMs() + afterMs)
     this.timers.arm(timer, afterMs + intervalMs - (dueMs % intervalMs))
   }
 
-  protected override newSubject(transactionalId: string): TransactionStateMachine {
+  protected override createKeyState(transactionalId: string): TransactionStateMachine {
     return new TransactionStateMachine(transactionalId, this)
   }
 
-  protected override isEvictable(active: TransactionStateMachine): boolean {
-    return active.isEvictable
+  protected override isEvictable(stateMachine: TransactionStateMachine): boolean {
+    return stateMachine.isEvictable
   }
 
   protected override onLoaded(): void {
     for (const [transactionalId, found] of this.stored.byId) {
       if (!isIdleState(found))
-        this.enqueue(transactionalId, { run: active => active.resume(found), reject: null })
+        this.enqueue(transactionalId, { run: stateMachine => stateMachine.resume(found), reject: null })
     }
     this.#armExpiry()
   }
 
-  protected override onStalled(active: TransactionStateMachine, errorCode: number): void {
-    active.rejectWaiting(errorCode)
+  protected override onWriteTimeout(stateMachine: TransactionStateMachine, errorCode: number): void {
+    stateMachine.rejectWaiting(errorCode)
   }
 
-  protected override onClosed(active: TransactionStateMachine): void {
-    active.close()
+  protected override onClosed(stateMachine: TransactionStateMachine): void {
+    stateMachine.close()
   }
 
   #armExpiry(): void {
-    this.armCheck(this.#expiryTimer, this.options.config.expirationCheckIntervalMs, 0)
+    this.armAtNextCheckInterval(this.#expiryTimer, this.options.config.expirationCheckIntervalMs, 0)
   }
 
   /** Deletes the next batch of expired IDs. The iterator keeps its position between writes. */

@@ -1,6 +1,6 @@
 import type { ProducerId } from '@trimaran/common'
 import type { PartitionSet } from './partition-set.ts'
-import type { ProducerIdentity } from './requests.ts'
+import type { ProducerIdAndEpoch } from './requests.ts'
 
 /** A state's index in this list is its stored value. */
 export const transactionStates = [
@@ -18,7 +18,7 @@ export type TransactionState = (typeof transactionStates)[number]
  * The stored state of a transactional ID. Decisions depend on nothing else, so a new coordinator
  * makes the same ones.
  */
-export interface Transaction extends ProducerIdentity {
+export interface Transaction extends ProducerIdAndEpoch {
   readonly state: TransactionState
   /**
    * The epoch that the producer still has if it missed the response with its current one. −1 if

@@ -253,7 +253,7 @@ test('a commit with an earlier epoch counts for kept partitions only (KIP-1251)'
   expect(await a.commit(moved, { generationId: 2 })).toBe(STALE_MEMBER_EPOCH)
   expect(await b.commit(moved, { generationId: 2 })).toBe(STALE_MEMBER_EPOCH)
   expect(await a.commit(kept, { generationId: 4 })).toBe(STALE_MEMBER_EPOCH)
-  expect(await a.commit(kept, { knowsGroupIdNotFound: false })).toBe(errorCodes.UNSUPPORTED_VERSION)
+  expect(await a.commit(kept, { supportsMemberEpoch: false })).toBe(errorCodes.UNSUPPORTED_VERSION)
   expect(await world.commit(1)).toBe(UNKNOWN_MEMBER_ID)
   const transactional = async change =>
     commitCode(

@@ -155,7 +155,7 @@ export class Consumer {
     return this.world.commit(7, {
       memberId: this.memberId,
       generationId: this.epoch,
-      knowsGroupIdNotFound: true,
+      supportsMemberEpoch: true,
       partition,
       ...change,
     })

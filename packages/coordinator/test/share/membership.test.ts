@@ -1,4 +1,4 @@
-import { pause } from '@trimaran/common'
+import { sleepFor } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { stableGroup } from '../world.ts'
@@ -142,7 +142,7 @@ test('a partition whose first initialization has failed is not taken for an adde
 test('a join waits a second at most for a slow share coordinator', async () => {
   const share = await ShareWorld.start()
   const { clock } = share.world
-  share.intercept = () => pause(clock, 3000)
+  share.intercept = () => sleepFor(clock, 3000)
   const startedMs = clock.monotonicMs()
   expect((await share.beat('a')).partitions).toEqual([])
   expect(clock.monotonicMs() - startedMs).toBeLessThan(1100)
@@ -153,7 +153,7 @@ test('a join waits a second at most for a slow share coordinator', async () => {
 test('partitions whose state comes late are a rebalance of their own, in the journal too', async () => {
   const share = await ShareWorld.start()
   const { clock, told, events } = share.world
-  share.intercept = () => pause(clock, 3000)
+  share.intercept = () => sleepFor(clock, 3000)
   await share.beat('a')
   await clock.run(3000)
   const { memberEpoch } = await share.beat('a')
@@ -170,7 +170,7 @@ test('partitions whose state comes late are a rebalance of their own, in the jou
 test('a member that joins during the initialization of other topics gets its own in its first response', async () => {
   const share = await ShareWorld.start()
   share.world.topics.set('more', 1)
-  share.intercept = () => pause(share.world.clock, 100)
+  share.intercept = () => sleepFor(share.world.clock, 100)
   void share.send('a')
   await share.world.clock.run(50)
   expect((await share.beat('b', { subscribedTopicNames: ['more'] })).partitions).toEqual(['more-0'])
@@ -178,7 +178,7 @@ test('a member that joins during the initialization of other topics gets its own
 
 test('a member that leaves while its join is held stays out', async () => {
   const share = await ShareWorld.start()
-  share.intercept = () => pause(share.world.clock, 100)
+  share.intercept = () => sleepFor(share.world.clock, 100)
   const joined = share.send('a')
   await share.beat('a', { memberEpoch: -1 })
   expect((await share.world.wait(joined)).errorCode).toBe(UNKNOWN_MEMBER_ID)
@@ -193,7 +193,7 @@ test.each(['before', 'after'])(
     share.intercept = ({ topicId }) => {
       if (topicId === doomed.id && when === 'before') share.deleteTopic('doomed')
       if (topicId === doomed.id && when === 'after')
-        void pause(share.world.clock, 1).then(() => share.deleteTopic('doomed'))
+        void sleepFor(share.world.clock, 1).then(() => share.deleteTopic('doomed'))
     }
     share.state.log.faults.delayMs = () => 5
     expect(

@@ -1,4 +1,4 @@
-import { pause, zeroUuid } from '@trimaran/common'
+import { sleepFor, zeroUuid } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { ShareWorld } from './share-world.ts'
@@ -117,7 +117,7 @@ test('a member that joins a half-deleted group gets none of its old state', asyn
 test('a member that joins during a deletion keeps the group, with new state', async () => {
   const share = await ShareWorld.start()
   await share.alter({ 0: 5 })
-  share.intercept = ({ kind }) => kind === 'delete' && pause(share.world.clock, 100)
+  share.intercept = ({ kind }) => kind === 'delete' && sleepFor(share.world.clock, 100)
   const deleted = share.world.coordinator.deleteGroup('g')
   await share.world.clock.run(50)
   expect((await share.beat('a')).partitions).toHaveLength(3)
@@ -128,7 +128,7 @@ test('a member that joins during a deletion keeps the group, with new state', as
 test('changes do not pile up behind an unresponsive share coordinator', async () => {
   const share = await (await ShareWorld.start()).used()
   const { clock } = share.world
-  share.intercept = () => pause(clock, 5000).then(() => COORDINATOR_NOT_AVAILABLE)
+  share.intercept = () => sleepFor(clock, 5000).then(() => COORDINATOR_NOT_AVAILABLE)
   const request = {
     groupId: 'g',
     topics: [{ topicName: 'jobs', partitions: [{ partitionIndex: 0, startOffset: 1 }] }],

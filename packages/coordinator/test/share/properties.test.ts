@@ -1,4 +1,4 @@
-import { pause, Prng } from '@trimaran/common'
+import { sleepFor, Prng } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
@@ -61,7 +61,7 @@ async function afterFaults(steps, seed: number): Promise<ShareWorld> {
     faults.delayMs = () => random.between(0, 4)
     faults.refuse = () => sometimes(errorCodes.NOT_ENOUGH_REPLICAS)
   }
-  share.intercept = () => pause(world.clock, random.between(0, 6))
+  share.intercept = () => sleepFor(world.clock, random.between(0, 6))
   const answers = []
   for (const [step, pauseMs] of steps) {
     answers.push(begin(share, step))
@@ -88,7 +88,7 @@ const shown = ({
   targets,
   currentAssignments,
   topics,
-  isVacant,
+  isNonexistent,
 }) => ({
   epoch,
   assignmentEpoch,
@@ -96,7 +96,7 @@ const shown = ({
   targets,
   currentAssignments,
   topics,
-  isVacant,
+  isNonexistent,
 })
 
 test('after a crash or rejection at any step, the group recovers, and its deletion leaves no state', async () => {
@@ -134,7 +134,7 @@ test('after a crash or rejection at any step, the group recovers, and its deleti
     expect(await share.deleteGroup()).toBe(NONE)
     for (const each of topics)
       expect(new Set(await share.startOffsets(each))).toEqual(new Set([null]))
-    expect(fold(world.log.records()).isVacant).toBe(true)
+    expect(fold(world.log.records()).isNonexistent).toBe(true)
   })
   await fc.assert(property, { seed: 39, numRuns: Number(process.env.RUNS ?? 15) })
 })

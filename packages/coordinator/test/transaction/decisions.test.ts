@@ -1,6 +1,6 @@
 import { errorInfo } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import type { AddPartitionsResponse, IdentityResponse, ProducerIdentity } from '../../src/index.ts'
+import type { AddPartitionsResponse, ProducerIdResponse, ProducerIdAndEpoch } from '../../src/index.ts'
 import {
   type Decision,
   decideAdd,
@@ -36,7 +36,7 @@ const stored = (state: TransactionState, change: Partial<Transaction> = {}): Tra
   ...change,
 })
 
-const named = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId}/${producerEpoch}`
+const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) => `${producerId}/${producerEpoch}`
 
 /**
  * Describes the written state and the response. A response alone means that the same record was
@@ -44,7 +44,7 @@ const named = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId
  */
 function told(
   current: Transaction | null,
-  decision: Decision<IdentityResponse | AddPartitionsResponse>,
+  decision: Decision<ProducerIdResponse | AddPartitionsResponse>,
 ): string {
   if (decision.kind === 'needsProducerId') return decision.kind
   if (decision.kind === 'abortFirst') return `${decision.next.state} ${named(decision.next)} first`

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { idsBytesMax, pendingRequestsMax } from '../../src/transaction/config.ts'
+import { transactionalIdsBytesMax, pendingRequestsMax } from '../../src/transaction/config.ts'
 import { adding, ongoing, TransactionWorld } from './transaction-world.ts'
 
 const { NONE, INVALID_REQUEST, COORDINATOR_NOT_AVAILABLE } = errorCodes
@@ -47,7 +47,7 @@ test('a partition holds a limited number of pending requests', async () => {
 
 test('a partition that is full serves its ids, and takes new ones when those have expired (bound: transactional ids)', async () => {
   const world = await new TransactionWorld({
-    statePartitionCount: () => idsBytesMax / 256,
+    statePartitionCount: () => transactionalIdsBytesMax / 256,
     idExpirationMs: 1,
   }).elect(0)
   // The hash of these ids is 0, so they share a partition.

@@ -1,6 +1,6 @@
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { listingsMax } from '../../src/transaction/config.ts'
+import { concurrentListingsMax } from '../../src/transaction/config.ts'
 import { ongoing } from './transaction-world.ts'
 
 test.each([
@@ -24,7 +24,7 @@ test.each([
 test('a costly pattern is matched over many event loop iterations, by a limited number of listings', async () => {
   const { world } = await ongoing()
   await world.init({ transactionalId: 'a'.repeat(10_000) })
-  const listings = Array.from({ length: listingsMax }, () =>
+  const listings = Array.from({ length: concurrentListingsMax }, () =>
     world.sendList({ transactionalIdPattern: '(a+)+b' }),
   )
   await Promise.resolve()

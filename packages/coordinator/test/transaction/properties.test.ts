@@ -1,12 +1,12 @@
 import { must, Prng } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import type { IdentityResponse, ProducerIdentity } from '../../src/index.ts'
+import type { ProducerIdResponse, ProducerIdAndEpoch } from '../../src/index.ts'
 import { isValidTransition } from '../../src/transaction/transaction.ts'
 import { adding, ending, identity, initializing, TransactionWorld } from './transaction-world.ts'
 
 const { NONE } = errorCodes
-const named = ({ producerId, producerEpoch }: ProducerIdentity) => `${producerId}/${producerEpoch}`
+const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) => `${producerId}/${producerEpoch}`
 
 /**
  * Two producers of version 2 compete for one id and send old requests again, while writes fail and
@@ -71,7 +71,7 @@ class Contest {
       2,
       2,
     ] as const)
-    const take = ({ errorCode, ...next }: IdentityResponse) => {
+    const take = ({ errorCode, ...next }: ProducerIdResponse) => {
       if (errorCode !== NONE) return
       expect(next.producerEpoch).toBeLessThan(32_767)
       note(this.owners, named(next), owner)

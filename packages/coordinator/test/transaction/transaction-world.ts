@@ -13,7 +13,7 @@ import {
   type ListTransactionsRequest,
   type MarkerSender,
   type NextProducerId,
-  type ProducerIdentity,
+  type ProducerIdAndEpoch,
   type TransactionConfig,
   TransactionCoordinator,
 } from '../../src/index.ts'
@@ -52,7 +52,7 @@ export const initializing = (
 })
 
 export const adding = (
-  producer: ProducerIdentity,
+  producer: ProducerIdAndEpoch,
   partitions: readonly number[] = [0],
   change: Partial<AddPartitionsRequest> = {},
 ): AddPartitionsRequest => ({
@@ -65,7 +65,7 @@ export const adding = (
 })
 
 export const ending = (
-  producer: ProducerIdentity,
+  producer: ProducerIdAndEpoch,
   change: Partial<EndTransactionRequest> = {},
 ): EndTransactionRequest => ({
   transactionalId: 't',

@@ -2,15 +2,15 @@
 import type { ConfigChangeFacts } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
 import {
-  counted,
-  duration,
+  pluralize,
+  formatDuration,
   displayName,
-  nodes,
-  partitions,
+  formatNodeList,
+  formatPartitions,
   partitionsWithVerb,
-  sizeText,
+  formatSize,
   abbreviatedList,
-  topicNames,
+  formatTopicNames,
 } from '../words.ts'
 import {
   requesterText,
@@ -22,14 +22,14 @@ import {
 
 const topicsSubject = ({ about }: HistoryEvent, singular: string, plural: string): string =>
   (about.topics?.length ?? 0) > 1
-    ? `Topics ${topicNames(about.topics)} ${plural}`
-    : `Topic ${topicNames(about.topics)} ${singular}`
+    ? `Topics ${formatTopicNames(about.topics)} ${plural}`
+    : `Topic ${formatTopicNames(about.topics)} ${singular}`
 
 function valueText(key: string, value: string | null): string {
   if (value === null) return 'default'
   if (!/^\d{1,15}$/.test(value)) return value === '' ? '""' : displayName(value, 32)
-  if (key.endsWith('.ms')) return duration(Number(value))
-  return key.endsWith('.bytes') ? sizeText(Number(value)) : value
+  if (key.endsWith('.ms')) return formatDuration(Number(value))
+  return key.endsWith('.bytes') ? formatSize(Number(value)) : value
 }
 
 const changeText = ({ key, from, to, isSecret }: ConfigChangeFacts): string =>
@@ -40,7 +40,7 @@ const changeText = ({ key, from, to, isSecret }: ConfigChangeFacts): string =>
 function describeConfigChange(event: EventOfKind<'config.changed'>): DescriptionDraft {
   const { resource, changes } = event.facts
   const owner = {
-    topic: topicNames(event.about.topics),
+    topic: formatTopicNames(event.about.topics),
     group: `group ${displayName(event.about.group ?? '')}`,
     broker: `node ${affectedNodeOf(event)}`,
     cluster: 'the cluster',
@@ -63,7 +63,7 @@ function describeAclChange(
   const principals = [...new Set(acls.map(({ principal }) => displayName(principal)))]
   const principalsText = principals.length === 0 ? '' : ` for ${abbreviatedList(principals, 2)}`
   return {
-    sentence: `${counted(count, 'ACL')}${principalsText} ${count === 1 ? 'was' : 'were'} ${verb}`,
+    sentence: `${pluralize(count, 'ACL')}${principalsText} ${count === 1 ? 'was' : 'were'} ${verb}`,
     detail: requesterText(event),
   }
 }
@@ -72,12 +72,12 @@ export const changeDescribers: Describers<
   KindsOf<'topic' | 'config' | 'feature' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'>
 > = {
   'topic.created': event => ({
-    sentence: `${topicsSubject(event, 'was', 'were')} created with ${counted(event.facts.partitions, 'partition')}`,
+    sentence: `${topicsSubject(event, 'was', 'were')} created with ${pluralize(event.facts.partitions, 'partition')}`,
     detail: event.facts.isAutomatic ? 'on first use' : requesterText(event),
-    rule: `Each partition has ${counted(event.facts.replicationFactor, 'replica')}.`,
+    rule: `Each partition has ${pluralize(event.facts.replicationFactor, 'replica')}.`,
   }),
   'topic.grown': event => ({
-    sentence: `${topicsSubject(event, 'was', 'were')} expanded from ${event.facts.from} to ${counted(event.facts.to, 'partition')}`,
+    sentence: `${topicsSubject(event, 'was', 'were')} expanded from ${event.facts.from} to ${pluralize(event.facts.to, 'partition')}`,
     detail: requesterText(event),
     next: 'Existing keys may now map to different partitions.',
   }),
@@ -107,8 +107,8 @@ export const changeDescribers: Describers<
   'reassign.started': event => {
     const { adding, removing } = event.facts
     const direction = [
-      ...(removing.length === 0 ? [] : [` from ${nodes(removing)}`]),
-      ...(adding.length === 0 ? [] : [` to ${nodes(adding)}`]),
+      ...(removing.length === 0 ? [] : [` from ${formatNodeList(removing)}`]),
+      ...(adding.length === 0 ? [] : [` to ${formatNodeList(adding)}`]),
     ]
     return {
       sentence: `${partitionsWithVerb(event.about.topics, 'is', 'are')} being reassigned${direction.join('')}`,
@@ -117,11 +117,11 @@ export const changeDescribers: Describers<
     }
   },
   'reassign.cancelled': event => ({
-    sentence: `The reassignment of ${partitions(event.about.topics)} was cancelled`,
+    sentence: `The reassignment of ${formatPartitions(event.about.topics)} was cancelled`,
     detail: requesterText(event),
   }),
   'reassign.completed': ({ about }) => ({
-    sentence: `The reassignment of ${partitions(about.topics)} is complete`,
+    sentence: `The reassignment of ${formatPartitions(about.topics)} is complete`,
     severity: 'good',
   }),
   'acl.created': event => describeAclChange(event, 'created'),
@@ -133,7 +133,7 @@ export const changeDescribers: Describers<
       sentence:
         count === 1 && only !== undefined
           ? `The password of ${displayName(only.name)} was ${only.change}`
-          : `${counted(count, 'password')} ${count === 1 ? 'was' : 'were'} changed`,
+          : `${pluralize(count, 'password')} ${count === 1 ? 'was' : 'were'} changed`,
       detail: requesterText(event),
     }
   },
@@ -141,7 +141,7 @@ export const changeDescribers: Describers<
     const { count, quotas } = event.facts
     const [only] = quotas
     if (count !== 1 || only === undefined)
-      return { sentence: `${counted(count, 'quota')} changed`, detail: requesterText(event) }
+      return { sentence: `${pluralize(count, 'quota')} changed`, detail: requesterText(event) }
     const parts = Object.values(only.entity).map(name =>
       name === null ? 'the default' : displayName(name),
     )
@@ -151,7 +151,7 @@ export const changeDescribers: Describers<
     }
   },
   'token.changed': event => ({
-    sentence: `${counted(event.facts.count, 'delegation token')} ${event.facts.count === 1 ? 'was' : 'were'} ${event.facts.change}`,
+    sentence: `${pluralize(event.facts.count, 'delegation token')} ${event.facts.count === 1 ? 'was' : 'were'} ${event.facts.change}`,
     detail: requesterText(event),
   }),
 }

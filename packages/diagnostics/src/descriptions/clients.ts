@@ -2,13 +2,13 @@
 import type { GroupMemberFacts, RebalanceFacts } from '@trimaran/common'
 import type { HistoryEvent } from '../node-outages.ts'
 import {
-  counted,
-  duration,
+  pluralize,
+  formatDuration,
   formatNumber,
   displayName,
-  partitions,
+  formatPartitions,
   partitionsWithVerb,
-  topicNames,
+  formatTopicNames,
 } from '../words.ts'
 import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './description.ts'
 
@@ -81,7 +81,7 @@ function describeRejectedWrites({
         ? `A leader rejects writes while an in-sync replica has a full disk${facts.fullNode === null ? '' : `, as node ${facts.fullNode} does`}.`
         : `Writes with acks=all need ${facts.required ?? 'more'} in-sync replicas (min.insync.replicas), but there ${facts.inSync === 1 ? 'is' : 'are'} only ${facts.inSync}.`,
     loss: 'No acknowledged records. Producers get an error and retry until delivery.timeout.ms expires.',
-    cost: count === 0 ? null : counted(count, 'rejected request'),
+    cost: count === 0 ? null : pluralize(count, 'rejected request'),
   }
 }
 
@@ -89,7 +89,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
   'writes.refused': describeRejectedWrites,
   'writes.resumed': ({ node, about, facts }) =>
     facts.reason === 'leaderMoved'
-      ? { sentence: `Node ${node} no longer leads ${partitions(about.topics)}` }
+      ? { sentence: `Node ${node} no longer leads ${formatPartitions(about.topics)}` }
       : {
           sentence: `${partitionsWithVerb(about.topics, 'accepts', 'accept')} writes again`,
           severity: 'good',
@@ -105,8 +105,8 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
     return {
       ...rebalanceDetails(event.facts),
       sentence: `${groupSubject(event)} ${members === 0 ? 'is empty' : 'rebalanced'}, because ${rebalanceCauseText(event.facts)}`,
-      detail: `${membersBefore} → ${counted(members, 'member')}`,
-      cost: pauseMs === undefined || members === 0 ? null : `${duration(pauseMs)} of rebalancing`,
+      detail: `${membersBefore} → ${pluralize(members, 'member')}`,
+      cost: pauseMs === undefined || members === 0 ? null : `${formatDuration(pauseMs)} of rebalancing`,
     }
   },
   'group.moved': event => ({
@@ -115,14 +115,14 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
   }),
   'group.converted': event => ({
     sentence: `${groupSubject(event)} is now a ${displayName(event.facts.to)} group`,
-    detail: counted(event.facts.members, 'member'),
+    detail: pluralize(event.facts.members, 'member'),
     rule: 'A group is a consumer group while one of its members has group.protocol=consumer, and a classic one otherwise.',
   }),
   'group.stalled': event => ({
-    sentence: `${groupSubject(event)} is stalled on ${topicNames(event.about.topics)}`,
-    detail: `${counted(event.facts.lag, 'record')} behind`,
+    sentence: `${groupSubject(event)} is stalled on ${formatTopicNames(event.about.topics)}`,
+    detail: `${pluralize(event.facts.lag, 'record')} behind`,
     severity: 'warn',
-    rule: `It has ${counted(event.facts.members, 'member')}, but committed no progress for ${duration(event.facts.idleMs)} despite its lag.`,
+    rule: `It has ${pluralize(event.facts.members, 'member')}, but committed no progress for ${formatDuration(event.facts.idleMs)} despite its lag.`,
     loss: 'Nothing, unless retention deletes the unread records.',
   }),
   'group.resumed': event => ({
@@ -130,7 +130,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
     severity: event.facts.reason === 'committed' ? 'good' : 'plain',
   }),
   'share.archived': event => ({
-    sentence: `${groupSubject(event)} stopped delivering ${counted(event.facts.records, 'record')} of ${partitions(event.about.topics)}`,
+    sentence: `${groupSubject(event)} stopped delivering ${pluralize(event.facts.records, 'record')} of ${formatPartitions(event.about.topics)}`,
     detail: `${event.facts.records === 1 ? 'at' : 'including'} offset ${formatNumber(event.facts.offset)} of partition ${event.facts.partition}`,
     severity: 'warn',
     rule: `A record that has been delivered ${event.facts.deliveryCount} times (share.delivery.count.limit) is archived when it is released again or its lock expires.`,
@@ -140,7 +140,7 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
     const { reason, toOffset } = event.facts
     const target = toOffset === null ? 'the log start offset' : `offset ${formatNumber(toOffset)}`
     return {
-      sentence: `${groupSubject(event)} was reset to ${target} of ${partitions(event.about.topics)}`,
+      sentence: `${groupSubject(event)} was reset to ${target} of ${formatPartitions(event.about.topics)}`,
       detail: reason === 'stateLost' ? 'its stored state was lost' : 'the log was truncated',
       severity: 'warn',
       rule: 'Share groups deliver at least once, so accepted records may be delivered again.',
@@ -155,23 +155,23 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
     loss: 'Its records, which were never committed.',
   }),
   'transaction.slow': event => ({
-    sentence: `${transactionSubject(event, event.facts.producerId)} cannot complete in ${partitions(event.about.topics)}`,
-    detail: `for ${duration(event.facts.waitMs)}`,
+    sentence: `${transactionSubject(event, event.facts.producerId)} cannot complete in ${formatPartitions(event.about.topics)}`,
+    detail: `for ${formatDuration(event.facts.waitMs)}`,
     severity: 'warn',
     rule: 'A transaction completes when its marker has been written to each of its partitions.',
   }),
   'transaction.hanging': event => ({
-    sentence: `${transactionSubject(event, event.facts.producerId)} is still open in ${partitions(event.about.topics)}`,
+    sentence: `${transactionSubject(event, event.facts.producerId)} is still open in ${formatPartitions(event.about.topics)}`,
     detail: `from offset ${formatNumber(event.facts.firstOffset)}`,
     severity: 'warn',
     rule: 'Consumers with read_committed read only up to the first open transaction.',
-    cost: `These consumers had been blocked for ${duration(event.facts.openMs)}.`,
+    cost: `These consumers had been blocked for ${formatDuration(event.facts.openMs)}.`,
   }),
   'transaction.released': event => ({
     sentence:
       event.facts.reason === 'ended'
-        ? `${transactionSubject(event, event.facts.producerId)} has ended in ${partitions(event.about.topics)}`
-        : `Node ${event.node} no longer leads ${partitions(event.about.topics)}`,
+        ? `${transactionSubject(event, event.facts.producerId)} has ended in ${formatPartitions(event.about.topics)}`
+        : `Node ${event.node} no longer leads ${formatPartitions(event.about.topics)}`,
     severity: event.facts.reason === 'ended' ? 'good' : 'plain',
   }),
 }

@@ -2,15 +2,15 @@
 import { affectedNodeOf, type HistoryEvent } from '../node-outages.ts'
 import { diskName, diskOf } from '../disk-names.ts'
 import {
-  capital,
-  counted,
-  duration,
+  capitalizeFirst,
+  pluralize,
+  formatDuration,
   formatNumber,
-  listed,
+  joinWithAnd,
   displayName,
-  nodes,
-  roughDuration,
-  sizeText,
+  formatNodeList,
+  formatApproximateDuration,
+  formatSize,
   abbreviatedList,
 } from '../words.ts'
 import {
@@ -22,9 +22,9 @@ import {
 } from './description.ts'
 
 const nodeSubject = (event: HistoryEvent): string => `Node ${affectedNodeOf(event)}`
-const diskSubject = (event: HistoryEvent): string => capital(diskName(diskOf(event)))
+const diskSubject = (event: HistoryEvent): string => capitalizeFirst(diskName(diskOf(event)))
 const freeSpaceText = (bytes: number | null): string | null =>
-  bytes === null ? null : `${sizeText(bytes)} free`
+  bytes === null ? null : `${formatSize(bytes)} free`
 
 const errorLengthMax = 200
 
@@ -32,8 +32,8 @@ function describeOutage(event: EventOfKind<'node.away'>): DescriptionDraft {
   const { how, seenBy, error, backTime } = event.facts
   const { pauseMs } = event.cost
   const common = {
-    detail: seenBy.length === 0 ? null : `seen by ${listed(seenBy)}`,
-    cost: pauseMs === undefined ? null : `${duration(pauseMs)} of downtime`,
+    detail: seenBy.length === 0 ? null : `seen by ${joinWithAnd(seenBy)}`,
+    cost: pauseMs === undefined ? null : `${formatDuration(pauseMs)} of downtime`,
     severity: 'bad',
   } as const
   const is = backTime === null ? 'is' : 'was'
@@ -58,7 +58,7 @@ function describeOutage(event: EventOfKind<'node.away'>): DescriptionDraft {
         sentence:
           pauseMs === undefined
             ? `${nodeSubject(event)} is paused`
-            : `${nodeSubject(event)} was paused for ${duration(pauseMs)}`,
+            : `${nodeSubject(event)} was paused for ${formatDuration(pauseMs)}`,
         severity: seenBy.length === 0 && backTime !== null ? 'warn' : 'bad',
         rule: 'Its process was not running. Typical causes are SIGSTOP, a suspended machine and swapping.',
       }
@@ -87,7 +87,7 @@ function describeStart(event: EventOfKind<'node.started'>): DescriptionDraft {
     ...(keys.length === 0 ? [] : [`a changed ${abbreviatedList(keys, 2)}`]),
   ]
   return {
-    sentence: `${nodeSubject(event)} started${changes.length === 0 ? '' : ` with ${listed(changes)}`}`,
+    sentence: `${nodeSubject(event)} started${changes.length === 0 ? '' : ` with ${joinWithAnd(changes)}`}`,
     detail: {
       stopped: null,
       unknown: null,
@@ -121,8 +121,8 @@ function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): De
     challenged: 'Another voter started an election.',
     unknown: 'The reason for the election is unknown.',
   }[facts.reason]
-  const votes = facts.votes.length === 0 ? '' : ` It received votes from ${nodes(facts.votes)}.`
-  const pause = cost.pauseMs === undefined ? null : `${duration(cost.pauseMs)} without a leader`
+  const votes = facts.votes.length === 0 ? '' : ` It received votes from ${formatNodeList(facts.votes)}.`
+  const pause = cost.pauseMs === undefined ? null : `${formatDuration(cost.pauseMs)} without a leader`
   return {
     sentence: `Node ${facts.leader} became the quorum leader in epoch ${formatNumber(facts.epoch)}`,
     detail: pause,
@@ -133,7 +133,7 @@ function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): De
 }
 
 const diskLow = (event: HistoryEvent, usableBytes: number | null): DescriptionDraft => ({
-  sentence: `${(diskOf(event).path === null ? nodeSubject : diskSubject)(event)} has ${usableBytes === null ? 'little' : `${sizeText(usableBytes)} of`} disk space left`,
+  sentence: `${(diskOf(event).path === null ? nodeSubject : diskSubject)(event)} has ${usableBytes === null ? 'little' : `${formatSize(usableBytes)} of`} disk space left`,
   severity: 'warn',
 })
 
@@ -147,14 +147,14 @@ const diskFull = (event: HistoryEvent, usableBytes: number | null): DescriptionD
 
 const diskSlow = (event: HistoryEvent, waitMs: number | null): DescriptionDraft => ({
   sentence: `${diskSubject(event)} is slow`,
-  detail: waitMs === null ? null : `a write waited ${duration(waitMs)}`,
+  detail: waitMs === null ? null : `a write waited ${formatDuration(waitMs)}`,
   severity: 'warn',
   rule: 'A healthy disk finishes a write within a second.',
 })
 
 const diskHung = (event: HistoryEvent, waitMs: number | null): DescriptionDraft => ({
   sentence: `${diskSubject(event)} is hung`,
-  detail: waitMs === null ? null : `I/O has been pending for ${duration(waitMs)}`,
+  detail: waitMs === null ? null : `I/O has been pending for ${formatDuration(waitMs)}`,
   severity: 'bad',
   next:
     event.kind === 'disk.hung' && event.facts.isSecondary
@@ -183,7 +183,7 @@ export const nodeDescribers: Describers<
     severity: 'bad',
   }),
   'node.paused': event => ({
-    sentence: `${nodeSubject(event)} was paused for ${duration(event.cost.pauseMs ?? 0)}`,
+    sentence: `${nodeSubject(event)} was paused for ${formatDuration(event.cost.pauseMs ?? 0)}`,
     severity: 'warn',
   }),
   'node.lost': event => ({
@@ -202,7 +202,7 @@ export const nodeDescribers: Describers<
   }),
   'peer.back': event => ({
     sentence: `Node ${event.node} reconnected to node ${affectedNodeOf(event)}`,
-    detail: `after ${duration(event.facts.awayMs)}`,
+    detail: `after ${formatDuration(event.facts.awayMs)}`,
     severity: 'good',
   }),
 
@@ -216,7 +216,7 @@ export const nodeDescribers: Describers<
   }),
   'broker.unfenced': event => ({
     sentence: `${nodeSubject(event)} ${event.facts.awayMs === null ? 'is serving clients' : 'is back'}`,
-    detail: event.facts.awayMs === null ? null : `after ${duration(event.facts.awayMs)}`,
+    detail: event.facts.awayMs === null ? null : `after ${formatDuration(event.facts.awayMs)}`,
     severity: 'good',
     rule: 'A broker is unfenced when it has read the metadata up to its own registration.',
     next: 'Its replicas join their ISRs as they catch up.',
@@ -228,12 +228,12 @@ export const nodeDescribers: Describers<
     const timeoutText =
       patienceMs === undefined
         ? 'A broker is fenced when its link breaks, or after broker.session.timeout.ms without a heartbeat.'
-        : `Its failure detection timeout was ${duration(patienceMs)}, adapted to the history of its link. Set broker.session.timeout.ms to use a fixed timeout.`
+        : `Its failure detection timeout was ${formatDuration(patienceMs)}, adapted to the history of its link. Set broker.session.timeout.ms to use a fixed timeout.`
     return {
       sentence: `${nodeSubject(event)} is fenced, because ${fenceReasonTexts[reason]}`,
       detail:
         isUnresponsive && silentMs !== null
-          ? `${reason === 'silent' ? 'no response' : 'no heartbeat'} for ${duration(silentMs)}`
+          ? `${reason === 'silent' ? 'no response' : 'no heartbeat'} for ${formatDuration(silentMs)}`
           : null,
       rule: `${timeoutText} A fenced broker cannot be a leader or an in-sync replica.`,
     }
@@ -246,7 +246,7 @@ export const nodeDescribers: Describers<
   'disk.low': event => ({
     ...diskLow(event, event.facts.usableBytes),
     detail:
-      event.facts.fullInMs === null ? null : `full in about ${roughDuration(event.facts.fullInMs)}`,
+      event.facts.fullInMs === null ? null : `full in about ${formatApproximateDuration(event.facts.fullInMs)}`,
   }),
   'disk.full': event => ({
     ...diskFull(event, event.facts.usableBytes),
@@ -267,7 +267,7 @@ export const nodeDescribers: Describers<
   'disk.hung': event => diskHung(event, event.facts.waitMs),
   'disk.resumed': event => ({
     sentence: `${diskSubject(event)} is no longer hung`,
-    detail: `after ${duration(event.facts.hungMs)}`,
+    detail: `after ${formatDuration(event.facts.hungMs)}`,
     severity: 'good',
   }),
   'disk.failed': event => ({
@@ -293,7 +293,7 @@ export const nodeDescribers: Describers<
   }),
   'disk.recovered': event => ({
     sentence: `${diskSubject(event)} is no longer slow`,
-    detail: `after ${duration(event.facts.slowMs)}`,
+    detail: `after ${formatDuration(event.facts.slowMs)}`,
     severity: 'good',
   }),
 
@@ -301,16 +301,16 @@ export const nodeDescribers: Describers<
   'quorum.lost': ({ facts }) => ({
     sentence: 'The quorum has no leader',
     severity: 'bad',
-    rule: `An election needs ${(facts.voters.length >> 1) + 1} of the ${counted(facts.voters.length, 'voter')}.`,
+    rule: `An election needs ${(facts.voters.length >> 1) + 1} of the ${pluralize(facts.voters.length, 'voter')}.`,
     cost: 'Leaders, ISRs, topics and configs cannot change.',
   }),
   'quorum.found': ({ node: reporter, facts, cost }) => ({
     sentence: `Node ${reporter} found the quorum leader, node ${facts.leader}`,
-    detail: cost.pauseMs === undefined ? null : `after ${duration(cost.pauseMs)}`,
+    detail: cost.pauseMs === undefined ? null : `after ${formatDuration(cost.pauseMs)}`,
     severity: 'good',
   }),
   'quorum.voters': event => ({
-    sentence: `The voters are now ${nodes(event.facts.voters)}`,
+    sentence: `The voters are now ${formatNodeList(event.facts.voters)}`,
     detail: {
       asked: requesterText(event),
       diskLost: 'a voter lost its disk',
@@ -332,7 +332,7 @@ export const nodeDescribers: Describers<
       stopping: 'shutting down',
       removed: 'no longer a voter',
       noMajority:
-        facts.silent.length === 0 ? 'no majority' : `no contact with ${listed(facts.silent)}`,
+        facts.silent.length === 0 ? 'no majority' : `no contact with ${joinWithAnd(facts.silent)}`,
       deposed: 'a newer epoch started',
     }[facts.reason],
     severity: facts.reason === 'noMajority' ? 'warn' : 'plain',

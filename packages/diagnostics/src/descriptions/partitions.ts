@@ -2,16 +2,16 @@
 import { displayPath } from '../disk-names.ts'
 import { affectedNodeOf } from '../node-outages.ts'
 import {
-  capital,
-  counted,
+  capitalizeFirst,
+  pluralize,
   displayName,
-  duration,
+  formatDuration,
   formatNumber,
-  nodes,
-  partitions,
+  formatNodeList,
+  formatPartitions,
   partitionsWithVerb,
-  sizeText,
-  topicNames,
+  formatSize,
+  formatTopicNames,
 } from '../words.ts'
 import {
   requesterText,
@@ -47,11 +47,11 @@ function describeLeaderChange({
 }: EventOfKind<'partition.leader'>): DescriptionDraft {
   const { from, to, reason, rule } = facts
   const isPreferredElection = reason === 'rebalance' || reason === 'preferredElection'
-  const pause = cost.pauseMs === undefined ? null : duration(cost.pauseMs)
+  const pause = cost.pauseMs === undefined ? null : formatDuration(cost.pauseMs)
   const summary =
     from.length === 0
-      ? `${partitionsWithVerb(about.topics, 'has', 'have')} a leader again: ${nodes(to)}`
-      : `The leadership of ${partitions(about.topics)} moved from ${nodes(from)} to ${nodes(to)}`
+      ? `${partitionsWithVerb(about.topics, 'has', 'have')} a leader again: ${formatNodeList(to)}`
+      : `The leadership of ${formatPartitions(about.topics)} moved from ${formatNodeList(from)} to ${formatNodeList(to)}`
   return {
     ...electionTexts[rule],
     sentence: summary,
@@ -72,7 +72,7 @@ function describeLeaderChange({
 function describeIsrShrink({ about, facts }: EventOfKind<'isr.shrunk'>): DescriptionDraft {
   const isPlanned = facts.reason === 'reassignment'
   return {
-    sentence: `${capital(nodes(facts.removed))} left the ISR of ${partitions(about.topics)}`,
+    sentence: `${capitalizeFirst(formatNodeList(facts.removed))} left the ISR of ${formatPartitions(about.topics)}`,
     detail: `${facts.inSync} in sync`,
     severity: isPlanned ? 'plain' : 'warn',
     rule: isPlanned
@@ -96,8 +96,8 @@ function describeFailingReplica(event: EventOfKind<'replica.failing'>): Descript
     unknown: 'cannot stay in sync',
   }[reason]
   const lags = [
-    ...(lagMs === null ? [] : [duration(lagMs)]),
-    ...(lagRecords === null ? [] : [counted(lagRecords, 'record')]),
+    ...(lagMs === null ? [] : [formatDuration(lagMs)]),
+    ...(lagRecords === null ? [] : [pluralize(lagRecords, 'record')]),
   ]
   return {
     sentence: `Node ${affectedNodeOf(event)} ${predicate}`,
@@ -118,7 +118,7 @@ function describeTruncation({
 }: EventOfKind<'log.truncated'>): DescriptionDraft {
   const lost = cost.lostRecords ?? 0
   const acknowledged = facts.acknowledgedRecords ?? 0
-  const where = `of ${partitions(about.topics)}`
+  const where = `of ${formatPartitions(about.topics)}`
   if (facts.reason !== 'diverged') {
     return {
       sentence: `Node ${node} is rebuilding its replica ${where} from the leader`,
@@ -129,21 +129,21 @@ function describeTruncation({
     }
   }
   return {
-    sentence: `Node ${node} truncated ${counted(facts.records, 'record')} from its replica ${where}`,
+    sentence: `Node ${node} truncated ${pluralize(facts.records, 'record')} from its replica ${where}`,
     detail: lost > 0 ? `${formatNumber(lost)} committed` : null,
     severity: lost + acknowledged > 0 ? 'bad' : 'plain',
     rule: `A follower truncates records that its leader, node ${facts.leader}, does not have. The logs diverged at offset ${formatNumber(facts.to)}.`,
     loss:
       lost > 0
-        ? `${counted(lost, 'committed record')}.`
+        ? `${pluralize(lost, 'committed record')}.`
         : acknowledged > 0
-          ? `Up to ${counted(acknowledged, 'record')} acknowledged with acks=1.`
+          ? `Up to ${pluralize(acknowledged, 'record')} acknowledged with acks=1.`
           : 'No records that this replica knew to be committed. They may have been acknowledged to a producer with acks=1.',
   }
 }
 
 const moveText = ({ about, facts }: EventOfKind<'replica.moved' | 'replica.moveFailed'>): string =>
-  `${partitions(about.topics)} from ${displayPath(facts.sourceDirectory)} to ${displayPath(facts.logDirectory)}`
+  `${formatPartitions(about.topics)} from ${displayPath(facts.sourceDirectory)} to ${displayPath(facts.logDirectory)}`
 
 export const partitionDescribers: Describers<
   KindsOf<'partition' | 'isr' | 'replica' | 'log' | 'records' | 'segments' | 'leaders' | 'election'>
@@ -151,7 +151,7 @@ export const partitionDescribers: Describers<
   'partition.leader': describeLeaderChange,
   'partition.offline': ({ about, facts }) => ({
     sentence: `${partitionsWithVerb(about.topics, 'has', 'have')} no leader`,
-    detail: facts.waitsFor.length === 0 ? null : `waiting for ${nodes(facts.waitsFor)}`,
+    detail: facts.waitsFor.length === 0 ? null : `waiting for ${formatNodeList(facts.waitsFor)}`,
     severity: 'bad',
     rule: {
       eligibleReplicasDown:
@@ -164,7 +164,7 @@ export const partitionDescribers: Describers<
   }),
   'isr.shrunk': describeIsrShrink,
   'isr.expanded': ({ about, facts }) => ({
-    sentence: `${capital(nodes(facts.added))} ${facts.added.length === 1 ? 'is' : 'are'} in sync on ${partitions(about.topics)}`,
+    sentence: `${capitalizeFirst(formatNodeList(facts.added))} ${facts.added.length === 1 ? 'is' : 'are'} in sync on ${formatPartitions(about.topics)}`,
     severity: 'good',
     rule: 'A replica joins the ISR when it has every committed record.',
   }),
@@ -182,11 +182,11 @@ export const partitionDescribers: Describers<
           ? 'is deleting'
           : 'has deleted'
     return {
-      sentence: `Node ${affectedNodeOf(event)} ${predicate} its replicas of ${topicNames(event.about.topics)}`,
+      sentence: `Node ${affectedNodeOf(event)} ${predicate} its replicas of ${formatTopicNames(event.about.topics)}`,
     }
   },
   'replica.damaged': ({ node, about, facts }) => ({
-    sentence: `The replica of ${partitions(about.topics)} on node ${node} ${
+    sentence: `The replica of ${formatPartitions(about.topics)} on node ${node} ${
       {
         corrupt: 'is corrupt',
         unreadable: 'cannot be read',
@@ -205,7 +205,7 @@ export const partitionDescribers: Describers<
   }),
   'replica.moved': event => ({
     sentence: `Node ${event.node} moved ${moveText(event)}`,
-    detail: sizeText(event.facts.bytes),
+    detail: formatSize(event.facts.bytes),
   }),
   'replica.moveFailed': event => ({
     sentence: `Node ${event.node} failed to move ${moveText(event)}`,
@@ -214,11 +214,11 @@ export const partitionDescribers: Describers<
     next: "The move is not retried. The node's log has the error.",
   }),
   'replica.readable': ({ node, about }) => ({
-    sentence: `The replica of ${partitions(about.topics)} on node ${node} is readable again`,
+    sentence: `The replica of ${formatPartitions(about.topics)} on node ${node} is readable again`,
     severity: 'good',
   }),
   'replica.reset': ({ node, about }) => ({
-    sentence: `Node ${node} quarantined its replica of ${partitions(about.topics)} and is rebuilding it from the leader`,
+    sentence: `Node ${node} quarantined its replica of ${formatPartitions(about.topics)} and is rebuilding it from the leader`,
   }),
   'replica.salvaged': ({ node, about, facts, cost }) => ({
     sentence: `${partitionsWithVerb(about.topics, 'continues', 'continue')} without the ${facts.reason === 'corrupt' ? 'corrupt' : 'missing'} records`,
@@ -228,11 +228,11 @@ export const partitionDescribers: Describers<
     loss:
       cost.lostRecords === undefined
         ? 'An unknown number of records.'
-        : `The records at ${counted(cost.lostRecords, 'offset')}.`,
+        : `The records at ${pluralize(cost.lostRecords, 'offset')}.`,
   }),
   'log.truncated': describeTruncation,
   'records.lost': ({ about, facts }) => ({
-    sentence: `${partitions(about.topics)} may have lost committed records`,
+    sentence: `${formatPartitions(about.topics)} may have lost committed records`,
     detail: facts.reason === 'diskLost' ? 'disk lost' : 'unclean election',
     severity: 'bad',
     rule:
@@ -246,8 +246,8 @@ export const partitionDescribers: Describers<
         : 'The number of lost records is reported when a replica that had them returns.',
   }),
   'segments.deleted': ({ node, about, facts }) => ({
-    sentence: `${facts.reason === 'deleteRecords' ? 'A client' : 'Retention'} removed ${counted(facts.records, 'record')} of ${topicNames(about.topics)}`,
-    detail: `${facts.bytes === null ? '' : `${sizeText(facts.bytes)} `}on node ${node}`,
+    sentence: `${facts.reason === 'deleteRecords' ? 'A client' : 'Retention'} removed ${pluralize(facts.records, 'record')} of ${formatTopicNames(about.topics)}`,
+    detail: `${facts.bytes === null ? '' : `${formatSize(facts.bytes)} `}on node ${node}`,
     rule: {
       time: 'A segment is deleted when its newest record is older than retention.ms.',
       size: 'The oldest segments are deleted while a partition is larger than retention.bytes.',

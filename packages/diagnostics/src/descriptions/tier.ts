@@ -2,7 +2,7 @@
  * Describes failures of tiered storage. A tier is a cluster's key prefix in the bucket. Two
  * clusters share one by accident if one was cloned or restored from the other.
  */
-import { capital, displayName, duration } from '../words.ts'
+import { capitalizeFirst, displayName, formatDuration } from '../words.ts'
 import type { Describers } from './description.ts'
 
 const operationTexts = new Map([
@@ -49,14 +49,14 @@ export const tierDescribers: Describers<'tier.failing' | 'tier.recovered'> = {
           rule: 'Neither cluster deletes objects while both claim the prefix.',
         }
       : {
-          sentence: `${capital(tierOperationText(facts.operation))} failed on node ${node}`,
+          sentence: `${capitalizeFirst(tierOperationText(facts.operation))} failed on node ${node}`,
           detail: tierReasonText(facts.reason),
           severity: 'warn',
           next: 'They are retried automatically.',
         },
   'tier.recovered': ({ node, facts }) => ({
-    sentence: `${capital(tierOperationText(facts.operation))} no longer fail on node ${node}`,
-    detail: `after ${duration(facts.failedMs)}`,
+    sentence: `${capitalizeFirst(tierOperationText(facts.operation))} no longer fail on node ${node}`,
+    detail: `after ${formatDuration(facts.failedMs)}`,
     severity: 'good',
   }),
 }

@@ -9,7 +9,7 @@ import { mergeEvents } from '../incidents.ts'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { counted, partitionCount, partitions } from '../words.ts'
+import { pluralize, partitionCount, formatPartitions } from '../words.ts'
 import type { HealthRule } from './finding.ts'
 import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 
@@ -90,7 +90,7 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
     const count = all.reduce((sum, each) => sum + uncommittedCountOf(each), 0)
     return {
       ...heading,
-      sentence: `${partitions(mergeEvents(all).about.topics)} lost up to ${counted(count, 'record')} acknowledged with acks=1.`,
+      sentence: `${formatPartitions(mergeEvents(all).about.topics)} lost up to ${pluralize(count, 'record')} acknowledged with acks=1.`,
       symptoms: all.toReversed(),
       note: 'The leader was replaced before it had replicated them. acks=all prevents this.',
       remedies: [
@@ -116,13 +116,13 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
     : reasons.has('diskLost')
       ? ' in a disk failure'
       : ''
-  const partitionsText = partitions(mergeEvents(losses).about.topics)
+  const partitionsText = formatPartitions(mergeEvents(losses).about.topics)
   const text = 'A replica that had them quarantines them when it returns. Restore them from there.'
   return {
     ...heading,
     sentence:
       count > 0
-        ? `${partitionsText} lost ${counted(count, 'committed record')}${causeText}.`
+        ? `${partitionsText} lost ${pluralize(count, 'committed record')}${causeText}.`
         : `${partitionsText} may have lost committed records${causeText}.`,
     symptoms: losses.toReversed().toSpliced(1, 0, ...relatedDeletions(losses.at(-1), cluster)),
     remedies: [

@@ -6,11 +6,11 @@ import type { Condition, ConditionKind } from '../conditions.ts'
 import { diskName, diskOf, diskStateText, includesDisk, type NodeDisk } from '../disk-names.ts'
 import { isLogDirFull } from '../health-snapshot.ts'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'
-import { roughDuration } from '../words.ts'
+import { formatApproximateDuration } from '../words.ts'
 import {
   type HealthRule,
   diskConditionEvents,
-  withEffects,
+  diskSymptomEvents,
   underReplicatedText,
   failureRiskText,
 } from './finding.ts'
@@ -71,7 +71,7 @@ export const diskFull: HealthRule = (cluster, remedies) => {
     severity: 'bad',
     label: 'Disk full',
     sentence: diskStateText(disks, 'full'),
-    symptoms: withEffects(cluster, 'diskFull', disks),
+    symptoms: diskSymptomEvents(cluster, 'diskFull', disks),
     note: failureRiskText(cluster) === null ? underReplicatedText(cluster) : null,
     remedies: disks.flatMap(disk => remedies.forFullDisk(disk)),
   }
@@ -92,7 +92,7 @@ const hungDisks = ({ history, snapshot }: ClusterState): NodeDisk[] =>
   ]).filter(
     ({ node }) =>
       snapshot === null ||
-      snapshot.nodes.some(({ id, answers }) => id === node && answers === true),
+      snapshot.nodes.some(({ id, isResponsive }) => id === node && isResponsive === true),
   )
 
 export const diskHung: HealthRule = (cluster, remedies) => {
@@ -122,13 +122,13 @@ export const slowDisk: HealthRule = (cluster, remedies) => {
     severity: 'warn',
     label: 'Slow disk',
     sentence: diskStateText(disks, 'slow'),
-    symptoms: withEffects(cluster, 'diskSlow', disks),
+    symptoms: diskSymptomEvents(cluster, 'diskSlow', disks),
     note: 'It delays writes with acks=all on every partition where it hosts an in-sync replica.',
     remedies: disks.flatMap(disk => remedies.forSlowDisk(disk)),
   }
 }
 
-export const soonFull: HealthRule = (cluster, remedies) => {
+export const diskAlmostFull: HealthRule = (cluster, remedies) => {
   const disks = disksWith(cluster, 'diskLow').filter(
     disk => !includesDisk(fullDisks(cluster), disk),
   )
@@ -150,7 +150,7 @@ export const soonFull: HealthRule = (cluster, remedies) => {
     rule: 'soonFull',
     severity: 'warn',
     label: 'Low disk space',
-    sentence: `At this rate, ${diskName(first.disk)} will be full in about ${roughDuration(first.remainingMs)}.`,
+    sentence: `At this rate, ${diskName(first.disk)} will be full in about ${formatApproximateDuration(first.remainingMs)}.`,
     symptoms: [first.latest],
     note: `${first.disk.path === null ? 'The node' : 'Its replicas'} will then reject produce requests.`,
     remedies: remedies.forFullDisk(first.disk),

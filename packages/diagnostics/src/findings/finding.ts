@@ -12,9 +12,9 @@ import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { HistoryEvent } from '../event-history.ts'
 import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
-import { capital, nodes, partitionsWithVerb } from '../words.ts'
+import { capitalizeFirst, formatNodeList, partitionsWithVerb } from '../words.ts'
 
-export type Rule =
+export type HealthRuleName =
   | 'cutOff'
   | 'recordsLost'
   | 'noQuorum'
@@ -39,7 +39,7 @@ export type Rule =
   | 'warning'
 
 export interface Finding {
-  readonly rule: Rule
+  readonly rule: HealthRuleName
   readonly severity: 'warn' | 'bad'
   /** Two or three words for the console's status bar. */
   readonly label: string
@@ -60,7 +60,7 @@ export interface Finding {
 
 export type HealthRule = (cluster: ClusterState, remedies: Remedies) => Finding | null
 
-export const eventsOf = (conditions: readonly Condition[]): HistoryEvent[] =>
+export const startEventsOf = (conditions: readonly Condition[]): HistoryEvent[] =>
   conditions.map(({ event }) => event)
 
 export const nodeConditionEvents = (
@@ -68,20 +68,20 @@ export const nodeConditionEvents = (
   kind: ConditionKind,
   ids: readonly NodeId[],
 ): HistoryEvent[] =>
-  eventsOf(activeConditions(history, kind).filter(({ node }) => ids.includes(node)))
+  startEventsOf(activeConditions(history, kind).filter(({ node }) => ids.includes(node)))
 
 export const diskConditionEvents = (
   { history }: ClusterState,
   kind: ConditionKind,
   disks: readonly NodeDisk[],
 ): HistoryEvent[] =>
-  eventsOf(activeConditions(history, kind)).filter(event => includesDisk(disks, diskOf(event)))
+  startEventsOf(activeConditions(history, kind)).filter(event => includesDisk(disks, diskOf(event)))
 
 /**
  * Returns the ISR shrinks that a disk condition caused, followed by the condition's own events. The
  * causal chain is built from the first symptom, so this order makes it show the impact.
  */
-export function withEffects(
+export function diskSymptomEvents(
   cluster: ClusterState,
   kind: ConditionKind,
   disks: readonly NodeDisk[],
@@ -98,12 +98,12 @@ export const partitionConditionEvents = (
   kind: ConditionKind,
   topics: readonly TopicPartitions[],
 ): HistoryEvent[] =>
-  eventsOf(activeConditions(history, kind)).filter(({ about }) =>
+  startEventsOf(activeConditions(history, kind)).filter(({ about }) =>
     sharesPartition(about, { topics }),
   )
 
 export const nodesWithVerb = (ids: readonly NodeId[], singular: string, plural: string): string =>
-  `${capital(nodes(ids))} ${ids.length === 1 ? singular : plural}`
+  `${capitalizeFirst(formatNodeList(ids))} ${ids.length === 1 ? singular : plural}`
 
 export const downNodesText = ({ downNodes }: ClusterState): string | null =>
   downNodes.length === 0 ? null : `${nodesWithVerb(downNodes, 'is', 'are')} down or unreachable.`

@@ -9,7 +9,7 @@ import { diskOf, diskStateText, includesDisk, type OfflineLogDir } from '../disk
 import type { HistoryEvent } from '../event-history.ts'
 import { affectedNodeOf } from '../node-outages.ts'
 import { partitionsWithVerb } from '../words.ts'
-import { diskConditionEvents, eventsOf, type HealthRule, withEffects } from './finding.ts'
+import { diskConditionEvents, startEventsOf, type HealthRule, diskSymptomEvents } from './finding.ts'
 
 /**
  * Returns the offline log directories of running nodes. For a node that has not described its
@@ -23,7 +23,7 @@ export function offlineLogDirs({ snapshot, history, downNodes }: ClusterState): 
       .filter(({ state }) => state === 'offline' || state === 'hung')
       .map(({ path, id, state }) => ({ node, path, id, isHung: state === 'hung' })),
   )
-  const hung = eventsOf(activeConditions(history, 'diskHung')).map(diskOf)
+  const hung = startEventsOf(activeConditions(history, 'diskHung')).map(diskOf)
   const recorded = activeConditions(history, 'diskOffline')
     .filter(({ node }) => !described.some(({ id }) => id === node))
     .map(({ event, latest }) => ({
@@ -99,7 +99,7 @@ export const logDirOffline: HealthRule = (cluster, remedies) => {
     label: 'Directory offline',
     sentence: offlineLogDirsText(dirs),
     topics,
-    symptoms: withEffects(cluster, 'diskOffline', dirs),
+    symptoms: diskSymptomEvents(cluster, 'diskOffline', dirs),
     note: `${impact}Replicas in other directories are not affected.`,
     remedies: dirs.flatMap(dir => remedies.forOfflineLogDir(dir)),
   }

@@ -5,7 +5,7 @@ import type { PartitionSnapshot } from '../health-snapshot.ts'
 import { isOffline } from '../partition-health.ts'
 import type { HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { sortedUnique, isInternal, nodes, partitionCount, partitionsWithVerb } from '../words.ts'
+import { sortedUnique, isInternalTopic, formatNodeList, partitionCount, partitionsWithVerb } from '../words.ts'
 import {
   nodesWithVerb,
   type HealthRule,
@@ -32,10 +32,10 @@ const blockerTexts = new Map<string, (names: string) => string>([
 ])
 
 function blockerText(cluster: ClusterState): string | null {
-  const blockers = offlinePartitions(cluster).flatMap(each => each.blockers ?? [])
+  const blockers = offlinePartitions(cluster).flatMap(each => each.electionBlockers ?? [])
   for (const [reason, formatText] of blockerTexts) {
     const blocker = blockers.find(each => each.reason === reason)
-    if (blocker !== undefined) return formatText(nodes(blocker.nodes))
+    if (blocker !== undefined) return formatText(formatNodeList(blocker.nodes))
   }
   return null
 }
@@ -47,8 +47,8 @@ function awaitedNodes(cluster: ClusterState, events: readonly HistoryEvent[]): N
     .flatMap(each => (each.kind === 'partition.offline' ? each.facts.waitsFor : []))
     .filter(id => downNodes.includes(id))
   if (snapshot === null) return sortedUnique(eligible)
-  const awaited = offlinePartitions(cluster).flatMap(({ replicas, blockers = [] }) => {
-    if (blockers.length > 0) return blockers.flatMap(each => each.nodes)
+  const awaited = offlinePartitions(cluster).flatMap(({ replicas, electionBlockers = [] }) => {
+    if (electionBlockers.length > 0) return electionBlockers.flatMap(each => each.nodes)
     const preferred = replicas.filter(id => eligible.includes(id))
     return preferred.length > 0 ? preferred : replicas
   })
@@ -74,13 +74,13 @@ export const offline: HealthRule = (cluster, remedies) => {
       ),
   )
   const waitingText = partitionCount(topics) === 1 ? 'It is waiting' : 'They are waiting'
-  const [topic] = topics.filter(({ name }) => !isInternal(name))
+  const [topic] = topics.filter(({ name }) => !isInternalTopic(name))
   const name = topics.length === 1 ? (topic?.name ?? null) : null
   return {
     rule: 'offline',
     severity: 'bad',
     label: 'Partitions offline',
-    sentence: `${partitionsWithVerb(topics, 'has', 'have')} no leader.${awaited.length === 0 ? '' : ` ${waitingText} for ${nodes(awaited)}.`}`,
+    sentence: `${partitionsWithVerb(topics, 'has', 'have')} no leader.${awaited.length === 0 ? '' : ` ${waitingText} for ${formatNodeList(awaited)}.`}`,
     topics,
     logDirs,
     symptoms: attributeToLogDirs(cluster, logDirs, [

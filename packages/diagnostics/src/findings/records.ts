@@ -5,18 +5,18 @@
 import { mergeEvents } from '../incidents.ts'
 import { activeConditions } from '../cluster-state.ts'
 import {
-  counted,
-  duration,
+  pluralize,
+  formatDuration,
   displayName,
-  partitions,
-  roughDuration,
+  formatPartitions,
+  formatApproximateDuration,
   abbreviatedList,
-  topicNames,
+  formatTopicNames,
 } from '../words.ts'
-import { type HealthRule, eventsOf } from './finding.ts'
+import { type HealthRule, startEventsOf } from './finding.ts'
 
 export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) => {
-  const symptoms = eventsOf(activeConditions(history, 'hangingTransaction'))
+  const symptoms = startEventsOf(activeConditions(history, 'hangingTransaction'))
   const [first] = symptoms
   if (first?.kind !== 'transaction.hanging') return null
   const { topics = [] } = mergeEvents(symptoms).about
@@ -36,7 +36,7 @@ export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) =>
     rule: 'hanging',
     severity: 'warn',
     label: 'Open transaction',
-    sentence: `An open transaction has blocked ${partitions(topics)} for ${roughDuration(forMs)}.`,
+    sentence: `An open transaction has blocked ${formatPartitions(topics)} for ${formatApproximateDuration(forMs)}.`,
     symptoms,
     note: 'Consumers with read_committed cannot read past its first record.',
     remedies: [
@@ -74,10 +74,10 @@ export const stalledGroups: HealthRule = ({ history, nowMs }, remedies) => {
     label: 'Group stalled',
     sentence:
       groups.length === 1
-        ? `Group ${names} has made no progress on ${topicNames(mergeEvents(eventsOf(stalls)).about.topics)} for ${roughDuration(forMs)}.`
+        ? `Group ${names} has made no progress on ${formatTopicNames(mergeEvents(startEventsOf(stalls)).about.topics)} for ${formatApproximateDuration(forMs)}.`
         : `Groups ${names} are making no progress.`,
-    symptoms: eventsOf(stalls),
-    why: `${groups.length === 1 ? 'It' : `Group ${displayName(group)}`} has ${counted(first.facts.members, 'member')} and a lag of at least ${counted(first.facts.lag, 'record')}, but commits no new offsets.`,
+    symptoms: startEventsOf(stalls),
+    why: `${groups.length === 1 ? 'It' : `Group ${displayName(group)}`} has ${pluralize(first.facts.members, 'member')} and a lag of at least ${pluralize(first.facts.lag, 'record')}, but commits no new offsets.`,
     remedies: [
       {
         text: 'Find the consumer and its offset. It may be hung, or failing repeatedly on one record.',
@@ -90,7 +90,7 @@ export const stalledGroups: HealthRule = ({ history, nowMs }, remedies) => {
 /** Most retention changes are intentional, so they are reported only briefly. */
 const changeReportedForMs = 900_000
 
-export const retention: HealthRule = ({ history, nowMs }, remedies) => {
+export const retentionDeletions: HealthRule = ({ history, nowMs }, remedies) => {
   const symptoms = history.events.filter(
     each => each.kind === 'segments.deleted' && history.find(each.cause)?.kind === 'config.changed',
   )
@@ -114,7 +114,7 @@ export const retention: HealthRule = ({ history, nowMs }, remedies) => {
     rule: 'retention',
     severity: 'warn',
     label: 'Records removed',
-    sentence: `Retention has removed ${counted(count, 'record')} of ${topicNames(mergeEvents(deletions).about.topics)} since a config change ${duration(nowMs - change.time)} ago.`,
+    sentence: `Retention has removed ${pluralize(count, 'record')} of ${formatTopicNames(mergeEvents(deletions).about.topics)} since a config change ${formatDuration(nowMs - change.time)} ago.`,
     symptoms: deletions,
     note: 'They cannot be recovered.',
     remedies: remedies.forCause(change),

@@ -8,7 +8,7 @@ import type { ReplicaProblem } from '../health-snapshot.ts'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
-import { sortedUnique, nodes, partitions, partitionsWithVerb } from '../words.ts'
+import { sortedUnique, formatNodeList, formatPartitions, partitionsWithVerb } from '../words.ts'
 import type { HealthRule } from './finding.ts'
 
 type NodeProblem = ReplicaProblem & { readonly node: NodeId }
@@ -42,7 +42,7 @@ function describeCorruption({ history }: ClusterState, problems: readonly NodePr
         each.kind === 'replica.damaged' && each.node === node && sharesPartition(each.about, about),
     )
   return {
-    sentence: `${partitionsWithVerb(about.topics, 'has', 'have')} corrupt, unreadable or missing data on ${nodes(ids)}.`,
+    sentence: `${partitionsWithVerb(about.topics, 'has', 'have')} corrupt, unreadable or missing data on ${formatNodeList(ids)}.`,
     symptoms: ids.flatMap(node => findEvent(node) ?? []),
   }
 }
@@ -55,7 +55,7 @@ export function corruptionIn(cluster: ClusterState, topics: readonly TopicPartit
   return problems.length === 0 ? null : describeCorruption(cluster, problems)
 }
 
-export const corrupt: HealthRule = (cluster, remedies) => {
+export const corruptReplicas: HealthRule = (cluster, remedies) => {
   const problems = collectReplicaProblems(cluster, 'corrupt')
   if (cluster.snapshot === null || problems.length === 0) return null
   const keys = new Set(
@@ -71,25 +71,25 @@ export const corrupt: HealthRule = (cluster, remedies) => {
     ...describeCorruption(cluster, problems),
     note:
       corruptLeaders.length > 0
-        ? `Consumers of ${partitions(corruptLeaders)} stall at the first record that the leader cannot read.`
+        ? `Consumers of ${formatPartitions(corruptLeaders)} stall at the first record that the leader cannot read.`
         : null,
     remedies: [
       {
-        text: `Check the disk and the log of ${nodes(nodesOf(problems))}. The replica is repaired automatically if another in-sync replica exists. Otherwise, restore its files from a backup, or list the recovery options.`,
+        text: `Check the disk and the log of ${formatNodeList(nodesOf(problems))}. The replica is repaired automatically if another in-sync replica exists. Otherwise, restore its files from a backup, or list the recovery options.`,
         command: remedies.clientCommand('topics describe', corruptLeaders[0]?.name ?? null),
       },
     ],
   }
 }
 
-export const quarantined: HealthRule = (cluster, remedies) => {
+export const quarantinedRecords: HealthRule = (cluster, remedies) => {
   const problems = collectReplicaProblems(cluster, 'quarantined')
   if (problems.length === 0) return null
   return {
     rule: 'quarantined',
     severity: 'bad',
     label: 'Records quarantined',
-    sentence: `${partitionsWithVerb(groupProblemsByTopic(problems), 'is', 'are')} missing committed records that are quarantined on ${nodes(nodesOf(problems))}.`,
+    sentence: `${partitionsWithVerb(groupProblemsByTopic(problems), 'is', 'are')} missing committed records that are quarantined on ${formatNodeList(nodesOf(problems))}.`,
     symptoms: [],
     remedies: [
       {

@@ -9,19 +9,19 @@ import type { HistoryEvent } from '../event-history.ts'
 import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import {
   sortedUnique,
-  counted,
+  pluralize,
   formatNumber,
-  isInternal,
+  isInternalTopic,
   displayName,
   partitionCount,
   partitionsWithVerb,
-  roughDuration,
-  topicNames,
+  formatApproximateDuration,
+  formatTopicNames,
 } from '../words.ts'
 import {
   type HealthRule,
   diskConditionEvents,
-  eventsOf,
+  startEventsOf,
   nodeConditionEvents,
   partitionConditionEvents,
   nodesWithVerb,
@@ -46,30 +46,30 @@ const replicasOf = (
 
 export const isolatedNode: HealthRule = (cluster, remedies) => {
   const { snapshot, history, lacksQuorum, nowMs } = cluster
-  const via = snapshot?.via ?? null
-  const others = (snapshot?.nodes ?? []).filter(({ id }) => id !== via)
-  if (via === null || !lacksQuorum || others.length === 0 || others.some(each => each.answers))
+  const viaNodeId = snapshot?.viaNodeId ?? null
+  const others = (snapshot?.nodes ?? []).filter(({ id }) => id !== viaNodeId)
+  if (viaNodeId === null || !lacksQuorum || others.length === 0 || others.some(each => each.isResponsive))
     return null
   // Peers that are known to have stopped are a better explanation than a network partition.
-  const failureModes = eventsOf(activeConditions(history, 'nodeDown')).map(
+  const failureModes = startEventsOf(activeConditions(history, 'nodeDown')).map(
     each => each.kind === 'node.away' && each.facts.how,
   )
   if (failureModes.some(failureMode => failureMode !== 'silent' && failureMode !== 'cutOff'))
     return null
-  const symptoms = nodeConditionEvents(cluster, 'noQuorum', [via])
+  const symptoms = nodeConditionEvents(cluster, 'noQuorum', [viaNodeId])
   const age =
-    symptoms[0] === undefined ? 'may be stale' : `is ${roughDuration(nowMs - symptoms[0].time)} old`
+    symptoms[0] === undefined ? 'may be stale' : `is ${formatApproximateDuration(nowMs - symptoms[0].time)} old`
   return {
     rule: 'cutOff',
     severity: 'bad',
     label: 'Node isolated',
-    sentence: `Node ${via} cannot reach any other node.`,
+    sentence: `Node ${viaNodeId} cannot reach any other node.`,
     symptoms: [],
     why: 'Either it is isolated by a network partition, or all other nodes are unresponsive.',
     note: `Its view of the cluster ${age}.`,
     remedies: [
       {
-        text: `Query another node, and check the network of node ${via}.`,
+        text: `Query another node, and check the network of node ${viaNodeId}.`,
         command: remedies.localCommand('why'),
       },
     ],
@@ -85,7 +85,7 @@ export const noQuorum: HealthRule = (cluster, remedies) => {
     snapshot &&
     partitionCount(partitionsWhere(snapshot, ({ isr }) => isr.some(id => downNodes.includes(id))))
   const writes = blockedCount
-    ? `Writes with acks=all fail on ${counted(blockedCount, 'partition')}. `
+    ? `Writes with acks=all fail on ${pluralize(blockedCount, 'partition')}. `
     : ''
   const symptoms = nodeConditionEvents(cluster, 'nodeDown', downVoters)
   return {
@@ -97,8 +97,8 @@ export const noQuorum: HealthRule = (cluster, remedies) => {
         ? 'The cluster has no active controller.'
         : liveVoterCount * 2 > voters.length
           ? 'The quorum has no leader, although a majority of its voters is running.'
-          : `No quorum leader can be elected: ${liveVoterCount} of ${counted(voters.length, 'voter')} ${liveVoterCount === 1 ? 'is' : 'are'} available.`,
-    symptoms: [...eventsOf(activeConditions(history, 'noQuorum')), ...symptoms.toReversed()],
+          : `No quorum leader can be elected: ${liveVoterCount} of ${pluralize(voters.length, 'voter')} ${liveVoterCount === 1 ? 'is' : 'are'} available.`,
+    symptoms: [...startEventsOf(activeConditions(history, 'noQuorum')), ...symptoms.toReversed()],
     why: downNodesText(cluster),
     note: `${writes}Leaders, topics and configs cannot change.`,
     remedies:
@@ -118,16 +118,16 @@ function rejectedWritesText(
   topics: readonly TopicPartitions[],
 ): string {
   const count = partitionCount(topics)
-  const userTopics = topics.filter(({ name }) => !isInternal(name))
+  const userTopics = topics.filter(({ name }) => !isInternalTopic(name))
   const [only] = topics
   if (only === undefined || topics.length > 1) {
-    const names = topicNames(userTopics.length > 0 ? userTopics : topics, 2)
-    return `${counted(count, 'partition')} reject writes, ${userTopics.length < topics.length && userTopics.length > 0 ? 'including those of' : 'in'} ${names}.`
+    const names = formatTopicNames(userTopics.length > 0 ? userTopics : topics, 2)
+    return `${pluralize(count, 'partition')} reject writes, ${userTopics.length < topics.length && userTopics.length > 0 ? 'including those of' : 'in'} ${names}.`
   }
   const all = snapshot?.topics.find(({ name }) => name === only.name)?.partitions.length
   if (all === undefined) return `${partitionsWithVerb(topics, 'rejects', 'reject')} writes.`
   const share =
-    count === all ? '' : ` on ${formatNumber(count)} of its ${counted(all, 'partition')}`
+    count === all ? '' : ` on ${formatNumber(count)} of its ${pluralize(all, 'partition')}`
   return `${displayName(only.name)} rejects writes${share}.`
 }
 
@@ -210,7 +210,7 @@ function outOfSyncRemedies(cluster: ClusterState, remedies: Remedies, node: Node
 export const unresponsiveNodes: HealthRule = cluster => {
   const { snapshot, downNodes } = cluster
   const ids = (snapshot?.nodes ?? [])
-    .filter(({ id, answers }) => answers === false && !downNodes.includes(id))
+    .filter(({ id, isResponsive }) => isResponsive === false && !downNodes.includes(id))
     // The `warning` rule reports a TLS or SASL error, which waiting does not resolve.
     .filter(({ warnings }) => warnings.length === 0)
     .map(({ id }) => id)
@@ -222,7 +222,7 @@ export const unresponsiveNodes: HealthRule = cluster => {
     rule: 'unanswered',
     severity: 'warn',
     label: 'No response',
-    sentence: `${nodesWithVerb(ids, 'is', 'are')} not responding${leaderCount === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${counted(leaderCount, 'partition')}`}.`,
+    sentence: `${nodesWithVerb(ids, 'is', 'are')} not responding${leaderCount === 0 ? '' : `, and ${ids.length === 1 ? 'leads' : 'lead'} ${pluralize(leaderCount, 'partition')}`}.`,
     symptoms: nodeConditionEvents(cluster, 'nodeDown', ids),
     why: 'The cluster has not fenced it. It has just failed, is overloaded, or is unreachable from this client.',
     remedies: [
@@ -282,7 +282,7 @@ export const reducedRedundancy: HealthRule = (cluster, remedies) => {
 
 const warningsMax = 5
 
-export const warning: HealthRule = cluster => {
+export const nodeWarnings: HealthRule = cluster => {
   const warned = warnedNodes(cluster)
   if (warned.length === 0) return null
   const ids = warned.map(({ id }) => id)

@@ -7,8 +7,8 @@ import type { TierFailure, TierStatus } from '@trimaran/common/tier-status'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'
 import { isTierConflict, tierOperationText, tierReasonText } from '../descriptions/tier.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import { capital, counted, displayName, duration, nodes, sizeText } from '../words.ts'
-import { eventsOf, type Finding, type HealthRule } from './finding.ts'
+import { capitalizeFirst, pluralize, displayName, formatDuration, formatNodeList, formatSize } from '../words.ts'
+import { startEventsOf, type Finding, type HealthRule } from './finding.ts'
 
 type NodeFailure = Omit<TierFailure, 'sinceMs'> & { readonly node: NodeId }
 
@@ -43,12 +43,12 @@ export const tierFailureText = (
   { operation, reason }: Pick<TierFailure, 'operation' | 'reason'>,
   ids: readonly NodeId[],
 ): string =>
-  `${capital(tierOperationText(operation))} fail on ${nodes(ids)}: ${tierReasonText(reason)}.`
+  `${capitalizeFirst(tierOperationText(operation))} fail on ${formatNodeList(ids)}: ${tierReasonText(reason)}.`
 
 /** Returns the error that a node reports, or null if it is hidden from the caller. */
 export function tierErrorText(failure: Omit<NodeFailure, 'node'>): string | null {
   const { topic, partition, partitionCount, message } = failure
-  const others = partitionCount > 1 ? ` and ${counted(partitionCount - 1, 'other partition')}` : ''
+  const others = partitionCount > 1 ? ` and ${pluralize(partitionCount - 1, 'other partition')}` : ''
   const parts = [
     topic === null ? [] : `${displayName(topic)}-${partition}${others}`,
     message === null ? [] : displayName(message, messageLengthMax).replace(/\.$/, ''),
@@ -108,7 +108,7 @@ function describeFailures(
   return {
     sentence: tierFailureText(first, ids),
     why: error && `Node ${node} reports: ${error}.`,
-    symptoms: eventsOf(activeConditions(cluster.history, 'tierFailing')).filter(
+    symptoms: startEventsOf(activeConditions(cluster.history, 'tierFailing')).filter(
       event =>
         event.kind === 'tier.failing' &&
         event.facts.operation === operation &&
@@ -182,7 +182,7 @@ function uploadLagText(cluster: ClusterState): string | null {
   const pendingBytes = statuses.reduce((sum, each) => sum + each.pendingBytes, 0)
   if (pendingBytes === 0) return null
   const ageMs = Math.max(...statuses.map(each => each.pendingAgeMs))
-  return `The upload lag is ${sizeText(pendingBytes)} and ${duration(ageMs)}. Local retention keeps these records, so disk usage grows.`
+  return `The upload lag is ${formatSize(pendingBytes)} and ${formatDuration(ageMs)}. Local retention keeps these records, so disk usage grows.`
 }
 
 export const tierFailing: HealthRule = (cluster, remedies) => {
@@ -241,8 +241,8 @@ export const tierLag: HealthRule = (cluster, remedies) => {
     rule: 'tierLag',
     severity: 'warn',
     label: 'Upload lag',
-    sentence: `Tiered storage is ${duration(recoveryPointAgeMs(worst))} behind on node ${worst.node}: ${cause}.`,
-    why: `The target (remote.log.recovery.point.ms) is ${duration(worst.recoveryPointTargetMs)}.`,
+    sentence: `Tiered storage is ${formatDuration(recoveryPointAgeMs(worst))} behind on node ${worst.node}: ${cause}.`,
+    why: `The target (remote.log.recovery.point.ms) is ${formatDuration(worst.recoveryPointTargetMs)}.`,
     symptoms: [],
     note: uploadLagText(cluster),
     remedies: [...found, showStatus(remedies)],

@@ -9,11 +9,11 @@ import type { NodeSnapshot } from '../health-snapshot.ts'
 import { mergeEvents } from '../incidents.ts'
 import type { EventHistory, HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { nodes, partitions } from '../words.ts'
+import { formatNodeList, formatPartitions } from '../words.ts'
 import { isLossEvent } from './data-loss.ts'
 
-const uncheckedReason = ({ answers, hasController, unchecked }: NodeSnapshot) =>
-  answers === false ? 'unreachable' : hasController ? unchecked : 'stale'
+const uncheckedReason = ({ isResponsive, hasController, unchecked }: NodeSnapshot) =>
+  isResponsive === false ? 'unreachable' : hasController ? unchecked : 'stale'
 
 const texts: Record<NonNullable<ReturnType<typeof uncheckedReason>>, (names: string) => string> = {
   unreachable: names => `${names} (no response)`,
@@ -36,7 +36,7 @@ export function listUnchecked(cluster: ClusterState): string[] {
     quorumRecoveredAtMs >= 0 && nowMs - quorumRecoveredAtMs < dataLossReportWindowMs
   return [
     ...[...Map.groupBy(snapshot.nodes, uncheckedReason)].flatMap(([reason, same]) =>
-      reason === null ? [] : [texts[reason](nodes(same.map(({ id }) => id)))],
+      reason === null ? [] : [texts[reason](formatNodeList(same.map(({ id }) => id)))],
     ),
     ...(snapshot.quorum === null ? ['the controller quorum'] : []),
     ...unverifiedRecoveries(cluster),
@@ -78,7 +78,7 @@ const isShutdownEvidence = ({ kind }: HistoryEvent): boolean =>
  * Selects the journal events that a health check must read, because past data loss is not visible
  * in the cluster's current state.
  */
-export const lossEvidenceAt = (nowMs: number) => ({
+export const dataLossEventFilter = (nowMs: number) => ({
   sinceMs: nowMs - dataLossReportWindowMs,
   streams: ['metadata', 'node'] as const,
   matches: (event: HistoryEvent): boolean =>
@@ -151,7 +151,7 @@ function unverifiedRecoveries({ history, nowMs }: ClusterState): string[] {
   )
   if (elections.length === 0) return []
   return [
-    `whether ${partitions(mergeEvents(elections).about.topics)} lost unflushed records (no replica was known to be complete, so the longest log was elected)`,
+    `whether ${formatPartitions(mergeEvents(elections).about.topics)} lost unflushed records (no replica was known to be complete, so the longest log was elected)`,
   ]
 }
 
@@ -194,6 +194,6 @@ function unverifiedTruncations({ history, nowMs }: ClusterState): string[] {
   })
   if (truncations.length === 0) return []
   return [
-    `whether the records truncated from ${partitions(mergeEvents(truncations).about.topics)} had been acknowledged (the leader returned without them; see trimaran strays restore --all --dry-run)`,
+    `whether the records truncated from ${formatPartitions(mergeEvents(truncations).about.topics)} had been acknowledged (the leader returned without them; see trimaran strays restore --all --dry-run)`,
   ]
 }

@@ -13,7 +13,7 @@ import {
   tagged,
   uint16,
 } from '@trimaran/protocol'
-import { keyed, toKeyedMessages, keyMessage, type KeyedMessages } from './keyed-messages.ts'
+import { defineKeyedMessages, toKeyedMessages, keyMessage, type KeyedMessages } from './keyed-messages.ts'
 
 const groupKey = { groupId: string }
 const memberKey = { groupId: string, memberId: string }
@@ -64,7 +64,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
     },
   ],
   ...groupRecordSchemas.map(toKeyedMessages),
-  keyed(17, 'StreamsGroupMetadata', groupKey, {
+  defineKeyedMessages(17, 'StreamsGroupMetadata', groupKey, {
     epoch: int32,
     metadataHash: int64,
     validatedTopologyEpoch: tagged(0, '0+', int32, -1),
@@ -75,7 +75,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
       [],
     ),
   }),
-  keyed(19, 'StreamsGroupMemberMetadata', memberKey, {
+  defineKeyedMessages(19, 'StreamsGroupMemberMetadata', memberKey, {
     instanceId: nullable(string),
     rackId: nullable(string),
     clientId: string,
@@ -86,13 +86,13 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
     userEndpoint: nullable(struct({ host: string, port: uint16 })),
     clientTags: array(struct({ key: string, value: string })),
   }),
-  keyed(20, 'StreamsGroupTargetAssignmentMetadata', groupKey, targetAssignment),
-  keyed(21, 'StreamsGroupTargetAssignmentMember', memberKey, {
+  defineKeyedMessages(20, 'StreamsGroupTargetAssignmentMetadata', groupKey, targetAssignment),
+  defineKeyedMessages(21, 'StreamsGroupTargetAssignmentMember', memberKey, {
     activeTasks: tasks,
     standbyTasks: tasks,
     warmupTasks: tasks,
   }),
-  keyed(22, 'StreamsGroupCurrentMemberAssignment', memberKey, {
+  defineKeyedMessages(22, 'StreamsGroupCurrentMemberAssignment', memberKey, {
     memberEpoch: int32,
     previousMemberEpoch: int32,
     state: int8,
@@ -103,7 +103,7 @@ export const groupMessages: ReadonlyMap<number, KeyedMessages> = new Map<number,
     standbyTasksPendingRevocation: tasksWithEpochs,
     warmupTasksPendingRevocation: tasksWithEpochs,
   }),
-  keyed(23, 'StreamsGroupTopology', groupKey, {
+  defineKeyedMessages(23, 'StreamsGroupTopology', groupKey, {
     epoch: int32,
     subtopologies: array(
       struct({

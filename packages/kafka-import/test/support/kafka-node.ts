@@ -47,7 +47,7 @@ export function record(kind: KafkaRecord['kind'], fields: object = {}): Uint8Arr
   const writer = new Writer()
   for (const number of [1, type, version]) writer.uvarint(number)
   codecOf(schema, version).encode(writer, { ...Object.fromEntries(defaults), ...fields })
-  return writer.finishOne()
+  return writer.finishAsBytes()
 }
 
 export const broker = (brokerId: number, logDirs: string[] = []): Uint8Array =>

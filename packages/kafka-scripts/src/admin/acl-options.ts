@@ -1,5 +1,5 @@
 /** Converts the options of kafka-acls.sh to ACLs. */
-import { type AclResource, operationNamed } from '@trimaran/admin/acls'
+import { type AclResource, operationByName } from '@trimaran/admin/acls'
 import { UsageError } from '@trimaran/common/tool'
 import {
   type Acl,
@@ -155,7 +155,7 @@ function roleOperations(options: ScriptOptions, resourceType: number): number[] 
 function namedOperations(options: ScriptOptions): number[] {
   if (!options.has('operation')) return [aclOperations.all]
   const operations = options.all('operation').map(name => {
-    const operation = operationNamed(name)
+    const operation = operationByName(name)
     if (operation !== undefined) return operation
     throw new UsageError(
       `--operation must be one of Read, Write, Create, Describe, All, …, not "${name}".`,

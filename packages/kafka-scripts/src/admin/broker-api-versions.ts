@@ -3,7 +3,7 @@ import { parseBootstrap, KafkaConnection, softwareOf, type Metadata } from '@tri
 import { isSecurityError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { clusterFor, clusterOptions, withCluster, type ScriptCluster } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions, withCluster, type ScriptCluster } from '../cluster.ts'
 import type { Script } from '../script.ts'
 import { kafkaApis } from './kafka-apis.ts'
 
@@ -15,7 +15,7 @@ export const brokerApiVersions: Script = {
   purpose: 'Lists the API versions that the brokers support.',
   options: clusterOptions,
   run: async (options, context) => {
-    const cluster = await clusterFor(options, context)
+    const cluster = await resolveScriptCluster(options, context)
     try {
       await withCluster(
         options,

@@ -22,23 +22,23 @@ import {
   setCredential,
 } from '@trimaran/admin/users'
 import type { ClusterClient } from '@trimaran/client'
-import { javaDecimal } from '@trimaran/dump/java-decimal'
+import { formatJavaDouble } from '@trimaran/dump/java-decimal'
 import { must } from '@trimaran/common'
 import { printable } from '@trimaran/common/printable'
 import { UsageError } from '@trimaran/common/tool'
 import type { ScramMechanism } from '@trimaran/protocol'
 import { printLine } from '@trimaran/terminal/output'
-import { type Entity, singular } from './config-entity.ts'
+import { type Entity, singularEntityType } from './config-entity.ts'
 
 const quotaTypeByEntityType = { users: 'user', clients: 'client-id', ips: 'ip' } as const
 
 /** A user, client id or IP address. A user and a client id can combine into one quota entity. */
-export type ClientPart = Entity & { readonly type: keyof typeof quotaTypeByEntityType }
+export type ClientEntity = Entity & { readonly type: keyof typeof quotaTypeByEntityType }
 
-export const isClientPart = (entity: Entity): entity is ClientPart =>
+export const isClientEntity = (entity: Entity): entity is ClientEntity =>
   entity.type in quotaTypeByEntityType
 
-const buildQuotaFilter = (entities: readonly ClientPart[]): QuotaFilter =>
+const buildQuotaFilter = (entities: readonly ClientEntity[]): QuotaFilter =>
   entities.map(({ type, name }) => [quotaTypeByEntityType[type], name === '' ? null : name])
 
 function entityText(entity: QuotaEntity): string {
@@ -53,10 +53,10 @@ function entityText(entity: QuotaEntity): string {
 
 export async function describeClient(
   client: ClusterClient,
-  entities: readonly ClientPart[],
+  entities: readonly ClientEntity[],
 ): Promise<void> {
   for (const { entity, values } of await describeQuotas(client, buildQuotaFilter(entities), true)) {
-    const texts = Object.entries(values).map(([key, value]) => `${key}=${javaDecimal(value)}`)
+    const texts = Object.entries(values).map(([key, value]) => `${key}=${formatJavaDouble(value)}`)
     printLine(printable(`Quota configs for ${entityText(entity)} are ${texts.join(', ')}`))
   }
   const [user, other] = entities
@@ -72,7 +72,7 @@ export async function describeClient(
 
 export async function alterClient(
   client: ClusterClient,
-  entities: readonly ClientPart[],
+  entities: readonly ClientEntity[],
   changes: readonly ConfigChange[],
 ): Promise<void> {
   const { type, name = '' } = must(entities[0], 'an entity must have at least one part')
@@ -86,11 +86,11 @@ export async function alterClient(
   printLine(
     name === ''
       ? `Completed updating default config for ${type} in the cluster.`
-      : `Completed updating config for ${singular(type)} ${printable(name)}.`,
+      : `Completed updating config for ${singularEntityType(type)} ${printable(name)}.`,
   )
 }
 
-function parseQuotas(type: ClientPart['type'], changes: readonly ConfigChange[]) {
+function parseQuotas(type: ClientEntity['type'], changes: readonly ConfigChange[]) {
   const keys: readonly string[] = type === 'ips' ? [ipQuotaKey] : clientQuotaKeys
   return changes.map(([key, text]) => {
     if (!keys.includes(key))
@@ -105,7 +105,7 @@ function parseQuotas(type: ClientPart['type'], changes: readonly ConfigChange[])
 
 async function alterScram(
   client: ClusterClient,
-  [user, other]: readonly ClientPart[],
+  [user, other]: readonly ClientEntity[],
   changes: readonly ConfigChange[],
 ): Promise<void> {
   if (user?.type !== 'users' || !user.name || other !== undefined)

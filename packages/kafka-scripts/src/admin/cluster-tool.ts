@@ -6,7 +6,7 @@ import { selectSubcommand } from '../actions.ts'
 import { clusterOptions, controllerOption, withCluster } from '../cluster.ts'
 import { flag, hosts, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { columns, widthsFor } from './columns.ts'
+import { formatRow, fitColumnWidths } from './columns.ts'
 import { throwIfError } from '../errors.ts'
 
 const commands = {
@@ -23,13 +23,13 @@ export const clusterTool: Script = {
   options: {
     ...clusterOptions,
     ...controllerOption,
-    'bootstrap-server': { ...hosts('The brokers to connect to.'), letter: 'b' },
+    'bootstrap-server': { ...hosts('The brokers to connect to.'), shortName: 'b' },
     'command-config': {
       ...single('A properties file for the client.'),
       alias: 'config',
-      letter: 'c',
+      shortName: 'c',
     },
-    id: { ...single('With unregister: the broker id.'), letter: 'i' },
+    id: { ...single('With unregister: the broker id.'), shortName: 'i' },
     'include-fenced-brokers': flag('With list-endpoints: include fenced brokers.'),
   },
   run: async (options, context) => {
@@ -70,6 +70,6 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
     ])
   const state = isControllerEndpoint ? [] : ['STATE']
   const all = [['ID', 'HOST', 'PORT', 'RACK', ...state, 'ENDPOINT_TYPE'], ...rows]
-  const widths = widthsFor([10, 4, 10, 10, ...state.map(() => 10), 15], all)
-  for (const row of all) printLine(columns(widths, row))
+  const widths = fitColumnWidths([10, 4, 10, 10, ...state.map(() => 10), 15], all)
+  for (const row of all) printLine(formatRow(widths, row))
 }

@@ -7,11 +7,11 @@ const cellText = (cell: string | number): string => printable(String(cell))
  * One line of a table with columns of fixed widths, as Kafka's tools print them. Width 0 adds no
  * padding.
  */
-export const columns = (widths: readonly number[], cells: readonly (string | number)[]): string =>
+export const formatRow = (widths: readonly number[], cells: readonly (string | number)[]): string =>
   cells.map((cell, index) => cellText(cell).padEnd(widths[index] ?? 0)).join(' ')
 
 /** Widens the given minimum column widths to fit every cell. A width of 0 stays 0. */
-export const widthsFor = (
+export const fitColumnWidths = (
   minWidths: readonly number[],
   rows: readonly (readonly (string | number)[])[],
 ): number[] =>
@@ -25,12 +25,12 @@ export type Row = readonly (string | number)[]
 
 /** Returns the lines of a table whose columns have at least these widths. */
 export function paddedTable(minWidths: readonly number[], rows: readonly Row[]): string[] {
-  const widths = widthsFor(minWidths, rows)
-  return rows.map(row => columns(widths, row))
+  const widths = fitColumnWidths(minWidths, rows)
+  return rows.map(row => formatRow(widths, row))
 }
 
 /** Omits the columns at these indexes, such as those for --verbose only. */
-export const without = (rows: readonly Row[], ...indexes: readonly number[]): Row[] =>
+export const withoutColumns = (rows: readonly Row[], ...indexes: readonly number[]): Row[] =>
   rows.map(row => row.filter((_, index) => !indexes.includes(index)))
 
 /**
@@ -38,11 +38,11 @@ export const without = (rows: readonly Row[], ...indexes: readonly number[]): Ro
  * it.
  */
 export function tabbedTable(rows: readonly (readonly (string | number)[])[]): string {
-  const widths = widthsFor(rows[0]?.map(() => 1) ?? [], rows)
+  const widths = fitColumnWidths(rows[0]?.map(() => 1) ?? [], rows)
   return rows
     .map(row => row.map((cell, index) => `${cellText(cell).padEnd(widths[index] ?? 0)}\t`).join(''))
     .join('\n')
 }
 
 /** Kafka's tools print this where there is no value. */
-export const missing = '-'
+export const missingValue = '-'

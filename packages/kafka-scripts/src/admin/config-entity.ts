@@ -100,4 +100,4 @@ function shortEntities(options: ScriptOptions): Entity[] {
 }
 
 /** Turns `topics` into `topic`. */
-export const singular = (type: EntityType): string => type.replace(/s$/, '')
+export const singularEntityType = (type: EntityType): string => type.replace(/s$/, '')

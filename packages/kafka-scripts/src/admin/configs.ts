@@ -12,8 +12,8 @@ import { clusterOptions, controllerOption, readText, withCluster } from '../clus
 import { exceptionText, KafkaApiError, toApiError, throwIfError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { alterClient, describeClient, isClientPart } from './client-configs.ts'
-import { parseEntities, entityOptions, singular, type Entity } from './config-entity.ts'
+import { alterClient, describeClient, isClientEntity } from './client-configs.ts'
+import { parseEntities, entityOptions, singularEntityType, type Entity } from './config-entity.ts'
 import {
   topicResource,
   brokerResource,
@@ -22,8 +22,8 @@ import {
   overrideSourceOf,
   describeConfigs,
   alterConfigs,
-  toDefault,
-  type Resource,
+  resetToDefault,
+  type ConfigResource,
   type ConfigChange,
 } from '@trimaran/admin/configs'
 
@@ -70,7 +70,7 @@ export const configs: Script = {
     const changes = options.has('alter') ? parseConfigChanges(options) : null
     try {
       await withCluster(options, context, async client => {
-        const clientEntities = entities.filter(isClientPart)
+        const clientEntities = entities.filter(isClientEntity)
         const isUserAndClientPair = clientEntities[0]?.type !== clientEntities.at(-1)?.type
         for (const each of isUserAndClientPair
           ? [clientEntities]
@@ -98,7 +98,7 @@ export const configs: Script = {
 const withoutSecrets = (arg: string): string =>
   arg.replace(/(password|secret|jaas\.config|keystore\.key)([\w.]*\s*=).*/is, '$1$2[hidden]')
 
-const toConfigResource = (type: Entity['type'], name: string): Resource =>
+const toConfigResource = (type: Entity['type'], name: string): ConfigResource =>
   type === 'topics'
     ? topicResource(name)
     : type === 'groups'
@@ -124,7 +124,7 @@ function parseConfigChanges(options: ScriptOptions): ConfigChange[] {
     ...parseConfigList(options.value('add-config')),
   ]
   const removed = options.all('delete-config').flatMap(text => text.split(','))
-  const changes = [...settings, ...removed.map(key => toDefault(key.trim()))]
+  const changes = [...settings, ...removed.map(key => resetToDefault(key.trim()))]
   if (changes.length === 0)
     throw new UsageError(
       'At least one of --add-config, --add-config-file, or --delete-config must be specified with --alter',
@@ -179,7 +179,7 @@ async function alter(
   printLine(
     name === ''
       ? `Completed updating default config for ${type} in the cluster.`
-      : `Completed updating config for ${singular(type)} ${name}.`,
+      : `Completed updating config for ${singularEntityType(type)} ${name}.`,
   )
 }
 
@@ -266,7 +266,7 @@ async function describeOne(
   printLine(
     name === ''
       ? `Default configs for ${type} in the cluster are:`
-      : `${isAll ? 'All' : 'Dynamic'} configs for ${singular(type)} ${printable(name)} are:`,
+      : `${isAll ? 'All' : 'Dynamic'} configs for ${singularEntityType(type)} ${printable(name)} are:`,
   )
   const shown = result.configs
     .filter(({ configSource }) => isAll || configSource === overrideSourceOf(resource))

@@ -8,8 +8,8 @@ import type { DescribedGroup } from '@trimaran/admin/groups'
 import { groupLags } from '@trimaran/admin/lag'
 import { KafkaApiError } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
-import { missing, paddedTable, without, type Row } from './columns.ts'
-import { consumerGroup } from './groups.ts'
+import { missingValue, paddedTable, withoutColumns, type Row } from './columns.ts'
+import { describeConsumerGroup } from './groups.ts'
 
 /** Prints a table for each group, after an empty line: its partitions, its members or its state. */
 export async function describeGroups(
@@ -31,7 +31,7 @@ export async function describeGroups(
 }
 
 async function requireGroup(client: ClusterClient, groupId: string): Promise<DescribedGroup> {
-  const group = await consumerGroup(client, groupId)
+  const group = await describeConsumerGroup(client, groupId)
   if (group !== null) return group
   throw new KafkaApiError(errorCodes.GROUP_ID_NOT_FOUND, `Group ${groupId} not found.`)
 }
@@ -69,7 +69,7 @@ async function offsetTable(
         member?.memberId,
         member?.host,
         member?.clientId,
-      ].map(cell => cell ?? missing),
+      ].map(cell => cell ?? missingValue),
     )
   const head =
     'GROUP TOPIC PARTITION LEADER-EPOCH CURRENT-OFFSET LOG-END-OFFSET LAG CONSUMER-ID HOST CLIENT-ID'
@@ -77,7 +77,7 @@ async function offsetTable(
   const all = [head.split(' '), ...rows]
   return isVerbose
     ? paddedTable([15, 15, 10, 15, 15, 15, 15, 15, 15, 0], all)
-    : paddedTable([15, 15, 10, 15, 15, 15, 15, 15, 0], without(all, 3))
+    : paddedTable([15, 15, 10, 15, 15, 15, 15, 15, 0], withoutColumns(all, 3))
 }
 
 function memberTable(group: DescribedGroup, isVerbose: boolean): string[] {
@@ -89,10 +89,10 @@ function memberTable(group: DescribedGroup, isVerbose: boolean): string[] {
     member.host,
     member.clientId,
     member.assignment.length,
-    member.epoch ?? missing,
-    assignmentText(member.assignment) || missing,
-    assignmentEpoch ?? missing,
-    assignmentText(member.target ?? []) || missing,
+    member.epoch ?? missingValue,
+    assignmentText(member.assignment) || missingValue,
+    assignmentEpoch ?? missingValue,
+    assignmentText(member.target ?? []) || missingValue,
     String(!member.isMigrating),
   ])
   const head =
@@ -106,8 +106,8 @@ function memberTable(group: DescribedGroup, isVerbose: boolean): string[] {
     ...(isVerbose ? [] : [6, 7, 8, 9]),
     ...(isVerbose && isMixed ? [] : [10]),
   ]
-  const [shown = []] = without([widths], ...hidden)
-  const lines = paddedTable(shown.map(Number), without([head.split(' '), ...rows], ...hidden))
+  const [shown = []] = withoutColumns([widths], ...hidden)
+  const lines = paddedTable(shown.map(Number), withoutColumns([head.split(' '), ...rows], ...hidden))
   return isVerbose ? lines : lines.map(line => `${line} `)
 }
 
@@ -121,14 +121,14 @@ function stateTable(group: DescribedGroup, isVerbose: boolean): string[] {
     [
       groupId,
       coordinatorText,
-      assignor || missing,
+      assignor || missingValue,
       state,
-      epoch ?? missing,
-      assignmentEpoch ?? missing,
+      epoch ?? missingValue,
+      assignmentEpoch ?? missingValue,
       members.length,
     ],
   ]
   return isVerbose
     ? paddedTable([15, 25, 20, 20, 15, 25, 0], rows)
-    : paddedTable([15, 25, 20, 20, 0], without(rows, 4, 5))
+    : paddedTable([15, 25, 20, 20, 0], withoutColumns(rows, 4, 5))
 }

@@ -7,13 +7,13 @@ import { executeReset, type NewOffset } from '@trimaran/admin/offset-reset'
 import { parsePartitionName } from '@trimaran/admin/partitions'
 import { atMostOneOf } from '../actions.ts'
 import { printNotice, type ScriptOptions } from '../options.ts'
-import { columns, widthsFor } from './columns.ts'
-import { consumerGroup, partitionsNamed } from './groups.ts'
+import { formatRow, fitColumnWidths } from './columns.ts'
+import { describeConsumerGroup, resolveTopicPartitions } from './groups.ts'
 import {
   parseResetStrategy,
   fallbackWarnings,
-  newOffsets,
-  resetFromLines,
+  planOffsetReset,
+  resetFromFileEntries,
   scenarios,
   type ResetStrategy,
 } from './new-offsets.ts'
@@ -58,12 +58,12 @@ export async function resetOffsets(
   const messageStream = options.has('export') ? process.stderr : process.stdout
   const texts = options.has('all-topics') ? [] : options.all('topic')
   const requestedPartitions = (
-    await Promise.all(texts.map(text => partitionsNamed(client, text)))
+    await Promise.all(texts.map(text => resolveTopicPartitions(client, text)))
   ).flat()
   const planned = new Map<string, readonly NewOffset[]>()
   for (const groupId of groupIds) {
     // A group that does not exist can be given offsets before its first member joins.
-    const state = (await consumerGroup(client, groupId))?.state ?? 'Empty'
+    const state = (await describeConsumerGroup(client, groupId))?.state ?? 'Empty'
     if (state !== 'Empty') {
       messageStream.write(
         `\nError: Assignments can only be reset if the group '${printable(groupId)}' is inactive, but the current state is ${state}.\n`,
@@ -76,11 +76,11 @@ export async function resetOffsets(
       : requestedPartitions
     const reset =
       strategy.kind === 'file'
-        ? resetFromLines(strategy.lines, groupId)
+        ? resetFromFileEntries(strategy.lines, groupId)
         : { partitions, target: strategy }
     if (strategy.kind === 'file' && reset.partitions.length === 0)
       messageStream.write(`\nError: No reset plan for group ${printable(groupId)} found\n`)
-    const offsets = await newOffsets(client, { ...reset, committed })
+    const offsets = await planOffsetReset(client, { ...reset, committed })
     messageStream.write(fallbackWarnings(offsets))
     planned.set(groupId, offsets)
   }
@@ -92,9 +92,9 @@ export async function resetOffsets(
   )
   if (options.has('export'))
     return printCsv(rows.map(row => row.slice(hasSingleGroup(options) ? 1 : 0)))
-  const widths = widthsFor([15, 15, 10, 0], [...rows, ...groupIds.map(id => [id, '', '', ''])])
+  const widths = fitColumnWidths([15, 15, 10, 0], [...rows, ...groupIds.map(id => [id, '', '', ''])])
   const lines = [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows]
-  printLine(`\n${lines.map(row => columns(widths, row)).join('\n')}`)
+  printLine(`\n${lines.map(row => formatRow(widths, row)).join('\n')}`)
 }
 
 /** Names are escaped only for a terminal, since --from-file must be able to read the output. */

@@ -6,16 +6,16 @@ import { CliError, UsageError, exitCodes } from '@trimaran/common/tool'
 import { printLine, formatErrorMessage } from '@trimaran/terminal/output'
 import { isConsumerGroup } from '@trimaran/admin/group-members'
 import { deleteGroup, deleteOffsets } from '@trimaran/admin/groups'
-import { byPartition } from '@trimaran/admin/partitions'
+import { comparePartitions } from '@trimaran/admin/partitions'
 import { selectAction, atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { columns, missing } from './columns.ts'
+import { formatRow, missingValue } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetStrategy, resetOffsets } from './consumer-groups-reset.ts'
-import { parseListFilter, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
+import { parseListFilter, listGroupsForDisplay, resolveTopicPartitions, printDeletions, quoteGroupIds } from './groups.ts'
 import { scenarioOptions, scenarios } from './new-offsets.ts'
 
 const groupScope = ['group', 'all-groups']
@@ -109,7 +109,7 @@ function parseOperation(
     throw new UsageError(`Option [${action}] takes one of these options: [all-groups], [group]`)
   const groupIds = async (client: ClusterClient): Promise<string[]> =>
     options.has('all-groups')
-      ? (await listedGroups(client)).filter(isConsumerGroup).map(({ groupId }) => groupId)
+      ? (await listGroupsForDisplay(client)).filter(isConsumerGroup).map(({ groupId }) => groupId)
       : [...new Set(options.all('group'))]
   switch (action) {
     case 'describe':
@@ -150,7 +150,7 @@ const types = 'Consumer,Classic'
 async function list(client: ClusterClient, options: ScriptOptions): Promise<void> {
   const stateFilter = parseListFilter(options, 'state', states)
   const typeFilter = parseListFilter(options, 'type', types)
-  const groups = (await listedGroups(client))
+  const groups = (await listGroupsForDisplay(client))
     .filter(isConsumerGroup)
     .filter(
       ({ state, type }) =>
@@ -168,7 +168,7 @@ async function list(client: ClusterClient, options: ScriptOptions): Promise<void
     ],
   )
   const width = Math.max(15, ...groups.map(({ groupId }) => printable(groupId).length)) + 10
-  for (const row of rows) printLine(columns([width, 20, 20], row))
+  for (const row of rows) printLine(formatRow([width, 20, 20], row))
 }
 
 async function remove(
@@ -178,7 +178,7 @@ async function remove(
 ): Promise<void> {
   if (options.has('dry-run'))
     return printLine(
-      `Without --dry-run these consumer groups would be deleted: ${quoted(groupIds)}`,
+      `Without --dry-run these consumer groups would be deleted: ${quoteGroupIds(groupIds)}`,
     )
   const outcomes = groupIds.map(async groupId => {
     const errorCode = await deleteGroup(client, groupId)
@@ -197,7 +197,7 @@ async function removeOffsets(
   const partitions: AssignedPartition[] = []
   for (const name of options.all('topic')) {
     try {
-      partitions.push(...(await partitionsNamed(client, name)))
+      partitions.push(...(await resolveTopicPartitions(client, name)))
     } catch (error) {
       if (!(error instanceof KafkaApiError)) throw error
       rows.push({ topic: name, partition: -1, error: error.asException })
@@ -218,9 +218,9 @@ async function removeOffsets(
     printLine('\nError: Encountered some partition-level error, see the follow-up details.')
   else printLine(`Request succeeded for deleting offsets from group ${printable(groupId)}.`)
   const width = Math.max(15, ...rows.map(({ topic }) => topic.length))
-  printLine(`\n${columns([width, 10, 15], ['TOPIC', 'PARTITION', 'STATUS'])}`)
-  for (const { topic, partition, error } of rows.toSorted(byPartition)) {
+  printLine(`\n${formatRow([width, 10, 15], ['TOPIC', 'PARTITION', 'STATUS'])}`)
+  for (const { topic, partition, error } of rows.toSorted(comparePartitions)) {
     const status = error === null ? 'Successful' : `Error: ${error}`
-    printLine(columns([width, 10, 15], [topic, partition < 0 ? missing : partition, status]))
+    printLine(formatRow([width, 10, 15], [topic, partition < 0 ? missingValue : partition, status]))
   }
 }

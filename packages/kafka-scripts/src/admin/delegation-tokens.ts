@@ -8,7 +8,7 @@ import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText } from '../errors.ts'
 import { flag, repeatable, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { columns } from './columns.ts'
+import { formatRow } from './columns.ts'
 import { parsePrincipals } from './principals.ts'
 
 export const delegationTokens: Script = {
@@ -87,7 +87,7 @@ function printTokens(tokens: readonly Token[]): void {
     ...[token.issueTimestamp, token.expiryTimestamp, token.maxTimestamp].map(minuteText),
   ])
   for (const row of [head, ...rows])
-    printLine(`\n${columns([15, 30, 15, 15, 25, 15, 15, 15], row)}`)
+    printLine(`\n${formatRow([15, 30, 15, 15, 25, 15, 15, 15], row)}`)
 }
 
 async function create(client: ClusterClient, options: ScriptOptions): Promise<void> {

@@ -6,8 +6,8 @@ import { exceptionText, KafkaApiError } from '../errors.ts'
 import { single } from '../options.ts'
 import type { Script } from '../script.ts'
 import { requireTopic } from './groups.ts'
-import { partitionsIn } from './partition-file.ts'
-import { byTopic } from '@trimaran/admin/partitions'
+import { readPartitionsFile } from './partition-file.ts'
+import { groupByTopic } from '@trimaran/admin/partitions'
 import { deleteRecordsBefore } from '@trimaran/admin/records'
 
 /** kafka-delete-records.sh deletes the records before an offset. */
@@ -20,11 +20,11 @@ export const deleteRecords: Script = {
     ),
   },
   run: async (options, context) => {
-    const requested = partitionsIn(options.require('offset-json-file'), ['offset'])
+    const requested = readPartitionsFile(options.require('offset-json-file'), ['offset'])
     await withCluster(options, context, async client => {
       printLine('Executing records delete operation')
       const outcomes = await Promise.all(
-        byTopic(requested, each => each).map(({ name, partitions }) =>
+        groupByTopic(requested, each => each).map(({ name, partitions }) =>
           removeFrom(client, name, partitions),
         ),
       )

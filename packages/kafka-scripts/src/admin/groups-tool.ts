@@ -4,8 +4,8 @@ import { atMostOneOf } from '../actions.ts'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { columns } from './columns.ts'
-import { listedGroups } from './groups.ts'
+import { formatRow } from './columns.ts'
+import { listGroupsForDisplay } from './groups.ts'
 
 const kinds = ['consumer', 'share', 'streams']
 const types = ['Classic', 'Consumer', 'Share', 'Streams']
@@ -28,16 +28,16 @@ export const groupsTool: Script = {
     atMostOneOf(options, [...kinds, 'protocol'])
     const typeFilter = options.choice('group-type', types)
     await withCluster(options, context, async client => {
-      const groups = (await listedGroups(client)).filter(
+      const groups = (await listGroupsForDisplay(client)).filter(
         group => (typeFilter ?? group.type) === group.type && matchesFilters(group, options),
       )
       // Kafka's tool pads every column to the longest group id, and adds a trailing space to data
       // rows.
       const width = Math.max(20, ...groups.map(({ groupId }) => groupId.length))
       const widths = [width, width, width]
-      printLine(columns(widths, ['GROUP', 'TYPE', 'PROTOCOL']))
+      printLine(formatRow(widths, ['GROUP', 'TYPE', 'PROTOCOL']))
       for (const { groupId, type, protocolType } of groups)
-        printLine(`${columns(widths, [groupId, type, protocolType])} `)
+        printLine(`${formatRow(widths, [groupId, type, protocolType])} `)
     })
   },
 }

@@ -16,7 +16,7 @@ import { KafkaApiError, throwIfError } from '../errors.ts'
 import type { ScriptOptions } from '../options.ts'
 
 /** Returns every group, with its state and its type as Kafka's tools spell them. */
-export const listedGroups = async (client: ClusterClient): Promise<ListedGroup[]> =>
+export const listGroupsForDisplay = async (client: ClusterClient): Promise<ListedGroup[]> =>
   (await listGroups(client)).map(group => ({
     ...group,
     state: group.state || 'Unknown',
@@ -24,7 +24,7 @@ export const listedGroups = async (client: ClusterClient): Promise<ListedGroup[]
   }))
 
 /** Returns null if the group does not exist, and throws if it is not a consumer group. */
-export async function consumerGroup(
+export async function describeConsumerGroup(
   client: ClusterClient,
   groupId: string,
 ): Promise<DescribedGroup | null> {
@@ -47,7 +47,7 @@ export async function requireTopic(client: ClusterClient, name: string): Promise
 }
 
 /** Returns the partitions that `topic` or `topic:0,1` names. */
-export async function partitionsNamed(
+export async function resolveTopicPartitions(
   client: ClusterClient,
   text: string,
 ): Promise<AssignedPartition[]> {
@@ -85,7 +85,7 @@ export function parseListFilter(
   })
 }
 
-export const quoted = (groupIds: readonly string[]): string =>
+export const quoteGroupIds = (groupIds: readonly string[]): string =>
   `'${groupIds.map(printable).join("', '")}'`
 
 export function printDeletions(
@@ -94,11 +94,11 @@ export function printDeletions(
 ): void {
   const deleted = outcomes.filter(each => each.failure === null).map(({ groupId }) => groupId)
   if (deleted.length === outcomes.length)
-    return printLine(`Deletion of requested ${kind} groups (${quoted(deleted)}) was successful.`)
+    return printLine(`Deletion of requested ${kind} groups (${quoteGroupIds(deleted)}) was successful.`)
   printLine(`\nError: Deletion of some ${kind} groups failed:`)
   for (const { groupId, failure } of outcomes)
     if (failure !== null)
-      printLine(`* Group ${quoted([groupId])} could not be deleted due to: ${printable(failure)}`)
+      printLine(`* Group ${quoteGroupIds([groupId])} could not be deleted due to: ${printable(failure)}`)
   if (deleted.length > 0)
-    printLine(`\nThese ${kind} groups were deleted successfully: ${quoted(deleted)}`)
+    printLine(`\nThese ${kind} groups were deleted successfully: ${quoteGroupIds(deleted)}`)
 }

@@ -8,7 +8,7 @@ import { clusterOptions, withCluster } from '../cluster.ts'
 import { KafkaApiError, throwIfError } from '../errors.ts'
 import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { partitionsIn } from './partition-file.ts'
+import { readPartitionsFile } from './partition-file.ts'
 import { electLeaders, type PartitionOutcome } from '@trimaran/admin/partitions'
 
 const electionTypes = ['PREFERRED', 'UNCLEAN'] as const
@@ -59,7 +59,7 @@ export const preferredReplicaElection: Script = {
   },
   run: async (options, context) => {
     const file = options.value('path-to-json-file')
-    const partitions = file === undefined ? null : partitionsIn(file)
+    const partitions = file === undefined ? null : readPartitionsFile(file)
     await withCluster(options, context, async client => {
       const outcomes = await elect(client, 'PREFERRED', partitions)
       const failed = outcomes.filter(({ errorCode }) => isFailure(errorCode))
@@ -83,7 +83,7 @@ function parseRequestedPartitions(options: ScriptOptions): readonly AssignedPart
   if ((scope === 'topic') !== options.has('partition'))
     throw new UsageError('Missing required option(s): topic and partition go together')
   if (scope === 'all-topic-partitions') return null
-  if (scope === 'path-to-json-file') return partitionsIn(options.require(scope))
+  if (scope === 'path-to-json-file') return readPartitionsFile(options.require(scope))
   return [{ topic: options.require('topic'), partition: options.wholeNumber('partition') ?? 0 }]
 }
 

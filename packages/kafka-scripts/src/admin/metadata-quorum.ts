@@ -32,8 +32,8 @@ export const metadataQuorum: Script = {
     status: flag('With describe: a summary.'),
     replication: flag('With describe: the replication progress of each node.'),
     'human-readable': flag('With --replication: times as “12 ms ago”.'),
-    'controller-id': { ...single('The controller to add or remove.'), letter: 'i' },
-    'controller-directory-id': { ...single('The directory id of the controller.'), letter: 'd' },
+    'controller-id': { ...single('The controller to add or remove.'), shortName: 'i' },
+    'controller-directory-id': { ...single('The directory id of the controller.'), shortName: 'd' },
     'dry-run': flag('Show the changes without applying them.'),
   },
   run: async (options, context) => {

@@ -72,7 +72,7 @@ const timeTarget = (timestampMs: number): ResetTarget => ({
 })
 
 /** Returns the partitions and offsets from the lines that apply to a group. */
-export function resetFromLines(
+export function resetFromFileEntries(
   lines: readonly OffsetFileEntry[],
   groupId: string,
 ): Pick<Reset, 'partitions' | 'target'> {
@@ -85,7 +85,7 @@ export function resetFromLines(
  * Plans a reset. Like Kafka's tools, it fails on leaderless partitions and on shifting a partition
  * that has no committed offset.
  */
-export async function newOffsets(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
+export async function planOffsetReset(client: ClusterClient, reset: Reset): Promise<NewOffset[]> {
   const uncommitted = reset.partitions.map(toPartitionName).find(name => !reset.committed.has(name))
   if (reset.target.kind === 'shift' && uncommitted !== undefined)
     throw new UsageError(

@@ -9,8 +9,8 @@ import { printable } from '@trimaran/common/printable'
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { parseOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { columns } from './columns.ts'
-import { listedGroups } from './groups.ts'
+import { formatRow } from './columns.ts'
+import { listGroupsForDisplay } from './groups.ts'
 
 /**
  * A tool for a feature that Trimaran does not support. Listing still succeeds, with an empty
@@ -80,12 +80,12 @@ export const streamsGroups: Script = {
         'Streams groups are not supported. Kafka Streams applications run as consumer groups; use kafka-consumer-groups.sh.',
       )
     await withCluster(connectionOptionsIn(args), context, async client => {
-      const groups = (await listedGroups(client)).filter(group => group.type === 'Streams')
+      const groups = (await listGroupsForDisplay(client)).filter(group => group.type === 'Streams')
       const hasState = args.includes('--state')
       const width = Math.max(15, ...groups.map(({ groupId }) => groupId.length)) + 10
-      if (hasState) printLine(columns([width, 20], ['GROUP', 'STATE']))
+      if (hasState) printLine(formatRow([width, 20], ['GROUP', 'STATE']))
       for (const { groupId, state } of groups)
-        printLine(hasState ? columns([width, 20], [groupId, state]) : printable(groupId))
+        printLine(hasState ? formatRow([width, 20], [groupId, state]) : printable(groupId))
     })
   },
 }

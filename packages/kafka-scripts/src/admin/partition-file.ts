@@ -6,7 +6,7 @@ import { readText } from '../cluster.ts'
 /**
  * Reads `{"partitions":[{"topic":"orders","partition":0,…}]}`. Each of `fields` must be an integer.
  */
-export function partitionsIn<const F extends string>(
+export function readPartitionsFile<const F extends string>(
   file: string,
   fields: readonly F[] = [],
 ): (AssignedPartition & Readonly<Record<F, number>>)[] {

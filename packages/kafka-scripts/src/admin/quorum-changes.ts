@@ -2,7 +2,7 @@
 import type { ClusterClient } from '@trimaran/client'
 import { CliError, UsageError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { clientSettings } from '../cluster.ts'
+import { readCommandConfig } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 import { adminTimeoutMs } from '@trimaran/admin/client'
 import { describeQuorum, addVoter, removeVoter } from '@trimaran/admin/quorum'
@@ -32,7 +32,7 @@ export async function changeVoters(
 /** Kafka's tool takes the id from the configuration file of the new controller. */
 function newVoterId(options: ScriptOptions): number {
   const file = options.value('command-config')
-  const text = options.value('controller-id') ?? clientSettings(file).get('node.id')
+  const text = options.value('controller-id') ?? readCommandConfig(file).get('node.id')
   if (text !== undefined && /^\s*\d+\s*$/.test(text)) return Number(text)
   throw new UsageError(
     'You must supply the configuration file of the controller you are adding when using add-controller: --command-config FILE with its node.id, or --controller-id.',

@@ -10,7 +10,7 @@ import {
   parseTopicsToMove,
   anyLogDir,
   planJson,
-  type Move,
+  type PartitionAssignment,
 } from '@trimaran/admin/reassign-plan'
 import { printLine, printWarning, formatErrorMessage } from '@trimaran/terminal/output'
 import { selectAction } from '../actions.ts'
@@ -19,11 +19,11 @@ import { KafkaApiError } from '../errors.ts'
 import { flag, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { requireTopic } from './groups.ts'
-import { byPartition, type PartitionOutcome } from '@trimaran/admin/partitions'
+import { comparePartitions, type PartitionOutcome } from '@trimaran/admin/partitions'
 import { clearThrottles, distinctTopics } from '@trimaran/admin/replication-throttles'
 import { reassignmentState, startReassignments } from '@trimaran/admin/reassignment-control'
 import { listReassignments, alterReassignments } from '@trimaran/admin/reassignments'
-import { permittedTopics, ResponseError } from '@trimaran/admin/client'
+import { fetchAuthorizedTopics, ResponseError } from '@trimaran/admin/client'
 import {
   logDirMoveStatus,
   logDirTargets,
@@ -106,23 +106,23 @@ async function executeAction(
   if (action === 'list') return list(client)
   if (action === 'generate') return generate(client, options)
   const file = options.require(planOption)
-  const parsed = parsePlan(readText(file), file, printWarning).toSorted(byPartition)
+  const parsed = parsePlan(readText(file), file, printWarning).toSorted(comparePartitions)
   const plan = await resolvePlanLogDirs(client, parsed, printWarning)
   return { execute, verify, cancel }[action](client, plan, options)
 }
 
-const partitionNames = (moves: readonly Move[]): string => moves.map(toPartitionName).join(',')
+const partitionNames = (moves: readonly PartitionAssignment[]): string => moves.map(toPartitionName).join(',')
 const pluralSuffix = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
 
 /** Kafka's tool always prints `log_dirs`. */
-const planText = (moves: readonly Move[]): string =>
+const planText = (moves: readonly PartitionAssignment[]): string =>
   planJson(
     moves
-      .toSorted(byPartition)
+      .toSorted(comparePartitions)
       .map(move => ({ logDirs: move.replicas.map(() => anyLogDir), ...move })),
   )
 
-async function currentPlanText(client: ClusterClient, current: readonly Move[]): Promise<string> {
+async function currentPlanText(client: ClusterClient, current: readonly PartitionAssignment[]): Promise<string> {
   try {
     return planText(await withCurrentLogDirs(client, current))
   } catch (error) {
@@ -161,15 +161,15 @@ async function fetchTopic(client: ClusterClient, name: string): ReturnType<typeo
 /** Returns the current replicas of the partitions in a plan, omitting those that do not exist. */
 async function fetchCurrentReplicas(
   client: ClusterClient,
-  plan: readonly Move[],
-): Promise<ReadonlyMap<string, Move>> {
-  const topics = await permittedTopics(client, distinctTopics(plan))
+  plan: readonly PartitionAssignment[],
+): Promise<ReadonlyMap<string, PartitionAssignment>> {
+  const topics = await fetchAuthorizedTopics(client, distinctTopics(plan))
   return new Map(currentAssignments(topics).map(move => [toPartitionName(move), move]))
 }
 
 async function execute(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
   options: ScriptOptions,
 ): Promise<void> {
   const inProgress = await listReassignments(client, null)
@@ -234,7 +234,7 @@ function printStartedMoves(targets: readonly LogDirTarget[]): void {
 }
 
 /** Throws if a broker is unavailable, because its moves resume when it returns. */
-async function fetchMoveStatus(client: ClusterClient, plan: readonly Move[]) {
+async function fetchMoveStatus(client: ClusterClient, plan: readonly PartitionAssignment[]) {
   const statuses = await logDirMoveStatus(client, logDirTargets(plan))
   const id = statuses.find(({ state }) => state === 'unreachable')?.target.nodeId
   if (id === undefined) return statuses
@@ -268,7 +268,7 @@ function checkOutcomes(outcomes: readonly PartitionOutcome[], title: string): vo
 
 async function verify(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
   options: ScriptOptions,
 ): Promise<void> {
   const inProgress = await listReassignments(client, null)
@@ -294,7 +294,7 @@ async function verify(
 
 async function cancel(
   client: ClusterClient,
-  plan: readonly Move[],
+  plan: readonly PartitionAssignment[],
   options: ScriptOptions,
 ): Promise<void> {
   const inProgress = await listReassignments(client, plan)
@@ -324,7 +324,7 @@ async function cancel(
 }
 
 async function list(client: ClusterClient): Promise<void> {
-  const inProgress = [...(await listReassignments(client, null)).values()].toSorted(byPartition)
+  const inProgress = [...(await listReassignments(client, null)).values()].toSorted(comparePartitions)
   if (inProgress.length === 0) return printLine('No partition reassignments found.')
   printLine('Current partition reassignments:')
   for (const { adding, removing, replicas, ...topicPartition } of inProgress) {
@@ -336,7 +336,7 @@ async function list(client: ClusterClient): Promise<void> {
   }
 }
 
-async function removeThrottles(client: ClusterClient, plan: readonly Move[]): Promise<void> {
+async function removeThrottles(client: ClusterClient, plan: readonly PartitionAssignment[]): Promise<void> {
   const topics = distinctTopics(plan)
   const ids = await clearThrottles(client, topics)
   printLine(`Clearing broker-level throttles on broker${pluralSuffix(ids)} ${ids.join(',')}`)

@@ -12,9 +12,9 @@ import { clusterOptions, withCluster } from '../cluster.ts'
 import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, repeatable, single, optional, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { missing, paddedTable, without, type Row } from './columns.ts'
-import { parseListFilter, listedGroups, partitionsNamed, printDeletions, quoted } from './groups.ts'
-import { parseResetStrategy, fallbackWarnings, newOffsets, scenarioOptions } from './new-offsets.ts'
+import { missingValue, paddedTable, withoutColumns, type Row } from './columns.ts'
+import { parseListFilter, listGroupsForDisplay, resolveTopicPartitions, printDeletions, quoteGroupIds } from './groups.ts'
+import { parseResetStrategy, fallbackWarnings, planOffsetReset, scenarioOptions } from './new-offsets.ts'
 
 const groupScope = ['group', 'all-groups']
 const scenarios = ['to-earliest', 'to-latest', 'to-datetime'] as const
@@ -82,7 +82,7 @@ export const shareGroups: Script = {
 }
 
 const listedShareGroups = async (client: ClusterClient) =>
-  (await listedGroups(client)).filter(({ type }) => type === 'Share')
+  (await listGroupsForDisplay(client)).filter(({ type }) => type === 'Share')
 
 /** Validates the options before connecting, and returns the operation to run. */
 function parseOperation(action: keyof typeof actions, options: ScriptOptions): Operation {
@@ -149,7 +149,7 @@ async function describe(
         process.stderr.write(`\nShare group '${printable(groupId)}' has no offset information.\n`)
       continue
     }
-    const [minWidths = [], ...shown] = without(
+    const [minWidths = [], ...shown] = withoutColumns(
       [widths, head, ...rows],
       ...(isVerbose ? [] : verbose),
     )
@@ -171,7 +171,7 @@ const offsetTable = async (client: ClusterClient, groupId: string): Promise<Tabl
   verbose: [3],
   rows: (await fetchShareOffsets(client, groupId)).map(each =>
     [groupId, each.topic, each.partition, each.leaderEpoch, each.offset, each.lag].map(
-      cell => cell ?? missing,
+      cell => cell ?? missingValue,
     ),
   ),
 })
@@ -188,7 +188,7 @@ const memberTable = ({ groupId, members }: DescribedGroup): Table => ({
       host,
       clientId,
       assignment.length,
-      epoch ?? missing,
+      epoch ?? missingValue,
       assignmentText(assignment),
     ]),
 })
@@ -205,8 +205,8 @@ function stateTable(group: DescribedGroup): Table {
         groupId,
         coordinatorText,
         state,
-        epoch ?? missing,
-        assignmentEpoch ?? missing,
+        epoch ?? missingValue,
+        assignmentEpoch ?? missingValue,
         members.length,
       ],
     ],
@@ -220,7 +220,7 @@ async function remove(
   options: ScriptOptions,
 ): Promise<void> {
   if (options.has('dry-run'))
-    return printLine(`Without --dry-run these share groups would be deleted: ${quoted(groupIds)}`)
+    return printLine(`Without --dry-run these share groups would be deleted: ${quoteGroupIds(groupIds)}`)
   const shareGroupIds = new Set((await listedShareGroups(client)).map(({ groupId }) => groupId))
   const tryDeleteGroup = async (groupId: string): Promise<string | null> => {
     if (!shareGroupIds.has(groupId))
@@ -255,9 +255,9 @@ function resetOperation(groupId: string, options: ScriptOptions): Operation {
     if (((await shareGroup(client, groupId))?.state ?? 'Empty') !== 'Empty')
       throw new UsageError(`Share group '${printable(groupId)}' is not empty.`)
     const partitions = options.has('topic')
-      ? (await Promise.all(options.all('topic').map(text => partitionsNamed(client, text)))).flat()
+      ? (await Promise.all(options.all('topic').map(text => resolveTopicPartitions(client, text)))).flat()
       : await fetchShareOffsets(client, groupId)
-    const offsets = await newOffsets(client, { partitions, target, committed: new Map() })
+    const offsets = await planOffsetReset(client, { partitions, target, committed: new Map() })
     process.stdout.write(fallbackWarnings(offsets))
     if (options.has('execute')) await executeReset(client, groupId, offsets, 'share')
     const rows = offsets.map(({ topic, partition, offset }) => [groupId, topic, partition, offset])

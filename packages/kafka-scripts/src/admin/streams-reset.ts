@@ -19,12 +19,12 @@ import {
   type ScriptOptions,
 } from '../options.ts'
 import type { Script } from '../script.ts'
-import { consumerGroup, partitionsNamed } from './groups.ts'
+import { describeConsumerGroup, resolveTopicPartitions } from './groups.ts'
 import {
   parseResetStrategy,
   fallbackWarnings,
-  newOffsets,
-  resetFromLines,
+  planOffsetReset,
+  resetFromFileEntries,
   scenarioOptions,
   scenarios,
   type ResetStrategy,
@@ -94,7 +94,7 @@ async function checkStopped(
   client: ClusterClient,
   { groupId, options }: Application,
 ): Promise<void> {
-  const group = await consumerGroup(client, groupId)
+  const group = await describeConsumerGroup(client, groupId)
   if (group === null || group.members.length === 0) return
   const members = group.members.map(({ memberId }) => printable(memberId)).join(', ')
   if (!options.has('force'))
@@ -152,16 +152,16 @@ async function offsetsOfTopics(
 ): Promise<NewOffset[]> {
   const committed = await fetchCommitted(client, groupId, null)
   if (strategy.kind !== 'file') {
-    const partitions = await Promise.all(topics.map(topic => partitionsNamed(client, topic)))
-    return newOffsets(client, { partitions: partitions.flat(), committed, target: strategy })
+    const partitions = await Promise.all(topics.map(topic => resolveTopicPartitions(client, topic)))
+    return planOffsetReset(client, { partitions: partitions.flat(), committed, target: strategy })
   }
   const lines = strategy.lines.filter(({ topic }) => topics.includes(topic))
   if (lines.length < strategy.lines.length)
     printNotice('Lines in --from-file for topics other than the input topics have no effect.')
-  const reset = resetFromLines(lines, groupId)
+  const reset = resetFromFileEntries(lines, groupId)
   if (reset.partitions.length === 0)
     throw new CliError(`ERROR: --from-file has no line for the input topics of ${groupId}.`)
-  return newOffsets(client, { ...reset, committed })
+  return planOffsetReset(client, { ...reset, committed })
 }
 
 /** The suffixes of Kafka Streams internal topics, whose names start with the application id. */

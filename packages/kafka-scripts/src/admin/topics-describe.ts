@@ -4,14 +4,14 @@ import { errorCodes, apis } from '@trimaran/protocol'
 import { partitionName, type ClusterClient, type TopicMetadata } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import type { ScriptOptions } from '../options.ts'
-import { inJavaOrder } from './java-order.ts'
+import { inJavaHashMapOrder } from './java-order.ts'
 import { describePartitions } from '@trimaran/admin/partitions'
 import { configSources, topicResource, describeConfigs } from '@trimaran/admin/configs'
 import { listReassignments, type ActiveReassignment } from '@trimaran/admin/reassignments'
 import { throwIfError } from '../errors.ts'
 import { type ResponseStatus } from '@trimaran/admin/client'
 
-export const filters = [
+export const partitionFilterOptions = [
   'under-replicated-partitions',
   'unavailable-partitions',
   'under-min-isr-partitions',
@@ -19,7 +19,7 @@ export const filters = [
 ] as const
 
 /** Returns true if an option such as --under-replicated-partitions filters the partitions. */
-const hasFilter = (options: ScriptOptions): boolean => filters.some(name => options.has(name))
+const hasFilter = (options: ScriptOptions): boolean => partitionFilterOptions.some(name => options.has(name))
 
 type Partition = TopicMetadata['partitions'][number]
 
@@ -43,7 +43,7 @@ async function fetchConfigs(
         value,
         isDefault: configSource === configSources.default,
       }))
-      return [resourceName, inJavaOrder(entries)]
+      return [resourceName, inJavaHashMapOrder(entries)]
     }),
   )
 }

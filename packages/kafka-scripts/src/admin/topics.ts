@@ -8,9 +8,9 @@ import { exceptionText, throwIfError } from '../errors.ts'
 import { flag, repeatable, noEffect, single, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { topicPattern } from './topic-pattern.ts'
-import { describeTopics, filters } from './topics-describe.ts'
+import { describeTopics, partitionFilterOptions } from './topics-describe.ts'
 import { formatErrorMessage } from '@trimaran/terminal/output'
-import { topicResource, alterConfigs, toDefault } from '@trimaran/admin/configs'
+import { topicResource, alterConfigs, resetToDefault } from '@trimaran/admin/configs'
 import { createTopics, createPartitions, parseAssignment } from '@trimaran/admin/topics'
 
 const pageSizeOption = 'partition-size-limit-per-response'
@@ -25,7 +25,7 @@ const actions = {
       'topic-id',
       'if-exists',
       'exclude-internal',
-      ...filters,
+      ...partitionFilterOptions,
       'topics-with-overrides',
       pageSizeOption,
     ],
@@ -103,7 +103,7 @@ export const topics: Script = {
 }
 
 function checkDescribe(options: ScriptOptions): void {
-  for (const filter of filters) atMostOneOf(options, [filter, 'topics-with-overrides'])
+  for (const filter of partitionFilterOptions) atMostOneOf(options, [filter, 'topics-with-overrides'])
   options.wholeNumber(pageSizeOption)
   const id = options.value('topic-id')
   if (id !== undefined && !/^[\w-]{22}$/.test(id))
@@ -220,7 +220,7 @@ async function alter(
 ): Promise<void> {
   const changes = [
     ...options.all('config').map(parseSetting),
-    ...options.all('delete-config').map(toDefault),
+    ...options.all('delete-config').map(resetToDefault),
   ]
   const count = parsePositiveCount(options, 'partitions')
   const added = parseAssignment(options.value('replica-assignment')?.trim() || undefined)

@@ -1,5 +1,5 @@
 import { ClusterClient, type ConsumedRecord } from '@trimaran/client'
-import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions, waitForBroker } from '../cluster.ts'
 import {
   flag,
   repeatable,
@@ -115,7 +115,7 @@ async function consume({
 }: ConsumeContext): Promise<void> {
   const timeoutMs = options.limit('timeout-ms')
   const clientOptions = {
-    ...(await clusterFor(options, context, settings)),
+    ...(await resolveScriptCluster(options, context, settings)),
     clientId: settings.get('client.id') ?? 'console-consumer',
   }
   const client = new ClusterClient(clientOptions)
@@ -125,7 +125,7 @@ async function consume({
     const limits = { messages: options.limit('max-messages'), timeoutMs }
     const print = (records: readonly ConsumedRecord[]): Promise<void> =>
       printer.print(records, record => source.done(record))
-    await printAll({ poll: waitMs => source.poll(waitMs), print }, stop, limits)
+    await pollAndPrint({ poll: waitMs => source.poll(waitMs), print }, stop, limits)
   } finally {
     await source.close().catch(error => logLine('ERROR', formatErrorMessage(error)))
     await client.close()
@@ -138,7 +138,7 @@ export function printSummary(options: ScriptOptions, count: number): void {
   if (options.has('enable-systest-events')) process.stdout.write('shutdown_complete\n')
 }
 
-export async function printAll<Polled>(
+export async function pollAndPrint<Polled>(
   source: {
     readonly poll: (waitMs: number) => Promise<readonly Polled[]>
     readonly print: (records: readonly Polled[]) => Promise<void>

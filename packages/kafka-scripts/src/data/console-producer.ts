@@ -1,7 +1,7 @@
 import { ClusterClient, type Delivery } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
 import { readLines } from '@trimaran/terminal/lines'
-import { clusterFor, clusterOptions } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions } from '../cluster.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { lineReader } from './line-reader.ts'
@@ -57,7 +57,7 @@ export const consoleProducer: Script = {
     const settings = producerSettings(options)
     const read = lineReader(readerSettings(options))
     const client = new ClusterClient({
-      ...(await clusterFor(options, context, settings)),
+      ...(await resolveScriptCluster(options, context, settings)),
       clientId: settings.get('client.id') ?? 'console-producer',
       retryTimeoutMs: maxBlockMsOf(settings),
     })

@@ -7,17 +7,17 @@ import {
   ShareConsumer,
 } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { formatErrorMessage, writeOut } from '@trimaran/terminal/output'
+import { formatErrorMessage, writeStdout } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
-import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { resolveFormatter, formatterOptions, printAll, printSummary } from './console-consumer.ts'
+import { resolveFormatter, formatterOptions, pollAndPrint, printSummary } from './console-consumer.ts'
 import { resolveGroupId } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
-import { namedTopics } from './topic-search.ts'
+import { topicLookupByName } from './topic-search.ts'
 
 const propertyFileOptions = ['consumer-config', 'command-config'] as const
 const propertyOptions = ['consumer-property', 'command-property'] as const
@@ -57,14 +57,14 @@ export const consoleShareConsumer: Script = {
     }
     const printer = new ShareRecordPrinter(await resolveFormatter(options), options)
     const clientOptions = {
-      ...(await clusterFor(options, context, settings)),
+      ...(await resolveScriptCluster(options, context, settings)),
       clientId: settings.get('client.id') ?? defaultName,
     }
     const maxRecords = maxRecordsOf(settings, limits.messages)
     const consumer = new ShareConsumer({ ...clientOptions, groupId, topics: [topic], maxRecords })
     const client = new ClusterClient(clientOptions)
     const stop = stopSignal()
-    const findTopic = namedTopics(client, [topic])
+    const findTopic = topicLookupByName(client, [topic])
     let isFound = false
     const poll = async (waitMs: number): Promise<readonly AcquiredRecord[]> => {
       isFound ||= (await findTopic()).length > 0
@@ -72,7 +72,7 @@ export const consoleShareConsumer: Script = {
     }
     try {
       if ((await stop.race(waitForBroker(client, limits.timeoutMs))) !== 'stopped')
-        await printAll({ poll, print: records => printer.print(records, consumer) }, stop, limits)
+        await pollAndPrint({ poll, print: records => printer.print(records, consumer) }, stop, limits)
     } finally {
       warnAboutFailures(await consumer.close())
       await client.close()
@@ -148,7 +148,7 @@ class ShareRecordPrinter {
         }
       }
     } finally {
-      if (await writeOut(Buffer.concat([...texts.values()])))
+      if (await writeStdout(Buffer.concat([...texts.values()])))
         for (const record of texts.keys()) consumer.acknowledge(record, this.#type)
       warnAboutFailures(await consumer.commit())
     }

@@ -2,13 +2,13 @@ import { ClusterClient } from '@trimaran/client'
 import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { atMostOneOf } from '../actions.ts'
-import { clusterFor, clusterOptions, waitForBroker, type ScriptCluster } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions, waitForBroker, type ScriptCluster } from '../cluster.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { everyInterval, printMetrics, untilSignal } from './load.ts'
+import { reportAtInterval, printMetrics, runUntilStopSignal } from './load.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
-import { matchingTopics, namedTopics } from './topic-search.ts'
+import { topicLookupByPattern, topicLookupByName } from './topic-search.ts'
 
 const defaultTimeoutMs = 10_000
 
@@ -42,7 +42,7 @@ export const consumerPerfTest: Script = {
       files: ['consumer.config', 'command-config'],
       lines: ['command-property'],
     })
-    const cluster = await clusterFor(options, context, settings)
+    const cluster = await resolveScriptCluster(options, context, settings)
     atMostOneOf(options, ['topic', 'include'])
     atMostOneOf(options, ['num-records', 'messages'])
     options.wholeNumber('reporting-interval')
@@ -53,7 +53,7 @@ export const consumerPerfTest: Script = {
     const stop = stopSignal()
     const limitMs = options.wholeNumber('timeout') ?? defaultTimeoutMs
     let hasTimedOut = false
-    const report = await untilSignal(stop, controller => {
+    const report = await runUntilStopSignal(stop, controller => {
       const printDetails = detailsPrinter(options)
       let lastRecordMs = 0
       return runConsume({
@@ -98,8 +98,8 @@ async function resolveTopics(
     await waitForBroker(client)
     const find =
       expression === undefined
-        ? namedTopics(client, [options.require('topic')])
-        : matchingTopics(client, expression, false)
+        ? topicLookupByName(client, [options.require('topic')])
+        : topicLookupByPattern(client, expression, false)
     const found = (await find()).map(({ name }) => name ?? '')
     return found.length > 0
       ? found
@@ -157,7 +157,7 @@ export function dateText(atMs: number, format = 'yyyy-MM-dd HH:mm:ss:SSS'): stri
 function detailsPrinter(options: ScriptOptions): (progress: Progress) => void {
   if (!options.has('show-detailed-stats')) return () => {}
   const totals = { records: 0, megabytes: 0, elapsedMs: 0 }
-  return everyInterval(options, progress => {
+  return reportAtInterval(options, progress => {
     const windowMs = Math.round(progress.elapsedMs - totals.elapsedMs)
     totals.records += progress.records
     totals.megabytes += progress.bytes / 1024 / 1024

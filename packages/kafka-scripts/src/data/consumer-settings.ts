@@ -1,6 +1,6 @@
 import { earliest, latest } from '@trimaran/client'
 import type { AssignorName } from '@trimaran/client/assignors'
-import type { GroupOptions, StartAt } from '@trimaran/client/subscription'
+import type { GroupOptions, AutoOffsetReset } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import { durationMs } from '../admin/times.ts'
 import { logLine } from './log.ts'
@@ -16,7 +16,7 @@ export const groupSettings = [
   'session.timeout.ms',
 ]
 
-export function parseOffsetResetPolicy(policy: string): StartAt {
+export function parseOffsetResetPolicy(policy: string): AutoOffsetReset {
   const text = policy.trim()
   if (text === 'earliest') return earliest
   if (text === 'latest') return latest

@@ -8,14 +8,14 @@ import {
   type ConsumedRecord,
   type Position,
 } from '@trimaran/client'
-import { type StartAt, Subscription } from '@trimaran/client/subscription'
+import { type AutoOffsetReset, Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
 import type { ScriptOptions } from '../options.ts'
 import { groupSettings, parseGroupOptions, parseOffsetResetPolicy } from './consumer-settings.ts'
 import { logLine } from './log.ts'
 import { booleanSetting, isReadCommitted, warnUnsupported, integerSetting } from './settings.ts'
 import { withPlaceholderGroup } from './placeholder-group.ts'
-import { matchingTopics, namedTopics } from './topic-search.ts'
+import { topicLookupByPattern, topicLookupByName } from './topic-search.ts'
 
 export interface RecordSource {
   poll(waitMs: number): Promise<readonly ConsumedRecord[]>
@@ -71,7 +71,7 @@ export function recordSource(
     findTopics,
     groupId,
     readCommitted,
-    startAt,
+    autoOffsetReset: startAt,
     member,
     autoCommitMs: commits
       ? (integerSetting(settings, 'auto.commit.interval.ms') ?? autoCommitMs)
@@ -99,7 +99,7 @@ function resolveTopics(
   client: ClusterClient,
   options: ScriptOptions,
   settings: Settings,
-): ReturnType<typeof namedTopics> {
+): ReturnType<typeof topicLookupByName> {
   const topic = options.value('topic')
   const except = options.value('blacklist')
   const expression =
@@ -108,9 +108,9 @@ function resolveTopics(
     (except === undefined ? undefined : `(?!(?:${except})$).*`)
   if (['topic', 'include', 'whitelist', 'blacklist'].filter(name => options.has(name)).length !== 1)
     throw new UsageError('Exactly one of --include/--topic is required.')
-  if (topic !== undefined) return namedTopics(client, [topic])
+  if (topic !== undefined) return topicLookupByName(client, [topic])
   const withInternal = booleanSetting(settings, 'exclude.internal.topics') === false
-  return matchingTopics(client, expression ?? '', withInternal)
+  return topicLookupByPattern(client, expression ?? '', withInternal)
 }
 
 /** Returns null if the consumer reads without a group. */
@@ -125,7 +125,7 @@ export function resolveGroupId(options: ScriptOptions, settings: Settings): stri
   return fromOption ?? configured ?? null
 }
 
-function resolveOffsetReset(options: ScriptOptions, settings: Settings): StartAt {
+function resolveOffsetReset(options: ScriptOptions, settings: Settings): AutoOffsetReset {
   const reset = settings.get('auto.offset.reset')?.trim()
   const fromBeginning = options.has('from-beginning')
   if (fromBeginning && reset !== undefined && reset !== 'earliest') {

@@ -1,5 +1,5 @@
 /** Equivalents of Kafka's built-in deserializers, for the console consumers. */
-import { javaDecimal } from '@trimaran/dump/java-decimal'
+import { formatJavaDouble } from '@trimaran/dump/java-decimal'
 
 /** Turns the bytes of a key, a value or a header into what is printed. */
 export type Deserializer = (bytes: Uint8Array) => Uint8Array
@@ -19,9 +19,9 @@ const fixedSize =
 function floatText(value: number): string {
   for (let digits = 1; digits < 9; digits++) {
     const text = value.toPrecision(digits)
-    if (Math.fround(Number(text)) === value) return javaDecimal(value, String(Number(text)))
+    if (Math.fround(Number(text)) === value) return formatJavaDouble(value, String(Number(text)))
   }
-  return javaDecimal(value, String(Number(value.toPrecision(9))))
+  return formatJavaDouble(value, String(Number(value.toPrecision(9))))
 }
 
 const identity: Deserializer = bytes => bytes
@@ -48,7 +48,7 @@ const deserializers: Readonly<Record<string, Deserializer>> = {
   IntegerDeserializer: fixedSize('Integer', 4, view => String(view.getInt32(0))),
   LongDeserializer: fixedSize('Long', 8, view => String(view.getBigInt64(0))),
   FloatDeserializer: fixedSize('Float', 4, view => floatText(view.getFloat32(0))),
-  DoubleDeserializer: fixedSize('Double', 8, view => javaDecimal(view.getFloat64(0))),
+  DoubleDeserializer: fixedSize('Double', 8, view => formatJavaDouble(view.getFloat64(0))),
   BooleanDeserializer: fixedSize('Boolean', 1, view => String(view.getInt8(0) !== 0)),
 }
 

@@ -1,7 +1,7 @@
 import { errorCodes } from '@trimaran/protocol'
 import { ClusterClient, Producer, latest, listOffsets, PartitionReader } from '@trimaran/client'
 import { UsageError } from '@trimaran/common/tool'
-import { clientSettings, clusterAt, clusterOptions, waitForBroker } from '../cluster.ts'
+import { readCommandConfig, scriptClusterAt, clusterOptions, waitForBroker } from '../cluster.ts'
 import { noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { parseProducerOptions } from './producer-settings.ts'
@@ -36,7 +36,7 @@ export const e2eLatency: Script = {
   },
   run: async options => {
     const args = parseArguments(options)
-    const client = new ClusterClient(await clusterAt(args['bootstrap-server'], args.settings))
+    const client = new ClusterClient(await scriptClusterAt(args['bootstrap-server'], args.settings))
     try {
       await waitForBroker(client)
       const { topic } = args
@@ -77,10 +77,10 @@ type Arguments = Readonly<Record<(typeof argumentNames)[number], string>> & {
 
 /** Accepts positional arguments (until Kafka 4.1) or named options (later releases). */
 function parseArguments(options: ScriptOptions): Arguments {
-  const { rest } = options
-  const values = argumentNames.map((name, index) => options.value(name) ?? rest[index])
+  const { positionals } = options
+  const values = argumentNames.map((name, index) => options.value(name) ?? positionals[index])
   const missing = argumentNames.filter((_, index) => values[index] === undefined)
-  if (missing.length > 0 || rest.length > argumentNames.length + 1) {
+  if (missing.length > 0 || positionals.length > argumentNames.length + 1) {
     throw new UsageError(
       'USAGE: kafka-e2e-latency.sh broker_list topic num_messages producer_acks message_size_bytes [optional] properties_file',
     )
@@ -91,8 +91,8 @@ function parseArguments(options: ScriptOptions): Arguments {
       'Latency testing requires synchronous acknowledgement. Please use 1 or all',
     )
   }
-  const file = options.value('command-config') ?? rest[argumentNames.length]
-  return { ...(found as Omit<Arguments, 'settings'>), settings: clientSettings(file) }
+  const file = options.value('command-config') ?? positionals[argumentNames.length]
+  return { ...(found as Omit<Arguments, 'settings'>), settings: readCommandConfig(file) }
 }
 
 /** Returns the latency of each record in milliseconds, in the order of the records. */

@@ -1,5 +1,5 @@
 /** The console consumer's formatters for `__consumer_offsets` and `__transaction_state`. */
-import { internalRecord, type RecordKind } from './internal-records.ts'
+import { decodeInternalRecord, type RecordKind } from './internal-records.ts'
 import type { Formatter } from './message-formatter.ts'
 
 const noOutput = new Uint8Array()
@@ -8,7 +8,7 @@ const noOutput = new Uint8Array()
 export const jsonFormatter =
   (kind: RecordKind): Formatter =>
   record => {
-    const decoded = internalRecord(kind, record.key, record.value)
+    const decoded = decodeInternalRecord(kind, record.key, record.value)
     if (decoded === null) return noOutput
     const { key, value } = decoded
     const valueText = value && `{"version":${value.version},"data":${value.data}}`
@@ -58,7 +58,7 @@ function groupText(groupId: string, fields: GroupFields): string {
 export const textFormatter =
   (kind: 'offsets' | 'groups'): Formatter =>
   record => {
-    const decoded = internalRecord(kind, record.key, record.value)
+    const decoded = decodeInternalRecord(kind, record.key, record.value)
     if (decoded === null) return noOutput
     const { group, topic, partition } = JSON.parse(decoded.key.data) as Record<
       string,

@@ -1,6 +1,6 @@
 /** Decodes the records of `__consumer_offsets` and `__transaction_state`. */
 import { inVersions, Reader } from '@trimaran/protocol'
-import { messageText } from '@trimaran/dump/message-text'
+import { formatMessage } from '@trimaran/dump/message-text'
 import { groupMessages } from '@trimaran/dump/messages/group-messages'
 import { transactionMessages } from '@trimaran/dump/messages/transaction-messages'
 
@@ -23,7 +23,7 @@ interface DecodedMessage {
  * Decodes an internal record. Returns null for other record kinds in the same topic. A null value
  * is a tombstone.
  */
-export function internalRecord(
+export function decodeInternalRecord(
   kind: RecordKind,
   key: Uint8Array | null,
   value: Uint8Array | null,
@@ -34,10 +34,10 @@ export function internalRecord(
   const type = keyReader.int16()
   const found = types.some(each => each === type) ? messages.get(type) : undefined
   if (found === undefined) return null
-  const readKey = { version: type, data: messageText(found.key, 0, keyReader) }
+  const readKey = { version: type, data: formatMessage(found.key, 0, keyReader) }
   if (value === null) return { key: readKey, value: null }
   const reader = new Reader(value)
   const version = reader.int16()
   if (!inVersions(found.value.versions, version)) return { key: readKey, value: null }
-  return { key: readKey, value: { version, data: messageText(found.value, version, reader) } }
+  return { key: readKey, value: { version, data: formatMessage(found.value, version, reader) } }
 }

@@ -1,6 +1,6 @@
 import type { RecordHeader } from '@trimaran/protocol'
 import type { OutgoingRecord } from '@trimaran/client'
-import { isOn, warnUnsupported } from './settings.ts'
+import { lenientBooleanSetting, warnUnsupported } from './settings.ts'
 
 export type LineReader = (line: Buffer, lineNumber: number) => OutgoingRecord
 
@@ -36,12 +36,12 @@ export function lineReader(settings: ReadonlyMap<string, string>): LineReader {
       throw new Error(`${one} and ${other} may not be equal`)
   }
   const separator = (name: keyof typeof defaults): Buffer => Buffer.from(readSetting(name) ?? '')
-  const ignoresErrors = isOn(settings, 'ignore.error')
+  const ignoresErrors = lenientBooleanSetting(settings, 'ignore.error')
   const nullMarker = settings.get('null.marker')
   const orNull = (bytes: Buffer): Buffer | null =>
     nullMarker !== undefined && bytes.equals(Buffer.from(nullMarker)) ? null : bytes
-  const hasHeaders = isOn(settings, 'parse.headers')
-  const hasKey = isOn(settings, 'parse.key')
+  const hasHeaders = lenientBooleanSetting(settings, 'parse.headers')
+  const hasKey = lenientBooleanSetting(settings, 'parse.key')
   return (line, lineNumber) => {
     let rest = line
     const take = (name: 'key.separator' | 'headers.delimiter', label: string): Buffer | null => {

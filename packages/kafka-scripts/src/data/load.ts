@@ -8,7 +8,7 @@ const reportingIntervalMs = 5000
 const jitterToleranceMs = 100
 
 /** Aggregates progress reports and emits one per --reporting-interval. */
-export function everyInterval(
+export function reportAtInterval(
   options: ScriptOptions,
   report: (window: Progress) => void,
 ): (progress: Progress) => void {
@@ -37,7 +37,7 @@ export function everyInterval(
 }
 
 /** Runs a load test and aborts it on a stop signal. */
-export async function untilSignal<T>(
+export async function runUntilStopSignal<T>(
   stop: StopSignal,
   run: (controller: AbortController) => Promise<T>,
 ): Promise<T> {

@@ -1,7 +1,7 @@
 import type { ConsumedRecord } from '@trimaran/client'
 import { resolveDeserializer, type Deserializer } from './deserializers.ts'
 import { logLine } from './log.ts'
-import { isOn, warnUnsupported } from './settings.ts'
+import { lenientBooleanSetting, warnUnsupported } from './settings.ts'
 
 /** Only the records of a share group have a delivery count. */
 type PrintedRecord = ConsumedRecord & { readonly deliveryCount?: number }
@@ -76,7 +76,7 @@ export function messageFormatter(settings: ReadonlyMap<string, string>): Formatt
   ]
   warnUnsupported(settings, [...textSettings, ...parts.map(([name]) => name)])
   const wanted = parts
-    .filter(([name]) => isOn(settings, name, name === 'print.value'))
+    .filter(([name]) => lenientBooleanSetting(settings, name, name === 'print.value'))
     .map(([, part]) => part)
   return record =>
     Buffer.concat(

@@ -1,7 +1,7 @@
 import { ClusterClient, earliest, latest, type ConsumedRecord } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
 import { UsageError } from '@trimaran/common/tool'
-import { clusterAt, waitForBroker } from '../cluster.ts'
+import { scriptClusterAt, waitForBroker } from '../cluster.ts'
 import { flag, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logOffsetReset } from './consumer-source.ts'
@@ -10,7 +10,7 @@ import { pollWithRetry } from './poll-retry.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
 import { isReadCommitted, collectProperties } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
-import { matchingTopics } from './topic-search.ts'
+import { topicLookupByPattern } from './topic-search.ts'
 
 const commitIntervalMs = 60_000
 const limitationsText =
@@ -46,10 +46,10 @@ export const mirrorMaker: Script = {
     const target = await createClient(to, 'producer.config')
     const stop = stopSignal()
     const subscription = new Subscription(source, {
-      findTopics: matchingTopics(source, includePattern(options), false),
+      findTopics: topicLookupByPattern(source, includePattern(options), false),
       groupId: from.get('group.id') ?? 'mirror-maker',
       readCommitted: isReadCommitted(from.get('isolation.level')),
-      startAt: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
+      autoOffsetReset: from.get('auto.offset.reset') === 'earliest' ? earliest : latest,
       autoCommitMs: options.wholeNumber('offset.commit.interval.ms') ?? commitIntervalMs,
       onOffsetReset: logOffsetReset,
     })
@@ -94,7 +94,7 @@ async function createClient(
   if (servers === undefined)
     throw new UsageError(`--${option} must be a properties file that sets bootstrap.servers.`)
   return new ClusterClient({
-    ...(await clusterAt(servers, settings)),
+    ...(await scriptClusterAt(servers, settings)),
     clientId: settings.get('client.id') ?? 'mirror-maker',
     retryTimeoutMs: maxBlockMsOf(settings),
   })
@@ -119,7 +119,7 @@ async function copyAll(
     await target.write(records)
     // Mark the records as processed only once the target has stored them. Otherwise a commit could
     // lose them.
-    for (const record of records) subscription.done(record)
+    for (const record of records) subscription.markProcessed(record)
   }
 }
 

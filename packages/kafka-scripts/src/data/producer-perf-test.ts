@@ -6,10 +6,10 @@ import { ClusterClient } from '@trimaran/client'
 import { runProduce, type ProduceOptions, type ProduceReport } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-properties'
-import { clusterFor, clusterOptions, readText, waitForBroker } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions, readText, waitForBroker } from '../cluster.ts'
 import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
-import { everyInterval, printMetrics, untilSignal } from './load.ts'
+import { reportAtInterval, printMetrics, runUntilStopSignal } from './load.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 
@@ -58,16 +58,16 @@ export const producerPerfTest: Script = {
     try {
       if (warmUp > 0) {
         process.stdout.write(`Warmup first ${warmUp} records.\n`)
-        await untilSignal(stop, ({ signal }) =>
+        await runUntilStopSignal(stop, ({ signal }) =>
           runProduce({ ...load, ...payload.options, numRecords: warmUp, signal }),
         )
       }
-      const onProgress = everyInterval(options, ({ records, averageMs, maxMs, ...rates }) =>
+      const onProgress = reportAtInterval(options, ({ records, averageMs, maxMs, ...rates }) =>
         process.stdout.write(
           `${records} records sent, ${rates.recordsPerSecond.toFixed(1)} records/sec (${rates.megabytesPerSecond.toFixed(2)} MB/sec), ${averageMs.toFixed(1)} ms avg latency, ${maxMs.toFixed(1)} ms max latency.\n`,
         ),
       )
-      const report = await untilSignal(stop, ({ signal }) =>
+      const report = await runUntilStopSignal(stop, ({ signal }) =>
         runProduce({ ...load, ...payload.options, numRecords, signal, onProgress }),
       )
       printReport(report, warmUp > 0)
@@ -93,7 +93,7 @@ async function buildProduceOptions(
   for (const text of [
     ...options.all('producer-props'),
     ...options.all('command-property'),
-    ...options.rest,
+    ...options.positionals,
   ]) {
     const index = text.indexOf('=')
     if (index <= 0) throw new UsageError(`unrecognized arguments: '${text}'`)
@@ -112,7 +112,7 @@ async function buildProduceOptions(
   return {
     ...producerProperties(supported.map(([key, value]) => `${key}=${value}`)),
     ...transactions,
-    ...(await clusterFor(options, context, settings)),
+    ...(await resolveScriptCluster(options, context, settings)),
     topic: options.require('topic'),
     numRecords: Number(options.require('num-records')),
     throughput: throughput <= 0 ? -1 : throughput,

@@ -1,7 +1,7 @@
 import { fstatSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { ConsumedRecord } from '@trimaran/client'
-import { writeOut, formatErrorMessage } from '@trimaran/terminal/output'
+import { writeStdout, formatErrorMessage } from '@trimaran/terminal/output'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
 
@@ -61,10 +61,10 @@ async function writeAll(texts: readonly Uint8Array[]): Promise<void> {
   const others = Buffer.concat(texts.slice(0, -1))
   const mayReaderExit = others.length > 0 && others.length < pipeBytes && fstatSync(1).isFIFO()
   if (!mayReaderExit) {
-    await writeOut(Buffer.concat([others, last]))
+    await writeStdout(Buffer.concat([others, last]))
     return
   }
-  await writeOut(others)
+  await writeStdout(others)
   await sleep(readerExitMs)
-  await writeOut(last)
+  await writeStdout(last)
 }

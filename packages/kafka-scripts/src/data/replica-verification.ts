@@ -10,9 +10,9 @@ import {
 import { clusterOptions, withCluster } from '../cluster.ts'
 import { noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { logLine, timeText } from './log.ts'
+import { logLine, logTimestamp } from './log.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
-import { matchingTopics } from './topic-search.ts'
+import { topicLookupByPattern } from './topic-search.ts'
 import { formatErrorMessage } from '@trimaran/terminal/output'
 
 /**
@@ -41,14 +41,14 @@ export const replicaVerification: Script = {
     withCluster(options, context, async client => {
       const expression =
         options.value('topics-include') ?? options.value('topic-white-list') ?? '.*'
-      const topics = await matchingTopics(client, expression, true)()
+      const topics = await topicLookupByPattern(client, expression, true)()
       if (topics.length === 0) throw new Error(`No topics found that match ${expression}.`)
       const partitions = await fetchPartitions(
         client,
         topics,
         options.wholeNumber('time') ?? latest,
       )
-      process.stdout.write(`${timeText()}: verification process is started\n`)
+      process.stdout.write(`${logTimestamp()}: verification process is started\n`)
       const stop = stopSignal()
       await verify(client, partitions, options, stop)
       return stop.exitCode
@@ -119,7 +119,7 @@ async function verify(
     if (performance.now() >= reportMs) {
       reportMs = performance.now() + intervalMs
       process.stdout.write(
-        `${timeText()}: max lag is ${worst.lag} for partition ${worst.name} at offset ${worst.offset} among ${partitions.length} partitions\n`,
+        `${logTimestamp()}: max lag is ${worst.lag} for partition ${worst.name} at offset ${worst.offset} among ${partitions.length} partitions\n`,
       )
     }
     if (!hasAdvanced) await stop.race(sleep(Math.min(backoffMs, intervalMs)))
@@ -149,12 +149,12 @@ function printDifference(
   const otherBatch = other.batches[index] as BatchHeader
   if (otherBatch.lastOffset !== batch.lastOffset) {
     throw new Error(
-      `${timeText()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${otherBatch.lastOffset}`,
+      `${logTimestamp()}: partition ${name}: replica ${first.replica}'s offset ${batch.lastOffset} doesn't match replica ${other.replica}'s offset ${otherBatch.lastOffset}`,
     )
   }
   if (otherBatch.crc === batch.crc) return
   process.stdout.write(
-    `${timeText()}: partition ${name} has unmatched checksum at offset ${batch.lastOffset}; replica ${first.replica}'s checksum ${batch.crc}; replica ${other.replica}'s checksum ${otherBatch.crc}\n`,
+    `${logTimestamp()}: partition ${name} has unmatched checksum at offset ${batch.lastOffset}; replica ${first.replica}'s checksum ${batch.crc}; replica ${other.replica}'s checksum ${otherBatch.crc}\n`,
   )
 }
 

@@ -1,7 +1,7 @@
 /** Reads the client, formatter and reader properties of the producer and consumer scripts. */
 import { UsageError } from '@trimaran/common/tool'
-import { isConnectionProperty, keysText } from '@trimaran/terminal/client-properties'
-import { clientSettings } from '../cluster.ts'
+import { isConnectionProperty, formatPropertyKeys } from '@trimaran/terminal/client-properties'
+import { readCommandConfig } from '../cluster.ts'
 import type { ScriptOptions } from '../options.ts'
 import { logLine } from './log.ts'
 
@@ -20,7 +20,7 @@ export function collectProperties(
   options: ScriptOptions,
   names: { readonly files: readonly string[]; readonly lines: readonly string[] },
 ): Map<string, string> {
-  const fromFiles = names.files.flatMap(name => [...clientSettings(options.value(name))])
+  const fromFiles = names.files.flatMap(name => [...readCommandConfig(options.value(name))])
   const fromCommandLine = names.lines.flatMap(name => options.all(name).map(parseProperty))
   return new Map([...fromFiles, ...fromCommandLine])
 }
@@ -33,11 +33,11 @@ export function warnUnsupported(
   const others = [...settings.keys()].filter(
     name => !supported.includes(name) && !isConnectionProperty(name),
   )
-  if (others.length > 0) logLine('WARN', `Ignoring unsupported properties: ${keysText(others)}.`)
+  if (others.length > 0) logLine('WARN', `Ignoring unsupported properties: ${formatPropertyKeys(others)}.`)
 }
 
 /** Reads a boolean formatter or reader property. As in Kafka, anything but "true" is false. */
-export function isOn(
+export function lenientBooleanSetting(
   settings: ReadonlyMap<string, string>,
   name: string,
   defaultValue = false,

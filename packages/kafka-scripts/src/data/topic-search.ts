@@ -13,7 +13,7 @@ const reportMissingMs = 2000
 /**
  * Returns a function that looks up topics by name, auto-creating them if the brokers allow that.
  */
-export function namedTopics(
+export function topicLookupByName(
   client: ClusterClient,
   names: readonly string[],
 ): () => Promise<readonly TopicMetadata[]> {
@@ -36,7 +36,7 @@ export function namedTopics(
 }
 
 /** Returns a function that finds the topics whose full name matches the expression. */
-export function matchingTopics(
+export function topicLookupByPattern(
   client: ClusterClient,
   expression: string,
   withInternal: boolean,

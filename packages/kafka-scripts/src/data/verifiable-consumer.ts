@@ -5,7 +5,7 @@ import {
   type ConsumedRecord,
 } from '@trimaran/client'
 import { Subscription } from '@trimaran/client/subscription'
-import { clusterFor, clusterOptions, waitForBroker } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { groupSettings, parseGroupOptions, parseOffsetResetPolicy } from './consumer-settings.ts'
@@ -14,7 +14,7 @@ import { printEvent } from './events.ts'
 import { pollWithRetry } from './poll-retry.ts'
 import { isReadCommitted, collectProperties, warnUnsupported } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
-import { namedTopics } from './topic-search.ts'
+import { topicLookupByName } from './topic-search.ts'
 
 const autoCommitMs = 5000
 /** Options that are aliases for consumer properties. */
@@ -57,17 +57,17 @@ export const verifiableConsumer: Script = {
       if (value !== undefined) settings.set(name, value)
     }
     warnUnsupported(settings, groupSettings)
-    const client = new ClusterClient(await clusterFor(options, context, settings))
+    const client = new ClusterClient(await resolveScriptCluster(options, context, settings))
     const stop = stopSignal()
     const printPartitions = (name: string) => (partitions: readonly AssignedPartition[]) =>
       printEvent(name, {
         partitions: partitions.map(each => ({ topic: each.topic, partition: each.partition })),
       })
     const subscription = new Subscription(client, {
-      findTopics: namedTopics(client, [topic]),
+      findTopics: topicLookupByName(client, [topic]),
       groupId,
       readCommitted: isReadCommitted(settings.get('isolation.level')),
-      startAt: parseOffsetResetPolicy(settings.get('auto.offset.reset') ?? 'earliest'),
+      autoOffsetReset: parseOffsetResetPolicy(settings.get('auto.offset.reset') ?? 'earliest'),
       member: parseGroupOptions(settings),
       autoCommitMs: options.has('enable-autocommit') ? autoCommitMs : null,
       onOffsetReset: logOffsetReset,
@@ -101,7 +101,7 @@ async function consume(
     consumed += records.length
     if (options.has('verbose')) records.forEach(printRecord)
     printEvent('records_consumed', { count: records.length, partitions: summarizeRecords(records) })
-    for (const record of records) subscription.done(record)
+    for (const record of records) subscription.markProcessed(record)
     if (options.has('enable-autocommit')) continue
     const offsets = await subscription.commit()
     printEvent('offsets_committed', { offsets, success: true })

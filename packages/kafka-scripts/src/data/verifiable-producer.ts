@@ -1,6 +1,6 @@
 import { setImmediate as yieldToEventLoop, setTimeout as sleep } from 'node:timers/promises'
 import { ClusterClient, type Delivery } from '@trimaran/client'
-import { clusterFor, clusterOptions } from '../cluster.ts'
+import { resolveScriptCluster, clusterOptions } from '../cluster.ts'
 import { single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { printEvent } from './events.ts'
@@ -35,7 +35,7 @@ export const verifiableProducer: Script = {
     const acks = options.value('acks')
     if (acks !== undefined) settings.set('acks', acks)
     const client = new ClusterClient({
-      ...(await clusterFor(options, context, settings)),
+      ...(await resolveScriptCluster(options, context, settings)),
       clientId: settings.get('client.id') ?? 'verifiable-producer',
       retryTimeoutMs: maxBlockMsOf(settings),
     })

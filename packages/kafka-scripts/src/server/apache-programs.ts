@@ -8,9 +8,9 @@ const worker = (title: string, name: string, artifact: string, className: string
   name,
   artifact,
   mainClass: `org.apache.kafka.connect.${className}`,
-  heap: '-Xmx2G',
+  heapOption: '-Xmx2G',
   logLevel: 'INFO',
-  logSettings: 'connect-log4j2.properties',
+  log4jConfigFile: 'connect-log4j2.properties',
 })
 
 const trogdorProgram = (className: string, logLevel: JavaProgram['logLevel']): JavaProgram => ({
@@ -18,7 +18,7 @@ const trogdorProgram = (className: string, logLevel: JavaProgram['logLevel']): J
   name: 'trogdor',
   artifact: 'trogdor',
   mainClass: `org.apache.kafka.trogdor.${className}`,
-  heap: '-Xmx256M',
+  heapOption: '-Xmx256M',
   logLevel,
 })
 
@@ -36,7 +36,7 @@ const pluginPath: JavaProgram = {
   name: 'connectPluginPath',
   artifact: 'kafka-tools',
   mainClass: 'org.apache.kafka.tools.ConnectPluginPath',
-  heap: '-Xmx2G',
+  heapOption: '-Xmx2G',
   logLevel: 'WARN',
 }
 const trogdorActions = new Map([

@@ -1,7 +1,7 @@
 /** Locates the Apache Kafka jars that Kafka Connect, MirrorMaker 2 and Trogdor need. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { basename, delimiter, dirname, join } from 'node:path'
-import { shellWord } from '@trimaran/common'
+import { shellQuote } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { formatErrorMessage } from '@trimaran/terminal/output'
 import type { ScriptContext } from '../script.ts'
@@ -63,7 +63,7 @@ function namesIn(directory: string): string[] {
 }
 
 /** Expands a class path to the names of its jars and directories. */
-export const namesOn = (classPath: readonly string[]): string[] =>
+export const classPathEntryNames = (classPath: readonly string[]): string[] =>
   classPath.flatMap(entry =>
     basename(entry) === '*'
       ? namesIn(dirname(entry)).filter(name => name.endsWith('.jar'))
@@ -72,12 +72,12 @@ export const namesOn = (classPath: readonly string[]): string[] =>
 
 /** Accepts any version, so that the `libs` of an existing Kafka installation can be used. */
 export const hasJar = (classPath: readonly string[], artifact: string): boolean =>
-  namesOn(classPath).some(name => new RegExp(`^${artifact}-\\d.*\\.jar$`).test(name))
+  classPathEntryNames(classPath).some(name => new RegExp(`^${artifact}-\\d.*\\.jar$`).test(name))
 
 /**
  * Writes a POM that lists the jars, and returns the Maven command that downloads them into `libs`.
  */
-export function fetchCommand(libs: string): string {
+export function prepareMavenDownload(libs: string): string {
   const file = join(libs, `apache-kafka-${kafkaVersion}.pom`)
   try {
     mkdirSync(libs, { recursive: true })
@@ -88,5 +88,5 @@ export function fetchCommand(libs: string): string {
     )
   }
   // Maven resolves the output directory relative to the POM.
-  return `mvn -q -f ${shellWord(file)} dependency:copy-dependencies -DoutputDirectory=.`
+  return `mvn -q -f ${shellQuote(file)} dependency:copy-dependencies -DoutputDirectory=.`
 }

@@ -3,13 +3,13 @@ import { once } from 'node:events'
 import { accessSync, closeSync, constants, existsSync, openSync, statSync } from 'node:fs'
 import os from 'node:os'
 import { delimiter, join } from 'node:path'
-import { shellWord } from '@trimaran/common'
+import { shellQuote } from '@trimaran/common'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import { CliError } from '@trimaran/common/tool'
 import { isUnderNohup } from '../nohup.ts'
 import type { ScriptContext } from '../script.ts'
 import { siblingOfBin, logDirectory } from './directories.ts'
-import { buildClassPath, fetchCommand, hasJar, kafkaVersion } from './jars.ts'
+import { buildClassPath, prepareMavenDownload, hasJar, kafkaVersion } from './jars.ts'
 
 type Environment = ScriptContext['environment']
 
@@ -22,11 +22,11 @@ export interface JavaProgram {
   readonly artifact: string | null
   /** A daemon writes to `logs/NAME.out`. */
   readonly name: string
-  readonly heap: string
+  readonly heapOption: string
   /** The console log level, unless a Log4j config file exists. */
   readonly logLevel: 'INFO' | 'WARN'
   /** The name of the Log4j config file in `config`. */
-  readonly logSettings?: string
+  readonly log4jConfigFile?: string
 }
 
 export interface Launch {
@@ -97,18 +97,18 @@ function jvmOptions(program: JavaProgram, context: ScriptContext): string[] {
   const jmx = '-Dcom.sun.management.jmxremote'
   const unsecuredJmxOptions = [`${jmx}.authenticate=false`, `${jmx}.ssl=false`]
   return [
-    ...(words('KAFKA_HEAP_OPTS') ?? [program.heap]),
+    ...(words('KAFKA_HEAP_OPTS') ?? [program.heapOption]),
     ...(words('KAFKA_JVM_PERFORMANCE_OPTS') ?? []),
     ...(words('KAFKA_JMX_OPTS') ?? (jmxPort === undefined ? [] : unsecuredJmxOptions)),
     ...(jmxPort === undefined ? [] : [`${jmx}.port=${jmxPort}`]),
-    ...(program.logSettings === undefined ? [] : [`-Dkafka.logs.dir=${logDirectory(context)}`]),
+    ...(program.log4jConfigFile === undefined ? [] : [`-Dkafka.logs.dir=${logDirectory(context)}`]),
     ...(words('KAFKA_LOG4J_OPTS') ?? [logOption(program, context)]),
     ...(words('KAFKA_OPTS') ?? []),
   ]
 }
 
-function logOption({ logSettings, logLevel }: JavaProgram, context: ScriptContext): string {
-  const file = logSettings === undefined ? null : join(siblingOfBin(context, 'config'), logSettings)
+function logOption({ log4jConfigFile, logLevel }: JavaProgram, context: ScriptContext): string {
+  const file = log4jConfigFile === undefined ? null : join(siblingOfBin(context, 'config'), log4jConfigFile)
   return file !== null && existsSync(file)
     ? `-Dlog4j2.configurationFile=${file}`
     : `-Dorg.apache.logging.log4j.level=${logLevel}`
@@ -168,10 +168,10 @@ function missingDependenciesText(
   const needsMaven = !hasJars && findProgram('mvn', path) === null
   const programs = [...(hasJava ? [] : ['Java 17 or later']), ...(needsMaven ? ['Maven'] : [])]
   const libs = siblingOfBin(context, 'libs')
-  const jars = `the Apache Kafka ${kafkaVersion} jars, in ${shellWord(libs)} or in CLASSPATH`
+  const jars = `the Apache Kafka ${kafkaVersion} jars, in ${shellQuote(libs)} or in CLASSPATH`
   const needs = [...programs, ...(hasJars ? [] : [jars])].join('; ')
   const text = `${title} is a Java program. Missing dependencies: ${needs}.`
-  const fetch = hasJars ? [] : [fetchCommand(libs)]
+  const fetch = hasJars ? [] : [prepareMavenDownload(libs)]
   const withCommand = (words: string, steps: readonly string[]): string =>
     `${text}\n${words}\n\n  ${steps.join(' && ')}\n`
   if (programs.length === 0) return withCommand('To download them, run:', fetch)

@@ -1,7 +1,7 @@
 import { CliError } from '@trimaran/common/tool'
 import type { Script, ScriptContext } from '../script.ts'
 import { apachePrograms } from './apache-programs.ts'
-import { buildClassPath, namesOn } from './jars.ts'
+import { buildClassPath, classPathEntryNames } from './jars.ts'
 import { launch, type JavaProgram } from './java.ts'
 
 /**
@@ -74,7 +74,7 @@ function parse(all: readonly string[]) {
 }
 
 function resolveProgram(className: string, context: ScriptContext): JavaProgram {
-  if (namesOn(buildClassPath(context)).length === 0) {
+  if (classPathEntryNames(buildClassPath(context)).length === 0) {
     const builtInClasses = Object.keys(scriptOfClass).join(', ')
     throw new CliError(
       `Cannot run ${className}: there are no jars in libs or CLASSPATH. These classes are built in: ${builtInClasses}.`,
@@ -85,7 +85,7 @@ function resolveProgram(className: string, context: ScriptContext): JavaProgram 
     mainClass: className,
     artifact: null,
     name: className,
-    heap: '-Xmx256M',
+    heapOption: '-Xmx256M',
     logLevel: 'WARN',
   }
 }

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isWildcardHost } from '@trimaran/common'
 import { parseProperties } from '@trimaran/config/properties-file'
-import { StaticResolver } from '@trimaran/config/provider-references'
+import { StaticConfigResolver } from '@trimaran/config/provider-references'
 import type { StartedNode } from '@trimaran/server/run-node'
 import { RetriableError } from '@trimaran/client'
 import { shellEnvironment } from '@trimaran/local-cluster/processes/shell-environment'
@@ -12,7 +12,7 @@ import { mallocSettings, threadPoolSettings } from '@trimaran/local-cluster/proc
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { readText } from '../cluster.ts'
 import { flag, repeatable, single } from '../options.ts'
-import { announceNode, runningNodes, type RunningNode } from '../running-nodes.ts'
+import { writeRunningNodeFile, runningNodes, type RunningNode } from '../running-nodes.ts'
 import type { Script, ScriptContext } from '../script.ts'
 import { logDirectory } from './directories.ts'
 import { readFormatArguments } from '@trimaran/config/format-arguments'
@@ -46,7 +46,7 @@ export const serverStart: Script = {
     loggc: flag('Ignored. It applies only to the JVM.'),
   },
   run: async (options, context) => {
-    const [file, ...others] = options.rest
+    const [file, ...others] = options.positionals
     if (file === undefined || others.length > 0)
       throw new UsageError(
         'USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*',
@@ -55,7 +55,7 @@ export const serverStart: Script = {
     // log.
     const inFile = parseProperties(readText(file))
     const overrides = Object.fromEntries(parseOverrides(options.all('override')))
-    const properties = new StaticResolver(
+    const properties = new StaticConfigResolver(
       new Map([...inFile, ...Object.entries(overrides)]),
     ).properties()
     const usesDiscovery = await usesZookeeperDiscovery(properties)
@@ -158,7 +158,7 @@ async function runInForeground({
     logFile: join(logs, 'server.log'),
     outputFile: join(logs, outFileName),
     onStarted: node => {
-      void warnIfAwaitingQuorum(announce(node, properties.get('zookeeper.connect') ?? null))
+      void warnIfAwaitingQuorum(registerRunningNode(node, properties.get('zookeeper.connect') ?? null))
       if (peerSettings['controller.quorum.bootstrap.servers'] !== undefined) void node.becomeVoter()
     },
   })
@@ -167,7 +167,7 @@ async function runInForeground({
 /**
  * Registers a node so that the other scripts on this machine can find it, and returns its entry.
  */
-export function announce(
+export function registerRunningNode(
   { config, clusterId, endpoints }: StartedNode,
   zookeeper: string | null,
 ): RunningNode {
@@ -187,6 +187,6 @@ export function announce(
     // `hasMet` is the stored name for "discovered its peers through ZooKeeper".
     hasMet: config.discovery?.ensemble != null,
   }
-  announceNode(node)
+  writeRunningNodeFile(node)
   return node
 }

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { signal } from '@trimaran/local-cluster/processes/processes'
+import { sendSignal } from '@trimaran/local-cluster/processes/processes'
 import { single } from '../options.ts'
 import { runningNodes } from '../running-nodes.ts'
 import type { Script } from '../script.ts'
@@ -29,7 +29,7 @@ export const serverStop: Script = {
       process.stdout.write('No kafka server to stop\n')
       return 1
     }
-    for (const { pid } of selected) signal(pid, 'SIGTERM')
+    for (const { pid } of selected) sendSignal(pid, 'SIGTERM')
     const deadlineMs = performance.now() + shutdownTimeoutMs
     const isRunning = ({ pid }: { readonly pid: number }): boolean =>
       runningNodes().some(node => node.pid === pid)

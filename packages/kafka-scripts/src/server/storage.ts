@@ -4,14 +4,14 @@ import { systemRandom } from '@trimaran/runtime/random'
 import { ClusterError, randomUuid } from '@trimaran/common'
 import {
   checkPrimaryDirectory,
-  claimDirectory,
-  claimSecondaryDirectory,
+  formatOrVerifyDirectory,
+  formatOrVerifySecondaryDirectory,
 } from '@trimaran/config/data-directory'
 import { resolveLogDirs } from '@trimaran/config/log-dirs'
 import { findSecondaryLogDirs, missingLogDirText } from '@trimaran/server/stored-log-dirs'
 import { saveCredentials, parseCredential } from '@trimaran/config/initial-users'
 import { parseProperties } from '@trimaran/config/properties-file'
-import { StaticResolver } from '@trimaran/config/provider-references'
+import { StaticConfigResolver } from '@trimaran/config/provider-references'
 import { CliError } from '@trimaran/common/tool'
 import { atMostOneOf, selectSubcommand } from '../actions.ts'
 import { readText } from '../cluster.ts'
@@ -37,26 +37,26 @@ export const storage: Script = {
   lastValueWins: true,
   commands,
   options: {
-    config: { ...single('The server.properties of the node.'), letter: 'c' },
-    'cluster-id': { ...single('The id of the cluster, for format.'), letter: 't' },
+    config: { ...single('The server.properties of the node.'), shortName: 'c' },
+    'cluster-id': { ...single('The id of the cluster, for format.'), shortName: 't' },
     'ignore-formatted': {
       ...flag('Do not fail if the directory is already formatted.'),
-      letter: 'g',
+      shortName: 'g',
     },
-    standalone: { ...flag('The node is the only voter of a new quorum.'), letter: 's' },
-    'no-initial-controllers': { ...flag('The node joins a quorum.'), letter: 'N' },
+    standalone: { ...flag('The node is the only voter of a new quorum.'), shortName: 's' },
+    'no-initial-controllers': { ...flag('The node joins a quorum.'), shortName: 'N' },
     'initial-controllers': {
       ...single('The initial voters: id@host:port:directory,…'),
-      letter: 'I',
+      shortName: 'I',
     },
-    'release-version': { ...noEffect(single('There is only one metadata version.')), letter: 'r' },
+    'release-version': { ...noEffect(single('There is only one metadata version.')), shortName: 'r' },
     feature: {
       ...noEffect(repeatable('Features are finalized when the cluster starts.')),
-      letter: 'f',
+      shortName: 'f',
     },
     'add-scram': {
       ...repeatable('An initial SCRAM user: SCRAM-SHA-512=[name=admin,password=…].'),
-      letter: 'S',
+      shortName: 'S',
     },
   },
   run: async options => {
@@ -71,7 +71,7 @@ export const storage: Script = {
 function loadServerProperties(options: ScriptOptions): ReadonlyMap<string, string> {
   // Resolve config provider references only in the keys that formatting needs, because an init
   // container that formats the directory may not have the node's secrets.
-  return new StaticResolver(parseProperties(readText(options.require('config')))).properties(key =>
+  return new StaticConfigResolver(parseProperties(readText(options.require('config')))).properties(key =>
     /^(?:log\.dirs?|metadata\.log\.dir|replaced\.log\.dir\.ids|(?:node|broker)\.id)$/.test(key),
   )
 }
@@ -107,7 +107,7 @@ function format(options: ScriptOptions): void {
   atMostOneOf(options, quorumOptions)
   const settings = loadServerProperties(options)
   const clusterId = options.require('cluster-id')
-  const resolver = new StaticResolver(settings)
+  const resolver = new StaticConfigResolver(settings)
   const credentials = options
     .all('add-scram')
     .map(text => parseCredential('--add-scram', resolver.credential('--add-scram', text)))
@@ -135,7 +135,7 @@ function format(options: ScriptOptions): void {
       )
     mkdirSync(directory, { recursive: true })
     if (credentials.length > 0) saveCredentials(directory, credentials)
-    claimDirectory(directory, { clusterId, nodeId }, systemRandom())
+    formatOrVerifyDirectory(directory, { clusterId, nodeId }, systemRandom())
     const controllers = options.value('initial-controllers')
     if (controllers !== undefined)
       saveFormatArguments(directory, `--initial-controllers ${controllers}`)
@@ -148,7 +148,7 @@ function format(options: ScriptOptions): void {
 
 function formatSecondaries(config: ReturnType<typeof readLogDirs>, nodeId: number): void {
   const [missing] = findSecondaryLogDirs(config).missing
-  const primary = claimDirectory(
+  const primary = formatOrVerifyDirectory(
     config.primaryDirectory,
     { clusterId: null, nodeId },
     systemRandom(),
@@ -161,7 +161,7 @@ function formatSecondaries(config: ReturnType<typeof readLogDirs>, nodeId: numbe
       printNotice(`${directory} was not formatted. ${missingLogDirText(missing)}`)
       continue
     }
-    claimSecondaryDirectory(directory, primary, systemRandom())
+    formatOrVerifySecondaryDirectory(directory, primary, systemRandom())
     printFormatting('data', directory)
   }
 }

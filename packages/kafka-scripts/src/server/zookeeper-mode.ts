@@ -58,7 +58,7 @@ export async function localPeerSettings(
 ): Promise<Readonly<Record<string, string>>> {
   const zookeeper = properties.get('zookeeper.connect') ?? ''
   if (zookeeper === '' || quorumKeys.some(key => (properties.get(key) ?? '') !== '')) return {}
-  const nodeListener = { 'node.listener': `127.0.0.1:${nodePortOf(properties)}` }
+  const nodeListener = { 'node.listener': `127.0.0.1:${defaultInterNodePort(properties)}` }
   const peers = await findPeers(
     zookeeper,
     properties.get('broker.id') ?? properties.get('node.id') ?? '1',
@@ -116,7 +116,7 @@ async function findPeers(zookeeper: string, localNodeId: string): Promise<readon
 }
 
 /** Returns the default inter-node port, derived from the client port. */
-export function nodePortOf(properties: ReadonlyMap<string, string>): number {
+export function defaultInterNodePort(properties: ReadonlyMap<string, string>): number {
   const [, inListeners] = /:(\d+)\s*(?:,|$)/.exec(properties.get('listeners') ?? '') ?? []
   const port = Number(inListeners ?? properties.get('port') ?? defaultPort)
   const higherPort = port + nodePortOffset

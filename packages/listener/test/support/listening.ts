@@ -28,7 +28,7 @@ afterEach(() => {
 const defaults: ListenerLimits = {
   requestMaxBytes: 1_000_000,
   queuedMaxBytes: 10_000_000,
-  unreadMaxBytes: 275 * 1024 * 1024,
+  unreadResponseMaxBytes: 275 * 1024 * 1024,
   connectionsMaxIdleMs: 600_000,
 }
 

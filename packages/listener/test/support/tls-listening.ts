@@ -1,21 +1,21 @@
 import { connect, type ConnectionOptions } from 'node:tls'
 import type { SecurityProtocol } from '@trimaran/common'
 import {
-  type CertifiedKey,
-  createAuthority,
+  type KeyAndCertificate,
+  createCertificateAuthority,
   issueCertificate,
-} from '@trimaran/security/throw-away-certificates'
+} from '@trimaran/security/test-certificates'
 import { TlsListeners, type TlsListenersOptions } from '../../src/tls-listeners.ts'
 import { Client, framed, type Handle, limitedBy, listening, text } from './listening.ts'
 
-export const authority = createAuthority()
+export const authority = createCertificateAuthority()
 const ofNode = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
 const pemSettings = {
   'ssl.keystore.key': ofNode.key,
   'ssl.keystore.certificate.chain': ofNode.certificate,
   'ssl.truststore.certificates': authority.certificate,
 }
-export const showing = ({ key, certificate }: CertifiedKey) => ({ key, cert: certificate })
+export const showing = ({ key, certificate }: KeyAndCertificate) => ({ key, cert: certificate })
 
 const tellPrincipal: Handle = ({ principal }) =>
   Promise.resolve([framed(Buffer.from(String(principal)))])

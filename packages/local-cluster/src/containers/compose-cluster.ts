@@ -10,7 +10,7 @@ import type {
 } from '../processes/managed-cluster.ts'
 import { fatalMessage, lastEventLinesMax } from '../processes/node-log.ts'
 import { until } from '../processes/wait-until.ts'
-import { formatAddresses, inspect, type NodeContainer } from './compose-project.ts'
+import { formatAddresses, inspectContainers, type NodeContainer } from './compose-project.ts'
 import { docker, DockerError, dockerSync } from './docker.ts'
 
 /**
@@ -59,7 +59,7 @@ export class ComposeCluster implements ManagedCluster {
   }
 
   async observe(path?: StatusPath): Promise<readonly NodeObservation[]> {
-    const containers = await inspect(this.nodes.map(({ containerId }) => containerId))
+    const containers = await inspectContainers(this.nodes.map(({ containerId }) => containerId))
     return Promise.all(
       containers.map(async ({ id, port, state, pid }) => ({
         id,
@@ -72,7 +72,7 @@ export class ComposeCluster implements ManagedCluster {
     )
   }
 
-  async act(action: NodeAction, id: number): Promise<void> {
+  async applyAction(action: NodeAction, id: number): Promise<void> {
     const { containerId, state } = await this.#inspect(id)
     if (state === 'down') throw await this.#exitedError(id)
     // A paused node handles SIGTERM only after it is resumed.
@@ -82,12 +82,12 @@ export class ComposeCluster implements ManagedCluster {
     if (action === 'stop') await docker(['stop', '-t', String(stopTimeoutSeconds), containerId])
     if (action === 'kill') {
       await docker(['kill', containerId])
-      await this.waitUntilGone(id)
+      await this.waitUntilExited(id)
     }
   }
 
   async restart(id: number): Promise<void> {
-    if ((await this.stateOf(id)).state !== 'down') await this.act('stop', id)
+    if ((await this.stateOf(id)).state !== 'down') await this.applyAction('stop', id)
     await this.start(id)
   }
 
@@ -109,7 +109,7 @@ export class ComposeCluster implements ManagedCluster {
    * Unpauses and reconnects the node synchronously, for use in an exit handler. It does not inspect
    * the container first, because a command that does not apply fails harmlessly.
    */
-  wakeSync(id: number): void {
+  resumeAndReconnectSync(id: number): void {
     const container = this.#node(id)
     dockerSync(['unpause', container.containerId])
     dockerSync(connectCommand(container))
@@ -120,12 +120,12 @@ export class ComposeCluster implements ManagedCluster {
    * a node that is still exiting.
    */
   restartSync(id: number): void {
-    this.wakeSync(id)
+    this.resumeAndReconnectSync(id)
     dockerSync(['restart', '-t', '0', this.#node(id).containerId])
   }
 
   /** Disconnects the container from its network, isolating it from nodes and clients. */
-  async unplug(id: number): Promise<void> {
+  async disconnectNetwork(id: number): Promise<void> {
     const { network, containerId } = this.#node(id)
     await docker(['network', 'disconnect', network, containerId])
   }
@@ -141,7 +141,7 @@ export class ComposeCluster implements ManagedCluster {
     throw new CliError(`Node ${id} did not accept POST ${path}.`)
   }
 
-  async waitUntilGone(id: number): Promise<void> {
+  async waitUntilExited(id: number): Promise<void> {
     const hasExited = async (): Promise<boolean> => (await this.stateOf(id)).state === 'down'
     await until(`node ${id} has exited`, hasExited, stateChangeTimeoutMs, pollIntervalMs)
   }
@@ -154,7 +154,7 @@ export class ComposeCluster implements ManagedCluster {
   }
 
   async #inspect(id: number): Promise<NodeContainer> {
-    const [container] = await inspect([this.#node(id).containerId])
+    const [container] = await inspectContainers([this.#node(id).containerId])
     return must(container, `no container found for node ${id}`)
   }
 

@@ -96,7 +96,7 @@ export async function findNodeContainers(
   const projectDirectories = ['.', 'deploy', 'deploy/secure'].map(subdirectory =>
     realPath(join(directory, subdirectory)),
   )
-  const projectNodes = (await inspect(ids, timeoutMs)).filter(
+  const projectNodes = (await inspectContainers(ids, timeoutMs)).filter(
     each =>
       each.directory !== null &&
       projectDirectories.includes(realPath(each.directory)) &&
@@ -173,14 +173,14 @@ async function waitWhileStarting(
   // The addresses are already known, so a Docker failure just ends the wait.
   while (
     performance.now() < deadlineMs &&
-    (await inspect(ids, timeoutMs).then(isStartingUp, () => false))
+    (await inspectContainers(ids, timeoutMs).then(isStartingUp, () => false))
   )
 }
 
 export const formatAddresses = (nodes: readonly { readonly port: number }[]): string =>
   nodes.map(({ port }) => `localhost:${port}`).join(',')
 
-export async function inspect(
+export async function inspectContainers(
   containerIds: readonly string[],
   timeoutMs?: number,
 ): Promise<readonly NodeContainer[]> {

@@ -5,7 +5,7 @@ import { dockerOutput } from './docker.ts'
  * Follows a container's log across restarts, unlike `docker logs --follow`, which exits with the
  * container.
  */
-export function containerLog(containerId: string, firstLines: number): LogReader {
+export function followContainerLog(containerId: string, firstLines: number): LogReader {
   /**
    * The timestamp of the last line returned. Docker's timestamps have a fixed width, so they
    * compare as text.

@@ -7,7 +7,7 @@ import { isOffline, isUnderMinIsr, isUnderReplicated } from '@trimaran/diagnosti
 import { EventHistory } from '@trimaran/diagnostics/event-history'
 import type { NodeStatus } from '@trimaran/server'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
-import { explainStatus, type LeaderlessReport } from '@trimaran/diagnostics/leaderless'
+import { explainLeaderlessFromStatus, type LeaderlessReport } from '@trimaran/diagnostics/leaderless'
 import { computeHealth, type Health } from '@trimaran/diagnostics/health'
 import type { ManagedCluster, NodeObservation } from './managed-cluster.ts'
 import { quorumView, type QuorumView } from './quorum-view.ts'
@@ -175,7 +175,7 @@ function nodeView(node: NodeObservation, newest: NodeStatus | null): NodeView {
     replicaOf: hostedPartitions.length,
     // Nodes of the first build of 0.1.0 do not report `diskWaitMs`.
     diskWaitMs: nodeStatus?.diskWaitMs ?? 0,
-    lastWords: node.lastWords,
+    lastWords: node.fatalError,
     warnings: nodeStatus?.warnings ?? [],
     unreachable: nodeStatus?.unreachable ?? [],
     isReady: nodeStatus?.readiness?.isReady ?? null,
@@ -238,11 +238,11 @@ function topicViews(
       ),
       minInSyncReplicas,
       refusesWrites: isUnderMinIsr(each, minInSyncReplicas),
-      leaderless: explainStatus({
+      leaderless: explainLeaderlessFromStatus({
         partition: each,
         brokers: newest.brokers,
         hasController: newest.controllerId >= 0,
-        copies: localReplicas,
+        replicaReports: localReplicas,
         bootstrapServers,
       }),
     }

@@ -11,7 +11,7 @@ import {
   readState,
 } from './state.ts'
 
-export const kafkaDefault = 'localhost:9092'
+export const defaultKafkaAddress = 'localhost:9092'
 
 /**
  * Returns the addresses of all nodes of the local cluster, so that clients can connect whichever
@@ -29,11 +29,11 @@ export function findRunningBootstrapServers(directory = defaultDirectory): strin
 }
 
 /** Returns the path of the admin client properties, or null if the cluster is not secured. */
-export function clientPropertiesIn(directory = defaultDirectory): string | null {
+export function findClientPropertiesFile(directory = defaultDirectory): string | null {
   const file = clientPropertiesFile(directory)
   return existsSync(file) ? file : null
 }
 
 /** Like `findRunningBootstrapServers`, but falls back to Kafka's default address. */
 export const resolveBootstrapServers = (directory?: string): string =>
-  findRunningBootstrapServers(directory) ?? kafkaDefault
+  findRunningBootstrapServers(directory) ?? defaultKafkaAddress

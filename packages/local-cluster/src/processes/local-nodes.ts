@@ -11,15 +11,15 @@ import type {
 import { requireUsableConfig } from './node-config.ts'
 import { readFatalError } from './node-log.ts'
 import { fetchStatus } from './node-status.ts'
-import { signal, spawnNode, stopNodes, waitUntilGone } from './processes.ts'
-import { printIgnored } from './shell-environment.ts'
+import { sendSignal, spawnNode, stopNodes, waitUntilExited } from './processes.ts'
+import { printIgnoredVariables } from './shell-environment.ts'
 import { waitUntilReady } from './startup.ts'
 import {
   formatBootstrapServers,
   processState,
   readPid,
   requireNode,
-  type LocalCluster,
+  type LocalClusterState,
   type LocalNode,
 } from './state.ts'
 
@@ -32,9 +32,9 @@ const exitTimeoutMs = 5_000
 /** Controls the node processes started by `cluster up`, for the other `cluster` commands. */
 export class LocalNodes implements ManagedCluster {
   readonly directory: string
-  readonly state: LocalCluster
+  readonly state: LocalClusterState
 
-  constructor(directory: string, state: LocalCluster) {
+  constructor(directory: string, state: LocalClusterState) {
     this.directory = directory
     this.state = state
   }
@@ -69,12 +69,12 @@ export class LocalNodes implements ManagedCluster {
     )
   }
 
-  async act(action: NodeAction, id: number): Promise<void> {
+  async applyAction(action: NodeAction, id: number): Promise<void> {
     const pid = readPid(this.directory, id)
     if (pid === null) throw new CliError(`Node ${id} is not running.`)
     if (action === 'stop') await stopNodes(this.directory, [id])
-    else signal(pid, signals[action])
-    if (action === 'kill') await waitUntilGone(this.directory, id, exitTimeoutMs)
+    else sendSignal(pid, signals[action])
+    if (action === 'kill') await waitUntilExited(this.directory, id, exitTimeoutMs)
     if (action === 'pause') await this.#untilPaused(id)
   }
 
@@ -92,7 +92,7 @@ export class LocalNodes implements ManagedCluster {
     const { directory, state } = this
     // Validate the config first, so that an invalid one does not leave the node stopped.
     await requireUsableConfig(directory, state, id)
-    await printIgnored()
+    await printIgnoredVariables()
     await stopNodes(directory, [id])
     spawnNode(directory, state, id)
     await waitUntilReady(directory, { ...state, nodes: [requireNode(state, id)] })

@@ -13,7 +13,7 @@ export interface NodeObservation extends NodeProcessState {
   /** Null if the node did not respond. */
   readonly status: NodeStatus | null
   /** The fatal error that terminated the node. Null if it is running, or was stopped or killed. */
-  readonly lastWords: string | null
+  readonly fatalError: string | null
 }
 
 export type StatusPath = '/status' | '/status?events'
@@ -28,7 +28,7 @@ export interface ManagedCluster {
   stateOf(id: number): Promise<NodeProcessState>
   observe(path?: StatusPath): Promise<readonly NodeObservation[]>
   /** Resolves when the action has taken effect, for example when a killed node has exited. */
-  act(action: NodeAction, id: number): Promise<void>
+  applyAction(action: NodeAction, id: number): Promise<void>
   /** Starts the node, stopping it gracefully first if it is running. Resolves when it is ready. */
   restart(id: number): Promise<void>
 }

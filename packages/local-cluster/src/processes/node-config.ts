@@ -12,7 +12,7 @@ import {
   logDirsOf,
   nodeDirectory,
   registryUrlsOf,
-  type LocalCluster,
+  type LocalClusterState,
   type LocalNode,
 } from './state.ts'
 
@@ -23,7 +23,7 @@ const generatedConfigFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), '.server.properties.written')
 
 /** Returns the generated server.properties entries for a node of this cluster. */
-export function nodeSettings(state: LocalCluster, node: LocalNode): Map<string, string> {
+export function nodeSettings(state: LocalClusterState, node: LocalNode): Map<string, string> {
   const initialVoters = state.nodes.filter(each => each.joined !== true)
   const voters = initialVoters.map(voter => `${voter.id}@127.0.0.1:${voter.nodePort}`).join(',')
   const servers = state.nodes
@@ -62,14 +62,14 @@ export const propertiesText = (settings: Iterable<readonly [string, string]>): s
   [...settings].map(([key, value]) => `${key}=${escapeValue(value)}\n`).join('')
 
 export const serverProperties = (
-  state: LocalCluster,
+  state: LocalClusterState,
   node: LocalNode,
   overrides: ReadonlyMap<string, string>,
 ): string => propertiesText(new Map([...nodeSettings(state, node), ...overrides]))
 
 export function writeNodeConfig(
   directory: string,
-  state: LocalCluster,
+  state: LocalClusterState,
   node: LocalNode,
   overrides: ReadonlyMap<string, string>,
 ): void {
@@ -89,7 +89,7 @@ const fileHeader = `# Written by trimaran cluster up. A key that you change or a
 `
 
 interface EditedCluster {
-  readonly state: LocalCluster
+  readonly state: LocalClusterState
   readonly edits: readonly string[]
   /** One warning for each discarded edit. */
   readonly warnings: readonly string[]
@@ -98,7 +98,7 @@ interface EditedCluster {
 /**
  * Returns the cluster state with the user's edits to the nodes' server.properties files applied.
  */
-export async function withEdits(directory: string, state: LocalCluster): Promise<EditedCluster> {
+export async function withUserEdits(directory: string, state: LocalClusterState): Promise<EditedCluster> {
   const edits: string[] = []
   const warnings: string[] = []
   const nodes: LocalNode[] = []
@@ -108,7 +108,7 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
       nodes.push(node)
       continue
     }
-    const { isPublic } = await import('@trimaran/config/known-keys')
+    const { isSafeToDisplay } = await import('@trimaran/config/known-keys')
     const nodeOverrides = new Map(Object.entries(node.settings ?? {}))
     const before = mergeNodeSettings(state, node)
     for (const [key, value] of edited) {
@@ -123,7 +123,7 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
       }
       if (value === undefined) nodeOverrides.delete(key)
       else nodeOverrides.set(key, escapeValue(value))
-      const displayText = isPublic(key) ? `${key}=${value}` : key
+      const displayText = isSafeToDisplay(key) ? `${key}=${value}` : key
       edits.push(`node ${node.id}: ${value === undefined ? `no ${key}` : displayText}`)
     }
     nodes.push({ ...node, settings: Object.fromEntries(nodeOverrides) })
@@ -131,7 +131,7 @@ export async function withEdits(directory: string, state: LocalCluster): Promise
   return { state: { ...state, nodes }, edits, warnings }
 }
 
-function removalProblem(state: LocalCluster, node: LocalNode, key: string): string | null {
+function removalProblem(state: LocalClusterState, node: LocalNode, key: string): string | null {
   if (node.settings?.[key] !== undefined) return null
   return state.settings?.[key] === undefined
     ? 'a generated key cannot be removed'
@@ -207,7 +207,7 @@ export async function settingsInFile(
 /** Throws the error that the node would report for its config file, if any. */
 export async function requireUsableConfig(
   directory: string,
-  state: LocalCluster,
+  state: LocalClusterState,
   id: number,
 ): Promise<void> {
   const { loadConfig } = await import('@trimaran/config/server-config')

@@ -42,7 +42,7 @@ export type LogReader = () => Promise<readonly string[]>
  * Follows a node's log file. The node rotates a full log to `node.log.1`, so earlier or unread
  * lines may be there.
  */
-export function fileLog(directory: string, id: number, firstLines: number): LogReader {
+export function followLogFile(directory: string, id: number, firstLines: number): LogReader {
   const path = logFile(directory, id)
   let position: number | null = null
   return async () => {

@@ -12,7 +12,7 @@ const { get } = process.getBuiltinModule('node:http')
 const statusTimeoutMs = 500
 
 /** The internal topics of Kafka and its tools start with two underscores. */
-export const isInternal = (topic: string): boolean => topic.startsWith('__')
+export const isInternalTopicName = (topic: string): boolean => topic.startsWith('__')
 
 /** Resolves with null if the node does not respond. */
 export async function fetchStatus(

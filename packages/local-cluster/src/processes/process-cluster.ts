@@ -2,8 +2,8 @@ import { rmSync } from 'node:fs'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server'
 import { CliError } from '@trimaran/common/tool'
 import { fetchStatus } from './node-status.ts'
-import { signal } from './processes.ts'
-import { formatBootstrapServers, readPid, type LocalCluster } from './state.ts'
+import { sendSignal } from './processes.ts'
+import { formatBootstrapServers, readPid, type LocalClusterState } from './state.ts'
 import type { PendingCondition } from './wait-until.ts'
 
 /** Restricts a health check to part of the cluster. By default, the whole cluster is checked. */
@@ -19,11 +19,11 @@ export interface HealthScope {
  */
 export class ProcessCluster {
   readonly directory: string
-  state: LocalCluster
+  state: LocalClusterState
   readonly #statusTimeoutMs: number | undefined
   readonly #killAll = (): void => this.signalAll('SIGKILL')
 
-  constructor(directory: string, state: LocalCluster, statusTimeoutMs?: number) {
+  constructor(directory: string, state: LocalClusterState, statusTimeoutMs?: number) {
     this.directory = directory
     this.state = state
     this.#statusTimeoutMs = statusTimeoutMs
@@ -47,7 +47,7 @@ export class ProcessCluster {
   signalAll(name: NodeJS.Signals): void {
     for (const nodeId of this.nodeIds) {
       const pid = readPid(this.directory, nodeId)
-      if (pid !== null) signal(pid, name)
+      if (pid !== null) sendSignal(pid, name)
     }
   }
 

@@ -18,7 +18,7 @@ import {
   processState,
   readPid,
   writePid,
-  type LocalCluster,
+  type LocalClusterState,
 } from './state.ts'
 
 const nodeProcess = fileURLToPath(siblingModuleUrl(import.meta, 'node-process'))
@@ -52,7 +52,7 @@ const stopTimeoutMs = 20_000
  * nodes are down. A node has been in the quorum if it has the quorum checkpoint file,
  * `.trimaran_quorum`.
  */
-function joinArguments(directory: string, { nodes }: LocalCluster, id: number): string[] {
+function joinArguments(directory: string, { nodes }: LocalClusterState, id: number): string[] {
   const wasInQuorum = (nodeId: number): boolean =>
     ['meta.properties', '.trimaran_quorum'].every(name =>
       existsSync(join(nodeDirectory(directory, nodeId), 'data', name)),
@@ -72,7 +72,7 @@ function joinArguments(directory: string, { nodes }: LocalCluster, id: number): 
  * Starts the node in its own process group, so that Ctrl-C in the terminal does not reach it
  * directly.
  */
-export function spawnNode(directory: string, state: LocalCluster, id: number): number {
+export function spawnNode(directory: string, state: LocalClusterState, id: number): number {
   const directoryOfNode = nodeDirectory(directory, id)
   const log = openSync(logFile(directory, id), 'a')
   try {
@@ -105,16 +105,16 @@ const exitSyncTimeoutMs = 2000
  * Kills the node if it is still running, and spawns it again. Synchronous, for use in an exit
  * handler.
  */
-export function respawnSync(directory: string, state: LocalCluster, id: number): void {
+export function respawnSync(directory: string, state: LocalClusterState, id: number): void {
   const pid = readPid(directory, id)
-  if (pid !== null) signal(pid, 'SIGKILL')
+  if (pid !== null) sendSignal(pid, 'SIGKILL')
   const deadlineMs = performance.now() + exitSyncTimeoutMs
   while (processState(directory, id) !== 'down' && performance.now() < deadlineMs)
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 10)
   spawnNode(directory, state, id)
 }
 
-export async function waitUntilGone(
+export async function waitUntilExited(
   directory: string,
   id: number,
   timeoutMs: number,
@@ -139,21 +139,21 @@ export async function stopNodes(
     const pid = readPid(directory, id)
     if (pid === null) continue
     // A paused process handles SIGTERM only after it is resumed.
-    signal(pid, 'SIGCONT')
-    signal(pid, 'SIGTERM')
+    sendSignal(pid, 'SIGCONT')
+    sendSignal(pid, 'SIGTERM')
   }
   const stopped = await Promise.all(
-    ids.map(async id => ({ id, hasExited: await waitUntilGone(directory, id, stopTimeoutMs) })),
+    ids.map(async id => ({ id, hasExited: await waitUntilExited(directory, id, stopTimeoutMs) })),
   )
   const timedOut = stopped.filter(each => !each.hasExited).map(each => each.id)
   for (const id of timedOut) {
     const pid = readPid(directory, id)
-    if (pid !== null) signal(pid, 'SIGKILL')
+    if (pid !== null) sendSignal(pid, 'SIGKILL')
   }
   return timedOut
 }
 
-export function signal(pid: number, name: NodeJS.Signals): void {
+export function sendSignal(pid: number, name: NodeJS.Signals): void {
   try {
     process.kill(pid, name)
   } catch (error) {

@@ -3,7 +3,7 @@
  * `--json` output.
  */
 import type { NodeStatus } from '@trimaran/server'
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 
 export interface QuorumView {
   /** −1 if no leader responded. */
@@ -38,7 +38,7 @@ export function quorumView(
 }
 
 /** Describes why the quorum is unavailable, and the consequences. */
-export function quorumFault(
+export function describeUnavailableQuorum(
   { voters, answering }: QuorumView,
   stateOf: (id: number) => string,
 ): string {
@@ -48,5 +48,5 @@ export function quorumFault(
     return `NO CONTROLLER: an election is in progress. ${effect}`
   const details = unresponsive.map(id => `node ${id} is ${stateOf(id)}`).join(', ')
   const verb = answering.length === 1 ? 'is responding' : 'are responding'
-  return `NO QUORUM: ${answering.length} of ${count(voters.length, 'voter')} ${verb} (${details}). ${effect}`
+  return `NO QUORUM: ${answering.length} of ${formatCount(voters.length, 'voter')} ${verb} (${details}). ${effect}`
 }

@@ -3,7 +3,7 @@
  * `trimaran cluster up`.
  */
 import { UsageError } from '@trimaran/common/tool'
-import type { LocalCluster } from './state.ts'
+import type { LocalClusterState } from './state.ts'
 
 /**
  * The offset of a node's registry port from its client port, so that 9092 gives the usual 8081 and
@@ -17,7 +17,7 @@ export interface RegistryOptions {
 }
 
 /** Applies the registry options of `cluster up`. Without any, the nodes keep their ports. */
-export function withRegistry(state: LocalCluster, options: RegistryOptions): LocalCluster {
+export function withRegistry(state: LocalClusterState, options: RegistryOptions): LocalClusterState {
   const { registryPort: firstPort, registry = firstPort === undefined ? undefined : true } = options
   if (registry === undefined) return state
   if (!registry) {

@@ -6,13 +6,13 @@ import { aclCodeName, aclOperations, resourceTypes } from '@trimaran/protocol'
 import { parseProperties } from '@trimaran/config/properties-file'
 import { secretFiles, securedSettings, defaultAuthentication } from '../secure/node-settings.ts'
 import { hasSecrets, createSecrets } from '../secure/secrets-directory.ts'
-import { buildAcls, administrator, defaultUserNames, defaultUsers } from '../secure/users.ts'
-import { clientPropertiesFile, type LocalCluster, nodeDirectory, secretsIn } from './state.ts'
+import { buildAcls, adminUserName, defaultUserNames, defaultUsers } from '../secure/users.ts'
+import { clientPropertiesFile, type LocalClusterState, nodeDirectory, secretsDirectoryOf } from './state.ts'
 
 const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined
 const secretPaths = (directory: string): string[] => [
   clientPropertiesFile(directory),
-  secretsIn(directory),
+  secretsDirectoryOf(directory),
 ]
 
 /** A new cluster must not adopt existing files, because `cluster down --wipe` would delete them. */
@@ -32,8 +32,8 @@ export function removeSecrets(directory: string): void {
  * Returns the security configs for each node. The first call generates the certificates and
  * passwords.
  */
-export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map<string, string> {
-  const secrets = resolve(secretsIn(directory))
+export function prepareSecurity(directory: string, { nodes }: LocalClusterState): Map<string, string> {
+  const secrets = resolve(secretsDirectoryOf(directory))
   if (!hasSecrets(secrets)) {
     // A cluster that has already run has stored its users, and would not accept new passwords.
     const hasRun = nodes.some(({ id }) => existsSync(join(nodeDirectory(directory, id), 'data')))
@@ -47,7 +47,7 @@ export function prepareSecurity(directory: string, { nodes }: LocalCluster): Map
   // Use a symlink so that all secrets stay in one directory, which is private and ignored by git.
   if (!exists(clientPropertiesFile(directory)))
     symlinkSync(
-      join(secretsIn('.'), `${administrator}.properties`),
+      join(secretsDirectoryOf('.'), `${adminUserName}.properties`),
       clientPropertiesFile(directory),
     )
   return new Map([

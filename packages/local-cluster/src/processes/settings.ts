@@ -6,14 +6,14 @@ import { mkdirSync } from 'node:fs'
 import { join, resolve, sep } from 'node:path'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { parseValue } from '@trimaran/security/properties-file'
-import { type LocalCluster, type LocalNode, readPid } from './state.ts'
+import { type LocalClusterState, type LocalNode, readPid } from './state.ts'
 
 /** Overrides of `server.properties`. Values are saved with the escapes of a properties file. */
 export type Settings = Readonly<Record<string, string>>
 
 /** Returns the unescaped settings of the cluster, overridden by those of the node. */
 export const mergeNodeSettings = (
-  state: LocalCluster,
+  state: LocalClusterState,
   node: LocalNode,
 ): ReadonlyMap<string, string> =>
   new Map(
@@ -27,7 +27,7 @@ export const mergeNodeSettings = (
  * Applies `--override` arguments to every node: `key=value` sets a key, and `key` alone removes its
  * override.
  */
-export function withOverrides(state: LocalCluster, overrides: readonly string[]): LocalCluster {
+export function withOverrides(state: LocalClusterState, overrides: readonly string[]): LocalClusterState {
   const given = parseOverrides(overrides.filter(text => text.includes('=')))
   const removed = overrides.filter(text => !text.includes('='))
   for (const key of removed) requireSetting(state, key)
@@ -45,7 +45,7 @@ export function withOverrides(state: LocalCluster, overrides: readonly string[])
 
 /** Creates the directory of `--tiered-storage`, and returns the overrides that select it. */
 export function prepareTieredStorage(
-  state: LocalCluster,
+  state: LocalClusterState,
   { dir, tieredStorage }: { readonly dir: string; readonly tieredStorage?: string },
 ): string[] {
   if (tieredStorage === undefined) return []
@@ -71,7 +71,7 @@ export function prepareTieredStorage(
   return ['remote.log.storage.system.enable=true', `${key}=${root.replaceAll('\\', '\\\\')}`]
 }
 
-function requireSetting({ settings, nodes }: LocalCluster, key: string): void {
+function requireSetting({ settings, nodes }: LocalClusterState, key: string): void {
   const overriddenKeys = [settings, ...nodes.map(node => node.settings)].flatMap(each =>
     Object.keys(each ?? {}),
   )
@@ -83,12 +83,12 @@ function requireSetting({ settings, nodes }: LocalCluster, key: string): void {
 }
 
 /** Returns the settings for display, with secret values hidden. */
-export async function shownSettings(settings: Settings = {}): Promise<Settings> {
+export async function redactSettings(settings: Settings = {}): Promise<Settings> {
   const entries = Object.entries(settings)
   // Most clusters have no overrides, so avoid loading the config definitions.
   if (entries.length === 0) return {}
-  const { isPublic } = await import('@trimaran/config/known-keys')
+  const { isSafeToDisplay } = await import('@trimaran/config/known-keys')
   return Object.fromEntries(
-    entries.map(([key, value]) => [key, isPublic(key) ? value : '[hidden]']),
+    entries.map(([key, value]) => [key, isSafeToDisplay(key) ? value : '[hidden]']),
   )
 }

@@ -24,7 +24,7 @@ async function ignoredVariables(): Promise<readonly string[]> {
   return names.filter(name => brokerConfigDef(toConfigKey(name)) !== undefined)
 }
 
-export async function printIgnored(): Promise<void> {
+export async function printIgnoredVariables(): Promise<void> {
   const names = await ignoredVariables()
   if (names.length === 0) return
   process.stderr.write(

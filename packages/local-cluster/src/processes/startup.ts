@@ -15,7 +15,7 @@ import {
   nodePortOffset,
   readPid,
   writeState,
-  type LocalCluster,
+  type LocalClusterState,
   type LocalNode,
 } from './state.ts'
 
@@ -23,7 +23,7 @@ import {
 const readyTimeoutMs = 30_000
 const readyPollIntervalMs = 25
 
-export function newCluster(nodes: number, port: number, logDirCount = 1): LocalCluster {
+export function newCluster(nodes: number, port: number, logDirCount = 1): LocalClusterState {
   // Check this before the cluster state is saved, because nodes with too many log directories could
   // never start.
   if (logDirCount > logDirCountMax)
@@ -46,7 +46,7 @@ export function newCluster(nodes: number, port: number, logDirCount = 1): LocalC
  */
 export async function startNodes(
   directory: string,
-  state: LocalCluster,
+  state: LocalClusterState,
   nodes: readonly LocalNode[],
   overridesOf: (node: LocalNode) => ReadonlyMap<string, string>,
 ): Promise<void> {
@@ -66,7 +66,7 @@ export async function startNodes(
  */
 export async function joinNode(
   directory: string,
-  state: LocalCluster,
+  state: LocalClusterState,
   settings: Settings,
 ): Promise<LocalNode> {
   const last = state.nodes.reduce((a, b) => (a.id > b.id ? a : b))
@@ -96,7 +96,7 @@ export async function joinNode(
 
 async function securitySettings(
   directory: string,
-  state: LocalCluster,
+  state: LocalClusterState,
 ): Promise<Map<string, string>> {
   if (state.isSecured !== true) return new Map()
   return (await import('./secured.ts')).prepareSecurity(directory, state)
@@ -116,7 +116,7 @@ async function requireFreePorts(node: LocalNode): Promise<void> {
 }
 
 /** Waits until every node is unfenced and knows the controller. */
-export async function waitUntilReady(directory: string, state: LocalCluster): Promise<void> {
+export async function waitUntilReady(directory: string, state: LocalClusterState): Promise<void> {
   const deadlineMs = performance.now() + readyTimeoutMs
   // Poll the nodes sequentially and with pauses, because status requests take CPU time from
   // starting nodes.
@@ -136,7 +136,7 @@ export async function waitUntilReady(directory: string, state: LocalCluster): Pr
 const isReady = (status: NodeStatus | null): boolean =>
   status !== null && status.controllerId >= 0 && status.broker?.state === 'RUNNING'
 
-async function failIfDead(directory: string, state: LocalCluster): Promise<void> {
+async function failIfDead(directory: string, state: LocalClusterState): Promise<void> {
   const dead = state.nodes.find(node => readPid(directory, node.id) === null)
   if (dead === undefined) return
   const logTail = lastLogLines(directory, dead.id, 8)

@@ -15,7 +15,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { decodeTextFile } from '@trimaran/common/text-file'
 
 /** The state that `cluster up` saves so that the other `cluster` commands can find the nodes. */
-export interface LocalCluster {
+export interface LocalClusterState {
   readonly clusterId: string
   readonly nodes: readonly LocalNode[]
   /** True if the cluster was created with `cluster up --secure`. */
@@ -54,7 +54,7 @@ export const httpPortOffset = 2000
 
 export const defaultDirectory = '.trimaran/cluster'
 const stateFile = (directory: string): string => join(directory, 'cluster.json')
-export const secretsIn = (directory: string): string => join(directory, 'secrets')
+export const secretsDirectoryOf = (directory: string): string => join(directory, 'secrets')
 export const clientPropertiesFile = (directory: string): string =>
   join(directory, 'client.properties')
 export const nodeDirectory = (directory: string, id: number): string =>
@@ -65,7 +65,7 @@ export const logDirsOf = (directory: string, id: number, count = 1): string[] =>
     resolve(nodeDirectory(directory, id), index === 0 ? 'data' : `data-${index + 1}`),
   )
 /** Lists the log directories in the directory of a node, which may have left the cluster. */
-export const logDirsIn = (nodePath: string): string[] =>
+export const listLogDirsOfNode = (nodePath: string): string[] =>
   (existsSync(nodePath) ? readdirSync(nodePath) : [])
     .filter(name => /^data(-\d\d?)?$/.test(name))
     .map(name => join(nodePath, name))
@@ -76,18 +76,18 @@ export const logFile = (directory: string, id: number): string =>
 const pidFile = (directory: string, id: number): string =>
   join(nodeDirectory(directory, id), 'node.pid')
 
-export function readState(directory: string): LocalCluster | null {
+export function readState(directory: string): LocalClusterState | null {
   const file = stateFile(directory)
   if (!existsSync(file)) return null
   const text = decodeTextFile(readFileSync(file))
   try {
-    return JSON.parse(text) as LocalCluster
+    return JSON.parse(text) as LocalClusterState
   } catch (error) {
     throw new UsageError(`${file} is not valid JSON: ${(error as Error).message}`)
   }
 }
 
-export function requireState(directory: string): LocalCluster {
+export function requireState(directory: string): LocalClusterState {
   const state = readState(directory)
   if (state === null) {
     throw new UsageError(
@@ -108,7 +108,7 @@ function createClusterDirectory(directory: string): void {
   if ((isNew || isDefault) && !existsSync(file)) writeFileSync(file, '*\n')
 }
 
-export function writeState(directory: string, state: LocalCluster): void {
+export function writeState(directory: string, state: LocalClusterState): void {
   createClusterDirectory(directory)
   const temporary = `${stateFile(directory)}.tmp`
   writeFileSync(temporary, `${JSON.stringify(state, null, 2)}\n`, {
@@ -134,7 +134,7 @@ export const formatBootstrapServers = (nodes: readonly Pick<LocalNode, 'port'>[]
   nodes.map(({ port }) => `127.0.0.1:${port}`).join(',')
 
 /** Returns the schema registry URLs of the nodes. Empty if the registry is off. */
-export const registryUrlsOf = (state: LocalCluster, nodes = state.nodes): string[] =>
+export const registryUrlsOf = (state: LocalClusterState, nodes = state.nodes): string[] =>
   nodes
     .filter(node => node.registryPort !== undefined)
     .map(node => `${state.isSecured === true ? 'https' : 'http'}://127.0.0.1:${node.registryPort}`)

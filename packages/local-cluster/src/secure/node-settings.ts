@@ -1,6 +1,6 @@
 import { type SecurityProtocol, usesTls } from '@trimaran/common'
-import type { NameAttribute } from '@trimaran/security/throw-away-certificates'
-import { administrator } from './users.ts'
+import type { NameAttribute } from '@trimaran/security/test-certificates'
+import { adminUserName } from './users.ts'
 
 /**
  * All nodes of a development cluster share one certificate. User certificates have only a common
@@ -20,7 +20,7 @@ export const securedSettings = (protocol: SecurityProtocol): Record<string, stri
   'listener.security.protocol.map': `${protocol}:${protocol},CONTROLLER:PLAINTEXT`,
   'inter.broker.listener.name': protocol,
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  'super.users': `User:${administrator}`,
+  'super.users': `User:${adminUserName}`,
   ...(usesTls(protocol) && { 'ssl.keystore.type': 'PEM', 'ssl.truststore.type': 'PEM' }),
 })
 

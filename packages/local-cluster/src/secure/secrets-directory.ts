@@ -4,8 +4,8 @@
  */
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
-import { formatCredentialText } from '@trimaran/config/initial-users'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
+import { formatCredentialForPassword } from '@trimaran/config/initial-users'
 import { forJava, forLibrdkafka, formatJavaProperties } from './credentials.ts'
 import { loopbackHosts, nodeSubject, secretFiles, defaultAuthentication } from './node-settings.ts'
 import { randomPassword } from './users.ts'
@@ -43,7 +43,7 @@ function generateSecretFiles(
   hosts: readonly string[],
 ): Map<string, string> {
   const notAfter = new Date(Date.now() + validityMs)
-  const authority = createAuthority({ notAfter })
+  const authority = createCertificateAuthority({ notAfter })
   const node = issueCertificate(authority, {
     subject: nodeSubject,
     hosts: [...new Set([...loopbackHosts, ...hosts])],
@@ -55,7 +55,7 @@ function generateSecretFiles(
     password: randomPassword(),
   }))
   const credentials = userCredentials.map(({ mechanism, username, password }) =>
-    formatCredentialText(mechanism, username, password),
+    formatCredentialForPassword(mechanism, username, password),
   )
   return new Map([
     ['.gitignore', '*\n'],

@@ -58,14 +58,14 @@ export interface UserOptions {
 }
 
 /** Every secured cluster has this super user. */
-export const administrator = 'admin'
+export const adminUserName = 'admin'
 
 export const defaultUsers: Readonly<Record<string, UserOptions>> = {
   alice: {},
   bob: { acls: [{ allow: 'read', topic: '*', group: '*' }] },
 }
 
-export const defaultUserNames: readonly string[] = [administrator, ...Object.keys(defaultUsers)]
+export const defaultUserNames: readonly string[] = [adminUserName, ...Object.keys(defaultUsers)]
 
 const defaultAcls: readonly AclOptions[] = [
   { allow: 'all', topic: '*', group: '*', transactionalId: '*' },
@@ -77,7 +77,7 @@ export const namedResources = ['topic', 'group', 'transactionalId'] as const
 export const randomPassword = (): string => randomBytes(16).toString('hex')
 
 export function buildAcls(user: string, { acls = defaultAcls }: UserOptions): Acl[] {
-  if (user === administrator) return []
+  if (user === adminUserName) return []
   return acls.flatMap(options =>
     toAclResources(options).flatMap(resource =>
       (['allow', 'deny'] as const).flatMap(permission =>

@@ -10,7 +10,7 @@ import {
   encodeBatch,
   readBatchHeader,
 } from '@trimaran/protocol/records'
-import { forEachStoredRecord, storedRecords } from '../segment/stored-records.ts'
+import { forEachStoredRecord, decodeStoredRecords } from '../segment/stored-records.ts'
 import { SipHash } from './sip-hash.ts'
 
 /**
@@ -83,7 +83,7 @@ class KeyWriter {
         return
       }
       words[index + kindWord] = record.valueLength < 0 ? recordKinds.tombstone : recordKinds.value
-      this.#hash.hash(record.bytes, record.keyAt, record.keyLength)
+      this.#hash.hash(record.bytes, record.keyPosition, record.keyLength)
       const { digest } = this.#hash
       for (let word = 0; word < 4; word++) words[index + word] = digest[word] as number
     })
@@ -119,7 +119,7 @@ export const rewriteBatches: Job<readonly Rewrite[], null> = {
 }
 
 export const decodeRecords = (batch: Uint8Array): readonly DecodedRecord[] =>
-  storedRecords(batch, decompressedBytesMax)
+  decodeStoredRecords(batch, decompressedBytesMax)
 
 export function reencodeBatch(
   header: BatchHeader,

@@ -1,6 +1,6 @@
 import type { Job, JobPayload, Threads } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
-import { fromDisk, type Reading } from '../segment/reading.ts'
+import { yieldDiskCall, type ReadTask } from '../segment/reading.ts'
 import { type BatchKeys, digestKeys, keyWords, type Rewrite, rewriteBatches } from './batch-jobs.ts'
 
 export interface BatchWithHeader {
@@ -12,7 +12,7 @@ export interface BatchWithHeader {
  * Runs the jobs of one compaction pass. The pass yields while a job runs, as it does for a disk
  * read, so the event loop stays free.
  */
-export class BatchWork {
+export class BatchJobRunner {
   readonly #threads: Threads
   readonly #secret: Uint8Array
 
@@ -32,7 +32,7 @@ export class BatchWork {
     batches: readonly BatchWithHeader[],
     needsKeys: (header: BatchHeader) => boolean,
     visit: (batch: BatchWithHeader, keys: BatchKeys | null) => boolean,
-  ): Reading<boolean> {
+  ): ReadTask<boolean> {
     const selected = batches.filter(({ header }) => needsKeys(header))
     let words: Int32Array = new Int32Array(0)
     let digestedCount = 0
@@ -57,7 +57,7 @@ export class BatchWork {
     return true
   }
 
-  *rewrite(bytes: readonly Uint8Array[], data: readonly Rewrite[]): Reading<readonly Uint8Array[]> {
+  *rewrite(bytes: readonly Uint8Array[], data: readonly Rewrite[]): ReadTask<readonly Uint8Array[]> {
     return bytes.length === 0 ? [] : (yield* this.#run(rewriteBatches, { data, bytes })).bytes
   }
 
@@ -65,10 +65,10 @@ export class BatchWork {
   #run<Input, Output>(
     job: Job<Input, Output>,
     input: JobPayload<Input>,
-  ): Reading<JobPayload<Output>> {
-    return fromDisk({
-      now: () => job.run(input),
-      later: () => Promise.resolve(this.#threads.run(job, input)),
+  ): ReadTask<JobPayload<Output>> {
+    return yieldDiskCall({
+      runSync: () => job.run(input),
+      runAsync: () => Promise.resolve(this.#threads.run(job, input)),
     })
   }
 }

@@ -14,7 +14,7 @@ import {
   type Rewrite,
   reencodeBatch,
 } from './batch-jobs.ts'
-import type { NewestByKey } from './newest-by-key.ts'
+import type { OffsetMap } from './newest-by-key.ts'
 
 /**
  * The aborted transactions of a log. A producer's transactions do not overlap and must be added in
@@ -55,7 +55,7 @@ export class AbortedTransactions {
 
 /** The result of scanning the keys of the dirty records (Kafka's offset map). */
 export interface ScannedKeys {
-  readonly newest: NewestByKey
+  readonly newest: OffsetMap
   /**
    * The table covers the records from `fromOffset` up to `endOffset`. Either offset may be inside a
    * batch.
@@ -213,7 +213,7 @@ function epochEndPlaceholder(
   rules: FilterRules,
 ): Uint8Array | null {
   const isLast = rules.epochs.epochAt(lastOffset + 1) !== partitionLeaderEpoch
-  return isLast ? closingBatch(lastOffset, partitionLeaderEpoch, maxTimestampMs) : null
+  return isLast ? emptyPaddingBatch(lastOffset, partitionLeaderEpoch, maxTimestampMs) : null
 }
 
 /**
@@ -222,7 +222,7 @@ function epochEndPlaceholder(
  * data loss, and a follower can reach the end of the segment. The batch keeps the timestamp of the
  * removed one, because retention depends on it.
  */
-export const closingBatch = (
+export const emptyPaddingBatch = (
   lastOffset: Offset,
   leaderEpoch: LeaderEpoch,
   maxTimestampMs: number,

@@ -2,20 +2,20 @@ import { type Offset, type ProducerId, totalLength } from '@trimaran/common'
 import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
-import type { PreservedSnapshot } from '../producers/snapshots.ts'
-import { corrupt } from '../segment/batch-scan.ts'
+import type { SnapshotContent } from '../producers/snapshots.ts'
+import { corruptionError } from '../segment/batch-scan.ts'
 import type { IndexEntries } from '../segment/index-entries.ts'
 import {
   type DiskRead,
   type ReadOutcome,
   tryReadAsync,
   tryReadSync,
-  type Reading,
+  type ReadTask,
   resume,
 } from '../segment/reading.ts'
 import { relativeOffsetMax, type Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
-import { abortedAt, appendAborted } from '../segment/transaction-index.ts'
+import { readAbortedEntry, appendAbortedEntry } from '../segment/transaction-index.ts'
 import {
   type BatchKeys,
   keyWords,
@@ -24,24 +24,24 @@ import {
   recordKinds,
   type Rewrite,
 } from './batch-jobs.ts'
-import { BatchWork, type BatchWithHeader } from './batch-work.ts'
+import { BatchJobRunner, type BatchWithHeader } from './batch-work.ts'
 import {
   AbortedTransactions,
-  closingBatch,
+  emptyPaddingBatch,
   filterBatch,
   type FilterRules,
   needsKeys,
   type ScannedKeys,
   type SegmentRules,
 } from './compaction-filter.ts'
-import { NewestByKey } from './newest-by-key.ts'
+import { OffsetMap } from './newest-by-key.ts'
 
 /** Log bytes read per step. At about 100 MB/s, decoding them occupies a thread for 10 ms. */
 const stepBytesMax = 1024 * 1024
 
 export interface CompactionPass {
   /** The bytes that the pass has read and written so far. */
-  readonly movedBytes: number
+  readonly processedBytes: number
   /**
    * Processes about a megabyte. Returns true if work remains.
    * @throws ClusterError under the same conditions as other log operations
@@ -97,8 +97,8 @@ interface CompactionPlan {
 export function* planCompaction(
   state: LogState,
   limits: CompactionLimits,
-  evenIfClean = false,
-): Reading<CompactionPlan | null> {
+  includeCleanLog = false,
+): ReadTask<CompactionPlan | null> {
   const { segments } = state
   const { config } = limits
   let count = 0
@@ -118,7 +118,7 @@ export function* planCompaction(
     }
     count++
   }
-  if (dirtyBytes === 0) return evenIfClean && cleanBytes > 0 ? { count, dirtyFrom } : null
+  if (dirtyBytes === 0) return includeCleanLog && cleanBytes > 0 ? { count, dirtyFrom } : null
   const meetsDirtyRatio = dirtyBytes >= config.minCleanableDirtyRatio * (cleanBytes + dirtyBytes)
   if (!meetsDirtyRatio && !isOverdue) return null
   return { count, dirtyFrom }
@@ -128,7 +128,7 @@ function* isWithinMinCompactionLag(
   segments: Segments,
   segment: Segment,
   { config, nowWallMs }: CompactionLimits,
-): Reading<boolean> {
+): ReadTask<boolean> {
   if (config.minCompactionLagMs <= 0 || segment.isEmpty) return false
   return (yield* segments.largestTimestampMs(segment)) > nowWallMs - config.minCompactionLagMs
 }
@@ -136,7 +136,7 @@ function* isWithinMinCompactionLag(
 function* exceedsMaxCompactionLag(
   segment: Segment,
   { config, nowWallMs }: CompactionLimits,
-): Reading<boolean> {
+): ReadTask<boolean> {
   if (config.maxCompactionLagMs >= nowWallMs || segment.isEmpty) return false
   const firstMs = yield* segment.readFirstTimestampMs()
   return firstMs !== null && firstMs > 0 && nowWallMs - firstMs > config.maxCompactionLagMs
@@ -150,11 +150,11 @@ function* exceedsMaxCompactionLag(
  * If the key table fills up, the pass ends at that record and the next pass resumes there.
  */
 export class Compaction implements CompactionPass {
-  movedBytes = 0
+  processedBytes = 0
   readonly #state: LogState
   readonly #limits: CompactionLimits
   readonly #passNumber: number
-  readonly #work: BatchWork
+  readonly #work: BatchJobRunner
   readonly #steps: Steps<void>
   #removedMarkerCount = 0
 
@@ -162,7 +162,7 @@ export class Compaction implements CompactionPass {
     this.#state = state
     this.#limits = limits
     this.#passNumber = ++state.compactionPass
-    this.#work = new BatchWork(state.context.threads, state.context.random.bytes(16))
+    this.#work = new BatchJobRunner(state.context.threads, state.context.random.bytes(16))
     failDirectoryOnError(state, () => state.compactionSteps?.return())
     this.#steps = this.#run(count, dirtyFrom, state.sizeBytes)
     state.compactionSteps = this.#steps
@@ -208,7 +208,7 @@ export class Compaction implements CompactionPass {
     const aborted = new AbortedTransactions()
     for (const segment of segments.all.slice()) {
       const index = (yield* segments.readIndexes(segment)).aborted
-      for (let entry = 0; entry < index.count; entry++) aborted.add(abortedAt(index, entry))
+      for (let entry = 0; entry < index.count; entry++) aborted.add(readAbortedEntry(index, entry))
       yield
     }
     const ends = sources.map((_, segmentIndex) => segments.endOffset(segmentIndex, Infinity))
@@ -227,7 +227,7 @@ export class Compaction implements CompactionPass {
       sources: sources.filter(each => each.baseOffset < scanned.endOffset),
       ends,
     }
-    const segmentBytes = Math.min(config.segmentBytes, state.context.room.segmentBytesMax)
+    const segmentBytes = Math.min(config.segmentBytes, state.context.diskCapacity.segmentBytesMax)
     for (let compactedCount = 0; compactedCount < scannedSources.sources.length; yield) {
       const group = nextSegmentGroup(compactedCount, scannedSources, segmentBytes)
       const first = group[0] as Segment
@@ -242,7 +242,7 @@ export class Compaction implements CompactionPass {
       }
       compactedCount += group.length
       const endOffset = ends[compactedCount - 1] as Offset
-      const endSnapshot = yield* segments.preservedSnapshotAt(endOffset)
+      const endSnapshot = yield* segments.snapshotContentAt(endOffset)
       this.#replace(group, yield* this.#copy(group, endOffset, rules), endSnapshot)
     }
     state.firstDirtyOffset = scanned.endOffset
@@ -256,12 +256,12 @@ export class Compaction implements CompactionPass {
 
   *#read(segment: Segment, position: number): ReturnType<typeof readStep> {
     const step = yield* readStep(segment, position)
-    this.movedBytes += step.endPosition - position
+    this.processedBytes += step.endPosition - position
     return step
   }
 
   /** Replaces the source segments with the cleaned segment, which must be complete and durable. */
-  #replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: PreservedSnapshot): void {
+  #replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: SnapshotContent): void {
     const state = this.#state
     const { segments } = state
     // During the swap, no snapshot records the sizes of the source segments, so recovery would
@@ -272,7 +272,7 @@ export class Compaction implements CompactionPass {
       for (const source of sources) source.file.queueSync()
     }
     segments.replace(sources, cleaned, endSnapshot)
-    state.tail?.clear()
+    state.tailCache?.clear()
     state.sizeBytes = segments.sizeBytes
     state.context.logEvent('trace', 'segment compacted', {
       directory: segments.directory,
@@ -283,7 +283,7 @@ export class Compaction implements CompactionPass {
 
   /** Builds the key table from `fromOffset` until the sources end or the table is full. */
   *#scanKeys(all: Sources, fromOffset: Offset, aborted: AbortedTransactions): Steps<ScannedKeys> {
-    const newest = new NewestByKey(this.#state.context.compactionKeyBytesMax())
+    const newest = new OffsetMap(this.#state.context.compactionKeyBytesMax())
     // If the keys do not fit in the table, more passes are needed, and each copies the log again. A
     // mostly dirty log tends to have unique keys, which need no table slot with the Bloom filter.
     const mayUseBloomFilter = isMostlyDirty(all.sources, fromOffset)
@@ -293,7 +293,7 @@ export class Compaction implements CompactionPass {
       stopsForBloomFilter: mayUseBloomFilter,
     }
     const scanned = yield* this.#fillKeyTable(newest, all, withoutFilter, aborted)
-    if (scanned.endOffset === all.ends.at(-1) || !mayUseBloomFilter || !newest.keepOnlyRepeated())
+    if (scanned.endOffset === all.ends.at(-1) || !mayUseBloomFilter || !newest.enableBloomFilter())
       return scanned
     return yield* this.#fillKeyTable(
       newest,
@@ -304,7 +304,7 @@ export class Compaction implements CompactionPass {
   }
 
   *#fillKeyTable(
-    newest: NewestByKey,
+    newest: OffsetMap,
     { sources, ends }: Sources,
     { readFrom, fromOffset, stopsForBloomFilter }: FillOptions,
     aborted: AbortedTransactions,
@@ -346,7 +346,7 @@ export class Compaction implements CompactionPass {
         hasCapacity = false
       }
     }
-    const liveEndOffset = Math.min(endOffset, firstDeletion, newest.firstSuperseded)
+    const liveEndOffset = Math.min(endOffset, firstDeletion, newest.firstSupersededOffset)
     return { newest, fromOffset, endOffset, liveEndOffset }
   }
 
@@ -409,7 +409,7 @@ export class Compaction implements CompactionPass {
     baseOffset: Offset,
     batches: readonly BatchWithHeader[],
     rules: SegmentRules,
-  ): Reading<boolean> {
+  ): ReadTask<boolean> {
     if (!batches.some(({ header }) => header.isControl)) return false
     const atStart = yield* this.#state.segments.producersAt(baseOffset)
     for (const { producerId } of atStart.openTransactions()) rules.openAtStart.add(producerId)
@@ -437,7 +437,7 @@ export class Compaction implements CompactionPass {
       }
       const sizeBytes = totalLength(parts)
       cleaned.file.append(parts, sizeBytes)
-      this.movedBytes += sizeBytes
+      this.processedBytes += sizeBytes
     }
     try {
       const { aborted } = segments.indexesOf(cleaned)
@@ -459,7 +459,7 @@ export class Compaction implements CompactionPass {
         // Epochs below the log start offset have been dropped, but a power loss can move the start
         // offset back.
         const epoch = Math.max(last.partitionLeaderEpoch, epochs.epochAt(lastOffset))
-        append([closingBatch(lastOffset, epoch, last.maxTimestampMs)])
+        append([emptyPaddingBatch(lastOffset, epoch, last.maxTimestampMs)])
       }
       cleaned.file.queueSync()
       isComplete = true
@@ -474,7 +474,7 @@ export class Compaction implements CompactionPass {
     batches: readonly BatchWithHeader[],
     rules: SegmentRules,
     aborted: IndexEntries,
-  ): Reading<Uint8Array[]> {
+  ): ReadTask<Uint8Array[]> {
     const parts: (Uint8Array | Rewrite)[] = []
     const changed: Uint8Array[] = []
     const rewrites: Rewrite[] = []
@@ -484,7 +484,7 @@ export class Compaction implements CompactionPass {
       const endsRetainedTransaction =
         header.isControl && rules.producersWithData.has(header.producerId)
       const entry = endsRetainedTransaction ? rules.aborted.find(header) : null
-      if (entry !== null) appendAborted(aborted, entry)
+      if (entry !== null) appendAbortedEntry(aborted, entry)
       const filtered = filterBatch(bytes, header, keys, rules)
       if (filtered !== null) parts.push(filtered)
       else if (header.isControl) this.#removedMarkerCount++
@@ -536,14 +536,14 @@ function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean 
 function* readStep(
   segment: Segment,
   position: number,
-): Reading<{ readonly batches: readonly BatchWithHeader[]; readonly endPosition: number }> {
+): ReadTask<{ readonly batches: readonly BatchWithHeader[]; readonly endPosition: number }> {
   const batches: BatchWithHeader[] = []
   let endPosition = position
   yield* segment.scan({ from: position, wantsBytes: () => true }, batch => {
     const bytes = batch.bytes()
     // A rewritten batch gets a new checksum, which would hide existing corruption permanently.
     if (!verifyBatchCrc(bytes, 0, bytes.length)) {
-      throw corrupt(segment.file.path, 'checksum mismatch', batch.position)
+      throw corruptionError(segment.file.path, 'checksum mismatch', batch.position)
     }
     batches.push({ header: batch.header, bytes })
     endPosition += bytes.length

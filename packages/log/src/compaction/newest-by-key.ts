@@ -49,9 +49,9 @@ interface Shard {
  * colliding keys. With 10^9 records and 10^7 keys, an accidental collision occurs in fewer than one
  * in 10^22 passes. Each method takes a digest as the four words starting at `from`.
  */
-export class NewestByKey {
+export class OffsetMap {
   /** No record passed to `set` is superseded below this offset. */
-  firstSuperseded: Offset = Infinity
+  firstSupersededOffset: Offset = Infinity
   readonly #shards: readonly Shard[]
   #slotCountMax: number
   #baseOffset: Offset | null = null
@@ -89,7 +89,7 @@ export class NewestByKey {
    * those passed to `set` must therefore be passed to `markSeen`. Returns false without changing
    * anything if the table is too small.
    */
-  keepOnlyRepeated(): boolean {
+  enableBloomFilter(): boolean {
     const wordCount = this.#slotCountMax * slotWords
     const filterSlotCount = Math.floor(this.#slotCountMax * filterFraction)
     if (filterSlotCount === 0) return false
@@ -123,7 +123,7 @@ export class NewestByKey {
     if (shard.filter !== null) {
       if (addToFilter(shard.filter, words, from)) return true
       // The filter does not store the offset of the earlier occurrence.
-      this.firstSuperseded = baseOffset
+      this.firstSupersededOffset = baseOffset
     }
     const hasCapacity = hasCapacityIn(shard) || this.#grow(shard)
     const { slots } = shard
@@ -136,7 +136,7 @@ export class NewestByKey {
       shard.keyCount++
     } else {
       const older = baseOffset + Math.min(previous, stored) - 1
-      this.firstSuperseded = Math.min(this.firstSuperseded, older)
+      this.firstSupersededOffset = Math.min(this.firstSupersededOffset, older)
     }
     slots[wordIndex + 4] = Math.max(previous, stored)
     return true

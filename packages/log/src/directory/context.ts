@@ -3,12 +3,12 @@ import {
   ClusterError,
   type DiskCapacity,
   type LogEvent,
-  noThreads,
+  inlineThreads,
   type Offset,
   type Random,
   type ServingDisk,
-  SharedSync,
-  Slots,
+  GroupCommit,
+  Semaphore,
   type Threads,
   type TopicId,
   unlimitedCapacity,
@@ -20,7 +20,7 @@ import type { ZeroCopyPort } from '../segment/region-finder.ts'
 import { LoadedIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
-import { StrayFolders } from '../quarantine/stray-folders.ts'
+import { StrayDirectories } from '../quarantine/stray-folders.ts'
 import { TailBudget } from '../tail-cache.ts'
 import { DirectoryNames } from './directory-names.ts'
 import { parentOf } from './file-names.ts'
@@ -31,7 +31,7 @@ const openFileCountMax = 512
  * How much of a log's tail is assumed to be in the page cache: about a second of writes at full
  * speed.
  */
-const warmBytes = 64 * 1024 * 1024
+const pageCacheBytes = 64 * 1024 * 1024
 /**
  * Memory budget for the indexes of sealed segments. Active segments have a separate budget of the
  * same size. The offset index of a full 1 GiB segment takes 2 MiB, with an entry every 4 KiB.
@@ -76,7 +76,7 @@ export interface LogDirectoryOptions {
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
   /** Reports the free space of the volume. If omitted, space is unlimited. */
-  readonly room?: DiskCapacity
+  readonly diskCapacity?: DiskCapacity
   readonly openFileCountMax?: number
   /**
    * How many logs may create their files per event loop iteration. The simulator has few logs, so
@@ -84,7 +84,7 @@ export interface LogDirectoryOptions {
    */
   readonly newLogsPerIteration?: number
   /** See LogContext. The simulator sets these low to exercise cold reads and index unloading. */
-  readonly warmBytes?: number
+  readonly pageCacheBytes?: number
   readonly indexBytesMax?: number
   readonly tailBytesMax?: number
   /** Receives the duration of each fsync of a segment. */
@@ -97,7 +97,7 @@ export interface LogIdentity {
   readonly partition: number
 }
 
-export interface NewLog extends LogIdentity {
+export interface LogDescriptor extends LogIdentity {
   readonly config: LogConfig
 }
 
@@ -105,7 +105,7 @@ export interface NewLog extends LogIdentity {
  * The part of a PartitionLog that its segments, flusher and other components can access. The values
  * change, so components must not cache them.
  */
-export interface LogOwner extends NewLog {
+export interface PartitionLogView extends LogDescriptor {
   readonly isClosed: boolean
   readonly recoveryPoint: Offset
   readonly firstDirtyOffset: Offset
@@ -119,16 +119,16 @@ interface DirectoryEvents {
   /**
    * The log is about to create its first file, and needs its directory with `partition.metadata`.
    */
-  directoryNeeded(path: string, log: LogIdentity): void
+  createLogDirectory(path: string, log: LogIdentity): void
   corruptionDetected(log: LogIdentity, error: ClusterError): void
-  appended(log: LogOwner): void
+  appended(log: PartitionLogView): void
   /** Recovery is about to truncate bytes that may have been acknowledged. */
-  tailTorn(): void
+  beforeTornTailTruncation(): void
   /**
    * The log may have been truncated below its checkpointed offsets, which must be corrected before
    * the next append.
    */
-  logTruncated(log: LogOwner): void
+  logTruncated(log: PartitionLogView): void
   /**
    * The log start offset moved into the middle of a segment. Only a checkpoint preserves that
    * across a restart, so one must be scheduled.
@@ -157,15 +157,15 @@ export class LogContext {
   readonly zeroCopy: ZeroCopyPort | undefined
   readonly compactionKeyBytesMax: () => number
   readonly events: DirectoryEvents
-  readonly room: DiskCapacity
+  readonly diskCapacity: DiskCapacity
   /**
    * This many bytes at the end of a log are assumed to be in the page cache. Older bytes may need a
    * device read.
    */
-  readonly warmBytes: number
+  readonly pageCacheBytes: number
   readonly files: FilePool
   readonly pendingFiles: PendingFiles
-  readonly tails: TailBudget
+  readonly tailCacheBudget: TailBudget
   /** The loaded indexes of sealed segments. Unloading an index writes its pending entries. */
   readonly indexes: LoadedIndexes<Segment>
   /**
@@ -174,25 +174,25 @@ export class LogContext {
    */
   readonly activeIndexes: LoadedIndexes<Segments>
   /** Limits concurrent directory fsyncs, each of which holds two descriptors and a pool thread. */
-  readonly directorySyncs = new Slots(concurrentDirectorySyncsMax)
+  readonly directorySyncs = new Semaphore(concurrentDirectorySyncsMax)
   /**
    * Fsyncs the data directory off the event loop, making new partition directories durable.
    * Concurrent callers share one fsync.
    */
-  readonly dataDirectorySync = new SharedSync(() => this.disk.syncDirectoryAsync(this.directory))
+  readonly dataDirectorySync = new GroupCommit(() => this.disk.syncDirectoryAsync(this.directory))
   /** Limits the concurrent checksum verifications for zero-copy fetches. */
-  readonly verifications = new Slots(concurrentVerificationsMax)
+  readonly verifications = new Semaphore(concurrentVerificationsMax)
   /** The number of running and queued readaheads. */
   readaheadCount = 0
   /** The `…-stray` directories, which hold quarantined records. */
-  readonly strays: StrayFolders
+  readonly strayDirectories: StrayDirectories
   readonly directory: string
-  readonly names: DirectoryNames
+  readonly directoryNames: DirectoryNames
   /**
    * The segments of each log that has files, for salvage (rebuilding a corrupt log from its valid
    * batches).
    */
-  readonly segmentsByLog = new WeakMap<LogOwner, Segments>()
+  readonly segmentsByLog = new WeakMap<PartitionLogView, Segments>()
   observer: DirectoryObserver | null = null
   readonly #timers = new Set<() => void>()
   /** Removals that are waiting for `file.delete.delay.ms`. */
@@ -206,13 +206,13 @@ export class LogContext {
     this.clock = options.clock
     this.logEvent = options.logEvent
     this.random = options.random
-    this.threads = options.threads ?? noThreads
+    this.threads = options.threads ?? inlineThreads
     this.compactionKeyBytesMax = options.compactionKeyBytesMax ?? (() => compactionKeyBytesMax)
     this.zeroCopy = options.zeroCopy
     this.events = events
-    this.room = options.room ?? unlimitedCapacity
-    this.warmBytes = options.warmBytes ?? warmBytes
-    this.tails = new TailBudget(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
+    this.diskCapacity = options.diskCapacity ?? unlimitedCapacity
+    this.pageCacheBytes = options.pageCacheBytes ?? pageCacheBytes
+    this.tailCacheBudget = new TailBudget(options.tailBytesMax ?? tailBytesMax, (delayMs, work) =>
       this.schedule(delayMs, work),
     )
     const bytesMax = options.indexBytesMax ?? indexBytesMax
@@ -225,9 +225,9 @@ export class LogContext {
       options.clock,
       options.newLogsPerIteration ?? newLogsPerIteration,
     )
-    this.strays = new StrayFolders(this, options.directory)
+    this.strayDirectories = new StrayDirectories(this, options.directory)
     this.directory = options.directory
-    this.names = new DirectoryNames(options.disk, options.directory)
+    this.directoryNames = new DirectoryNames(options.disk, options.directory)
   }
 
   get isStopped(): boolean {
@@ -279,7 +279,7 @@ export class LogContext {
   /** Calls `remove` after the delay, or sooner if disk space is low. */
   afterDeleteDelay(delayMs: number, remove: () => void): void {
     this.#removals.add(remove)
-    this.schedule(this.room.isLow ? 0 : delayMs, () => {
+    this.schedule(this.diskCapacity.isLow ? 0 : delayMs, () => {
       if (this.#removals.delete(remove)) remove()
     })
   }
@@ -290,12 +290,12 @@ export class LogContext {
       this.#removals.delete(remove)
       remove()
     }
-    if (this.room.state !== 'hasRoom') this.strays.expire({ isSpaceLow: true })
+    if (this.diskCapacity.state !== 'hasRoom') this.strayDirectories.expire({ isSpaceLow: true })
   }
 
   /** Resolves when there is free space for a copy of this size, or `isWanted` returns false. */
   async waitForFreeSpace(sizeBytes: number, path: string, isWanted: () => boolean): Promise<void> {
-    const mustWait = (): boolean => isWanted() && this.room.spareBytes('repair') < sizeBytes
+    const mustWait = (): boolean => isWanted() && this.diskCapacity.availableBytesFor('repair') < sizeBytes
     if (mustWait())
       this.logEvent('error', 'not enough disk space to salvage a log', { path, sizeBytes })
     while (mustWait())

@@ -2,7 +2,7 @@ import type { ServingDisk, LogEvent, Offset } from '@trimaran/common'
 import type { PartitionLog } from '../partition-log.ts'
 import type { LogCheckpoints } from '../recovery/recovery.ts'
 import { type CheckpointEntry, formatOffsets, parseOffsets } from './checkpoints.ts'
-import type { LogContext, LogIdentity, LogOwner } from './context.ts'
+import type { LogContext, LogIdentity, PartitionLogView } from './context.ts'
 import {
   firstDirtyOffsetsFileName,
   highWatermarksFileName,
@@ -125,7 +125,7 @@ export class DirectoryCheckpoints {
     partition,
   }: Omit<LogIdentity, 'topicId'>): Omit<
     LogCheckpoints,
-    'previousEndOffset' | 'isAllWritten' | 'isClean' | 'isListed'
+    'previousEndOffset' | 'areAllWritesPresent' | 'isClean' | 'isInInventory'
   > {
     return {
       recoveryPoint: this.#recoveryPoints.get(topicName, partition),
@@ -151,7 +151,7 @@ export class DirectoryCheckpoints {
    * Lowers the checkpointed high watermark to the end of a truncated log. Otherwise, after a power
    * loss, recovery would mistake the truncation for data loss.
    */
-  lowerHighWatermark({ topicName, partition, logEndOffset }: LogOwner): void {
+  lowerHighWatermark({ topicName, partition, logEndOffset }: PartitionLogView): void {
     if (this.highWatermark(topicName, partition) <= logEndOffset) return
     this.writeHighWatermarks([{ topicName, partition, offset: logEndOffset }])
   }
@@ -229,7 +229,7 @@ export class DirectoryCheckpoints {
    * Rewrites the checkpoints if the recovery point or first dirty offset is ahead of a truncated
    * log, because recovery trusts both.
    */
-  lowerRecoveryPoint(log: LogOwner, logs: Iterable<PartitionLog>): void {
+  lowerRecoveryPoint(log: PartitionLogView, logs: Iterable<PartitionLog>): void {
     const { recoveryPoint, firstDirtyOffset } = this.offsetsOf(log)
     const isCheckpointAhead =
       recoveryPoint > log.recoveryPoint || firstDirtyOffset > log.firstDirtyOffset

@@ -6,7 +6,7 @@
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { encodeText, decodeText } from './checkpoints.ts'
-import type { LogContext, LogIdentity, NewLog } from './context.ts'
+import type { LogContext, LogIdentity, LogDescriptor } from './context.ts'
 import * as names from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
 
@@ -100,7 +100,7 @@ export function createPartitionDirectory(
   log: LogIdentity,
 ): void {
   context.disk.makeDirectory(path)
-  const topicName = context.names.needsAlias(log) ? log.topicName : null
+  const topicName = context.directoryNames.needsAlias(log) ? log.topicName : null
   const metadata = context.disk.open(`${path}/${names.metadataFileName}`, { create: true })
   metadata.append([encodeText(names.formatPartitionMetadata(log.topicId, topicName))])
   metadata.close()
@@ -110,7 +110,7 @@ export function createPartitionDirectory(
 export function removePartitionDirectory(
   context: LogContext,
   path: string,
-  log: NewLog,
+  log: LogDescriptor,
   reason: 'delete' | StrayReason,
 ): void {
   const renamedPath = renameForRemoval(context, path, log, reason)
@@ -132,14 +132,14 @@ export function renameForRemoval(
   let attempt = 0
   do {
     const unique = attempt === 0 ? log.topicId : `${log.topicId}.${attempt}`
-    renamedPath = `${context.directory}/${names.retiredDirectoryName({ ...log, unique, suffix })}`
+    renamedPath = `${context.directory}/${names.suffixedDirectoryName({ ...log, unique, suffix })}`
     attempt++
   } while (context.disk.exists(renamedPath))
   // The inventory update must be written first, or a startup after a kill would report the
   // directory as lost.
   context.disk.inOrder(path)
   if (reason === 'delete') context.disk.rename(path, renamedPath)
-  else context.strays.quarantineLog({ from: path, to: renamedPath }, log, reason)
+  else context.strayDirectories.quarantineLog({ from: path, to: renamedPath }, log, reason)
   return renamedPath
 }
 

@@ -99,7 +99,7 @@ export function aliasDirectoryName(log: {
   readonly partition: number
   readonly topicId: TopicId
 }): string {
-  return retiredDirectoryName({ ...log, unique: log.topicId, suffix: 'alias' })
+  return suffixedDirectoryName({ ...log, unique: log.topicId, suffix: 'alias' })
 }
 
 /**
@@ -113,7 +113,7 @@ export const isAliasDirectoryName = (name: string): boolean => name.endsWith('-a
  * future directory. File names are limited to 255 bytes, so long topic names are truncated, as in
  * Kafka.
  */
-export function retiredDirectoryName(options: {
+export function suffixedDirectoryName(options: {
   readonly topicName: string
   readonly partition: number
   readonly unique: string
@@ -125,7 +125,7 @@ export function retiredDirectoryName(options: {
 
 /** Returns the name of a log's copy while the log is moved to another log directory. */
 export const futureDirectoryName = ({ topicId, topicName, partition }: LogIdentity): string =>
-  retiredDirectoryName({ topicName, partition, unique: topicId, suffix: 'future' })
+  suffixedDirectoryName({ topicName, partition, unique: topicId, suffix: 'future' })
 
 /**
  * Parses a name from `futureDirectoryName`, or returns null. A very long topic name is truncated in

@@ -10,8 +10,8 @@ import { encodeText, decodeText } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import * as names from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
-import type { ListedLog } from './inventory-file.ts'
-import { repairMistakenFolders } from './mistaken-folder.ts'
+import type { InventoryEntry } from './inventory-file.ts'
+import { repairMisidentifiedDirectories } from './mistaken-folder.ts'
 
 interface PartitionDirectory {
   readonly name: string
@@ -25,17 +25,17 @@ interface PartitionDirectory {
  */
 export function entriesWithoutCopies(context: LogContext, previous: PreviousRun): string[] {
   const { disk, directory } = context
-  repairMistakenFolders(context, previous)
-  const listed = Map.groupBy(previous.listed(), log => log.topicId)
-  const candidates = disk.list(directory).flatMap(name => readFolder(context, name) ?? [])
+  repairMisidentifiedDirectories(context, previous)
+  const listed = Map.groupBy(previous.inventoryEntries(), log => log.topicId)
+  const candidates = disk.list(directory).flatMap(name => readPartitionDirectory(context, name) ?? [])
   // Copies found earlier are listed in a file. After the topic is removed from this node, nothing
   // else shows that a remaining directory is a copy.
   const copiesPath = `${directory}/${names.copiesFileName}`
   const copiesText = disk.exists(copiesPath) ? decodeText(disk.readFile(copiesPath)) : ''
   const knownCopies = new Set(copiesText.split('\n'))
   const copies = new Map<string, string>()
-  for (const [topicId, topicFolders] of Map.groupBy(candidates, candidate => candidate.topicId)) {
-    const topic = new TopicFolders(context, previous, topicFolders, listed.get(topicId) ?? [])
+  for (const [topicId, topicDirectories] of Map.groupBy(candidates, candidate => candidate.topicId)) {
+    const topic = new TopicDirectories(context, previous, topicDirectories, listed.get(topicId) ?? [])
     for (const candidate of topic.resolve(knownCopies)) {
       const { name } = candidate
       copies.set(name, copiesFileLine(candidate))
@@ -55,7 +55,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
 
 const copiesFileLine = ({ topicId, name }: PartitionDirectory): string => `${topicId} ${name}`
 
-function readFolder(
+function readPartitionDirectory(
   { disk, directory, logEvent }: LogContext,
   name: string,
 ): PartitionDirectory | null {
@@ -90,17 +90,17 @@ const standardName = (log: NonNullable<PartitionDirectory['parsedName']>): strin
   names.partitionDirectoryName(log.topicName, log.partition)
 
 /** All directories with the same topic id. Segments are read only if the names are ambiguous. */
-class TopicFolders {
+class TopicDirectories {
   readonly #context: LogContext
   readonly #previous: PreviousRun
   readonly #candidates: readonly PartitionDirectory[]
-  readonly #inventoryEntries: readonly ListedLog[]
+  readonly #inventoryEntries: readonly InventoryEntry[]
 
   constructor(
     context: LogContext,
     previous: PreviousRun,
     candidates: PartitionDirectory[],
-    listed: ListedLog[],
+    listed: InventoryEntry[],
   ) {
     this.#context = context
     this.#previous = previous
@@ -152,7 +152,7 @@ class TopicFolders {
   }
 
   /** Renames a directory back to the name of a missing log, if it has all of that log's records. */
-  #restoreName(log: ListedLog, unlisted: Set<PartitionDirectory>): void {
+  #restoreName(log: InventoryEntry, unlisted: Set<PartitionDirectory>): void {
     const { disk, directory, logEvent } = this.#context
     const path = `${directory}/${standardName(log)}`
     if (disk.exists(path)) return
@@ -185,7 +185,7 @@ class TopicFolders {
     disk.queueDirectorySync(directory)
     // An up-to-date copy is indistinguishable from the original, but may be missing the last
     // writes.
-    this.#previous.distrust(log)
+    this.#previous.markReplaced(log)
     logEvent('warn', 'renamed partition directory restored to its original name', {
       from: `${directory}/${candidate.name}`,
       path,

@@ -13,7 +13,7 @@ import { encodeText, decodeText } from './checkpoints.ts'
  */
 
 /** Identifies a log in the inventory, the list of logs in a data directory (inventory.ts). */
-export interface ListedName {
+export interface InventoryLogId {
   /** Null if the log is known only from a checkpoint. */
   readonly topicId: TopicId | null
   readonly topicName: string
@@ -24,15 +24,15 @@ export interface ListedName {
  * Data loss at the end of a log, as classified at startup. It is stored because only that startup
  * knows how the previous process terminated.
  */
-export interface KnownLoss {
+export interface RecordedDataLoss {
   readonly fromOffset: Offset
-  readonly isOfUnsyncedTail: boolean
+  readonly isUnsyncedTailLoss: boolean
 }
 
-export interface ListedLog extends ListedName {
+export interface InventoryEntry extends InventoryLogId {
   readonly startOffset: Offset
   readonly endOffset: Offset
-  readonly loss?: KnownLoss | undefined
+  readonly loss?: RecordedDataLoss | undefined
 }
 
 /**
@@ -46,7 +46,7 @@ export interface InventoryHeader {
 export interface InventoryContent {
   /** Null if the file is missing or has a corrupt block. */
   readonly header: InventoryHeader | null
-  readonly logs: Map<string, ListedLog>
+  readonly logs: Map<string, InventoryEntry>
   /** Every log was listed durably before its first write, so an unlisted log is empty. */
   readonly tracksFirstWrites: boolean
 }
@@ -57,16 +57,16 @@ export interface InventoryContent {
  */
 export const trackingLine = 'tracks-first-writes'
 
-export const toInventoryKey = ({ topicId, topicName, partition }: ListedName): string =>
+export const toInventoryKey = ({ topicId, topicName, partition }: InventoryLogId): string =>
   `${topicId ?? '?'} ${partition} ${topicName}`
 
 export const headerLine = ({ brokerEpoch, isClosed }: InventoryHeader): string =>
   `${isClosed ? 'closed' : 'open'} ${brokerEpoch}`
-const lossText = (loss: KnownLoss | undefined): string =>
-  loss === undefined ? '' : ` ${loss.isOfUnsyncedTail ? 'unsynced' : 'lost'} ${loss.fromOffset}`
-export const logLine = (log: ListedLog): string =>
+const lossText = (loss: RecordedDataLoss | undefined): string =>
+  loss === undefined ? '' : ` ${loss.isUnsyncedTailLoss ? 'unsynced' : 'lost'} ${loss.fromOffset}`
+export const logLine = (log: InventoryEntry): string =>
   `log ${toInventoryKey(log)} ${log.startOffset} ${log.endOffset}${lossText(log.loss)}`
-export const removalLine = (log: ListedName): string => `gone ${toInventoryKey(log)}`
+export const removalLine = (log: InventoryLogId): string => `gone ${toInventoryKey(log)}`
 
 const checksumLine = (body: string): string => `= ${crc32c(encodeText(body))}`
 
@@ -77,7 +77,7 @@ export function formatBlock(lines: readonly string[]): Uint8Array {
 
 /** Parses the blocks up to the first corrupt one. */
 export function parseInventory(bytes: Uint8Array): InventoryContent {
-  const logs = new Map<string, ListedLog>()
+  const logs = new Map<string, InventoryEntry>()
   let header: InventoryHeader | null = null
   let tracksFirstWrites = false
   let block: string[] = []
@@ -98,7 +98,7 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
  * Applies one line to `logs`. Returns the header if it is a header line. Unknown line types are
  * skipped.
  */
-function applyLine(line: string, logs: Map<string, ListedLog>): InventoryHeader | null {
+function applyLine(line: string, logs: Map<string, InventoryEntry>): InventoryHeader | null {
   const [kind, first = '', partition, topicName = '', start, end, lossKind, from] = line.split(' ')
   if (kind === 'open' || kind === 'closed')
     return { brokerEpoch: Number(first), isClosed: kind === 'closed' }

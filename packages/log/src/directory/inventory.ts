@@ -1,11 +1,11 @@
 import { type BrokerEpoch, noEpoch, type Offset } from '@trimaran/common'
-import type { LogContext, LogIdentity, LogOwner } from './context.ts'
+import type { LogContext, LogIdentity, PartitionLogView } from './context.ts'
 import {
   formatBlock,
   removalLine,
   toInventoryKey,
-  type ListedLog,
-  type ListedName,
+  type InventoryEntry,
+  type InventoryLogId,
   logLine,
   type InventoryHeader,
   headerLine,
@@ -38,14 +38,14 @@ const rewriteSlackBytes = 1024 * 1024
 export class Inventory {
   readonly #context: LogContext
   readonly #path: string
-  readonly #logs = new Map<string, ListedLog>()
-  readonly #appendedLogs = new Set<LogOwner>()
+  readonly #logs = new Map<string, InventoryEntry>()
+  readonly #appendedLogs = new Set<PartitionLogView>()
   #tracksFirstWrites = false
   /**
    * Logs that the previous process listed with end offset 0. They may have lost their first
    * records.
    */
-  #possiblyWritten: readonly ListedLog[] = []
+  #possiblyWritten: readonly InventoryEntry[] = []
   #header: InventoryHeader = { brokerEpoch: noEpoch, isClosed: false }
   /** Null until this process has written the file. */
   #sizeBytes: number | null = null
@@ -58,7 +58,7 @@ export class Inventory {
   }
 
   /** Replaces the list, durably. */
-  replace(header: InventoryHeader, logs: Iterable<ListedLog>): void {
+  replace(header: InventoryHeader, logs: Iterable<InventoryEntry>): void {
     this.#header = header
     this.#appendedLogs.clear()
     this.#logs.clear()
@@ -69,7 +69,7 @@ export class Inventory {
   /**
    * Continues the previous process's tracking of first writes. Call it before the first `replace`.
    */
-  resumeTracking(possiblyWritten: readonly ListedLog[]): void {
+  resumeTracking(possiblyWritten: readonly InventoryEntry[]): void {
     this.#tracksFirstWrites = true
     this.#possiblyWritten = possiblyWritten
   }
@@ -85,7 +85,7 @@ export class Inventory {
     this.#rewrite()
   }
 
-  isKnownEmpty(log: LogOwner): boolean {
+  isKnownEmpty(log: PartitionLogView): boolean {
     return this.#tracksFirstWrites && log.logEndOffset === 0 && !this.#logs.has(toInventoryKey(log))
   }
 
@@ -138,17 +138,17 @@ export class Inventory {
     this.#append([logLine(lowered)], { isSynced })
   }
 
-  remove(log: ListedName): void {
+  remove(log: InventoryLogId): void {
     if (this.#logs.delete(toInventoryKey(log))) this.#append([removalLine(log)])
   }
 
   /** The log has moved, so its later appends do not belong to this directory. */
-  stopRecording(log: LogOwner): void {
+  stopRecording(log: PartitionLogView): void {
     this.#appendedLogs.delete(log)
   }
 
   /** Called on every append, so it must stay cheap. */
-  onAppend(log: LogOwner): void {
+  onAppend(log: PartitionLogView): void {
     if (this.#appendedLogs.size === 0) this.#scheduleRecording()
     this.#appendedLogs.add(log)
   }

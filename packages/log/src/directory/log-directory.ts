@@ -1,7 +1,7 @@
 import {
   assert,
   type BrokerEpoch,
-  ByPartition,
+  TopicPartitionMap,
   ClusterError,
   type DiskCapacity,
   type LeaderEpoch,
@@ -9,7 +9,7 @@ import {
   noEpoch,
   type Offset,
   partitionKey,
-  Slots,
+  Semaphore,
   type TopicId,
   type VolumeSize,
 } from '@trimaran/common'
@@ -31,8 +31,8 @@ import {
   LogContext,
   type LogDirectoryOptions,
   type LogIdentity,
-  type LogOwner,
-  type NewLog,
+  type PartitionLogView,
+  type LogDescriptor,
 } from './context.ts'
 import { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import {
@@ -46,7 +46,7 @@ import {
 import * as names from './file-names.ts'
 import { entriesWithoutCopies } from './folder-copies.ts'
 import { PreviousRun } from './previous-run.ts'
-import { toInventoryKey, type ListedLog, type ListedName } from './inventory-file.ts'
+import { toInventoryKey, type InventoryEntry, type InventoryLogId } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'
 import { tryRemoveIncarnationMarker, writeIncarnationMarker } from './incarnation-marker.ts'
 import {
@@ -54,7 +54,7 @@ import {
   describeForSalvage,
   detectLoss,
   firstRecordEndOffset,
-  type Loss,
+  type DataLoss,
   type LostPartitions,
   inventoryEntries,
   listLostPartitions,
@@ -92,22 +92,22 @@ export class LogDirectory {
   /** Like `previousBrokerEpoch`, but it disregards the logs in `incompleteAtStartup`. */
   readonly completeBrokerEpoch: BrokerEpoch
   /** The logs that were corrupt at startup, or may be missing records. */
-  readonly incompleteAtStartup: readonly ListedName[]
+  readonly incompleteAtStartup: readonly InventoryLogId[]
   readonly missingPrefixes: MissingPrefixes
   readonly #disk: ServingDisk
   readonly #context: LogContext
   readonly #checkpoints: DirectoryCheckpoints
   readonly #inventory: Inventory
-  readonly #logs = new ByPartition<PartitionLog>()
+  readonly #logs = new TopicPartitionMap<PartitionLog>()
   readonly #corruptLogs = new Map<string, CorruptLog>()
-  readonly #losses = new Map<string, Loss>()
+  readonly #losses = new Map<string, DataLoss>()
   /**
    * The old partition directories of logs whose move to another data directory is not committed
    * yet, by path.
    */
-  readonly #movedOutLogs = new Map<string, NewLog>()
+  readonly #movedOutLogs = new Map<string, LogDescriptor>()
   readonly #salvages = new Map<CorruptLog, Salvage>()
-  readonly #salvageSlots = new Slots(concurrentSalvagesMax)
+  readonly #salvageSlots = new Semaphore(concurrentSalvagesMax)
   #hasTornTail = false
   #onCorruption: CorruptionListener = () => {}
 
@@ -117,17 +117,17 @@ export class LogDirectory {
     this.directory = directory
     this.#checkpoints = new DirectoryCheckpoints(disk, directory, options.logEvent)
     this.#context = new LogContext(options, {
-      directoryNeeded: (path, log) => this.#makeDirectory(path, log),
+      createLogDirectory: (path, log) => this.#makeDirectory(path, log),
       corruptionDetected: ({ topicId, partition }, error) => {
         if (this.log(topicId, partition) !== undefined)
           this.#onCorruption(topicId, partition, error)
       },
       appended: log => this.#inventory.onAppend(log),
-      tailTorn: () => {
+      beforeTornTailTruncation: () => {
         this.#hasTornTail = true
         // If this process dies before it registers, the next one will find nothing to truncate, but
         // must still assume data loss.
-        this.distrustPageCache()
+        this.invalidateIncarnationMarker()
       },
       logTruncated: log => {
         this.#inventory.lowerEndOffset(log, log.logEndOffset, { isSynced: true })
@@ -144,8 +144,8 @@ export class LogDirectory {
     this.wasCleanShutdown = previous.wasCleanShutdown
     for (const name of entriesWithoutCopies(this.#context, previous))
       this.#openDirectoryEntry(name, previous, options)
-    for (const log of previous.missing()) this.#recordLoss(log, null, previous)
-    const changed = [...this.missingPrefixes.unreported(), ...previous.distrusted]
+    for (const log of previous.missingLogs()) this.#recordLoss(log, null, previous)
+    const changed = [...this.missingPrefixes.unreported(), ...previous.replacedLogs]
     const incomplete = [...this.#losses.values(), ...this.#corruptLogs.values(), ...changed]
     const brokerEpoch =
       this.#hasTornTail && !previous.wasCleanShutdown ? noEpoch : previous.brokerEpoch
@@ -155,8 +155,8 @@ export class LogDirectory {
     this.lostPartitions = listLostPartitions(brokerEpoch, incomplete)
     // Remove the incarnation marker. Otherwise the next startup would trust an older release's
     // marker and ignore the inventory.
-    if (incomplete.length > 0 && !previous.isInventoryComplete) this.distrustPageCache()
-    if (previous.possiblyWritten !== null) this.#inventory.resumeTracking(previous.possiblyWritten)
+    if (incomplete.length > 0 && !previous.isInventoryComplete) this.invalidateIncarnationMarker()
+    if (previous.possiblyWrittenLogs !== null) this.#inventory.resumeTracking(previous.possiblyWrittenLogs)
     this.#saveStartupState(brokerEpoch)
   }
 
@@ -180,7 +180,7 @@ export class LogDirectory {
       this.#inventory.replace({ brokerEpoch, isClosed: false }, listed)
     this.#checkpoints.clampHighWatermarks(
       this.#logs.values(),
-      log => this.lossOf(log)?.isOfUnsyncedTail === false,
+      log => this.lossOf(log)?.isUnsyncedTailLoss === false,
     )
     // A process that was killed during a truncation may have left checkpoints beyond the log's end.
     for (const log of this.#logs.values())
@@ -196,8 +196,8 @@ export class LogDirectory {
     return this.#context
   }
 
-  get room(): DiskCapacity {
-    return this.#context.room
+  get diskCapacity(): DiskCapacity {
+    return this.#context.diskCapacity
   }
 
   /**
@@ -226,7 +226,7 @@ export class LogDirectory {
    * Removes the incarnation marker, which tells the next startup that the page cache has all
    * writes. Call this after a failed write, because the page cache may then differ from the device.
    */
-  distrustPageCache(): void {
+  invalidateIncarnationMarker(): void {
     tryRemoveIncarnationMarker(this.#disk, this.directory)
   }
 
@@ -249,13 +249,13 @@ export class LogDirectory {
   }
 
   /** Returns the logs that were missing or too short at startup, until their loss is accepted. */
-  losses(): Iterable<Loss> {
+  losses(): Iterable<DataLoss> {
     return this.#losses.values()
   }
 
-  lossOf({ topicId, topicName, partition }: ListedName): Loss | undefined {
+  lossOf({ topicId, topicName, partition }: InventoryLogId): DataLoss | undefined {
     if (this.#losses.size === 0) return undefined
-    const lossWithId = (id: TopicId | null): Loss | undefined =>
+    const lossWithId = (id: TopicId | null): DataLoss | undefined =>
       this.#losses.get(toInventoryKey({ topicId: id, topicName, partition }))
     return lossWithId(topicId) ?? lossWithId(null)
   }
@@ -273,7 +273,7 @@ export class LogDirectory {
    * Clears a recorded loss, because the partition has a leader again or is no longer on this
    * broker. Until then the loss persists across restarts.
    */
-  acceptLoss(loss: Loss): void {
+  acceptLoss(loss: DataLoss): void {
     this.#losses.delete(toInventoryKey(loss))
     const log = loss.topicId === null ? undefined : this.log(loss.topicId, loss.partition)
     this.#failOnError(this.directory, () => {
@@ -305,7 +305,7 @@ export class LogDirectory {
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
     const corrupt = this.corruptLog(topicId, partition) ?? this.#closeCorruptLog(topicId, partition)
     if (corrupt === undefined || this.#salvages.has(corrupt)) return false
-    const salvage = new Salvage(this.#context, corrupt, corrupt.survivingData, leaderEpoch)
+    const salvage = new Salvage(this.#context, corrupt, corrupt.readableState, leaderEpoch)
     this.#salvages.set(corrupt, salvage)
     try {
       const open = await this.#salvageSlots.run(() => salvage.run())
@@ -334,8 +334,8 @@ export class LogDirectory {
   }
 
   /** Returns the stray directories (`…-stray`), which hold quarantined records. */
-  strayFolders(): Iterable<Stray> {
-    return this.#context.strays.all()
+  strayDirectories(): Iterable<Stray> {
+    return this.#context.strayDirectories.all()
   }
 
   /**
@@ -347,20 +347,20 @@ export class LogDirectory {
   }
 
   /** @throws ClusterError CORRUPT if a corrupt log exists for this partition */
-  create(log: NewLog): PartitionLog {
+  create(log: LogDescriptor): PartitionLog {
     const { topicId, topicName, partition } = log
     const exists = this.#logs.get(topicId, partition) !== undefined
     assert(!exists, `the log of ${topicName}-${partition} already exists`)
     const corrupt = this.#corruptLogs.get(partitionKey(topicId, partition))
     if (corrupt !== undefined) throw corrupt.error
     if (this.#context.failed !== null) throw this.#context.failed
-    this.quarantineReleased(log)
+    this.quarantineMovedOutLog(log)
     this.#checkpoints.forget(topicName, partition)
     return this.#add(log, null)
   }
 
   /** Hands a log to another data directory. Its files here stay valid until `removeMovedOutLog`. */
-  release(log: PartitionLog, partitionPath?: string): void {
+  releaseMovedLog(log: PartitionLog, partitionPath?: string): void {
     this.#logs.delete(log.topicId, log.partition)
     this.#inventory.stopRecording(log)
     this.missingPrefixes.forget(log)
@@ -368,25 +368,25 @@ export class LogDirectory {
   }
 
   /** Quarantines a directory that an earlier replica's uncommitted move left under this name. */
-  quarantineReleased(log: LogIdentity): void {
+  quarantineMovedOutLog(log: LogIdentity): void {
     if (this.#movedOutLogs.size === 0) return
-    const partitionPath = this.#context.names.pathOf(log)
+    const partitionPath = this.#context.directoryNames.pathOf(log)
     const earlier = this.#movedOutLogs.get(partitionPath)
-    if (earlier !== undefined) this.removeReleased(earlier, partitionPath, 'replaced')
+    if (earlier !== undefined) this.removeMovedOutLog(earlier, partitionPath, 'replaced')
   }
 
-  removeReleased(log: NewLog, partitionPath: string, reason: 'delete' | StrayReason): void {
+  removeMovedOutLog(log: LogDescriptor, partitionPath: string, reason: 'delete' | StrayReason): void {
     if (this.#movedOutLogs.get(partitionPath) !== log) return
     this.#movedOutLogs.delete(partitionPath)
     this.#checkpoints.removeDurably(log.topicName, log.partition)
-    this.#removeFolder(log, partitionPath, reason)
+    this.#removeLogDirectory(log, partitionPath, reason)
   }
 
   /**
    * Receives a log that is moved from another directory. Its files, if it has any, are already
    * here.
    */
-  adopt(log: PartitionLog, highWatermark: Offset): void {
+  receiveMovedLog(log: PartitionLog, highWatermark: Offset): void {
     const { topicId, topicName, partition } = log
     log.setContext(this.#context)
     this.#logs.set(topicId, partition, log)
@@ -399,7 +399,7 @@ export class LogDirectory {
     this.#checkpoints.writeOffsets([log])
   }
 
-  #add(log: NewLog, open: ((owner: LogOwner) => LogState) | null): PartitionLog {
+  #add(log: LogDescriptor, open: ((owner: PartitionLogView) => LogState) | null): PartitionLog {
     const added = new PartitionLog(this.#context, log, open)
     this.#logs.set(log.topicId, log.partition, added)
     if (open !== null) this.missingPrefixes.load(added)
@@ -437,7 +437,7 @@ export class LogDirectory {
     if (corrupt === undefined) return
     this.#salvages.get(corrupt)?.cancel()
     this.#salvages.delete(corrupt)
-    this.#removeFolder(corrupt, corrupt.directory, reason)
+    this.#removeLogDirectory(corrupt, corrupt.directory, reason)
     this.#corruptLogs.delete(key)
     this.#checkpoints.forget(corrupt.topicName, corrupt.partition)
   }
@@ -499,7 +499,7 @@ export class LogDirectory {
     const path = this.#path(name)
     if (names.isMarkedForDeletion(name)) return this.#context.removeDirectory(path)
     const found = identifyLogDirectory(this.#context, name, previous)
-    if (found === null) return this.#context.strays.open(name)
+    if (found === null) return this.#context.strayDirectories.open(name)
     const { topicId, topicName, partition } = found
     if (topicId === null) return removeUnidentified(this.#context, path, found)
     const log = { topicId, topicName, partition, config: options.configFor(topicName) }
@@ -507,15 +507,15 @@ export class LogDirectory {
       renameForRemoval(this.#context, path, log, 'replaced')
       return
     }
-    this.#context.names.register(log, found)
-    const recorded = previous.claim(log)
+    this.#context.directoryNames.register(log, found)
+    const recorded = previous.markFound(log)
     if (previous.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
     const closed = { context: this.#context, log, directory: path }
     const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
     this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
   }
 
-  #openLog(log: NewLog, path: string, recorded: LogCheckpoints, previous: PreviousRun): void {
+  #openLog(log: LogDescriptor, path: string, recorded: LogCheckpoints, previous: PreviousRun): void {
     const { topicId, partition } = log
     const endOffset = computePreviousEndOffset(this.#disk, path, recorded.previousEndOffset)
     const checkpoints = { ...recorded, previousEndOffset: endOffset }
@@ -526,16 +526,16 @@ export class LogDirectory {
       if (!(error instanceof CorruptLogError)) throw error
       if (quarantineSuperseded({ context: this.#context, log, directory: path }))
         return this.#openLog(log, path, recorded, previous)
-      const { survivingData } = error
-      const previousEndOffset = Math.max(endOffset, survivingData.logEndOffset)
-      const corrupt = { ...log, directory: path, error, previousEndOffset, survivingData }
+      const { readableState } = error
+      const previousEndOffset = Math.max(endOffset, readableState.logEndOffset)
+      const corrupt = { ...log, directory: path, error, previousEndOffset, readableState }
       this.#corruptLogs.set(partitionKey(topicId, partition), corrupt)
       this.#context.logEvent('error', 'log damaged', { directory: path, err: error })
     }
   }
 
   #recordLoss(
-    listed: Omit<ListedLog, 'startOffset'>,
+    listed: Omit<InventoryEntry, 'startOffset'>,
     log: PartitionLog | null,
     previous: PreviousRun | null,
   ): void {
@@ -550,16 +550,16 @@ export class LogDirectory {
     this.#checkpoints.forget(log.topicName, log.partition)
     const loss = this.lossOf(log)
     if (loss !== undefined) this.acceptLoss(loss)
-    this.#removeFolder(log, log.isOnDisk ? log.directory : null, reason)
+    this.#removeLogDirectory(log, log.isOnDisk ? log.directory : null, reason)
   }
 
-  #removeFolder(log: NewLog, partitionPath: string | null, reason: 'delete' | StrayReason): void {
+  #removeLogDirectory(log: LogDescriptor, partitionPath: string | null, reason: 'delete' | StrayReason): void {
     this.#failOnError(partitionPath ?? this.directory, () => {
       this.#inventory.remove(log)
       if (partitionPath !== null)
         removePartitionDirectory(this.#context, partitionPath, log, reason)
     })
-    this.#context.names.release(log)
+    this.#context.directoryNames.release(log)
   }
 
   #path(name: string): string {

@@ -4,16 +4,16 @@
  */
 import { ClusterError, noEpoch } from '@trimaran/common'
 import type { BrokerEpoch, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
-import { closingBatch } from '../compaction/compaction-filter.ts'
+import { emptyPaddingBatch } from '../compaction/compaction-filter.ts'
 import type { PartitionLog } from '../partition-log.ts'
-import { listSegmentFiles, type SurvivingData, unlocatedGaps } from '../recovery/surviving-data.ts'
-import type { LogIdentity, NewLog } from './context.ts'
-import type { KnownLoss, ListedLog, ListedName } from './inventory-file.ts'
+import { listSegmentFiles, type ReadableLogState, worstCaseGaps } from '../recovery/surviving-data.ts'
+import type { LogIdentity, LogDescriptor } from './context.ts'
+import type { RecordedDataLoss, InventoryEntry, InventoryLogId } from './inventory-file.ts'
 import type { PreviousRun } from './previous-run.ts'
 import type { Segments } from '../segment/segments.ts'
 
 /** A log that ends before an offset it had previously reached. The remaining records are intact. */
-export interface Loss extends ListedName {
+export interface DataLoss extends InventoryLogId {
   readonly previousEndOffset: Offset
   /** Null if the log's directory is missing. */
   readonly logEndOffset: Offset | null
@@ -21,7 +21,7 @@ export interface Loss extends ListedName {
    * True if only unsynced records are known to be missing, because the machine crashed or the log's
    * first write was in flight.
    */
-  readonly isOfUnsyncedTail: boolean
+  readonly isUnsyncedTailLoss: boolean
 }
 
 /**
@@ -29,28 +29,28 @@ export interface Loss extends ListedName {
  * null if its directory is missing.
  */
 export function detectLoss(
-  listed: Omit<ListedLog, 'startOffset'>,
+  listed: Omit<InventoryEntry, 'startOffset'>,
   log: PartitionLog | null,
   previous: PreviousRun | null,
   { recoveryPoint }: { readonly recoveryPoint: Offset },
-): Loss | null {
+): DataLoss | null {
   const { topicId, topicName, partition, endOffset: previousEndOffset } = listed
   const endOffset = log?.logEndOffset ?? 0
   if (endOffset >= previousEndOffset) return null
   const recordedLoss = previous?.lossOf(listed)
-  const mayBeUnwritten =
+  const mayBeUnsynced =
     recordedLoss === undefined
       ? previous?.brokerEpoch === noEpoch || previousEndOffset === firstRecordEndOffset
-      : recordedLoss.isOfUnsyncedTail &&
+      : recordedLoss.isUnsyncedTailLoss &&
         (endOffset >= recordedLoss.fromOffset || previous?.brokerEpoch === noEpoch)
-  const isOfUnsyncedTail = mayBeUnwritten && (topicId === null || endOffset >= recoveryPoint)
+  const isOfUnsyncedTail = mayBeUnsynced && (topicId === null || endOffset >= recoveryPoint)
   const logEndOffset = log === null ? null : endOffset
-  return { topicId, topicName, partition, previousEndOffset, logEndOffset, isOfUnsyncedTail }
+  return { topicId, topicName, partition, previousEndOffset, logEndOffset, isUnsyncedTailLoss: isOfUnsyncedTail }
 }
 
-const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
+const toRecordedDataLoss = ({ logEndOffset, isUnsyncedTailLoss }: DataLoss): RecordedDataLoss => ({
   fromOffset: logEndOffset ?? 0,
-  isOfUnsyncedTail,
+  isUnsyncedTailLoss,
 })
 
 /**
@@ -58,20 +58,20 @@ const knownLoss = ({ logEndOffset, isOfUnsyncedTail }: Loss): KnownLoss => ({
  * aside so that it can be replicated again, and `salvage` repairs it by dropping the corrupt
  * records.
  */
-export interface CorruptLog extends NewLog {
+export interface CorruptLog extends LogDescriptor {
   readonly directory: string
   readonly error: ClusterError
   readonly previousEndOffset: Offset
   /** The part of the log that is still readable. */
-  readonly survivingData: SurvivingData
+  readonly readableState: ReadableLogState
 }
 
 /** Describes an open log in which a read has found corruption. */
-export function describeForSalvage(log: PartitionLog, segments: Segments, loss?: Loss): CorruptLog {
+export function describeForSalvage(log: PartitionLog, segments: Segments, loss?: DataLoss): CorruptLog {
   const { topicId, partition } = log
   const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
-  const found = { gaps: unlocatedGaps(logStartOffset), files: listSegmentFiles(segments) }
-  const survivingData = { logStartOffset, logEndOffset, latestEpoch, ...found }
+  const found = { gaps: worstCaseGaps(logStartOffset), files: listSegmentFiles(segments) }
+  const readableState = { logStartOffset, logEndOffset, latestEpoch, ...found }
   const previousEndOffset = Math.max(logEndOffset, loss?.previousEndOffset ?? 0)
   return {
     topicId,
@@ -81,14 +81,14 @@ export function describeForSalvage(log: PartitionLog, segments: Segments, loss?:
     directory,
     error: new ClusterError('CORRUPT', `${directory} is being salvaged`),
     previousEndOffset,
-    survivingData,
+    readableState,
   }
 }
 
 /** The broker epoch of a process whose writes are all present, except in these partitions. */
 export interface LostPartitions {
   readonly brokerEpoch: BrokerEpoch
-  readonly partitions: readonly (Pick<ListedName, 'topicId' | 'partition'> & {
+  readonly partitions: readonly (Pick<InventoryLogId, 'topicId' | 'partition'> & {
     readonly topic: string
   })[]
 }
@@ -101,7 +101,7 @@ const lostPartitionsMax = 10_000
 
 export function listLostPartitions(
   brokerEpoch: BrokerEpoch,
-  logs: readonly (ListedName | LogIdentity)[],
+  logs: readonly (InventoryLogId | LogIdentity)[],
 ): LostPartitions | null {
   if (brokerEpoch < 0 || logs.length === 0 || logs.length > lostPartitionsMax) return null
   const partitions = logs.map(({ topicName: topic, topicId, partition }) => ({
@@ -137,7 +137,7 @@ export function skipLostOffsets(
 ): void {
   if (endOffset <= Math.max(log.logEndOffset, firstRecordEndOffset)) return
   if (log.sizeBytes === 0 && !options.hasOtherReplicas) log.truncateFullyAndStartAt(endOffset)
-  else log.appendAsFollower(closingBatch(endOffset - 1, options.leaderEpoch, options.nowWallMs))
+  else log.appendAsFollower(emptyPaddingBatch(endOffset - 1, options.leaderEpoch, options.nowWallMs))
 }
 
 /** The part of LogDirectory that `inventoryEntries` reads. */
@@ -145,20 +145,20 @@ interface LogLookup {
   logs(): Iterable<PartitionLog>
   log(topicId: TopicId, partition: number): PartitionLog | undefined
   corruptLogs(): Iterable<CorruptLog>
-  losses(): Iterable<Loss>
-  lossOf(log: LogIdentity): Loss | undefined
+  losses(): Iterable<DataLoss>
+  lossOf(log: LogIdentity): DataLoss | undefined
 }
 
 /**
  * Returns every log that has or had a directory. A log with data loss keeps its previous end
  * offset.
  */
-export function* inventoryEntries(directory: LogLookup): Generator<ListedLog> {
+export function* inventoryEntries(directory: LogLookup): Generator<InventoryEntry> {
   for (const log of directory.logs()) {
     const { topicId, topicName, partition, logStartOffset: startOffset, logEndOffset } = log
     const lost = directory.lossOf(log)
     const endOffset = Math.max(logEndOffset, lost?.previousEndOffset ?? 0)
-    const loss = lost && knownLoss(lost)
+    const loss = lost && toRecordedDataLoss(lost)
     if (log.isOnDisk) yield { topicId, topicName, partition, startOffset, endOffset, loss }
   }
   for (const {
@@ -166,18 +166,18 @@ export function* inventoryEntries(directory: LogLookup): Generator<ListedLog> {
     topicName,
     partition,
     previousEndOffset,
-    survivingData,
+    readableState,
   } of directory.corruptLogs())
     yield {
       topicId,
       topicName,
       partition,
-      startOffset: survivingData.logStartOffset,
+      startOffset: readableState.logStartOffset,
       endOffset: previousEndOffset,
     }
   for (const lost of directory.losses()) {
     const { topicId, topicName, partition, previousEndOffset: endOffset } = lost
     if (topicId === null || directory.log(topicId, partition)?.isOnDisk !== true)
-      yield { topicId, topicName, partition, startOffset: 0, endOffset, loss: knownLoss(lost) }
+      yield { topicId, topicName, partition, startOffset: 0, endOffset, loss: toRecordedDataLoss(lost) }
   }
 }

@@ -99,13 +99,13 @@ export class MissingPrefixes {
    * Returns the log's missing prefix, or null. A prefix stops counting as missing once retention
    * has moved the log start offset past it.
    */
-  of(log: PartitionLog): MissingPrefix | null {
+  get(log: PartitionLog): MissingPrefix | null {
     const prefix = this.#byLog.size === 0 ? undefined : this.#byLog.get(log)
     return prefix !== undefined && prefix.toOffset === log.logStartOffset ? prefix : null
   }
 
   /** Records that only the offsets below `offset` were deleted by retention or DeleteRecords. */
-  setDeletedBelow(log: PartitionLog, offset: Offset): void {
+  setIntentionallyDeletedBelow(log: PartitionLog, offset: Offset): void {
     const toOffset = log.logStartOffset
     if (offset < toOffset) this.#store(log, { fromOffset: offset, toOffset, isNew: false })
     else if (this.#byLog.has(log)) this.#store(log, null)
@@ -115,7 +115,7 @@ export class MissingPrefixes {
    * Returns the offset at which the remaining files of an open log start, if its oldest segments
    * were deleted. Returns null if none or all of them were.
    */
-  async findDeleted(log: PartitionLog): Promise<Offset | null> {
+  async findManuallyDeleted(log: PartitionLog): Promise<Offset | null> {
     const { disk, segmentsByLog } = this.#context
     let isAnyDeleted = false
     for (const { baseOffset, file } of segmentsByLog.get(log)?.from(log.logStartOffset) ?? []) {
@@ -131,18 +131,18 @@ export class MissingPrefixes {
    * watermark.
    * @throws ClusterError if the disk has failed
    */
-  dropDeleted(log: PartitionLog, toOffset: Offset): void {
+  dropManuallyDeleted(log: PartitionLog, toOffset: Offset): void {
     if (toOffset <= log.logStartOffset) return
-    const fromOffset = this.of(log)?.fromOffset ?? log.logStartOffset
+    const fromOffset = this.get(log)?.fromOffset ?? log.logStartOffset
     // Write the marker first. Otherwise, after a crash, the deletion would be mistaken for
     // retention.
     this.#store(log, { fromOffset, toOffset, isNew: true })
-    log.incrementLogStartOffset(toOffset, { keepsPreviousEpoch: true })
+    log.incrementLogStartOffset(toOffset, { retainsPreviousEpoch: true })
     log.enforceRetention(toOffset, this.#context.clock.wallMs())
   }
 
   all(): [PartitionLog, MissingPrefix][] {
-    return [...this.#byLog].filter(([log]) => this.of(log) !== null)
+    return [...this.#byLog].filter(([log]) => this.get(log) !== null)
   }
 
   unreported(): PartitionLog[] {

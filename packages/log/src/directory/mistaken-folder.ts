@@ -4,14 +4,14 @@ import {
   formatStrayMetadata,
   parseStrayName,
   parseStrayMetadata,
-  type StrayNote,
+  type StrayMetadata,
   strayMetadataFileName,
 } from '../quarantine/stray-metadata.ts'
 import { decodeText } from './checkpoints.ts'
 import type { LogContext } from './context.ts'
 import { metadataFileName, parsePartitionMetadata, partitionDirectoryName } from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
-import type { ListedLog } from './inventory-file.ts'
+import type { InventoryEntry } from './inventory-file.ts'
 
 /**
  * Older releases served the first directory with a partition's topic id, even if it was a copy, and
@@ -23,12 +23,12 @@ import type { ListedLog } from './inventory-file.ts'
  * In a directory affected by that bug, the inventory (the list of logs that the previous process
  * wrote) has only the copy's name, and the checkpoints still have the correct name.
  */
-export function repairMistakenFolders(context: LogContext, previous: PreviousRun): void {
+export function repairMisidentifiedDirectories(context: LogContext, previous: PreviousRun): void {
   const { disk } = context
   const orphans = previous.orphanedNames()
   if (orphans.length === 0) return
   const byId = new Map(
-    Array.from(previous.listed(), log => [`${log.topicId} ${log.partition}`, log]),
+    Array.from(previous.inventoryEntries(), log => [`${log.topicId} ${log.partition}`, log]),
   )
   const strays = findReplaced(context)
   for (const name of orphans) {
@@ -46,7 +46,7 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
     else if (!isOriginalRestored(context, path, copy)) continue
     previous.forget(served)
     previous.replace(original)
-    previous.distrust(original)
+    previous.markReplaced(original)
     context.logEvent('warn', 'partition was served from a directory with another name', {
       served: copy.directory,
       path,
@@ -59,12 +59,12 @@ export function repairMistakenFolders(context: LogContext, previous: PreviousRun
 
 interface ReplacedLog {
   readonly directory: string
-  readonly note: StrayNote
+  readonly strayMetadata: StrayMetadata
 }
 
 const partitionPath = (
   { directory }: LogContext,
-  log: Pick<ListedLog, 'topicName' | 'partition'>,
+  log: Pick<InventoryEntry, 'topicName' | 'partition'>,
 ): string => `${directory}/${partitionDirectoryName(log.topicName, log.partition)}`
 
 /**
@@ -83,8 +83,8 @@ function restore(
   const isComplete = copy.endOffset() === 0 || original.containsLastBatchOf(copy)
   const isExpired = original.endOffset() <= (copy.baseOffsets[0] ?? 0)
   if (!isComplete && !isExpired && !copy.containsLastBatchOf(original)) {
-    const note = formatStrayMetadata({ ...stray.note, reason: 'cut' })
-    disk.replaceFile(`${stray.directory}/${strayMetadataFileName}`, note)
+    const strayMetadata = formatStrayMetadata({ ...stray.strayMetadata, reason: 'cut' })
+    disk.replaceFile(`${stray.directory}/${strayMetadataFileName}`, strayMetadata)
   }
   const from = isComplete ? stray.directory : copy.directory
   disk.inOrder(from)
@@ -99,18 +99,18 @@ function findReplaced(context: LogContext): Map<string, ReplacedLog> {
   for (const name of disk.list(context.directory)) {
     const named = parseStrayName(name)
     const directory = `${context.directory}/${name}`
-    const notePath = `${directory}/${strayMetadataFileName}`
-    if (named === null || !disk.exists(notePath)) continue
-    let note: StrayNote
+    const strayMetadataPath = `${directory}/${strayMetadataFileName}`
+    if (named === null || !disk.exists(strayMetadataPath)) continue
+    let strayMetadata: StrayMetadata
     try {
-      note = parseStrayMetadata(disk.readFile(notePath), { ...named, sizeBytes: null })
+      strayMetadata = parseStrayMetadata(disk.readFile(strayMetadataPath), { ...named, sizeBytes: null })
     } catch (error) {
       // `StrayDirectories.open` logs a directory that cannot be read.
       if (!(error instanceof ClusterError)) throw error
       continue
     }
-    if (note.reason === 'replaced' && note.restoredAtMs === null)
-      found.set(partitionPath(context, { ...note, topicName: note.topic }), { directory, note })
+    if (strayMetadata.reason === 'replaced' && strayMetadata.restoredAtMs === null)
+      found.set(partitionPath(context, { ...strayMetadata, topicName: strayMetadata.topic }), { directory, strayMetadata })
   }
   return found
 }

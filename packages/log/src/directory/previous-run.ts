@@ -12,14 +12,14 @@ import type { DirectoryCheckpoints } from './directory-checkpoints.ts'
 import { cleanShutdownFileName, inventoryFileName } from './file-names.ts'
 import {
   toInventoryKey,
-  type KnownLoss,
-  type ListedLog,
-  type ListedName,
+  type RecordedDataLoss,
+  type InventoryEntry,
+  type InventoryLogId,
   parseInventory,
 } from './inventory-file.ts'
 import { isMarkerOfEarlierRelease, readIncarnationMarker } from './incarnation-marker.ts'
 
-const toPartitionKey = ({ topicName, partition }: Omit<ListedName, 'topicId'>): string =>
+const toPartitionKey = ({ topicName, partition }: Omit<InventoryLogId, 'topicId'>): string =>
   `${topicName} ${partition}`
 
 /**
@@ -34,7 +34,7 @@ const toPartitionKey = ({ topicName, partition }: Omit<ListedName, 'topicId'>): 
 export class PreviousRun {
   readonly wasCleanShutdown: boolean
   /** The logs listed with end offset 0. Null if unlisted logs may also have been written to. */
-  readonly possiblyWritten: readonly ListedLog[] | null
+  readonly possiblyWrittenLogs: readonly InventoryEntry[] | null
   /**
    * The broker epoch of the previous process if none of its writes can have been lost, otherwise
    * −1.
@@ -46,11 +46,11 @@ export class PreviousRun {
   /**
    * Logs whose directory was replaced during this startup, and which must therefore leave the ISR.
    */
-  readonly distrusted: ListedName[] = []
+  readonly replacedLogs: InventoryLogId[] = []
   readonly #checkpoints: DirectoryCheckpoints
-  readonly #inventoryEntries: Map<string, ListedLog>
+  readonly #inventoryEntries: Map<string, InventoryEntry>
   readonly #idsByName = new Map<string, TopicId | null>()
-  readonly #losses = new Map<string, KnownLoss>()
+  readonly #losses = new Map<string, RecordedDataLoss>()
   readonly #foundNames = new Set<string>()
 
   /**
@@ -81,7 +81,7 @@ export class PreviousRun {
       processMarker === null
         ? header?.isClosed === true || this.wasEarlierRelease
         : !this.isInventoryComplete
-    this.possiblyWritten =
+    this.possiblyWrittenLogs =
       tracksFirstWrites && !mayBeStale
         ? [...logs.values()].filter(log => log.endOffset === 0)
         : null
@@ -94,28 +94,28 @@ export class PreviousRun {
   }
 
   /** Returns the logs that have not been passed to `markFound` yet. */
-  listed(): Iterable<ListedLog> {
+  inventoryEntries(): Iterable<InventoryEntry> {
     return this.#inventoryEntries.values()
   }
 
   /** Returns the names that have checkpoints, but are not in the inventory. */
-  orphanedNames(): Omit<ListedName, 'topicId'>[] {
+  orphanedNames(): Omit<InventoryLogId, 'topicId'>[] {
     return [...this.#checkpoints.partitions()].filter(log => this.topicIdOf(log) === null)
   }
 
-  isCheckpointed(log: Omit<ListedName, 'topicId'>): boolean {
+  isCheckpointed(log: Omit<InventoryLogId, 'topicId'>): boolean {
     const { highWatermark, recoveryPoint } = this.#checkpoints.offsetsOf(log)
     return highWatermark > 0 || recoveryPoint > 0
   }
 
-  forget(log: ListedName): void {
+  forget(log: InventoryLogId): void {
     this.#remove(log)
     this.#losses.delete(toInventoryKey(log))
     this.#checkpoints.removeDurably(log.topicName, log.partition)
   }
 
   /** Replaces everything recorded under the name of `log`. */
-  replace(log: ListedLog): void {
+  replace(log: InventoryEntry): void {
     this.forget(log)
     this.#inventoryEntries.set(toInventoryKey(log), log)
   }
@@ -124,26 +124,26 @@ export class PreviousRun {
    * Marks a log whose directory was replaced, and resets its high watermark, because the directory
    * may hold records that were never committed.
    */
-  distrust(log: ListedName): void {
+  markReplaced(log: InventoryLogId): void {
     this.#checkpoints.writeHighWatermarks([{ ...log, offset: 0 }])
-    this.distrusted.push(log)
+    this.replacedLogs.push(log)
   }
 
   /**
    * Returns the data loss that was detected when the previous process started, unless it was
    * accepted since.
    */
-  lossOf(log: ListedName): KnownLoss | undefined {
+  lossOf(log: InventoryLogId): RecordedDataLoss | undefined {
     return this.#losses.get(toInventoryKey(log))
   }
 
   /** Returns the recorded topic id for this partition name, or null if it is unknown. */
-  topicIdOf(log: Omit<ListedName, 'topicId'>): TopicId | null {
+  topicIdOf(log: Omit<InventoryLogId, 'topicId'>): TopicId | null {
     return this.#idsByName.get(toPartitionKey(log)) ?? null
   }
 
   /** Returns the recorded offsets of a log whose directory exists, and marks the log as found. */
-  claim(log: LogIdentity): LogCheckpoints {
+  markFound(log: LogIdentity): LogCheckpoints {
     const listed = this.#remove(log) ?? this.#remove({ ...log, topicId: null })
     this.#foundNames.add(toPartitionKey(log))
     const offsets = this.#checkpoints.offsetsOf(log)
@@ -152,14 +152,14 @@ export class PreviousRun {
       ...offsets,
       logStartOffset: isExact && listed ? listed.startOffset : offsets.logStartOffset,
       previousEndOffset: Math.max(listed?.endOffset ?? 0, this.#checkpointedEnd(log)),
-      isListed: this.isInventoryComplete && listed !== undefined && listed.loss === undefined,
+      isInInventory: this.isInventoryComplete && listed !== undefined && listed.loss === undefined,
       isClean: this.wasCleanShutdown,
-      isAllWritten: this.wasCleanShutdown || this.brokerEpoch !== noEpoch,
+      areAllWritesPresent: this.wasCleanShutdown || this.brokerEpoch !== noEpoch,
     }
   }
 
   /** Returns the logs that had records but were not found. */
-  *missing(): Generator<ListedLog> {
+  *missingLogs(): Generator<InventoryEntry> {
     for (const log of this.#inventoryEntries.values()) {
       const isNameFree = !this.#foundNames.has(toPartitionKey(log))
       const endOffset = Math.max(log.endOffset, isNameFree ? this.#checkpointedEnd(log) : 0)
@@ -176,13 +176,13 @@ export class PreviousRun {
     }
   }
 
-  #checkpointedEnd(log: Omit<ListedName, 'topicId'>): Offset {
+  #checkpointedEnd(log: Omit<InventoryLogId, 'topicId'>): Offset {
     if (this.isInventoryComplete) return 0
     const { highWatermark, recoveryPoint } = this.#checkpoints.offsetsOf(log)
     return Math.max(highWatermark, recoveryPoint)
   }
 
-  #remove({ topicId, topicName, partition }: ListedName): ListedLog | undefined {
+  #remove({ topicId, topicName, partition }: InventoryLogId): InventoryEntry | undefined {
     const key = toInventoryKey({ topicId, topicName, partition })
     const listed = this.#inventoryEntries.get(key)
     this.#inventoryEntries.delete(key)

@@ -4,9 +4,9 @@ import type { LogContext } from '../directory/context.ts'
 import { renameForRemoval } from '../directory/directory-entries.ts'
 import * as names from '../directory/file-names.ts'
 import type { LogState } from '../log-state.ts'
-import { corrupt } from '../segment/batch-scan.ts'
+import { corruptionError } from '../segment/batch-scan.ts'
 import { systemCodeOf } from '../segment/read-error.ts'
-import { recordsRead, tryReadAsync } from '../segment/reading.ts'
+import { createRecordsRead, tryReadAsync } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 
 const chunkBytes = 1024 * 1024
@@ -125,7 +125,7 @@ export class FutureLog {
     this.#removeOutdated()
     for (const name of context.disk.list(segments.directory))
       if (names.isMarkerPath(name) || name === names.upgradedFileName) this.#append(name, 0, [])
-    const alias = this.#target.names.needsAlias(log) ? log.topicName : null
+    const alias = this.#target.directoryNames.needsAlias(log) ? log.topicName : null
     const metadata = encodeText(names.formatPartitionMetadata(log.topicId, alias))
     this.#append(names.metadataFileName, 0, [metadata])
     this.#append(names.epochsFileName, 0, [formatEpochs(epochs.starts)])
@@ -202,13 +202,13 @@ export class FutureLog {
       const lengthBytes = Math.min(chunkBytes, limit - copy.sizeBytes)
       if (isThrottled) await this.#control.throttle(lengthBytes)
       if (!isCurrent(segment, copy)) return
-      const read = recordsRead(file, copy.sizeBytes, lengthBytes)
+      const read = createRecordsRead(file, copy.sizeBytes, lengthBytes)
       const outcome = await tryReadAsync(read, this.#state.segments)
       await this.#applyBackpressure()
       if (!isCurrent(segment, copy)) return
       if ('error' in outcome) throw outcome.error
       if (outcome.value.length < lengthBytes)
-        throw corrupt(file.path, 'incomplete batch', copy.sizeBytes + outcome.value.length)
+        throw corruptionError(file.path, 'incomplete batch', copy.sizeBytes + outcome.value.length)
       this.#append(name, copy.sizeBytes, [outcome.value])
       copy.sizeBytes += lengthBytes
     }

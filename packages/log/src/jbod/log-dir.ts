@@ -61,7 +61,7 @@ export class LogDir {
    * Runs `change` unless the directory is offline. A disk error takes a secondary directory offline
    * instead of reaching the caller, who would stop the node.
    */
-  change<T>(change: (logs: LogDirectory) => T): T | undefined {
+  runIfOnline<T>(change: (logs: LogDirectory) => T): T | undefined {
     const { logs } = this
     try {
       return logs === null ? undefined : change(logs)

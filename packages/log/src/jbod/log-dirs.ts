@@ -1,11 +1,11 @@
 import { ClusterError, must, noEpoch, partitionKey } from '@trimaran/common'
 import type { BrokerEpoch, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import type { BrokerLogs, HighWatermarkEntry } from '../broker-logs.ts'
-import type { LogDirectoryOptions, LogIdentity, NewLog } from '../directory/context.ts'
+import type { LogDirectoryOptions, LogIdentity, LogDescriptor } from '../directory/context.ts'
 import { placementFileName } from '../directory/file-names.ts'
 import type { CorruptionListener, LogDirectory } from '../directory/log-directory.ts'
 import { listLostPartitions } from '../directory/losses.ts'
-import type { CorruptLog, Loss, LostPartitions, ResumeOptions } from '../directory/losses.ts'
+import type { CorruptLog, DataLoss, LostPartitions, ResumeOptions } from '../directory/losses.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import type { Stray } from '../quarantine/stray-folders.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
@@ -89,12 +89,12 @@ export class LogDirs implements BrokerLogs {
           ({ topicId, partition }) => topicId !== null && this.dirOf(topicId, partition) === dir,
         ) ?? [],
     )
-    const inDoubt = this.#placements.all().filter(({ isInDoubt }) => isInDoubt)
+    const possiblyIncomplete = this.#placements.all().filter(({ mayHaveLostRecords }) => mayHaveLostRecords)
     return [
       ...served,
       ...this.losses().filter(({ topicId }) => topicId === null),
       // The controller needs a name only for a partition without a topic id.
-      ...inDoubt.map(({ topicId, partition }) => ({ topicId, partition, topicName: '' })),
+      ...possiblyIncomplete.map(({ topicId, partition }) => ({ topicId, partition, topicName: '' })),
     ]
   }
 
@@ -143,14 +143,14 @@ export class LogDirs implements BrokerLogs {
   onLeaderKnown({ topicId, partition }: ReplicaId): void {
     const placement = this.#placements.get(topicId, partition)
     if (placement === undefined) return
-    placement.isInDoubt = false
+    placement.mayHaveLostRecords = false
     if (!placement.isDiskLost) return
     this.#placements.commit(placement)
     // A new log waits for its placement to be durable at its first append. A log that was found in
     // another directory already has files, so delay its acknowledgements here instead.
     const state = this.log(topicId, partition)?.fileState
     const saved = state && this.#placements.save()
-    if (saved) state.written.holdUntil(saved)
+    if (saved) state.writtenOffset.delayWrittenOffsetUntil(saved)
   }
 
   /** The replica is no longer assigned to this broker, and its log was deleted or quarantined. */
@@ -195,7 +195,7 @@ export class LogDirs implements BrokerLogs {
     const penalty = (dir: LogDir): number => {
       if (dir.index > 0 && !this.#options.mayUseSecondaries()) return 5
       if (!dir.isAvailable) return dir.index === 0 ? 4 : 5
-      if (dir.logs?.room.state !== 'hasRoom') return 3
+      if (dir.logs?.diskCapacity.state !== 'hasRoom') return 3
       if (this.#options.isCordoned(dir.path)) return 2
       return dir === preferred ? 0 : 1
     }
@@ -207,12 +207,12 @@ export class LogDirs implements BrokerLogs {
   // BrokerLogs
 
   readonly missingPrefixes: BrokerLogs['missingPrefixes'] = {
-    of: log => this.#logsOf(log)?.missingPrefixes.of(log) ?? null,
+    get: log => this.#logsOf(log)?.missingPrefixes.get(log) ?? null,
     all: () => this.#online.flatMap(logs => logs.missingPrefixes.all()),
-    setDeletedBelow: (log, offset) =>
-      this.#logsOf(log)?.missingPrefixes.setDeletedBelow(log, offset),
-    findDeleted: async log => this.#logsOf(log)?.missingPrefixes.findDeleted(log) ?? null,
-    dropDeleted: (log, offset) => this.#logsOf(log)?.missingPrefixes.dropDeleted(log, offset),
+    setIntentionallyDeletedBelow: (log, offset) =>
+      this.#logsOf(log)?.missingPrefixes.setIntentionallyDeletedBelow(log, offset),
+    findManuallyDeleted: async log => this.#logsOf(log)?.missingPrefixes.findManuallyDeleted(log) ?? null,
+    dropManuallyDeleted: (log, offset) => this.#logsOf(log)?.missingPrefixes.dropManuallyDeleted(log, offset),
   }
 
   #logsOf({ topicId, partition }: ReplicaId): LogDirectory | null {
@@ -220,15 +220,15 @@ export class LogDirs implements BrokerLogs {
   }
 
   #updateOnlineDirs(change: (logs: LogDirectory) => void): void {
-    for (const dir of this.dirs) dir.change(change)
+    for (const dir of this.dirs) dir.runIfOnline(change)
   }
 
   /** Periodic writes skip a hung directory, where they would pile up in memory. */
   #updateResponsiveDirs(change: (logs: LogDirectory) => void): void {
-    for (const dir of this.dirs) if (!dir.isHung()) dir.change(change)
+    for (const dir of this.dirs) if (!dir.isHung()) dir.runIfOnline(change)
   }
 
-  create(log: NewLog): PartitionLog {
+  create(log: LogDescriptor): PartitionLog {
     const { topicId, partition } = log
     const placement =
       this.#placements.get(topicId, partition) ??
@@ -257,16 +257,16 @@ export class LogDirs implements BrokerLogs {
     )
   }
 
-  losses(): Loss[] {
+  losses(): DataLoss[] {
     return this.#online.flatMap(logs => [...logs.losses()])
   }
 
   /** The loss of a partition that was moved by hand is recorded in its former log directory. */
-  lossOf(log: LogIdentity): Loss | undefined {
+  lossOf(log: LogIdentity): DataLoss | undefined {
     return this.dirs.find(dir => dir.logs?.lossOf(log))?.logs?.lossOf(log)
   }
 
-  acceptLoss(loss: Loss): void {
+  acceptLoss(loss: DataLoss): void {
     this.#updateOnlineDirs(logs => logs.lossOf(loss) === loss && logs.acceptLoss(loss))
   }
 
@@ -281,7 +281,7 @@ export class LogDirs implements BrokerLogs {
    */
   isKnownEmpty(log: PartitionLog): boolean {
     return (
-      this.#placements.get(log.topicId, log.partition)?.isInDoubt === false &&
+      this.#placements.get(log.topicId, log.partition)?.mayHaveLostRecords === false &&
       this.#online.every(logs => logs.isKnownEmpty(log))
     )
   }
@@ -291,7 +291,7 @@ export class LogDirs implements BrokerLogs {
   }
 
   delete(topicId: TopicId, partition: number): void {
-    this.dirOf(topicId, partition)?.change(logs => logs.delete(topicId, partition))
+    this.dirOf(topicId, partition)?.runIfOnline(logs => logs.delete(topicId, partition))
   }
 
   /**
@@ -305,8 +305,8 @@ export class LogDirs implements BrokerLogs {
     )
   }
 
-  strayFolders(): Stray[] {
-    return this.#online.flatMap(logs => [...logs.strayFolders()])
+  strayDirectories(): Stray[] {
+    return this.#online.flatMap(logs => [...logs.strayDirectories()])
   }
 
   onCorruption(listener: CorruptionListener): void {
@@ -330,7 +330,7 @@ export class LogDirs implements BrokerLogs {
   }
 
   reclaimSpace(): void {
-    this.#updateResponsiveDirs(logs => logs.room.isLow && logs.reclaimSpace())
+    this.#updateResponsiveDirs(logs => logs.diskCapacity.isLow && logs.reclaimSpace())
   }
 
   trackFirstWrites(): void {
@@ -343,8 +343,8 @@ export class LogDirs implements BrokerLogs {
   }
 
   /** The primary directory has failed, and the node stops. */
-  distrustPageCache(): void {
-    this.#primary.distrustPageCache()
+  invalidateIncarnationMarker(): void {
+    this.#primary.invalidateIncarnationMarker()
     const error = new ClusterError('DISK_FAILED', 'a write to the primary log directory failed')
     this.#primary.context.fail(error, this.#primary.directory)
   }

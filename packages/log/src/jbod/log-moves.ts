@@ -4,8 +4,8 @@ import {
   type LogEvent,
   type Offset,
   type TopicId,
-  pause,
-  Slots,
+  sleepFor,
+  Semaphore,
 } from '@trimaran/common'
 import type { LogDirectory } from '../directory/log-directory.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
@@ -66,7 +66,7 @@ export class LogMoves {
   readonly #running = new Map<Placement, Move>()
   /** Moves whose log uses the target, but that a restart would still undo. */
   readonly #uncommitted = new Map<Placement, Move>()
-  readonly #throttleSlot = new Slots(1)
+  readonly #throttleSlot = new Semaphore(1)
   #throttledUntilMs = -Infinity
   #hooks: MoveHooks | null = null
   #cancelTimer: (() => void) | null = null
@@ -150,7 +150,7 @@ export class LogMoves {
     if (log === undefined || placement.isDiskLost || hooks.highWatermarkOf(log) === null) return
     if (source.isHung() || target.isHung()) return
     const [from, to] = [source.logs, target.logs]
-    target.change(() => to.quarantineReleased(log))
+    target.runIfOnline(() => to.quarantineMovedOutLog(log))
     if (target.failure !== null) return
     const move = { placement, log, source, target, from, to, hooks, future: null }
     if (log.fileState === null) return this.#moveEmpty(move)
@@ -170,8 +170,8 @@ export class LogMoves {
    * Moves a log that has no files. Its first append will wait until the new placement is durable.
    */
   #moveEmpty({ placement, log, source, target, from, to, hooks }: Move): void {
-    from.release(log)
-    to.adopt(log, 0)
+    from.releaseMovedLog(log)
+    to.receiveMovedLog(log, 0)
     this.#placements.serveFrom(placement, target)
     this.#placements.commit(placement)
     hooks.onRelocated(log)
@@ -194,7 +194,7 @@ export class LogMoves {
       if (this.#hooks === null) return
       logEvent('info', 'replica move completed', fields)
       this.onEnd(move, null)
-      source.change(() => from.removeReleased(log, sourcePath, 'delete'))
+      source.runIfOnline(() => from.removeMovedOutLog(log, sourcePath, 'delete'))
       await from.context.dataDirectorySync.request().catch(rethrowUnlessOperational)
       if (source.failure === null) placement.copyId = null
       this.#placements.markChanged()
@@ -241,12 +241,12 @@ export class LogMoves {
     await future.catchUp(() => {
       const [sourcePath, highWatermark] = [log.directory, hooks.highWatermarkOf(log) ?? 0]
       relocate(state, to.context, future.path)
-      state.written.holdUntil(committed.promise)
-      state.written.onAppend(log.logEndOffset, null)
-      from.release(log, sourcePath)
+      state.writtenOffset.delayWrittenOffsetUntil(committed.promise)
+      state.writtenOffset.onAppend(log.logEndOffset, null)
+      from.releaseMovedLog(log, sourcePath)
       this.#placements.serveFrom(placement, target)
       this.#uncommitted.set(placement, move)
-      to.adopt(log, highWatermark)
+      to.receiveMovedLog(log, highWatermark)
       hooks.onRelocated(log)
     })
     await future.syncs
@@ -287,7 +287,7 @@ export class LogMoves {
       untilMs += Math.min(checkIntervalMs, remainingBytes / bytesPerMs)
       remainingBytes -= bytesPerMs * checkIntervalMs
       this.#throttledUntilMs = untilMs
-      if (untilMs > clock.monotonicMs()) await pause(clock, untilMs - clock.monotonicMs())
+      if (untilMs > clock.monotonicMs()) await sleepFor(clock, untilMs - clock.monotonicMs())
     }
   }
 }
@@ -296,8 +296,8 @@ export class LogMoves {
  * True if the directory can take `sizeBytes` more without becoming so full that it rejects produce
  * requests.
  */
-export const hasSpaceForMove = ({ room }: LogDirectory, sizeBytes: number): boolean =>
-  room.state === 'hasRoom' && room.spareBytes('compaction') > sizeBytes
+export const hasSpaceForMove = ({ diskCapacity }: LogDirectory, sizeBytes: number): boolean =>
+  diskCapacity.state === 'hasRoom' && diskCapacity.availableBytesFor('compaction') > sizeBytes
 
 function rethrowUnlessOperational(error: unknown): asserts error is ClusterError {
   if (!(error instanceof ClusterError)) throw error

@@ -1,4 +1,4 @@
-import { ByPartition, type TopicId, type Uuid } from '@trimaran/common'
+import { TopicPartitionMap, type TopicId, type Uuid } from '@trimaran/common'
 import type { LogContext } from '../directory/context.ts'
 import { placementFileName } from '../directory/file-names.ts'
 import type { LogDir } from './log-dir.ts'
@@ -20,7 +20,7 @@ export interface Placement extends StoredPlacement {
   /** The disk was replaced, and the partition has not had a leader since. */
   isDiskLost: boolean
   /** The replica may lack records that the previous process had written. */
-  isInDoubt: boolean
+  mayHaveLostRecords: boolean
 }
 
 /**
@@ -32,7 +32,7 @@ export class Placements {
   readonly storedDirectoryIds: ReadonlySet<string>
   readonly #primary: LogContext
   readonly #dirs: readonly LogDir[]
-  readonly #placements = new ByPartition<Placement>()
+  readonly #placements = new TopicPartitionMap<Placement>()
   /**
    * False until the broker has reported its lost replicas to the controller. Until then the
    * placement file is the only evidence of the loss, and must not be overwritten.
@@ -63,7 +63,7 @@ export class Placements {
   }
 
   #add(stored: StoredPlacement, dir: LogDir | null): Placement {
-    const placement = { ...stored, dir: null, isDiskLost: dir === null, isInDoubt: dir === null }
+    const placement = { ...stored, dir: null, isDiskLost: dir === null, mayHaveLostRecords: dir === null }
     this.#placements.set(stored.topicId, stored.partition, placement)
     this.serveFrom(placement, dir)
     return placement

@@ -28,22 +28,22 @@ export function reconcile(
   // The directory was offline for a while, has failed, or was restored from a backup.
   const isStale = ({ logs, hasFailedBefore }: LogDir): boolean =>
     logs !== null && (hasFailedBefore || logs.completeBrokerEpoch !== brokerEpoch)
-  const markInDoubt = (): void => {
-    for (const each of placements.all()) if (each.dir && isStale(each.dir)) each.isInDoubt = true
+  const markPossibleDataLoss = (): void => {
+    for (const each of placements.all()) if (each.dir && isStale(each.dir)) each.mayHaveLostRecords = true
   }
-  markInDoubt()
+  markPossibleDataLoss()
   const found = dirs.flatMap(dir =>
     [...(dir.logs?.logs() ?? []), ...(dir.logs?.corruptLogs() ?? [])].map(log => ({ dir, log })),
   )
   const byReplica = Map.groupBy(found, ({ log }) => partitionKey(log.topicId, log.partition))
   for (const copies of byReplica.values()) resolveCopies(copies, placements)
   // Again, for the replicas that had no placement.
-  markInDoubt()
+  markPossibleDataLoss()
   const topicIds = new Map(found.map(({ log }) => [log.topicName, log.topicId]))
   for (const dir of dirs)
-    dir.change(logs => {
+    dir.runIfOnline(logs => {
       resolveLosses(dir, logs, placements, topicIds)
-      removeFutureFolders(logs, placements)
+      removeFutureDirectories(logs, placements)
       // Once `copyId` is cleared, a copy that a power loss brings back would not be recognized.
       if (placements.all().some(({ copyId }) => copyId === dir.id))
         logs.context.disk.queueDirectorySync(dir.path)
@@ -69,7 +69,7 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
   if (copies.length > 1 && placement === undefined && copies.every(isInPlacementFile)) {
     // The replica was removed during a move, or while one of these directories was offline.
     const unlisted = placements.add(topicId, partition, first.dir)
-    unlisted.isInDoubt = true
+    unlisted.mayHaveLostRecords = true
     for (const copy of copies) removeDuplicate(copy, unlisted)
     return
   }
@@ -88,21 +88,21 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
     path: first.log.directory,
     expectedIn: placement.dir?.path ?? `the replaced directory ${placement.directoryId}`,
   })
-  placement.isInDoubt = true
+  placement.mayHaveLostRecords = true
   placements.serveFrom(placement, first.dir)
   if (!placement.isDiskLost) placements.commit(placement)
 }
 
 /** True if the replica's serving copy is open and has lost at most what a power loss explains. */
-function isIntact({ dir, topicId, partition, isInDoubt }: Placement): boolean {
+function isIntact({ dir, topicId, partition, mayHaveLostRecords }: Placement): boolean {
   const log = dir?.logs?.log(topicId, partition)
-  if (log === undefined || isInDoubt || dir?.logs?.missingPrefixes.of(log)?.isNew) return false
-  return dir?.logs?.lossOf(log)?.isOfUnsyncedTail !== false
+  if (log === undefined || mayHaveLostRecords || dir?.logs?.missingPrefixes.get(log)?.isNew) return false
+  return dir?.logs?.lossOf(log)?.isUnsyncedTailLoss !== false
 }
 
 function removeDuplicate({ dir, log }: Copy, placement: Placement): void {
   const { topicId, partition } = log
-  dir.change(logs => {
+  dir.runIfOnline(logs => {
     if (placement.copyId === dir.id && isIntact(placement)) logs.delete(topicId, partition)
     else logs.quarantine(topicId, partition, 'replaced')
   })
@@ -126,7 +126,7 @@ function resolveLosses(
     // The target of an uncommitted move lists offsets that it never acknowledged.
     const wasTarget = placement.copyId === dir.id && !placement.isDiskLost && log !== undefined
     const isComplete = (log?.logEndOffset ?? 0) >= loss.previousEndOffset
-    if (!placement.isInDoubt || wasTarget || isComplete) logs.acceptLoss(loss)
+    if (!placement.mayHaveLostRecords || wasTarget || isComplete) logs.acceptLoss(loss)
   }
 }
 
@@ -134,7 +134,7 @@ function resolveLosses(
  * Deletes the partial copies left by interrupted moves. A copy is quarantined instead if it may be
  * all that is left of the replica.
  */
-function removeFutureFolders({ context }: LogDirectory, placements: Placements): void {
+function removeFutureDirectories({ context }: LogDirectory, placements: Placements): void {
   for (const name of context.disk.list(context.directory)) {
     const log = parseFutureDirectoryName(name)
     if (log === null) continue

@@ -12,14 +12,14 @@ import { PooledFile } from '../segment/file-pool.ts'
  */
 export function relocate(state: LogState, target: LogContext, copyPath: string): void {
   const { segments, log, epochs, logEndOffset, flusher } = state
-  const path = target.names.pathOf(log)
+  const path = target.directoryNames.pathOf(log)
   if (target.disk.exists(path)) renameForRemoval(target, path, log, 'replaced')
   target.disk.rename(copyPath, path)
   target.disk.queueDirectorySync(target.directory)
 
   flusher.abandon()
-  state.tail?.clear()
-  state.tail = null
+  state.tailCache?.clear()
+  state.tailCache = null
   state.context = target
   segments.relocate(target)
   for (const segment of segments.all) {

@@ -11,7 +11,7 @@ import {
 } from '@trimaran/protocol'
 import type { SegmentSummary } from '../segment/segment-indexes.ts'
 import {
-  batchesKeptMax,
+  retainedBatchesMax,
   type ProducedBatch,
   type ProducerEntry,
   type ProducerStates,
@@ -196,7 +196,7 @@ function readExtension(
   for (const entry of entries) {
     if (!hasBytes(1)) return null
     const olderCount = bytes[position++]!
-    if (olderCount >= batchesKeptMax || !hasBytes(olderCount * olderBatchBytes)) {
+    if (olderCount >= retainedBatchesMax || !hasBytes(olderCount * olderBatchBytes)) {
       return null
     }
     const older: ProducedBatch[] = []

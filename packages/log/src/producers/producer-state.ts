@@ -8,7 +8,7 @@ import {
 } from '@trimaran/protocol'
 
 /** Batches kept per producer for deduplicating retries. Clients have at most five in flight. */
-export const batchesKeptMax = 5
+export const retainedBatchesMax = 5
 /**
  * Beyond this count a partition evicts its least recently active producer. 50,000 × ~400 B = 20 MB
  * at worst.
@@ -133,7 +133,7 @@ export class ProducerStates {
     return this.#entries.size
   }
 
-  get changedAt(): Offset {
+  get lastChangeEndOffset(): Offset {
     return this.#lastChangeEndOffset
   }
 
@@ -258,7 +258,7 @@ export class ProducerStates {
         offsetDelta: header.lastOffsetDelta,
         timestampMs: header.maxTimestampMs,
       })
-      if (entry.batches.length > batchesKeptMax) entry.batches.shift()
+      if (entry.batches.length > retainedBatchesMax) entry.batches.shift()
     }
     if (header.isTransactional && entry.currentTransactionFirstOffset < 0) {
       entry.currentTransactionFirstOffset = header.baseOffset

@@ -1,10 +1,10 @@
 import type { ServingDisk, Offset } from '@trimaran/common'
 import { type BatchHeader, decodeMarkerBatch, type StoredMarker } from '@trimaran/protocol'
 import type { ScannedBatch } from '../segment/batch-scan.ts'
-import type { Reading } from '../segment/reading.ts'
+import type { ReadTask } from '../segment/reading.ts'
 import type { SegmentIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
-import { appendAborted } from '../segment/transaction-index.ts'
+import { appendAbortedEntry } from '../segment/transaction-index.ts'
 import { ProducerStates } from './producer-state.ts'
 import { readSnapshot, snapshotOffsets } from './snapshots.ts'
 
@@ -21,7 +21,7 @@ export function applyBatch(
   if (header.producerId < 0 || (header.isControl && marker === null)) return
   const completed = states.apply(header, marker)
   if (completed === null || completed.committed || indexes === null) return
-  appendAborted(indexes.aborted, {
+  appendAbortedEntry(indexes.aborted, {
     producerId: completed.producerId,
     firstOffset: completed.firstOffset,
     lastOffset: completed.lastOffset,
@@ -47,7 +47,7 @@ export function* replayProducers(
   directory: string,
   segments: readonly Segment[],
   endOffset: Offset,
-): Reading<ProducerStates> {
+): ReadTask<ProducerStates> {
   const states = new ProducerStates()
   const logFrom = Math.min(segments[0]?.baseOffset ?? endOffset, endOffset)
   let from = logFrom

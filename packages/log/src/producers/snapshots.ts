@@ -5,7 +5,7 @@
 import type { ServingDisk, Offset } from '@trimaran/common'
 import { parseSegmentFileName, segmentFilePath } from '../directory/file-names.ts'
 import { openTruncatedTo } from '../segment/file-pool.ts'
-import { type Reading, readWholeFile } from '../segment/reading.ts'
+import { type ReadTask, readWholeFile } from '../segment/reading.ts'
 import {
   decodeProducerSnapshot,
   encodeProducerSnapshot,
@@ -23,7 +23,7 @@ export function* readSnapshot(
   disk: ServingDisk,
   directory: string,
   offset: Offset,
-): Reading<ProducerSnapshot | null> {
+): ReadTask<ProducerSnapshot | null> {
   const bytes = yield* readWholeFile(disk, snapshotPath(directory, offset))
   return bytes && decodeProducerSnapshot(bytes)
 }
@@ -31,7 +31,7 @@ export function* readSnapshot(
 /**
  * The parts of the snapshot at `offset` that are preserved when its segment summary is replaced.
  */
-export interface PreservedSnapshot {
+export interface SnapshotContent {
   readonly directory: string
   readonly offset: Offset
   readonly states: ProducerStates
@@ -39,11 +39,11 @@ export interface PreservedSnapshot {
 }
 
 /** Returns null if the snapshot is missing or corrupt. */
-export function* readPreservedSnapshot(
+export function* readSnapshotContent(
   disk: ServingDisk,
   directory: string,
   offset: Offset,
-): Reading<PreservedSnapshot | null> {
+): ReadTask<SnapshotContent | null> {
   const snapshot = yield* readSnapshot(disk, directory, offset)
   if (snapshot === null) return null
   const states = new ProducerStates()
@@ -67,13 +67,13 @@ export function writeSnapshot(
 }
 
 /** Durably removes the segment summary from a snapshot, keeping its producer state. */
-export function clearSegmentSummary(disk: ServingDisk, preserved: PreservedSnapshot): void {
+export function clearSegmentSummary(disk: ServingDisk, preserved: SnapshotContent): void {
   if (disk.exists(snapshotPath(preserved.directory, preserved.offset)))
     writeDurableSnapshot(disk, preserved)
 }
 
 /** Atomically writes a snapshot that has no segment summary. */
-export function writeDurableSnapshot(disk: ServingDisk, preserved: PreservedSnapshot): void {
+export function writeDurableSnapshot(disk: ServingDisk, preserved: SnapshotContent): void {
   const path = snapshotPath(preserved.directory, preserved.offset)
   const bytes = encodeProducerSnapshot(preserved.states, {
     summary: null,

@@ -2,13 +2,13 @@ import { assert, ClusterError, type Offset } from '@trimaran/common'
 import { segmentFilePath } from '../directory/file-names.ts'
 import type { LogState } from '../log-state.ts'
 import { ReadError } from '../segment/read-error.ts'
-import { tryReadAsync, recordsRead } from '../segment/reading.ts'
+import { tryReadAsync, createRecordsRead } from '../segment/reading.ts'
 import type { QuarantineTarget } from '../segment/segments.ts'
 import { type TruncationPlan, truncationPlanFor } from '../truncation.ts'
 import {
   draftMetadataFileName,
   formatStrayMetadata,
-  type StrayNote,
+  type StrayMetadata,
   strayMetadataFileName,
 } from './stray-metadata.ts'
 
@@ -39,7 +39,7 @@ const spareBytes = 1024 * 1024
 /**
  * Starts to quarantine the records that a truncation will remove. Returns null if there are none.
  */
-export function keepTail(state: LogState, options: TruncationOptions): QuarantinedTail | null {
+export function quarantineTail(state: LogState, options: TruncationOptions): QuarantinedTail | null {
   const { toOffset, leaderLogStartOffset } = options
   if (toOffset !== null && toOffset >= state.logEndOffset) return null
   const plan = toOffset === null ? null : truncationPlanFor(state, toOffset)
@@ -57,7 +57,7 @@ export function keepTail(state: LogState, options: TruncationOptions): Quarantin
  */
 export class QuarantinedTail {
   readonly path: string
-  readonly note: StrayNote
+  readonly metadata: StrayMetadata
   /** Resolves when the copy has finished, successfully or not. */
   readonly done: Promise<void>
   readonly #state: LogState
@@ -69,7 +69,7 @@ export class QuarantinedTail {
   /** Segments that start at or after this offset are moved instead of copied. */
   readonly #renamedFrom: Offset
   readonly #copyBytes: number
-  #status: 'copying' | 'durable' | 'noRoom' | 'finished' = 'copying'
+  #status: 'copying' | 'durable' | 'noSpace' | 'finished' = 'copying'
   #failure: ClusterError | null = null
 
   constructor(
@@ -86,7 +86,7 @@ export class QuarantinedTail {
     this.#version = segments.version
     this.#renamedFrom =
       plan === null
-        ? segments.at(Math.max(0, segments.floor(firstOffset))).baseOffset
+        ? segments.at(Math.max(0, segments.floorIndex(firstOffset))).baseOffset
         : plan.segment.baseOffset + 1
     this.#copyBytes = plan === null ? 0 : plan.segment.sizeBytes - plan.segmentTruncation.position
     const renamed = segments.all.filter(({ baseOffset }) => baseOffset >= this.#renamedFrom)
@@ -94,7 +94,7 @@ export class QuarantinedTail {
       options.reason !== 'outdated' &&
       options.mayBeLastCopy !== true &&
       options.highWatermark <= firstOffset
-    this.note = {
+    this.metadata = {
       reason: isTail ? 'tail' : options.reason,
       topic: log.topicName,
       topicId: log.topicId,
@@ -107,7 +107,7 @@ export class QuarantinedTail {
       sizeBytes: renamed.reduce((sum, { sizeBytes }) => sum + sizeBytes, this.#copyBytes),
       restoredAtMs: null,
     }
-    this.path = context.strays.newPath(log)
+    this.path = context.strayDirectories.newPath(log)
     context.disk.makeDirectory(this.path)
     this.done = this.#quarantine(renamed.length > 0)
   }
@@ -117,7 +117,7 @@ export class QuarantinedTail {
    * truncation has changed since the copy started.
    * @throws ClusterError if the disk has failed
    */
-  statusFor(options: TruncationOptions): 'copying' | 'durable' | 'noRoom' | 'outdated' {
+  statusFor(options: TruncationOptions): 'copying' | 'durable' | 'noSpace' | 'outdated' {
     if (this.#failure !== null) throw this.#failure
     const original = this.#options
     const isSame =
@@ -147,14 +147,14 @@ export class QuarantinedTail {
       'records must be quarantined before they are truncated',
     )
     this.#status = 'finished'
-    this.#context.strays.add(this.path, this.note)
+    this.#context.strayDirectories.add(this.path, this.metadata)
     return { directory: this.path, fromOffset: this.#renamedFrom }
   }
 
   get #isLogUnchanged(): boolean {
     const { segments, logEndOffset } = this.#state
     const isRetained = this.#plan?.segment.file.isClosed !== true
-    return segments.version === this.#version && logEndOffset === this.note.endOffset && isRetained
+    return segments.version === this.#version && logEndOffset === this.metadata.endOffset && isRetained
   }
 
   get #shouldContinue(): boolean {
@@ -165,16 +165,16 @@ export class QuarantinedTail {
     const { context, flusher } = this.#state
     try {
       const usableBytes = (await context.disk.volume())?.usableBytes ?? Infinity
-      const freeBytes = Math.min(usableBytes - spareBytes, context.room.spareBytes('repair'))
-      if (this.#shouldContinue && freeBytes - context.strays.copyingBytes < this.#copyBytes) {
-        this.#status = 'noRoom'
+      const freeBytes = Math.min(usableBytes - spareBytes, context.diskCapacity.availableBytesFor('repair'))
+      if (this.#shouldContinue && freeBytes - context.strayDirectories.copyingBytes < this.#copyBytes) {
+        this.#status = 'noSpace'
         return
       }
-      context.strays.copyingBytes += this.#copyBytes
+      context.strayDirectories.copyingBytes += this.#copyBytes
       await Promise.all([
-        context.strays.copies
+        context.strayDirectories.copySlots
           .run(() => this.#writeFolder())
-          .finally(() => (context.strays.copyingBytes -= this.#copyBytes)),
+          .finally(() => (context.strayDirectories.copyingBytes -= this.#copyBytes)),
         this.#shouldContinue && context.dataDirectorySync.request(),
         this.#shouldContinue && renamesSegments && flusher.flush(),
       ])
@@ -193,7 +193,7 @@ export class QuarantinedTail {
     const draftPath = `${this.path}/${draftMetadataFileName}`
     const draftFile = disk.open(draftPath, { create: true })
     try {
-      draftFile.append([formatStrayMetadata(this.note)])
+      draftFile.append([formatStrayMetadata(this.metadata)])
       await Promise.all([draftFile.sync(), this.#plan && this.#copy(this.#plan)])
     } finally {
       draftFile.close()
@@ -212,7 +212,7 @@ export class QuarantinedTail {
         const lengthBytes = Math.min(chunkBytes, this.#copyBytes - position)
         // If the file was truncated externally, the read is short and only the remaining bytes are
         // kept.
-        const read = recordsRead(segment.file, segmentTruncation.position + position, lengthBytes)
+        const read = createRecordsRead(segment.file, segmentTruncation.position + position, lengthBytes)
         const outcome = await tryReadAsync(read, this.#state.segments)
         if ('error' in outcome) throw outcome.error
         if (!this.#shouldContinue) return

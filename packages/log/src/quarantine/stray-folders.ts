@@ -1,20 +1,20 @@
-import { ClusterError, dataLossReportWindowMs, type Offset, Slots } from '@trimaran/common'
+import { ClusterError, dataLossReportWindowMs, type Offset, Semaphore } from '@trimaran/common'
 import type { LogContext, LogIdentity } from '../directory/context.ts'
-import { parseSegmentFileName, retiredDirectoryName } from '../directory/file-names.ts'
+import { parseSegmentFileName, suffixedDirectoryName } from '../directory/file-names.ts'
 import {
   draftMetadataFileName,
-  expires,
+  isExpirable,
   formatStrayMetadata,
-  isLoss,
+  containsLostRecords,
   parseStrayName,
   parseStrayMetadata,
-  type StrayNote,
+  type StrayMetadata,
   type StrayReason,
   strayMetadataFileName,
 } from './stray-metadata.ts'
 
 /** A stray directory (`…-stray`) in a data directory, holding quarantined records. */
-export interface Stray extends StrayNote {
+export interface Stray extends StrayMetadata {
   readonly path: string
 }
 
@@ -43,7 +43,7 @@ const expiringAgeMinMs = 24 * 3_600_000
  * records are polled at this interval, and all directories once a minute.
  */
 const pollIntervalMs = 1000
-const foldersPerPoll = 200
+const directoriesPerPoll = 200
 const pollsPerSweep = 60
 /** Tails copied concurrently. Each holds three descriptors and a 1 MiB chunk. */
 const concurrentCopiesMax = 8
@@ -55,8 +55,8 @@ const expiringSinceMs = ({ restoredAtMs, setAsideAtMs }: Stray): number =>
  * The stray directories of one data directory. Only those for which `isExpirable` is true are
  * removed automatically.
  */
-export class StrayFolders {
-  readonly copies = new Slots(concurrentCopiesMax)
+export class StrayDirectories {
+  readonly copySlots = new Semaphore(concurrentCopiesMax)
   /** Disk space reserved for copies in progress. */
   copyingBytes = 0
   readonly #context: LogContext
@@ -107,9 +107,9 @@ export class StrayFolders {
       })
     }
     const metadata = parseStrayMetadata(bytes, { ...parsedName, sizeBytes })
-    if (sizeBytes === 0 && !expires(metadata)) return
+    if (sizeBytes === 0 && !isExpirable(metadata)) return
     this.add(path, metadata)
-    if (isLoss(metadata))
+    if (containsLostRecords(metadata))
       this.#context.logEvent('warn', 'stray folder contains committed records', {
         path,
         ...metadata,
@@ -123,7 +123,7 @@ export class StrayFolders {
   newPath({ topicName, topicId, partition }: LogIdentity): string {
     for (let timestampMs = this.#context.clock.wallMs(); ; timestampMs++) {
       const unique = `${topicId}.${timestampMs}`
-      const name = retiredDirectoryName({ topicName, partition, unique, suffix: 'stray' })
+      const name = suffixedDirectoryName({ topicName, partition, unique, suffix: 'stray' })
       const path = `${this.#directory}/${name}`
       if (!this.#context.disk.exists(path)) return path
     }
@@ -162,7 +162,7 @@ export class StrayFolders {
     logEvent('warn', 'log quarantined', fields)
   }
 
-  add(path: string, metadata: StrayNote): void {
+  add(path: string, metadata: StrayMetadata): void {
     this.#byPath.set(path, { ...metadata, path })
     if (this.#isWatching) return
     this.#isWatching = true
@@ -182,15 +182,15 @@ export class StrayFolders {
     const isSweep = ++this.#pollCount % pollsPerSweep === 0
     if (isSweep) this.expire({ isSpaceLow: false })
     const all = [...this.all()]
-    const permanent = all.filter(stray => !expires(stray))
-    const lossesFirst = permanent.sort((a, b) => Number(isLoss(b)) - Number(isLoss(a)))
+    const permanent = all.filter(stray => !isExpirable(stray))
+    const lossesFirst = permanent.sort((a, b) => Number(containsLostRecords(b)) - Number(containsLostRecords(a)))
     // After an unclean election, a tail can hold the lost records.
     const sinceMs = this.#context.clock.wallMs() - dataLossReportWindowMs
     const recentTails = all.filter(
       ({ reason, restoredAtMs, setAsideAtMs }) =>
         reason === 'tail' && restoredAtMs === null && (setAsideAtMs ?? 0) > sinceMs,
     )
-    const watched = [...lossesFirst, ...recentTails].slice(0, foldersPerPoll)
+    const watched = [...lossesFirst, ...recentTails].slice(0, directoriesPerPoll)
     for (const stray of isSweep ? all : watched) await this.#refresh(stray)
   }
 
@@ -220,7 +220,7 @@ export class StrayFolders {
   expire({ isSpaceLow }: { readonly isSpaceLow: boolean }): void {
     const nowMs = this.#context.clock.wallMs()
     const newestFirst = [...this.all()]
-      .filter(expires)
+      .filter(isExpirable)
       .sort((a, b) => expiringSinceMs(b) - expiringSinceMs(a))
     let sizeBytes = 0
     for (const [index, stray] of newestFirst.entries()) {

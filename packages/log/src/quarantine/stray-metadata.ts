@@ -47,7 +47,7 @@ const reasons = [
  * The content of `stray.json`: metadata that describes the records in a stray directory. Null means
  * unknown. The field names are a stored format.
  */
-export interface StrayNote {
+export interface StrayMetadata {
   readonly reason: StrayReason
   readonly topic: string
   readonly topicId: TopicId | null
@@ -79,22 +79,22 @@ export interface StrayNote {
 }
 
 /** Returns true if the directory has committed records that the cluster has lost. */
-export const isLoss = ({ reason, sizeBytes, restoredAtMs }: StrayNote): boolean =>
+export const containsLostRecords = ({ reason, sizeBytes, restoredAtMs }: StrayMetadata): boolean =>
   restoredAtMs === null &&
   sizeBytes !== 0 &&
   (reason === 'cut' || reason === 'uncleanElection' || reason === 'unknownTopic')
 
 /** Returns true if the node eventually removes the directory automatically. */
-export const expires = ({ reason, restoredAtMs }: StrayNote): boolean =>
+export const isExpirable = ({ reason, restoredAtMs }: StrayMetadata): boolean =>
   restoredAtMs !== null || reason === 'tail' || reason === 'outdated'
 
-export const formatStrayMetadata = (metadata: StrayNote): Uint8Array =>
+export const formatStrayMetadata = (metadata: StrayMetadata): Uint8Array =>
   encodeText(`${JSON.stringify(metadata, null, 2)}\n`)
 
 /** Returns null if the name is not that of a stray directory. */
 export function parseStrayName(
   name: string,
-): Pick<StrayNote, 'topic' | 'topicId' | 'partition'> | null {
+): Pick<StrayMetadata, 'topic' | 'topicId' | 'partition'> | null {
   const match = /^([\w.-]+)-(\d{1,10})\.([\w-]{22}|unknown)(?:\.\d+)*-stray$/.exec(name)
   if (match === null) return null
   const topicId = match[3] === 'unknown' ? null : (match[3] as string)
@@ -107,8 +107,8 @@ export function parseStrayName(
  */
 export function parseStrayMetadata(
   bytes: Uint8Array | null,
-  fallback: Pick<StrayNote, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
-): StrayNote {
+  fallback: Pick<StrayMetadata, 'topic' | 'topicId' | 'partition' | 'sizeBytes'>,
+): StrayMetadata {
   const fields = parseFields(bytes)
   const numberField = (key: string): number | null => {
     const value = fields[key]

@@ -93,7 +93,7 @@ function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number
 }
 
 function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
-  const segmentIndex = segments.floor(offset)
+  const segmentIndex = segments.floorIndex(offset)
   if (segmentIndex < 0) return null
   const segment = segments.at(segmentIndex)
   return readSync(segment.headerAt(readSync(segment.positionOf(offset))))

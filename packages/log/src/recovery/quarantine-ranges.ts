@@ -1,11 +1,11 @@
 import type { Offset, ServingFile } from '@trimaran/common'
 import type { LogIdentity } from '../directory/context.ts'
 import { segmentFilePath } from '../directory/file-names.ts'
-import { fromDisk, type ReadableFile, readBytes, type Reading } from '../segment/reading.ts'
+import { yieldDiskCall, type ReadableFile, readBytes, type ReadTask } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
 import {
   formatStrayMetadata,
-  type StrayNote,
+  type StrayMetadata,
   strayMetadataFileName,
 } from '../quarantine/stray-metadata.ts'
 
@@ -26,13 +26,13 @@ export interface FileRange {
 export function* copyRange(
   { file, from, to }: Omit<FileRange, 'offset'>,
   target: Pick<ServingFile, 'append' | 'written'>,
-): Reading<void> {
+): ReadTask<void> {
   for (let position = from; position < to; position += chunkBytes) {
     target.append([yield* readBytes(file, position, Math.min(chunkBytes, to - position))])
     // Apply backpressure: on a slow disk the chunks would accumulate in memory.
-    yield* fromDisk({
-      now: () => undefined,
-      later: async () => (await target.written) ?? undefined,
+    yield* yieldDiskCall({
+      runSync: () => undefined,
+      runAsync: async () => (await target.written) ?? undefined,
     })
   }
 }
@@ -45,10 +45,10 @@ export function* copyRange(
 export function* quarantineRanges(
   { context, log, directory }: Pick<Segments, 'context' | 'directory'> & { log: LogIdentity },
   ranges: readonly FileRange[],
-  details: Pick<StrayNote, 'reason' | 'endOffset' | 'sizeBytes'>,
-): Reading<string> {
-  const { disk, strays, clock } = context
-  const path = strays.newPath(log)
+  details: Pick<StrayMetadata, 'reason' | 'endOffset' | 'sizeBytes'>,
+): ReadTask<string> {
+  const { disk, strayDirectories, clock } = context
+  const path = strayDirectories.newPath(log)
   const metadata = {
     ...details,
     topic: log.topicName,
@@ -74,6 +74,6 @@ export function* quarantineRanges(
   disk.queueDirectorySync(path)
   disk.queueDirectorySync(context.directory)
   disk.inOrder(directory)
-  strays.add(path, metadata)
+  strayDirectories.add(path, metadata)
   return path
 }

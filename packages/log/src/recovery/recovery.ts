@@ -6,7 +6,7 @@
  */
 import { ClusterError, type ServingDisk, type Offset } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
-import type { LogContext, LogOwner } from '../directory/context.ts'
+import type { LogContext, PartitionLogView } from '../directory/context.ts'
 import {
   cleanedSuffix,
   deletedSuffix,
@@ -21,7 +21,7 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import {
   clearSegmentSummary,
-  readPreservedSnapshot,
+  readSnapshotContent,
   readSnapshot,
   removeSnapshots,
 } from '../producers/snapshots.ts'
@@ -33,12 +33,12 @@ import { quarantineRanges } from './quarantine-ranges.ts'
 import { loadEpochs } from './epoch-recovery.ts'
 import {
   checkFirstSegment,
-  checkSealed,
+  checkSealedSegments,
   isShortenedByCompaction,
   hasMatchingSummary,
   markIfUpgraded,
 } from './sealed-segments.ts'
-import { CorruptLogError, scanSurvivingData } from './surviving-data.ts'
+import { CorruptLogError, scanReadableState } from './surviving-data.ts'
 import { syncInterruptedTruncation, withTruncationMarker } from './truncation-marker.ts'
 
 /** What the checkpoints and the inventory record about one log. Missing offsets are 0. */
@@ -53,13 +53,13 @@ export interface LogCheckpoints {
    * True if no write of the previous process was lost: it shut down cleanly, or the machine stayed
    * up.
    */
-  readonly isAllWritten: boolean
+  readonly areAllWritesPresent: boolean
   /**
    * True after a clean shutdown, in which case checkpoints and snapshots are tried before a scan.
    */
   readonly isClean: boolean
   /** True if a complete inventory lists the log. */
-  readonly isListed: boolean
+  readonly isInInventory: boolean
 }
 
 interface OpenLogOptions extends LogCheckpoints {
@@ -96,7 +96,7 @@ export function computePreviousEndOffset(
  */
 export function openLogState(
   context: LogContext,
-  log: LogOwner,
+  log: PartitionLogView,
   checkpoints: LogCheckpoints,
 ): LogState {
   const segments = new Segments(context, log)
@@ -105,7 +105,7 @@ export function openLogState(
   } catch (error) {
     try {
       if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
-      throw new CorruptLogError(error.message, scanSurvivingData(segments, checkpoints))
+      throw new CorruptLogError(error.message, scanReadableState(segments, checkpoints))
     } finally {
       // The directory may be quarantined next, so leave no open files and no pending index writes.
       segments.close()
@@ -116,7 +116,7 @@ export function openLogState(
 function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
   const { context, log } = segments
   const options = { ...checkpoints, context, directory: segments.directory, config: log.config }
-  adoptFiles(segments, options)
+  loadSegmentFiles(segments, options)
   syncInterruptedTruncation(segments)
   const isRestored = options.isClean && restoreActive(segments, options.recoveryPoint)
   const opened = isRestored
@@ -139,7 +139,7 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
   producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)
   markIfUpgraded(segments)
-  segments.markStart()
+  segments.updateStartMarker()
   prepareForAppends(segments)
   const firstDirtyOffset = Math.min(options.firstDirtyOffset, logEndOffset)
   return createLogState(
@@ -156,10 +156,10 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
  * complete only below the recovery point.
  */
 function firstOffsetWithEpoch(logStartOffset: Offset, options: OpenLogOptions): Offset {
-  const keepsPreviousEpoch =
+  const retainsPreviousEpoch =
     logStartOffset <= options.recoveryPoint &&
     hasMissingPrefix(options.context.disk, options.directory, logStartOffset)
-  return keepsPreviousEpoch ? logStartOffset - 1 : logStartOffset
+  return retainsPreviousEpoch ? logStartOffset - 1 : logStartOffset
 }
 
 /**
@@ -170,7 +170,7 @@ function prepareForAppends(segments: Segments): void {
   const { active } = segments
   active.firstTimestampMs()
   try {
-    if (active.isEmpty) segments.reset(active)
+    if (active.isEmpty) segments.resetIndexes(active)
     else segments.indexesOf(active)
   } catch (error) {
     // The other segments are still readable. The next use of this one hits the corruption again and
@@ -191,7 +191,7 @@ interface LoadedLog {
  * Discovers the segments from their file names. Removes leftovers of deletions, and orphaned index
  * files.
  */
-function adoptFiles(segments: Segments, options: OpenLogOptions): void {
+function loadSegmentFiles(segments: Segments, options: OpenLogOptions): void {
   const { disk } = options.context
   const { directory } = options
   for (const name of disk.list(directory)) {
@@ -204,7 +204,7 @@ function adoptFiles(segments: Segments, options: OpenLogOptions): void {
     if (parsed?.kind === 'log') bases.add(parsed.baseOffset)
   }
   segments.startMarker.find()
-  for (const base of [...bases].sort((a, b) => a - b)) segments.adopt(base)
+  for (const base of [...bases].sort((a, b) => a - b)) segments.addExisting(base)
   // Check before removing orphaned indexes, which may be the only evidence of missing segments.
   if (bases.size > 0) checkFirstSegment(segments, options)
   const leftovers: string[] = []
@@ -253,7 +253,7 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
   })
   // The snapshot at the next segment's base offset may have the summary of a removed source.
   if (following.length === 0) return
-  const snapshot = readSync(readPreservedSnapshot(disk, directory, Math.min(...following)))
+  const snapshot = readSync(readSnapshotContent(disk, directory, Math.min(...following)))
   if (snapshot !== null) clearSegmentSummary(disk, snapshot)
 }
 
@@ -276,7 +276,7 @@ const effectiveStartOffset = (segments: Segments, { logStartOffset }: OpenLogOpt
   Math.max(logStartOffset, segments.first.baseOffset)
 
 function loadAfterCleanShutdown(segments: Segments, options: OpenLogOptions): LoadedLog {
-  checkSealed(segments, segments.all.length - 1, options)
+  checkSealedSegments(segments, segments.all.length - 1, options)
   const logEndOffset = options.recoveryPoint
   const logStartOffset = effectiveStartOffset(segments, options)
   return {
@@ -300,8 +300,8 @@ interface Corruption {
 
 /** Verifies and reindexes all segments from the one that contains the recovery point. */
 function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
-  const from = Math.max(0, segments.floor(options.recoveryPoint))
-  checkSealed(segments, from, options)
+  const from = Math.max(0, segments.floorIndex(options.recoveryPoint))
+  checkSealedSegments(segments, from, options)
   const start = segments.at(from)
   const logStartOffset = effectiveStartOffset(segments, options)
   const epochs = loadEpochs(segments, { from, shutdownSnapshotOffset: null, logStartOffset })
@@ -316,7 +316,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
     segmentIndex++
   ) {
     const segment = segments.at(segmentIndex)
-    const gapProblem = orderProblem(segments, segmentIndex, nextOffset, options)
+    const gapProblem = describeOffsetGap(segments, segmentIndex, nextOffset, options)
     if (gapProblem !== null) {
       corruption = {
         segmentIndex: segmentIndex - 1,
@@ -329,7 +329,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
     // A crash during a roll or compaction leaves no summary. Write one, or later data loss would be
     // mistaken for compaction.
     if (segmentIndex > from && !hasMatchingSummary(segments, segmentIndex - 1)) {
-      const snapshot = readSync(segments.preservedSnapshotAt(segment.baseOffset, producers))
+      const snapshot = readSync(segments.snapshotContentAt(segment.baseOffset, producers))
       segments.writeSummary(segments.at(segmentIndex - 1), snapshot)
     }
     const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
@@ -364,7 +364,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
  * Describes the offset gap before a segment, or returns null if there is none. A segment that ends
  * before the next one starts has lost its tail, regardless of the topic's current cleanup policy.
  */
-function orderProblem(
+function describeOffsetGap(
   segments: Segments,
   segmentIndex: number,
   nextOffset: Offset,
@@ -390,7 +390,7 @@ function recoverSegment(
   },
 ): { readonly position: number; readonly nextOffset: Offset; readonly problem: string | null } {
   const { producers, epochs, config } = into
-  const indexes = segments.reset(segment)
+  const indexes = segments.resetIndexes(segment)
   let nextOffset = segment.baseOffset
   let epochDecreased = false
   const range = { from: 0, to: segment.sizeBytes, minOffset: segment.baseOffset, verify: true }
@@ -444,13 +444,13 @@ function truncateAtCorruption(
     }) !== null
   // The high watermark checkpoint is seconds old. If no write was lost, the inventory is more
   // recent.
-  const { highWatermark, previousEndOffset, isAllWritten } = options
+  const { highWatermark, previousEndOffset, areAllWritesPresent } = options
   const mayBeCommitted =
-    corruption.offset < Math.max(highWatermark, isAllWritten ? previousEndOffset : 0)
+    corruption.offset < Math.max(highWatermark, areAllWritesPresent ? previousEndOffset : 0)
   if (hasLaterBatches && mayBeCommitted) fail('valid batches follow, which may be committed')
   const truncatedBytes =
     later.reduce((sum, other) => sum + other.sizeBytes, 0) + file.sizeBytes - corruption.position
-  options.context.events.tailTorn()
+  options.context.events.beforeTornTailTruncation()
   let quarantine: QuarantineTarget | undefined
   if (hasLaterBatches || (mayBeCommitted && truncatedBytes > 0)) {
     // The copy is named after its offset, unless the next segment has that name.

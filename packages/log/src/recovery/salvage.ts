@@ -1,7 +1,7 @@
 import { type LeaderEpoch, must, type Offset } from '@trimaran/common'
 import { readBatchHeader } from '@trimaran/protocol'
-import { closingBatch } from '../compaction/compaction-filter.ts'
-import type { LogContext, LogOwner, NewLog } from '../directory/context.ts'
+import { emptyPaddingBatch } from '../compaction/compaction-filter.ts'
+import type { LogContext, PartitionLogView, LogDescriptor } from '../directory/context.ts'
 import { cleanedSuffix, segmentFilePath } from '../directory/file-names.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { type LogState, createLogState } from '../log-state.ts'
@@ -9,11 +9,11 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from '../producers/snapshots.ts'
 import { openTruncatedTo } from '../segment/file-pool.ts'
-import { fromDisk, type Reading } from '../segment/reading.ts'
+import { yieldDiskCall, type ReadTask } from '../segment/reading.ts'
 import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
 import { copyRange, quarantineRanges } from './quarantine-ranges.ts'
-import type { SurvivingData, SegmentFile } from './surviving-data.ts'
+import type { ReadableLogState, SegmentFile } from './surviving-data.ts'
 import { type CorruptRange, scanValidBatches } from './valid-batches.ts'
 
 /** Maximum number of lost offset ranges that a salvage logs. */
@@ -37,7 +37,7 @@ interface ReplayState {
  */
 export class Salvage {
   readonly #segments: Segments
-  readonly #survivingData: SurvivingData
+  readonly #readableState: ReadableLogState
   readonly #maxEpoch: LeaderEpoch
   readonly #gaps: string[] = []
   #isCancelled = false
@@ -45,8 +45,8 @@ export class Salvage {
   /** `maxEpoch` is the partition's leader epoch. No batch can have a later one. */
   constructor(
     context: LogContext,
-    log: NewLog,
-    survivingData: SurvivingData,
+    log: LogDescriptor,
+    readableState: ReadableLogState,
     maxEpoch: LeaderEpoch,
   ) {
     const isCancelled = (): boolean => this.#isCancelled
@@ -61,7 +61,7 @@ export class Salvage {
       writtenEndOffset: 0,
       roll: () => {},
     })
-    this.#survivingData = survivingData
+    this.#readableState = readableState
     this.#maxEpoch = maxEpoch
   }
 
@@ -69,7 +69,7 @@ export class Salvage {
    * Resolves to a function that opens the repaired log without further reads.
    * @throws ClusterError STOPPING if it was canceled, DISK_FULL or DISK_FAILED
    */
-  async run(): Promise<(log: LogOwner) => LogState> {
+  async run(): Promise<(log: PartitionLogView) => LogState> {
     try {
       return await this.#segments.readAsync(() => this.#salvage())
     } finally {
@@ -83,13 +83,13 @@ export class Salvage {
     this.#segments.close()
   }
 
-  *#salvage(): Reading<(log: LogOwner) => LogState> {
+  *#salvage(): ReadTask<(log: PartitionLogView) => LogState> {
     const segments = this.#segments
     const { context, directory } = segments
-    for (const { baseOffset, sizeBytes } of this.#survivingData.files)
-      segments.adopt(baseOffset, sizeBytes)
+    for (const { baseOffset, sizeBytes } of this.#readableState.files)
+      segments.addExisting(baseOffset, sizeBytes)
     const { baseOffset } = segments.first
-    this.#recordGap(this.#survivingData.logStartOffset, baseOffset)
+    this.#recordGap(this.#readableState.logStartOffset, baseOffset)
     const replayed = {
       epochs: new LeaderEpochs([], true),
       producers: yield* segments.producersAt(baseOffset),
@@ -125,14 +125,14 @@ export class Salvage {
     source: Segment,
     endOffset: Offset,
     replayed: ReplayState,
-  ): Reading<{ scanned: Segment; sizeBytes: number }> {
+  ): ReadTask<{ scanned: Segment; sizeBytes: number }> {
     const segments = this.#segments
     const { epochs, producers } = replayed
     const { baseOffset, file } = source
     const { indexIntervalBytes } = segments.log.config
     const scanned = new Segment(baseOffset, file, segments, source.openedAtWallMs)
     scanned.isDetached = true
-    const indexes = segments.reset(scanned)
+    const indexes = segments.resetIndexes(scanned)
     const bounds = { baseOffset, endOffset, minEpoch: epochs.latestEpoch, maxEpoch: this.#maxEpoch }
     const { corruptRanges } = yield* scanValidBatches(file, bounds, batch => {
       const { header } = batch
@@ -148,7 +148,7 @@ export class Salvage {
     if (replayed.nextOffset < endOffset && endOffset < Infinity) {
       this.#recordGap(replayed.nextOffset, endOffset)
       const epoch = Math.max(0, epochs.latestEpoch)
-      padding = closingBatch(endOffset - 1, epoch, scanned.maxTimestampMs)
+      padding = emptyPaddingBatch(endOffset - 1, epoch, scanned.maxTimestampMs)
       epochs.assign(epoch, replayed.nextOffset)
       scanned.indexBatch(readBatchHeader(padding, 0), indexIntervalBytes)
       replayed.nextOffset = endOffset
@@ -166,13 +166,13 @@ export class Salvage {
     source: Segment,
     corruptRanges: readonly CorruptRange[],
     padding: Uint8Array | null,
-  ): Reading<number> {
+  ): ReadTask<number> {
     const segments = this.#segments
     const { context, directory } = segments
     const { file } = source
-    yield* fromDisk({
-      now: () => {},
-      later: () => context.waitForFreeSpace(file.sizeBytes, file.path, () => !this.#isCancelled),
+    yield* yieldDiskCall({
+      runSync: () => {},
+      runAsync: () => context.waitForFreeSpace(file.sizeBytes, file.path, () => !this.#isCancelled),
     })
     const corruptBytes = corruptRanges.reduce((sum, { from, to }) => sum + to - from, 0)
     if (corruptBytes > 0) {
@@ -208,19 +208,19 @@ export class Salvage {
   }
 
   #open(
-    log: LogOwner,
+    log: PartitionLogView,
     files: readonly SegmentFile[],
     last: Segment,
     replayed: ReplayState,
   ): LogState {
     const segments = new Segments(this.#segments.context, log)
-    for (const { baseOffset, sizeBytes } of files) segments.adopt(baseOffset, sizeBytes)
+    for (const { baseOffset, sizeBytes } of files) segments.addExisting(baseOffset, sizeBytes)
     segments.startMarker.find()
-    segments.markStart()
-    segments.active.adoptMetadata(last)
+    segments.updateStartMarker()
+    segments.active.copyMetadataFrom(last)
     segments.indexesOf(segments.active)
     const { epochs, producers, nextOffset: logEndOffset } = replayed
-    const startOffset = Math.max(this.#survivingData.logStartOffset, segments.first.baseOffset)
+    const startOffset = Math.max(this.#readableState.logStartOffset, segments.first.baseOffset)
     const logStartOffset = Math.min(startOffset, logEndOffset)
     epochs.truncateFromStart(logStartOffset)
     const offsets = { logStartOffset, logEndOffset, firstDirtyOffset: 0 }

@@ -19,13 +19,13 @@ import type { LogCheckpoints } from './recovery.ts'
 /** Returns the offset at which the log's first segment is expected to start. */
 export function expectedStartOffset(
   segments: Segments,
-  { logStartOffset, isClean, isListed }: LogCheckpoints,
+  { logStartOffset, isClean, isInInventory }: LogCheckpoints,
 ): Offset {
   const { context, directory, startMarker, first } = segments
   // Every log with two segments has a start marker (start-marker.ts), but an operator who deletes
   // files by age removes it too. Use the recorded log start offset then. After a process kill it
   // may be too low, which only makes other replicas retain more.
-  if (startMarker.offset === null && isListed && (isClean || segments.all.length > 1))
+  if (startMarker.offset === null && isInInventory && (isClean || segments.all.length > 1))
     return logStartOffset
   let offset = startMarker.offset ?? first.baseOffset
   // A log written by an older release has no marker. Retention removes a segment's indexes before
@@ -53,7 +53,7 @@ export function checkFirstSegment(segments: Segments, checkpoints: LogCheckpoint
  * scanned only if no summary matches its size, and a summary is then written.
  * @throws ClusterError CORRUPT
  */
-export function checkSealed(segments: Segments, count: number, checkpoints: LogCheckpoints): void {
+export function checkSealedSegments(segments: Segments, count: number, checkpoints: LogCheckpoints): void {
   for (let segmentIndex = 0; segmentIndex < count; segmentIndex++) {
     const segment = segments.at(segmentIndex)
     const endOffset = segments.at(segmentIndex + 1).baseOffset
@@ -80,7 +80,7 @@ export function checkSealed(segments: Segments, count: number, checkpoints: LogC
     }
     segments.indexesOf(segment)
     if (nextOffset < endOffset)
-      segments.writeSummary(segment, readSync(segments.preservedSnapshotAt(endOffset)))
+      segments.writeSummary(segment, readSync(segments.snapshotContentAt(endOffset)))
     segment.file.releaseHandle()
   }
 }

@@ -28,7 +28,7 @@ export interface SegmentFile {
 }
 
 /** The readable part of a corrupt log. */
-export interface SurvivingData {
+export interface ReadableLogState {
   readonly logStartOffset: Offset
   /** End offset of the last valid batch. */
   readonly logEndOffset: Offset
@@ -39,15 +39,15 @@ export interface SurvivingData {
 
 /** Thrown when a log cannot be opened because it is corrupt. */
 export class CorruptLogError extends ClusterError {
-  readonly #survivingData: SurvivingData
+  readonly #readableState: ReadableLogState
 
-  constructor(message: string, survivingData: SurvivingData) {
+  constructor(message: string, readableState: ReadableLogState) {
     super('CORRUPT', message)
-    this.#survivingData = survivingData
+    this.#readableState = readableState
   }
 
-  get survivingData(): SurvivingData {
-    return this.#survivingData
+  get readableState(): ReadableLogState {
+    return this.#readableState
   }
 }
 
@@ -58,13 +58,13 @@ export const listSegmentFiles = ({ all }: Segments): SegmentFile[] =>
  * Determines the readable part of a corrupt log. Scans the segments at the end of the log, and any
  * earlier one whose size differs from that recorded when it was sealed.
  */
-export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoints): SurvivingData {
-  const { isClean, isAllWritten, recoveryPoint } = checkpoints
+export function scanReadableState(segments: Segments, checkpoints: LogCheckpoints): ReadableLogState {
+  const { isClean, areAllWritesPresent, recoveryPoint } = checkpoints
   const lastNonEmpty = segments.all.findLastIndex(segment => !segment.isEmpty)
   // The segments from this index onward are always scanned: after an unclean shutdown, those from
   // the recovery point, and otherwise only the last one that has data.
   const firstScannedIndex = Math.min(
-    isClean ? Infinity : segments.floor(recoveryPoint),
+    isClean ? Infinity : segments.floorIndex(recoveryPoint),
     lastNonEmpty,
   )
   const logStartOffset = expectedStartOffset(segments, checkpoints)
@@ -90,7 +90,7 @@ export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoint
       gaps.push([valid.nextOffset, endOffset])
     // A segment is fsynced when it rolls, long before the recovery point is checkpointed. Unless
     // the machine crashed, treat every segment but the active one as synced.
-    const isSynced = isClean || (isAllWritten && segmentIndex < segments.all.length - 1)
+    const isSynced = isClean || (areAllWritesPresent && segmentIndex < segments.all.length - 1)
     for (const [from, to] of gaps) {
       firstOffset = Math.min(firstOffset, from)
       offsetCount += to - from
@@ -102,7 +102,7 @@ export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoint
   const gaps =
     firstOffset < Infinity
       ? { firstOffset, offsetCount, needsUncleanElection }
-      : unlocatedGaps(logStartOffset)
+      : worstCaseGaps(logStartOffset)
   return { logStartOffset, logEndOffset, latestEpoch, gaps, files: listSegmentFiles(segments) }
 }
 
@@ -110,7 +110,7 @@ export function scanSurvivingData(segments: Segments, checkpoints: LogCheckpoint
  * Returns the gaps for corruption at an unknown position. It assumes the worst case: no part of the
  * log is intact. The offset count of 1 is a placeholder.
  */
-export const unlocatedGaps = (logStartOffset: Offset): Gaps => ({
+export const worstCaseGaps = (logStartOffset: Offset): Gaps => ({
   firstOffset: logStartOffset,
   offsetCount: 1,
   needsUncleanElection: true,

@@ -5,7 +5,7 @@ import {
   type ScannedBatch,
   type ScanRange,
 } from '../segment/batch-scan.ts'
-import type { ReadableFile, Reading } from '../segment/reading.ts'
+import type { ReadableFile, ReadTask } from '../segment/reading.ts'
 
 /** A byte range of a segment file that is not a valid batch. */
 export interface CorruptRange {
@@ -39,7 +39,7 @@ export function* scanValidBatches(
   file: ReadableFile & { readonly sizeBytes: number },
   bounds: BatchBounds,
   visit: (batch: ScannedBatch) => void = () => {},
-): Reading<ValidBatches> {
+): ReadTask<ValidBatches> {
   const to = file.sizeBytes
   const corruptRanges: CorruptRange[] = []
   let { baseOffset: nextOffset, minEpoch: latestEpoch } = bounds

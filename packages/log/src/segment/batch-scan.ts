@@ -4,11 +4,11 @@ import {
   type BatchHeader,
   batchSizeBytes,
   MAGIC,
-  MAGIC_AT,
+  MAGIC_OFFSET,
   readBatchHeader,
   verifyBatchCrc,
 } from '@trimaran/protocol/records'
-import { type ReadableFile, readBytes, type Reading, readSync } from './reading.ts'
+import { type ReadableFile, readBytes, type ReadTask, readSync } from './reading.ts'
 
 /**
  * Size of a scan's first read, which is small because many scans end early: twice the default index
@@ -58,13 +58,13 @@ export function* scanBatches(
   file: ReadableFile,
   range: ScanRange,
   visit: (batch: ScannedBatch) => boolean,
-): Reading<ScanResult> {
+): ReadTask<ScanResult> {
   let position = range.from
   let nextOffset = range.minOffset
   let chunk = emptyBytes
   let chunkStart = position
   let chunkBytes = range.verify ? chunkBytesMax : firstChunkBytes
-  function* load(minBytes: number): Reading<void> {
+  function* load(minBytes: number): ReadTask<void> {
     const lengthBytes = Math.min(Math.max(minBytes, chunkBytes), range.to - position)
     chunk =
       range.readCached?.(position, lengthBytes) ?? (yield* readBytes(file, position, lengthBytes))
@@ -76,7 +76,7 @@ export function* scanBatches(
       return { position, problem: 'incomplete batch header' }
     if (chunkStart + chunk.length - position < BATCH_OVERHEAD) yield* load(BATCH_OVERHEAD)
     const expected = { nextOffset, remainingBytes: range.to - position }
-    const header = plausibleHeader(chunk, position - chunkStart, expected)
+    const header = readPlausibleHeader(chunk, position - chunkStart, expected)
     if (typeof header === 'string') return { position, problem: header }
     const { sizeBytes } = header
     const needsBytes = range.verify || header.isControl || range.wantsBytes?.(header) === true
@@ -95,7 +95,7 @@ export function* scanBatches(
         !range.verify &&
         !verifyBatchCrc(currentChunk, chunkPosition, sizeBytes)
       )
-        throw corrupt(file.path, 'checksum mismatch', batchPosition)
+        throw corruptionError(file.path, 'checksum mismatch', batchPosition)
       return currentChunk.subarray(chunkPosition, chunkPosition + sizeBytes)
     }
     if (!visit({ header, position, bytes })) return { position, problem: null }
@@ -109,7 +109,7 @@ export function* scanBatches(
  * Returns the header at `chunkPosition` if it is plausible for the next batch, or else a
  * description of the problem.
  */
-export function plausibleHeader(
+export function readPlausibleHeader(
   bytes: Uint8Array,
   chunkPosition: number,
   expected: { readonly nextOffset: Offset; readonly remainingBytes: number },
@@ -117,7 +117,7 @@ export function plausibleHeader(
   if (bytes.length - chunkPosition < BATCH_OVERHEAD) return 'incomplete batch header'
   const sizeBytes = batchSizeBytes(bytes, chunkPosition)
   if (sizeBytes < BATCH_OVERHEAD) return 'invalid batch length'
-  if (bytes[chunkPosition + MAGIC_AT] !== MAGIC) return 'magic byte is not 2'
+  if (bytes[chunkPosition + MAGIC_OFFSET] !== MAGIC) return 'magic byte is not 2'
   if (sizeBytes > expected.remainingBytes) return 'incomplete batch'
   const header = readBatchHeader(bytes, chunkPosition)
   if (header.baseOffset < expected.nextOffset) return 'offset out of order'
@@ -134,16 +134,16 @@ export function plausibleHeader(
 export function* findBatchAfter(
   file: ReadableFile,
   range: { readonly from: number; readonly to: number; readonly minOffset: Offset },
-): Reading<number | null> {
+): ReadTask<number | null> {
   let position = range.from + 1
   while (range.to - position >= BATCH_OVERHEAD) {
     const chunk = yield* readBytes(file, position, Math.min(chunkBytesMax, range.to - position))
     // The file has shrunk since it was opened.
     if (chunk.length < BATCH_OVERHEAD) return null
     for (let chunkPosition = 0; chunkPosition + BATCH_OVERHEAD <= chunk.length; chunkPosition++) {
-      if (chunk[chunkPosition + MAGIC_AT] !== MAGIC) continue
+      if (chunk[chunkPosition + MAGIC_OFFSET] !== MAGIC) continue
       const remainingBytes = range.to - position - chunkPosition
-      const header = plausibleHeader(chunk, chunkPosition, {
+      const header = readPlausibleHeader(chunk, chunkPosition, {
         nextOffset: range.minOffset,
         remainingBytes,
       })
@@ -182,6 +182,6 @@ const blockingFile = (file: Pick<ReadableFile, 'read'>): ReadableFile => ({
   readAsync: async (...range) => file.read(...range),
 })
 
-export function corrupt(path: string, problem: string, position: number): ClusterError {
+export function corruptionError(path: string, problem: string, position: number): ClusterError {
   return new ClusterError('CORRUPT', `${path} at byte ${position}: ${problem}`)
 }

@@ -29,7 +29,7 @@ export class FilePool {
       return handle
     }
     handle = this.#disk.open(file.path, { sizeBytes: file.sizeBytes })
-    this.adopt(file, handle)
+    this.register(file, handle)
     return handle
   }
 
@@ -37,7 +37,7 @@ export class FilePool {
     return this.#open.get(file)
   }
 
-  adopt(file: PooledFile, handle: ServingFile): void {
+  register(file: PooledFile, handle: ServingFile): void {
     this.#open.set(file, handle)
     this.#newest = file
     if (file.callsInFlight === 0) this.#idle.add(file)
@@ -117,14 +117,14 @@ export class PooledFile {
 
   static create(pool: FilePool, disk: ServingDisk, path: string): PooledFile {
     const file = new PooledFile(pool, path, 0)
-    pool.adopt(file, openTruncatedTo(disk, path, 0))
+    pool.register(file, openTruncatedTo(disk, path, 0))
     return file
   }
 
   static pending(pool: FilePool, path: string, creation: FileCreation): PooledFile {
     const file = new PooledFile(pool, path, 0)
     file.#pending = new PendingFile(creation, (handle, parts) => {
-      pool.adopt(file, handle)
+      pool.register(file, handle)
       if (parts.length > 0) handle.append(parts)
       file.#pending = null
       file.#written = handle.written
@@ -137,7 +137,7 @@ export class PooledFile {
    * Resolves when all appends have been written or the file is closed. Null if they are already
    * written.
    */
-  get unwritten(): Promise<void> | null {
+  get pendingWrite(): Promise<void> | null {
     return this.#pending?.written ?? this.#written
   }
 

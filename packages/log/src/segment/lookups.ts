@@ -1,10 +1,10 @@
 import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
 import type { ScannedBatch } from './batch-scan.ts'
-import type { Reading } from './reading.ts'
+import type { ReadTask } from './reading.ts'
 import type { Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
-import { storedRecords } from './stored-records.ts'
+import { decodeStoredRecords } from './stored-records.ts'
 
 export interface RecordPosition {
   readonly offset: Offset
@@ -16,7 +16,7 @@ export interface RecordPosition {
 export function* findTimestamp(
   segments: Segments,
   query: { readonly timestampMs: number; readonly from: Offset },
-): Reading<RecordPosition | null> {
+): ReadTask<RecordPosition | null> {
   const wantsBytes = (header: BatchHeader): boolean =>
     header.maxTimestampMs >= query.timestampMs && header.lastOffset >= query.from
   for (const segment of segments.from(query.from)) {
@@ -36,7 +36,7 @@ export function* findTimestamp(
 export function* findMaxTimestamp(
   segments: Segments,
   from: Offset,
-): Reading<RecordPosition | null> {
+): ReadTask<RecordPosition | null> {
   let largestMs = -1
   for (const segment of segments.from(from)) {
     if ((yield* segments.largestTimestampMs(segment)) <= largestMs) continue
@@ -50,7 +50,7 @@ export function* findMaxTimestamp(
  * belong to a record below the log start offset or removed by compaction, in which case all headers
  * from `from` onward are scanned.
  */
-function* largestTimestampFrom(segment: Segment, from: Offset): Reading<number> {
+function* largestTimestampFrom(segment: Segment, from: Offset): ReadTask<number> {
   const header = yield* segment.headerAt(yield* segment.positionOf(segment.offsetOfMaxTimestamp))
   const isRetained = header !== null && header.baseOffset >= from && header.recordCount > 0
   let largestMs = isRetained ? header.maxTimestampMs : -1
@@ -92,7 +92,7 @@ function findRecordInBatch(
  */
 function recordTimestamps(batch: ScannedBatch): readonly { offset: Offset; timestampMs: number }[] {
   try {
-    return storedRecords(batch.bytes())
+    return decodeStoredRecords(batch.bytes())
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
     const { baseOffset, maxTimestampMs } = batch.header
@@ -102,14 +102,14 @@ function recordTimestamps(batch: ScannedBatch): readonly { offset: Offset; times
 
 /** Returns true if more than `pageCacheBytes` of the log follow `offset`. */
 export function isCold(segments: Segments, offset: Offset): boolean {
-  const segmentIndex = Math.max(0, segments.floor(offset))
-  const { warmBytes } = segments.context
+  const segmentIndex = Math.max(0, segments.floorIndex(offset))
+  const { pageCacheBytes } = segments.context
   let bytesAfterOffset = -segments.at(segmentIndex).estimatePosition(offset)
   for (
     let index = segmentIndex;
-    index < segments.all.length && bytesAfterOffset < warmBytes;
+    index < segments.all.length && bytesAfterOffset < pageCacheBytes;
     index++
   )
     bytesAfterOffset += segments.at(index).sizeBytes
-  return bytesAfterOffset >= warmBytes
+  return bytesAfterOffset >= pageCacheBytes
 }

@@ -10,8 +10,8 @@ export interface DiskRead<T = unknown> {
   readonly file?: { readonly isClosed?: boolean }
   /** Absent if the call does not itself read a file. */
   readonly content?: FileContent
-  now(): T
-  later(): Promise<T>
+  runSync(): T
+  runAsync(): Promise<T>
 }
 
 /**
@@ -19,7 +19,7 @@ export interface DiskRead<T = unknown> {
  * run in two ways: blocking with `readSync` at startup and in tools, and with `readAsync` in a
  * running broker. Other work may run at each `yield*`.
  */
-export type Reading<T> = Generator<DiskRead, T, unknown>
+export type ReadTask<T> = Generator<DiskRead, T, unknown>
 
 export interface ReadableFile {
   readonly path: string
@@ -28,7 +28,7 @@ export interface ReadableFile {
   readAsync(position: number, lengthBytes: number): Promise<Uint8Array>
 }
 
-export function* fromDisk<T>(read: DiskRead<T>): Reading<T> {
+export function* yieldDiskCall<T>(read: DiskRead<T>): ReadTask<T> {
   return (yield read) as T
 }
 
@@ -36,11 +36,11 @@ export function readBytes(
   file: ReadableFile,
   position: number,
   lengthBytes: number,
-): Reading<Uint8Array> {
-  return fromDisk(recordsRead(file, position, lengthBytes))
+): ReadTask<Uint8Array> {
+  return yieldDiskCall(createRecordsRead(file, position, lengthBytes))
 }
 
-export function recordsRead(
+export function createRecordsRead(
   file: ReadableFile,
   position: number,
   lengthBytes: number,
@@ -48,8 +48,8 @@ export function recordsRead(
   return {
     file,
     content: 'records',
-    now: () => file.read(position, lengthBytes),
-    later: () => file.readAsync(position, lengthBytes),
+    runSync: () => file.read(position, lengthBytes),
+    runAsync: () => file.readAsync(position, lengthBytes),
   }
 }
 
@@ -57,13 +57,13 @@ export function recordsRead(
  * Reads an index or snapshot file. Returns null if it is missing or unreadable, so that it is
  * rebuilt.
  */
-export function* readWholeFile(disk: ServingDisk, path: string): Reading<Uint8Array | null> {
+export function* readWholeFile(disk: ServingDisk, path: string): ReadTask<Uint8Array | null> {
   if (!disk.exists(path)) return null
   try {
-    return yield* fromDisk({
+    return yield* yieldDiskCall({
       content: 'derived',
-      now: () => disk.readFile(path),
-      later: () => disk.readFileAsync(path),
+      runSync: () => disk.readFile(path),
+      runAsync: () => disk.readFileAsync(path),
     })
   } catch (error) {
     if (error instanceof ReadError && error.unreadable !== null) return null
@@ -79,7 +79,7 @@ export type ReadOutcome<T = unknown> = { readonly value: T } | { readonly error:
 
 export function tryReadSync(read: DiskRead): ReadOutcome {
   try {
-    return { value: read.now() }
+    return { value: read.runSync() }
   } catch (error) {
     return { error }
   }
@@ -96,12 +96,12 @@ export async function tryReadAsync<T>(
   owner: ReadOwner,
 ): Promise<ReadOutcome<T>> {
   try {
-    return { value: await read.later() }
+    return { value: await read.runAsync() }
   } catch (failure) {
     const isDiskFailure = failure instanceof ClusterError && failure.code === 'DISK_FAILED'
     if (!isDiskFailure || read.content === undefined) return { error: failure }
     const isInLog = (): boolean => read.file?.isClosed !== true
-    const error = new ReadError(failure, read.content, async () => isInLog() && read.later())
+    const error = new ReadError(failure, read.content, async () => isInLog() && read.runAsync())
     if (isInLog()) owner.onReadError(error)
     return { error }
   }
@@ -115,7 +115,7 @@ export function resume<Y, T>(
 }
 
 /** Runs the work synchronously, blocking the event loop on each read. */
-export function readSync<T>(work: Reading<T>): T {
+export function readSync<T>(work: ReadTask<T>): T {
   let next = work.next()
   while (next.done !== true) next = resume(work, tryReadSync(next.value))
   return next.value
@@ -126,7 +126,7 @@ export function readSync<T>(work: Reading<T>): T {
  * The work is restarted if `version` changes during a read or the file is removed from the log, so
  * it must have no side effects before its last read.
  */
-export function readAsync<T>(createWork: () => Reading<T>, owner: ReadOwner): T | Promise<T> {
+export function readAsync<T>(createWork: () => ReadTask<T>, owner: ReadOwner): T | Promise<T> {
   const work = createWork()
   const first = work.next()
   if (first.done === true) return first.value

@@ -2,7 +2,7 @@ import type { Clock, DescriptorRange, Offset } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
 import { scanBatches } from './batch-scan.ts'
 import { floorPosition, lastEntryWithin } from './offset-index.ts'
-import { fromDisk, type Reading } from './reading.ts'
+import { yieldDiskCall, type ReadTask } from './reading.ts'
 import { regionBytesMin, SegmentRegion } from './segment-region.ts'
 import { SegmentVerifier } from './segment-verifier.ts'
 import type { ReadLimits, Segment } from './segment.ts'
@@ -66,7 +66,7 @@ export class RegionFinder {
   }
 
   /** Returns null if the batches are small, empty or cannot be verified. The caller reads them. */
-  *find(offset: Offset, limits: ReadLimits): Reading<SegmentRegion | null> {
+  *find(offset: Offset, limits: ReadLimits): ReadTask<SegmentRegion | null> {
     const segment = this.#segment
     if (limits.maxBytes < regionBytesMin || segment.sizeBytes < regionBytesMin) return null
     const { offsets } = yield* this.#segments.readIndexes(segment)
@@ -92,17 +92,17 @@ export class RegionFinder {
     return new SegmentRegion(segment, this.#segments, range)
   }
 
-  *#isAvailable(): Reading<boolean> {
+  *#isAvailable(): ReadTask<boolean> {
     const isAvailable = this.#port.isAvailable()
     if (typeof isAvailable === 'boolean') return isAvailable
-    return yield* fromDisk({ file: this.#segment.file, now: () => false, later: () => isAvailable })
+    return yield* yieldDiskCall({ file: this.#segment.file, runSync: () => false, runAsync: () => isAvailable })
   }
 
   *#findEnd(
     first: Cursor,
     positionMax: number,
     endOffset: Offset,
-  ): Reading<{ readonly position: number; readonly nextOffset: Offset } | null> {
+  ): ReadTask<{ readonly position: number; readonly nextOffset: Offset } | null> {
     const segment = this.#segment
     const { offsets } = yield* this.#segments.readIndexes(segment)
     const entry = lastEntryWithin(offsets, segment.baseOffset, positionMax, endOffset)
@@ -125,7 +125,7 @@ export class RegionFinder {
   }
 
   /** Returns the first matching batch, or null at the end of the file or at an invalid header. */
-  *#seek(from: number, matches: (batch: Cursor) => boolean): Reading<Cursor | null> {
+  *#seek(from: number, matches: (batch: Cursor) => boolean): ReadTask<Cursor | null> {
     const { file, sizeBytes, baseOffset } = this.#segment
     let found: Cursor | null = null
     // A thread pool call would cost the event loop more than reading a cached header.

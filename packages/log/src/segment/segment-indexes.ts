@@ -3,7 +3,7 @@ import { crc32c } from '@trimaran/protocol'
 import { type SegmentFileKind, segmentFilePath } from '../directory/file-names.ts'
 import { IndexEntries } from './index-entries.ts'
 import { offsetEntryBytes } from './offset-index.ts'
-import { type Reading, readWholeFile } from './reading.ts'
+import { type ReadTask, readWholeFile } from './reading.ts'
 import { timeEntryBytes } from './time-index.ts'
 import { abortedEntryBytes } from './transaction-index.ts'
 
@@ -48,12 +48,12 @@ export function* loadIndexes(
   disk: ServingDisk,
   directory: string,
   summary: SegmentSummary,
-): Reading<SegmentIndexes | null> {
+): ReadTask<SegmentIndexes | null> {
   function* load(
     kind: SegmentFileKind,
     entryBytes: number,
     crc: number,
-  ): Reading<IndexEntries | null> {
+  ): ReadTask<IndexEntries | null> {
     const path = segmentFilePath(directory, summary.baseOffset, kind)
     const bytes = (yield* readWholeFile(disk, path)) ?? new Uint8Array(0)
     return crc32c(bytes, 0, bytes.length) === crc

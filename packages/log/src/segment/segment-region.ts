@@ -1,7 +1,7 @@
 import { ClusterError, type FileRegion, type Offset, type OpenRegion } from '@trimaran/common'
-import { corrupt } from './batch-scan.ts'
+import { corruptionError } from './batch-scan.ts'
 import { lastEntryWithin } from './offset-index.ts'
-import { type ReadOwner, recordsRead, tryReadAsync } from './reading.ts'
+import { type ReadOwner, createRecordsRead, tryReadAsync } from './reading.ts'
 import type { Segment } from './segment.ts'
 
 /** Below this size, the extra thread pool calls of a region cost more than copying its bytes. */
@@ -65,7 +65,7 @@ export class SegmentRegion implements FileRegion {
   }
 
   open(): OpenRegion {
-    if (!this.isValid) throw this.#goneError()
+    if (!this.isValid) throw this.#invalidRegionError()
     const { file } = this.#segment
     return {
       length: this.length,
@@ -84,21 +84,21 @@ export class SegmentRegion implements FileRegion {
   async #read(position: number, lengthBytes: number): Promise<Uint8Array> {
     const { file } = this.#segment
     this.#throwIfTruncated()
-    const outcome = await tryReadAsync(recordsRead(file, position, lengthBytes), this.#owner)
+    const outcome = await tryReadAsync(createRecordsRead(file, position, lengthBytes), this.#owner)
     this.#throwIfTruncated()
     if ('value' in outcome && outcome.value.length === lengthBytes) return outcome.value
     // Forget what was verified, so that the consumer's retry detects and reports the corruption.
     this.#segment.regionFinder = null
-    throw 'error' in outcome ? outcome.error : corrupt(file.path, 'incomplete batch', position)
+    throw 'error' in outcome ? outcome.error : corruptionError(file.path, 'incomplete batch', position)
   }
 
   #throwIfTruncated(): void {
     const isTruncated = this.#segment.file.truncationCount !== this.#truncationCount
     // A closed log may be reopened, and its recovery truncates through another `PooledFile`.
-    if (isTruncated || this.#owner.log.isClosed) throw this.#goneError()
+    if (isTruncated || this.#owner.log.isClosed) throw this.#invalidRegionError()
   }
 
-  #goneError(): ClusterError {
+  #invalidRegionError(): ClusterError {
     return new ClusterError('STOPPING', `${this.#segment.file.path} was truncated or deleted`)
   }
 }

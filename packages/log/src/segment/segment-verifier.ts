@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import type { IndexEntries } from './index-entries.ts'
 import { lastEntryWithin } from './offset-index.ts'
-import { fromDisk, type Reading } from './reading.ts'
+import { yieldDiskCall, type ReadTask } from './reading.ts'
 import type { ZeroCopyPort } from './region-finder.ts'
 import type { Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
@@ -42,18 +42,18 @@ export class SegmentVerifier {
   }
 
   /** Returns false if the range is corrupt or cannot be verified. */
-  *verify(range: ByteRange): Reading<boolean> {
+  *verify(range: ByteRange): ReadTask<boolean> {
     if (this.#firstUnverified(range.from) >= range.to) return true
     const { file } = this.#segment
     const verifyAsync = () => this.#verifyAsync(range)
-    return yield* fromDisk({ file, content: 'records', now: () => false, later: verifyAsync })
+    return yield* yieldDiskCall({ file, content: 'records', runSync: () => false, runAsync: verifyAsync })
   }
 
   /** Waits for a readahead that overlaps the range, so that nothing is read twice. */
-  *awaitReadahead(range: ByteRange): Reading<void> {
+  *awaitReadahead(range: ByteRange): ReadTask<void> {
     const readahead = this.#readahead
     if (readahead === null || !overlaps(readahead, range)) return
-    yield* fromDisk({ file: this.#segment.file, now: () => {}, later: () => readahead.done })
+    yield* yieldDiskCall({ file: this.#segment.file, runSync: () => {}, runAsync: () => readahead.done })
   }
 
   /**

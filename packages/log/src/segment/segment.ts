@@ -7,11 +7,11 @@ import {
   int32At,
   int64At,
   MAGIC,
-  MAGIC_AT,
+  MAGIC_OFFSET,
   verifyBatchCrc,
 } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
-import { corrupt, scanBatches, type ScannedBatch } from './batch-scan.ts'
+import { corruptionError, scanBatches, type ScannedBatch } from './batch-scan.ts'
 import type { PooledFile } from './file-pool.ts'
 import {
   appendOffsetEntry,
@@ -19,7 +19,7 @@ import {
   offsetEntryBytes,
   truncateOffsetIndex,
 } from './offset-index.ts'
-import { readBytes, type Reading, readSync } from './reading.ts'
+import { readBytes, type ReadTask, readSync } from './reading.ts'
 import type { RegionFinder } from './region-finder.ts'
 import type { SegmentIndexes, SegmentSummary } from './segment-indexes.ts'
 import {
@@ -64,7 +64,7 @@ export interface SegmentOwner {
    * Blocks on the disk unless the indexes are loaded, as those of the active segment always are.
    */
   indexesOf(segment: Segment): SegmentIndexes
-  readIndexes(segment: Segment): Reading<SegmentIndexes>
+  readIndexes(segment: Segment): ReadTask<SegmentIndexes>
   finalizeIndexes(segment: Segment): SegmentSummary
 }
 
@@ -150,7 +150,7 @@ export class Segment {
    * Returns −1 if the first batch has no timestamp or is corrupt, because corruption there must not
    * block appends.
    */
-  *readFirstTimestampMs(): Reading<number | null> {
+  *readFirstTimestampMs(): ReadTask<number | null> {
     if (this.#firstTimestampMs !== null || this.isEmpty) return this.#firstTimestampMs
     let firstMs = -1
     const range = { from: 0, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
@@ -231,7 +231,7 @@ export class Segment {
   }
 
   /** Copies the indexes and metadata that a scan of the same file built in `scanned`. */
-  adoptMetadata(scanned: Segment): void {
+  copyMetadataFrom(scanned: Segment): void {
     this.resetMetadata()
     this.summary = null
     this.indexes = scanned.indexes
@@ -256,7 +256,7 @@ export class Segment {
    * Returns complete batches starting at `offset`, as a view of the read buffer. The result is
    * empty if the limits allow no batch, and null if the segment ends before `offset`.
    */
-  *read(offset: Offset, limits: ReadLimits): Reading<Uint8Array | null> {
+  *read(offset: Offset, limits: ReadLimits): ReadTask<Uint8Array | null> {
     const range = yield* this.#firstRange(offset, limits.maxBytes)
     const sizeBytes = this.sizeBytes
     let { start } = range
@@ -297,7 +297,7 @@ export class Segment {
   *#firstRange(
     offset: Offset,
     maxBytes: number,
-  ): Reading<{ readonly start: number; readonly lengthBytes: number }> {
+  ): ReadTask<{ readonly start: number; readonly lengthBytes: number }> {
     let start = this.#hintFor(offset)
     let slackBytes = 0
     if (start < 0) {
@@ -320,7 +320,7 @@ export class Segment {
     chunk: Uint8Array,
     location: { readonly at: number; readonly start: number },
     limits: ReadLimits,
-  ): Reading<Uint8Array> {
+  ): ReadTask<Uint8Array> {
     const { at, start } = location
     if (lastOffsetAt(chunk, at) >= limits.endOffset) {
       // `endOffset` normally falls between batches, so this is rare and may indicate a corrupt
@@ -332,7 +332,7 @@ export class Segment {
     if (firstBytes > limits.maxBytes || firstBytes > chunk.length - at) {
       if (firstBytes > limits.maxBytes && !limits.minOneBatch) return emptyBytes
       if (firstBytes > this.sizeBytes - start - at) {
-        throw corrupt(this.file.path, 'incomplete batch', start + at)
+        throw corruptionError(this.file.path, 'incomplete batch', start + at)
       }
       const batch = yield* readBytes(this.file, start + at, firstBytes)
       this.#verify(batch, 0, start + at)
@@ -361,19 +361,19 @@ export class Segment {
   /** Guards against bit rot: `read` never returns a batch with an invalid checksum. */
   #verify(chunk: Uint8Array, at: number, position: number): void {
     if (verifyBatchCrc(chunk, at, batchSizeBytes(chunk, at))) return
-    throw corrupt(this.file.path, 'checksum mismatch', position)
+    throw corruptionError(this.file.path, 'checksum mismatch', position)
   }
 
   /**
    * Verifies the checksum of a batch of which only the header was read, before trusting that
    * header.
    */
-  *#verifyAt(position: number): Reading<void> {
+  *#verifyAt(position: number): ReadTask<void> {
     const header = yield* readBytes(this.file, position, BATCH_OVERHEAD)
     this.#checkHeader(header, 0, position)
     const batchBytes = batchSizeBytes(header, 0)
     if (batchBytes > this.sizeBytes - position) {
-      throw corrupt(this.file.path, 'incomplete batch', position)
+      throw corruptionError(this.file.path, 'incomplete batch', position)
     }
     this.#verify(yield* readBytes(this.file, position, batchBytes), 0, position)
   }
@@ -385,11 +385,11 @@ export class Segment {
   #checkHeader(chunk: Uint8Array, at: number, start: number): void {
     if (
       chunk.length - at < BATCH_OVERHEAD ||
-      chunk[at + MAGIC_AT] !== MAGIC ||
+      chunk[at + MAGIC_OFFSET] !== MAGIC ||
       batchSizeBytes(chunk, at) < BATCH_OVERHEAD ||
       batchBaseOffset(chunk, at) < this.baseOffset
     ) {
-      throw corrupt(this.file.path, 'invalid batch header', start + at)
+      throw corruptionError(this.file.path, 'invalid batch header', start + at)
     }
   }
 
@@ -405,21 +405,21 @@ export class Segment {
   /**
    * Returns the position of the first batch that reaches `offset`; the file's end if there is none.
    */
-  *positionOf(offset: Offset): Reading<number> {
+  *positionOf(offset: Offset): ReadTask<number> {
     const { offsets } = yield* this.#owner.readIndexes(this)
     const from = floorPosition(offsets, this.baseOffset, offset)
     return yield* this.scan({ from }, batch => batch.header.lastOffset < offset)
   }
 
   /** Returns a position before which every batch is older than `timestampMs`. */
-  *positionBefore(timestampMs: number): Reading<number> {
+  *positionBefore(timestampMs: number): ReadTask<number> {
     const { offsets, times } = yield* this.#owner.readIndexes(this)
     const older = lastOffsetOlderThan(times, this.baseOffset, timestampMs)
     return older < this.baseOffset ? 0 : floorPosition(offsets, this.baseOffset, older)
   }
 
   /** Returns the header of the batch at `position`; null at the file's end. */
-  *headerAt(position: number): Reading<BatchHeader | null> {
+  *headerAt(position: number): ReadTask<BatchHeader | null> {
     let header: BatchHeader | null = null
     yield* this.scan({ from: position }, batch => {
       header = batch.header
@@ -435,10 +435,10 @@ export class Segment {
   *scan(
     range: { readonly from: number; readonly wantsBytes?: (header: BatchHeader) => boolean },
     visit: (batch: ScannedBatch) => boolean,
-  ): Reading<number> {
+  ): ReadTask<number> {
     const scanRange = { ...range, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
     const result = yield* scanBatches(this.file, scanRange, visit)
-    if (result.problem !== null) throw corrupt(this.file.path, result.problem, result.position)
+    if (result.problem !== null) throw corruptionError(this.file.path, result.problem, result.position)
     return result.position
   }
 
@@ -446,10 +446,10 @@ export class Segment {
    * Reads what `applyTruncation` needs to truncate the segment at `position`, which must be a batch
    * boundary.
    */
-  *planTruncation(position: number): Reading<SegmentTruncation> {
+  *planTruncation(position: number): ReadTask<SegmentTruncation> {
     const indexes = yield* this.#owner.readIndexes(this)
     let endOffset = this.baseOffset
-    yield* this.scan({ from: floorBefore(indexes, position) }, batch => {
+    yield* this.scan({ from: indexedPositionBefore(indexes, position) }, batch => {
       if (batch.position >= position) return false
       endOffset = batch.header.lastOffset + 1
       return true
@@ -484,7 +484,7 @@ export class Segment {
     const indexes = this.#owner.indexesOf(this)
     this.file.truncate(position)
     this.summary = null
-    this.#bytesSinceIndexEntry = position - floorBefore(indexes, position)
+    this.#bytesSinceIndexEntry = position - indexedPositionBefore(indexes, position)
     truncateOffsetIndex(indexes.offsets, position)
     indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset))
     truncateAborted(indexes.aborted, endOffset)
@@ -511,7 +511,7 @@ function lastOffsetAt(bytes: Uint8Array, at: number): Offset {
   return batchBaseOffset(bytes, at) + int32At(bytes, at + lastOffsetDeltaAt)
 }
 
-function floorBefore(indexes: SegmentIndexes, position: number): number {
+function indexedPositionBefore(indexes: SegmentIndexes, position: number): number {
   const { bytes } = indexes.offsets
   const count = indexes.offsets.countWhile(at => int32At(bytes, at + 4) < position)
   return count === 0 ? 0 : int32At(bytes, (count - 1) * offsetEntryBytes + 4)

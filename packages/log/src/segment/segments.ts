@@ -1,5 +1,5 @@
 import { assert, ClusterError, emptyBytes, must, type Offset } from '@trimaran/common'
-import type { LogContext, LogOwner } from '../directory/context.ts'
+import type { LogContext, PartitionLogView } from '../directory/context.ts'
 import {
   cleanedSuffix,
   deletedSuffix,
@@ -11,14 +11,14 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned, replayProducers } from '../producers/replay.ts'
 import {
   clearSegmentSummary,
-  readPreservedSnapshot,
-  type PreservedSnapshot,
+  readSnapshotContent,
+  type SnapshotContent,
   readSnapshot,
   writeSnapshot,
 } from '../producers/snapshots.ts'
 import { PooledFile } from './file-pool.ts'
 import type { ReadError } from './read-error.ts'
-import { fromDisk, type Reading, readAsync, readSync } from './reading.ts'
+import { yieldDiskCall, type ReadTask, readAsync, readSync } from './reading.ts'
 import {
   contentCrc,
   emptyIndexes,
@@ -47,7 +47,7 @@ export interface QuarantineTarget {
 export class Segments implements SegmentOwner {
   directory: string
   context: LogContext
-  readonly log: LogOwner
+  readonly log: PartitionLogView
   /** True while the log is being copied to another log directory. */
   isMoving = false
   #startMarker: StartMarker | null = null
@@ -56,9 +56,9 @@ export class Segments implements SegmentOwner {
   #corruptionReportedMs = -Infinity
   #version = 0
 
-  constructor(context: LogContext, log: LogOwner) {
+  constructor(context: LogContext, log: PartitionLogView) {
     this.context = context
-    this.directory = context.names.reserve(log)
+    this.directory = context.directoryNames.reserve(log)
     this.log = log
     context.segmentsByLog.set(log, this)
   }
@@ -69,9 +69,9 @@ export class Segments implements SegmentOwner {
   }
 
   /** See `readAsync` in reading.ts. @throws ClusterError STOPPING once the log is closed */
-  readAsync<T>(begin: () => Reading<T>): T | Promise<T> {
+  readAsync<T>(begin: () => ReadTask<T>): T | Promise<T> {
     let isFirst = true
-    const beginIfOpen = (): Reading<T> => {
+    const beginIfOpen = (): ReadTask<T> => {
       // A partially failed change may have left closed files in the list, which would restart the
       // read forever.
       if (!isFirst && this.context.failed !== null) throw this.context.failed
@@ -90,8 +90,8 @@ export class Segments implements SegmentOwner {
     return this.#isOnDisk
   }
 
-  get unwritten(): Promise<void> | null {
-    return this.first.file.unwritten
+  get pendingWrite(): Promise<void> | null {
+    return this.first.file.pendingWrite
   }
 
   get all(): readonly Segment[] {
@@ -120,12 +120,12 @@ export class Segments implements SegmentOwner {
    * Records the base offset of the first segment in the start marker. A log that has only ever had
    * one segment needs no marker.
    */
-  markStart(): void {
+  updateStartMarker(): void {
     if (this.#list.length > 1 || this.startMarker.offset !== null)
       this.startMarker.moveTo(this.first.baseOffset)
   }
 
-  adopt(baseOffset: Offset, sizeBytes?: number): Segment {
+  addExisting(baseOffset: Offset, sizeBytes?: number): Segment {
     const { files, disk } = this.context
     const path = this.#segmentPath(baseOffset)
     return this.#push(baseOffset, PooledFile.openExisting(files, disk, path, sizeBytes))
@@ -162,7 +162,7 @@ export class Segments implements SegmentOwner {
   }
 
   ensureDirectory(): void {
-    if (!this.#isOnDisk) this.context.events.directoryNeeded(this.directory, this.log)
+    if (!this.#isOnDisk) this.context.events.createLogDirectory(this.directory, this.log)
     this.#isOnDisk = true
   }
 
@@ -182,7 +182,7 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns the index of the last segment that starts at or below `offset`, or −1. */
-  floor(offset: Offset): number {
+  floorIndex(offset: Offset): number {
     let low = -1
     let high = this.#list.length - 1
     while (low < high) {
@@ -202,12 +202,12 @@ export class Segments implements SegmentOwner {
    * segments during the iteration.
    */
   *from(offset: Offset): Generator<Segment> {
-    let segment = this.#list[Math.max(0, this.floor(offset))]
+    let segment = this.#list[Math.max(0, this.floorIndex(offset))]
     for (; segment !== undefined; segment = this.#after(segment)) yield segment
   }
 
   #after(segment: Segment): Segment | undefined {
-    return this.#list[this.floor(segment.baseOffset) + 1]
+    return this.#list[this.floorIndex(segment.baseOffset) + 1]
   }
 
   /** Returns the base offset of the next segment, or the log end offset for the active segment. */
@@ -215,7 +215,7 @@ export class Segments implements SegmentOwner {
     return this.#list[index + 1]?.baseOffset ?? logEndOffset
   }
 
-  producersAt(offset: Offset): Reading<ProducerStates> {
+  producersAt(offset: Offset): ReadTask<ProducerStates> {
     return replayProducers(this.context.disk, this.directory, this.#list.slice(), offset)
   }
 
@@ -224,13 +224,13 @@ export class Segments implements SegmentOwner {
     return this.#touchIndexes(segment, segment.indexes)
   }
 
-  *readIndexes(segment: Segment): Reading<SegmentIndexes> {
-    if (segment.indexes === null && segment.file.isPending) this.reset(segment)
+  *readIndexes(segment: Segment): ReadTask<SegmentIndexes> {
+    if (segment.indexes === null && segment.file.isPending) this.resetIndexes(segment)
     while (segment.indexes === null) {
-      yield* fromDisk({
+      yield* yieldDiskCall({
         file: segment.file,
-        now: () => readSync(this.#load(segment)),
-        later: () =>
+        runSync: () => readSync(this.#load(segment)),
+        runAsync: () =>
           (segment.loading ??= this.#loadAsync(segment).finally(() => {
             segment.loading = null
           })),
@@ -247,13 +247,13 @@ export class Segments implements SegmentOwner {
   }
 
   async #loadAsync(segment: Segment): Promise<void> {
-    const load = (): Reading<void> => this.#load(segment)
+    const load = (): ReadTask<void> => this.#load(segment)
     await this.readAsync(function* () {
       if (!segment.file.isClosed) yield* load()
     })
   }
 
-  *#load(segment: Segment): Reading<void> {
+  *#load(segment: Segment): ReadTask<void> {
     const wasClosed = segment.file.isClosed
     // During a read, the segment may be removed or a blocking caller may load its indexes.
     const isNeeded = (): boolean => segment.indexes === null && segment.file.isClosed === wasClosed
@@ -273,9 +273,9 @@ export class Segments implements SegmentOwner {
     // If the segment ends too early, its snapshot is the evidence of data loss, so leave it
     // unchanged for recovery.
     const isIntact = hasMatchingSummary || endOffset === next?.baseOffset
-    const preserved = isIntact && next && (yield* this.preservedSnapshotAt(next.baseOffset, states))
+    const preserved = isIntact && next && (yield* this.snapshotContentAt(next.baseOffset, states))
     if (!isNeeded()) return
-    segment.adoptMetadata(scanned)
+    segment.copyMetadataFrom(scanned)
     const indexes = this.indexesOf(segment)
     if (preserved) this.writeSummary(segment, preserved)
     this.context.logEvent('info', 'segment indexes rebuilt', {
@@ -286,7 +286,7 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns the summary in memory, or else the one in the snapshot at the segment's end. */
-  *#loadSummary(segment: Segment): Reading<SegmentSummary | null> {
+  *#loadSummary(segment: Segment): ReadTask<SegmentSummary | null> {
     if (segment.summary !== null) return segment.summary
     const next = this.#after(segment)
     if (next === undefined) return null
@@ -307,12 +307,12 @@ export class Segments implements SegmentOwner {
    */
   *#rebuildIndexes(
     segment: Segment,
-  ): Reading<{ scanned: Segment; states: ProducerStates; endOffset: Offset }> {
+  ): ReadTask<{ scanned: Segment; states: ProducerStates; endOffset: Offset }> {
     const states = yield* this.producersAt(segment.baseOffset)
     const intervalBytes = segment.summary?.indexIntervalBytes ?? this.log.config.indexIntervalBytes
     const scanned = new Segment(segment.baseOffset, segment.file, this, segment.openedAtWallMs)
     scanned.isDetached = true
-    const indexes = this.reset(scanned)
+    const indexes = this.resetIndexes(scanned)
     let endOffset = segment.baseOffset
     yield* segment.scan({ from: 0 }, batch => {
       scanned.indexBatch(batch.header, intervalBytes)
@@ -327,9 +327,9 @@ export class Segments implements SegmentOwner {
    * Reads the snapshot at the end of a sealed segment. If it is missing or corrupt, the producer
    * state comes from `states` or a replay.
    */
-  *preservedSnapshotAt(offset: Offset, states?: ProducerStates): Reading<PreservedSnapshot> {
+  *snapshotContentAt(offset: Offset, states?: ProducerStates): ReadTask<SnapshotContent> {
     const { directory } = this
-    const preserved = yield* readPreservedSnapshot(this.context.disk, directory, offset)
+    const preserved = yield* readSnapshotContent(this.context.disk, directory, offset)
     if (preserved !== null) return preserved
     return {
       directory,
@@ -340,12 +340,12 @@ export class Segments implements SegmentOwner {
   }
 
   /** Writes a sealed segment's summary to the producer snapshot at its end offset. */
-  writeSummary(segment: Segment, preserved: PreservedSnapshot): void {
+  writeSummary(segment: Segment, preserved: SnapshotContent): void {
     const extras = { summary: this.finalizeIndexes(segment), epochsCrc: preserved.epochsCrc }
     writeSnapshot(this.context.disk, preserved, preserved.states, extras)
   }
 
-  reset(segment: Segment): SegmentIndexes {
+  resetIndexes(segment: Segment): SegmentIndexes {
     segment.resetMetadata()
     segment.summary = null
     segment.indexes = emptyIndexes(this.directory, segment.baseOffset)
@@ -353,7 +353,7 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns a segment's largest timestamp. Loads its indexes only if it has no summary. */
-  *largestTimestampMs(segment: Segment): Reading<number> {
+  *largestTimestampMs(segment: Segment): ReadTask<number> {
     yield* this.#loadMetadata(segment)
     return segment.maxTimestampMs
   }
@@ -362,7 +362,7 @@ export class Segments implements SegmentOwner {
    * Returns false if the segment has no aborted transaction. Its indexes are loaded only if no
    * summary is available.
    */
-  *mayHaveAborted(segment: Segment): Reading<boolean> {
+  *mayHaveAbortedTransactions(segment: Segment): ReadTask<boolean> {
     yield* this.#loadMetadata(segment)
     if (segment.indexes !== null) return segment.indexes.aborted.count > 0
     // An empty index has the checksum 0, and no file.
@@ -371,18 +371,18 @@ export class Segments implements SegmentOwner {
   }
 
   /** Returns the modification time, which retention uses for records without timestamps. */
-  *writtenAtMs(segment: Segment): Reading<number> {
+  *writtenAtMs(segment: Segment): ReadTask<number> {
     const { disk } = this.context
     const { file } = segment
     if (segment.writtenAtWallMs !== null) return segment.writtenAtWallMs
     const stat = (): number | null => disk.modifiedAtMs(file.path)
     const statAsync = (): Promise<number | null> => disk.modifiedAtMsAsync(file.path)
-    const modifiedAtMs = yield* fromDisk({ file, now: stat, later: statAsync })
+    const modifiedAtMs = yield* yieldDiskCall({ file, runSync: stat, runAsync: statAsync })
     segment.writtenAtWallMs ??= modifiedAtMs ?? segment.openedAtWallMs
     return segment.writtenAtWallMs
   }
 
-  *#loadMetadata(segment: Segment): Reading<void> {
+  *#loadMetadata(segment: Segment): ReadTask<void> {
     if (segment.hasMetadata) return
     const summary = yield* this.#loadSummary(segment)
     if (summary === null || summary.sizeBytes !== segment.sizeBytes)
@@ -417,7 +417,7 @@ export class Segments implements SegmentOwner {
    * Creates the `.cleaned` segment into which compaction merges `sources`. It inherits their latest
    * modification time.
    */
-  *createCleanedSegment(sources: readonly Segment[]): Reading<Segment> {
+  *createCleanedSegment(sources: readonly Segment[]): ReadTask<Segment> {
     let writtenAtWallMs = -Infinity
     for (const source of sources)
       writtenAtWallMs = Math.max(writtenAtWallMs, yield* this.writtenAtMs(source))
@@ -445,7 +445,7 @@ export class Segments implements SegmentOwner {
    * the replacement at startup. The last source's summary must first be removed from the snapshot
    * at the end. The snapshot at the start is kept, because it has the previous segment's summary.
    */
-  replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: PreservedSnapshot): void {
+  replace(sources: readonly Segment[], cleaned: Segment, endSnapshot: SnapshotContent): void {
     const { disk } = this.context
     this.#version++
     const index = this.#list.indexOf(must(sources[0], 'no source segments to compact'))
@@ -532,7 +532,7 @@ export class Segments implements SegmentOwner {
   }
 
   /** See PartitionLog.read. Reports corruption, because the client gets only an error code. */
-  *read(offset: Offset, limits: ReadLimits): Reading<Uint8Array> {
+  *read(offset: Offset, limits: ReadLimits): ReadTask<Uint8Array> {
     try {
       for (const segment of this.from(offset)) {
         const bytes = yield* segment.read(offset, limits)
@@ -563,7 +563,7 @@ export class Segments implements SegmentOwner {
     this.close()
     this.context.segmentsByLog.delete(this.log)
     this.context = context
-    this.directory = context.names.reserve(this.log)
+    this.directory = context.directoryNames.reserve(this.log)
     context.segmentsByLog.set(this.log, this)
     this.#startMarker = this.startMarker.copiedTo(context.disk, this.directory)
   }

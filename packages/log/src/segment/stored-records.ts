@@ -17,7 +17,7 @@ import {
  * @throws ClusterError CORRUPT if the batch cannot be decompressed within the limit, or has a
  * record outside its offset range
  */
-export function storedRecords(
+export function decodeStoredRecords(
   batch: Uint8Array,
   maxDecompressedBytes = DECOMPRESSED_BYTES_MAX,
 ): readonly DecodedRecord[] {

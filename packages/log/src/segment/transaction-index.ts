@@ -17,7 +17,7 @@ export interface AbortedTransaction {
   readonly lastStableOffset: Offset
 }
 
-export function appendAborted(index: IndexEntries, aborted: AbortedTransaction): void {
+export function appendAbortedEntry(index: IndexEntries, aborted: AbortedTransaction): void {
   const entryPosition = index.push()
   const { bytes } = index
   setInt16(bytes, entryPosition, 0)
@@ -27,7 +27,7 @@ export function appendAborted(index: IndexEntries, aborted: AbortedTransaction):
   setInt64(bytes, entryPosition + 26, aborted.lastStableOffset)
 }
 
-export function abortedAt(index: IndexEntries, entryNumber: number): AbortedTransaction {
+export function readAbortedEntry(index: IndexEntries, entryNumber: number): AbortedTransaction {
   const entryPosition = entryNumber * abortedEntryBytes
   const { bytes } = index
   return {

@@ -63,7 +63,7 @@ export class SimDisk implements AsyncDisk {
   /** Total capacity. A write that does not fit is partially applied and fails with DISK_FULL. */
   capacityBytes: number = Infinity
   /** Space on the volume used by other programs. */
-  foreignBytes = 0
+  externallyUsedBytes = 0
   /** Simulates a case-insensitive file system, the default on macOS and Windows. */
   ignoresCase = false
   /**
@@ -78,7 +78,7 @@ export class SimDisk implements AsyncDisk {
    * block on the disk.
    */
   #isServing = false
-  #isOffLoop = false
+  #isOffEventLoop = false
   #hasFailed = false
   #wasFull = false
   /** Incremented whenever written data may have been lost. */
@@ -93,7 +93,7 @@ export class SimDisk implements AsyncDisk {
     this.#afterWork = options.afterWork ?? soon
   }
 
-  get life(): number {
+  get incarnation(): number {
     return this.#incarnation
   }
 
@@ -109,51 +109,51 @@ export class SimDisk implements AsyncDisk {
   }
 
   openAsync(path: string, options?: { readonly create?: boolean }): Promise<AsyncFile> {
-    return this.later(() => this.open(path, options))
+    return this.runAsync(() => this.open(path, options))
   }
 
   makeDirectoryAsync(directory: string): Promise<void> {
-    return this.later(() => this.makeDirectory(directory))
+    return this.runAsync(() => this.makeDirectory(directory))
   }
 
   renameAsync(from: string, to: string): Promise<void> {
-    return this.later(() => this.rename(from, to))
+    return this.runAsync(() => this.rename(from, to))
   }
 
   removeFileAsync(path: string): Promise<void> {
-    return this.later(() => this.removeFile(path))
+    return this.runAsync(() => this.removeFile(path))
   }
 
   writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
-    return this.later(() => this.writeFileAtomic(path, content))
+    return this.runAsync(() => this.writeFileAtomic(path, content))
   }
 
   /**
    * @internal Randomly applies the work before or after the delay, because an operation in flight
    * when a process dies may or may not have reached the disk.
    */
-  async later<T>(work: () => T): Promise<T> {
+  async runAsync<T>(work: () => T): Promise<T> {
     const incarnation = this.#incarnation
     this.#isServing = true
     const isDoneFirst = this.#random.between(0, 1) === 1
-    const early = isDoneFirst ? { result: this.offLoop(work) } : null
+    const early = isDoneFirst ? { result: this.offEventLoop(work) } : null
     await new Promise<void>(resolve => this.#afterWork(resolve))
     // A process that died meanwhile never gets the result.
     if (this.#incarnation !== incarnation) return new Promise(() => undefined)
-    return early === null ? this.offLoop(work) : early.result
+    return early === null ? this.offEventLoop(work) : early.result
   }
 
   /**
    * Runs work that is allowed to block on the disk, such as that of another thread or an invariant
    * checker.
    */
-  offLoop<T>(work: () => T): T {
-    const before = this.#isOffLoop
-    this.#isOffLoop = true
+  offEventLoop<T>(work: () => T): T {
+    const before = this.#isOffEventLoop
+    this.#isOffEventLoop = true
     try {
       return work()
     } finally {
-      this.#isOffLoop = before
+      this.#isOffEventLoop = before
     }
   }
 
@@ -206,7 +206,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   async removeDirectory(directory: string): Promise<void> {
-    this.offLoop(() => this.check('remove', directory))
+    this.offEventLoop(() => this.check('remove', directory))
     if (!(this.#find(directory) instanceof SimDirectory)) return
     this.#unlink(this.#parent(directory), baseName(directory))
   }
@@ -217,7 +217,7 @@ export class SimDisk implements AsyncDisk {
   }
 
   async readFileAsync(path: string): Promise<Uint8Array> {
-    return this.offLoop(() => this.readFile(path))
+    return this.offEventLoop(() => this.readFile(path))
   }
 
   writeFileAtomic(path: string, content: Uint8Array): void {
@@ -246,7 +246,7 @@ export class SimDisk implements AsyncDisk {
     const covered = new Set(this.#nameOperations)
     await new Promise<void>(resolve => this.#afterSync(resolve))
     if (this.#incarnation !== incarnation) return new Promise(() => undefined)
-    this.offLoop(() => this.check('syncDirectory', directory))
+    this.offEventLoop(() => this.check('syncDirectory', directory))
     this.#persistNameOperations(found, covered)
     return undefined
   }
@@ -315,13 +315,13 @@ export class SimDisk implements AsyncDisk {
   }
 
   /** Modifies a file externally, both in the page cache and on the device. */
-  damage(path: string, change: (content: Uint8Array) => Uint8Array): void {
+  corruptFile(path: string, change: (content: Uint8Array) => Uint8Array): void {
     const inode = this.#file(path)
     inode.replace(change(inode.cache.slice()))
   }
 
-  flip(path: string, bit: number): void {
-    this.damage(path, content => {
+  flipBit(path: string, bit: number): void {
+    this.corruptFile(path, content => {
       content[bit >>> 3] = (content[bit >>> 3] ?? 0) ^ (1 << (bit & 7))
       return content
     })
@@ -383,7 +383,7 @@ export class SimDisk implements AsyncDisk {
     // marker as after any failed write.
     const isMarkerRemoval =
       this.#wasFull && operation === 'remove' && path.endsWith(incarnationFileName)
-    const isHarmless = this.#isOffLoop || !this.#isServing || this.#hasFailed || isMarkerRemoval
+    const isHarmless = this.#isOffEventLoop || !this.#isServing || this.#hasFailed || isMarkerRemoval
     assert(isHarmless, `${operation} ${path} blocks the event loop`)
   }
 
@@ -416,7 +416,7 @@ export class SimDisk implements AsyncDisk {
   #freeBytes(): number {
     return this.capacityBytes === Infinity
       ? Infinity
-      : Math.max(0, this.capacityBytes - this.foreignBytes - this.#root.sizeBytes)
+      : Math.max(0, this.capacityBytes - this.externallyUsedBytes - this.#root.sizeBytes)
   }
 
   #persistNameOperations(directory: SimDirectory, covered?: ReadonlySet<NameOperation>): void {
@@ -494,7 +494,7 @@ class SimFile implements AsyncFile {
     this.#disk = disk
     this.path = path
     this.#inode = inode
-    this.#incarnation = disk.life
+    this.#incarnation = disk.incarnation
   }
 
   get sizeBytes(): number {
@@ -507,11 +507,11 @@ class SimFile implements AsyncFile {
   }
 
   appendAsync(parts: readonly Uint8Array[]): Promise<void> {
-    return this.#disk.later(() => this.append(parts))
+    return this.#disk.runAsync(() => this.append(parts))
   }
 
   truncateAsync(sizeBytes: number): Promise<void> {
-    return this.#disk.later(() => this.truncate(sizeBytes))
+    return this.#disk.runAsync(() => this.truncate(sizeBytes))
   }
 
   read(position: number, lengthBytes: number): Uint8Array {
@@ -523,8 +523,8 @@ class SimFile implements AsyncFile {
     this.#assertUsable()
     const bytes = this.#inode.read(position, lengthBytes)
     await new Promise<void>(resolve => this.#disk.afterRead(resolve))
-    if (this.#disk.life !== this.#incarnation) return new Promise(() => undefined)
-    this.#disk.offLoop(() => this.#disk.check('read', this.path))
+    if (this.#disk.incarnation !== this.#incarnation) return new Promise(() => undefined)
+    this.#disk.offEventLoop(() => this.#disk.check('read', this.path))
     this.#disk.checkReadable(this.#inode, this.path)
     return bytes
   }
@@ -539,7 +539,7 @@ class SimFile implements AsyncFile {
     const pendingCount = this.#inode.startSync()
     await new Promise<void>(resolve => this.#disk.afterSync(resolve))
     // A process that died meanwhile never gets the result.
-    if (this.#disk.life !== this.#incarnation) return new Promise(() => undefined)
+    if (this.#disk.incarnation !== this.#incarnation) return new Promise(() => undefined)
     this.#disk.failSync(this.#inode, this.path)
     this.#inode.finishSync(pendingCount)
     return undefined
@@ -562,7 +562,7 @@ class SimFile implements AsyncFile {
   }
 
   #assertUsable(): void {
-    if (this.#disk.life !== this.#incarnation) throw new Error(`${this.path}: the process is gone`)
+    if (this.#disk.incarnation !== this.#incarnation) throw new Error(`${this.path}: the process is gone`)
     if (!this.#isOpen) throw new Error(`${this.path}: used after close`)
   }
 }

@@ -3,7 +3,7 @@ import { type Disk, type DiskFile, emptyBytes } from '@trimaran/common'
 /**
  * A disk that discards segment data, so that an append benchmark measures only the log's own work.
  */
-export function unwritten(disk: Disk): Disk {
+export function discardingDisk(disk: Disk): Disk {
   const discardingFile = (path: string): DiskFile => {
     let sizeBytes = 0
     return {

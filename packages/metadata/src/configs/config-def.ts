@@ -20,7 +20,7 @@ export type ConfigType = keyof typeof configTypeIds
 export type ConfigValue = boolean | number | string | readonly string[] | null
 
 /** The dynamic update mode. A `clusterWide` key may also be set per broker. */
-export type Dynamic = 'readOnly' | 'perBroker' | 'clusterWide'
+export type DynamicUpdateMode = 'readOnly' | 'perBroker' | 'clusterWide'
 
 export interface ConfigDef {
   readonly name: string
@@ -37,7 +37,7 @@ export interface ConfigDef {
    * A human-readable form of the valid values, such as `>=1` or `[a, b]`. Empty if unrestricted.
    */
   readonly validText: string
-  readonly dynamic: Dynamic
+  readonly dynamic: DynamicUpdateMode
   /**
    * For a topic or group key, the broker keys that provide its default. The first one that is set
    * wins.
@@ -46,7 +46,7 @@ export interface ConfigDef {
   readonly sensitive: boolean
 }
 
-const updateModeByLetter: Readonly<Record<string, Dynamic>> = {
+const updateModeByLetter: Readonly<Record<string, DynamicUpdateMode>> = {
   R: 'readOnly',
   B: 'perBroker',
   C: 'clusterWide',
@@ -144,7 +144,7 @@ function throttledReplicasProblem(value: ConfigValue): string | null {
     : "It must be the literal '*' or a list of replicas in the following format: [partitionId]:[brokerId],[partitionId]:[brokerId],..."
 }
 
-export type Parsed =
+export type ConfigParseResult =
   | { readonly ok: true; readonly value: ConfigValue }
   | { readonly ok: false; readonly error: string }
 
@@ -155,7 +155,7 @@ const limits: Readonly<Record<string, readonly [bigint, bigint]>> = {
   long: [-(2n ** 63n), 2n ** 63n - 1n],
 }
 
-const invalid = (def: ConfigDef, text: string, reason: string): Parsed => ({
+const invalid = (def: ConfigDef, text: string, reason: string): ConfigParseResult => ({
   ok: false,
   error: `Invalid value ${def.sensitive ? '[hidden]' : text} for configuration ${def.name}: ${reason}`,
 })
@@ -165,7 +165,7 @@ const invalid = (def: ConfigDef, text: string, reason: string): Parsed => ({
  * Larger values mean "unlimited", so the nearest double is good enough. Error messages match
  * Kafka's ConfigDef.
  */
-export function parseConfigValue(def: ConfigDef, text: string): Parsed {
+export function parseConfigValue(def: ConfigDef, text: string): ConfigParseResult {
   // A program in the same process may call this without type checks.
   if (typeof text !== 'string') return invalid(def, String(text), 'Expected value to be text')
   const trimmed = text.trim()
@@ -176,14 +176,14 @@ export function parseConfigValue(def: ConfigDef, text: string): Parsed {
 }
 
 /** Works like `parseConfigValue`, but throws ClusterError BAD_CONFIG. */
-export function checkedConfigValue(def: ConfigDef, text: string): ConfigValue {
+export function parseConfigValueOrThrow(def: ConfigDef, text: string): ConfigValue {
   const result = parseConfigValue(def, text)
   if (!result.ok) throw new ClusterError('BAD_CONFIG', result.error)
   return result.value
 }
 
 /** Normalizes a value as Kafka does: ` 800 ` becomes `800`, and `TRUE` becomes `true`. */
-export function configText(def: ConfigDef, text: string): string {
+export function normalizeConfigValue(def: ConfigDef, text: string): string {
   // Fast path: most values are defaults, which are already normalized, and a console may describe
   // every topic.
   if (text === def.defaultValue) return text
@@ -221,7 +221,7 @@ function javaDouble(value: number): string {
   return `${withPoint(mantissa)}E${exponent.replace('+', '')}`
 }
 
-function parseType(def: ConfigDef, text: string): Parsed {
+function parseType(def: ConfigDef, text: string): ConfigParseResult {
   switch (def.type) {
     case 'boolean': {
       const word = text.toLowerCase()

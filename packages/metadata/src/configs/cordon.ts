@@ -6,14 +6,14 @@ import type { BrokerImage, Image } from '../image-types.ts'
  * A cordoned log directory keeps its replicas but gets no new ones (KIP-1066). The value is a list
  * of absolute paths, or `*` for all directories.
  */
-export const cordonKey = 'cordoned.log.dirs'
+export const cordonedLogDirsKey = 'cordoned.log.dirs'
 
 const parseCordonedDirs = (value: string): string[] =>
   value.split(',').flatMap(entry => entry.trim().replace(/(?<=.)\/$/, '') || [])
 
 /** The dynamic value of the config overrides the static one, which the broker reports. */
 function cordonedDirsOf(image: Image, brokerId: BrokerId): string[] {
-  const dynamic = image.configs.get(configKey('broker', `${brokerId}`))?.get(cordonKey)
+  const dynamic = image.configs.get(configKey('broker', `${brokerId}`))?.get(cordonedLogDirsKey)
   return parseCordonedDirs(dynamic ?? image.brokers.get(brokerId)?.logDirState?.staticCordon ?? '')
 }
 
@@ -28,7 +28,7 @@ export function isCordoned(image: Image, brokerId: BrokerId): boolean {
   return directories?.every(({ path, isOnline }) => !isOnline || cordoned.includes(path)) === true
 }
 
-export function cordonProblem(value: string, broker: BrokerImage | undefined): string | null {
+export function cordonedLogDirsProblem(value: string, broker: BrokerImage | undefined): string | null {
   const cordoned = parseCordonedDirs(value)
   if (cordoned.includes('*'))
     return cordoned.length === 1 ? null : '* cannot be combined with paths'

@@ -1,7 +1,7 @@
-import { type BrokerId, isStaticAccessKey } from '@trimaran/common'
+import { type BrokerId, isStaticAccessControlConfig } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
-import { type ConfigDef, configText, configTypeIds } from './config-def.ts'
+import { type ConfigDef, normalizeConfigValue, configTypeIds } from './config-def.ts'
 import {
   type BrokerConfigLayer,
   brokerConfigLayers,
@@ -85,9 +85,9 @@ export function describeTopicConfigs(
     const override = overrides.get(name)
     const inherited = withDefaults(brokerSynonyms, layers)
     if (override === undefined) {
-      return describeConfig(name, def, configText(def, topicDefaultText(def, layers)), inherited)
+      return describeConfig(name, def, normalizeConfigValue(def, topicDefaultText(def, layers)), inherited)
     }
-    const value = configText(def, override)
+    const value = normalizeConfigValue(def, override)
     const overrideSynonym = { name, value, source: configSources.DYNAMIC_TOPIC_CONFIG }
     return describeConfig(name, def, value, [overrideSynonym, ...inherited])
   })
@@ -108,13 +108,13 @@ export function describeGroupConfigs(
     const overrideSynonym =
       override === undefined
         ? []
-        : [{ name, value: configText(def, override), source: configSources.GROUP_CONFIG }]
+        : [{ name, value: normalizeConfigValue(def, override), source: configSources.GROUP_CONFIG }]
     const inherited =
       brokerSynonyms.length > 0
         ? withDefaults(brokerSynonyms, layers)
         : [{ name, value: defaultValue ?? '', source: configSources.DEFAULT_CONFIG }]
     const synonyms = [...overrideSynonym, ...inherited]
-    return describeConfig(name, def, configText(def, synonyms[0]?.value ?? ''), synonyms)
+    return describeConfig(name, def, normalizeConfigValue(def, synonyms[0]?.value ?? ''), synonyms)
   })
 }
 
@@ -141,7 +141,7 @@ function describeBrokerKey(
   const synonyms = synonymsFrom(group, layers)
   const def = brokerConfigDef(name)
   const text = synonyms.find(synonym => synonym.name === name)?.value ?? null
-  const value = text === null || def === undefined ? text : configText(def, text)
+  const value = text === null || def === undefined ? text : normalizeConfigValue(def, text)
   return describeConfig(name, def, value, synonyms)
 }
 
@@ -153,7 +153,7 @@ function describeStaticKey(name: string, layers: readonly BrokerConfigLayer[]): 
   const def = authorizerKeys.includes(name) ? settingDef(name) : brokerConfigDef(name)
   const synonyms = withDefaults([name], layers.slice(2))
   const text = synonyms[0]?.value ?? def?.defaultValue ?? null
-  const value = text === null || def === undefined ? null : configText(def, text)
+  const value = text === null || def === undefined ? null : normalizeConfigValue(def, text)
   return describeConfig(name, def, value, synonyms)
 }
 
@@ -177,11 +177,11 @@ export function describeBrokerConfigs(
     if (brokerId === null) {
       // Access control keys are read only from the static config, so a dynamic value has no effect
       // and is hidden. The key is still listed, so that it can be found and deleted.
-      return isStaticAccessKey(name)
+      return isStaticAccessControlConfig(name)
         ? describeConfig(name, undefined, null, collectSynonyms([name], layers.slice(0, 2)))
         : describeBrokerKey(name, layers.slice(0, 2), collectSynonyms)
     }
-    return isStaticAccessKey(name)
+    return isStaticAccessControlConfig(name)
       ? describeStaticKey(name, layers)
       : describeBrokerKey(name, layers, withDefaults)
   })

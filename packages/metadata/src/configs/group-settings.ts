@@ -5,7 +5,7 @@
 import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
-import { checkedConfigValue, type ConfigValue, parseConfigValue } from './config-def.ts'
+import { parseConfigValueOrThrow, type ConfigValue, parseConfigValue } from './config-def.ts'
 import { type BrokerConfigLayer, configSources, collectSynonyms } from './config-sources.ts'
 import { brokerConfigDef } from './config-tables.ts'
 import { groupConfigs } from './group-keys.ts'
@@ -61,7 +61,7 @@ const knownAssignors = { consumer: ['uniform', 'range'], share: ['simple'] } as 
 
 function brokerValue(layers: Layers, key: string): ConfigValue {
   const def = must(brokerConfigDef(key), `${key} is not defined in any config table`)
-  return checkedConfigValue(def, collectSynonyms([key], layers)[0]?.value ?? def.defaultValue ?? '')
+  return parseConfigValueOrThrow(def, collectSynonyms([key], layers)[0]?.value ?? def.defaultValue ?? '')
 }
 
 interface Bound {
@@ -90,10 +90,10 @@ function effectiveValue(overrides: Values, layers: Layers, name: string): Config
   const def = must(groupConfigs.get(name), `${name} is not a group config`)
   const [synonym] = def.brokerSynonyms
   const configured = overrides.get(name)
-  if (synonym === undefined) return checkedConfigValue(def, configured ?? def.defaultValue ?? '')
+  if (synonym === undefined) return parseConfigValueOrThrow(def, configured ?? def.defaultValue ?? '')
   if (configured === undefined) return brokerValue(layers, synonym)
   const { min, max } = boundsOf(layers, name)
-  return Math.min(Math.max(Number(checkedConfigValue(def, configured)), min.value), max.value)
+  return Math.min(Math.max(Number(parseConfigValueOrThrow(def, configured)), min.value), max.value)
 }
 
 function membershipSettings(

@@ -1,4 +1,4 @@
-import { type BrokerId, WeakPairs } from '@trimaran/common'
+import { type BrokerId, WeakPairCache } from '@trimaran/common'
 import type { Image } from '../image-types.ts'
 import { type BrokerConfigLayer, brokerConfigLayers } from './config-sources.ts'
 
@@ -23,7 +23,7 @@ export class LayeredCache<Config extends object> {
     layers: readonly BrokerConfigLayer[],
   ) => Config
   readonly #defaults = new WeakMap<Values, Map<BrokerId | null, Defaults<Config>>>()
-  readonly #overridden = new WeakPairs<Config, Values, Config>()
+  readonly #overridden = new WeakPairCache<Config, Values, Config>()
 
   constructor(
     resolveDefaults: (layers: readonly BrokerConfigLayer[]) => Config,
@@ -50,7 +50,7 @@ export class LayeredCache<Config extends object> {
     const last = byBroker.get(brokerId)
     if (last?.configs === image.configs) return last
     const layers = brokerConfigLayers(image, staticConfig, brokerId)
-    if (last?.layers.every((layer, at) => layer.values === layers[at]?.values) === true) {
+    if (last?.layers.every((layer, index) => layer.values === layers[index]?.values) === true) {
       last.configs = image.configs
       return last
     }

@@ -18,8 +18,8 @@ export function parseOffsetReset(text: string): OffsetReset | null {
   const parts = isoDuration.exec(text.slice(durationPrefix.length))
   if (parts === null) return null
   let totalMs = 0
-  for (const [at, unitMs] of unitsMs.entries()) {
-    totalMs += Number(parts[at + 1]?.replace(',', '.') ?? 0) * unitMs
+  for (const [index, unitMs] of unitsMs.entries()) {
+    totalMs += Number(parts[index + 1]?.replace(',', '.') ?? 0) * unitMs
   }
   return { kind: 'byDuration', durationMs: Math.min(Math.round(totalMs), Number.MAX_SAFE_INTEGER) }
 }

@@ -1,5 +1,5 @@
 import { must } from '@trimaran/common'
-import { checkedConfigValue, type ConfigDef, type ConfigValue, parseTable } from './config-def.ts'
+import { parseConfigValueOrThrow, type ConfigDef, type ConfigValue, parseTable } from './config-def.ts'
 import { brokerConfigDef } from './config-tables.ts'
 
 /**
@@ -82,7 +82,7 @@ export class Settings {
     this.#properties = properties
   }
 
-  isGiven(key: string): boolean {
+  isSet(key: string): boolean {
     return this.#properties.has(key)
   }
 
@@ -108,7 +108,7 @@ export class Settings {
   }
 
   #value(key: string): ConfigValue {
-    return checkedConfigValue(requireConfigDef(key), this.text(key) ?? '')
+    return parseConfigValueOrThrow(requireConfigDef(key), this.text(key) ?? '')
   }
 }
 

@@ -1,7 +1,7 @@
 import { type BrokerId, must } from '@trimaran/common'
 import { configKey, noConfigs } from '../image.ts'
 import type { Image } from '../image-types.ts'
-import { type ConfigDef, type ConfigValue, checkedConfigValue } from './config-def.ts'
+import { type ConfigDef, type ConfigValue, parseConfigValueOrThrow } from './config-def.ts'
 import { type BrokerConfigLayer, collectSynonyms } from './config-sources.ts'
 import { LayeredCache } from './layered-cache.ts'
 import { topicConfigs } from './topic-config-table.ts'
@@ -77,9 +77,9 @@ function resolve(
   const config: Record<string, ConfigValue> = base === null ? {} : { ...base }
   for (const [name, def] of topicConfigs) {
     const override = overrides.get(name)
-    if (override !== undefined) config[toCamelCase(name)] = checkedConfigValue(def, override)
+    if (override !== undefined) config[toCamelCase(name)] = parseConfigValueOrThrow(def, override)
     else if (base === null)
-      config[toCamelCase(name)] = checkedConfigValue(def, topicDefaultText(def, layers))
+      config[toCamelCase(name)] = parseConfigValueOrThrow(def, topicDefaultText(def, layers))
   }
   return Object.freeze(config) as unknown as TopicConfig
 }

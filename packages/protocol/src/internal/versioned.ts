@@ -13,7 +13,7 @@ export function encodeVersioned<S extends Struct>(
   const writer = new Writer()
   writer.int16(version)
   codecOf(definition, version).encode(writer, value)
-  return writer.finishOne()
+  return writer.finishAsBytes()
 }
 
 /** @throws ProtocolError if the input is truncated or of a version that is not known */

@@ -5,7 +5,7 @@
 import { setInt16, setInt32, setInt64 } from '../big-endian.ts'
 import { ProtocolError } from '../errors.ts'
 import {
-  attributesAt,
+  ATTRIBUTES_OFFSET,
   BATCH_OVERHEAD,
   type BatchHeader,
   controlBit,
@@ -13,7 +13,7 @@ import {
   deleteHorizonBit,
   LOG_OVERHEAD,
   MAGIC,
-  MAGIC_AT,
+  MAGIC_OFFSET,
   timestampTypeBit,
   transactionalBit,
   type TimestampType,
@@ -115,10 +115,10 @@ function writeHeader(bytes: Uint8Array, batch: BatchToEncode, baseTimestampMs: n
   setInt64(bytes, 0, batch.baseOffset ?? 0)
   setInt32(bytes, 8, bytes.length - LOG_OVERHEAD)
   setInt32(bytes, 12, batch.partitionLeaderEpoch ?? -1)
-  bytes[MAGIC_AT] = MAGIC
+  bytes[MAGIC_OFFSET] = MAGIC
   setInt16(
     bytes,
-    attributesAt,
+    ATTRIBUTES_OFFSET,
     compressions.indexOf(batch.compression ?? 'none') |
       (batch.timestampType === 'logAppendTime' ? timestampTypeBit : 0) |
       (batch.isTransactional ? transactionalBit : 0) |
@@ -236,8 +236,8 @@ export function decodeBatch(
         header.timestampType === 'logAppendTime'
           ? header.maxTimestampMs
           : header.baseTimestampMs + cursor.timestampDelta,
-      key: viewOrNull(cursor.bytes, cursor.keyAt, cursor.keyLength),
-      value: viewOrNull(cursor.bytes, cursor.valueAt, cursor.valueLength),
+      key: viewOrNull(cursor.bytes, cursor.keyPosition, cursor.keyLength),
+      value: viewOrNull(cursor.bytes, cursor.valuePosition, cursor.valueLength),
       headers: cursor.headerCount === 0 ? noHeaders : readHeaders(cursor),
     })
   }

@@ -20,10 +20,10 @@ export const BATCH_OVERHEAD = 61
 /** The size of the base offset and length fields, which the batch length does not include. */
 export const LOG_OVERHEAD = 12
 export const MAGIC = 2
-export const MAGIC_AT = 16
-export const attributesAt = 21
+export const MAGIC_OFFSET = 16
+export const ATTRIBUTES_OFFSET = 21
 const leaderEpochPosition = 12
-export const crcAt = 17
+export const CRC_OFFSET = 17
 const maxTimestampPosition = 35
 
 /** Attribute bits 0–2 hold the codec's index in this list. Indexes 5 to 7 are undefined. */
@@ -84,7 +84,7 @@ export const batchSizeBytes = (bytes: Uint8Array, position: number): number =>
   int32At(bytes, position + 8) + LOG_OVERHEAD
 
 export const isTransactionalBatch = (bytes: Uint8Array, position: number): boolean =>
-  (int16At(bytes, position + attributesAt) & transactionalBit) !== 0
+  (int16At(bytes, position + ATTRIBUTES_OFFSET) & transactionalBit) !== 0
 
 export function sequenceAfter(sequence: number, delta: number): number {
   return (sequence + delta) % sequenceCount
@@ -106,10 +106,10 @@ export function readBatchHeader(bytes: Uint8Array, position: number): BatchHeade
   if (batchLength < BATCH_OVERHEAD - LOG_OVERHEAD) {
     throw new ProtocolError(`a record batch cannot be ${batchLength} bytes long`)
   }
-  const magic = bytes[position + MAGIC_AT]!
+  const magic = bytes[position + MAGIC_OFFSET]!
   if (magic !== MAGIC)
     throw new ProtocolError(`the record batch has unsupported format ${magic} (its magic byte)`)
-  const attributes = int16At(bytes, position + attributesAt)
+  const attributes = int16At(bytes, position + ATTRIBUTES_OFFSET)
   const baseOffset = int64At(bytes, position)
   const lastOffsetDelta = int32At(bytes, position + 23)
   const baseSequence = int32At(bytes, position + 53)
@@ -119,7 +119,7 @@ export function readBatchHeader(bytes: Uint8Array, position: number): BatchHeade
     sizeBytes: batchLength + LOG_OVERHEAD,
     partitionLeaderEpoch: int32At(bytes, position + leaderEpochPosition),
     magic,
-    crc: uint32At(bytes, position + crcAt),
+    crc: uint32At(bytes, position + CRC_OFFSET),
     attributes,
     compression: compressions[attributes & compressionMask] ?? 'unknown',
     timestampType: attributes & timestampTypeBit ? 'logAppendTime' : 'createTime',
@@ -159,16 +159,16 @@ export function forEachBatch(
 
 /** Returns the checksum of the batch's bytes; `position + sizeBytes` must be within `bytes`. */
 export const batchCrc = (bytes: Uint8Array, position: number, sizeBytes: number): number =>
-  crc32c(bytes, position + attributesAt, position + sizeBytes)
+  crc32c(bytes, position + ATTRIBUTES_OFFSET, position + sizeBytes)
 
 /** Also returns false if the batch is truncated or smaller than a header. */
 export function verifyBatchCrc(bytes: Uint8Array, position: number, sizeBytes: number): boolean {
   if (sizeBytes < BATCH_OVERHEAD || position + sizeBytes > bytes.length) return false
-  return uint32At(bytes, position + crcAt) === batchCrc(bytes, position, sizeBytes)
+  return uint32At(bytes, position + CRC_OFFSET) === batchCrc(bytes, position, sizeBytes)
 }
 
 /** Writes the base offset and the leader epoch into a batch. The checksum covers neither. */
-export function stampBatch(
+export function assignOffsetAndEpoch(
   bytes: Uint8Array,
   position: number,
   baseOffset: number,
@@ -182,16 +182,16 @@ export function stampBatch(
  * Sets the append time on the batch (message.timestamp.type=LogAppendTime) and recomputes the
  * checksum.
  */
-export function stampAppendTime(bytes: Uint8Array, position: number, timestampMs: number): void {
+export function setLogAppendTime(bytes: Uint8Array, position: number, timestampMs: number): void {
   setInt16(
     bytes,
-    position + attributesAt,
-    int16At(bytes, position + attributesAt) | timestampTypeBit,
+    position + ATTRIBUTES_OFFSET,
+    int16At(bytes, position + ATTRIBUTES_OFFSET) | timestampTypeBit,
   )
   setInt64(bytes, position + maxTimestampPosition, timestampMs)
   updateCrc(bytes, position, batchSizeBytes(bytes, position))
 }
 
 export function updateCrc(bytes: Uint8Array, position: number, sizeBytes: number): void {
-  setInt32(bytes, position + crcAt, batchCrc(bytes, position, sizeBytes))
+  setInt32(bytes, position + CRC_OFFSET, batchCrc(bytes, position, sizeBytes))
 }

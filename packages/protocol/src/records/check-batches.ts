@@ -6,12 +6,12 @@ import type { Job, JobPayload } from '@trimaran/common'
 import { uint32At } from '../big-endian.ts'
 import { errorCodes } from '../errors.ts'
 import {
-  attributesAt,
+  ATTRIBUTES_OFFSET,
   BATCH_OVERHEAD,
   type Compression,
   compressionMask,
   compressions,
-  crcAt,
+  CRC_OFFSET,
 } from './batch.ts'
 import { recompress } from './recompress.ts'
 import { type ProduceRules, type BatchRejection, validateProduceBatch } from './validate.ts'
@@ -50,7 +50,7 @@ const inlineCompressBytesMax = 2 * MiB
  */
 export function needsCodec(batch: Uint8Array, { codec }: BatchRules): boolean {
   if (batch.length < BATCH_OVERHEAD) return false
-  const sent = compressions[batch[attributesAt + 1]! & compressionMask]
+  const sent = compressions[batch[ATTRIBUTES_OFFSET + 1]! & compressionMask]
   return sent !== 'none' || (codec ?? 'none') !== 'none'
 }
 
@@ -88,7 +88,7 @@ function checkAll(
 }
 
 function check(batch: Uint8Array, rules: BatchRules): Uint8Array | 'same' | BatchRejection {
-  const sentCrc = uint32At(batch, crcAt)
+  const sentCrc = uint32At(batch, CRC_OFFSET)
   const checked = validateProduceBatch(batch, rules)
   if (!checked.ok) return checked
   const { header } = checked

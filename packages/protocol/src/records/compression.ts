@@ -12,7 +12,7 @@ import { int32At, setInt32 } from '../big-endian.ts'
 import { OutputTooLargeError, ProtocolError } from '../errors.ts'
 import type { Compression } from './batch.ts'
 import { decompressLz4Frame } from './lz4.ts'
-import { hasDecoder, ZlibDecoder } from './zlib-decoder.ts'
+import { canUseZlibHandle, ZlibDecoder } from './zlib-decoder.ts'
 import { checkContentSize, zstdFrames, zstdWindowLogMax } from './zstd-frames.ts'
 
 const zstdParams = () => ({ [zlib.constants.ZSTD_d_windowLogMax]: zstdWindowLogMax })
@@ -83,9 +83,9 @@ export function decompress(
       return compressed
     case 'gzip':
     case 'zstd':
-      return hasDecoder
+      return canUseZlibHandle
         ? decompressWithDecoder(codec, compressed, maxBytes, isTransient)
-        : decompressByFunctions(codec, compressed, maxBytes)
+        : decompressWithPublicApi(codec, compressed, maxBytes)
     case 'snappy':
       return decompressSnappy(compressed, maxBytes)
     case 'lz4':
@@ -112,7 +112,7 @@ function decompressWithDecoder(
  * Decompresses with the public functions of node:zlib. Exported for the test that compares both
  * implementations.
  */
-export function decompressByFunctions(
+export function decompressWithPublicApi(
   codec: 'gzip' | 'zstd',
   compressed: Uint8Array,
   maxBytes: number,

@@ -15,7 +15,7 @@ const producerEpoch = 21_330
 type ProducerFields = Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>
 
 /** Returns the producer fields for a batch that must be appended at `offset`. */
-export const conditionalProducer = (offset: Offset): ProducerFields => ({
+export const conditionalAppendFields = (offset: Offset): ProducerFields => ({
   producerId: firstProducerId + offset,
   producerEpoch,
   baseSequence: 0,

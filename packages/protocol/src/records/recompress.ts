@@ -1,6 +1,6 @@
 import { setInt16, setInt32 } from '../big-endian.ts'
 import {
-  attributesAt,
+  ATTRIBUTES_OFFSET,
   BATCH_OVERHEAD,
   type BatchHeader,
   type Compression,
@@ -37,7 +37,7 @@ export function recompress(
   setInt32(bytes, batchLengthPosition, bytes.length - LOG_OVERHEAD)
   setInt16(
     bytes,
-    attributesAt,
+    ATTRIBUTES_OFFSET,
     compressions.indexOf(codec) | (header.attributes & transactionalBit),
   )
   updateCrc(bytes, 0, bytes.length)

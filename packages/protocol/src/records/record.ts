@@ -15,12 +15,12 @@ export class RecordCursor {
   timestampDelta = 0
   offsetDelta = 0
   /** The index of the key's first byte. Its length is -1 if the key is null. */
-  keyAt = 0
+  keyPosition = 0
   keyLength = 0
-  valueAt = 0
+  valuePosition = 0
   valueLength = 0
   headerCount = 0
-  headersAt = 0
+  headersPosition = 0
   #position: number
   readonly #end: number
 
@@ -47,13 +47,13 @@ export class RecordCursor {
     this.timestampDelta = this.#varlong()
     this.offsetDelta = this.#varint()
     this.keyLength = this.#varint()
-    this.keyAt = this.#position
+    this.keyPosition = this.#position
     this.#skip(this.keyLength, end)
     this.valueLength = this.#varint()
-    this.valueAt = this.#position
+    this.valuePosition = this.#position
     this.#skip(this.valueLength, end)
     this.headerCount = this.#varint()
-    this.headersAt = this.#position
+    this.headersPosition = this.#position
     // A header takes at least two bytes, its two lengths.
     if (this.headerCount < 0 || this.headerCount * 2 > end - this.#position) {
       throw new ProtocolError(`a record cannot have ${this.headerCount} headers`)
@@ -79,7 +79,7 @@ export class RecordCursor {
     ) => void,
   ): void {
     const after = this.#position
-    this.#position = this.headersAt
+    this.#position = this.headersPosition
     for (let header = 0; header < this.headerCount; header++) {
       const keyLength = this.#varint()
       const keyPosition = this.#position

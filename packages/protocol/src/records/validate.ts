@@ -17,7 +17,7 @@ import {
   BATCH_OVERHEAD,
   type BatchHeader,
   MAGIC,
-  MAGIC_AT,
+  MAGIC_OFFSET,
   type TimestampType,
   batchSizeBytes,
   readBatchHeader,
@@ -117,8 +117,8 @@ function checkFrame(records: Uint8Array | null): BatchRejection | undefined {
       'A produce request must carry exactly one record batch per partition; there is none.',
     )
   }
-  if (records.length <= MAGIC_AT) return invalid('The record batch is truncated.')
-  const magic = records[MAGIC_AT]!
+  if (records.length <= MAGIC_OFFSET) return invalid('The record batch is truncated.')
+  const magic = records[MAGIC_OFFSET]!
   if (magic < MAGIC) return invalid(`Record format ${magic} is not supported; it must be ${MAGIC}.`)
   if (magic > MAGIC) return corrupt(`There is no record format ${magic}.`)
   const sizeBytes = batchSizeBytes(records, 0)

@@ -13,7 +13,7 @@ import { checkContentSize, zstdFrames } from './zstd-frames.ts'
  * True if the internal handle may be used on this Node version. A call that does not match its
  * signature would abort the process.
  */
-export const hasDecoder = canUsePrivateApi('zlib-handle')
+export const canUseZlibHandle = canUsePrivateApi('zlib-handle')
 
 interface Engine {
   readonly errored: Error | null

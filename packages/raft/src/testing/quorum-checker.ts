@@ -72,8 +72,8 @@ class HashChain {
 
   /** Offset of the last change of the voters; −1 if there is none after the snapshot. */
   get lastChangeOffset(): number {
-    const at = this.hashes.findLastIndex(({ set }) => set !== null)
-    return at < 0 ? -1 : this.base + at
+    const index = this.hashes.findLastIndex(({ set }) => set !== null)
+    return index < 0 ? -1 : this.base + index
   }
 
   apply(write: QuorumWrite): void {
@@ -192,11 +192,11 @@ export class QuorumChecker {
    * Records an operator's request to add this node as a voter. A leader may add it until
    * `addVoterFinished` is called.
    */
-  askedToAdd(nodeId: number): void {
+  addVoterRequested(nodeId: number): void {
     this.#pendingAdds.set(nodeId, (this.#pendingAdds.get(nodeId) ?? 0) + 1)
   }
 
-  addEnds(nodeId: number): void {
+  addVoterFinished(nodeId: number): void {
     this.#pendingAdds.set(nodeId, (this.#pendingAdds.get(nodeId) ?? 0) - 1)
   }
 

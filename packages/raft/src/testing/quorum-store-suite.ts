@@ -37,9 +37,9 @@ function writeAll(store: QuorumStore, writes: readonly QuorumWrite[]): Promise<v
   if (writes.length === 0) return Promise.resolve()
   return new Promise((resolve, reject) => {
     let completed = 0
-    writes.forEach((write, at) => {
+    writes.forEach((write, index) => {
       store.write(write, () => {
-        if (completed !== at) reject(new Error(`write ${at} completed after ${completed} others`))
+        if (completed !== index) reject(new Error(`write ${index} completed after ${completed} others`))
         completed++
         if (completed === writes.length) resolve()
       })

@@ -151,9 +151,9 @@ class Simulation {
         : [],
       bootstrapNodeIds: this.#voters,
       incarnationId: `process-${nodeId}-${this.#crashes}`,
-      newHistory: `history-${nodeId}-${this.#crashes}`,
-      foundingDelayMs: 0,
-      recorded: this.#recorded.get(nodeId) ?? null,
+      bootstrapHistoryId: `history-${nodeId}-${this.#crashes}`,
+      bootstrapDelayMs: 0,
+      externalCheckpoint: this.#recorded.get(nodeId) ?? null,
       formatVersion: 2,
     }
     let snapshotAfter = 0
@@ -199,7 +199,7 @@ class Simulation {
         checkpointChanged: () => {
           if (driver.checkpoint !== null) this.#recorded.set(nodeId, driver.checkpoint)
         },
-        problemChanged: () => {
+        historyStatusChanged: () => {
           const { withdrawalReason, foreignPeers, directoryId } = driver.status
           const seen = JSON.stringify({
             withdrawalReason,
@@ -284,11 +284,11 @@ class Simulation {
         }
         continue
       }
-      this.#checker.askedToAdd(nodeId)
+      this.#checker.addVoterRequested(nodeId)
       const directoryId = this.#directoryOf(nodeId)
       const added = { nodeId, directoryId, host: `node-${nodeId}`, port: 9093 }
       driver.changeVoters({ kind: 'add', voter: added })
-      this.#checker.addEnds(nodeId)
+      this.#checker.addVoterFinished(nodeId)
     }
     const pauseMs = this.#operator.between(5, this.#swarm.changeMsMax)
     this.#clock.after(pauseMs, () => this.#changeVoters())
@@ -301,7 +301,7 @@ class Simulation {
       if (other === nodeId) continue
       this.#clock.after(this.#net.between(1, 30), () => {
         if (this.#up.has(nodeId) !== (what === 'reachable')) return
-        if (what === 'gone') this.#up.get(other)?.peerGone(nodeId)
+        if (what === 'gone') this.#up.get(other)?.peerDisconnected(nodeId)
         else {
           this.#up.get(other)?.peerReachable(nodeId)
           this.#up.get(nodeId)?.peerReachable(other)

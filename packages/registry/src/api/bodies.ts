@@ -1,7 +1,7 @@
 /** Validates request bodies. Newer clients add fields, so unknown fields and nulls are ignored. */
 import { SchemaError } from '@trimaran/schema/format'
 import {
-  type Content,
+  type SchemaContent,
   isObject,
   isReference,
   type JsonObject,
@@ -12,9 +12,9 @@ import { RegistryError, type RegistryErrorKind } from '../core/errors.ts'
 import { int32Max, referenceCountMax } from '../core/limits.ts'
 import { metadataProperties, versionProperty } from '../core/lookup.ts'
 import type { Registration } from '../core/register.ts'
-import { levels, modes } from '../core/settings.ts'
+import { compatibilityLevels, modes } from '../core/settings.ts'
 import { unsupportedSettings } from '../core/state.ts'
-import { type Input, parseVersion, requireValidSubject, withoutContext } from './input.ts'
+import { type RequestInput, parseVersion, requireValidSubject, withoutContext } from './input.ts'
 
 type Reader<T = unknown> = (value: unknown, path: string) => T
 
@@ -94,7 +94,7 @@ function optional<T>(body: JsonObject, name: string, read: Reader<T>): T | undef
   return body[name] === undefined || body[name] === null ? undefined : read(body[name], name)
 }
 
-export function readContent(body: JsonObject): Content {
+export function readContent(body: JsonObject): SchemaContent {
   const references = optional(body, 'references', list(reference)) ?? []
   if (references.length > referenceCountMax)
     reject('references', `an array of at most ${referenceCountMax} items`)
@@ -107,7 +107,7 @@ export function readContent(body: JsonObject): Content {
   }
 }
 
-export function readRegistration(input: Input): Registration {
+export function readRegistration(input: RequestInput): Registration {
   const body = input.json()
   rejectUnsupported(
     ['schemaTagsToAdd', 'schemaTagsToRemove'].filter(
@@ -147,7 +147,7 @@ const oneOf =
     throw new RegistryError(kind, `Invalid ${noun}. Set "${path}" to one of ${choices.join(', ')}.`)
   }
 
-const level = oneOf(levels, 'invalidLevel', 'compatibility level')
+const level = oneOf(compatibilityLevels, 'invalidLevel', 'compatibility level')
 const policy = oneOf(['STRICT', 'LENIENT'], 'invalidLevel', 'compatibility policy')
 
 export function readConfigChanges(body: JsonObject): JsonObject {

@@ -8,7 +8,7 @@ import {
   type RegistryResponse,
 } from '../exchange.ts'
 import type { SchemaStore } from '../store/schema-store.ts'
-import { Input } from './input.ts'
+import { RequestInput } from './input.ts'
 import { type Handler, type Route, routes } from './routes.ts'
 
 type Store = Pick<SchemaStore, 'catalog' | 'catchUp' | 'write'>
@@ -47,14 +47,14 @@ function matchPath(
   return parameters
 }
 
-function findRoute(request: RegistryRequest): { route: Route; input: Input } {
+function findRoute(request: RegistryRequest): { route: Route; input: RequestInput } {
   const segments = pathSegments(request.url)
   const requestMethod = request.method === 'HEAD' ? 'GET' : request.method
   const allowed = []
   for (const { method, parts, route } of patterns) {
     const parameters = matchPath(parts, segments)
     if (parameters === null) continue
-    if (method === requestMethod) return { route, input: new Input(request, parameters) }
+    if (method === requestMethod) return { route, input: new RequestInput(request, parameters) }
     allowed.push(method)
   }
   const feature = unsupportedFeatures.get(segments[0] ?? '')

@@ -27,7 +27,7 @@ export function parseVersion(text: string): VersionSelector {
   )
 }
 
-export class Input {
+export class RequestInput {
   readonly query: URLSearchParams
   readonly #parameters: ReadonlyMap<string, string>
   readonly #body: string

@@ -1,12 +1,12 @@
 /** Confluent's REST API. A handler returns the response as a JSON value, or as the body's text. */
 import { SchemaError, schemaTypes } from '@trimaran/schema/format'
 import { findConflicts } from '../core/compatibility.ts'
-import { contentJson, type JsonObject, type Version } from '../core/content.ts'
+import { contentJson, type JsonObject, type SchemaVersion } from '../core/content.ts'
 import { deleteSubject, deleteVersion } from '../core/deletes.ts'
 import { invalidSchema, RegistryError } from '../core/errors.ts'
 import { lookUpSchema, metadataProperties, pinReferences } from '../core/lookup.ts'
-import type { Catalog } from '../core/parser.ts'
-import { type Decision, versionKey } from '../core/records.ts'
+import type { SchemaCatalog } from '../core/parser.ts'
+import { type WritePlan, versionKey } from '../core/records.ts'
 import { register } from '../core/register.ts'
 import {
   deleteConfig,
@@ -19,37 +19,37 @@ import {
 import { describeVersion, requireVersions, selectVersion } from '../core/versions.ts'
 import { responseBytesMax, responseTooLargeMessage } from '../exchange.ts'
 import { readConfigChanges, readContent, readMode, readRegistration } from './bodies.ts'
-import { type Input, requireValidSubject, withoutContext } from './input.ts'
+import { type RequestInput, requireValidSubject, withoutContext } from './input.ts'
 
-export type Handler<T = unknown> = (catalog: Catalog, input: Input) => T
+export type Handler<T = unknown> = (catalog: SchemaCatalog, input: RequestInput) => T
 
 export type Route =
   /** A successful response never changes, so it is served from memory even without a leader. */
   | { readonly kind: 'immutable'; readonly handle: Handler }
   /** Runs after the registry has read the schemas topic to its end. */
   | { readonly kind: 'read'; readonly handle: Handler }
-  | { readonly kind: 'write'; readonly handle: Handler<Decision<unknown>> }
+  | { readonly kind: 'write'; readonly handle: Handler<WritePlan<unknown>> }
 
 const immutable = (handle: Handler): Route => ({ kind: 'immutable', handle })
 const read = (handle: Handler): Route => ({ kind: 'read', handle })
-const write = (handle: Handler<Decision<unknown>>): Route => ({ kind: 'write', handle })
+const write = (handle: Handler<WritePlan<unknown>>): Route => ({ kind: 'write', handle })
 
 /** Confluent's default page size for `GET /schemas`. */
 const schemasPerPage = 1000
 
 /** Clients send `format=serialized` for every schema type, so an unknown format is not an error. */
-function schemaText({ parser }: Catalog, input: Input, version: Version): string {
+function schemaText({ parser }: SchemaCatalog, input: RequestInput, version: SchemaVersion): string {
   const format = input.query.get('format')?.toLowerCase()
   return (format ? parser.parseStored(version).formatted(format) : null) ?? version.schema
 }
 
-const schemaJson = (catalog: Catalog, input: Input, version: Version): JsonObject => ({
+const schemaJson = (catalog: SchemaCatalog, input: RequestInput, version: SchemaVersion): JsonObject => ({
   guid: version.guid,
   ...contentJson(version),
   schema: schemaText(catalog, input, version),
 })
 
-function versionJson(catalog: Catalog, input: Input, found: Version): JsonObject {
+function versionJson(catalog: SchemaCatalog, input: RequestInput, found: SchemaVersion): JsonObject {
   const { subject, version, id, isDeleted } = found
   return {
     subject,
@@ -63,22 +63,22 @@ function versionJson(catalog: Catalog, input: Input, found: Version): JsonObject
 /** Combines a function that finds a version with one that formats it. */
 const findAndFormat =
   (
-    find: Handler<Version>,
-    format: (catalog: Catalog, input: Input, version: Version) => unknown,
+    find: Handler<SchemaVersion>,
+    format: (catalog: SchemaCatalog, input: RequestInput, version: SchemaVersion) => unknown,
   ): Handler =>
   (catalog, input) =>
     format(catalog, input, find(catalog, input))
 
-const includesDeleted = (input: Input): boolean =>
+const includesDeleted = (input: RequestInput): boolean =>
   input.flag('deleted') || input.flag('deletedOnly')
 const unique = <T>(items: readonly T[]): T[] => [...new Set(items)]
 
-function requireSchema(version: Version | undefined, name: string): Version {
+function requireSchema(version: SchemaVersion | undefined, name: string): SchemaVersion {
   if (version === undefined) throw new RegistryError('schemaNotFound', `Schema ${name} not found`)
   return version
 }
 
-const findById: Handler<Version> = ({ state }, input) => {
+const findById: Handler<SchemaVersion> = ({ state }, input) => {
   // Called only to reject a subject that names a context, in which the ID would mean another
   // schema.
   withoutContext(input.query.get('subject') ?? '')
@@ -99,10 +99,10 @@ const getSchemaById: Handler = (catalog, input) => {
   }
 }
 
-const findByGuid: Handler<Version> = ({ state }, input) =>
+const findByGuid: Handler<SchemaVersion> = ({ state }, input) =>
   requireSchema(state.byGuid.first(input.parameter('guid').toLowerCase()), input.parameter('guid'))
 
-const findByVersion: Handler<Version> = ({ state }, input) => {
+const findByVersion: Handler<SchemaVersion> = ({ state }, input) => {
   const { subject, version } = input
   const found = selectVersion(requireVersions(state, subject, includesDeleted(input)), version)
   // Fail if the latest version's ID resolves to a different schema, because producers would write
@@ -116,10 +116,10 @@ const findByVersion: Handler<Version> = ({ state }, input) => {
   return found
 }
 
-const findByContent: Handler<Version> = (catalog, input) =>
+const findByContent: Handler<SchemaVersion> = (catalog, input) =>
   lookUpSchema(catalog, input.subject, readContent(input.json()), includesDeleted(input))
 
-const findByMetadata: Handler<Version> = ({ state }, input) => {
+const findByMetadata: Handler<SchemaVersion> = ({ state }, input) => {
   const values = input.query.getAll('value')
   const found = requireVersions(state, input.subject, includesDeleted(input)).findLast(each =>
     input.query
@@ -129,7 +129,7 @@ const findByMetadata: Handler<Version> = ({ state }, input) => {
   return requireSchema(found, 'with this metadata')
 }
 
-const versionsWithId: Handler<Version[]> = (catalog, input) =>
+const versionsWithId: Handler<SchemaVersion[]> = (catalog, input) =>
   catalog.state.byId
     .all(findById(catalog, input).id)
     .filter(each => includesDeleted(input) || !each.isDeleted)
@@ -168,7 +168,7 @@ const listReferrers: Handler = ({ state }, input) => {
   return input.page(unique(referrers.map(each => each.id)).sort((a, b) => a - b))
 }
 
-const registerSchema: Handler<Decision<unknown>> = (catalog, input) => {
+const registerSchema: Handler<WritePlan<unknown>> = (catalog, input) => {
   const { records, result } = register(catalog, readRegistration(input))
   const { id, version } = result
   return { records, result: { id, version, ...schemaJson(catalog, input, result) } }

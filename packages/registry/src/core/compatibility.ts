@@ -1,6 +1,6 @@
 import { type ParsedSchema, SchemaError } from '@trimaran/schema/format'
-import type { Version } from './content.ts'
-import type { Catalog } from './parser.ts'
+import type { SchemaVersion } from './content.ts'
+import type { SchemaCatalog } from './parser.ts'
 import { effectiveConfig } from './settings.ts'
 
 const messagesMax = 10
@@ -11,10 +11,10 @@ const howToSkipCheck = 'use a new subject, or set the compatibility level of thi
  * messages about its conflicts with the newest incompatible version, or none if it is compatible.
  */
 export function findConflicts(
-  { state, parser }: Catalog,
+  { state, parser }: SchemaCatalog,
   subject: string,
   parsed: ParsedSchema,
-  versions: readonly Version[],
+  versions: readonly SchemaVersion[],
 ): string[] {
   const { compatibilityLevel: level, compatibilityPolicy } = effectiveConfig(state, subject)
   if (level === 'NONE') return []
@@ -22,7 +22,7 @@ export function findConflicts(
   const directions = (['backward', 'forward'] as const).filter(
     direction => level.startsWith('FULL') || level.startsWith(direction.toUpperCase()),
   )
-  const compareWith = (old: Version): string[] => {
+  const compareWith = (old: SchemaVersion): string[] => {
     const conflict = `Not ${level} compatible with version ${old.version}`
     if (old.schemaType !== parsed.type)
       return [

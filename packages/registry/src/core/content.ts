@@ -19,7 +19,7 @@ export const isReference = (value: unknown): value is Reference =>
   typeof value['subject'] === 'string' &&
   Number.isInteger(value['version'])
 
-export interface Content {
+export interface SchemaContent {
   /** Another registry may have stored a type that this one cannot parse. */
   readonly schemaType: string
   readonly references: readonly Reference[]
@@ -28,7 +28,7 @@ export interface Content {
   readonly schema: string
 }
 
-export interface Version extends Content {
+export interface SchemaVersion extends SchemaContent {
   readonly subject: string
   readonly version: number
   readonly id: number
@@ -37,16 +37,16 @@ export interface Version extends Content {
   isDeleted: boolean
 }
 
-export const isSameSchema = (a: Content, b: Content): boolean =>
+export const isSameSchema = (a: SchemaContent, b: SchemaContent): boolean =>
   a.schema === b.schema &&
   a.schemaType === b.schemaType &&
   isDeepStrictEqual(a.references, b.references)
 
-export const isSameContent = (a: Content, b: Content): boolean =>
+export const isSameContent = (a: SchemaContent, b: SchemaContent): boolean =>
   isSameSchema(a, b) && isDeepStrictEqual([a.metadata, a.ruleSet], [b.metadata, b.ruleSet])
 
 /** The fields in Confluent's order. `JSON.stringify` omits the empty ones. */
-export const contentJson = (content: Content): JsonObject => ({
+export const contentJson = (content: SchemaContent): JsonObject => ({
   schemaType: content.schemaType,
   references: content.references.length > 0 ? content.references : undefined,
   metadata: content.metadata,
@@ -70,7 +70,7 @@ const hashedRuleFields = 'name doc kind mode type tags params expr onSuccess onF
  * instead of being stored, and Kafka records refer to schemas by it, so the result must never
  * change.
  */
-export function computeGuid({ schema, references, metadata, ruleSet }: Content): string {
+export function computeGuid({ schema, references, metadata, ruleSet }: SchemaContent): string {
   const hash = createHash('md5').update(schema)
   const add = (values: unknown): void => {
     for (const text of stringsIn(values)) hash.update(text)

@@ -2,9 +2,9 @@
  * Soft and permanent deletion of schema versions and subjects. Each function validates the request
  * and returns a `WritePlan`: the records to append to the schemas topic, and the response.
  */
-import type { Version } from './content.ts'
+import type { SchemaVersion } from './content.ts'
 import { RegistryError } from './errors.ts'
-import { type Decision, highestIdRecord, scopeKey, scopeRecord, versionKey } from './records.ts'
+import { type WritePlan, highestIdRecord, scopeKey, scopeRecord, versionKey } from './records.ts'
 import { requireWritable } from './settings.ts'
 import type { RegistryState } from './state.ts'
 import {
@@ -26,7 +26,7 @@ const keysPerBatchMax = 200
  */
 function requireUnreferenced(
   state: RegistryState,
-  versions: readonly Version[],
+  versions: readonly SchemaVersion[],
   isPermanent: boolean,
 ): void {
   const deleted = new Set(versions)
@@ -50,7 +50,7 @@ function removeKeys<T>(
   keys: readonly string[],
   result: T,
   lastKeys: readonly string[] = [],
-): Decision<T> {
+): WritePlan<T> {
   const hasMore = keys.length > keysPerBatchMax
   const batch = hasMore ? keys.slice(0, keysPerBatchMax) : [...keys, ...lastKeys]
   const tombstones = batch.flatMap(key => state.tombstones(key))
@@ -66,7 +66,7 @@ export function deleteVersion(
   subject: string,
   selector: VersionSelector,
   isPermanent: boolean,
-): Decision<number> {
+): WritePlan<number> {
   const versions = requireVersions(state, subject, isPermanent || selector !== 'latest')
   const target = selectVersion(
     isPermanent && selector === 'latest' ? versions.slice(-1) : versions,
@@ -92,7 +92,7 @@ export function deleteSubject(
   state: RegistryState,
   subject: string,
   isPermanent: boolean,
-): Decision<number[]> {
+): WritePlan<number[]> {
   const all = requireVersions(state, subject, true)
   const live = all.filter(each => !each.isDeleted)
   requireWritable(state, subject)
@@ -116,7 +116,7 @@ export function deleteSubject(
 }
 
 /** Removes all versions and settings, regardless of modes and references. */
-export function deleteEverything(state: RegistryState): Decision<void> {
+export function deleteEverything(state: RegistryState): WritePlan<void> {
   const keys = [
     ...state.hiddenKeys,
     ...state.subjects().flatMap(subject => state.versions(subject, true).map(versionKey)),

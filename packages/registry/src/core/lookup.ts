@@ -1,41 +1,41 @@
 /** Finds the version of a subject that matches a submitted schema. */
 import { isDeepStrictEqual } from 'node:util'
 import {
-  type Content,
+  type SchemaContent,
   isObject,
   isSameSchema,
   type JsonObject,
   type Reference,
-  type Version,
+  type SchemaVersion,
 } from './content.ts'
 import { RegistryError } from './errors.ts'
-import { type Catalog, computeFingerprint } from './parser.ts'
+import { type SchemaCatalog, computeFingerprint } from './parser.ts'
 import type { RegistryState } from './state.ts'
 import { requireVersions } from './versions.ts'
 
 /** Clients add this property to register an earlier schema again as the latest version. */
 export const versionProperty = 'confluent:version'
 
-export const metadataProperties = ({ metadata }: Content): JsonObject =>
+export const metadataProperties = ({ metadata }: SchemaContent): JsonObject =>
   isObject(metadata?.['properties']) ? metadata['properties'] : {}
 
-const comparableMetadata = (content: Content): JsonObject => ({
+const comparableMetadata = (content: SchemaContent): JsonObject => ({
   ...content.metadata,
   properties: { ...metadataProperties(content), [versionProperty]: undefined },
 })
 
-export const hasSameMetadata = (a: Content, b: Content): boolean =>
+export const hasSameMetadata = (a: SchemaContent, b: SchemaContent): boolean =>
   isDeepStrictEqual(comparableMetadata(a), comparableMetadata(b)) &&
   isDeepStrictEqual(a.ruleSet ?? {}, b.ruleSet ?? {})
 
-export const inheritMetadata = (content: Content, previous: Content | undefined): Content => ({
+export const inheritMetadata = (content: SchemaContent, previous: SchemaContent | undefined): SchemaContent => ({
   ...content,
   metadata: content.metadata ?? previous?.metadata,
   ruleSet: content.ruleSet ?? previous?.ruleSet,
 })
 
 /** Replaces version −1 in references with the latest version, so that their meaning is fixed. */
-export function pinReferences(state: RegistryState, content: Content): Content {
+export function pinReferences(state: RegistryState, content: SchemaContent): SchemaContent {
   const references = content.references.map(reference => {
     if (reference.version !== -1) return reference
     return { ...reference, version: state.versions(reference.subject).at(-1)?.version ?? -1 }
@@ -52,11 +52,11 @@ export const sortReferences = (references: readonly Reference[]): Reference[] =>
  * registry may have printed the stored schema differently.
  */
 export function* matchingVersions(
-  { state, parser }: Catalog,
-  content: Content,
-  versions: readonly Version[],
+  { state, parser }: SchemaCatalog,
+  content: SchemaContent,
+  versions: readonly SchemaVersion[],
   isNormalized: boolean,
-): Generator<Version> {
+): Generator<SchemaVersion> {
   const candidates = versions
     .filter(each => each.schemaType === content.schemaType && state.ownsId(each))
     .reverse()
@@ -64,7 +64,7 @@ export function* matchingVersions(
   yield* candidates.filter(each => isSameSchema(each, content))
   const submittedFingerprint = computeFingerprint(parser.parseSubmitted(content, 'lenient'))
   const references = sortReferences(content.references)
-  const hasSameReferences = (each: Version): boolean =>
+  const hasSameReferences = (each: SchemaVersion): boolean =>
     isDeepStrictEqual(sortReferences(each.references), references)
   for (const each of candidates)
     if (
@@ -82,15 +82,15 @@ export function* matchingVersions(
 }
 
 export function lookUpSchema(
-  catalog: Catalog,
+  catalog: SchemaCatalog,
   subject: string,
-  submitted: Content,
+  submitted: SchemaContent,
   includesDeleted: boolean,
-): Version {
+): SchemaVersion {
   const versions = requireVersions(catalog.state, subject, includesDeleted)
   const content = pinReferences(catalog.state, submitted)
   // Serializers send no metadata, and should still find a version that has some.
-  let withMetadata: Version | undefined
+  let withMetadata: SchemaVersion | undefined
   for (const each of matchingVersions(catalog, content, versions, true)) {
     if (hasSameMetadata(each, content)) return each
     if (hasSameMetadata(each, inheritMetadata(content, each))) withMetadata ??= each

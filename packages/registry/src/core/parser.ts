@@ -7,7 +7,7 @@ import {
   schemaTypes,
 } from '@trimaran/schema/format'
 import { parseSchema } from '@trimaran/schema/parse'
-import type { Content, Version } from './content.ts'
+import type { SchemaContent, SchemaVersion } from './content.ts'
 import { RegistryError } from './errors.ts'
 import { parsedBytesPerRequestMax, referenceCountMax, referencedBytesMax } from './limits.ts'
 import { versionKey } from './records.ts'
@@ -33,11 +33,11 @@ export const computeFingerprint = (parsed: ParsedSchema): Fingerprint => ({
 })
 
 /** Returns the transitive references in dependency order. */
-function collectReferences(state: RegistryState, root: Content): SchemaSource['references'] {
+function collectReferences(state: RegistryState, root: SchemaContent): SchemaSource['references'] {
   const collected = new Map<string, { name: string; text: string }>()
-  const ancestors = new Set<Content>()
+  const ancestors = new Set<SchemaContent>()
   let sizeBytes = 0
-  const visit = (content: Content): void => {
+  const visit = (content: SchemaContent): void => {
     ancestors.add(content)
     for (const reference of content.references) {
       const key = versionKey(reference) + reference.name
@@ -69,7 +69,7 @@ function collectReferences(state: RegistryState, root: Content): SchemaSource['r
   return [...collected.values()]
 }
 
-function parseWithReferences(state: RegistryState, content: Content, isRegistered: boolean) {
+function parseWithReferences(state: RegistryState, content: SchemaContent, isRegistered: boolean) {
   const type = schemaTypes.find(each => each === content.schemaType)
   if (type === undefined)
     throw new SchemaError(`the schema type must be one of ${schemaTypes.join(', ')}`)
@@ -88,8 +88,8 @@ function parseWithReferences(state: RegistryState, content: Content, isRegistere
 export class SchemaParser {
   readonly #state: RegistryState
   /** The least recently used entry is first. */
-  readonly #cache = new Map<Version, ReturnType<typeof parseWithReferences>>()
-  readonly #fingerprints = new WeakMap<Version, Fingerprint>()
+  readonly #cache = new Map<SchemaVersion, ReturnType<typeof parseWithReferences>>()
+  readonly #fingerprints = new WeakMap<SchemaVersion, Fingerprint>()
   #cachedBytes = 0
   #requestBytes = 0
 
@@ -102,12 +102,12 @@ export class SchemaParser {
   }
 
   /** Lenient validation accepts what other registries may have accepted. @throws SchemaError */
-  parseSubmitted(content: Content, validation: 'strict' | 'lenient'): ParsedSchema {
+  parseSubmitted(content: SchemaContent, validation: 'strict' | 'lenient'): ParsedSchema {
     return parseWithReferences(this.#state, content, validation === 'lenient').parsed
   }
 
   /** @throws SchemaError */
-  parseStored(version: Version): ParsedSchema {
+  parseStored(version: SchemaVersion): ParsedSchema {
     const entry = this.#cache.get(version) ?? parseWithReferences(this.#state, version, true)
     this.#requestBytes += entry.sizeBytes
     if (this.#requestBytes > parsedBytesPerRequestMax)
@@ -126,7 +126,7 @@ export class SchemaParser {
   }
 
   /** Returns null for a version that cannot be parsed, which matches only its exact text. */
-  fingerprint(version: Version): Fingerprint | null {
+  fingerprint(version: SchemaVersion): Fingerprint | null {
     try {
       const fingerprint =
         this.#fingerprints.get(version) ?? computeFingerprint(this.parseStored(version))
@@ -140,7 +140,7 @@ export class SchemaParser {
 }
 
 /** What a request reads: the state, and the parser for that state. */
-export interface Catalog {
+export interface SchemaCatalog {
   readonly state: RegistryState
   readonly parser: SchemaParser
 }

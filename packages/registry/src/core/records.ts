@@ -1,6 +1,6 @@
 /** Confluent's record format for the schemas topic. */
 import { computeGuid, contentJson, isObject, isReference } from './content.ts'
-import type { Content, JsonObject, Version } from './content.ts'
+import type { SchemaContent, JsonObject, SchemaVersion } from './content.ts'
 import { int32Max } from './limits.ts'
 
 export interface StoredRecord {
@@ -10,7 +10,7 @@ export interface StoredRecord {
 }
 
 /** The records that make a change, and the result to return once they are committed. */
-export interface Decision<T> {
+export interface WritePlan<T> {
   readonly records: readonly StoredRecord[]
   readonly result: T
   /**
@@ -22,7 +22,7 @@ export interface Decision<T> {
 /** A subject, or null for the whole registry. */
 export type Scope = string | null
 
-export const versionKey = ({ subject, version }: Pick<Version, 'subject' | 'version'>): string =>
+export const versionKey = ({ subject, version }: Pick<SchemaVersion, 'subject' | 'version'>): string =>
   JSON.stringify({ keytype: 'SCHEMA', subject, version, magic: 1 })
 
 type ScopeKeyType = 'CONFIG' | 'MODE' | 'DELETE_SUBJECT' | 'CLEAR_SUBJECT' | 'NOOP'
@@ -30,7 +30,7 @@ type ScopeKeyType = 'CONFIG' | 'MODE' | 'DELETE_SUBJECT' | 'CLEAR_SUBJECT' | 'NO
 export const scopeKey = (keytype: ScopeKeyType, scope: Scope): string =>
   JSON.stringify({ keytype, subject: scope ?? undefined, magic: 0 })
 
-export function versionRecord(stored: Version): StoredRecord {
+export function versionRecord(stored: SchemaVersion): StoredRecord {
   const { subject, version, id, isDeleted: deleted } = stored
   const value = JSON.stringify({ subject, version, id, ...contentJson(stored), deleted })
   return { key: versionKey(stored), value }
@@ -55,7 +55,7 @@ export const highestIdRecord = (id: number): StoredRecord =>
   scopeRecord('NOOP', highestIdSubject, { id })
 
 export type Change =
-  | { readonly kind: 'putVersion'; readonly version: Version }
+  | { readonly kind: 'putVersion'; readonly version: SchemaVersion }
   | {
       readonly kind: 'removeVersion' | 'softDeleteUpTo'
       readonly subject: string
@@ -158,13 +158,13 @@ const scopeDecoders: Record<
   NOOP: (_, value) => value && { kind: 'highestId', id: readInt32(value, 'id') },
 }
 
-function decodeVersion(subject: string, version: number, value: JsonObject): Version {
+function decodeVersion(subject: string, version: number, value: JsonObject): SchemaVersion {
   const { schema, metadata, ruleSet, deleted } = value
   const schemaType = value['schemaType'] ?? 'AVRO'
   const references = value['references'] ?? []
   check(typeof schema === 'string' && typeof schemaType === 'string', 'it has no schema')
   check(Array.isArray(references) && references.every(isReference), 'its references are invalid')
-  const content: Content = {
+  const content: SchemaContent = {
     schemaType,
     references,
     metadata: isObject(metadata) ? metadata : undefined,
@@ -183,7 +183,7 @@ function decodeVersion(subject: string, version: number, value: JsonObject): Ver
 }
 
 /** Finds the ID in an unreadable record, so that it is not assigned again. Returns 0 if none. */
-export function salvageId({ key, value }: StoredRecord): number {
+export function extractSchemaId({ key, value }: StoredRecord): number {
   const [, digits = 0] =
     (key.includes('"SCHEMA"') && /"id"\s*:\s*(\d{1,9})\b/.exec(value ?? '')) || []
   return Number(digits)

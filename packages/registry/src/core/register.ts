@@ -4,7 +4,7 @@
  */
 import { SchemaError } from '@trimaran/schema/format'
 import { findConflicts } from './compatibility.ts'
-import { computeGuid, type Content, isSameContent, type Version } from './content.ts'
+import { computeGuid, type SchemaContent, isSameContent, type SchemaVersion } from './content.ts'
 import { RegistryError } from './errors.ts'
 import { int32Max, storedBytesMax, versionBytesMax, versionCountMax } from './limits.ts'
 import {
@@ -16,8 +16,8 @@ import {
   sortReferences,
   versionProperty,
 } from './lookup.ts'
-import type { Catalog } from './parser.ts'
-import type { Decision } from './records.ts'
+import type { SchemaCatalog } from './parser.ts'
+import type { WritePlan } from './records.ts'
 import { effectiveConfig, effectiveMode, requireWritable } from './settings.ts'
 import type { RegistryState } from './state.ts'
 import { describeVersion, type VersionSelector } from './versions.ts'
@@ -25,7 +25,7 @@ import { describeVersion, type VersionSelector } from './versions.ts'
 export interface Registration {
   readonly subject: string
   /** Without schema text, it changes the metadata or rules of the latest version. */
-  readonly content: Content
+  readonly content: SchemaContent
   readonly id: number | null
   /** The version that the schema must have afterwards. */
   readonly version: VersionSelector | null
@@ -33,7 +33,7 @@ export interface Registration {
 }
 
 /** @throws RegistryError, SchemaError */
-export function register(catalog: Catalog, request: Registration): Decision<Version> {
+export function register(catalog: SchemaCatalog, request: Registration): WritePlan<SchemaVersion> {
   const { state } = catalog
   const { subject, id } = request
   const registration = {
@@ -61,7 +61,7 @@ export function register(catalog: Catalog, request: Registration): Decision<Vers
   return addVersion(catalog, registration)
 }
 
-function withSchemaText(state: RegistryState, { subject, content }: Registration): Content {
+function withSchemaText(state: RegistryState, { subject, content }: Registration): SchemaContent {
   if (content.schema.trim() !== '') return content
   const latest = state.versions(subject).at(-1)
   if (latest === undefined || (content.metadata ?? content.ruleSet) === undefined)
@@ -70,7 +70,7 @@ function withSchemaText(state: RegistryState, { subject, content }: Registration
   return { ...content, schemaType, references, schema }
 }
 
-function findExisting(catalog: Catalog, registration: Registration): Version | undefined {
+function findExisting(catalog: SchemaCatalog, registration: Registration): SchemaVersion | undefined {
   const { subject, content, id, version, isNormalized } = registration
   const live = catalog.state.versions(subject)
   const requestedVersion = version === 'latest' ? live.at(-1)?.version : version
@@ -86,7 +86,7 @@ function findExisting(catalog: Catalog, registration: Registration): Version | u
 const nextVersion = (state: RegistryState, subject: string): number =>
   (state.versions(subject, true).at(-1)?.version ?? 0) + 1
 
-function addVersion(catalog: Catalog, registration: Registration): Decision<Version> {
+function addVersion(catalog: SchemaCatalog, registration: Registration): WritePlan<SchemaVersion> {
   const { state, parser } = catalog
   const { subject, content: submitted, version: requested, isNormalized } = registration
   const version = nextVersion(state, subject)
@@ -135,10 +135,10 @@ function addVersion(catalog: Catalog, registration: Registration): Decision<Vers
 
 /** Finds a version that differs from `content` at most in how its schema is printed. */
 function findSameContent(
-  catalog: Catalog,
-  content: Content,
-  versions: readonly Version[],
-): Version | undefined {
+  catalog: SchemaCatalog,
+  content: SchemaContent,
+  versions: readonly SchemaVersion[],
+): SchemaVersion | undefined {
   const candidates = versions.filter(each =>
     isSameContent({ ...content, schema: each.schema }, each),
   )
@@ -151,10 +151,10 @@ function findSameContent(
  * schema keeps its GUID.
  */
 function importVersion(
-  catalog: Catalog,
+  catalog: SchemaCatalog,
   registration: Registration,
   id: number,
-): Decision<Version> {
+): WritePlan<SchemaVersion> {
   const { state, parser } = catalog
   const { subject, content, version: requested } = registration
   parser.parseSubmitted(content, 'lenient')
@@ -180,7 +180,7 @@ function importVersion(
   return storeVersion(state, { ...identified, subject, version, isDeleted: false })
 }
 
-function storeVersion(state: RegistryState, version: Version): Decision<Version> {
+function storeVersion(state: RegistryState, version: SchemaVersion): WritePlan<SchemaVersion> {
   if (version.id > int32Max || version.version > int32Max)
     throw new RegistryError(
       'notPermitted',

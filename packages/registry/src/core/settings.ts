@@ -2,10 +2,10 @@
 import type { JsonObject } from './content.ts'
 import { RegistryError, subjectNotFound } from './errors.ts'
 import { settingCountMax } from './limits.ts'
-import { type Decision, type Scope, scopeKey, scopeRecord } from './records.ts'
+import { type WritePlan, type Scope, scopeKey, scopeRecord } from './records.ts'
 import type { RegistryState } from './state.ts'
 
-export const levels = [
+export const compatibilityLevels = [
   'NONE',
   'BACKWARD',
   'BACKWARD_TRANSITIVE',
@@ -16,11 +16,11 @@ export const levels = [
 ] as const
 export const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const
 
-type Config = JsonObject & { readonly compatibilityLevel: (typeof levels)[number] }
+type Config = JsonObject & { readonly compatibilityLevel: (typeof compatibilityLevels)[number] }
 
 export function effectiveConfig(state: RegistryState, scope: Scope): Config {
   const config = { ...state.configs.get(null), ...state.configs.get(scope) }
-  const level = levels.find(each => each === config['compatibilityLevel'])
+  const level = compatibilityLevels.find(each => each === config['compatibilityLevel'])
   return { ...config, compatibilityLevel: level ?? 'BACKWARD' }
 }
 
@@ -54,7 +54,7 @@ export function updateConfig(
   state: RegistryState,
   scope: Scope,
   changes: JsonObject,
-): Decision<JsonObject> {
+): WritePlan<JsonObject> {
   requireWritable(state, scope)
   requireCapacity(state.configs, scope)
   const { compatibilityLevel: compatibility, ...others } = changes
@@ -62,7 +62,7 @@ export function updateConfig(
   return { records: [record], result: { compatibility, ...others } }
 }
 
-export function deleteConfig(state: RegistryState, scope: Scope): Decision<JsonObject> {
+export function deleteConfig(state: RegistryState, scope: Scope): WritePlan<JsonObject> {
   if (scope !== null && !state.configs.has(scope)) throw subjectNotFound(scope)
   requireWritable(state, scope)
   return {
@@ -76,7 +76,7 @@ export function updateMode(
   scope: Scope,
   mode: string,
   isForced: boolean,
-): Decision<JsonObject> {
+): WritePlan<JsonObject> {
   requireCapacity(state.modes, scope)
   if (mode === 'IMPORT' && !isForced && effectiveMode(state, scope) !== mode) {
     const subjects = scope === null ? state.subjects() : [scope]
@@ -89,7 +89,7 @@ export function updateMode(
   return { records: [scopeRecord('MODE', scope, { mode })], result: { mode } }
 }
 
-export function deleteMode(state: RegistryState, scope: Scope): Decision<JsonObject> {
+export function deleteMode(state: RegistryState, scope: Scope): WritePlan<JsonObject> {
   if (scope !== null && !state.modes.has(scope)) throw subjectNotFound(scope)
   const mode = state.modes.get(scope) ?? 'READWRITE'
   return { records: state.tombstones(scopeKey('MODE', scope)), result: { mode } }

@@ -1,9 +1,9 @@
-import { isSameContent, type JsonObject, type Version } from './content.ts'
+import { isSameContent, type JsonObject, type SchemaVersion } from './content.ts'
 import { MultiMap } from './multi-map.ts'
 import {
   decodeRecord,
   highestIdRecord,
-  salvageId,
+  extractSchemaId,
   UnreadableRecordError,
   versionKey,
   versionRecord,
@@ -34,10 +34,10 @@ export class RegistryState {
   readonly configs = new Map<Scope, JsonObject>()
   readonly modes = new Map<Scope, string>()
   /** If another registry gave one ID to two schemas, the ID resolves to the first. */
-  readonly byId = new MultiMap<number, Version>()
-  readonly byGuid = new MultiMap<string, Version>()
+  readonly byId = new MultiMap<number, SchemaVersion>()
+  readonly byGuid = new MultiMap<string, SchemaVersion>()
   /** The versions that reference a version, by its `versionKey`. */
-  readonly referrers = new MultiMap<string, Version>()
+  readonly referrers = new MultiMap<string, SchemaVersion>()
   /**
    * For each record key as this registry writes it, the equivalent keys that other registries
    * serialized differently. Compaction compares key bytes, so each needs its own tombstone.
@@ -54,8 +54,8 @@ export class RegistryState {
   storedBytes = 0
   /** Incremented when a version is removed or replaced, which invalidates caches. */
   removalCount = 0
-  readonly #subjects = new Map<string, Map<number, Version>>()
-  readonly #recordBytes = new Map<Version, number>()
+  readonly #subjects = new Map<string, Map<number, SchemaVersion>>()
+  readonly #recordBytes = new Map<SchemaVersion, number>()
   #lastSequence = -1
   #recordedHighestId = 0
 
@@ -64,12 +64,12 @@ export class RegistryState {
     return [...this.#subjects.keys()].sort()
   }
 
-  version(subject: string, version: number): Version | undefined {
+  version(subject: string, version: number): SchemaVersion | undefined {
     return this.#subjects.get(subject)?.get(version)
   }
 
   /** Returns the oldest version first. */
-  versions(subject: string, includesDeleted = false): Version[] {
+  versions(subject: string, includesDeleted = false): SchemaVersion[] {
     return [...(this.#subjects.get(subject)?.values() ?? [])]
       .filter(each => includesDeleted || !each.isDeleted)
       .sort((a, b) => a.version - b.version)
@@ -79,12 +79,12 @@ export class RegistryState {
     return this.#recordBytes.size
   }
 
-  recordBytes(version: Version): number {
+  recordBytes(version: SchemaVersion): number {
     return this.#recordBytes.get(version) ?? 0
   }
 
   /** Whether a consumer that looks up the version's ID gets this version's schema. */
-  ownsId(version: Version): boolean {
+  ownsId(version: SchemaVersion): boolean {
     return isSameContent(version, this.byId.first(version.id) ?? version)
   }
 
@@ -95,7 +95,7 @@ export class RegistryState {
       decoded = decodeRecord(record)
     } catch (error) {
       if (!(error instanceof UnreadableRecordError)) throw error
-      this.highestId = Math.max(this.highestId, salvageId(record))
+      this.highestId = Math.max(this.highestId, extractSchemaId(record))
       return `it was skipped because ${error.message}`
     }
     if (decoded === null) return null
@@ -150,7 +150,7 @@ export class RegistryState {
     }
   }
 
-  #put(added: Version, recordBytes: number): string | null {
+  #put(added: SchemaVersion, recordBytes: number): string | null {
     const { subject, version, id } = added
     // Each context has its own IDs, which would collide with those of the default context.
     if (hasContext(subject)) return 'it was skipped because contexts are not supported'
@@ -160,7 +160,7 @@ export class RegistryState {
       return null
     }
     this.#remove(subject, version)
-    const versions = this.#subjects.get(subject) ?? new Map<number, Version>()
+    const versions = this.#subjects.get(subject) ?? new Map<number, SchemaVersion>()
     this.#subjects.set(subject, versions.set(version, added))
     this.byId.add(id, added)
     this.byGuid.add(added.guid, added)
@@ -209,7 +209,7 @@ export class RegistryState {
    * Returns the records that store a version. If different schemas share its ID, their records are
    * written again after it, so that the ID still resolves to this version after compaction.
    */
-  updateRecords(version: Version): StoredRecord[] {
+  updateRecords(version: SchemaVersion): StoredRecord[] {
     const others = this.ownsId(version)
       ? this.byId.all(version.id).filter(each => !this.ownsId(each))
       : []

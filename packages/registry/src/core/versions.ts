@@ -1,4 +1,4 @@
-import type { Version } from './content.ts'
+import type { SchemaVersion } from './content.ts'
 import { RegistryError, subjectNotFound } from './errors.ts'
 import type { RegistryState } from './state.ts'
 
@@ -8,13 +8,13 @@ export function requireVersions(
   state: RegistryState,
   subject: string,
   includesDeleted: boolean,
-): Version[] {
+): SchemaVersion[] {
   const versions = state.versions(subject, includesDeleted)
   if (versions.length === 0) throw subjectNotFound(subject)
   return versions
 }
 
-export function selectVersion(versions: readonly Version[], selector: VersionSelector): Version {
+export function selectVersion(versions: readonly SchemaVersion[], selector: VersionSelector): SchemaVersion {
   const found =
     selector === 'latest'
       ? (versions.findLast(each => !each.isDeleted) ?? versions.at(-1))
@@ -27,4 +27,4 @@ export function selectVersion(versions: readonly Version[], selector: VersionSel
 export const describeVersion = ({
   subject,
   version,
-}: Pick<Version, 'subject' | 'version'>): string => `version ${version} of subject '${subject}'`
+}: Pick<SchemaVersion, 'subject' | 'version'>): string => `version ${version} of subject '${subject}'`

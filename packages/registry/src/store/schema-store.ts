@@ -4,10 +4,10 @@
  * there. Every change is therefore validated against all earlier changes, without electing a leader
  * among the registries.
  */
-import { backoffMs, pause, within } from '@trimaran/common'
+import { backoffMs, sleepFor, waitAtMost } from '@trimaran/common'
 import { RegistryError } from '../core/errors.ts'
-import type { Catalog } from '../core/parser.ts'
-import type { Decision } from '../core/records.ts'
+import type { SchemaCatalog } from '../core/parser.ts'
+import type { WritePlan } from '../core/records.ts'
 import { type StorePorts, TransientError } from './ports.ts'
 import { MisplacedBatchError, SchemaTopic } from './schema-topic.ts'
 import { TopicReader } from './topic-reader.ts'
@@ -25,7 +25,7 @@ const yieldMsMax = 100
 const writeIdHeader = 'trimaran.write.id'
 
 /** Validates a request against the current state, and returns the records to append for it. */
-type Decide<T> = (catalog: Catalog) => Decision<T>
+type Decide<T> = (catalog: SchemaCatalog) => WritePlan<T>
 
 export class SchemaStore {
   readonly #ports: StorePorts
@@ -52,7 +52,7 @@ export class SchemaStore {
   }
 
   /** Contains only committed changes, but lacks recent ones unless `catchUp` was called. */
-  get catalog(): Catalog {
+  get catalog(): SchemaCatalog {
     return this.#reader.view
   }
 
@@ -78,7 +78,7 @@ export class SchemaStore {
 
   /** Avoids repeating a compatibility check while the state is unchanged. */
   #memoize<T>(decide: Decide<T>): Decide<T> {
-    let last: { catalog: Catalog; offset: number; decision: Decision<T> } | undefined
+    let last: { catalog: SchemaCatalog; offset: number; decision: WritePlan<T> } | undefined
     return catalog => {
       const offset = this.#reader.view.nextOffset
       if (last?.catalog !== catalog || last.offset !== offset)
@@ -87,7 +87,7 @@ export class SchemaStore {
     }
   }
 
-  #enqueue<T>(decide: Decide<T>): Promise<Decision<T>> {
+  #enqueue<T>(decide: Decide<T>): Promise<WritePlan<T>> {
     const { clock } = this.#ports
     const deadlineMs = clock.monotonicMs() + requestTimeoutMs
     let startMs = 0
@@ -97,19 +97,19 @@ export class SchemaStore {
     })
     this.#writeQueue = Promise.allSettled([done]).then(async () => {
       if (++this.#writeCount % writesBetweenYields === 0)
-        await pause(clock, Math.min(clock.monotonicMs() - startMs, yieldMsMax))
+        await sleepFor(clock, Math.min(clock.monotonicMs() - startMs, yieldMsMax))
     })
     return done
   }
 
-  async #commit<T>(decide: Decide<T>, deadlineMs: number): Promise<Decision<T>> {
+  async #commit<T>(decide: Decide<T>, deadlineMs: number): Promise<WritePlan<T>> {
     if (this.#misplacedBatchError !== null) throw this.#misplacedBatchError
     const pending = { id: Buffer.from(this.#ports.random.bytes(16)), isCommitted: false }
     this.#pending = pending
     // Track only the last batch sent. Earlier ones can no longer commit, because other records have
     // taken their offsets.
-    let sent: { readonly decision: Decision<T>; readonly view: Catalog } | undefined
-    const attempt = async (): Promise<Decision<T>> => {
+    let sent: { readonly decision: WritePlan<T>; readonly view: SchemaCatalog } | undefined
+    const attempt = async (): Promise<WritePlan<T>> => {
       let triedOffset = -1
       for (;;) {
         await this.#readToEnd(deadlineMs)
@@ -157,7 +157,7 @@ export class SchemaStore {
     const { clock } = this.#ports
     const remainingMs = deadlineMs - clock.monotonicMs()
     if (remainingMs <= 0) throw new TransientError('timed out waiting for other writes')
-    const isDone = await within(
+    const isDone = await waitAtMost(
       clock,
       remainingMs,
       this.#reader.readToEnd().then(() => true),
@@ -174,7 +174,7 @@ export class SchemaStore {
         const hasTime = clock.monotonicMs() + 2 * backoffMsMax < deadlineMs
         if (!(error instanceof TransientError) || !hasTime) throw error
       }
-      await pause(clock, backoffMs(random.between(1, 5), failures, backoffMsMax))
+      await sleepFor(clock, backoffMs(random.between(1, 5), failures, backoffMsMax))
     }
   }
 

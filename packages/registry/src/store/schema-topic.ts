@@ -1,10 +1,10 @@
 /** The Kafka requests for the schemas topic. Each method makes one attempt. */
 import { earliest, latest } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
-import { must, type NodeId, within } from '@trimaran/common'
+import { must, type NodeId, waitAtMost } from '@trimaran/common'
 import {
   apis,
-  conditionalProducer,
+  conditionalAppendFields,
   encodeBatch,
   errorCodes,
   errorInfo,
@@ -182,7 +182,7 @@ export class SchemaTopic {
         headers: [header],
         timestampMs,
       })),
-      ...conditionalProducer(offset),
+      ...conditionalAppendFields(offset),
     })
     const { responses } = await this.#ports.request(leaderId, apis.produce, {
       transactionalId: null,
@@ -273,7 +273,7 @@ export class SchemaTopic {
     const statesFilter = ['PreparingRebalance', 'CompletingRebalance', 'Stable']
     const responses = await Promise.allSettled(
       brokerIds.map(id =>
-        within(
+        waitAtMost(
           clock,
           groupCheckTimeoutMs,
           this.#ports.request(id, apis.listGroups, { statesFilter, typesFilter: [] }),

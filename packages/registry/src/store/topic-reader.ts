@@ -1,17 +1,17 @@
 import {
   CorruptBatchError,
   type FetchedRecord,
-  fetchedRecords,
-  skippedOffsets,
+  decodeFetchedRecords,
+  countSkippedOffsets,
 } from '@trimaran/client/fetched-records'
 import type { LogEvent } from '@trimaran/common'
-import { type Catalog, SchemaParser } from '../core/parser.ts'
+import { type SchemaCatalog, SchemaParser } from '../core/parser.ts'
 import { RegistryState } from '../core/state.ts'
 import { TransientError } from './ports.ts'
 import type { Location, SchemaTopic } from './schema-topic.ts'
 
 /** The state after replaying a topic up to `nextOffset`. */
-interface View extends Catalog {
+interface View extends SchemaCatalog {
   readonly topicId: string | null
   nextOffset: number
   lastEpoch: number
@@ -134,10 +134,10 @@ export class TopicReader {
       if (response === null) return false
       const bytes = response.records ?? new Uint8Array()
       const aborted = response.abortedTransactions
-      const { records, nextOffset } = fetchedRecords(bytes, from, aborted, `${this.#topic.name}-0`)
+      const { records, nextOffset } = decodeFetchedRecords(bytes, from, aborted, `${this.#topic.name}-0`)
       // A gap in the offsets means that compaction removed records, possibly a tombstone for
       // something that the current view still contains. The view must then be rebuilt.
-      const hasGap = records.length + skippedOffsets(bytes, from, aborted).count < nextOffset - from
+      const hasGap = records.length + countSkippedOffsets(bytes, from, aborted).count < nextOffset - from
       if (hasGap && view === this.view) return false
       const { removalCount } = view.state
       for (const record of records) this.#replay(view, record)

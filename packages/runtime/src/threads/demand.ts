@@ -16,7 +16,7 @@ const threadUtilizationMax = 0.7
 const keepAliveMs = 10_000
 
 /** Estimates from recent job durations how many worker threads a node needs. It uses no timer. */
-export class Demand {
+export class ThreadDemand {
   #windowStartMs = -Infinity
   #busyMs = 0
   /** The number of threads that the previous window needed. */
@@ -32,11 +32,11 @@ export class Demand {
   recordJob(elapsedMs: number, nowMs: number): void {
     this.#moveWindow(nowMs)
     this.#busyMs += Math.max(elapsedMs - dispatchCostMs, 0)
-    if (this.#busyMs >= offloadUtilizationMin * windowMs) this.needsThread(nowMs)
+    if (this.#busyMs >= offloadUtilizationMin * windowMs) this.requestThread(nowMs)
   }
 
   /** Requests at least one worker thread for the next `keepAliveMs`. */
-  needsThread(nowMs: number): void {
+  requestThread(nowMs: number): void {
     this.#offloadUntilMs = nowMs + keepAliveMs
   }
 

@@ -1,13 +1,13 @@
 import { Worker } from 'node:worker_threads'
 import type { Job, OffloadedResult, JobPayload } from '@trimaran/common'
-import { lightThread } from './light-thread.ts'
+import { statelessWorkerOptions } from './light-thread.ts'
 import {
   type Message,
   type JobRequest,
   type JobResult,
   unpackPayloads,
-  post,
-  ready,
+  postPayloads,
+  readyMessage,
 } from './messages.ts'
 
 /** A job that is queued or running. */
@@ -20,10 +20,10 @@ export interface Task {
 
 export interface ThreadEvents {
   /** Called when the thread can accept more jobs. */
-  hasCapacity(): void
-  finished(task: Task, outcome: JobPayload<JobResult>): void
+  onCapacityAvailable(): void
+  onJobFinished(task: Task, outcome: JobPayload<JobResult>): void
   /** The thread has exited. `error` is null unless the exit was unexpected. */
-  ended(unfinished: readonly Task[], error: unknown): void
+  onExit(unfinished: readonly Task[], error: unknown): void
 }
 
 /** One worker thread and its pending messages. It terminates after being idle for `idleMs`. */
@@ -37,15 +37,15 @@ export class JobThread {
 
   constructor(entry: URL, idleMs: number, events: ThreadEvents) {
     this.#events = events
-    this.#worker = new Worker(entry, { ...lightThread(), name: 'jobs' })
+    this.#worker = new Worker(entry, { ...statelessWorkerOptions(), name: 'jobs' })
     this.#worker.on('message', message =>
-      this.#onMessage(message as Message<JobResult> | typeof ready),
+      this.#onMessage(message as Message<JobResult> | typeof readyMessage),
     )
-    this.#worker.on('error', error => this.end(error))
-    this.#worker.on('exit', code => this.end(new Error(`worker thread exited with code ${code}`)))
+    this.#worker.on('error', error => this.terminate(error))
+    this.#worker.on('exit', code => this.terminate(new Error(`worker thread exited with code ${code}`)))
     this.#worker.unref()
     this.#idleTimer = setTimeout(() => {
-      if (this.#isReady && this.#pending.length === 0) this.end()
+      if (this.#isReady && this.#pending.length === 0) this.terminate()
     }, idleMs).unref()
   }
 
@@ -62,28 +62,28 @@ export class JobThread {
       data: { name: job.name, input: input.data },
       bytes: input.bytes,
     }))
-    post<JobRequest>(this.#worker, requests)
+    postPayloads<JobRequest>(this.#worker, requests)
     this.#pending.push(tasks)
   }
 
   /** Terminates the thread without waiting for the running job. */
-  end(error: unknown = null): void {
+  terminate(error: unknown = null): void {
     if (this.#hasEnded) return
     this.#hasEnded = true
     clearTimeout(this.#idleTimer)
     void this.#worker.terminate()
-    this.#events.ended(this.#pending.splice(0).flat(), error)
+    this.#events.onExit(this.#pending.splice(0).flat(), error)
   }
 
-  #onMessage(message: Message<JobResult> | typeof ready): void {
+  #onMessage(message: Message<JobResult> | typeof readyMessage): void {
     if (this.#hasEnded) return
     this.#idleTimer.refresh()
-    if (message === ready) this.#isReady = true
+    if (message === readyMessage) this.#isReady = true
     else {
       const tasks = this.#pending.shift() as readonly Task[]
       for (const [index, outcome] of unpackPayloads(message).entries())
-        this.#events.finished(tasks[index] as Task, outcome)
+        this.#events.onJobFinished(tasks[index] as Task, outcome)
     }
-    this.#events.hasCapacity()
+    this.#events.onCapacityAvailable()
   }
 }

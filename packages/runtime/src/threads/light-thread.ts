@@ -2,7 +2,7 @@ import module from 'node:module'
 import type { WorkerOptions } from 'node:worker_threads'
 
 /** Returns the options for a worker that keeps no state between jobs. */
-export function lightThread(): WorkerOptions {
+export function statelessWorkerOptions(): WorkerOptions {
   // Workers do not inherit the compile cache, and without it they would strip types from the
   // sources again.
   const cache = module.getCompileCacheDir?.()

@@ -19,19 +19,19 @@ export interface JobRequest {
 export type JobResult = { readonly output: unknown; readonly elapsedMs: number } | null
 
 /** The first message that a worker sends. */
-export const ready = 'ready'
+export const readyMessage = 'ready'
 
-export const sizeOf = ({ bytes }: JobPayload<unknown>): number => totalLength(bytes)
+export const payloadSizeOf = ({ bytes }: JobPayload<unknown>): number => totalLength(bytes)
 
 /**
  * Copies the bytes once and transfers the copy. Cloning a view would copy its entire underlying
  * buffer.
  */
-export function post<T>(
+export function postPayloads<T>(
   port: Pick<MessagePort, 'postMessage'>,
   payloads: readonly JobPayload<T>[],
 ): void {
-  const joined = Buffer.allocUnsafeSlow(payloads.reduce((sum, each) => sum + sizeOf(each), 0))
+  const joined = Buffer.allocUnsafeSlow(payloads.reduce((sum, each) => sum + payloadSizeOf(each), 0))
   let position = 0
   for (const { bytes } of payloads) {
     for (const part of bytes) {

@@ -5,8 +5,8 @@ import {
   type JobRequest,
   type JobResult,
   unpackPayloads,
-  post,
-  ready,
+  postPayloads,
+  readyMessage,
 } from './messages.ts'
 
 /** Runs the worker side of the pool: responds to each message with the results of its jobs. */
@@ -29,9 +29,9 @@ export function serveJobs(jobs: readonly Job<unknown, unknown>[]): void {
     }
   }
   port.on('message', (message: Message<JobRequest>) => {
-    post(port, unpackPayloads(message).map(run))
+    postPayloads(port, unpackPayloads(message).map(run))
     // Detaching frees the memory for the next message without waiting for a GC.
     message.buffer.transfer(0)
   })
-  port.postMessage(ready)
+  port.postMessage(readyMessage)
 }

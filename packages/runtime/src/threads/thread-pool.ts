@@ -1,8 +1,8 @@
 import { siblingModuleUrl } from '@trimaran/common'
 import type { Clock, Job, OffloadedResult, LogEvent, JobPayload, Threads } from '@trimaran/common'
-import { Demand } from './demand.ts'
+import { ThreadDemand } from './demand.ts'
 import { JobThread, type Task } from './job-thread.ts'
-import { type JobResult, sizeOf } from './messages.ts'
+import { type JobResult, payloadSizeOf } from './messages.ts'
 
 export interface ThreadPoolOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
@@ -42,7 +42,7 @@ const messageBytes = 256 * 1024
  */
 export class ThreadPool implements Threads {
   readonly #options: ThreadPoolOptions
-  readonly #demand = new Demand()
+  readonly #demand = new ThreadDemand()
   /**
    * Oldest first. Older threads get work first, so that the newer ones time out when load drops.
    */
@@ -73,7 +73,7 @@ export class ThreadPool implements Threads {
       const nowMs = this.#nowMs
       this.#demand.recordJob(nowMs - startMs, nowMs)
       if (result !== null) return result
-      this.#demand.needsThread(nowMs)
+      this.#demand.requestThread(nowMs)
     }
     const result = new Promise<OffloadedResult<unknown>>((resolve, reject) => {
       this.#queuedTasks.push({ job, input, resolve, reject })
@@ -85,7 +85,7 @@ export class ThreadPool implements Threads {
   /** Terminates the threads without waiting for them. Unfinished jobs never settle. */
   close(): void {
     this.#isClosed = true
-    for (const thread of this.#threads.slice()) thread.end()
+    for (const thread of this.#threads.slice()) thread.terminate()
     this.#queuedTasks = []
     this.#fallbackTasks = []
   }
@@ -108,9 +108,9 @@ export class ThreadPool implements Threads {
       this.#options
     try {
       const thread: JobThread = new JobThread(entry, idleMs, {
-        hasCapacity: () => this.#scheduleDispatch(),
-        finished: (task, outcome) => this.#onJobFinished(task, outcome),
-        ended: (unfinished, error) => {
+        onCapacityAvailable: () => this.#scheduleDispatch(),
+        onJobFinished: (task, outcome) => this.#onJobFinished(task, outcome),
+        onExit: (unfinished, error) => {
           this.#threads.splice(this.#threads.indexOf(thread), 1)
           this.#fallbackTasks = this.#fallbackTasks.concat(unfinished)
           if (error !== null) this.#onThreadFailed(error)
@@ -171,7 +171,7 @@ export class ThreadPool implements Threads {
     let count = 0
     let sizeBytes = 0
     for (const { input } of this.#queuedTasks) {
-      sizeBytes += sizeOf(input)
+      sizeBytes += payloadSizeOf(input)
       if (++count === jobCountMax || sizeBytes >= messageBytes) break
     }
     return this.#queuedTasks.splice(0, count)

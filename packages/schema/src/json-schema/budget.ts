@@ -11,7 +11,7 @@ import { excerpt, valueKey } from './values.ts'
 const stepsMax = 30_000_000
 
 /** Costs in steps. Objects that are retained cost more, so that the budget also bounds memory. */
-export const costs = { visit: 10, patternState: 100, pair: 150, unicodeClass: 10_000 } as const
+export const stepCosts = { visit: 10, patternState: 100, pair: 150, unicodeClass: 10_000 } as const
 
 /**
  * Limits the work of one operation on a schema. Its methods perform the tasks whose cost depends on
@@ -30,7 +30,7 @@ export class Budget extends LimitCounter {
   /** Returns a key that is equal for equal JSON values. */
   keyOf(value: JsonValue): string {
     const key = valueKey(value)
-    this.spend(costs.visit + key.length)
+    this.spend(stepCosts.visit + key.length)
     return key
   }
 
@@ -64,8 +64,8 @@ export class Budget extends LimitCounter {
 
   #compile(source: string): Pattern {
     const pattern = new Pattern(source, stepsMax - this.spent, 'ecmascript')
-    this.spend((pattern.size + source.length) * costs.patternState)
-    this.spend((source.match(/\\p/gi)?.length ?? 0) * costs.unicodeClass)
+    this.spend((pattern.size + source.length) * stepCosts.patternState)
+    this.spend((source.match(/\\p/gi)?.length ?? 0) * stepCosts.unicodeClass)
     this.#patterns.set(source, pattern)
     return pattern
   }

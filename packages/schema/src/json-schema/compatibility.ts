@@ -5,7 +5,7 @@
  * constraint of a schema: a type, a keyword such as `enum`, or a combination of other shapes.
  */
 import type { CompatibilityOptions, Incompatibility } from '../format.ts'
-import { Budget, costs } from './budget.ts'
+import { Budget, stepCosts } from './budget.ts'
 import type { Explanation, RuleContext } from './rule-context.ts'
 import { applyRules } from './rules.ts'
 import type { SchemaNode } from './schema-node.ts'
@@ -135,13 +135,13 @@ class Comparison {
   }
 
   #pairOf(writerSchema: Shape | SchemaNode, readerSchema: Shape | SchemaNode): Pair {
-    this.#budget.spend(costs.visit)
+    this.#budget.spend(stepCosts.visit)
     const writer = this.#shapes.of(writerSchema)
     const reader = this.#shapes.of(readerSchema)
     const byReader = this.#pairs.get(writer) ?? new Map<Shape, Pair>()
     let pair = byReader.get(reader)
     if (pair === undefined) {
-      this.#budget.spend(costs.pair)
+      this.#budget.spend(stepCosts.pair)
       pair = { writer, reader, isCompatible: true, dependents: [] }
       this.#pairs.set(writer, byReader.set(reader, pair))
       this.#pending.add(pair)

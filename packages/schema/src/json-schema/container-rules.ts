@@ -2,9 +2,9 @@
  * JSON Schema compatibility rules for the members of objects and arrays. The reader's schema must
  * accept all data that the writer's schema allows.
  */
-import { costs } from './budget.ts'
+import { stepCosts } from './budget.ts'
 import { reportConstraint, type RuleContext } from './rule-context.ts'
-import { type SchemaNode, widthOf } from './schema-node.ts'
+import { type SchemaNode, countMembers } from './schema-node.ts'
 import { excerpt, propertySegment } from './values.ts'
 
 const memberKeywords = [
@@ -21,7 +21,7 @@ const unlessTrue = (node: SchemaNode | undefined): SchemaNode | undefined =>
 
 export function compareObjects(context: RuleContext, writer: SchemaNode, reader: SchemaNode): void {
   context.budget.spend(
-    costs.visit * (widthOf(writer, memberKeywords) + widthOf(reader, memberKeywords)),
+    stepCosts.visit * (countMembers(writer, memberKeywords) + countMembers(reader, memberKeywords)),
   )
   const names = [writer, reader].flatMap(node => [...node.namedSchemas('properties').keys()])
   for (const name of new Set(names)) compareProperty(context, name, writer, reader)
@@ -132,7 +132,7 @@ const itemSchema = (array: SchemaNode, index: number): SchemaNode | undefined =>
 
 export function compareArrays(context: RuleContext, writer: SchemaNode, reader: SchemaNode): void {
   const tupleLength = Math.max(writer.tuple().length, reader.tuple().length)
-  context.budget.spend(costs.visit * tupleLength)
+  context.budget.spend(stepCosts.visit * tupleLength)
   // The position after the longer tuple represents all remaining items.
   for (let index = 0; index <= tupleLength; index++) {
     const written = itemSchema(writer, index)

@@ -8,7 +8,7 @@ import type { SchemaNode } from './schema-node.ts'
 import type { Shape, Shapes } from './shapes.ts'
 
 /** An incompatibility, worded for either direction. */
-export interface Finding {
+export interface IncompatibilityText {
   /** The JSONPath segment below the compared pair, if any. */
   readonly segment?: string
   readonly problem: string
@@ -22,7 +22,7 @@ export interface Finding {
  * Describes an incompatibility. Its arguments name the writer and the reader in the message: one is
  * "the old schema" and the other "the new schema", depending on the direction of the check.
  */
-export type Explanation = (writer: string, reader: string) => Finding
+export type Explanation = (writer: string, reader: string) => IncompatibilityText
 
 /** What the rules use to compare one pair. The reader must accept the writer's data. */
 export interface RuleContext {

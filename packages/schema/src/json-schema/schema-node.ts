@@ -114,7 +114,7 @@ export class SchemaNode {
 }
 
 /** The number of members that a check of one schema may iterate over, for the step budget. */
-export function widthOf(node: SchemaNode, keywords: readonly string[]): number {
+export function countMembers(node: SchemaNode, keywords: readonly string[]): number {
   let width = 0
   for (const keyword of keywords) {
     const value = node.keywords.get(keyword)

@@ -5,9 +5,9 @@
  */
 import { SchemaError } from '../format.ts'
 import { JsonNumber, type JsonObject, type JsonValue } from '../json-text.ts'
-import { Budget, costs } from './budget.ts'
+import { Budget, stepCosts } from './budget.ts'
 import { boundKeywords, isLowerBound } from './keywords.ts'
-import { type Reference, type Resource, type SchemaNode, widthOf } from './schema-node.ts'
+import { type Reference, type Resource, type SchemaNode, countMembers } from './schema-node.ts'
 import {
   compareNumbers,
   excerpt,
@@ -95,7 +95,7 @@ class Validator {
   /** Follows aliases in a loop, so that a long chain needs no stack. */
   #enter(schema: SchemaNode): SchemaNode {
     for (let node = schema; ;) {
-      this.#budget.spend(costs.visit)
+      this.#budget.spend(stepCosts.visit)
       if (node.resource.dynamicAnchors.size > 0) this.#dynamicScope.push(node.resource)
       const [reference] = node.references
       if (!node.isAlias || reference === undefined) return node
@@ -144,7 +144,7 @@ class Validator {
       const bound = node.number(keyword)
       if (bound === undefined) continue
       this.#budget.spend(
-        costs.visit + bound.text.length + (typeof value === 'string' ? value.length : 0),
+        stepCosts.visit + bound.text.length + (typeof value === 'string' ? value.length : 0),
       )
       const actual = value instanceof JsonNumber ? value : new JsonNumber(String(sizeOf(value)))
       const isLower = isLowerBound(keyword)
@@ -216,15 +216,15 @@ class Validator {
       return violation(() => `must match the pattern ${excerpt(pattern)}, but is ${excerpt(value)}`)
     const divisor = node.number('multipleOf')
     if (!(value instanceof JsonNumber) || divisor === undefined) return null
-    this.#budget.spend(costs.visit + divisor.text.length)
+    this.#budget.spend(stepCosts.visit + divisor.text.length)
     if (isMultipleOf(value, divisor)) return null
     return violation(() => `must be a multiple of ${excerpt(divisor)}, but is ${excerpt(value)}`)
   }
 
   #checkDependencies(node: SchemaNode, object: JsonObject, evaluated: Evaluated): Violation | null {
     this.#budget.spend(
-      costs.visit +
-        widthOf(node, ['required', 'dependencies', 'dependentRequired', 'dependentSchemas']),
+      stepCosts.visit +
+        countMembers(node, ['required', 'dependencies', 'dependentRequired', 'dependentSchemas']),
     )
     for (const [name, schema] of node.dependentSchemas()) {
       const found = object.has(name) ? this.check(schema, object, evaluated) : null

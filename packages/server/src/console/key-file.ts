@@ -4,15 +4,15 @@
  */
 import { readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
-import { newSecret } from '@trimaran/security/link-codes'
+import { generateSecret } from '@trimaran/security/login-codes'
 
-export const keyFileOf = (dataDirectory: string): string => join(dataDirectory, 'console.key')
+export const consoleKeyPath = (dataDirectory: string): string => join(dataDirectory, 'console.key')
 
 /**
  * Returns null unless the file holds a complete key. Rejects if the file exists but is unreadable.
  */
-export async function readKey(dataDirectory: string): Promise<string | null> {
-  const text = await readFile(keyFileOf(dataDirectory), 'utf8').catch(
+export async function readConsoleKey(dataDirectory: string): Promise<string | null> {
+  const text = await readFile(consoleKeyPath(dataDirectory), 'utf8').catch(
     (error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return ''
       throw error
@@ -22,12 +22,12 @@ export async function readKey(dataDirectory: string): Promise<string | null> {
 }
 
 /** Returns the node's console key. A missing or truncated key is replaced with a new one. */
-export async function ensureKey(dataDirectory: string): Promise<string> {
-  const storedKey = await readKey(dataDirectory)
+export async function ensureConsoleKey(dataDirectory: string): Promise<string> {
+  const storedKey = await readConsoleKey(dataDirectory)
   if (storedKey !== null) return storedKey
-  const key = newSecret()
+  const key = generateSecret()
   // `mode` applies only to a newly created file.
-  await rm(keyFileOf(dataDirectory), { force: true })
-  await writeFile(keyFileOf(dataDirectory), `${key}\n`, { mode: 0o600, flag: 'wx' })
+  await rm(consoleKeyPath(dataDirectory), { force: true })
+  await writeFile(consoleKeyPath(dataDirectory), `${key}\n`, { mode: 0o600, flag: 'wx' })
   return key
 }

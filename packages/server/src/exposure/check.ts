@@ -5,23 +5,23 @@
 import type { LogEvent } from '@trimaran/common'
 import { loadHttpAccess } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { loadLinkSecurity, openLinkGuard } from '@trimaran/transport/link-security/open-guard'
+import { loadLinkSecurity, openLinkAuthenticator } from '@trimaran/transport/link-security/open-guard'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { openRegistryTls } from '../registry/node-registry.ts'
 import { type Exposure, assessExposure } from './exposure.ts'
-import { type Finding, finding } from './protection.ts'
+import { type SecurityFinding, finding } from './protection.ts'
 
 /**
  * Loads key stores and secrets as startup does, and adds their warnings to the exposure. It opens
  * neither a socket nor the data directory. Throws BAD_CONFIG.
  */
 export async function checkExposure(config: ServerConfig): Promise<Exposure> {
-  const warnings: Finding[] = []
+  const warnings: SecurityFinding[] = []
   const collect: LogEvent = (level, message, details = {}) => {
     if (level === 'warn' || level === 'error')
       warnings.push(finding('warning', 'configuration', message, details))
   }
-  for (const { level, phrase, fields } of config.notices) collect(level, phrase, fields)
+  for (const { level, message, fields } of config.notices) collect(level, message, fields)
   const http = config.httpListener === null ? null : await loadHttpAccess(config, collect)
   http?.https?.close()
   const registryTls = config.registryListener && (await openRegistryTls(config, collect))
@@ -29,8 +29,8 @@ export async function checkExposure(config: ServerConfig): Promise<Exposure> {
   const tls = await openTlsListeners(config, collect)
   tls?.close()
   const links = await loadLinkSecurity(config)
-  const guard = await openLinkGuard(config, collect, links)
-  guard?.close()
+  const authenticator = await openLinkAuthenticator(config, collect, links)
+  authenticator?.close()
   const exposure = assessExposure(config, links)
   return { ...exposure, findings: [...exposure.findings, ...warnings] }
 }

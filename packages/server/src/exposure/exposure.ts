@@ -9,7 +9,7 @@ import { assessConsole, assessHttp } from './http.ts'
 import { assessInterNode } from './inter-node.ts'
 import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
 import { assessKafka } from './kafka.ts'
-import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
+import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
 import { assessRegistry } from './registry.ts'
 import { type NodeSocket, type Service, collectSockets } from './sockets.ts'
 
@@ -24,12 +24,12 @@ export interface Exposure {
   /** Whether the configuration enables any security. */
   readonly isSecured: boolean
   readonly sockets: readonly ExposedSocket[]
-  readonly findings: readonly Finding[]
+  readonly findings: readonly SecurityFinding[]
 }
 
 /** Does no I/O. The result contains no secrets. */
 export function assessExposure(config: ServerConfig, links: LinkSecurity): Exposure {
-  const findings: Finding[] = []
+  const findings: SecurityFinding[] = []
   const sockets = collectSockets(config).map(socket => {
     const hosts = [socket.host, socket.extraHost ?? []].flat()
     const addresses = hosts.map(host => addressText({ ...socket, host }))
@@ -76,7 +76,7 @@ function assess(
  * reported, because the traffic crosses no network. Errors become warnings, because local users and
  * sidecar proxies can still connect.
  */
-function adjustForLoopback(original: Finding): Finding[] {
+function adjustForLoopback(original: SecurityFinding): SecurityFinding[] {
   if (original.id === 'unencrypted') return []
   return [original.severity === 'error' ? { ...original, severity: 'warning' } : original]
 }

@@ -7,7 +7,7 @@ import { requiresHttpToken } from '../http/http-access.ts'
 import { hasHttpTls, httpListenerName } from '@trimaran/config/http-tls'
 import { hasSecret } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { type Assessment, type Finding, finding } from './protection.ts'
+import { type Assessment, type SecurityFinding, finding } from './protection.ts'
 
 const requiresCertificate = ({ properties }: ServerConfig): boolean =>
   hasHttpTls(properties) &&
@@ -25,7 +25,7 @@ export function assessHttp(config: ServerConfig): Assessment {
   // The method `local` means that requests from localhost need no credentials.
   const local = isRequired && new Settings(properties).boolean('http.trust.loopback')
   const isClosed = requiresHttpToken(config) && !token && !local
-  const findings: Finding[] = []
+  const findings: SecurityFinding[] = []
   if (!isRequired) findings.push(openMetrics)
   if (token && !hasTls) findings.push(unencryptedToken)
   if (config.testFaults) findings.push(faultInjection)
@@ -41,11 +41,11 @@ export function assessHttp(config: ServerConfig): Assessment {
 export function assessConsole(config: ServerConfig): Assessment {
   const consoleConfig = must(parseConsoleConfig(config), 'the console configuration is missing')
   const mTLS = requiresCertificate(config)
-  const isOpen = consoleConfig.admits === 'anybody' && !mTLS
-  const local = consoleConfig.admits === 'this machine'
+  const isOpen = consoleConfig.anonymousAccess === 'anybody' && !mTLS
+  const local = consoleConfig.anonymousAccess === 'this machine'
   const authMethods = [
     ...consoleConfig.mechanisms,
-    ...enabled({ key: consoleConfig.hasKey, password: consoleConfig.account !== null, local }),
+    ...enabled({ key: consoleConfig.hasAccessKey, password: consoleConfig.account !== null, local }),
   ]
   const withoutAcls = consoleConfig.isReadOnly ? 'read-only' : 'none'
   return {

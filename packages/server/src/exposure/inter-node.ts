@@ -2,16 +2,16 @@
  * Assesses how the links (connections) between nodes are protected, for `trimaran security check`.
  */
 import { usesSasl } from '@trimaran/common'
-import type { LinkPlan } from '@trimaran/config/link-plan'
+import type { LinkSecurityConfig } from '@trimaran/config/link-plan'
 import type { LinkAuthMethod } from '@trimaran/transport/link-security/auth-methods'
-import { type Assessment, type Finding, finding } from './protection.ts'
+import { type Assessment, type SecurityFinding, finding } from './protection.ts'
 import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
 
-export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessment {
+export function assessInterNode(securityConfig: LinkSecurityConfig, security: LinkSecurity): Assessment {
   const unprotected = { encryption: 'none', methods: [], authorization: 'none' } as const
   switch (security.kind) {
     case 'open': {
-      const hint = plan.mode === 'none' ? 'node.link.security is none' : secureLinksHint
+      const hint = securityConfig.mode === 'none' ? 'node.link.security is none' : secureLinksHint
       const message =
         'links between nodes are not secured: anyone who can reach the inter-node port can vote, and read and modify all data'
       const findings = [finding('error', 'inter-node-open', message, { hint })]
@@ -23,16 +23,16 @@ export function assessInterNode(plan: LinkPlan, security: LinkSecurity): Assessm
       return { ...unprotected, authentication: 'closed', findings }
     }
     case 'secured':
-      return assessMethods(plan, security.methods)
+      return assessMethods(securityConfig, security.methods)
   }
 }
 
 /** The peer chooses the method, so the weakest one determines the protection. */
-function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Assessment {
-  const isOptional = plan.mode === 'accept'
+function assessMethods(securityConfig: LinkSecurityConfig, methods: readonly LinkAuthMethod[]): Assessment {
+  const isOptional = securityConfig.mode === 'accept'
   const withoutTls = methods.filter(({ tls }) => tls === null).map(({ name }) => name)
-  const methodsOpenToClients = methods.filter(({ openTo }) => openTo !== null)
-  const findings: Finding[] = []
+  const methodsOpenToClients = methods.filter(({ clientsAcceptedAsNodes }) => clientsAcceptedAsNodes !== null)
+  const findings: SecurityFinding[] = []
   if (isOptional) {
     const hint = 'set node.link.security=require once every node has credentials'
     findings.push(
@@ -44,8 +44,8 @@ function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Asse
     const hint = 'use SSL or SASL_SSL on the controller listener'
     findings.push(finding('warning', 'unencrypted', message, { methods: withoutTls, hint }))
   }
-  if (methodsOpenToClients.length > 0) findings.push(clientsAsNodes(plan, methodsOpenToClients))
-  findings.push(...sharedCredentials(plan, methods))
+  if (methodsOpenToClients.length > 0) findings.push(clientsAsNodes(securityConfig, methodsOpenToClients))
+  findings.push(...sharedCredentials(securityConfig, methods))
   const tlsMode = isOptional || withoutTls.length > 0 ? 'optional' : 'tls'
   return {
     encryption: withoutTls.length === methods.length ? 'none' : tlsMode,
@@ -57,9 +57,9 @@ function assessMethods(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Asse
 }
 
 /** Reports authentication methods under which a client could be accepted as a node. */
-function clientsAsNodes(plan: LinkPlan, methodsOpenToClients: readonly LinkAuthMethod[]): Finding {
-  const who = [...new Set(methodsOpenToClients.map(({ openTo }) => openTo))].join(', and ')
-  const report = (severity: Finding['severity'], reason: string): Finding =>
+function clientsAsNodes(securityConfig: LinkSecurityConfig, methodsOpenToClients: readonly LinkAuthMethod[]): SecurityFinding {
+  const who = [...new Set(methodsOpenToClients.map(({ clientsAcceptedAsNodes }) => clientsAcceptedAsNodes))].join(', and ')
+  const report = (severity: SecurityFinding['severity'], reason: string): SecurityFinding =>
     finding(severity, 'clients-as-nodes', 'clients can authenticate as nodes', {
       who,
       reason,
@@ -71,7 +71,7 @@ function clientsAsNodes(plan: LinkPlan, methodsOpenToClients: readonly LinkAuthM
     )
   )
     return report('error', 'without ssl.truststore.location, every public CA is trusted')
-  if (plan.authorizer !== null) return report('error', 'a node bypasses the ACLs')
+  if (securityConfig.authorizer !== null) return report('error', 'a node bypasses the ACLs')
   if (methodsOpenToClients.some(({ scram }) => scram.length > 0))
     return report('warning', "unlike a client, a node can read other users' SCRAM credentials")
   return report('info', 'without an authorizer, these clients already have full access')
@@ -81,13 +81,13 @@ function clientsAsNodes(plan: LinkPlan, methodsOpenToClients: readonly LinkAuthM
  * Warns if credentials for the inter-broker listener also give access to the controller. Kafka
  * keeps the two listeners separate, whereas here one inter-node link carries the traffic of both.
  */
-function sharedCredentials(plan: LinkPlan, methods: readonly LinkAuthMethod[]): Finding[] {
+function sharedCredentials(securityConfig: LinkSecurityConfig, methods: readonly LinkAuthMethod[]): SecurityFinding[] {
   const [interBroker, controller] = methods.filter(({ secrets }) => secrets.length === 0)
   if (interBroker === undefined || controller === undefined) return []
-  const findings: Finding[] = []
+  const findings: SecurityFinding[] = []
   const warn = (message: string, hint: string): void =>
     void findings.push(finding('warning', 'inter-node-shared-credential', message, { hint }))
-  const bothUseSasl = usesSasl(plan.interBroker.protocol) && usesSasl(plan.controller.protocol)
+  const bothUseSasl = usesSasl(securityConfig.interBroker.protocol) && usesSasl(securityConfig.controller.protocol)
   if (bothUseSasl && interBroker.localKeys.length === 1)
     warn(
       'one password authenticates nodes for both the inter-broker and the controller listener',

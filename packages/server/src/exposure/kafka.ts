@@ -1,10 +1,10 @@
 /** Assesses how a Kafka listener is protected, for `trimaran security check`. */
 import { parseAuthorizerSettings } from '@trimaran/broker'
-import { anonymous, usesSasl, usesTls } from '@trimaran/common'
+import { anonymousPrincipal, usesSasl, usesTls } from '@trimaran/common'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { filled, createSettingsLookup } from '@trimaran/security/settings'
+import { nonBlank, createSettingsLookup } from '@trimaran/security/settings'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { type Assessment, type Finding, finding, type Protection } from './protection.ts'
+import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
 import type { NodeSocket } from './sockets.ts'
 
 /** Assesses the Kafka protocol on a broker listener or on the controller listener. */
@@ -15,7 +15,7 @@ export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessmen
     : 'none'
   const mechanisms = config.sasl.get(socket.name)?.mechanisms ?? []
   const isUnsigned = mechanisms.some(each => 'bearer' in each && each.bearer.kind === 'unsigned')
-  const findings: Finding[] = []
+  const findings: SecurityFinding[] = []
   let authentication: Protection['authentication'] = 'required'
   if (!usesSasl(protocol)) {
     if (clientAuth !== 'required') {
@@ -40,19 +40,19 @@ export function assessKafka(config: ServerConfig, socket: NodeSocket): Assessmen
   }
 }
 
-function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Finding {
+function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): SecurityFinding {
   const authorizer = parseAuthorizerSettings(properties)
   const isController = role === 'inter-node'
   const subject = `${isController ? 'controller listener' : 'listener'} accepts unauthenticated clients`
   const remedy = 'use SASL_SSL, or SSL with ssl.client.auth=required'
   const hint = isController ? `${remedy}; node.link.secret does not cover Kafka requests` : remedy
-  if (authorizer === null || authorizer.superUsers.has(anonymous))
+  if (authorizer === null || authorizer.superUsers.has(anonymousPrincipal))
     return finding('error', 'anonymous-access', `${subject} with full access`, { hint })
   if (authorizer.allowsIfNoAclFound) {
     const message = `${subject} with full access to resources without ACLs`
     return finding('error', 'anonymous-access', message, { hint })
   }
-  const message = `${subject}, limited by the ACLs for ${anonymous} and User:*`
+  const message = `${subject}, limited by the ACLs for ${anonymousPrincipal} and User:*`
   return finding('warning', 'anonymous-with-acls', message, { hint })
 }
 
@@ -60,7 +60,7 @@ function anonymousAccess({ properties }: ServerConfig, { role }: NodeSocket): Fi
 function hasTrustStore({ properties }: ServerConfig, { name }: NodeSocket): boolean {
   const settings = createSettingsLookup(properties, name)
   const keys = ['ssl.truststore.location', 'ssl.truststore.certificates']
-  return keys.some(key => filled(settings(key)) !== undefined)
+  return keys.some(key => nonBlank(settings(key)) !== undefined)
 }
 
 const trustsPublicCas = finding(

@@ -9,7 +9,7 @@ export interface Protection {
 }
 
 /** A security problem in a configuration, as `trimaran security check` reports it. */
-export interface Finding {
+export interface SecurityFinding {
   /** Stable, so that scripts can filter by it. */
   readonly id: string
   /** `error`: authentication or authorization can be bypassed from the network. */
@@ -20,12 +20,12 @@ export interface Finding {
 
 /** The severities assume that other hosts can reach the socket. */
 export interface Assessment extends Protection {
-  readonly findings: readonly Finding[]
+  readonly findings: readonly SecurityFinding[]
 }
 
 export const finding = (
-  severity: Finding['severity'],
+  severity: SecurityFinding['severity'],
   id: string,
   message: string,
-  details: Finding['details'],
-): Finding => ({ id, severity, message, details })
+  details: SecurityFinding['details'],
+): SecurityFinding => ({ id, severity, message, details })

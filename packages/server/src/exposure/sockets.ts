@@ -57,12 +57,12 @@ function brokerSockets(config: ServerConfig): NodeSocket[] {
     ...listener,
     role: 'broker',
     services: listener.name === shared ? ['kafka', 'inter-node'] : ['kafka'],
-    ...(listener.isSpare === true && { note: 'not opened if the port is in use' }),
+    ...(listener.isDefaultPort === true && { note: 'not opened if the port is in use' }),
   }))
 }
 
 function interNodeSocket(config: ServerConfig): NodeSocket {
-  const name = config.nodePortListenerName
+  const name = config.interNodePortListenerName
   return {
     ...config.nodeListener,
     role: 'inter-node',
@@ -83,7 +83,7 @@ function httpSockets(config: ServerConfig): NodeSocket[] {
       role: 'http',
       name: httpListenerName,
       services: parseConsoleConfig(config) === null ? ['http'] : ['http', 'console'],
-      ...(httpListener.isSpare === true && { note: 'uses a free port if this one is in use' }),
+      ...(httpListener.isDefaultPort === true && { note: 'uses a free port if this one is in use' }),
     },
   ]
 }

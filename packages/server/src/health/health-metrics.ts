@@ -3,7 +3,7 @@
  * queries no peer: each node evaluates its copy of the metadata, its own storage and its own event
  * journal. To get the state of the cluster, take the maximum of each series over all nodes.
  */
-import { itemsText } from '@trimaran/broker'
+import { formatPerItemGauges } from '@trimaran/broker'
 import type { NodeId } from '@trimaran/common'
 import { collectFindings, ruleNames, deriveHealthStatus } from '@trimaran/diagnostics/findings'
 import { listUnchecked } from '@trimaran/diagnostics/findings/unchecked'
@@ -52,8 +52,8 @@ export function healthMetricsText(node: ClusterNode): string {
     value: (each: string) => Number(findings.some(({ rule }) => rule === each)),
   }
   return (
-    itemsText([status], ['healthy', 'unhealthy', 'unknown'], each => `status="${each}"`) +
-    itemsText([condition], exportedRules, each => `rule="${each}"`)
+    formatPerItemGauges([status], ['healthy', 'unhealthy', 'unknown'], each => `status="${each}"`) +
+    formatPerItemGauges([condition], exportedRules, each => `rule="${each}"`)
   )
 }
 
@@ -79,7 +79,7 @@ function healthSnapshot(sources: StatusSources): HealthSnapshot {
   const ids = sortedUnique([config.nodeId, ...voters, ...image.brokers.keys()])
   return {
     nowMs,
-    via: null,
+    viaNodeId: null,
     nodes: ids.map(id => nodeSnapshot(id, sources)),
     quorum: { voters, hasLeader: knowsQuorumLeader(raft.status.role), missing: [] },
     quorumRecoveredAtMs: parseRecoveryTime(raft.status.history),
@@ -99,7 +99,7 @@ function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
     host: null,
     rack: registration?.rack ?? null,
     // Whether the node responds; null if that is unknown.
-    answers: sources.unreachable.some(({ nodeId }) => nodeId === id) ? null : true,
+    isResponsive: sources.unreachable.some(({ nodeId }) => nodeId === id) ? null : true,
     unchecked: null,
     hasController: local === null || knowsQuorumLeader(local.raft.status.role),
     isFenced: registration?.fenced ?? local?.broker != null,
@@ -109,6 +109,6 @@ function nodeSnapshot(id: NodeId, sources: StatusSources): NodeSnapshot {
     replicaProblems: local === null ? [] : collectReplicaProblems(local),
     logDirs: local?.logDirs?.describe() ?? [],
     // The status of tiered storage.
-    tier: local?.broker?.replicas.tier?.reporter.status() ?? null,
+    tier: local?.broker?.replicas.tiering?.reporter.status() ?? null,
   }
 }

@@ -40,7 +40,7 @@ export function snapshotOfStatuses(
   const byId = new Map(observed.map(each => [each.id, each]))
   return {
     nowMs,
-    via: null,
+    viaNodeId: null,
     nodes: ids.map(id => nodeSnapshot(id, byId.get(id), newest)),
     quorum: {
       voters,
@@ -68,7 +68,7 @@ function nodeSnapshot(
     host: null,
     rack: registration?.rack ?? null,
     // Whether the node responds; null if that is unknown.
-    answers: observed === undefined ? null : status !== null,
+    isResponsive: observed === undefined ? null : status !== null,
     unchecked: isOlderRelease ? 'unsupported' : observed?.hasJournal ? null : 'journalUnavailable',
     hasController: status === null || knowsQuorumLeader(status.quorum.role),
     isFenced: registration?.fenced ?? status?.broker != null,

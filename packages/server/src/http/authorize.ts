@@ -8,7 +8,7 @@ import {
   isLoopback,
   isAllowedHost,
   type Sites,
-} from '@trimaran/security/sites'
+} from '@trimaran/security/origin-checks'
 import type { Https } from './https.ts'
 
 export interface HttpAccess extends Sites {
@@ -20,7 +20,7 @@ export interface HttpAccess extends Sites {
   readonly https: Https | null
 }
 
-export const openAccess: HttpAccess = {
+export const unsecuredAccess: HttpAccess = {
   isSecured: false,
   token: null,
   trustsLoopback: true,

@@ -1,18 +1,18 @@
-import { type ItemFamily, itemsText } from '@trimaran/broker'
+import { type PerItemGauge, formatPerItemGauges } from '@trimaran/broker'
 import { labelText } from '@trimaran/common/metrics'
 import type { BrokerImage, Image, TopicImage } from '@trimaran/metadata'
 
-const topicFamilies: readonly ItemFamily<TopicImage>[] = [
+const topicFamilies: readonly PerItemGauge<TopicImage>[] = [
   {
     name: 'kafka_topic_partitions',
     help: 'Partitions of the topic',
     value: ({ partitions }) => partitions.length,
   },
 ]
-const brokerFamilies: readonly ItemFamily<BrokerImage>[] = [
+const brokerFamilies: readonly PerItemGauge<BrokerImage>[] = [
   { name: 'kafka_broker_info', help: 'Address of the broker', value: () => 1 },
 ]
-const clusterFamilies: readonly ItemFamily<Image>[] = [
+const clusterFamilies: readonly PerItemGauge<Image>[] = [
   {
     name: 'kafka_brokers',
     help: 'Brokers that are not fenced',
@@ -24,12 +24,12 @@ const clusterFamilies: readonly ItemFamily<Image>[] = [
  * Returns the cluster-wide series of kafka_exporter. Only the active controller serves them, so
  * that they appear once regardless of how many nodes are scraped.
  */
-export function clusterText(image: Image): string {
+export function clusterMetricsText(image: Image): string {
   const formatAddressLabels = ({ id, endpoints: [endpoint] }: BrokerImage): string =>
     labelText({ id: String(id), address: endpoint ? `${endpoint.host}:${endpoint.port}` : '' })
   return (
-    itemsText(clusterFamilies, [image], () => '') +
-    itemsText(brokerFamilies, [...image.brokers.values()], formatAddressLabels) +
-    itemsText(topicFamilies, [...image.topicsById.values()], ({ name }) => `topic="${name}"`)
+    formatPerItemGauges(clusterFamilies, [image], () => '') +
+    formatPerItemGauges(brokerFamilies, [...image.brokers.values()], formatAddressLabels) +
+    formatPerItemGauges(topicFamilies, [...image.topicsById.values()], ({ name }) => `topic="${name}"`)
   )
 }

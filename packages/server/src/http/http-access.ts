@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import type { HostPort, LogEvent } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
-import type { Sites } from '@trimaran/security/sites'
+import type { Sites } from '@trimaran/security/origin-checks'
 import type { HttpAccess } from './authorize.ts'
 import { hasHttpTls } from '@trimaran/config/http-tls'
 import { splitList } from '@trimaran/config/listeners'
@@ -14,7 +14,7 @@ export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean 
   hasSecret(properties, 'http.token') || links.isAnythingSecured
 
 /** Returns the host names and origins that an HTTP listener accepts. Throws BAD_CONFIG. */
-export function readSites(
+export function readAllowedHosts(
   config: ServerConfig,
   ...httpAddresses: readonly (HostPort | null)[]
 ): Sites {
@@ -44,7 +44,7 @@ export async function loadHttpAccess(
   const [token = null, ...others] = await readSecrets(properties, 'http.token')
   if (others.length > 0) throw badConfig('http.token.file has several lines; keep only the token')
   return {
-    ...readSites(config, config.httpListener),
+    ...readAllowedHosts(config, config.httpListener),
     isSecured: requiresHttpToken(config),
     token,
     trustsLoopback: new Settings(properties).boolean('http.trust.loopback'),

@@ -1,15 +1,15 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http'
 import { type AddressInfo, Server as TcpServer } from 'node:net'
 import { itemMetricsText } from '@trimaran/broker'
-import { isLoopback } from '@trimaran/security/sites'
-import { clusterText } from './cluster-series.ts'
+import { isLoopback } from '@trimaran/security/origin-checks'
+import { clusterMetricsText } from './cluster-series.ts'
 import { ConnectionTable } from './connection-table.ts'
 import {
   authorizeRequest,
   type HttpAccess,
   isConsolePath,
   isJolokiaPath,
-  openAccess,
+  unsecuredAccess,
   type AccessDecision,
 } from './authorize.ts'
 import { serveJolokia } from './jolokia/serve.ts'
@@ -20,7 +20,7 @@ import { healthMetricsText } from '../health/health-metrics.ts'
 import type { ClusterNode } from '../node.ts'
 import { processMetricsText } from '../metrics.ts'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
-import { waitText } from '../readiness/waits.ts'
+import { unmetConditionText } from '../readiness/waits.ts'
 import { unreachableText } from '../warning-lines.ts'
 import { listen } from './listen.ts'
 import { serveProfile } from './profile.ts'
@@ -54,7 +54,7 @@ export async function serveHttp(
   address: BindAddress,
   node: () => ClusterNode | null,
   faults: RequestHandler | null = null,
-  access: HttpAccess = openAccess,
+  access: HttpAccess = unsecuredAccess,
   getConsole: (() => LazyConsole | null) | null = null,
 ): Promise<HttpServer> {
   const connections = new ConnectionTable(connectionsMax)
@@ -161,7 +161,7 @@ function route(
   else if (path === '/readyz') {
     // Each entry is an unmet readiness condition, and `what` is its description.
     const waits = node?.waits ?? [{ what: 'its ports and logs to open' }]
-    const lines = waits.map(wait => `waits for ${waitText(wait, maySeeNames)}\n`)
+    const lines = waits.map(wait => `waits for ${unmetConditionText(wait, maySeeNames)}\n`)
     send(waits.length === 0 ? 200 : 503, textType, lines.join('') || 'ok\n')
   } else if (path === '/livez' && node?.isDiskHung === true) send(503, textType, 'disk is hung\n')
   // /livez ignores the quorum: a restart would not restore it, and would lose in-memory state.
@@ -224,7 +224,7 @@ function metricsText(node: ClusterNode): string {
   return [
     broker === null ? '' : broker.metrics.registry.prometheusText() + itemMetricsText(broker),
     node.metrics.prometheusText(),
-    controller?.metrics.activeControllerCount === 1 ? clusterText(node.image) : '',
+    controller?.metrics.activeControllerCount === 1 ? clusterMetricsText(node.image) : '',
     processMetricsText(),
   ].join('')
 }

@@ -4,7 +4,7 @@
  */
 import type { Server } from 'node:http'
 import type { Socket } from 'node:net'
-import { anonymous, type LogEvent, type Principal } from '@trimaran/common'
+import { anonymousPrincipal, type LogEvent, type Principal } from '@trimaran/common'
 import { httpListenerName } from '@trimaran/config/http-tls'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { TlsListeners } from '@trimaran/listener/tls-listeners'
@@ -19,7 +19,7 @@ export interface Https {
   /** Returns the principal of the client certificate, or the anonymous principal. */
   principalOf(socket: Socket): Principal
   /** Applies dynamic store configs. */
-  follow(dynamic: ReadonlyMap<string, string>): void
+  applyDynamicConfig(dynamic: ReadonlyMap<string, string>): void
   /** Reports an expired certificate, for the health report. */
   warnings(): readonly string[]
   close(): void
@@ -57,8 +57,8 @@ export async function openHttps(
         })
       })
     },
-    principalOf: socket => principals.get(socket) ?? anonymous,
-    follow: dynamic => tls.follow(dynamic),
+    principalOf: socket => principals.get(socket) ?? anonymousPrincipal,
+    applyDynamicConfig: dynamic => tls.applyDynamicConfig(dynamic),
     warnings: () => tls.warnings(),
     close: () => tls.close(),
   }

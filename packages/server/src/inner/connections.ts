@@ -87,12 +87,12 @@ export function authenticationExchange(
   address: string,
   closed: AbortSignal,
 ): Exchange {
-  const context = host.innerRequests.startAuthentication(listenerName ?? '', address)
+  const context = host.inProcessRequests.startAuthentication(listenerName ?? '', address)
   closed.addEventListener('abort', () => context.close())
   return async frame => {
     if (context.principal !== null)
       return closedResponse('this connection can only be used to authenticate')
-    const response = await host.innerRequests.handle(context, frame)
+    const response = await host.inProcessRequests.handle(context, frame)
     const { principal, sasl } = context
     if (principal === null || sasl === undefined) return response
     return {
@@ -111,7 +111,7 @@ function createExchange(
   const { config, host, registryTopic = null } = context
   // `ceiling` is an upper bound on the caller's permissions, and `isObserver` marks the console's
   // background polling.
-  const { principal, address: remoteAddress, ceiling, isObserver } = caller
+  const { principal, address: remoteAddress, ceiling, isBackgroundPoller: isObserver } = caller
   const { node } = host
   const hasBeenUnfenced = node?.hasBeenAdmitted === true
   if (config.roles.broker && !hasBeenUnfenced) {
@@ -132,8 +132,8 @@ function createExchange(
   return frame => {
     const request = { ...origin, frame }
     return nodeId === config.nodeId
-      ? host.innerRequests.execute(request, closed)
-      : host.innerRequests.relay(node, nodeId, request)
+      ? host.inProcessRequests.execute(request, closed)
+      : host.inProcessRequests.relay(node, nodeId, request)
   }
 }
 

@@ -17,7 +17,7 @@ export interface Caller extends Pick<Identity, 'address' | 'ceiling'> {
   /** If null, the connection can be used only to authenticate. */
   readonly principal: string | null
   /** True for the console's background polling, which may only describe resources. */
-  readonly isObserver: boolean
+  readonly isBackgroundPoller: boolean
 }
 
 /** Asks the main thread to open a connection to the node at `to`, and to serve it on `port`. */
@@ -42,7 +42,7 @@ export interface KafkaResponse {
  * Lowers this thread's priority so that Kafka clients get the CPU first. Only Linux has per-thread
  * priorities.
  */
-export function yieldToClients(): void {
+export function lowerThreadPriority(): void {
   try {
     if (process.platform === 'linux') setPriority(5)
   } catch {

@@ -5,11 +5,11 @@
  * by that bound.
  */
 import { type PermissionCeiling, CloseConnection } from '@trimaran/broker'
-import { anonymous, free, type NodeId, requireBytes, totalLength, usesSasl } from '@trimaran/common'
+import { anonymousPrincipal, freeBuffer, type NodeId, requireBytes, totalLength, usesSasl } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { ClosableContext } from '@trimaran/listener/kafka-connection'
+import { ClosableConnectionContext } from '@trimaran/listener/kafka-connection'
 import type { KafkaListener } from '@trimaran/listener/kafka-listener'
 import type { ClusterNode } from '../node.ts'
 import {
@@ -75,11 +75,11 @@ const delegationTokenApiKeys: ReadonlySet<number> = new Set(
   ].map(({ key }) => key),
 )
 
-export class InnerRequests {
+export class InProcessRequests {
   readonly #config: ServerConfig
   readonly #listener: KafkaListener
   readonly #image: () => Image
-  readonly #open = new Set<ClosableContext>()
+  readonly #open = new Set<ClosableConnectionContext>()
   readonly #relayed = new Map<NodeId, { count: number; sizeBytes: number }>()
   /**
    * The last connection id. These ids are negative, so that they never collide with those of socket
@@ -147,7 +147,7 @@ export class InnerRequests {
   }
 
   /** Returns a connection context that allows only authentication until that has succeeded. */
-  startAuthentication(listenerName: string, remoteAddress: string): ClosableContext {
+  startAuthentication(listenerName: string, remoteAddress: string): ClosableConnectionContext {
     const context = this.#createContext(listenerName, remoteAddress)
     this.#listener.sasl?.startSession(context)
     return context
@@ -155,16 +155,16 @@ export class InnerRequests {
 
   /** Never rejects. The response frame has its own buffer. */
   async handle(
-    context: ClosableContext,
+    context: ClosableConnectionContext,
     frame: Uint8Array,
     recordBytesMax = defaultRecordBytesMax,
   ): Promise<ClientResponse> {
-    const { handle, failed, room } = this.#listener.forInnerRequest()
+    const { handle, failed, reservation } = this.#listener.forInProcessRequest()
     // Cap the memory that a fetch may reserve for its records.
     context.recordRoom = {
       reserve: (requestedBytes, ...rest) =>
-        room.reserve(Math.min(requestedBytes, recordBytesMax), ...rest),
-      keep: sizeBytes => room.keep(sizeBytes),
+        reservation.reserve(Math.min(requestedBytes, recordBytesMax), ...rest),
+      keep: sizeBytes => reservation.keep(sizeBytes),
     }
     try {
       const response = requireBytes((await handle(context, frame)) ?? [])
@@ -174,14 +174,14 @@ export class InnerRequests {
       failed(error)
       return closedResponse('internal error')
     } finally {
-      room.close()
+      reservation.close()
     }
   }
 
-  #createContext(listenerName: string, remoteAddress: string): ClosableContext {
-    const { securityProtocols, nodePortListenerName } = this.#config
-    const name = listenerName || (nodePortListenerName ?? '')
-    const context = new ClosableContext(
+  #createContext(listenerName: string, remoteAddress: string): ClosableConnectionContext {
+    const { securityProtocols, interNodePortListenerName } = this.#config
+    const name = listenerName || (interNodePortListenerName ?? '')
+    const context = new ClosableConnectionContext(
       --this.#lastId,
       name,
       remoteAddress,
@@ -206,7 +206,7 @@ export class InnerRequests {
       return `this node has no listener ${listenerName}`
     // While security is being enabled node by node, the sender may not require authentication yet.
     const requiresAuthentication = usesSasl(securityProtocols.get(listenerName) ?? 'PLAINTEXT')
-    return requiresAuthentication && principal === anonymous && !isObserver
+    return requiresAuthentication && principal === anonymousPrincipal && !isObserver
       ? `listener ${listenerName} of this node requires authentication`
       : null
   }
@@ -220,6 +220,6 @@ function concatAndFree(parts: readonly Uint8Array[]): Uint8Array {
     frameBytes.set(part, offset)
     offset += part.length
   }
-  for (const part of parts) free(part)
+  for (const part of parts) freeBuffer(part)
   return frameBytes
 }

@@ -9,12 +9,12 @@ import {
   lastTimeOf,
   latestEventVersions,
   serializeEvent,
-  type Stream,
-  streamOf,
-  streams,
+  type JournalStream,
+  journalStreamOf,
+  journalStreams,
 } from '@trimaran/journal/file-format'
-import { type JournalStore, pageBytes, recentBytes, type StartRecord } from './journal.ts'
-import { claimJournalDirectory, type Owner, writeOwner } from './journal-owner.ts'
+import { type JournalStore, queryPageBytesMax, recentEventBytesMax, type StartRecord } from './journal.ts'
+import { claimJournalDirectory, type JournalOwner, writeOwner } from './journal-owner.ts'
 import {
   blocksBefore,
   fileNumbers,
@@ -29,7 +29,7 @@ const filesPerStream = 4
  * The size at which each stream rolls to a new file. With four files per stream, the journal takes
  * up to 64 MiB. On a volume below 8 GiB the files are smaller, and together take 1/128 of it.
  */
-const fileBytesMax: Readonly<Record<Stream, number>> = {
+const fileBytesMax: Readonly<Record<JournalStream, number>> = {
   metadata: 8 * mebibyte,
   node: 4 * mebibyte,
   clients: 4 * mebibyte,
@@ -66,7 +66,7 @@ const scanBytesMax = 4 * mebibyte
 
 export interface JournalFilesOptions {
   readonly dataDirectory: string
-  readonly owner: Pick<Owner, 'clusterId' | 'directoryId'>
+  readonly owner: Pick<JournalOwner, 'clusterId' | 'directoryId'>
   readonly logEvent: LogEvent
   readonly volume?: () => Promise<{ readonly totalBytes: number; readonly usableBytes: number }>
 }
@@ -90,7 +90,7 @@ export class JournalFiles implements JournalStore {
   readonly #options: JournalFilesOptions
   readonly #directory: string
   readonly #files = { metadata: newFile(), node: newFile(), clients: newFile() }
-  readonly #storedEvents = new Map<Stream, ReturnType<JournalStore['takeStoredEvents']>>()
+  readonly #storedEvents = new Map<JournalStream, ReturnType<JournalStore['takeStoredEvents']>>()
   readonly #amended = new Map<EventId, { event: ClusterEvent; readonly dueMs: number }>()
   #start: StartRecord | null = null
   #isOwnerWritten = false
@@ -123,17 +123,17 @@ export class JournalFiles implements JournalStore {
   async #load(): Promise<void> {
     this.#start = await claimJournalDirectory(this.#directory, this.#options.owner)
     const reserved = await readReserve(this.#directory)
-    for (const stream of streams) {
-      const streamEvents = reserved.filter(event => streamOf(event) === stream)
+    for (const stream of journalStreams) {
+      const streamEvents = reserved.filter(event => journalStreamOf(event) === stream)
       const blocks: (readonly ClusterEvent[])[] = [streamEvents]
       let sizeBytes = 0
       for await (const block of blocksBefore(this.#directory, stream)) {
         blocks.unshift(block.events)
         sizeBytes += block.sizeBytes
-        if (sizeBytes >= recentBytes / 4) break
+        if (sizeBytes >= recentEventBytesMax / 4) break
       }
       const events = latestEventVersions(blocks.flat())
-      this.#storedEvents.set(stream, { events, hasOlder: sizeBytes >= recentBytes / 4 })
+      this.#storedEvents.set(stream, { events, hasOlder: sizeBytes >= recentEventBytesMax / 4 })
       const file = this.#files[stream]
       file.number = (await fileNumbers(this.#directory, stream)).at(-1) ?? 1
       file.sizeBytes = (await fs.stat(this.#currentFilePath(stream)).catch(() => null))?.size ?? 0
@@ -145,13 +145,13 @@ export class JournalFiles implements JournalStore {
     await this.#write()
   }
 
-  takeStoredEvents(stream: Stream): ReturnType<JournalStore['takeStoredEvents']> {
+  takeStoredEvents(stream: JournalStream): ReturnType<JournalStore['takeStoredEvents']> {
     const stored = this.#storedEvents.get(stream) ?? { events: [], hasOlder: false }
     this.#storedEvents.delete(stream)
     return stored
   }
 
-  swapStart(start: StartRecord): StartRecord | null {
+  replaceStartRecord(start: StartRecord): StartRecord | null {
     const previousStart = this.#start
     this.#start = start
     this.#isOwnerWritten = false
@@ -159,7 +159,7 @@ export class JournalFiles implements JournalStore {
   }
 
   append(event: ClusterEvent, line: string): void {
-    this.#queue(streamOf(event), line)
+    this.#queue(journalStreamOf(event), line)
     this.#scheduleWrite(this.#isFailing ? retryMs : batchDelayMs)
   }
 
@@ -195,7 +195,7 @@ export class JournalFiles implements JournalStore {
         events.push(...found.reverse())
         scannedBytes += block.sizeBytes
         if (found.length > 0) foundBytes += block.sizeBytes
-        if (foundBytes >= (pageBytes * 3) / 4 || scannedBytes >= scanBytesMax)
+        if (foundBytes >= (queryPageBytesMax * 3) / 4 || scannedBytes >= scanBytesMax)
           return { events, cursor: `${block.position.number}:${block.position.end}` }
       }
     } catch (err) {
@@ -245,7 +245,7 @@ export class JournalFiles implements JournalStore {
     timeout.abort()
   }
 
-  #queue(stream: Stream, line: string): void {
+  #queue(stream: JournalStream, line: string): void {
     const file = this.#files[stream]
     file.queuedLines.push(line)
     file.queuedBytes += line.length
@@ -259,12 +259,12 @@ export class JournalFiles implements JournalStore {
     for (const [id, { event, dueMs }] of this.#amended) {
       if (dueMs > nowMs) continue
       this.#amended.delete(id)
-      this.#queue(streamOf(event), serializeEvent(event))
+      this.#queue(journalStreamOf(event), serializeEvent(event))
     }
   }
 
   get #hasQueuedLines(): boolean {
-    return streams.some(stream => this.#files[stream].queuedLines.length > 0)
+    return journalStreams.some(stream => this.#files[stream].queuedLines.length > 0)
   }
 
   /** Only one write is in flight, so a hung disk blocks only one pool thread. */
@@ -289,7 +289,7 @@ export class JournalFiles implements JournalStore {
     const { logEvent, owner } = this.#options
     try {
       const { totalBytes, usableBytes } = await this.#volume()
-      const queuedBytes = streams.reduce((sum, s) => sum + this.#files[s].queuedBytes, 0)
+      const queuedBytes = journalStreams.reduce((sum, s) => sum + this.#files[s].queuedBytes, 0)
       if (usableBytes - queuedBytes < freeBytesMin) throw new Error('the disk is full')
       await fs.mkdir(this.#directory).catch(ignoreExists)
       if (!this.#isOwnerWritten) {
@@ -297,7 +297,7 @@ export class JournalFiles implements JournalStore {
         await writeOwner(this.#directory, { ...owner, start })
         this.#isOwnerWritten = start === this.#start
       }
-      for (const stream of streams)
+      for (const stream of journalStreams)
         await this.#writeStream(stream, Math.min(1, totalBytes / fullSizeVolumeBytes))
       if (!this.#isReserveClean) await this.#writeReserve(reserveFileContent([]), O_RDWR | O_CREAT)
       this.#isReserveClean = true
@@ -316,7 +316,7 @@ export class JournalFiles implements JournalStore {
     }
   }
 
-  async #writeStream(stream: Stream, scale: number): Promise<void> {
+  async #writeStream(stream: JournalStream, scale: number): Promise<void> {
     const file = this.#files[stream]
     const bytesMax = fileBytesMax[stream] * scale
     for (let left = file.queuedLines.length; left > 0 && file.queuedLines.length > 0;) {
@@ -345,7 +345,7 @@ export class JournalFiles implements JournalStore {
     }
   }
 
-  async #roll(stream: Stream): Promise<void> {
+  async #roll(stream: JournalStream): Promise<void> {
     const file = this.#files[stream]
     const numbers = await fileNumbers(this.#directory, stream)
     for (const number of numbers.slice(0, 1 - filesPerStream))
@@ -377,7 +377,7 @@ export class JournalFiles implements JournalStore {
     return { totalBytes: size.bsize * size.blocks, usableBytes: size.bsize * size.bavail }
   }
 
-  #currentFilePath(stream: Stream): string {
+  #currentFilePath(stream: JournalStream): string {
     return join(this.#directory, fileNameOf(stream, this.#files[stream].number))
   }
 }

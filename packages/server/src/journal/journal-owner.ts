@@ -8,7 +8,7 @@ import { parseFileName } from '@trimaran/journal/file-format'
 import type { StartRecord } from './journal.ts'
 import { isMissing, reserveFileName } from './read-files.ts'
 
-export interface Owner {
+export interface JournalOwner {
   readonly clusterId: string
   readonly directoryId: string
   readonly start: StartRecord | null
@@ -24,7 +24,7 @@ const ownerFileName = 'owner.json'
  */
 export async function claimJournalDirectory(
   journalDirectory: string,
-  { clusterId, directoryId }: Omit<Owner, 'start'>,
+  { clusterId, directoryId }: Omit<JournalOwner, 'start'>,
 ): Promise<StartRecord | null> {
   const stored = await readOwner(journalDirectory)
   if (stored === null) return null
@@ -47,18 +47,18 @@ export async function claimJournalDirectory(
 }
 
 /** Returns null if the file is missing, or empty after a power loss. */
-async function readOwner(journalDirectory: string): Promise<Partial<Owner> | null> {
+async function readOwner(journalDirectory: string): Promise<Partial<JournalOwner> | null> {
   try {
     return JSON.parse(
       await fs.readFile(join(journalDirectory, ownerFileName), 'utf8'),
-    ) as Partial<Owner> | null
+    ) as Partial<JournalOwner> | null
   } catch (error) {
     if (error instanceof SyntaxError || isMissing(error)) return null
     throw error
   }
 }
 
-export async function writeOwner(journalDirectory: string, owner: Owner): Promise<void> {
+export async function writeOwner(journalDirectory: string, owner: JournalOwner): Promise<void> {
   const path = join(journalDirectory, ownerFileName)
   await fs.writeFile(`${path}.tmp`, `${JSON.stringify(owner)}\n`, { mode: 0o640 })
   await fs.rename(`${path}.tmp`, path)

@@ -11,11 +11,11 @@ import type {
 import {
   lastTimeOf,
   serializeEvent,
-  offsetOf,
-  streamOf,
-  streams,
+  metadataOffsetOf,
+  journalStreamOf,
+  journalStreams,
 } from '@trimaran/journal/file-format'
-import type { Stream } from '@trimaran/journal/file-format'
+import type { JournalStream } from '@trimaran/journal/file-format'
 import { mergeEvents, mergeRuleFor, canAbsorbRepeats } from '@trimaran/journal/merging'
 import { findCause } from '@trimaran/journal/local-causes'
 import { buildLogLine } from '@trimaran/journal/log-lines'
@@ -35,12 +35,12 @@ export interface JournalStore {
    * Returns the newest events of earlier processes, and whether there are older ones. Can be called
    * once per stream.
    */
-  takeStoredEvents(stream: Stream): {
+  takeStoredEvents(stream: JournalStream): {
     readonly events: readonly ClusterEvent[]
     readonly hasOlder: boolean
   }
   /** Stores this start and returns the previous one. */
-  swapStart(start: StartRecord): StartRecord | null
+  replaceStartRecord(start: StartRecord): StartRecord | null
   append(event: ClusterEvent, line: string): void
   /** Updates an ongoing event. Rewrites are rate-limited. */
   amend(event: ClusterEvent): void
@@ -65,13 +65,13 @@ interface MergeWindow {
  * Bytes of event lines that each stream keeps in memory: about 1,500 events, or eight times as many
  * without a store.
  */
-export const recentBytes = 512 * 1024
-const recentBytesWithoutStore = 8 * recentBytes
+export const recentEventBytesMax = 512 * 1024
+const recentBytesWithoutStore = 8 * recentEventBytesMax
 /**
  * The maximum size of a page of query results. A page is built in one event loop iteration, and may
  * be sent on a link that also carries Raft votes.
  */
-export const pageBytes = 256 * 1024
+export const queryPageBytesMax = 256 * 1024
 /**
  * The memory limit for the keys by which repeated events are merged. A key is typically 60 bytes,
  * but contains client-chosen names, so the limit is in bytes instead of entries.
@@ -86,7 +86,7 @@ const mergeKeyBytesMax = 256 * 1024
  */
 export class Journal {
   readonly #store: JournalStore | null
-  readonly #recent: Readonly<Record<Stream, RecentEvents>>
+  readonly #recent: Readonly<Record<JournalStream, RecentEvents>>
   readonly #listeners = new Set<(event: ClusterEvent) => void>()
   readonly #mergeWindows = new Map<string, MergeWindow>()
   #mergeKeyBytes = 0
@@ -102,9 +102,9 @@ export class Journal {
   constructor(store: JournalStore | null = null) {
     this.#store = store
     const recent = (): RecentEvents =>
-      new RecentEvents(store === null ? recentBytesWithoutStore : recentBytes)
+      new RecentEvents(store === null ? recentBytesWithoutStore : recentEventBytesMax)
     this.#recent = { metadata: recent(), node: recent(), clients: recent() }
-    if (store !== null) for (const stream of streams) this.#loadStored(stream, store)
+    if (store !== null) for (const stream of journalStreams) this.#loadStored(stream, store)
   }
 
   /**
@@ -122,8 +122,8 @@ export class Journal {
   }
 
   /** Stores this start and returns the previous one. */
-  swapStart(start: StartRecord): StartRecord | null {
-    const previousStart = this.#store?.swapStart(start) ?? this.#lastStart
+  replaceStartRecord(start: StartRecord): StartRecord | null {
+    const previousStart = this.#store?.replaceStartRecord(start) ?? this.#lastStart
     this.#lastStart = start
     return previousStart
   }
@@ -133,7 +133,7 @@ export class Journal {
     if (this.#ports === null) return ''
     this.#hasCrashed ||= newEvent.kind === 'node.died'
     const event = this.#buildEvent(newEvent, this.#ports)
-    const recent = this.#recent[streamOf(event)]
+    const recent = this.#recent[journalStreamOf(event)]
     const continued = newEvent.continues === undefined ? undefined : recent.get(newEvent.continues)
     if (continued !== undefined) return this.#amend(mergeEvents(continued, event, false))
     const repeated = this.#findMergeTarget(event, recent, this.#ports.clock.monotonicMs())
@@ -164,7 +164,7 @@ export class Journal {
     // Skip replayed events. An event with an earlier offset but a later time is new: it belongs to
     // a quorum that was recovered from a shorter log.
     const { offset, time } = this.#latestReplicated
-    if ((offsetOf(event.id) ?? 0) < offset && event.time <= time) return
+    if ((metadataOffsetOf(event.id) ?? 0) < offset && event.time <= time) return
     this.#trackReplicated(event)
     // Log only what this process decided, not what it replays or replicates.
     if (event.node === this.#ports?.nodeId && event.time >= this.#startedMs) this.#log(event, {})
@@ -178,13 +178,13 @@ export class Journal {
 
   /** Returns the newest in-memory event that matches, for use as a cause. */
   readonly find = (
-    stream: Stream,
+    stream: JournalStream,
     matches: (event: ClusterEvent) => boolean,
   ): ClusterEvent | undefined => this.#recent[stream].find(matches)
 
   /** Returns the in-memory events in time order. */
   events(): ClusterEvent[] {
-    return streams.flatMap(stream => this.#recent[stream].all()).sort((a, b) => a.time - b.time)
+    return journalStreams.flatMap(stream => this.#recent[stream].all()).sort((a, b) => a.time - b.time)
   }
 
   /**
@@ -210,9 +210,9 @@ export class Journal {
     const recent = this.#recent[stream]
     const events: ClusterEvent[] = []
     let sizeBytes = 0
-    for (const entry of recent.below(cursor === null ? Infinity : Number(cursor.slice(1)))) {
+    for (const entry of recent.entriesBefore(cursor === null ? Infinity : Number(cursor.slice(1)))) {
       if (entry.lastTime < sinceMs || entry.time > untilMs) continue
-      if (sizeBytes > 0 && sizeBytes + entry.line.length > pageBytes)
+      if (sizeBytes > 0 && sizeBytes + entry.line.length > queryPageBytesMax)
         return { events, cursor: `r${entry.number + 1}` }
       events.push(toClusterEvent(entry))
       sizeBytes += entry.line.length
@@ -221,7 +221,7 @@ export class Journal {
     return { events, cursor: hasOlder ? 'stored' : null }
   }
 
-  #loadStored(stream: Stream, store: JournalStore): void {
+  #loadStored(stream: JournalStream, store: JournalStore): void {
     const { events, hasOlder } = store.takeStoredEvents(stream)
     const recent = this.#recent[stream]
     if (hasOlder) recent.evictedUntilMs = events[0] === undefined ? Infinity : lastTimeOf(events[0])
@@ -234,7 +234,7 @@ export class Journal {
 
   #trackReplicated({ id, time }: ClusterEvent): void {
     this.#latestReplicated = {
-      offset: offsetOf(id) ?? 0,
+      offset: metadataOffsetOf(id) ?? 0,
       time: Math.max(time, this.#latestReplicated.time),
     }
   }
@@ -300,7 +300,7 @@ export class Journal {
   }
 
   #publish(event: ClusterEvent, line: string): void {
-    this.#recent[streamOf(event)].put(event, line)
+    this.#recent[journalStreamOf(event)].put(event, line)
     for (const listener of this.#listeners) listener(event)
   }
 }

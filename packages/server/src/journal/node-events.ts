@@ -58,7 +58,7 @@ export class NodeEvents {
 
   started(properties: ReadonlyMap<string, string>, quorum: () => QuorumState): void {
     const start = { version: productVersion, settings: nonSecretSettings(properties) }
-    const previousStart = this.#journal.swapStart(start)
+    const previousStart = this.#journal.replaceStartRecord(start)
     const last = this.#journal.find('node', ({ kind }) => Object.hasOwn(exitKinds, kind))
     const hasRunBefore = last !== undefined || previousStart !== null
     const previous = exitKinds[last?.kind ?? ''] ?? (hasRunBefore ? 'killed' : 'unknown')
@@ -98,7 +98,7 @@ export class NodeEvents {
   /**
    * `isRefused` means that the peer's port refused the connection, so its process is not running.
    */
-  peerGone(nodeId: NodeId, isRefused: boolean): void {
+  onPeerDown(nodeId: NodeId, isRefused: boolean): void {
     const eventId = this.#emit({
       kind: 'peer.gone',
       about: { nodes: [nodeId] },

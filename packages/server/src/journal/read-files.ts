@@ -11,8 +11,8 @@ import {
   latestEventVersions,
   parseFileName,
   parseLines,
-  type Stream,
-  streams,
+  type JournalStream,
+  journalStreams,
 } from '@trimaran/journal/file-format'
 
 /**
@@ -48,7 +48,7 @@ const orIfMissing =
   }
 
 /** Returns the numbers of a stream's files, ascending. */
-export async function fileNumbers(journalDirectory: string, stream: Stream): Promise<number[]> {
+export async function fileNumbers(journalDirectory: string, stream: JournalStream): Promise<number[]> {
   const names = await readdir(journalDirectory).catch(orIfMissing([]))
   return names
     .map(parseFileName)
@@ -73,7 +73,7 @@ export interface Block {
  */
 export async function* blocksBefore(
   journalDirectory: string,
-  stream: Stream,
+  stream: JournalStream,
   before: FilePosition = { number: Infinity, end: Infinity },
 ): AsyncGenerator<Block> {
   for (const number of (await fileNumbers(journalDirectory, stream)).toReversed()) {
@@ -123,7 +123,7 @@ export async function readJournal(
     : join(dataDirectory, journalDirectoryName)
   const isInRange = (event: ClusterEvent): boolean => lastTimeOf(event) >= sinceMs
   const blocks: ClusterEvent[][] = []
-  for (const stream of streams) {
+  for (const stream of journalStreams) {
     for await (const { events } of blocksBefore(journalDirectory, stream))
       blocks.push(events.filter(isInRange))
   }

@@ -52,7 +52,7 @@ export class RecentEvents {
   }
 
   /** Yields the entries below a sequence number, newest first. */
-  *below(number: number): Generator<Readonly<Entry>> {
+  *entriesBefore(number: number): Generator<Readonly<Entry>> {
     const first = this.#nextNumber - this.#entries.length
     for (let index = Math.min(number, this.#nextNumber) - first - 1; index >= 0; index--)
       yield this.#entries[index] as Entry

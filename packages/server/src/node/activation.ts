@@ -10,7 +10,7 @@ const waitingMax = 10_000
  * The quorum leader becomes the active controller only after it has applied its entire log.
  * Requests that arrive earlier wait here.
  */
-export class Activation {
+export class ControllerActivation {
   readonly #nodeId: NodeId
   readonly #raft: RaftDriver
   readonly #controller: Controller | null

@@ -1,10 +1,10 @@
-import { diskStates, nextRunMs, pause } from '@trimaran/common'
+import { diskStates, nextRunMs, sleepFor } from '@trimaran/common'
 import type {
   Clock,
   DiskFacts,
   DiskCapacity,
   DiskState,
-  CapacityUse,
+  DiskWriteKind,
   EmitEvent,
   VolumeSize,
 } from '@trimaran/common'
@@ -123,7 +123,7 @@ export class DiskSpace implements DiskCapacity {
     return (this.#size?.totalBytes ?? Infinity) / segmentsPerVolume
   }
 
-  get refusal(): string {
+  get rejectionMessage(): string {
     const left =
       this.#size === null
         ? ''
@@ -135,7 +135,7 @@ export class DiskSpace implements DiskCapacity {
     if (this.state === 'hasRoom') return []
     const rejected =
       this.state === 'full' ? 'produce requests' : 'all writes, including offset commits'
-    return [`${this.refusal} It rejects ${rejected}. To free space, ${diskRemedy}.`]
+    return [`${this.rejectionMessage} It rejects ${rejected}. To free space, ${diskRemedy}.`]
   }
 
   /**
@@ -155,7 +155,7 @@ export class DiskSpace implements DiskCapacity {
     return this.isLow || isGettingLow ? { ...sizes, state: 'low' } : null
   }
 
-  spareBytes(use: CapacityUse): number {
+  availableBytesFor(use: DiskWriteKind): number {
     if (this.state === 'exhausted') return -1
     return this.#usableBytes - this.#requiredFreeBytes(use)
   }
@@ -164,7 +164,7 @@ export class DiskSpace implements DiskCapacity {
     this.#listeners.push(listener)
   }
 
-  #requiredFreeBytes(use: CapacityUse): number {
+  #requiredFreeBytes(use: DiskWriteKind): number {
     if (use !== 'compaction') return this.#reserveBytes / 2
     // Compaction must not be what fills a disk. Once the disk is full, compaction may be the only
     // way to free space.
@@ -252,7 +252,7 @@ export class DiskSpace implements DiskCapacity {
   async #backoff(): Promise<void> {
     const { promise, resolve } = Promise.withResolvers<void>()
     this.#stopWaiters.add(resolve)
-    await Promise.race([promise, pause(this.#options.clock, retryEveryMs)])
+    await Promise.race([promise, sleepFor(this.#options.clock, retryEveryMs)])
     this.#stopWaiters.delete(resolve)
   }
 

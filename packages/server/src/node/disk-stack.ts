@@ -2,7 +2,7 @@ import type { Clock, ClusterError, LogEvent, NodeId, EmitEvent } from '@trimaran
 import { bean, type MetricsScope } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
 import type { QuorumStore } from '@trimaran/raft'
-import { DiskWatch } from '@trimaran/storage/write-behind/disk-watch'
+import { SlowDiskDetector } from '@trimaran/storage/write-behind/slow-disk-detector'
 import { PrefixCopier } from '@trimaran/storage/write-behind/prefix-copier'
 import { WriteBehindDisk } from '@trimaran/storage/write-behind/write-behind-disk'
 import { DiskSpace } from './disk-space.ts'
@@ -47,14 +47,14 @@ export const perLogDir = ({ secondaryLogDirs = [] }: ClusterNodeOptions, budget:
   Math.ceil(budget / (1 + secondaryLogDirs.filter(each => 'disk' in each).length))
 
 /** Wraps a node's disk and quorum store in the layers that queue and monitor their I/O. */
-export function stackDisk(
+export function createDiskStack(
   nodeOptions: ClusterNodeOptions,
   settings: Settings,
   ports: DiskPorts,
   secondary?: OnlineLogDir & { readonly calls: PendingCalls },
 ): DiskStack {
   const options = { ...ports, nodeId: nodeOptions.config.nodeId }
-  let watch: DiskWatch | null = null
+  let watch: SlowDiskDetector | null = null
   const space: DiskSpace = new DiskSpace({
     ...options,
     reserveBytes: settings.number('disk.reserve.bytes'),
@@ -76,7 +76,7 @@ export function stackDisk(
         openFileCountMax: perLogDir(nodeOptions, nodeOptions.openFileCountMax ?? Infinity),
         sharesPool: (nodeOptions.secondaryLogDirs?.length ?? 0) > 0,
         failed: ports.failed,
-        watch: (watch = new DiskWatch(options)),
+        watch: (watch = new SlowDiskDetector(options)),
         hungDisk,
         alreadyDeleted: missingFileReporter(options),
         copier: new PrefixCopier({ disk, space, logEvent: ports.logEvent }),

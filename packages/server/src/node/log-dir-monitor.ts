@@ -1,6 +1,6 @@
 import { type DiskState, diskStates, type EmitEvent, type NodeId } from '@trimaran/common'
 import type { TopicId } from '@trimaran/common'
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import { diskRemedy } from '@trimaran/journal/log-lines'
 import type { LogDirs } from '@trimaran/log'
 import { type Image, isLogDirCordoned } from '@trimaran/metadata'
@@ -126,7 +126,7 @@ export class LogDirMonitor {
   replicasInFullDirs(): { readonly topic: string; readonly partition: number }[] {
     return this.#options.logDirs.dirs
       .flatMap(({ logs }) =>
-        logs === null || logs.room.state === 'hasRoom' ? [] : [...logs.logs()],
+        logs === null || logs.diskCapacity.state === 'hasRoom' ? [] : [...logs.logs()],
       )
       .map(({ topicName, partition }) => ({ topic: topicName, partition }))
   }
@@ -170,13 +170,13 @@ export class LogDirMonitor {
 function stateOf({ logs, isHung }: LogDir): LogDirStatus['state'] {
   if (logs === null) return 'offline'
   if (isHung()) return 'hung'
-  return logs.room.state === 'hasRoom' ? 'online' : logs.room.state
+  return logs.diskCapacity.state === 'hasRoom' ? 'online' : logs.diskCapacity.state
 }
 
 function problemText(dir: LogDir): string | null {
   const state = stateOf(dir)
   if (state === 'online') return null
-  const replicas = count(dir.replicaCount, 'replica')
+  const replicas = formatCount(dir.replicaCount, 'replica')
   if (state === 'offline')
     return (
       `offline, with ${replicas}. Repair or mount its volume and restart the node. If its data ` +

@@ -7,7 +7,7 @@ import {
   type MetadataLoader,
   type MetadataRecord,
   type Settings,
-  type Stamp,
+  type AuditHeader,
 } from '@trimaran/metadata'
 import type { RaftDriver } from '@trimaran/raft'
 import type { ReplicatedEvents } from './replicated-events.ts'
@@ -72,14 +72,14 @@ export class QuorumMetadataLog implements MetadataLog {
 
   /** Returns the leader and voter changes at the end of the log, for the next audit header. */
   unreportedChanges(): readonly QuorumChange[] {
-    return this.#raft.changesAtEnd()
+    return this.#raft.trailingControlChanges()
   }
 
   /**
    * Appends one entry. Its first record carries `stamp`, the audit header with the time and the
    * cause of the change.
    */
-  append(records: readonly MetadataRecord[], stamp: Stamp): ReturnType<MetadataLog['append']> {
+  append(records: readonly MetadataRecord[], stamp: AuditHeader): ReturnType<MetadataLog['append']> {
     const proposal = this.#raft.propose([encodeRecords([{ kind: 'noOp', stamp }, ...records])])
     return proposal && { offset: proposal.baseOffset, endOffset: proposal.endOffset }
   }
@@ -94,7 +94,7 @@ export class QuorumMetadataLog implements MetadataLog {
     // A node that starts from a snapshot taken here would miss journal events: those of a partly
     // applied change, or of an election that the controller has not yet recorded in an entry's
     // audit header.
-    const wouldHideEvents = this.#events.isInChange || entries.at(-1)?.offset !== endOffset - 1
+    const wouldHideEvents = this.#events.hasUnfinishedChange || entries.at(-1)?.offset !== endOffset - 1
     if (wouldHideEvents && since.delays++ < snapshotDelayMax) return
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
     const { image } = this.#loader

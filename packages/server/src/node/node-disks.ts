@@ -1,7 +1,7 @@
 import type { TopicId } from '@trimaran/common'
 import { bean } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
-import { type DiskPorts, type DiskStack, stackDisk } from './disk-stack.ts'
+import { type DiskPorts, type DiskStack, createDiskStack } from './disk-stack.ts'
 import type { LogDirMonitor } from './log-dir-monitor.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
 import { SecondaryDisk, withLogDirectory } from './secondary-disk.ts'
@@ -20,7 +20,7 @@ export class NodeDisks {
     const { config, secondaryLogDirs } = options
     this.#paths = [config.logDirectory, ...(secondaryLogDirs ?? []).map(({ path }) => path)]
     const primaryPorts = secondaryLogDirs ? withLogDirectory(ports, config.logDirectory) : ports
-    this.primary = stackDisk(options, settings, primaryPorts)
+    this.primary = createDiskStack(options, settings, primaryPorts)
     if (config.roles.broker) this.#registerGauges(ports)
     for (const each of options.secondaryLogDirs ?? [])
       if ('disk' in each)
@@ -108,7 +108,7 @@ export class NodeDisks {
     }
   }
 
-  async settled(): Promise<void> {
+  async whenWritesComplete(): Promise<void> {
     await Promise.all(this.#onlineDisks.map(({ guarded }) => guarded.settled()))
   }
 }

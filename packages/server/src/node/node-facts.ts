@@ -1,10 +1,10 @@
-import type { NodeFacts } from '@trimaran/broker'
+import type { NodeDetails } from '@trimaran/broker'
 import type { Clock } from '@trimaran/common'
 import { productVersion } from '@trimaran/common/tool'
 import type { RaftStatus } from '@trimaran/raft'
 import { parseRecoveryTime } from '../health/recovery-time.ts'
 import { collectReplicaProblems } from '../health/replica-problems.ts'
-import { waitText } from '../readiness/waits.ts'
+import { unmetConditionText } from '../readiness/waits.ts'
 import type { DiskSpace } from './disk-space.ts'
 import { stateNames, type StatusSources } from './node-status.ts'
 
@@ -20,7 +20,7 @@ interface FactSources extends StatusSources {
  * Returns the node-level part of a DescribeNode response. Unlike `nodeStatus`, it does not iterate
  * over the cluster's partitions.
  */
-export function nodeFacts(sources: FactSources): NodeFacts {
+export function nodeFacts(sources: FactSources): NodeDetails {
   const { config, broker, space } = sources
   const nowMs = sources.clock.monotonicMs()
   return {
@@ -37,7 +37,7 @@ export function nodeFacts(sources: FactSources): NodeFacts {
     connectionCount: sources.connectionCount,
     consolePort: sources.consolePort,
     warnings: sources.warnings,
-    waitsFor: sources.waits.map(wait => waitText(wait, false)),
+    waitsFor: sources.waits.map(wait => unmetConditionText(wait, false)),
     quorumRecoveredAtMs: parseRecoveryTime(sources.raft.status.history),
     reportsReplicaProblems: true,
     replicaProblems: collectReplicaProblems(sources),
@@ -49,7 +49,7 @@ const quorumFacts = (
   status: RaftStatus,
   localNodeId: number,
   nowMs: number,
-): NodeFacts['quorum'] => ({
+): NodeDetails['quorum'] => ({
   role: status.role,
   epoch: status.epoch,
   leaderId: status.leaderId ?? -1,

@@ -24,7 +24,7 @@ import { isInOfflineLogDir } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { RaftDriver, RaftStatus } from '@trimaran/raft'
 import { explainCorruptLeader, leaderlessLines } from '@trimaran/diagnostics/leaderless'
-import { type Wait, waitText } from '../readiness/waits.ts'
+import { type Wait, unmetConditionText } from '../readiness/waits.ts'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 import type { LogDirMonitor, LogDirStatus } from './log-dir-monitor.ts'
 import type { NodeConfig } from './node-options.ts'
@@ -186,11 +186,11 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     diskWaitMs: Math.round(sources.diskWaitMs),
     diskState: sources.diskState,
     ...(sources.logDirs && { logDirs: sources.logDirs.describe() }),
-    ...(broker?.replicas.tier && { tier: broker.replicas.tier.reporter.status() }),
+    ...(broker?.replicas.tiering && { tier: broker.replicas.tiering.reporter.status() }),
     formatVersion: image.formatVersion,
     warnings: [...sources.warnings, ...corruptionWarnings(sources, partitions)],
     unreachable: sources.unreachable,
-    readiness: { isReady: waits.length === 0, waitsFor: waits.map(wait => waitText(wait)) },
+    readiness: { isReady: waits.length === 0, waitsFor: waits.map(wait => unmetConditionText(wait)) },
     quorum: {
       history: raft.status.history,
       epoch,

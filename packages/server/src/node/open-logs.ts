@@ -2,7 +2,7 @@ import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trim
 import type { EmitEvent, Threads } from '@trimaran/common'
 import { LogDirectory, type LogDirectoryOptions, type LogDirs } from '@trimaran/log'
 import { emptyImage, type Image } from '@trimaran/metadata'
-import { compactionKeyBytes } from '@trimaran/config/compaction-keys'
+import { dedupeBufferBytes } from '@trimaran/config/compaction-keys'
 import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { perLogDir } from './disk-stack.ts'
 import type { NodeDisks } from './node-disks.ts'
@@ -37,11 +37,11 @@ export function openLogs(
     zeroCopy: options.zeroCopy,
     logEvent,
     configFor: () => log,
-    compactionKeyBytesMax: compactionKeyBytes({ nodeId, properties, image, logEvent }),
+    compactionKeyBytesMax: dedupeBufferBytes({ nodeId, properties, image, logEvent }),
     // Tracks the free space of the log directory's volume.
-    room: disks.primary.space,
+    diskCapacity: disks.primary.space,
     flushed: elapsedMs => metrics.flushTime.record(elapsedMs),
-    ...(warmLogBytes !== undefined && { warmBytes: warmLogBytes }),
+    ...(warmLogBytes !== undefined && { pageCacheBytes: warmLogBytes }),
     indexBytesMax: perLogDir(options, indexBytesMax ?? memory.indexBytes),
     tailBytesMax: perLogDir(options, memory.tailBytes),
     ...(birthsPerTurn !== undefined && { newLogsPerIteration: birthsPerTurn }),

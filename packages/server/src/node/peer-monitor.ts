@@ -16,7 +16,7 @@ const probeTimeoutMs = 30_000
 
 /** The failure detector replaces a Kafka timeout, unless that timeout is configured explicitly. */
 const detectorReplacesTimeout = (timeoutKey: string, settings: Settings): boolean =>
-  settings.boolean('silence.detection.enable') && !settings.isGiven(timeoutKey)
+  settings.boolean('silence.detection.enable') && !settings.isSet(timeoutKey)
 
 /** Whether the controller fences brokers that the failure detector suspects (fast fencing). */
 export const fencesUnresponsive = (settings: Settings): boolean =>
@@ -68,7 +68,7 @@ export class PeerMonitor {
       node,
       // A lease is needed if the active controller uses fast fencing. It is also needed if this
       // node's own settings enable it, because the next controller may be configured the same way.
-      isFastFencingEnabled: () => this.#fencesBrokers || node.broker?.controllerFencesFast === true,
+      isFastFencingEnabled: () => this.#fencesBrokers || node.broker?.usesFastFailureDetection === true,
       requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
   }
@@ -83,7 +83,7 @@ export class PeerMonitor {
 
   onPeerDisconnected(nodeId: NodeId, isRefused: boolean): void {
     if (isRefused) this.lease.peerStopped(nodeId)
-    this.#detector.gone(nodeId)
+    this.#detector.markDisconnected(nodeId)
   }
 
   #check(): void {
@@ -99,7 +99,7 @@ export class PeerMonitor {
     if (detector.deadlineMs < Infinity) clock.wakeAt(detector.deadlineMs, () => this.#check())
     for (const nodeId of probe) this.#probe(nodeId)
     for (const nodeId of suspected) {
-      const timeoutMs = detector.suspects.get(nodeId)?.patienceMs
+      const timeoutMs = detector.suspects.get(nodeId)?.timeoutMs
       logEvent('info', 'peer is unresponsive', { peer: nodeId, patienceMs: timeoutMs })
       if (this.#triggersElections) this.#node.raft.peerUnresponsive(nodeId)
     }

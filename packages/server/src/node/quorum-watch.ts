@@ -20,7 +20,7 @@ const recoverText = 'If a majority of the voters is permanently lost, run: trima
  * history is the ID of a quorum's bootstrap and of each later `quorum recover`. A node withdraws
  * from the quorum, and stops serving, if its history or its log conflicts with a peer's.
  */
-export class QuorumWatch {
+export class QuorumProblemReporter {
   readonly #config: NodeConfig
   readonly #clock: Clock
   readonly #logEvent: LogEvent

@@ -12,7 +12,7 @@ interface Ports {
  * Returns a new quorum history ID, a timestamp with a random suffix. It distinguishes quorums that
  * have the same cluster ID but were bootstrapped or recovered separately.
  */
-export function newHistoryName({ clock, random }: Ports): HistoryName {
+export function newHistoryId({ clock, random }: Ports): HistoryName {
   const time = new Date(clock.wallMs()).toISOString().replaceAll(/[-:.]/g, '')
   return `${time}_${randomUuid(random).slice(0, 8)}`
 }
@@ -28,10 +28,10 @@ export function buildRaftConfig(
     nodeId: config.nodeId,
     directoryId: config.directoryId,
     incarnationId: randomUuid(ports.random),
-    newHistory: newHistoryName(ports),
+    bootstrapHistoryId: newHistoryId(ports),
     // How long a new sole voter waits before it bootstraps a quorum.
-    foundingDelayMs: config.foundingDelayMs ?? 0,
-    recorded,
+    bootstrapDelayMs: config.foundingDelayMs ?? 0,
+    externalCheckpoint: recorded,
     formatVersion: newestFormatVersion,
     electionTimeoutMs: settings.number('controller.quorum.election.timeout.ms'),
     fetchTimeoutMs: settings.number('controller.quorum.fetch.timeout.ms'),

@@ -16,8 +16,8 @@ export class ReplicatedEvents implements EntryObserver {
   }
 
   /** True while a change that spans several log entries is only partly applied. */
-  get isInChange(): boolean {
-    return this.#deriver.isInChange
+  get hasUnfinishedChange(): boolean {
+    return this.#deriver.hasUnfinishedChange
   }
 
   reset(): void {

@@ -1,7 +1,7 @@
 import { ClusterError, type EmitEvent, type NewEvent } from '@trimaran/common'
 import type { Settings } from '@trimaran/metadata'
 import { PendingCalls } from '@trimaran/storage/pending-calls'
-import { type DiskPorts, type DiskStack, stackDisk } from './disk-stack.ts'
+import { type DiskPorts, type DiskStack, createDiskStack } from './disk-stack.ts'
 import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
 
 const probeIntervalMs = 1_000
@@ -50,7 +50,7 @@ export class SecondaryDisk {
         labelled.gauge(name, () => (this.#hasFailed ? Number.NaN : read()), labels),
     }
     const secondary = { ...directory, calls: new PendingCalls() }
-    this.stack = stackDisk(options, settings, { ...ports, emit, failed, metrics }, secondary)
+    this.stack = createDiskStack(options, settings, { ...ports, emit, failed, metrics }, secondary)
   }
 
   get hasFailed(): boolean {

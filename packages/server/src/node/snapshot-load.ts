@@ -3,7 +3,7 @@ import type { Controller } from '@trimaran/controller'
 import type { MetadataLoader } from '@trimaran/metadata'
 import type { RaftDriver, Snapshot } from '@trimaran/raft'
 import type { ClusterNodeOptions } from './node-options.ts'
-import { holdMaxMs, StartGate } from './start-gate.ts'
+import { requestDelayMaxMs, RequestGate } from './start-gate.ts'
 
 /**
  * The steps per slice, and the pause between slices. A step decodes, compares or indexes one
@@ -25,9 +25,9 @@ interface Options {
  * image. Raft delivers nothing in between, so loads never overlap. The node's clock cancels the
  * next slice on shutdown, and halts the node if a slice throws because the snapshot is corrupt.
  */
-export class SnapshotLoad {
+export class SnapshotLoader {
   readonly #options: Options
-  #gate: StartGate | null = null
+  #gate: RequestGate | null = null
   #isProlonged = false
   #progress = { phase: 'decoding', records: 0 }
 
@@ -41,7 +41,7 @@ export class SnapshotLoad {
   }
 
   /** Delays client requests during a load, when ACLs and credentials are stale. Otherwise null. */
-  get gate(): StartGate | null {
+  get gate(): RequestGate | null {
     return this.#gate
   }
 
@@ -56,14 +56,14 @@ export class SnapshotLoad {
     const startedMs = clock.monotonicMs()
     const slices = inSlices(this.#load(snapshot), steps)
     if (slices.next().done === true) return
-    const gate = (this.#gate = new StartGate(clock))
+    const gate = (this.#gate = new RequestGate(clock))
     const fields = { endOffset: snapshot.id.endOffset, sizeBytes: snapshot.state.length }
     let reportAtMs = startedMs + progressIntervalMs
     const runSlice = (): void => {
       const { done } = slices.next()
       const nowMs = clock.monotonicMs()
       const elapsedMs = Math.round(nowMs - startedMs)
-      this.#isProlonged = done !== true && elapsedMs >= holdMaxMs
+      this.#isProlonged = done !== true && elapsedMs >= requestDelayMaxMs
       if (done === true) {
         logEvent('info', 'metadata snapshot loaded', { ...fields, elapsedMs })
         this.#gate = null

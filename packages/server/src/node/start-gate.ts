@@ -5,7 +5,7 @@ import type { Clock } from '@trimaran/common'
  * How long a request is delayed before its connection is closed. A broker usually starts serving
  * within this time. If it does not, the client should try another broker.
  */
-export const holdMaxMs = 2_000
+export const requestDelayMaxMs = 2_000
 
 interface DelayedRequest {
   readonly connection: object
@@ -18,7 +18,7 @@ interface DelayedRequest {
  * existing topics as unknown, and clients would drop their records. The listener bounds the number
  * of requests in flight.
  */
-export class StartGate {
+export class RequestGate {
   readonly #clock: Clock
   readonly #delayed = new Set<DelayedRequest>()
   #isOpen = false
@@ -32,7 +32,7 @@ export class StartGate {
   }
 
   /** Calls `handle` when the gate opens, in call order. Rejects with CloseConnection on timeout. */
-  hold<T>(connection: object, handle: () => Promise<T>): Promise<T> {
+  delay<T>(connection: object, handle: () => Promise<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       const end = (): void => {
         cancel()
@@ -49,7 +49,7 @@ export class StartGate {
           reject(new CloseConnection('the broker has not loaded the metadata yet'))
         },
       }
-      const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + holdMaxMs, () =>
+      const cancel = this.#clock.wakeAt(this.#clock.monotonicMs() + requestDelayMaxMs, () =>
         this.#rejectAllOf(connection),
       )
       this.#delayed.add(request)

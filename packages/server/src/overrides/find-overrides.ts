@@ -2,13 +2,13 @@
  * Finds the values in a node's configuration that have no effect because another value takes
  * precedence.
  */
-import { isStaticAccessKey, type LocalFacts, type NodeId, shellWord } from '@trimaran/common'
+import { isStaticAccessControlConfig, type LocalFacts, type NodeId, shellQuote } from '@trimaran/common'
 import {
   type Acl,
   brokerConfigLayers,
   configKey,
   configSources,
-  configText,
+  normalizeConfigValue,
   type Image,
   type InitialSecurity,
   trimaranConfigs,
@@ -17,7 +17,7 @@ import {
   topicConfigs,
   topicDefaultText,
 } from '@trimaran/metadata'
-import { controllerKeys, type ControllerSettings } from '@trimaran/transport/controller-settings'
+import { controllerConfigKeys, type ControllerSettings } from '@trimaran/transport/controller-settings'
 
 export type Override = LocalFacts['config.overridden']
 
@@ -47,7 +47,7 @@ export function weakensDurability({ key, configured, effective }: Override): boo
 
 function normalizeValue(key: string, text: string): string {
   const def = settingDef(key)
-  return def === undefined ? text : configText(def, text)
+  return def === undefined ? text : normalizeConfigValue(def, text)
 }
 
 /**
@@ -68,10 +68,10 @@ function overriddenByPrecedence(
   text: string,
 ): Override | null {
   // Nodes read these keys only from their static configuration.
-  if (trimaranConfigs.has(key) || isStaticAccessKey(key)) return null
+  if (trimaranConfigs.has(key) || isStaticAccessControlConfig(key)) return null
   const def = multiUnitConfigs.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
   // The controller ignores per-broker values.
-  const layers = brokerConfigLayers(image, properties, controllerKeys.includes(key) ? null : nodeId)
+  const layers = brokerConfigLayers(image, properties, controllerConfigKeys.includes(key) ? null : nodeId)
   const [winner] = collectSynonyms(def?.brokerSynonyms ?? [key], layers)
   if (winner === undefined) return null
   const { name, value, source } = winner
@@ -92,7 +92,7 @@ function overriddenByPrecedence(
   const isPerBroker = source === configSources.DYNAMIC_BROKER_CONFIG
   // The stored min.insync.replicas cannot be deleted (KIP-966).
   const change =
-    key === 'min.insync.replicas' ? `--set ${key}=${configured}` : `--delete ${shellWord(name)}`
+    key === 'min.insync.replicas' ? `--set ${key}=${configured}` : `--delete ${shellQuote(name)}`
   return {
     ...values,
     source: `the stored ${isPerBroker ? 'per-broker' : 'cluster-wide'} configuration`,
@@ -105,7 +105,7 @@ function overriddenByController({ image, properties, controller }: OverrideSourc
   if (controller === null) return []
   return controller.settings.flatMap(({ key, value }) => {
     const text = properties.get(key)
-    if (text === undefined || !controllerKeys.includes(key) || stored?.has(key) === true) return []
+    if (text === undefined || !controllerConfigKeys.includes(key) || stored?.has(key) === true) return []
     const [configured, effective] = [displayValue(key, text), displayValue(key, value)]
     if (configured === effective) return []
     const source = `the active controller, node ${controller.nodeId}`

@@ -1,21 +1,21 @@
-import { isStaticAccessKey, type LogEvent, type NodeId } from '@trimaran/common'
+import { isStaticAccessControlConfig, type LogEvent, type NodeId } from '@trimaran/common'
 import {
   brokerConfigLayers,
-  cordonKey,
+  cordonedLogDirsKey,
   dynamicSecurityProblem,
   type Image,
   noConfigs,
   trimaranConfigs,
   settingDef,
 } from '@trimaran/metadata'
-import { inertKind } from '@trimaran/config/inert-keys'
+import { classifyIneffectiveKey } from '@trimaran/config/inert-keys'
 
 function isIgnored(key: string, value: string): boolean {
   // `cordoned.log.dirs` takes effect as a dynamic config.
-  if (key === cordonKey) return false
+  if (key === cordonedLogDirsKey) return false
   // Kafka stores unknown keys for its plugins, so the controller accepts a misspelled one.
   if (settingDef(key) === undefined) return true
-  if (trimaranConfigs.has(key) || isStaticAccessKey(key) || inertKind(key, value) !== null)
+  if (trimaranConfigs.has(key) || isStaticAccessControlConfig(key) || classifyIneffectiveKey(key, value) !== null)
     return true
   // A cluster without secured listeners stores the security keys that a secured one rejects.
   return dynamicSecurityProblem(key, { isForAllBrokers: false, isSecured: true }) !== null
@@ -41,7 +41,7 @@ export class IgnoredUpdates {
       .map(([key]) => key)
     this.#checked = dynamic
     const isAccessUpdate = (key: string): boolean =>
-      isStaticAccessKey(key) &&
+      isStaticAccessControlConfig(key) &&
       dynamic.get(key) !== (staticConfig.get(key) ?? settingDef(key)?.defaultValue)
     this.#hasAccessUpdate = [...dynamic.keys()].some(isAccessUpdate)
     if (keys.length === 0) return

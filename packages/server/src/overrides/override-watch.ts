@@ -34,7 +34,7 @@ interface WatchedNode {
 }
 
 /** Emits an event when a configured value becomes ineffective, and when it is effective again. */
-export class OverrideWatch {
+export class OverrideMonitor {
   readonly #options: Options
   readonly #ports: Ports
   readonly #node: WatchedNode

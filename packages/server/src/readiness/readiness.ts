@@ -5,19 +5,19 @@ import {
   type NodeId,
   type TopicId,
 } from '@trimaran/common'
-import { count } from '@trimaran/common/tool'
+import { formatCount } from '@trimaran/common/tool'
 import type { Broker } from '@trimaran/broker'
 import { isBrokerActive, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
 import type { ClusterNode } from '../node.ts'
 import {
-  isBehind,
-  quorumWait,
+  mustRejoinIsr,
+  unmetQuorumCondition,
   type Replica,
-  replicasWait,
+  unmetIsrCondition,
   replicasWhere,
   filterReplicas,
   type Wait,
-  waitText,
+  unmetConditionText,
 } from './waits.ts'
 
 export interface ReadinessOptions {
@@ -26,7 +26,7 @@ export interface ReadinessOptions {
   readonly clock: Clock
   readonly logEvent: LogEvent
   /** Returns true if there is a link to the node, and otherwise starts connecting. */
-  readonly reach: (nodeId: NodeId) => boolean
+  readonly ensureLink: (nodeId: NodeId) => boolean
   /**
    * Once in sync, the broker requests leadership of the partitions for which it is the preferred
    * leader.
@@ -115,7 +115,7 @@ export class Readiness {
     const reportIntervalMs = Math.min(Math.max(elapsedMs / 5, reportEveryMs), 60 * reportEveryMs)
     if (nowMs - this.#reportedMs >= reportIntervalMs) {
       this.#reportedMs = nowMs
-      const waitsFor = this.#unmetConditions.map(wait => waitText(wait))
+      const waitsFor = this.#unmetConditions.map(wait => unmetConditionText(wait))
       logEvent('info', 'node is not ready yet', { elapsedMs, waitsFor })
     }
     this.#scheduleCheck()
@@ -124,7 +124,7 @@ export class Readiness {
   async #findUnmetConditions(): Promise<readonly Wait[]> {
     const { node, nodeId } = this.#options
     const { broker } = node
-    const quorumCondition = quorumWait(node.raft.status, nodeId, node.controller !== null)
+    const quorumCondition = unmetQuorumCondition(node.raft.status, nodeId, node.controller !== null)
     if (quorumCondition !== null) return [quorumCondition]
     if (broker?.isRegisteredAndUnfenced === false) return [{ what: 'the controller to unfence it' }]
     const linksCondition = await this.#unmetLinksCondition()
@@ -137,9 +137,9 @@ export class Readiness {
   }
 
   async #unmetLinksCondition(): Promise<Wait | null> {
-    const { node, nodeId, reach } = this.#options
+    const { node, nodeId, ensureLink } = this.#options
     const { brokers } = node.image
-    const isUnlinked = (id: NodeId): boolean => id !== nodeId && !reach(id)
+    const isUnlinked = (id: NodeId): boolean => id !== nodeId && !ensureLink(id)
     const live = [...brokers.values()].filter(isBrokerActive).map(({ id }) => id)
     const controllers = node.raft.status.voters
       .map(voter => voter.nodeId)
@@ -151,7 +151,7 @@ export class Readiness {
       const peer = reasons.get(id)
       return peer === undefined ? `node ${id}` : `node ${id} at ${peer.address} (${peer.reason})`
     })
-    return { what: `links to ${count(unlinked.length, 'live node')}`, names }
+    return { what: `links to ${formatCount(unlinked.length, 'live node')}`, names }
   }
 
   /**
@@ -189,7 +189,7 @@ export class Readiness {
     // An offline log directory needs an operator, and must not keep the others out of service.
     const isOutOfSync = (partition: PartitionImage, topicId: TopicId): boolean =>
       !isInOfflineLogDir(image, nodeId, topicId, partition.partition) &&
-      isBehind(image, nodeId, partition, expectsElections)
+      mustRejoinIsr(image, nodeId, partition, expectsElections)
     const stillOutOfSync = filterReplicas(image, this.#outOfSync, isOutOfSync)
     this.#outOfSync =
       stillOutOfSync.length > 0 ? stillOutOfSync : replicasWhere(image, nodeId, isOutOfSync)
@@ -199,7 +199,7 @@ export class Readiness {
     for (const { topicId, partition } of this.#outOfSync)
       lag += replicas.partition(topicId, partition)?.lag ?? 0
     const isDiskFull = this.#outOfSync.some(each => node.isOnFullDisk(each.topicId, each.partition))
-    return replicasWait(this.#outOfSync, { total: this.#outOfSyncCountMax, lag, isDiskFull })
+    return unmetIsrCondition(this.#outOfSync, { total: this.#outOfSyncCountMax, lag, isDiskFull })
   }
 
   /** Makes one attempt. Remaining partitions are left to the controller's periodic rebalance. */
@@ -214,7 +214,7 @@ export class Readiness {
     )
     for (let index = 0; index < pending.length && !this.#isStopped; index += electionsPerRequest) {
       this.#unmetConditions = [
-        { what: `the leadership of ${count(pending.length - index, 'partition')}` },
+        { what: `the leadership of ${formatCount(pending.length - index, 'partition')}` },
       ]
       const partitions = pending
         .slice(index, index + electionsPerRequest)

@@ -1,6 +1,6 @@
 /** The readiness conditions of a started node, as `/readyz` reports them. */
 import { type BrokerId, noLeader, type NodeId, type TopicId } from '@trimaran/common'
-import { count, formatNumber } from '@trimaran/common/tool'
+import { formatCount, formatNumber } from '@trimaran/common/tool'
 import { type Image, isBrokerActive, type PartitionImage, partitionOf } from '@trimaran/metadata'
 import type { RaftStatus } from '@trimaran/raft'
 
@@ -23,20 +23,20 @@ export interface Replica {
 
 const namesMax = 5
 
-export function waitText({ what, names = [] }: Wait, maySeeNames = true): string {
+export function unmetConditionText({ what, names = [] }: Wait, maySeeNames = true): string {
   if (!maySeeNames || names.length === 0) return what
   return `${what}: ${names.slice(0, namesMax).join(', ')}${names.length > namesMax ? ', …' : ''}`
 }
 
 const toPartitionName = ({ topic, partition }: Replica): string => `${topic}-${partition}`
 
-export function quorumWait(status: RaftStatus, nodeId: NodeId, isController: boolean): Wait | null {
+export function unmetQuorumCondition(status: RaftStatus, nodeId: NodeId, isController: boolean): Wait | null {
   const { leaderId, role, hasCaughtUp, isVoter, voters, lostVoters } = status
   if (leaderId === null || role === 'prospective' || role === 'candidate')
     return { what: 'a leader of the quorum' }
   if (!hasCaughtUp)
     return {
-      what: `its metadata log to catch up (${count(status.logEndOffset, 'entry', 'entries')} so far)`,
+      what: `its metadata log to catch up (${formatCount(status.logEndOffset, 'entry', 'entries')} so far)`,
     }
   // The quorum cannot tolerate another failure until a voter with a new disk has regained its vote.
   const hadVote = [...voters, ...lostVoters].some(voter => voter.nodeId === nodeId)
@@ -67,7 +67,7 @@ export function replicasWhere(
  * copy can take days. A leaderless partition may be waiting for a node that is down or for an
  * operator, so it counts only while `expectsElections` is true and all its brokers are up.
  */
-export function isBehind(
+export function mustRejoinIsr(
   { brokers }: Image,
   brokerId: BrokerId,
   partition: PartitionImage,
@@ -89,13 +89,13 @@ export const filterReplicas = (
     return current !== undefined && predicate(current, topicId)
   })
 
-export function replicasWait(
+export function unmetIsrCondition(
   outOfSync: readonly Replica[],
   progress: { readonly total: number; readonly lag: number; readonly isDiskFull: boolean },
 ): Wait {
   const { total, lag, isDiskFull } = progress
-  const records = lag > 0 ? `, ${count(lag, 'record')} behind` : ''
-  const replicas = `${formatNumber(outOfSync.length)} of ${count(total, 'replica')} to get in sync${records}`
+  const records = lag > 0 ? `, ${formatCount(lag, 'record')} behind` : ''
+  const replicas = `${formatNumber(outOfSync.length)} of ${formatCount(total, 'replica')} to get in sync${records}`
   return {
     what: isDiskFull ? `free space on its full disk, and ${replicas}` : replicas,
     names: outOfSync.slice(0, namesMax + 1).map(toPartitionName),

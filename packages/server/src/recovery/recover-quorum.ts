@@ -8,12 +8,12 @@ import { type BrokerId, noLeader, type Uuid, type Voter } from '@trimaran/common
 import {
   Delta,
   encodeRecords,
-  epochMargin,
+  recoveryEpochMargin,
   type Image,
   MetadataLoader,
   type MetadataRecord,
   newTier,
-  producerIdMargin,
+  recoveryProducerIdMargin,
   snapshotRecords,
 } from '@trimaran/metadata'
 import {
@@ -23,24 +23,24 @@ import {
   type HistoryName,
   type LogEnd,
   type QuorumWrite,
-  recoveredName,
-  unnamedHistory,
+  historyIdAfterRecovery,
+  legacyHistoryId,
   type VoterSet,
 } from '@trimaran/raft'
-import type { StoredPartition } from '@trimaran/storage/quorum-store/survivor-files'
+import type { StoredPartition } from '@trimaran/storage/quorum-store/recovery-files'
 
 /**
  * The content of a surviving metadata log. All its entries are treated as committed, because they
  * may have been.
  */
-export interface Survivor extends LogEnd {
+export interface SurvivingMetadata extends LogEnd {
   readonly history: HistoryName | null
   readonly epoch: number
   readonly voters: VoterSet
   readonly image: Image
 }
 
-export function readSurvivor({ vote, snapshot, logStartOffset, entries }: DurableState): Survivor {
+export function readSurvivingMetadata({ vote, snapshot, logStartOffset, entries }: DurableState): SurvivingMetadata {
   const loader = new MetadataLoader({ publishers: [] })
   if (snapshot !== null) loader.snapshotLoaded(snapshot.state, snapshot.id.endOffset)
   const endOffset = logStartOffset + entries.length
@@ -51,7 +51,7 @@ export function readSurvivor({ vote, snapshot, logStartOffset, entries }: Durabl
   const voters = entries.findLast(({ kind }) => kind === 'voters')?.payload ?? snapshot?.voters
   const lastEpoch = entries.at(-1)?.epoch ?? snapshot?.id.epoch ?? 0
   return {
-    history: vote.history ?? (lastEpoch > 0 ? unnamedHistory : null),
+    history: vote.history ?? (lastEpoch > 0 ? legacyHistoryId : null),
     epoch: vote.epoch,
     lastEpoch,
     endOffset,
@@ -138,23 +138,23 @@ export interface Recovery {
  * once it has caught up.
  */
 export function recoverQuorum(
-  survivor: Survivor,
+  survivingMetadata: SurvivingMetadata,
   { voter, name }: Recovery,
 ): Required<Pick<QuorumWrite, 'vote' | 'truncateTo' | 'snapshot'>> {
-  const epoch = survivor.epoch + epochMargin
-  const history = survivor.history === null ? name : recoveredName(survivor.history, name, survivor)
-  const { voters, lost } = survivor.voters
+  const epoch = survivingMetadata.epoch + recoveryEpochMargin
+  const history = survivingMetadata.history === null ? name : historyIdAfterRecovery(survivingMetadata.history, name, survivingMetadata)
+  const { voters, lost } = survivingMetadata.voters
   const others = [...voters, ...lost].filter(({ nodeId }) => nodeId !== voter.nodeId)
   // The snapshot ends beyond every log that may follow this quorum, so that it replaces each of
   // them.
-  const endOffset = survivor.endOffset + 1
+  const endOffset = survivingMetadata.endOffset + 1
   return {
     vote: { epoch, votedFor: null, led: false, history },
     truncateTo: endOffset,
     snapshot: {
       id: { endOffset, epoch },
       voters: encodeVoters({ voters: [voter], lost: others }),
-      state: encodeRecords(recordsWithBumpedEpochs(withNewTierId(survivor.image, history))),
+      state: encodeRecords(recordsWithBumpedEpochs(withNewTierId(survivingMetadata.image, history))),
     },
   }
 }
@@ -179,13 +179,13 @@ function withNewTierId(image: Image, history: HistoryName): Image {
  * the lost part of the metadata log may have assigned.
  */
 function recordsWithBumpedEpochs(image: Image): MetadataRecord[] {
-  const nextProducerId = image.nextProducerId + producerIdMargin
+  const nextProducerId = image.nextProducerId + recoveryProducerIdMargin
   return [...snapshotRecords({ ...image, nextProducerId })].map(record =>
     record.kind === 'partition'
       ? {
           ...record,
-          leaderEpoch: record.leaderEpoch + epochMargin,
-          partitionEpoch: record.partitionEpoch + epochMargin,
+          leaderEpoch: record.leaderEpoch + recoveryEpochMargin,
+          partitionEpoch: record.partitionEpoch + recoveryEpochMargin,
         }
       : record,
   )

@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
-import { compareLogs, descendsFrom, takesPrecedence, unnamedHistory } from '@trimaran/raft'
+import { compareLogs, descendsFrom, takesPrecedence, legacyHistoryId } from '@trimaran/raft'
 import {
   checkPrimaryDirectory,
   type DirectoryIdentity,
@@ -15,7 +15,7 @@ import {
 } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { readQuorumCheckpoint } from '../node/quorum-checkpoint.ts'
-import { newHistoryName } from '../node/raft-config.ts'
+import { newHistoryId } from '../node/raft-config.ts'
 import { systemClock } from '@trimaran/runtime/clock'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { systemRandom } from '@trimaran/runtime/random'
@@ -25,15 +25,15 @@ import {
   replaceStore,
   requireOwnedLinkTarget,
   storedPartitions,
-} from '@trimaran/storage/quorum-store/survivor-files'
+} from '@trimaran/storage/quorum-store/recovery-files'
 import {
   recoverQuorum,
-  type Survivor,
-  readSurvivor,
+  type SurvivingMetadata,
+  readSurvivingMetadata,
   withStoredPartitions,
 } from './recover-quorum.ts'
 import { mayBeSecured, withLockdown } from './recovery-lockdown.ts'
-import { beginLineage } from '../relocation/location-file.ts'
+import { resetStartHistory } from '../relocation/location-file.ts'
 import {
   findSecondaryLogDirs,
   type LogDirConfig,
@@ -43,14 +43,14 @@ import {
   recordedSecondaryPaths,
 } from '../stored-log-dirs.ts'
 
-export type RecoveryPlace = LogDirConfig &
+export type RecoveryNodeConfig = LogDirConfig &
   Pick<ServerConfig, 'dataDirectory' | 'metadataDirectory' | 'nodeAdvertised' | 'properties'>
 
 export interface RecoveryPlan {
-  readonly place: RecoveryPlace
+  readonly nodeConfig: RecoveryNodeConfig
   readonly identity: DirectoryIdentity
   /** The metadata that the recovered quorum starts with. */
-  readonly survivor: Survivor
+  readonly survivingMetadata: SurvivingMetadata
   /** Why the store cannot be read completely; null if it can. */
   readonly problem: string | null
   /**
@@ -61,7 +61,7 @@ export interface RecoveryPlan {
   /** Topics that are recreated or extended from the partition directories on this node. */
   readonly rebuiltTopics: readonly string[]
   /** The metadata is incomplete, so partitions are rebuilt from their directories. */
-  readonly isBehind: boolean
+  readonly isMetadataIncomplete: boolean
   readonly missingLogDirs: readonly MissingLogDir[]
   readonly otherVoters: readonly Voter[]
 }
@@ -70,18 +70,18 @@ export interface RecoveryPlan {
  * Makes no changes. `from` is another node's data or metadata directory, whose log is used instead.
  * @throws ClusterError WRONG_DIRECTORY
  */
-export async function planRecovery(place: RecoveryPlace, from?: string): Promise<RecoveryPlan> {
-  const { dataDirectory } = place
+export async function planRecovery(nodeConfig: RecoveryNodeConfig, from?: string): Promise<RecoveryPlan> {
+  const { dataDirectory } = nodeConfig
   const identity = storedIdentity(dataDirectory)
   if (identity === null) {
     throw wrongDirectory(
       `${dataDirectory} is not the data directory of a node: it has no meta.properties`,
     )
   }
-  const { paths, missingLogDirs } = findLogDirs(place)
-  const source = from === undefined ? place.metadataDirectory : findMetadataStore(from, identity)
+  const { paths, missingLogDirs } = findLogDirs(nodeConfig)
+  const source = from === undefined ? nodeConfig.metadataDirectory : findMetadataStore(from, identity)
   const { durable, problem } = await readStore(source)
-  const storedLog = readSurvivor(durable)
+  const storedLog = readSurvivingMetadata(durable)
   const checkpoint = readQuorumCheckpoint(new NodeDisk(dataDirectory), {
     ...identity,
     logDirectory: '.',
@@ -93,16 +93,16 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     )
   }
   const knownOffset = checkpoint?.committedOffset ?? 0
-  const isBehind =
+  const isMetadataIncomplete =
     problem !== null || storedLog.lastEpoch === 0 || storedLog.endOffset < knownOffset
-  const stored = isBehind ? allStoredPartitions(paths) : []
+  const stored = isMetadataIncomplete ? allStoredPartitions(paths) : []
   const image =
     stored.length === 0
       ? storedLog.image
       : withStoredPartitions(storedLog.image, {
           brokerId: identity.nodeId,
           stored,
-          internalCounts: internalTopicPartitionCounts(new Settings(place.properties)),
+          internalCounts: internalTopicPartitionCounts(new Settings(nodeConfig.properties)),
           // A safe upper bound, because no cluster allocates 1,000 IDs per second.
           nextProducerId: systemClock.wallMs(),
         })
@@ -110,13 +110,13 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     storedLog.image.topicsByName.get(name)?.partitions.length ?? 0
   const { voters, lost } = storedLog.voters
   // The recovery aborts a running `trimaran restore`, which may not have written all ACLs yet.
-  const mayLackAcls = isBehind || image.tier?.state === 'restoring'
+  const mayLackAcls = isMetadataIncomplete || image.tier?.state === 'restoring'
   return {
-    place,
+    nodeConfig,
     identity,
-    survivor: {
+    survivingMetadata: {
       ...storedLog,
-      image: mayLackAcls && mayBeSecured(image, place.properties) ? withLockdown(image) : image,
+      image: mayLackAcls && mayBeSecured(image, nodeConfig.properties) ? withLockdown(image) : image,
       epoch: Math.max(storedLog.epoch, checkpoint?.epoch ?? 0),
       // The other nodes accept only a recovery of the latest history that they know.
       history:
@@ -126,7 +126,7 @@ export async function planRecovery(place: RecoveryPlace, from?: string): Promise
     },
     problem,
     knownOffset,
-    isBehind,
+    isMetadataIncomplete,
     missingLogDirs,
     rebuiltTopics: [...image.topicsByName.values()]
       .filter(({ name, partitions }) => partitions.length > sizeBefore(name))
@@ -140,7 +140,7 @@ const areRelated = (a: string, b: string): boolean =>
   a === b || descendsFrom(a, b) || descendsFrom(b, a)
 
 /** If only the first directory is given, the others are looked up where the node last had them. */
-function findLogDirs({ dataDirectory, logDirs: given, replacedLogDirIds }: RecoveryPlace) {
+function findLogDirs({ dataDirectory, logDirs: given, replacedLogDirIds }: RecoveryNodeConfig) {
   const logDirs = given.length > 1 ? given : [...given, ...recordedSecondaryPaths(dataDirectory)]
   checkPrimaryDirectory({ logDirs, replacedLogDirIds })
   const { present, missing } = findSecondaryLogDirs({ logDirs, replacedLogDirIds })
@@ -168,8 +168,8 @@ function allStoredPartitions(paths: readonly [string, ...string[]]) {
 }
 
 /** @throws ClusterError DISK_FAILED if the recovery could omit partitions of a missing directory */
-export function requireAllLogDirs({ isBehind, missingLogDirs: [missing] }: RecoveryPlan): void {
-  if (!isBehind || missing === undefined) return
+export function requireAllLogDirs({ isMetadataIncomplete, missingLogDirs: [missing] }: RecoveryPlan): void {
+  if (!isMetadataIncomplete || missing === undefined) return
   throw new ClusterError(
     'DISK_FAILED',
     `Nothing was changed, because topics must be rebuilt from the partition directories in all log directories. ${missingLogDirText(missing)}`,
@@ -180,12 +180,12 @@ export function requireAllLogDirs({ isBehind, missingLogDirs: [missing] }: Recov
  * Sorts the best node to recover from first: one that has metadata, then the one whose quorum
  * history takes precedence, then the most up-to-date log.
  */
-export function compareSurvivors(
-  { survivor: a }: RecoveryPlan,
-  { survivor: b }: RecoveryPlan,
+export function compareRecoveryPlans(
+  { survivingMetadata: a }: RecoveryPlan,
+  { survivingMetadata: b }: RecoveryPlan,
 ): number {
   const hasLog = Number(b.lastEpoch > 0) - Number(a.lastEpoch > 0)
-  const [first, second] = [a.history ?? unnamedHistory, b.history ?? unnamedHistory]
+  const [first, second] = [a.history ?? legacyHistoryId, b.history ?? legacyHistoryId]
   if (hasLog !== 0) return hasLog
   if (first === second)
     return compareLogs(b, a) || b.image.topicsById.size - a.image.topicsById.size
@@ -199,19 +199,19 @@ export function compareSurvivors(
  */
 export async function executeRecovery(plan: RecoveryPlan): Promise<string | null> {
   requireAllLogDirs(plan)
-  const { place, identity, survivor } = plan
+  const { nodeConfig, identity, survivingMetadata } = plan
   const { nodeId, directoryId } = identity
-  const broker = survivor.image.brokers.get(nodeId)
+  const broker = survivingMetadata.image.brokers.get(nodeId)
   const { host, port } =
-    survivor.voters.voters.find(voter => voter.nodeId === nodeId) ??
-    (broker === undefined ? place.nodeAdvertised : { host: broker.nodeHost, port: broker.nodePort })
-  const name = newHistoryName({ clock: systemClock, random: systemRandom() })
-  const write = recoverQuorum(survivor, { voter: { nodeId, directoryId, host, port }, name })
-  const identityPath = join(place.dataDirectory, 'meta.properties')
-  requireOwnedLinkTarget(identityPath, place.metadataDirectory)
-  const previous = await replaceStore(place.metadataDirectory, write, name)
-  await beginLineage(place.metadataDirectory, name)
-  copyOwnership(identityPath, place.metadataDirectory)
+    survivingMetadata.voters.voters.find(voter => voter.nodeId === nodeId) ??
+    (broker === undefined ? nodeConfig.nodeAdvertised : { host: broker.nodeHost, port: broker.nodePort })
+  const name = newHistoryId({ clock: systemClock, random: systemRandom() })
+  const write = recoverQuorum(survivingMetadata, { voter: { nodeId, directoryId, host, port }, name })
+  const identityPath = join(nodeConfig.dataDirectory, 'meta.properties')
+  requireOwnedLinkTarget(identityPath, nodeConfig.metadataDirectory)
+  const previous = await replaceStore(nodeConfig.metadataDirectory, write, name)
+  await resetStartHistory(nodeConfig.metadataDirectory, name)
+  copyOwnership(identityPath, nodeConfig.metadataDirectory)
   return previous
 }
 

@@ -79,7 +79,7 @@ export interface RunningNode {
   readonly logEvent: LogEvent
   readonly node: () => ClusterNode | null
   /** Closes the node, does the work, and opens the node again. */
-  readonly whileClosed: (work: () => Promise<void>) => Promise<void>
+  readonly runWhileStopped: (work: () => Promise<void>) => Promise<void>
 }
 
 /**
@@ -106,7 +106,7 @@ function lacksLeader(node: ClusterNode | null): boolean {
   )
 }
 
-async function serve({ config, logEvent, whileClosed }: RunningNode): Promise<void> {
+async function serve({ config, logEvent, runWhileStopped }: RunningNode): Promise<void> {
   const request = await consumeFile<Request>(join(config.metadataDirectory, requestFile))
   if (request === null || !(Date.now() <= request.untilMs)) return
   const response = (outcome: RecoveryResult): Promise<void> =>
@@ -119,7 +119,7 @@ async function serve({ config, logEvent, whileClosed }: RunningNode): Promise<vo
     })
   const { executeRecovery, planRecovery } = await import('./recovery-plan.ts')
   logEvent('warn', 'restarting the node for a quorum recovery requested by trimaran quorum recover')
-  await whileClosed(async () => {
+  await runWhileStopped(async () => {
     try {
       const formerLog = await executeRecovery(await planRecovery(config, request.from))
       logEvent('warn', 'quorum recovered', { formerLog })

@@ -1,10 +1,10 @@
 /** Checks, authenticates and authorizes an HTTP request, and only then reads its body. */
 import { isUtf8 } from 'node:buffer'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { anonymous } from '@trimaran/common'
+import { anonymousPrincipal } from '@trimaran/common'
 import { errorResponse, type RegistryResponse } from '@trimaran/registry/exchange'
-import { plainAddress } from '@trimaran/runtime/addresses'
-import { isAllowedHost, isCrossSiteRequest, isEncrypted } from '@trimaran/security/sites'
+import { normalizeIpAddress } from '@trimaran/runtime/addresses'
+import { isAllowedHost, isCrossSiteRequest, isEncrypted } from '@trimaran/security/origin-checks'
 import type { Authenticator } from './authenticator.ts'
 import type { RegistryContext } from './node-registry.ts'
 import { overloaded } from './responder.ts'
@@ -48,7 +48,7 @@ export class HttpHandler {
   async handle(request: IncomingMessage, response: ServerResponse): Promise<RegistryResponse> {
     const { connections, https, policy } = this.#context
     const { socket, method = 'GET', url = '/' } = request
-    const address = plainAddress(socket.remoteAddress ?? '')
+    const address = normalizeIpAddress(socket.remoteAddress ?? '')
     const rejection = this.#checkRequest(request)
     if (rejection !== null) return rejection
     this.#requestCount++
@@ -57,7 +57,7 @@ export class HttpHandler {
       if (unavailable !== null) return unavailable
       const principal =
         policy.mechanisms === null
-          ? (https?.principalOf(socket) ?? anonymous)
+          ? (https?.principalOf(socket) ?? anonymousPrincipal)
           : await this.#authenticate(request, response, address)
       if (typeof principal !== 'string') return principal
       // Only console users have a `ceiling`, an upper bound on their permissions.

@@ -7,9 +7,9 @@ import { registryAddresses, registryListenerName } from '@trimaran/config/regist
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
-import type { Sites } from '@trimaran/security/sites'
+import type { Sites } from '@trimaran/security/origin-checks'
 import { ConnectionTable } from '../http/connection-table.ts'
-import { readSites } from '../http/http-access.ts'
+import { readAllowedHosts } from '../http/http-access.ts'
 import type { Https } from '../http/https.ts'
 import { listen } from '../http/listen.ts'
 import type { NodeHost } from '../node-host.ts'
@@ -39,7 +39,7 @@ export interface NodeRegistry {
   /** The bound port of the first address. */
   readonly port: number
   /** Receives the broker's dynamic configs; null without TLS. */
-  readonly stores: Pick<Https, 'follow'> | null
+  readonly stores: Pick<Https, 'applyDynamicConfig'> | null
   /** Authorizes and handles a request of a user who is already authenticated. Never rejects. */
   request(identity: RegistryIdentity, request: RegistryRequest): Promise<RegistryResponse>
   /** Permanently deletes all subjects, compatibility levels and modes. IDs are not reused. */
@@ -76,8 +76,8 @@ export async function openRegistryTls(
   const https = await openHttps(tlsConfig, logEvent, registryListenerName, protocol)
   return {
     ...https,
-    follow: dynamic =>
-      https.follow(inheritedTlsSettings(dynamic, authListenerName, config.properties)),
+    applyDynamicConfig: dynamic =>
+      https.applyDynamicConfig(inheritedTlsSettings(dynamic, authListenerName, config.properties)),
   }
 }
 
@@ -85,7 +85,7 @@ export async function openRegistryTls(
 export async function openRegistry(options: RegistryOptions): Promise<NodeRegistry> {
   const { config, logEvent } = options
   const policy = registryPolicy(config)
-  const sites = readSites(config, ...registryAddresses(policy.listener))
+  const sites = readAllowedHosts(config, ...registryAddresses(policy.listener))
   const https = await openRegistryTls(config, logEvent)
   if (https !== null) options.host.warningSources.add(https)
   const registry = new RegistryServer({ ...options, policy, sites, https })

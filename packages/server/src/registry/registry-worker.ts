@@ -9,7 +9,7 @@ import {
   responseTooLargeMessage,
 } from '@trimaran/registry/exchange'
 import { Registry } from '@trimaran/registry/registry'
-import { type Caller, connect, yieldToClients } from '../inner/dial.ts'
+import { type Caller, connect, lowerThreadPriority } from '../inner/dial.ts'
 import type { Call, FromWorker, LoginCall, Result, ToWorker, WorkerData } from './messages.ts'
 
 const { topic, bootstrapServers } = workerData as WorkerData
@@ -27,7 +27,7 @@ const self: Caller = {
   principal: 'User:trimaran-registry',
   address: '127.0.0.1',
   ceiling: ['describe topic', 'describeConfigs topic', 'read topic', 'describe group'],
-  isObserver: false,
+  isBackgroundPoller: false,
 }
 
 const registry = new Registry({
@@ -45,7 +45,7 @@ const limitSize = (response: RegistryResponse): RegistryResponse =>
 async function logIn({ account, address, mechanisms }: LoginCall): Promise<Result<'login'>> {
   const { verifyPassword } = await import('@trimaran/console/password-login')
   const logins: Login[] = []
-  const caller = { principal: null, address, ceiling: [], isObserver: false }
+  const caller = { principal: null, address, ceiling: [], isBackgroundPoller: false }
   const dial = async (to: HostPort) => connect(to, caller, login => logins.push(login))
   const security = await verifyPassword({ bootstrapServers, dial }, mechanisms, account)
   const [login = null] = logins
@@ -66,7 +66,7 @@ async function execute(call: Call): Promise<Result> {
   }
 }
 
-yieldToClients()
+lowerThreadPriority()
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
   else void execute(message).then(result => send({ kind: 'result', id: message.id, result }))

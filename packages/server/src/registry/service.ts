@@ -5,7 +5,7 @@ import { parseAuthorizerSettings } from '@trimaran/broker'
 import { must, siblingModuleUrl } from '@trimaran/common'
 import { registryListenerName } from '@trimaran/config/registry-listener'
 import type { Identity } from '@trimaran/console/environment'
-import { isBelowCeiling, permissionText } from '@trimaran/console/permissions'
+import { isWithinPermissionLimit, permissionText } from '@trimaran/console/permissions'
 import { RateLimitedLogger } from '@trimaran/listener/rate-limited-logger'
 import type { Image } from '@trimaran/metadata'
 import {
@@ -21,7 +21,7 @@ import {
   requiredOperation,
 } from '@trimaran/registry/exchange'
 import { formatAddress, serveConnection } from '../inner/connections.ts'
-import { holdMaxMs } from '../node/start-gate.ts'
+import { requestDelayMaxMs } from '../node/start-gate.ts'
 import type { WorkerData } from './messages.ts'
 import type { RegistryContext } from './node-registry.ts'
 import { RegistryThread } from './registry-thread.ts'
@@ -99,13 +99,13 @@ export class RegistryService {
   }
 
   /**
-   * Waits up to `holdMaxMs` for the broker to start serving, as the Kafka listeners do. Returns
+   * Waits up to `requestDelayMaxMs` for the broker to start serving, as the Kafka listeners do. Returns
    * null once it is serving, and otherwise the error response to send.
    */
   async waitUntilReady(): Promise<RegistryResponse | null> {
     for (let waitedMs = 0; !this.isReady; waitedMs += readyPollMs) {
       if (this.#context.closed.aborted) return errorResponse(50_001, 'This node has stopped.')
-      if (waitedMs >= holdMaxMs)
+      if (waitedMs >= requestDelayMaxMs)
         return errorResponse(
           50_001,
           'This node is waiting for the controller. Retry, or start a majority of the voters.',
@@ -140,7 +140,7 @@ export class RegistryService {
       resourceType: resourceTypes.topic,
       resourceName: topic,
     })
-    if (isBelowCeiling(ceiling, permission) && (decision?.isAllowed ?? true)) return null
+    if (isWithinPermissionLimit(ceiling, permission) && (decision?.isAllowed ?? true)) return null
     const missing = permissionText(permission)
     const fields = { principal, remoteAddress: address, missing }
     this.#logger.warn('schema registry request denied', registryListenerName, fields)

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { HostPort } from '@trimaran/common'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import type { LocationRecord } from '@trimaran/transport/relocation/copy-guard'
-import { relocationStates } from '@trimaran/transport/relocation/messages'
+import { addressStates } from '@trimaran/transport/relocation/messages'
 
 /**
  * The file that records the address at which the node last ran, so that a restored copy of its data
@@ -35,7 +35,7 @@ const isAddress = ({ host, port }: HostPort): boolean =>
 
 const isWellFormed = ({ address, location, state, lineage, peers }: LocationRecord): boolean =>
   [address, ...peers].every(isAddress) &&
-  relocationStates.includes(state) &&
+  addressStates.includes(state) &&
   Number.isSafeInteger(lineage.startCount) &&
   [location, lineage.origin, ...lineage.startIds].every(each => typeof each === 'string')
 
@@ -44,7 +44,7 @@ const isWellFormed = ({ address, location, state, lineage, peers }: LocationReco
  * by which peers detect a stale copy. After a quorum recovery the other nodes must accept this one,
  * even if it runs on a backup. `origin` identifies the new history.
  */
-export async function beginLineage(metadataDirectory: string, origin: string): Promise<void> {
+export async function resetStartHistory(metadataDirectory: string, origin: string): Promise<void> {
   // The next start reports an unreadable file, and replaces it.
   const record = await readLocation(metadataDirectory).catch(() => null)
   if (record === null) return

@@ -1,21 +1,21 @@
 /**
  * Determines at each start whether the node's data was written at another address, and so may be a
- * restored copy, and records the start. The `CopyGuard` uses this to keep a copy from connecting to
+ * restored copy, and records the start. The `RestoredCopyGuard` uses this to keep a copy from connecting to
  * the original cluster.
  */
 import { hostname } from 'node:os'
 import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import type { DurableState } from '@trimaran/raft'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { authority } from '@trimaran/transport/grpc-transport'
+import { formatHostPort } from '@trimaran/transport/grpc-transport'
 import type { PeerAddress } from '@trimaran/transport/rpc/peer-links'
 import {
-  CopyGuard,
+  RestoredCopyGuard,
   isSameAddress,
   type LocationRecord,
 } from '@trimaran/transport/relocation/copy-guard'
 import { readLocation, writeLocation } from './location-file.ts'
-import type { Lineage, RelocationState } from '@trimaran/transport/relocation/messages'
+import type { StartHistory, AddressState } from '@trimaran/transport/relocation/messages'
 
 /**
  * How many of the latest start IDs are kept. At 24 bytes each, they fit into the 4 KiB allowed for
@@ -31,8 +31,8 @@ interface Start {
   readonly logEvent: LogEvent
 }
 
-export interface OpenCopyGuard {
-  readonly guard: CopyGuard
+export interface CopyGuardHandle {
+  readonly guard: RestoredCopyGuard
   /** Resolves when no write of the guard's file is pending. */
   flushed(): Promise<void>
 }
@@ -41,7 +41,7 @@ export interface OpenCopyGuard {
 export async function openCopyGuard(
   options: Pick<Start, 'config' | 'random' | 'logEvent'>,
   storage: { readonly metadataDirectory?: string; readonly durable: DurableState },
-): Promise<OpenCopyGuard | null> {
+): Promise<CopyGuardHandle | null> {
   const { metadataDirectory, durable } = storage
   if (metadataDirectory === undefined) return null
   const start = { ...options, metadataDirectory, durable }
@@ -56,7 +56,7 @@ export async function openCopyGuard(
     )
   let latest = await buildLocationRecord(start)
   let writes = Promise.resolve()
-  const guard = new CopyGuard(latest, await write(latest), record => {
+  const guard = new RestoredCopyGuard(latest, await write(latest), record => {
     latest = record
     writes = writes.then(async () => {
       if (record === latest) await write(record)
@@ -68,15 +68,15 @@ export async function openCopyGuard(
 async function buildLocationRecord(start: Start): Promise<LocationRecord> {
   const { config, durable, random, logEvent } = start
   const { nodeAdvertised: address, nodeListener: listener } = config
-  const bound = `host ${hostname()}, listener ${authority(listener.host, listener.port)}`
-  const location = `${authority(address.host, address.port)} (${bound})`
+  const bound = `host ${hostname()}, listener ${formatHostPort(listener.host, listener.port)}`
+  const location = `${formatHostPort(address.host, address.port)} (${bound})`
   const startId = randomUuid(random)
   if (durable.snapshot === null && durable.entries.length === 0)
     return {
       address,
       location,
       state: 'empty',
-      lineage: extendLineage(null, startId, startId),
+      lineage: extendStartHistory(null, startId, startId),
       peers: [],
     }
   let isReadable = true
@@ -85,7 +85,7 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
     isReadable = false
     return null
   })
-  const lineage = extendLineage(previous?.lineage ?? null, previous?.lineage.origin ?? '', startId)
+  const lineage = extendStartHistory(previous?.lineage ?? null, previous?.lineage.origin ?? '', startId)
   // Port 0 means a different port at every start.
   if (previous === null || address.port === 0 || !isSameAddress(previous.address, address)) {
     const state = await stateFromMetadata(start, previous, isReadable)
@@ -104,7 +104,7 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
  * Adds this start to the start history (stored as `lineage`), the list of a data directory's starts
  * by which peers detect an outdated copy.
  */
-const extendLineage = (previous: Lineage | null, origin: string, startId: string): Lineage => ({
+const extendStartHistory = (previous: StartHistory | null, origin: string, startId: string): StartHistory => ({
   origin,
   startCount: (previous?.startCount ?? 0) + 1,
   startIds: [startId, ...(previous?.startIds ?? [])].slice(0, startIdsMax),
@@ -119,7 +119,7 @@ async function stateFromMetadata(
   start: Start,
   previous: LocationRecord | null,
   isReadable: boolean,
-): Promise<RelocationState> {
+): Promise<AddressState> {
   const { config, logEvent } = start
   const { brokers, voters } = await storedAddresses(start)
   const before =
@@ -137,7 +137,7 @@ async function stateFromMetadata(
   // The peers of a relocated node may be copies themselves.
   if (namesPreviousPeer && isReadable && previous?.state !== 'relocated') return 'settled'
   logEvent('info', 'node address has changed', {
-    formerAddress: before && authority(before.host, before.port),
+    formerAddress: before && formatHostPort(before.host, before.port),
     hint: 'the data may be a restored copy, so stored peer addresses are not used until confirmed',
   })
   return 'relocated'
@@ -147,9 +147,9 @@ async function storedAddresses({
   durable,
   logEvent,
 }: Start): Promise<Record<'brokers' | 'voters', readonly PeerAddress[]>> {
-  const { readSurvivor } = await import('../recovery/recover-quorum.ts')
+  const { readSurvivingMetadata } = await import('../recovery/recover-quorum.ts')
   try {
-    const { image, voters } = readSurvivor(durable)
+    const { image, voters } = readSurvivingMetadata(durable)
     const brokers = Array.from(image.brokers.values(), ({ id, nodeHost, nodePort }) => ({
       nodeId: id,
       host: nodeHost,

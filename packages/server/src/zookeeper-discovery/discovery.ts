@@ -3,7 +3,7 @@ import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import { type DiscoveryRole, rejectKafkaDataDirectory } from '@trimaran/config/data-directory'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { DiscoveryConfig, StoredDiscoveryState } from '@trimaran/config/zookeeper'
-import { openLinkGuard } from '@trimaran/transport/link-security/open-guard'
+import { openLinkAuthenticator } from '@trimaran/transport/link-security/open-guard'
 import type { NodeHost } from '../node-host.ts'
 import { Ensemble } from './ensemble.ts'
 import { findCluster } from './first-start.ts'
@@ -58,7 +58,7 @@ export async function discoverCluster(
           ensemble,
           self: { ticket, nodeId: knownId, ...nodeAdvertised },
           listen: sharedListener ?? config.nodeListener,
-          guard: await openLinkGuard(config, logEvent),
+          authenticator: await openLinkAuthenticator(config, logEvent),
           standaloneId: knownId ?? config.nodeId,
           clusterId,
           isClusterIdGiven: knownClusterId !== null,

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { HostPort } from '@trimaran/common'
 import type { EnsembleAddress } from '@trimaran/config/zookeeper'
-import { HostNames } from '@trimaran/runtime/host-names'
+import { DnsCache } from '@trimaran/runtime/host-names'
 import { isLoopback } from '@trimaran/runtime/addresses'
 import { systemClock } from '@trimaran/runtime/clock'
 import { decodeRoster, encodeRoster, type Roster } from './roster.ts'
@@ -40,7 +40,7 @@ const lookUpPollMs = 10
 export class Ensemble {
   readonly path: string
   readonly #address: EnsembleAddress
-  readonly #names = new HostNames(systemClock, () => {})
+  readonly #names = new DnsCache(systemClock, () => {})
   #session: ZookeeperSession | null = null
 
   constructor(address: EnsembleAddress) {
@@ -96,7 +96,7 @@ export class Ensemble {
   async #connect(): Promise<ZookeeperSession | Unavailability> {
     const { servers } = this.#address
     await this.#lookUp(servers)
-    const reasons = servers.flatMap(({ host }) => this.#names.problemOf(host) ?? [])
+    const reasons = servers.flatMap(({ host }) => this.#names.describeLookupFailure(host) ?? [])
     let isExpected = false
     let isRejected = false
     const attempts = servers.flatMap(({ host, port }) =>
@@ -127,7 +127,7 @@ export class Ensemble {
   async #lookUp(servers: readonly HostPort[]): Promise<void> {
     for (const { host } of servers) this.#names.refresh(host)
     const untilMs = performance.now() + lookupTimeoutMs
-    const isPending = (): boolean => servers.some(({ host }) => this.#names.isFirstPending(host))
+    const isPending = (): boolean => servers.some(({ host }) => this.#names.isFirstLookupPending(host))
     while (isPending() && performance.now() < untilMs) await sleep(lookUpPollMs)
   }
 }

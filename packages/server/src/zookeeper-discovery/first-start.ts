@@ -8,8 +8,8 @@ import type { ClusterError, HostPort, LogEvent, NodeId } from '@trimaran/common'
 import { badConfig } from '@trimaran/config/notices'
 import type { DiscoveryConfig } from '@trimaran/config/zookeeper'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
-import type { LinkGuard } from '@trimaran/transport/link-security/link-guard'
-import { type Hello, helloIn } from '@trimaran/transport/rpc/envelope'
+import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-guard'
+import { type Hello, tryDecodeHello } from '@trimaran/transport/rpc/envelope'
 import { type Unavailability, type Ensemble, isRunning } from './ensemble.ts'
 import {
   type JoinResult,
@@ -41,7 +41,7 @@ export interface FirstStart {
   /** The address on which this broker will accept inter-node connections. */
   readonly listen: HostPort
   /** Authenticates nodes that connect during discovery. */
-  readonly guard?: LinkGuard | null
+  readonly authenticator?: LinkAuthenticator | null
   /** The broker's ID if it starts alone. */
   readonly standaloneId: NodeId
   /**
@@ -54,15 +54,15 @@ export interface FirstStart {
 }
 
 /** The state of a broker that cannot reach ZooKeeper. */
-export interface Wait {
+export interface ZookeeperWait {
   readonly waitedMs: number
   readonly zookeeper: Unavailability['zookeeper']
 }
 
 /** Decides whether a new broker stops waiting for ZooKeeper and bootstraps its own cluster. */
-export function startsAlone(
+export function shouldStartStandalone(
   { multiBrokerHint, isContainer, timeoutMs }: DiscoveryConfig,
-  { waitedMs, zookeeper }: Wait,
+  { waitedMs, zookeeper }: ZookeeperWait,
 ): boolean {
   if (isRunning(zookeeper) || (multiBrokerHint !== null && isContainer)) return false
   const isAwaited = zookeeper === 'expected' || multiBrokerHint !== null
@@ -102,7 +102,7 @@ export async function findCluster(start: FirstStart): Promise<JoinResult> {
         lastChange = { ...lastChange, fingerprint: '' }
         wasZookeeperLate ||= waitedMs > peerDialTimeoutMs
         const zookeeper = hasSeenZookeeper ? 'present' : result.unavailable.zookeeper
-        if (startsAlone(discovery, { waitedMs, zookeeper }))
+        if (shouldStartStandalone(discovery, { waitedMs, zookeeper }))
           return startStandalone(result.unavailable, start)
       }
       const isStalled = performance.now() - lastChange.sinceMs > reportAfterMs
@@ -130,7 +130,7 @@ async function listenForPeers(
   start: FirstStart,
 ): Promise<{ joinResult: JoinResult | null; close(): void }> {
   const { self, listen, logEvent } = start
-  const transport = await GrpcTransport.load(start.guard)
+  const transport = await GrpcTransport.load(start.authenticator)
   const peerListener = { joinResult: null as JoinResult | null, close: () => transport.close() }
   const onHello = ({ clusterId, nodeId: caller, toNodeId: nodeId }: Hello): void => {
     const isForThisBroker = self.nodeId === null ? nodeId >= 0 : nodeId === self.nodeId
@@ -150,7 +150,7 @@ async function listenForPeers(
     rejectionReason: () => null,
     accept: stream =>
       stream.onMessage(message => {
-        const hello = helloIn(message)
+        const hello = tryDecodeHello(message)
         if (hello !== null) onHello(hello)
         stream.destroy()
       }),
@@ -193,18 +193,18 @@ const idInUse = ({ self, discovery }: FirstStart): ClusterError =>
   )
 
 function unavailableText({ reason, zookeeper }: Unavailability, { discovery }: FirstStart): string {
-  const { connect, multiBrokerHint, votersLine } = discovery
+  const { connect, multiBrokerHint, suggestedVotersSetting } = discovery
   if (zookeeper === 'denied') {
     return (
       `ZooKeeper at ${connect} denies access (${reason}), and Trimaran connects to it without authentication or TLS. ` +
-      `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${votersLine}.`
+      `For a single broker, remove zookeeper.connect. For several, give every broker an empty data directory and the same ${suggestedVotersSetting}.`
     )
   }
   const multiBrokerClause =
     multiBrokerHint === null ? '' : `, and ${multiBrokerHint} indicates that there are several`
   return (
     `New brokers discover each other through ZooKeeper at ${connect}${multiBrokerClause}. ZooKeeper is unavailable (${reason}). Start it. ` +
-    `To run without it, give every broker an empty data directory and the same ${votersLine} (a single broker lists only itself).`
+    `To run without it, give every broker an empty data directory and the same ${suggestedVotersSetting} (a single broker lists only itself).`
   )
 }
 

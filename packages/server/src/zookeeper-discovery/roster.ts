@@ -1,5 +1,5 @@
 import type { HostPort, NodeId } from '@trimaran/common'
-import { isGeneratedHost } from '@trimaran/config/zookeeper'
+import { isDockerGeneratedHost } from '@trimaran/config/zookeeper'
 
 /**
  * The rules of ZooKeeper discovery, without I/O. The roster is the list of a cluster's brokers. It
@@ -165,10 +165,10 @@ function findUnreplacedMembers(roster: Roster): {
   }
   const unmatched = roster.members.filter(member => !removeFirst(each => replaces(each, member)))
   const hasGeneratedIdentity = ({ nodeId, host }: Newcomer): boolean =>
-    nodeId === null && isGeneratedHost(host)
+    nodeId === null && isDockerGeneratedHost(host)
   const missing = unmatched.filter(
     ({ nodeId, host }) =>
-      !(nodeId >= firstAssignedId && isGeneratedHost(host) && removeFirst(hasGeneratedIdentity)),
+      !(nodeId >= firstAssignedId && isDockerGeneratedHost(host) && removeFirst(hasGeneratedIdentity)),
   )
   return { missing, isGuessed: missing.length < unmatched.length }
 }

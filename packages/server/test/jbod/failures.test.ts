@@ -73,7 +73,7 @@ test('without a controller, only the leader of a failed replica stops (KAFKA-156
   const nodes = await TwoDisks.start(3, {}, { 'log.dir.failure.timeout.ms': '3000' })
   nodes.onTheWay = () => null
   for (const disk of [nodes.second(1), nodes.second(2)])
-    disk.offLoop(() => disk.removeFile('second/probe'))
+    disk.offEventLoop(() => disk.removeFile('second/probe'))
   await nodes.run(7_000)
   expect(nodes.lines('log directory is offline')).toHaveLength(2)
   expect(nodes.fatal.map(String)).toEqual([expect.stringContaining('log.dir.failure.timeout.ms')])
@@ -129,7 +129,7 @@ test('a hung directory blocks neither a fetch that spans both nor a shutdown', a
 test.each([1, 2])('a full directory of node %d leaves only its own ISRs (S2)', async id => {
   const nodes = await TwoDisks.start()
   const kept = nodes.partition('kept')
-  Object.assign(nodes.second(id), { capacityBytes: 100e6, foreignBytes: 92e6 })
+  Object.assign(nodes.second(id), { capacityBytes: 100e6, externallyUsedBytes: 92e6 })
   await nodes.until(() => !nodes.partition().isr.includes(id), 5_000)
   await nodes.run(2_000)
   for (const topic of ['kept', 'orders']) expect(await nodes.send(topic, 'd')).toBe(0)

@@ -1,7 +1,7 @@
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { apis, decodeResponse, encodeRequest, errorCodes, responseReader } from '@trimaran/protocol'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { minimalRequest } from '../../../broker/test/support/minimal-request.ts'
 import {
@@ -251,7 +251,7 @@ describe('authentication', () => {
       const { key, certificate: cert } = issueCertificate(issuer, { subject: 'alice' })
       return (await call(secured, 'GET /', { ca, key, cert })).json.message
     }
-    const next = createAuthority()
+    const next = createCertificateAuthority()
     const closed = /alert|hang up|ECONNRESET|EPIPE/
     expect(await get(authority)).toMatch(/^User:alice /)
     await expect(get(next)).rejects.toThrow(closed)
@@ -259,7 +259,7 @@ describe('authentication', () => {
     expect((await call(secured, 'GET /')).json.message).toMatch(/requires TLS/)
 
     const trustKey = 'listener.name.client.ssl.truststore.certificates'
-    secured.registry.stores.follow(new Map([[trustKey, next.certificate]]))
+    secured.registry.stores.applyDynamicConfig(new Map([[trustKey, next.certificate]]))
     await expect.poll(() => get(next), eventually).toMatch(/^User:alice /)
     await expect(get(authority)).rejects.toThrow(closed)
   })

@@ -5,7 +5,7 @@ import { randomUuid } from '@trimaran/common'
 import { loadConfig } from '@trimaran/config/server-config'
 import { systemClock } from '@trimaran/runtime/clock'
 import { systemRandom } from '@trimaran/runtime/random'
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { expect } from 'vitest'
 import { NodeHost } from '../../src/node-host.ts'
 import { MemoryStorage } from '../../src/node-storage.ts'
@@ -14,7 +14,7 @@ export const eventually = { timeout: 30_000, interval: 10 }
 export const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
 }
-export const authority = createAuthority()
+export const authority = createCertificateAuthority()
 const { key, certificate } = issueCertificate(authority, { subject: 'node', hosts: ['127.0.0.1'] })
 
 export const withProtocol = (protocol: string) => ({

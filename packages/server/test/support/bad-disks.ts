@@ -87,7 +87,7 @@ export class BadDisks extends Nodes {
   node = id => this.running.get(id)
   disk = id => this.machine(id).disk
   file = (offset, kind = 'log') => `logs/orders-0/${String(offset).padStart(20, '0')}.${kind}`
-  remove = (id, path) => this.disk(id).offLoop(() => this.disk(id).removeFile(path))
+  remove = (id, path) => this.disk(id).offEventLoop(() => this.disk(id).removeFile(path))
   lines = phrase => this.logged.filter(line => line.phrase === phrase)
 
   partition(topic = 'orders') {

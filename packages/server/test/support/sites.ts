@@ -93,7 +93,7 @@ export const problemsOf =
       if (ports.symmetricDifference(new Set(live)).size > 0)
         return [`node ${id} sees ${live.join()}`]
       return hosts
-        .filter(([other]) => other !== id && !host.reach(other))
+        .filter(([other]) => other !== id && !host.ensureLink(other))
         .map(([other]) => `node ${id} has no link to node ${other}`)
     })
   }

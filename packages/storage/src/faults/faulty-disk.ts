@@ -55,7 +55,7 @@ export class DiskFaults {
    * Blocks only a few calls, because a page cache write waits only when the kernel has too many
    * dirty pages.
    */
-  stallSometimes(): void {
+  maybeStall(): void {
     if (this.slowMaxMs > 0 && this.#random.between(1, stallOneIn) === 1) this.stall()
   }
 
@@ -160,15 +160,15 @@ export class FaultyDisk implements AsyncDisk {
    * Calls `use` when no create, rename or delete is in flight on any of the disks, so that
    * `unsynced` knows every file's path.
    */
-  static betweenNameChanges(disks: readonly FaultyDisk[], use: () => void): void {
+  static whenNoEntryChangeInFlight(disks: readonly FaultyDisk[], use: () => void): void {
     const changes = disks.flatMap(disk => [...disk.#entryChanges])
     if (changes.length === 0) use()
-    else void Promise.allSettled(changes).then(() => FaultyDisk.betweenNameChanges(disks, use))
+    else void Promise.allSettled(changes).then(() => FaultyDisk.whenNoEntryChangeInFlight(disks, use))
   }
 
   async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {
     this.#faults.requireSpace('write', path)
-    const entryChanges = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
+    const entryChanges = this.unsynced.unsyncedChangesIn(dirname(this.#absolutePath(path)))
     await this.#faults.delay()
     await this.#disk.writeFileAtomicAsync(path, content)
     this.unsynced.directorySynced(entryChanges)
@@ -223,20 +223,20 @@ export class FaultyDisk implements AsyncDisk {
   writeFileAtomic(path: string, content: Uint8Array): void {
     this.#faults.requireSpace('write', path)
     this.#faults.stall()
-    const entryChanges = this.unsynced.namesIn(dirname(this.#absolutePath(path)))
+    const entryChanges = this.unsynced.unsyncedChangesIn(dirname(this.#absolutePath(path)))
     this.#disk.writeFileAtomic(path, content)
     this.unsynced.directorySynced(entryChanges)
   }
 
   syncDirectory(directory: string): void {
     this.#faults.stall()
-    const entryChanges = this.unsynced.namesIn(this.#absolutePath(directory))
+    const entryChanges = this.unsynced.unsyncedChangesIn(this.#absolutePath(directory))
     this.#disk.syncDirectory(directory)
     this.unsynced.directorySynced(entryChanges)
   }
 
   async syncDirectoryAsync(directory: string): Promise<void> {
-    const entryChanges = this.unsynced.namesIn(this.#absolutePath(directory))
+    const entryChanges = this.unsynced.unsyncedChangesIn(this.#absolutePath(directory))
     await this.#disk.syncDirectoryAsync(directory)
     await this.#faults.delay()
     this.unsynced.directorySynced(entryChanges)
@@ -293,7 +293,7 @@ class FaultyFile implements AsyncFile {
       if (first !== undefined) this.#file.append([first.subarray(0, first.length >> 1)])
       throw diskFull('append to', this.path)
     }
-    this.#faults.stallSometimes()
+    this.#faults.maybeStall()
     this.#file.append(parts)
   }
 

@@ -104,7 +104,7 @@ export class UnsyncedWrites {
    * Returns the unsynced creates and renames in a directory. Pass them to `directorySynced` when an
    * fsync that starts now completes.
    */
-  namesIn(directory: string): ReadonlySet<EntryChange> {
+  unsyncedChangesIn(directory: string): ReadonlySet<EntryChange> {
     return new Set(this.#entryChanges.filter(({ path }) => dirname(path) === directory))
   }
 

@@ -47,13 +47,13 @@ type Operation = { type: 'put'; key: string; value: Buffer } | { type: 'del'; ke
  * What the store uses when the disk is full: a ballast file, which reserves space that can be
  * released, and a logger.
  */
-export interface WhenFull {
+export interface DiskFullOptions {
   readonly ballast: Ballast
   readonly logEvent: LogEvent
 }
 
 export interface LevelQuorumStoreOptions {
-  readonly whenFull?: WhenFull | undefined
+  readonly onDiskFull?: DiskFullOptions | undefined
   readonly directory: string
   /** A write or fsync failed. The node must stop, because the content of the disk is unknown. */
   readonly onFailure: (error: ClusterError) => void
@@ -69,7 +69,7 @@ export class LevelQuorumStore implements QuorumStore {
   readonly #db: Database
   readonly #marker: DurableMarker
   readonly #onFailure: (error: ClusterError) => void
-  readonly #whenFull: WhenFull | undefined
+  readonly #onDiskFull: DiskFullOptions | undefined
   #state: StoredState
   /** Checksums of the entries since the log start. Truncation needs them to continue the chain. */
   readonly #crcs: number[]
@@ -101,9 +101,9 @@ export class LevelQuorumStore implements QuorumStore {
     db: Database,
     marker: DurableMarker,
     loaded: Loaded,
-    { onFailure, whenFull }: LevelQuorumStoreOptions,
+    { onFailure, onDiskFull }: LevelQuorumStoreOptions,
   ) {
-    this.#whenFull = whenFull
+    this.#onDiskFull = onDiskFull
     this.#db = db
     this.#marker = marker
     this.#onFailure = onFailure
@@ -239,11 +239,11 @@ export class LevelQuorumStore implements QuorumStore {
    */
   async #retryWhenSpaceAvailable(operations: Operation[], failure: unknown): Promise<void> {
     if (!isOutOfSpace(failure)) throw failure
-    this.#whenFull?.logEvent('error', 'disk is full, the metadata log is waiting for free space', {
+    this.#onDiskFull?.logEvent('error', 'disk is full, the metadata log is waiting for free space', {
       err: failure,
     })
     for (;;) {
-      if (this.#whenFull?.ballast.release() !== true) await sleep(retryEveryMs)
+      if (this.#onDiskFull?.ballast.release() !== true) await sleep(retryEveryMs)
       if (this.#isStopped || this.#isClosing) throw failure
       // Closing the database releases the directory lock, so reopen only when it is likely to
       // succeed.
@@ -252,7 +252,7 @@ export class LevelQuorumStore implements QuorumStore {
         await this.#db.close()
         await openDatabase(this.#db)
         await this.#db.batch(operations, { sync: true })
-        return this.#whenFull?.logEvent('info', 'metadata log writes resumed')
+        return this.#onDiskFull?.logEvent('info', 'metadata log writes resumed')
       } catch (error) {
         if (!isOutOfSpace(error)) throw error
       }

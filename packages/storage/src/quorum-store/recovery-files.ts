@@ -75,7 +75,7 @@ export function storedPartitions(dataDirectory: string): StoredPartition[] {
 }
 
 /** The entries of a metadata directory: the LevelDB database and its `DurableMarker`. */
-export const storeNames = ['level', 'last-durable']
+export const quorumStoreFileNames = ['level', 'last-durable']
 
 /**
  * Replaces the store with one that contains only this write, and moves the old one to a
@@ -99,10 +99,10 @@ export async function replaceStore(
   store.write(write, written.resolve)
   await written.promise.finally(() => store.close())
   const backup = join(directory, `before-${suffix}`)
-  const present = storeNames.filter(name => fs.existsSync(join(directory, name)))
+  const present = quorumStoreFileNames.filter(name => fs.existsSync(join(directory, name)))
   if (present.length > 0) fs.mkdirSync(backup)
   for (const name of present) fs.renameSync(join(directory, name), join(backup, name))
-  for (const name of storeNames) fs.renameSync(join(stagingDirectory, name), join(directory, name))
+  for (const name of quorumStoreFileNames) fs.renameSync(join(stagingDirectory, name), join(directory, name))
   fs.rmdirSync(stagingDirectory)
   syncDirectoryAt(directory)
   return present.length > 0 ? backup : null

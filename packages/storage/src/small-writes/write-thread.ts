@@ -2,7 +2,7 @@ import * as fs from 'node:fs'
 import { getSystemErrorMessage, getSystemErrorName } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { siblingModuleUrl, type LogEvent } from '@trimaran/common'
-import { lightThread } from '@trimaran/runtime/threads/light-thread'
+import { statelessWorkerOptions } from '@trimaran/runtime/threads/light-thread'
 import { batchBytesMax, countAt, newWriteBatch, ownerAt, owners, writesMax } from './write-batch.ts'
 
 export interface Write {
@@ -49,7 +49,7 @@ export class WriteThread {
 
   private constructor(logEvent: LogEvent) {
     this.#worker = new Worker(new URL(siblingModuleUrl(import.meta, 'write-worker')), {
-      ...lightThread(),
+      ...statelessWorkerOptions(),
       name: 'writes',
       workerData: this.#batch,
     })

@@ -1,4 +1,4 @@
-import { type AsyncFile, Slots } from '@trimaran/common'
+import { type AsyncFile, Semaphore } from '@trimaran/common'
 import type { WriteBehindFile } from './write-behind-file.ts'
 
 /**
@@ -6,13 +6,13 @@ import type { WriteBehindFile } from './write-behind-file.ts'
  * pool, so that no thread waits for the event loop. Directory removals get fewer, because they
  * occupy threads for a long time and nothing waits for them.
  */
-const soleDiskCalls = { changes: 64, syncs: 64, reads: 64, names: 64, removals: 4 }
+const singleDiskLimits = { changes: 64, syncs: 64, reads: 64, names: 64, removals: 4 }
 /**
  * The concurrent calls of each kind on a node with several disks. The pool then has 32 threads per
  * disk. These limits plus one file copy add up to 32, so a hung disk cannot block the threads of
  * another.
  */
-const sharedPoolCalls = { changes: 16, syncs: 5, reads: 6, names: 3, removals: 1 }
+const multiDiskLimits = { changes: 16, syncs: 5, reads: 6, names: 3, removals: 1 }
 
 /**
  * Limits a disk's open file descriptors. The number of calls in flight is bounded, and idle files
@@ -22,17 +22,17 @@ const sharedPoolCalls = { changes: 16, syncs: 5, reads: 6, names: 3, removals: 1
  * may wait for changes while it holds its slot, but a change waits only for the disk.
  */
 export class Descriptors {
-  readonly changes: Slots
-  readonly syncs: Slots
-  readonly reads: Slots
+  readonly changes: Semaphore
+  readonly syncs: Semaphore
+  readonly reads: Semaphore
   /**
    * Slots for renames and deletions. They are separate because these calls need no descriptor, and
    * on a full disk may free the space that other changes are waiting for.
    */
-  readonly names: Slots
-  readonly removals: Slots
+  readonly entryChanges: Semaphore
+  readonly removals: Semaphore
   /** One file is copied at a time, because each copy needs free space. */
-  readonly copies = new Slots(1)
+  readonly copies = new Semaphore(1)
   readonly #openCountMax: number
   readonly #canReopen: (file: WriteBehindFile) => boolean
   /** Open files without a call in flight, least recently used first. */
@@ -40,13 +40,13 @@ export class Descriptors {
   #openCount = 0
 
   constructor(countMax: number, canReopen: (file: WriteBehindFile) => boolean, sharesPool = false) {
-    const limits = sharesPool ? sharedPoolCalls : soleDiskCalls
+    const limits = sharesPool ? multiDiskLimits : singleDiskLimits
     const concurrentCalls = Math.max(1, Math.min(Math.floor(countMax / 8), limits.changes))
-    this.changes = new Slots(concurrentCalls)
-    this.syncs = new Slots(Math.min(concurrentCalls, limits.syncs))
-    this.reads = new Slots(Math.min(concurrentCalls, limits.reads))
-    this.names = new Slots(limits.names)
-    this.removals = new Slots(limits.removals)
+    this.changes = new Semaphore(concurrentCalls)
+    this.syncs = new Semaphore(Math.min(concurrentCalls, limits.syncs))
+    this.reads = new Semaphore(Math.min(concurrentCalls, limits.reads))
+    this.entryChanges = new Semaphore(limits.names)
+    this.removals = new Semaphore(limits.removals)
     // Each change may hold an uncounted descriptor, for a directory or for a file that is being
     // opened.
     this.#openCountMax = Math.max(1, countMax - concurrentCalls)

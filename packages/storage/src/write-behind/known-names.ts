@@ -6,7 +6,7 @@ const baseName = (path: string): string => path.slice(path.lastIndexOf('/') + 1)
  * Caches the entries of each directory, including pending changes. Listing the directory itself
  * would block behind a change in flight, which can take seconds.
  */
-export class KnownNames {
+export class DirectoryEntryCache {
   readonly #entriesByDirectory = new PathMap<Set<string>>()
   readonly #root: string
   readonly #readDirectory: (directory: string) => readonly string[]

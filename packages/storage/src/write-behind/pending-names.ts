@@ -13,7 +13,7 @@ interface EntryChange {
 /**
  * Creates, renames and deletions that callers already see, but that may not have reached the disk.
  */
-export class PendingNames {
+export class PendingEntryChanges {
   /** The changes from or to each path, oldest first. */
   readonly #byPath = new Map<string, EntryChange[]>()
   #count = 0

@@ -1,4 +1,4 @@
-import { ClusterError, free } from '@trimaran/common'
+import { ClusterError, freeBuffer } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, DiskCapacity, LogEvent } from '@trimaran/common'
 import { deletedSuffix } from '@trimaran/log'
 import { parentOf } from './path-map.ts'
@@ -8,7 +8,7 @@ const chunkBytes = 1024 * 1024
 interface Options {
   /** Its writes must fail on a full disk instead of waiting, because a partial copy holds space. */
   readonly disk: AsyncDisk
-  readonly space: Pick<DiskCapacity, 'spareBytes'>
+  readonly space: Pick<DiskCapacity, 'availableBytesFor'>
   readonly logEvent: LogEvent
 }
 
@@ -30,7 +30,7 @@ export class PrefixCopier {
     const copyPath = `${path}.copy${deletedSuffix}`
     let copy: AsyncFile | null = null
     try {
-      if (space.spareBytes('compaction') < sizeBytes)
+      if (space.availableBytesFor('compaction') < sizeBytes)
         throw new ClusterError('DISK_FULL', `not enough free space to copy ${path}`)
       copy = await disk.openAsync(copyPath, { create: true })
       await copyPrefix(source, copy, sizeBytes)
@@ -57,7 +57,7 @@ async function copyPrefix(source: AsyncFile, copy: AsyncFile, sizeBytes: number)
     if (chunk.length === 0)
       throw new ClusterError('CORRUPT', `${source.path} ends at byte ${position}`)
     await copy.appendAsync([chunk])
-    free(chunk)
+    freeBuffer(chunk)
   }
   await copy.sync()
 }

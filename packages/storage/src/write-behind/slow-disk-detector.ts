@@ -12,7 +12,7 @@ const recoveryMs = 10_000
 const timeBounds = { smallest: 0.0625, count: 18 }
 
 interface Operation {
-  readonly doing: string
+  readonly action: string
   readonly path: string
   readonly startedMs: number
 }
@@ -21,7 +21,7 @@ interface Operation {
  * Measures the latency of each disk operation, and reports which file is waiting when the disk is
  * slow.
  */
-export class DiskWatch {
+export class SlowDiskDetector {
   readonly #clock: Clock
   readonly #emit: EmitEvent
   readonly #about: { readonly nodes: readonly NodeId[] }
@@ -73,7 +73,7 @@ export class DiskWatch {
 
   /** `end` is not called for an operation that fails. */
   begin(doing: string, path: string): Operation {
-    const operation: Operation = { doing, path, startedMs: this.#clock.monotonicMs() }
+    const operation: Operation = { action: doing, path, startedMs: this.#clock.monotonicMs() }
     this.#inFlight.add(operation)
     this.#scheduleCheck()
     return operation
@@ -114,7 +114,7 @@ export class DiskWatch {
       kind: 'disk.slow',
       about: this.#about,
       cause: this.#slow?.eventId ?? null,
-      facts: { doing: oldest.doing, waitMs: Math.round(nowMs - oldest.startedMs) },
+      facts: { doing: oldest.action, waitMs: Math.round(nowMs - oldest.startedMs) },
       details: { path: oldest.path, changesUnderWay: this.#inFlight.size },
     })
     this.#slow ??= { eventId, sinceMs: oldest.startedMs, lastMs: nowMs }

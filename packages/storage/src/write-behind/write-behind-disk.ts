@@ -5,20 +5,20 @@ import type {
   AsyncDisk,
   AsyncFile,
   OpenOptions,
-  Slots,
+  Semaphore,
   VolumeSize,
   UseDescriptor,
 } from '@trimaran/common'
 import { deletedSuffix, isMarkerPath, systemCodeOf } from '@trimaran/log'
 import type { HungDiskDetector, IoKind } from '../hung-disk-detector.ts'
 import { Descriptors } from './descriptors.ts'
-import type { DiskWatch } from './slow-disk-detector.ts'
+import type { SlowDiskDetector } from './slow-disk-detector.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
 import { WriteBehindHandle } from './write-behind-handle.ts'
-import { KnownNames } from './known-names.ts'
+import { DirectoryEntryCache } from './known-names.ts'
 import { isBelow, parentOf, PathMap } from './path-map.ts'
-import { PendingNames } from './pending-names.ts'
+import { PendingEntryChanges } from './pending-names.ts'
 import type { PrefixCopier } from './prefix-copier.ts'
 
 /**
@@ -34,12 +34,12 @@ export class WriteBehindDisk implements ServingDisk {
   readonly #disk: AsyncDisk
   readonly #root: string
   readonly #queue: KeyedQueue
-  readonly #slowDisk: DiskWatch | null
+  readonly #slowDisk: SlowDiskDetector | null
   readonly #hungDisk: HungDiskDetector | undefined
   readonly #alreadyDeleted: ((error: ClusterError) => void) | undefined
   readonly #copier: PrefixCopier | undefined
-  readonly #pendingNames = new PendingNames()
-  readonly #knownNames: KnownNames
+  readonly #pendingEntryChanges = new PendingEntryChanges()
+  readonly #knownNames: DirectoryEntryCache
   /** Files that are open or have pending changes, by path. */
   readonly #files = new PathMap<WriteBehindFile>()
   readonly #descriptors: Descriptors
@@ -51,7 +51,7 @@ export class WriteBehindDisk implements ServingDisk {
     readonly disk: AsyncDisk
     readonly root: string
     readonly failed: (error: unknown) => void
-    readonly watch?: DiskWatch
+    readonly watch?: SlowDiskDetector
     readonly hungDisk?: HungDiskDetector
     readonly alreadyDeleted?: (error: ClusterError) => void
     /** Without it, `truncateByCopy` truncates in place. */
@@ -72,7 +72,7 @@ export class WriteBehindDisk implements ServingDisk {
     this.#copier = options.copier
     this.#disk = options.disk
     this.#root = options.root
-    this.#knownNames = new KnownNames(options.root, directory => this.#listOnDisk(directory))
+    this.#knownNames = new DirectoryEntryCache(options.root, directory => this.#listOnDisk(directory))
     this.#queue = new KeyedQueue(error => {
       // The only remaining write records the failure on disk, and it must be synchronous.
       this.#isWriteBehind = false
@@ -116,7 +116,7 @@ export class WriteBehindDisk implements ServingDisk {
     )
     if (isNew) {
       this.#knownNames.created(path)
-      const created = this.#pendingNames.created(path)
+      const created = this.#pendingEntryChanges.created(path)
       const done = this.#change('create', file, async () => {
         await this.#openAsync(file, path, { create: true })
         created()
@@ -145,7 +145,7 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   #listOnDisk(directory: string): readonly string[] {
-    return this.#pendingNames
+    return this.#pendingEntryChanges
       .possiblePaths(directory)
       .flatMap(diskPath => this.#disk.list(diskPath))
   }
@@ -155,7 +155,7 @@ export class WriteBehindDisk implements ServingDisk {
     if (this.#isRootOrAncestor(directory) || this.exists(directory)) return undefined
     this.#knownNames.directoryCreated(directory)
     if (!this.#isWriteBehind) return undefined
-    const created = this.#pendingNames.created(directory)
+    const created = this.#pendingEntryChanges.created(directory)
     void this.#run('make directory', [directory], async () => {
       await this.#disk.makeDirectoryAsync(directory)
       created()
@@ -167,7 +167,7 @@ export class WriteBehindDisk implements ServingDisk {
     if (this.#isWriteBehind) {
       if (!this.exists(from)) throw notFoundError('rename', from)
       this.#knownNames.moved(from, to)
-      const moved = this.#pendingNames.moved(from, to)
+      const moved = this.#pendingEntryChanges.moved(from, to)
       void this.#run('rename', [from, to], async () => {
         const renamed = this.#disk.renameAsync(from, to)
         try {
@@ -202,7 +202,7 @@ export class WriteBehindDisk implements ServingDisk {
     if (this.#isWriteBehind) {
       if (!this.exists(path)) throw notFoundError('remove', path)
       this.#knownNames.removed(path)
-      const removed = this.#pendingNames.removed(path)
+      const removed = this.#pendingEntryChanges.removed(path)
       void this.#run('remove', [path], async () => {
         await this.#disk.removeFileAsync(path).catch(this.#tolerateMissing)
         removed()
@@ -220,7 +220,7 @@ export class WriteBehindDisk implements ServingDisk {
    */
   async removeDirectory(directory: string): Promise<void> {
     this.#knownNames.removed(directory)
-    const removed = this.#pendingNames.removed(directory)
+    const removed = this.#pendingEntryChanges.removed(directory)
     this.#files.take(directory)
     let failure: unknown = null
     const remove = async (): Promise<void> => {
@@ -279,7 +279,7 @@ export class WriteBehindDisk implements ServingDisk {
     this.#knownNames.created(path)
     if (!this.#isWriteBehind) return undefined
     const file = new WriteBehindFile(path, 0)
-    const created = this.#pendingNames.created(path)
+    const created = this.#pendingEntryChanges.created(path)
     const write = { parts: [] }
     file.append([content], write)
     this.#files.set(path, file)
@@ -490,7 +490,7 @@ export class WriteBehindDisk implements ServingDisk {
     action: string,
     paths: readonly string[],
     work: () => Promise<void>,
-    slots: Slots = this.#descriptors.names,
+    slots: Semaphore = this.#descriptors.entryChanges,
   ): Promise<void> {
     const keys = new Set(paths.flatMap(path => [path, this.#toQueueKey(path)]))
     return this.#queue.run([...keys], () => this.#timed(action, paths[0] ?? '', work, slots))
@@ -508,7 +508,7 @@ export class WriteBehindDisk implements ServingDisk {
     slots = this.#descriptors.changes,
     file: WriteBehindFile | null = null,
   ): Promise<void> {
-    const wait = slots.take()
+    const wait = slots.acquire()
     if (wait !== null) await wait
     // No work may start after a failure. The queue sees the failure only after the slot has been
     // passed on.
@@ -539,7 +539,7 @@ export class WriteBehindDisk implements ServingDisk {
   }
 
   #atCurrentPath<T>(path: string, access: (diskPath: string) => T): T {
-    const diskPaths = this.#pendingNames.possiblePaths(path)
+    const diskPaths = this.#pendingEntryChanges.possiblePaths(path)
     for (const diskPath of diskPaths.slice(0, -1)) {
       try {
         return access(diskPath)

@@ -1,8 +1,8 @@
-import { assert, retain, type AsyncFile, release } from '@trimaran/common'
+import { assert, retainBuffer, type AsyncFile, releaseBuffer } from '@trimaran/common'
 
 /** Appended bytes that may not have been written yet. */
 interface Part {
-  readonly at: number
+  readonly position: number
   bytes: Uint8Array
   readonly write: PendingWrite
 }
@@ -55,9 +55,9 @@ export class WriteBehindFile {
   append(parts: readonly Uint8Array[], write: PendingWrite): void {
     for (const bytes of parts) {
       if (bytes.length === 0) continue
-      retain(bytes)
+      retainBuffer(bytes)
       write.parts.push(bytes)
-      this.#parts.push({ at: this.sizeBytes, bytes, write })
+      this.#parts.push({ position: this.sizeBytes, bytes, write })
       this.sizeBytes += bytes.length
     }
   }
@@ -70,19 +70,19 @@ export class WriteBehindFile {
     let count = 0
     while (this.#parts[count]?.write === write) count++
     this.#parts.splice(0, count)
-    for (const bytes of write.parts) release(bytes)
+    for (const bytes of write.parts) releaseBuffer(bytes)
   }
 
   truncate(sizeBytes: number): void {
     this.sizeBytes = sizeBytes
-    while ((this.#parts.at(-1)?.at ?? -1) >= sizeBytes) this.#parts.pop()
+    while ((this.#parts.at(-1)?.position ?? -1) >= sizeBytes) this.#parts.pop()
     const last = this.#parts.at(-1)
-    if (last !== undefined) last.bytes = last.bytes.subarray(0, sizeBytes - last.at)
+    if (last !== undefined) last.bytes = last.bytes.subarray(0, sizeBytes - last.position)
   }
 
   /** The bytes before this position are in the file, and the rest are in memory. */
   get writtenBytes(): number {
-    return this.#parts[0]?.at ?? this.sizeBytes
+    return this.#parts[0]?.position ?? this.sizeBytes
   }
 
   /** Reads bytes at and after `writtenBytes`. The caller owns them. */
@@ -93,7 +93,7 @@ export class WriteBehindFile {
     )
     const end = Math.min(position + lengthBytes, this.sizeBytes)
     const found = new Uint8Array(Math.max(0, end - position))
-    for (const { at, bytes } of this.#parts) {
+    for (const { position: at, bytes } of this.#parts) {
       if (at >= end) break
       const from = Math.max(0, position - at)
       if (from < bytes.length) found.set(bytes.subarray(from, end - at), at + from - position)

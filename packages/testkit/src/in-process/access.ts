@@ -24,7 +24,7 @@ export interface Grants {
 }
 
 /** Creates a cluster's users, ACLs and quotas, and reverts changes that tests make to them. */
-export class Access {
+export class AccessControl {
   readonly #admin: Admin
   #initialGrants: Grants = { acls: [], credentials: [], quotas: [] }
 
@@ -37,8 +37,8 @@ export class Access {
    * result as the state that `restore` returns to. An on-disk cluster may have grants from previous
    * runs. Those of other users are kept.
    */
-  async begin(users: readonly string[], managed: Grants = this.#initialGrants): Promise<void> {
-    const { acls, credentials, quotas } = collectGrants(this.#admin.members.image)
+  async initialize(users: readonly string[], managed: Grants = this.#initialGrants): Promise<void> {
+    const { acls, credentials, quotas } = collectGrants(this.#admin.nodes.image)
     const isUnmanaged = (user: unknown): boolean => !users.includes(user as string)
     this.#initialGrants = {
       acls: [
@@ -54,7 +54,7 @@ export class Access {
   async restore(): Promise<void> {
     const admin = this.#admin
     const desired = this.#initialGrants
-    const changes = diffGrants(desired, admin.members.image)
+    const changes = diffGrants(desired, admin.nodes.image)
     if (isEmpty(changes)) return
     const { creations, filters, upsertions, deletions, entries } = changes
     const check = (response: CallOutcome & { readonly results: readonly CallOutcome[] }): void => {

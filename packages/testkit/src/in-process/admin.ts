@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import type { ControllerRequests, Image, CallOutcome } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterNode } from '@trimaran/server/node'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 import type { Waits } from './waits.ts'
 
 const requestTimeoutMs = 30_000
@@ -12,11 +12,11 @@ const requestTimeoutMs = 30_000
  * resulting metadata to reach the nodes.
  */
 export class Admin {
-  readonly members: Members
+  readonly nodes: NodeHandles
   readonly waits: Waits
 
-  constructor(members: Members, waits: Waits) {
-    this.members = members
+  constructor(nodes: NodeHandles, waits: Waits) {
+    this.nodes = nodes
     this.waits = waits
   }
 
@@ -28,13 +28,13 @@ export class Admin {
     kind: K,
     request: ControllerRequests[K]['request'],
   ): Promise<ControllerRequests[K]['response']> {
-    const [first] = this.connected.length > 0 ? this.connected : this.members.running
+    const [first] = this.connectedNodes.length > 0 ? this.connectedNodes : this.nodes.running
     if (first === undefined) {
-      return Promise.reject(this.waits.error('RPC_UNAVAILABLE', 'no node is running'))
+      return Promise.reject(this.waits.createError('RPC_UNAVAILABLE', 'no node is running'))
     }
     const response = first.controllerChannel.request(kind, request, requestTimeoutMs)
-    return this.waits.for(
-      this.members.of(first).abortOnStop(response),
+    return this.waits.withTimeout(
+      this.nodes.handleOf(first).abortOnStop(response),
       `the controller did not respond to ${kind}`,
     )
   }
@@ -47,8 +47,8 @@ export class Admin {
     condition: Parameters<ClusterNode['whenImage']>[0],
     description: string,
   ): Promise<void> {
-    await this.waits.for(
-      this.members.onEach(this.connected, node => node.whenImage(condition)),
+    await this.waits.withTimeout(
+      this.nodes.runOnEach(this.connectedNodes, node => node.whenImage(condition)),
       description,
     )
   }
@@ -58,21 +58,21 @@ export class Admin {
    * previous registration of a restarted broker, so the epochs are compared too.
    */
   awaitAllUnfenced(description: string): Promise<unknown> {
-    const { members } = this
-    const brokerCount = members.ids.length
+    const { nodes } = this
+    const brokerCount = nodes.ids.length
     const isComplete = ({ brokers }: Image): boolean =>
       [...brokers.values()].filter(({ fenced }) => !fenced).length >= brokerCount &&
-      members.all.every(
+      nodes.all.every(
         ({ nodeId, node }) =>
           node?.broker == null || brokers.get(nodeId)?.epoch === node.broker.brokerEpoch,
       )
-    const waits = members.live.map(node => members.of(node).abortOnStop(node.whenImage(isComplete)))
-    return this.waits.for(Promise.all(waits), description)
+    const waits = nodes.live.map(node => nodes.handleOf(node).abortOnStop(node.whenImage(isComplete)))
+    return this.waits.withTimeout(Promise.all(waits), description)
   }
 
   /** The nodes whose links with the controller work in both directions. */
-  get connected(): readonly ClusterNode[] {
-    return this.members.connectedTo(this.members.controller ?? 0)
+  get connectedNodes(): readonly ClusterNode[] {
+    return this.nodes.connectedTo(this.nodes.controller ?? 0)
   }
 }
 

@@ -15,7 +15,7 @@ export type Rule = (value: unknown, name: string) => readonly Problem[]
 
 export type Rules<T> = { readonly [K in keyof Required<T>]: Rule }
 
-export const is =
+export const mustBe =
   (expected: string, predicate: (value: unknown) => boolean): Rule =>
   (value, name) =>
     predicate(value) ? [] : [`${name} must be ${expected}, got ${formatValue(value)}`]
@@ -39,13 +39,13 @@ export const warnOnlyIf =
     )
 
 export const integer = (expected: string, min = 0, max = Infinity): Rule =>
-  is(expected, value => Number.isInteger(value) && Number(value) >= min && Number(value) <= max)
+  mustBe(expected, value => Number.isInteger(value) && Number(value) >= min && Number(value) <= max)
 
-export const text = (expected: string): Rule =>
-  is(expected, value => typeof value === 'string' && value !== '')
+export const nonEmptyString = (expected: string): Rule =>
+  mustBe(expected, value => typeof value === 'string' && value !== '')
 
 /** Applies `rule` to each entry of an object. `rule` returns the entry's problem, or null. */
-export const each =
+export const eachEntry =
   (rule: (key: string, value: unknown) => Problem | null): Rule =>
   (value, name) =>
     isObject(value)
@@ -65,7 +65,7 @@ const notAnObject = (value: unknown, message: string): Problem =>
  * Validates a method's options and reports all problems together. Unknown options are ignored with
  * a warning. `aliases` maps the option names of other libraries to ours, for suggestions.
  */
-export function check<T extends object>(
+export function checkOptions<T extends object>(
   method: string,
   rules: Rules<T>,
   given: T,
@@ -87,14 +87,14 @@ export function check<T extends object>(
     // printed.
     return isMisnamed ? problems.map(() => '') : problems
   }
-  report(method, [
-    ...unknown.map(key => ({ warning: unknownName(key, names, aliases[key]) })),
+  reportProblems(method, [
+    ...unknown.map(key => ({ warning: unknownOptionMessage(key, names, aliases[key]) })),
     ...Object.entries<Rule>(rules).flatMap(([name, rule]) => findProblems(name, rule)),
   ])
 }
 
 /** Throws BAD_CONFIG with all problems if any is an error. Otherwise emits them as warnings. */
-export function report(method: string, problems: readonly Problem[]): void {
+export function reportProblems(method: string, problems: readonly Problem[]): void {
   const texts = problems.map(problemText).filter(message => message !== '')
   if (problems.some(problem => typeof problem === 'string')) throw badConfig(method, texts)
   for (const message of texts) warn(`${method}: ${message}`)
@@ -107,7 +107,7 @@ export const badConfig = (method: string, problems: readonly string[]): ClusterE
   new ClusterError('BAD_CONFIG', `${method}: ${problems.join('; ')}`)
 
 /** Describes an unknown option, with the most likely intended name. */
-export function unknownName(
+export function unknownOptionMessage(
   key: string,
   names: Iterable<string>,
   suggestion: string | undefined = findClosestMatch(key, names) ?? undefined,

@@ -1,6 +1,6 @@
 import { systemClock } from '@trimaran/runtime/clock'
 import type { LinkFaults } from './link-faults.ts'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 
 /** The nodes are idle after this many event loop iterations with no frame or write in flight. */
 const idleIterationsMin = 3
@@ -11,12 +11,12 @@ const idleTimeoutMs = 100
  * Resolves when the nodes have finished processing the timers and messages triggered by one step of
  * `clock.advance`.
  */
-export async function awaitIdle(members: Members, links: LinkFaults): Promise<void> {
+export async function awaitIdle(nodes: NodeHandles, links: LinkFaults): Promise<void> {
   const deadlineMs = systemClock.monotonicMs() + idleTimeoutMs
   for (let idle = 0; idle < idleIterationsMin && systemClock.monotonicMs() < deadlineMs;) {
     await new Promise(resolve => setImmediate(resolve))
     const isIdle =
-      links.framesInFlight === 0 && members.all.every(member => member.writesInFlight === 0)
+      links.framesInFlight === 0 && nodes.all.every(handle => handle.writesInFlight === 0)
     idle = isIdle ? idle + 1 : 0
   }
 }

@@ -1,5 +1,5 @@
 import type { ClusterClock } from './cluster-clock.ts'
-import type { Maintenance } from './maintenance.ts'
+import type { LogMaintenance } from './maintenance.ts'
 import { checkAdvance, checkDate } from './option-rules.ts'
 import type { Waits } from './waits.ts'
 
@@ -7,12 +7,12 @@ import type { Waits } from './waits.ts'
 export const clockControls = (
   clock: ClusterClock,
   waits: Waits,
-  maintenance: Maintenance,
+  maintenance: LogMaintenance,
   awaitIdle: () => Promise<unknown>,
 ) => ({
   advance: (byMs: number): Promise<void> => {
     checkAdvance(byMs)
-    return waits.for(
+    return waits.withTimeout(
       clock.advance(byMs, async () => {
         waits.throwIfStopped()
         await awaitIdle()

@@ -1,6 +1,6 @@
 import { ClusterError, type LogEvent } from '@trimaran/common'
 import { loopbackHost } from './member-config.ts'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 import type { RegistryProxy } from './registry-proxy.ts'
 import type { Waits } from './waits.ts'
 
@@ -8,13 +8,13 @@ import type { Waits } from './waits.ts'
  * The schema registry of a test cluster. If the registry is disabled, `url` and `urls` throw, and
  * the other methods do nothing.
  */
-export class ClusterRegistry {
-  readonly #nodes: Members
+export class SchemaRegistry {
+  readonly #nodes: NodeHandles
   readonly #waits: Waits
   #proxy: RegistryProxy | null = null
 
-  constructor(members: Members, waits: Waits) {
-    this.#nodes = members
+  constructor(nodes: NodeHandles, waits: Waits) {
+    this.#nodes = nodes
     this.#waits = waits
   }
 
@@ -50,7 +50,7 @@ export class ClusterRegistry {
     // Without the topic there is nothing to delete, and a call would start a worker thread.
     if (schemasTopic === null || !image?.topicsByName.has(schemasTopic)) return
     const registry = all.find(({ state }) => state === 'running')?.registry
-    if (registry) await this.#waits.for(registry.clear(), 'the schemas were not deleted')
+    if (registry) await this.#waits.withTimeout(registry.clear(), 'the schemas were not deleted')
   }
 
   #urlOf(port: number): string {

@@ -7,14 +7,14 @@ import { systemClock } from '@trimaran/runtime/clock'
 import { openLogger } from '@trimaran/runtime/logger'
 import { systemRandom } from '@trimaran/runtime/random'
 import { type Credentials, buildCredentials } from '@trimaran/local-cluster/secure/credentials'
-import { administrator } from '@trimaran/local-cluster/secure/users'
+import { adminUserName } from '@trimaran/local-cluster/secure/users'
 import { warn, warnAboutExtraArguments } from '../warnings.ts'
-import { Access } from './access.ts'
+import { AccessControl } from './access.ts'
 import { Admin } from './admin.ts'
 import { argumentCounts } from './argument-counts.ts'
 import { clockControls } from './clock-controls.ts'
 import { ClusterClock } from './cluster-clock.ts'
-import { ClusterRegistry } from './cluster-registry.ts'
+import { SchemaRegistry } from './cluster-registry.ts'
 import { type EventFilter, EventLog } from './event-log.ts'
 import { type ClusterReport, explain } from './explain.ts'
 import { parseFailNextRule, type FailNextOptions } from './fail-next-rule.ts'
@@ -23,21 +23,21 @@ import { warnIfNotStopped } from './unstopped-warning.ts'
 import { Groups } from './groups.ts'
 import { LinkFaults } from './link-faults.ts'
 import { logDirControls } from './log-dir-controls.ts'
-import { Member, type MemberContext } from './member.ts'
-import { dataDirectoryOf, memberConfig } from './member-config.ts'
-import { Members } from './members.ts'
-import { checkContacts, checkCut, checkName, checkStart } from './option-rules.ts'
+import { NodeHandle, type NodeContext } from './member.ts'
+import { dataDirectoryOf, nodeConfig } from './member-config.ts'
+import { NodeHandles } from './members.ts'
+import { checkBootstrapNodeIds, checkOneWayPartition, checkName, checkStartOptions } from './option-rules.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { partitionSides } from './partition-sides.ts'
 import { SecurityFailures } from './security-failures.ts'
 import { type Failure, RequestFaults, testkitClientId } from './request-faults.ts'
 import { ClusterSecurity, type User } from './security.ts'
-import { Settings } from './settings.ts'
+import { DynamicConfigs } from './settings.ts'
 import { awaitIdle } from './await-idle.ts'
 import { createBucket } from './tiered-storage.ts'
 import { Topics } from './topics.ts'
 import { endTransactions, isTransactionalId, transactionCoordinatorOf } from './transactions.ts'
-import { Maintenance } from './maintenance.ts'
+import { LogMaintenance } from './maintenance.ts'
 import { addVoter, removeVoter } from './voters.ts'
 import { stoppedError, Waits } from './waits.ts'
 
@@ -64,19 +64,19 @@ export class Cluster implements AsyncDisposable {
   readonly #clock = new ClusterClock()
   readonly #linkFaults = new LinkFaults()
   readonly #requestFaults: RequestFaults
-  readonly #context: MemberContext
-  readonly #nodes = new Members(this.#linkFaults)
+  readonly #context: NodeContext
+  readonly #nodes = new NodeHandles(this.#linkFaults)
   readonly #waits = new Waits(() => String(this.explain()))
   readonly #admin = new Admin(this.#nodes, this.#waits)
   readonly #topics = new Topics(this.#admin)
   readonly #groups = new Groups(this.#nodes, this.#waits)
-  readonly #registry = new ClusterRegistry(this.#nodes, this.#waits)
-  readonly #dynamicConfigs = new Settings(this.#admin)
+  readonly #registry = new SchemaRegistry(this.#nodes, this.#waits)
+  readonly #dynamicConfigs = new DynamicConfigs(this.#admin)
   readonly #security: ClusterSecurity | null
-  readonly #accessControl = new Access(this.#admin)
+  readonly #accessControl = new AccessControl(this.#admin)
   readonly #securityFailures = new SecurityFailures()
   readonly #events = new EventLog()
-  readonly #maintenance = new Maintenance(this.#admin, this.#topics)
+  readonly #maintenance = new LogMaintenance(this.#admin, this.#topics)
   /** The initial voters of the quorum. */
   readonly #initialVoterIds: readonly NodeId[]
   #cancelStopWarning: () => void = () => {}
@@ -89,7 +89,7 @@ export class Cluster implements AsyncDisposable {
 
   constructor(options: StartClusterOptions) {
     warnAboutExtraArguments(this.clock, { advance: 1, jump: 1, nowMs: 0 }, 'clock.')
-    checkStart(options)
+    checkStartOptions(options)
     const { directory, inMemory = true, nodes: count = 3, security = false } = options
     this.#options = options
     const secured =
@@ -110,11 +110,11 @@ export class Cluster implements AsyncDisposable {
       onEvent: this.#events.add,
       links: this.#linkFaults,
       requests: this.#requestFaults,
-      failed: (nodeId: NodeId, error: unknown) => this.#onNodeFailed(nodeId, error),
+      onFatalError: (nodeId: NodeId, error: unknown) => this.#onNodeFailed(nodeId, error),
     }
     for (let nodeId = 1; nodeId <= count; nodeId++) {
-      const config = memberConfig(nodeId, { ...options, nodes: count, secured }, this.#logEvent)
-      this.#nodes.add(new Member(nodeId, config, inMemory, this.#context))
+      const config = nodeConfig(nodeId, { ...options, nodes: count, secured }, this.#logEvent)
+      this.#nodes.add(new NodeHandle(nodeId, config, inMemory, this.#context))
     }
     this.#initialVoterIds = this.nodeIds
   }
@@ -199,7 +199,7 @@ export class Cluster implements AsyncDisposable {
    */
   credentials(user?: User): Credentials {
     if (this.#security !== null)
-      return buildCredentials(this.#security.loginOf(user ?? administrator, this.#clock.wallMs()))
+      return buildCredentials(this.#security.credentialsOf(user ?? adminUserName, this.#clock.wallMs()))
     if (user !== undefined)
       warn(
         'this cluster has no authentication, so the user is ignored; start it with { security: true }',
@@ -223,17 +223,17 @@ export class Cluster implements AsyncDisposable {
     const grants = this.#security?.grants()
     await requireRunningTimers()
     this.throwIfStopped()
-    const members = this.#nodes.all
-    const opened = await Promise.allSettled(members.map(member => member.open()))
+    const nodes = this.#nodes.all
+    const opened = await Promise.allSettled(nodes.map(handle => handle.open()))
     // Wait for all members before throwing. One that finished opening after cleanup would leak its
     // ports.
     const failed = opened.find(each => each.status === 'rejected')
     if (failed !== undefined) throw failed.reason
-    for (const member of members) member.start(this.#votersFor(member.nodeId))
+    for (const handle of nodes) handle.start(this.#votersFor(handle.nodeId))
     await this.#admin.awaitAllUnfenced('the cluster did not start')
     await this.#registry.open(this.#logEvent)
     this.#dynamicConfigs.saveInitialState()
-    await this.#accessControl.begin(this.#security?.userNames ?? [], await grants)
+    await this.#accessControl.initialize(this.#security?.userNames ?? [], await grants)
     this.#clearEvents()
     this.throwIfStopped()
     this.#cancelStopWarning = warnIfNotStopped(this.brokers)
@@ -263,14 +263,14 @@ export class Cluster implements AsyncDisposable {
    * be unfenced, so in that case it resolves once the node is running.
    */
   async restart(nodeId: NodeId): Promise<void> {
-    const member = this.#nodes.get(nodeId)
+    const handle = this.#nodes.get(nodeId)
     this.#prepareToStart()
-    await member.restart(() => this.#votersFor(nodeId))
+    await handle.restart(() => this.#votersFor(nodeId))
     // A node can be restarted after the whole cluster has stopped.
-    if (member.registry !== null) await this.#registry.open(this.#logEvent)
-    if (this.#linkFaults.cuts.some(({ from, to }) => from === nodeId || to === nodeId)) return
-    await this.#waits.for(
-      member.abortOnStop(
+    if (handle.registry !== null) await this.#registry.open(this.#logEvent)
+    if (this.#linkFaults.blockedLinks.some(({ from, to }) => from === nodeId || to === nodeId)) return
+    await this.#waits.withTimeout(
+      handle.abortOnStop(
         this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
       ),
       () => `node ${nodeId} did not rejoin the cluster (${this.#nodes.describeDownNodes()})`,
@@ -282,7 +282,7 @@ export class Cluster implements AsyncDisposable {
    * nodes listed in `contacts`. Resolves with its ID when it is ready.
    */
   async addNode(contacts: readonly NodeId[] = this.nodeIds): Promise<NodeId> {
-    checkContacts(contacts)
+    checkBootstrapNodeIds(contacts)
     const nodeId = Math.max(...this.nodeIds) + 1
     const bootstrapServers = this.#nodes.formatBootstrapServers(contacts)
     const options = {
@@ -290,9 +290,9 @@ export class Cluster implements AsyncDisposable {
       nodes: this.#initialVoterIds.length,
       secured: this.#security,
     }
-    const config = memberConfig(nodeId, options, this.#logEvent, bootstrapServers)
+    const config = nodeConfig(nodeId, options, this.#logEvent, bootstrapServers)
     const isInMemory = this.#options.inMemory ?? true
-    this.#nodes.add(new Member(nodeId, config, isInMemory, this.#context))
+    this.#nodes.add(new NodeHandle(nodeId, config, isInMemory, this.#context))
     await this.restart(nodeId)
     return nodeId
   }
@@ -315,9 +315,9 @@ export class Cluster implements AsyncDisposable {
    * The clock keeps running.
    */
   pause(nodeId: NodeId): void {
-    const member = this.#nodes.get(nodeId)
-    if (member.node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is down`)
-    member.pause()
+    const handle = this.#nodes.get(nodeId)
+    if (handle.node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is down`)
+    handle.pause()
   }
 
   /** Resumes a node like SIGCONT. It then processes everything sent to it during the pause. */
@@ -343,10 +343,10 @@ export class Cluster implements AsyncDisposable {
     this.#requestFaults.cancelAll()
     const isOnDisk = this.#options.inMemory === false
     await Promise.all(
-      this.#nodes.all.map(async member => {
-        member.resume()
-        if (isOnDisk) await member.shutdown({ handOver: false })
-        else await member.kill()
+      this.#nodes.all.map(async handle => {
+        handle.resume()
+        if (isOnDisk) await handle.shutdown({ handOver: false })
+        else await handle.kill()
       }),
     )
   }
@@ -364,7 +364,7 @@ export class Cluster implements AsyncDisposable {
     this.#requestFaults.cancelAll()
     this.#clock.jump(systemClock.wallMs())
     this.heal()
-    await Promise.all(this.#nodes.all.map(member => member.clearFaults()))
+    await Promise.all(this.#nodes.all.map(handle => handle.clearFaults()))
     this.throwIfStopped()
     const down = this.#nodes.all.filter(({ node }) => node === null)
     await Promise.all(down.map(({ nodeId }) => this.restart(nodeId)))
@@ -405,10 +405,10 @@ export class Cluster implements AsyncDisposable {
 
   /** Drops traffic from the nodes in `from` to those in `to`. The other direction still works. */
   partitionOneWay(cut: OneWayCut): void {
-    checkCut(cut)
+    checkOneWayPartition(cut)
     const { from, to } = cut
     for (const nodeId of [...from, ...to]) this.#nodes.get(nodeId)
-    for (const sender of from) for (const receiver of to) this.#linkFaults.cut(sender, receiver)
+    for (const sender of from) for (const receiver of to) this.#linkFaults.block(sender, receiver)
   }
 
   /** Removes all network partitions. Nodes retry lost requests immediately. */
@@ -464,8 +464,8 @@ export class Cluster implements AsyncDisposable {
     return explain({
       clusterId: this.#clusterId,
       controller: this.controller(),
-      members: this.#nodes,
-      cuts: this.#linkFaults.cuts,
+      nodes: this.#nodes,
+      cuts: this.#linkFaults.blockedLinks,
       requests: this.#requestFaults,
       refusals: this.#securityFailures.all,
       events: this.#events.find(),

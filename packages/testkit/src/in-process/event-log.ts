@@ -1,8 +1,8 @@
 import type { ClusterEvent, EventId, EventKind, NodeId, Offset } from '@trimaran/common'
-import { offsetOf } from '@trimaran/journal/file-format'
+import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import { isEmittedKind } from '@trimaran/diagnostics/sentences'
-import { check, is, isObject, optional, text, integer } from './arguments.ts'
+import { checkOptions, mustBe, isObject, optional, nonEmptyString, integer } from './arguments.ts'
 
 /**
  * Selects cluster events, such as elections and ISR changes, which nodes record in their journals.
@@ -27,19 +27,19 @@ const eventsMax = 10_000
 export function parseEventFilter(method: string, given: EventKind | EventFilter): EventFilter {
   const filter = typeof given === 'string' ? { kind: given } : given
   const rules = {
-    kind: optional(is('an event kind listed in docs/reference/events.md', isEmittedKind)),
+    kind: optional(mustBe('an event kind listed in docs/reference/events.md', isEmittedKind)),
     node: optional(integer('a node ID')),
-    topic: optional(text('a topic name')),
+    topic: optional(nonEmptyString('a topic name')),
     partition: optional(
-      is(
+      mustBe(
         'a partition number, given together with topic',
         value => Number.isInteger(value) && filter.topic !== undefined,
       ),
     ),
-    group: optional(text('a group ID')),
-    after: optional(is('an event', value => isObject(value) && typeof value['id'] === 'string')),
+    group: optional(nonEmptyString('a group ID')),
+    after: optional(mustBe('an event', value => isObject(value) && typeof value['id'] === 'string')),
   }
-  check(method, rules, filter, { type: 'kind', nodeId: 'node', groupId: 'group' })
+  checkOptions(method, rules, filter, { type: 'kind', nodeId: 'node', groupId: 'group' })
   return filter
 }
 
@@ -49,7 +49,7 @@ export class EventLog {
   #clearedOffset: Offset = 0
 
   readonly add = (event: ClusterEvent): void => {
-    if ((offsetOf(event.id) ?? Infinity) < this.#clearedOffset) return
+    if ((metadataOffsetOf(event.id) ?? Infinity) < this.#clearedOffset) return
     this.#events.set(event.id, event)
     if (this.#events.size > eventsMax) this.#events.delete(this.#events.keys().next().value ?? '')
   }

@@ -6,19 +6,19 @@ import { renderIncidents as incidentsText } from '@trimaran/diagnostics/text'
 import { printable } from '@trimaran/common/printable'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
 import {
-  explainStatus,
+  explainLeaderlessFromStatus,
   leaderlessLines,
   type LeaderlessReport,
 } from '@trimaran/diagnostics/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
-import { directoryOfLosses, lossLines, otherStrayLines } from '@trimaran/server/stray-lines'
+import { directoryWithLostRecords, lostRecordLines, otherStrayLines } from '@trimaran/server/stray-lines'
 import { warningLines } from '@trimaran/server/warning-lines'
 import { textTable } from '@trimaran/common/text-table'
 import { computeHealth } from '@trimaran/diagnostics/health'
 import { describeEffect } from './fail-next-rule.ts'
 import type { Cut } from './link-faults.ts'
 import type { MemberState } from './member.ts'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 import { type SecurityFailure, securityFailureText } from './security-failures.ts'
 import { groupColumns, groupRows } from './group-rows.ts'
 import type { RequestFaults } from './request-faults.ts'
@@ -121,22 +121,22 @@ const incidentsMax = 6
 export function explain(sources: {
   readonly clusterId: string
   readonly controller: NodeId | null
-  readonly members: Members
+  readonly nodes: NodeHandles
   readonly cuts: readonly Cut[]
   readonly requests: RequestFaults
   readonly refusals: readonly SecurityFailure[]
   readonly events: readonly ClusterEvent[]
   readonly clockAheadMs: number
 }): ClusterReport {
-  const { clusterId, controller, members, cuts, requests, refusals, clockAheadMs } = sources
-  const nodeReports = members.all.map(({ nodeId, state, address, connectionCount, node }) => ({
+  const { clusterId, controller, nodes, cuts, requests, refusals, clockAheadMs } = sources
+  const nodeReports = nodes.all.map(({ nodeId, state, address, connectionCount, node }) => ({
     nodeId,
     state,
     address,
     clients: connectionCount,
     status: node?.status() ?? null,
   }))
-  const transactions = collectTransactions(members)
+  const transactions = collectTransactions(nodes)
   const nowMs = Date.now() + clockAheadMs
   const paused = nodeReports.filter(({ state }) => state === 'paused').map(({ nodeId }) => nodeId)
   const eventHistory = new EventHistory(sources.events, { paused, nowMs })
@@ -151,7 +151,7 @@ export function explain(sources: {
     controller,
     nodes: nodeReports,
     partitions: buildPartitionReports(nodeReports, controller !== null, each =>
-      openTransactionsIn(members, each, transactions),
+      openTransactionsIn(nodes, each, transactions),
     ),
     transactions,
     cuts,
@@ -166,7 +166,7 @@ export function explain(sources: {
     events: sources.events.slice(-eventsMax),
     clockAheadMs,
   }
-  const groups = table(groupColumns, groupRows(members))
+  const groups = table(groupColumns, groupRows(nodes))
   const groupsText = groups.length === 0 ? '' : `\n\n${groups.join('\n')}`
   const toString = (): string => formatReport(report) + groupsText + recentEventsText(eventHistory)
   return { ...report, toString }
@@ -225,11 +225,11 @@ function buildPartitionReports(
       openTransactions: openTransactionsOf(each),
       logEndOffsets: localReplicas.map(({ nodeId, logEndOffset }) => ({ nodeId, logEndOffset })),
       leading: localReplicas.filter(({ role }) => role === 'leader').map(({ nodeId }) => nodeId),
-      leaderless: explainStatus({
+      leaderless: explainLeaderlessFromStatus({
         partition: each,
         brokers,
         hasController,
-        copies: localReplicas,
+        replicaReports: localReplicas,
         bootstrapServers,
       }),
     }
@@ -289,10 +289,10 @@ function formatReport(report: Omit<ClusterReport, 'toString'>): string {
 function strayLines(reports: readonly NodeReport[]): string[] {
   const nodes = reports.map(({ nodeId, status }) => ({ id: nodeId, strays: status?.strays ?? [] }))
   // The restore command cannot access in-memory disks, whose paths are not absolute.
-  const directories = nodes.flatMap(node => directoryOfLosses(node) ?? []).filter(isAbsolute)
+  const directories = nodes.flatMap(node => directoryWithLostRecords(node) ?? []).filter(isAbsolute)
   const command = `trimaran strays restore ${directories.join(' ')} -b ${formatBootstrapServers(reports)}`
   return [
-    ...lossLines(nodes),
+    ...lostRecordLines(nodes),
     ...(directories.length === 0 ? [] : [`  To restore them: ${command}`]),
     ...otherStrayLines(nodes),
   ]

@@ -5,7 +5,7 @@
 import type { NodeId } from '@trimaran/common'
 import { apiByKey, apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ApiName, ErrorName } from '@trimaran/protocol'
-import { badConfig, check, is, optional, required, text, integer } from './arguments.ts'
+import { badConfig, checkOptions, mustBe, optional, required, nonEmptyString, integer } from './arguments.ts'
 import { failNextApiOf, type FailNextApi } from './fail-next-apis.ts'
 
 /**
@@ -64,11 +64,11 @@ const resolveErrorCode = (error: unknown): number | undefined => {
 
 /** Validates the options and applies their defaults. Throws BAD_CONFIG if they are invalid. */
 export function parseFailNextRule(options: FailNextOptions): FailNextRule {
-  check<FailNextOptions>(
+  checkOptions<FailNextOptions>(
     'failNext',
     {
       api: required(
-        is('an API name or key', value => typeof value === 'string' || typeof value === 'number'),
+        mustBe('an API name or key', value => typeof value === 'string' || typeof value === 'number'),
       ),
       error: (error, name) => {
         if (error === undefined)
@@ -78,11 +78,11 @@ export function parseFailNextRule(options: FailNextOptions): FailNextRule {
           ? [`${name}: ${String(error as string)} ${advice}`]
           : []
       },
-      after: optional(is("'stored'", value => value === 'stored')),
-      delayMs: optional(is('a number of milliseconds', isDuration)),
+      after: optional(mustBe("'stored'", value => value === 'stored')),
+      delayMs: optional(mustBe('a number of milliseconds', isDuration)),
       times: optional(integer('a positive integer', 1)),
       nodeId: optional(integer('a node ID')),
-      topic: optional(text('a topic name')),
+      topic: optional(nonEmptyString('a topic name')),
     },
     options,
     { errorCode: 'error', node: 'nodeId', count: 'times', delay: 'delayMs' },

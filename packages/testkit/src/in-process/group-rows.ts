@@ -1,6 +1,6 @@
 /** Builds the table of group members in the report of `cluster.explain()`. */
 import type { MemberAssignment } from '@trimaran/coordinator'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 
 export const groupColumns = ['GROUP', 'TYPE', 'STATE', 'MEMBER', 'OWNS', 'REVOKING', 'PENDING']
 
@@ -8,9 +8,9 @@ export const groupColumns = ['GROUP', 'TYPE', 'STATE', 'MEMBER', 'OWNS', 'REVOKI
 const rowsMax = 30
 
 /** Returns one `explain()` row per group member. */
-export function groupRows(members: Members): string[][] {
+export function groupRows(nodes: NodeHandles): string[][] {
   const rows: string[][] = []
-  for (const { node } of members.all) {
+  for (const { node } of nodes.all) {
     const coordinator = node?.broker?.groups
     if (coordinator === undefined) continue
     const { groups } = coordinator.listGroups({ statesFilter: [], typesFilter: [] })

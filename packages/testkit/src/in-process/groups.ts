@@ -6,16 +6,16 @@ import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { requireSuccess } from './admin.ts'
 import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 import type { Waits } from './waits.ts'
 import { checkName } from './option-rules.ts'
 
 /** Inspects and deletes groups of all types through their coordinators. */
 export class Groups {
-  readonly #nodes: Members
+  readonly #nodes: NodeHandles
   readonly #waits: Waits
 
-  constructor(nodes: Members, waits: Waits) {
+  constructor(nodes: NodeHandles, waits: Waits) {
     this.#nodes = nodes
     this.#waits = waits
   }
@@ -71,7 +71,7 @@ export class Groups {
 
   /** Ignores groups that are deleted concurrently. */
   async deleteAll(): Promise<void> {
-    await this.#waits.until(() => this.#areLoaded || null, 'the groups were not loaded')
+    await this.#waits.retryUntil(() => this.#areLoaded || null, 'the groups were not loaded')
     await Promise.all(this.ids.map(groupId => this.#forceDelete(groupId)))
   }
 
@@ -80,7 +80,7 @@ export class Groups {
    * rejoin.
    */
   #forceDelete(groupId: string): Promise<number> {
-    return this.#waits.until(async () => {
+    return this.#waits.retryUntil(async () => {
       const coordinator = this.#coordinator(groupId)
       if (coordinator === null) {
         return this.#offsetsTopic === undefined ? errorCodes.GROUP_ID_NOT_FOUND : null

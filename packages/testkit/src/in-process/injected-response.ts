@@ -48,7 +48,7 @@ export function decodeRequest(frame: Uint8Array): DecodedRequest | null {
 }
 
 /** A request split into the part that a `failNext` rule fails and the remainder. */
-export interface Split {
+export interface SplitRequest {
   /**
    * The request with only the failing topics, or the whole request if its errors are not per topic.
    */
@@ -63,7 +63,7 @@ export function splitRequest(
   { target, topic }: FailNextRule,
   request: Body,
   metadata: Image,
-): Split | null {
+): SplitRequest | null {
   const { topics } = target
   if (topics === null) return { failing: request, rest: null, isAffected: () => true }
   const isAffected = (item: Body): boolean =>
@@ -103,7 +103,7 @@ const encodeInjected = (
 export async function injectedResponse(options: {
   readonly rule: FailNextRule
   readonly request: DecodedRequest
-  readonly split: Split
+  readonly split: SplitRequest
   readonly metadata: Image
   /** Passes `frame` to the node, or the original request if `frame` is omitted. */
   readonly callNode: (frame?: Uint8Array) => PendingResponse
@@ -146,7 +146,7 @@ function closeIfUnreadable(error: unknown): never {
 function forwardRest(
   { target }: FailNextRule,
   { header }: DecodedRequest,
-  { rest }: Split,
+  { rest }: SplitRequest,
   forward: (frame: Uint8Array) => PendingResponse,
 ): PendingResponse {
   if (rest === null) return Promise.resolve(null)

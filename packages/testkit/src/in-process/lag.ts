@@ -2,12 +2,12 @@
  * Computes group lag directly from the logs and the coordinators' state, without client requests.
  */
 import type { Broker } from '@trimaran/broker'
-import { skippedOffsets } from '@trimaran/client/fetched-records'
+import { countSkippedOffsets } from '@trimaran/client/fetched-records'
 import { consumerLag } from '@trimaran/common'
 import { deliveryStates, type SharePartitionKey, type ShareProgress } from '@trimaran/coordinator'
 import { resolveGroupSettings, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 
 /** The special ListOffsets timestamps for the end and the start of a partition. */
 const latestTimestamp = -1
@@ -34,27 +34,27 @@ interface Log extends TopicPartitionId {
  * unavailable.
  */
 export const committedLag = (
-  members: Members,
+  nodes: NodeHandles,
   topic: TopicImage,
   committed: ReadonlyMap<number, number>,
 ): number =>
-  sumOver(members, topic, log => countRecordsFrom(log, committed.get(log.partition) ?? -1, true))
+  sumOver(nodes, topic, log => countRecordsFrom(log, committed.get(log.partition) ?? -1, true))
 
 /**
  * Returns the number of records that a share group has neither acknowledged nor archived, or
  * Infinity if unknown.
  */
-export function shareGroupLag(members: Members, groupId: string, topic: TopicImage): number {
-  const { image } = members
+export function shareGroupLag(nodes: NodeHandles, groupId: string, topic: TopicImage): number {
+  const { image } = nodes
   if (!image) return Infinity
   const { autoOffsetReset, isolationLevel } = resolveGroupSettings(
     image,
     noProperties,
     groupId,
   ).share
-  return sumOver(members, topic, log => {
+  return sumOver(nodes, topic, log => {
     const { topicId, partition } = log
-    const progress = progressOf(members, { groupId, topicId, partition })
+    const progress = progressOf(nodes, { groupId, topicId, partition })
     // With a reset policy other than `earliest`, the start offset is unknown until the first fetch.
     if (progress === null || (progress.startOffset < 0 && autoOffsetReset.kind !== 'earliest'))
       return Infinity
@@ -75,22 +75,22 @@ export function shareGroupLag(members: Members, groupId: string, topic: TopicIma
 }
 
 /** Returns false only if the share group has definitely received nothing from the topic. */
-export const mayHaveConsumed = (members: Members, groupId: string, topic: TopicImage): boolean =>
+export const mayHaveConsumed = (nodes: NodeHandles, groupId: string, topic: TopicImage): boolean =>
   topic.partitions.some(
     ({ partition }) =>
-      progressOf(members, { groupId, topicId: topic.id, partition })?.startOffset !== -1,
+      progressOf(nodes, { groupId, topicId: topic.id, partition })?.startOffset !== -1,
   )
 
 /** Returns null while the share partition's coordinator is unavailable. */
-function progressOf(members: Members, key: SharePartitionKey): ShareProgress | null {
-  const nodeId = members.live[0]?.broker?.shareState.coordinatorOf(key)
+function progressOf(nodes: NodeHandles, key: SharePartitionKey): ShareProgress | null {
+  const nodeId = nodes.live[0]?.broker?.shareState.coordinatorOf(key)
   if (nodeId === null) return { startOffset: -1, stateBatches: [] }
-  return members.liveNode(nodeId ?? -1)?.broker?.shareState.progressOf(key) ?? null
+  return nodes.liveNode(nodeId ?? -1)?.broker?.shareState.progressOf(key) ?? null
 }
 
-const sumOver = (members: Members, topic: TopicImage, lagOf: (log: Log) => number): number =>
+const sumOver = (nodes: NodeHandles, topic: TopicImage, lagOf: (log: Log) => number): number =>
   topic.partitions.reduce((sum, { partition, leader }) => {
-    const broker = members.liveNode(leader)?.broker
+    const broker = nodes.liveNode(leader)?.broker
     if (!broker) return Infinity
     const topicPartition = { topicId: topic.id, partition }
     const [start, end] = [
@@ -157,7 +157,7 @@ function countSkippedFrom(
       allowFollower: false,
       partitions: [{ ...fetchPartition, fetchOffset }],
     })
-    const skipped = read && skippedOffsets(read.records, fetchOffset, read.abortedTransactions)
+    const skipped = read && countSkippedOffsets(read.records, fetchOffset, read.abortedTransactions)
     if (skipped === undefined || skipped.nextOffset <= fetchOffset) return total
     total += skipped.count
     fetchOffset = skipped.nextOffset

@@ -41,7 +41,7 @@ export class LinkFaults {
     return nodeLinks
   }
 
-  get cuts(): readonly Cut[] {
+  get blockedLinks(): readonly Cut[] {
     return [...this.#blockedLinks.values()]
   }
 
@@ -55,19 +55,19 @@ export class LinkFaults {
     return this.#blockedLinks.has(toLinkKey(from, to))
   }
 
-  cut(from: NodeId, to: NodeId): void {
+  block(from: NodeId, to: NodeId): void {
     if (from !== to) this.#blockedLinks.set(toLinkKey(from, to), { from, to })
   }
 
   heal(): void {
-    const healedCuts = this.cuts
+    const healedCuts = this.blockedLinks
     this.#blockedLinks.clear()
     const pairs = new Map<string, Cut>()
     for (const { from, to } of healedCuts) {
       pairs.set(toLinkKey(from, to), { from, to })
       pairs.set(toLinkKey(to, from), { from: to, to: from })
     }
-    for (const { from, to } of pairs.values()) this.#nodeLinks.get(to)?.healed(from)
+    for (const { from, to } of pairs.values()) this.#nodeLinks.get(to)?.onLinkHealed(from)
   }
 
   /** Notifies the nodes that connected to this node during its pause that it is now reachable. */
@@ -179,7 +179,7 @@ class FaultyLinks implements PeerLinks {
    * Called when the link from the peer heals. A `reachable` event signals that earlier unanswered
    * requests were lost.
    */
-  healed(peer: NodeId): void {
+  onLinkHealed(peer: NodeId): void {
     if (!this.#pendingEvents.has(peer) && this.#connectedPeers.has(peer))
       this.#pendingEvents.set(peer, 'reachable')
     this.deliverPending(peer)

@@ -11,15 +11,15 @@ export function logDirControls(
   restart: (nodeId: NodeId) => Promise<void>,
 ): LogDirControls {
   const change = (action: LogDirAction) => async (nodeId: NodeId, path: string) => {
-    const member = admin.members.get(nodeId)
-    if (member.logDirFaults === null)
+    const handle = admin.nodes.get(nodeId)
+    if (handle.logDirFaults === null)
       throw badConfig(`logDirs.${action}`, [
         'the node has one log directory; start the cluster with { logDirs: 2 }',
       ])
-    await member.logDirFaults.change(action, path, { admin, member, restart })
+    await handle.logDirFaults.change(action, path, { admin, handle, restart })
   }
   const controls: LogDirControls = {
-    paths: nodeId => [...admin.members.get(nodeId).logDirs],
+    paths: nodeId => [...admin.nodes.get(nodeId).logDirs],
     fail: change('fail'),
     repair: change('repair'),
     replace: change('replace'),

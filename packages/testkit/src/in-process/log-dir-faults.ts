@@ -10,14 +10,14 @@ import type { MemoryStorage } from '@trimaran/server/node-storage'
 import { formatValue } from '../warnings.ts'
 import type { Admin } from './admin.ts'
 import { badConfig } from './arguments.ts'
-import type { Member } from './member.ts'
+import type { NodeHandle } from './member.ts'
 import { SerialQueue } from './serial-queue.ts'
 
 export type LogDirAction = 'fail' | 'repair' | 'replace'
 
 interface ChangeContext {
   readonly admin: Admin
-  readonly member: Member
+  readonly handle: NodeHandle
   readonly restart: (nodeId: NodeId) => Promise<void>
 }
 
@@ -43,7 +43,7 @@ export class LogDirFaults {
   }
 
   change(action: LogDirAction, path: string, context: ChangeContext): Promise<void> {
-    const paths = context.member.logDirs.slice(1)
+    const paths = context.handle.logDirs.slice(1)
     if (!paths.includes(path))
       throw badConfig(`logDirs.${action}`, [
         `expected a directory after the first (${paths.join(', ')}), got ${formatValue(path)}`,
@@ -52,24 +52,24 @@ export class LogDirFaults {
   }
 
   async #apply(action: LogDirAction, path: string, context: ChangeContext): Promise<void> {
-    const { admin, member, restart } = context
-    const { nodeId } = member
+    const { admin, handle, restart } = context
+    const { nodeId } = handle
     const isOnline = action !== 'fail'
-    if (isOnline) await member.shutdown()
+    if (isOnline) await handle.shutdown()
     admin.waits.throwIfStopped()
     if (isOnline) {
       this.failedPaths.delete(path)
       if (action === 'replace') this.#pathsToReplace.add(path)
       await restart(nodeId)
     } else this.failedPaths.add(path)
-    if (!admin.connected.some(node => node === member.node)) return
+    if (!admin.connectedNodes.some(node => node === handle.node)) return
     const propagated = admin.awaitPropagation(
       ({ brokers }) =>
         brokers.get(nodeId)?.logDirState?.directories.find(each => each.path === path)?.isOnline ===
         isOnline,
       `the state of ${path} on node ${nodeId} did not propagate to all nodes`,
     )
-    await member.abortOnStop(propagated)
+    await handle.abortOnStop(propagated)
   }
 
   async open(openStorage: () => Promise<NodeStorage>): Promise<NodeStorage> {

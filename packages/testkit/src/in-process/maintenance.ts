@@ -10,7 +10,7 @@ import { checkName } from './option-rules.ts'
 const requestTimeoutMs = 10_000
 
 /** Runs compaction and retention on demand. */
-export class Maintenance {
+export class LogMaintenance {
   readonly #admin: Admin
   readonly #topics: Topics
   readonly #compactions = new SerialQueue()
@@ -31,26 +31,26 @@ export class Maintenance {
 
   async #compact(name: string): Promise<void> {
     const topic = this.#topic('compact', name, 'compact')
-    const { members, waits, connected } = this.#admin
+    const { nodes, waits, connectedNodes } = this.#admin
     const compacted = topic.partitions.map(({ partition, leader }) => {
-      const leaderPartition = members
+      const leaderPartition = nodes
         .liveNode(leader)
         ?.broker?.replicas.partition(topic.id, partition)
       const upTo = leaderPartition?.highWatermark ?? 0
-      return members.onEach(connected, node =>
+      return nodes.runOnEach(connectedNodes, node =>
         node.broker?.replicas.compact(topic.id, partition, upTo),
       )
     })
-    await waits.for(Promise.all(compacted), `topic ${name} was not compacted`)
+    await waits.withTimeout(Promise.all(compacted), `topic ${name} was not compacted`)
   }
 
   async expire(name: string): Promise<void> {
     checkName('expire', 'topic', name)
     const topic = this.#topic('expire', name, 'delete')
     const expired = topic.partitions.map(({ partition }) =>
-      this.#admin.waits.until(async () => {
-        const leader = this.#admin.members.image?.topicsById.get(topic.id)?.partitions[partition]
-        const broker = this.#admin.members.liveNode(leader?.leader ?? -1)?.broker
+      this.#admin.waits.retryUntil(async () => {
+        const leader = this.#admin.nodes.image?.topicsById.get(topic.id)?.partitions[partition]
+        const broker = this.#admin.nodes.liveNode(leader?.leader ?? -1)?.broker
         const result = await broker?.replicas.expire(topic.id, partition, requestTimeoutMs)
         if (result === undefined || errorInfo(result.errorCode).retriable) return null
         return result
@@ -64,14 +64,14 @@ export class Maintenance {
 
   /** Runs the retention check on all logs now, without waiting for its interval. */
   applyRetention(): void {
-    for (const { broker } of this.#admin.members.running) broker?.replicas.applyRetention()
+    for (const { broker } of this.#admin.nodes.running) broker?.replicas.applyRetention()
   }
 
   #topic(method: string, name: string, policy: 'compact' | 'delete'): TopicImage {
     const topic = this.#topics.requireTopic(method, name)
-    const { members } = this.#admin
-    const properties = members.all[0]?.properties ?? new Map<string, string>()
-    const { cleanupPolicy } = effectiveTopicConfig(members.image ?? emptyImage, properties, name)
+    const { nodes } = this.#admin
+    const properties = nodes.all[0]?.properties ?? new Map<string, string>()
+    const { cleanupPolicy } = effectiveTopicConfig(nodes.image ?? emptyImage, properties, name)
     if (cleanupPolicy.includes(policy)) return topic
     const text =
       `${method}: topic ${name} has cleanup.policy=${cleanupPolicy.join(',')}; ` +

@@ -3,13 +3,13 @@ import { join } from 'node:path'
 import { type LogEvent, type NodeId, usesTls } from '@trimaran/common'
 import { loadConfig, type ServerConfig } from '@trimaran/config/server-config'
 import { memoryLogDirectory } from '@trimaran/server/node-storage'
-import { asText, type StartClusterOptions } from './options.ts'
+import { stringifyConfigs, type StartClusterOptions } from './options.ts'
 import type { ClusterSecurity } from './security.ts'
 import { tieredStorageSettings } from './tiered-storage.ts'
 
 export const loopbackHost = '127.0.0.1'
 
-export interface MemberPorts {
+export interface NodePorts {
   readonly client: number
   readonly node: number
   /** 0 without a schema registry. */
@@ -20,7 +20,7 @@ export interface MemberPorts {
 export const dataDirectoryOf = (directory: string, nodeId: NodeId): string =>
   join(directory, `node-${nodeId}`)
 
-export function memberConfig(
+export function nodeConfig(
   nodeId: NodeId,
   options: StartClusterOptions & {
     readonly nodes: number
@@ -31,7 +31,7 @@ export function memberConfig(
   bootstrapServers: string | null = null,
 ): ServerConfig {
   const { directory, config, ports, inMemory = true, logDirs = 1, secured } = options
-  const userConfigs = asText(config)
+  const userConfigs = stringifyConfigs(config)
   const superUsers = [
     secured?.settings['super.users'] ?? [],
     userConfigs['super.users'] ?? [],
@@ -82,14 +82,14 @@ export function memberConfig(
       'log.dirs': [first, ...others].join(),
     },
   })
-  for (const { level, phrase, fields } of loaded.notices) logEvent(level, phrase, fields)
+  for (const { level, message, fields } of loaded.notices) logEvent(level, message, fields)
   // The voters are not in the settings, since their ports are known only when all nodes listen. So
   // set `peers`, which says whether the node has other nodes to connect to, explicitly.
   return { ...loaded, links: { ...loaded.links, peers: options.nodes > 1 ? 'some' : 'unknown' } }
 }
 
 /** Returns the configuration for a restart, with the ports that the node got at its first start. */
-export const withPorts = (config: ServerConfig, ports: MemberPorts): ServerConfig => ({
+export const withPorts = (config: ServerConfig, ports: NodePorts): ServerConfig => ({
   ...config,
   listeners: config.listeners.map(listener => ({ ...listener, port: ports.client })),
   advertised: config.advertised.map(listener => ({ ...listener, port: ports.client })),

@@ -1,5 +1,5 @@
 import { must, type LogEvent } from '@trimaran/common'
-import { createLoginLink, newSecret } from '@trimaran/security/link-codes'
+import { createLoginLink, generateSecret } from '@trimaran/security/login-codes'
 import { parseConsoleConfig } from '@trimaran/config/console-config'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { LazyConsole } from '@trimaran/server/console/lazy-console'
@@ -8,8 +8,8 @@ import type { NodeHost } from '@trimaran/server/node-host'
 import { loopbackHost } from './member-config.ts'
 
 /** One node's HTTP listener and console. The port and the access key persist across restarts. */
-export class MemberConsole {
-  readonly #key = newSecret()
+export class NodeConsole {
+  readonly #key = generateSecret()
   #hasKey = false
   #port = 0
   #server: HttpServer | null = null
@@ -29,8 +29,8 @@ export class MemberConsole {
       import('@trimaran/server/http/http-access'),
     ])
     const consoleConfig = must(parseConsoleConfig(config), 'the console configuration is missing')
-    this.#hasKey = consoleConfig.hasKey
-    const key = consoleConfig.hasKey ? this.#key : null
+    this.#hasKey = consoleConfig.hasAccessKey
+    const key = consoleConfig.hasAccessKey ? this.#key : null
     this.#console = new LazyConsole({
       config,
       consoleConfig,

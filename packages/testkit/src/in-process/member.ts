@@ -9,14 +9,14 @@ import { MemoryStorage, openDiskStorage } from '@trimaran/server/node-storage'
 import { systemClock } from '@trimaran/runtime/clock'
 import type { LinkFaults } from './link-faults.ts'
 import type { LogDirFaults } from './log-dir-faults.ts'
-import { loopbackHost, type MemberPorts, withPorts } from './member-config.ts'
-import { MemberConsole } from './member-console.ts'
+import { loopbackHost, type NodePorts, withPorts } from './member-config.ts'
+import { NodeConsole } from './member-console.ts'
 import { PauseGate } from './pause-gate.ts'
 import type { RequestFaults } from './request-faults.ts'
 
 export type MemberState = 'running' | 'paused' | 'stopped' | 'killed'
 
-export interface MemberContext {
+export interface NodeContext {
   readonly clusterId: string
   readonly hasConsole: boolean
   readonly objectStore: ObjectStore | undefined
@@ -27,22 +27,22 @@ export interface MemberContext {
   readonly links: LinkFaults
   readonly requests: RequestFaults
   /** Called when the node halts on a fatal error. */
-  failed(nodeId: NodeId, error: unknown): void
+  onFatalError(nodeId: NodeId, error: unknown): void
 }
 
 /**
  * Starts, stops, kills and pauses one node of an in-process test cluster. The node's ports and data
  * persist across restarts.
  */
-export class Member {
+export class NodeHandle {
   readonly nodeId: NodeId
-  readonly console: MemberConsole | null
+  readonly console: NodeConsole | null
   /** Null if the node has one log directory. */
   logDirFaults: LogDirFaults | null = null
   readonly #config: ServerConfig
-  readonly #context: MemberContext
+  readonly #context: NodeContext
   readonly #memory: MemoryStorage | null
-  #ports: MemberPorts = { client: 0, node: 0, registry: 0 }
+  #ports: NodePorts = { client: 0, node: 0, registry: 0 }
   #gate = new PauseGate()
   #host: NodeHost | null = null
   #state: MemberState = 'stopped'
@@ -56,9 +56,9 @@ export class Member {
   #stopCount = 0
   readonly #stopListeners = new Set<() => void>()
 
-  constructor(nodeId: NodeId, config: ServerConfig, inMemory: boolean, context: MemberContext) {
+  constructor(nodeId: NodeId, config: ServerConfig, inMemory: boolean, context: NodeContext) {
     this.nodeId = nodeId
-    this.console = context.hasConsole ? new MemberConsole() : null
+    this.console = context.hasConsole ? new NodeConsole() : null
     this.#config = config
     this.#context = context
     const { clusterId, random } = context
@@ -79,7 +79,7 @@ export class Member {
     return this.#config.logDirs
   }
 
-  get ports(): MemberPorts {
+  get ports(): NodePorts {
     return this.#ports
   }
 
@@ -181,12 +181,12 @@ export class Member {
       openStorage: async () => {
         const storage = await this.#openStorageWithFaults()
         storage.journal.subscribe(this.#context.onEvent)
-        return { ...storage, store: gate.store(storage.store) }
+        return { ...storage, store: gate.wrapStore(storage.store) }
       },
       objectStore: this.#context.objectStore,
-      onFatal: error => this.#context.failed(nodeId, error),
+      onFatal: error => this.#context.onFatalError(nodeId, error),
       faults: {
-        clock: gate.clock(clock),
+        clock: gate.wrapClock(clock),
         links: real => links.wrap(nodeId, real, gate),
         handle: (connection, frame, node) =>
           requests.handle({ nodeId, gate, connection, frame, node, image: () => this.node?.image }),
@@ -305,7 +305,7 @@ export class Member {
       clusterId: this.#context.clusterId,
       nodeId: this.nodeId,
       random: this.#context.random,
-      onFailure: error => this.#context.failed(this.nodeId, error),
+      onFailure: error => this.#context.onFatalError(this.nodeId, error),
     })
   }
 }

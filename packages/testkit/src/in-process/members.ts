@@ -5,24 +5,24 @@ import { type Image, Settings } from '@trimaran/metadata'
 import type { ClusterNode } from '@trimaran/server/node'
 import { formatValue } from '../warnings.ts'
 import type { LinkFaults } from './link-faults.ts'
-import type { Member } from './member.ts'
+import type { NodeHandle } from './member.ts'
 import { loopbackHost } from './member-config.ts'
-import type { MemberConsole } from './member-console.ts'
+import type { NodeConsole } from './member-console.ts'
 
 /** The handles of all nodes of an in-process cluster, whether running, paused or down. */
-export class Members {
-  readonly #byId = new Map<NodeId, Member>()
+export class NodeHandles {
+  readonly #byId = new Map<NodeId, NodeHandle>()
   readonly #links: LinkFaults
 
   constructor(links: LinkFaults) {
     this.#links = links
   }
 
-  add(member: Member): void {
-    this.#byId.set(member.nodeId, member)
+  add(handle: NodeHandle): void {
+    this.#byId.set(handle.nodeId, handle)
   }
 
-  get all(): readonly Member[] {
+  get all(): readonly NodeHandle[] {
     return [...this.#byId.values()]
   }
 
@@ -30,9 +30,9 @@ export class Members {
     return [...this.#byId.keys()]
   }
 
-  get(nodeId: NodeId): Member {
-    const member = this.#byId.get(nodeId)
-    if (member !== undefined) return member
+  get(nodeId: NodeId): NodeHandle {
+    const handle = this.#byId.get(nodeId)
+    if (handle !== undefined) return handle
     throw new ClusterError(
       'BAD_CONFIG',
       `${invalidNodeText(nodeId)}; the nodes are ${this.ids.join(', ')}`,
@@ -53,10 +53,10 @@ export class Members {
    * running.
    */
   connectedTo(nodeId: NodeId): readonly ClusterNode[] {
-    const isConnected = (member: Member): boolean =>
-      member.state === 'running' &&
-      !this.#links.isBlocked(nodeId, member.nodeId) &&
-      !this.#links.isBlocked(member.nodeId, nodeId)
+    const isConnected = (handle: NodeHandle): boolean =>
+      handle.state === 'running' &&
+      !this.#links.isBlocked(nodeId, handle.nodeId) &&
+      !this.#links.isBlocked(handle.nodeId, nodeId)
     const target = this.#byId.get(nodeId)
     if (target?.state !== 'running') return []
     return this.all.filter(isConnected).flatMap(({ node }) => node ?? [])
@@ -64,20 +64,20 @@ export class Members {
 
   /** The active controller, or null. If several nodes claim the role, the newest epoch wins. */
   get controller(): NodeId | null {
-    const [newest] = this.all
+    const [nodeWithNewestMetadata] = this.all
       .filter(({ node }) => node?.controller?.isActive === true)
       .toSorted((a, b) => epochOf(b) - epochOf(a))
-    return newest?.nodeId ?? null
+    return nodeWithNewestMetadata?.nodeId ?? null
   }
 
   /** The node with the newest metadata. */
-  get newest(): ClusterNode | undefined {
+  get nodeWithNewestMetadata(): ClusterNode | undefined {
     return this.live.toSorted((a, b) => b.image.endOffset - a.image.endOffset)[0]
   }
 
   /** The newest metadata image, or undefined if all nodes are down. */
   get image(): Image | undefined {
-    return this.newest?.image
+    return this.nodeWithNewestMetadata?.image
   }
 
   /**
@@ -89,15 +89,15 @@ export class Members {
   }
 
   /** Runs `work` on each node, and stops waiting for a node that goes down. */
-  onEach(nodes: readonly ClusterNode[], work: (node: ClusterNode) => unknown): Promise<unknown> {
+  runOnEach(nodes: readonly ClusterNode[], work: (node: ClusterNode) => unknown): Promise<unknown> {
     return Promise.all(
-      nodes.map(node => this.of(node).abortOnStop(Promise.resolve(work(node)), () => {})),
+      nodes.map(node => this.handleOf(node).abortOnStop(Promise.resolve(work(node)), () => {})),
     )
   }
 
-  of(node: ClusterNode): Member {
+  handleOf(node: ClusterNode): NodeHandle {
     return must(
-      this.all.find(member => member.node === node),
+      this.all.find(handle => handle.node === node),
       'the node is not a member of this cluster',
     )
   }
@@ -123,7 +123,7 @@ export class Members {
     return registryListener && new Settings(properties).text('schema.registry.topic')
   }
 
-  consoleOf(nodeId?: NodeId): MemberConsole {
+  consoleOf(nodeId?: NodeId): NodeConsole {
     const running = this.all.find(({ state }) => state === 'running')
     const { console } = this.get(nodeId ?? running?.nodeId ?? 1)
     if (console !== null) return console
@@ -148,4 +148,4 @@ function invalidNodeText(given: unknown): string {
   return `expected a numeric node ID, got ${formatValue(given)}`
 }
 
-const epochOf = ({ node }: Member): number => node?.raft.status.epoch ?? -1
+const epochOf = ({ node }: NodeHandle): number => node?.raft.status.epoch ?? -1

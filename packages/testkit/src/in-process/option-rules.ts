@@ -6,21 +6,21 @@ import { kindOfKey, nearestKey } from '@trimaran/config/known-keys'
 import { formatValue, warn } from '../warnings.ts'
 import {
   badConfig,
-  check,
-  each,
-  is,
+  checkOptions,
+  eachEntry,
+  mustBe,
   isObject,
   optional,
   required,
-  report,
-  text,
+  reportProblems,
+  nonEmptyString,
   warnOnlyIf,
-  unknownName,
+  unknownOptionMessage,
   integer,
 } from './arguments.ts'
 import type { Rule } from './arguments.ts'
 import type { NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
-import { security } from './security-rules.ts'
+import { securityRule } from './security-rules.ts'
 
 const logLevels: Readonly<Record<LogLevel | 'silent', true>> = {
   trace: true,
@@ -37,7 +37,7 @@ const isLogLevel = (value: unknown): boolean => Object.hasOwn(logLevels, String(
 const isConfigValue = (value: unknown): boolean =>
   typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)
 
-const brokerConfig = each((key, value) => {
+const brokerConfig = eachEntry((key, value) => {
   if (!isConfigValue(value))
     return { warning: `${key} must be a string, number or boolean, got ${formatValue(value)}` }
   if (kindOfKey(key) !== 'unknown') return null
@@ -47,9 +47,9 @@ const brokerConfig = each((key, value) => {
   }
 })
 
-const topicConfig = each((key, value) => {
+const topicConfig = eachEntry((key, value) => {
   const def = topicConfigs.get(key)
-  if (def === undefined) return unknownName(key, topicConfigs.keys())
+  if (def === undefined) return unknownOptionMessage(key, topicConfigs.keys())
   if (!isConfigValue(value))
     return `${key} must be a string, number or boolean, got ${formatValue(value)}`
   const parsed = parseConfigValue(def, String(value))
@@ -64,10 +64,10 @@ const isDigits = (value: unknown): boolean => typeof value === 'string' && /^[1-
 const countOrDefault = (kind: string): Rule =>
   warnOnlyIf(
     value => value === null || isDigits(value),
-    is(kind, value => Number.isInteger(value) && (value === -1 || Number(value) > 0)),
+    mustBe(kind, value => Number.isInteger(value) && (value === -1 || Number(value) > 0)),
   )
 
-const nodeIds = is(
+const nodeIds = mustBe(
   'an array of node IDs',
   value => Array.isArray(value) && value.every(id => Number.isInteger(id)),
 )
@@ -78,7 +78,7 @@ function isTieredStorage(value: unknown): boolean {
   return typeof directory === 'string' && directory !== '' && Object.keys(others).length === 0
 }
 
-export function checkStart(options: StartClusterOptions): void {
+export function checkStartOptions(options: StartClusterOptions): void {
   const given: unknown = options
   if (given !== null && !isObject(given)) {
     warn(
@@ -86,22 +86,22 @@ export function checkStart(options: StartClusterOptions): void {
     )
     return
   }
-  check<StartClusterOptions>(
+  checkOptions<StartClusterOptions>(
     'startCluster',
     {
       nodes: optional(integer('a positive integer', 1)),
       inMemory: optional(
         warnOnlyIf(
           anyValue,
-          is('true or false', value => typeof value === 'boolean'),
+          mustBe('true or false', value => typeof value === 'boolean'),
         ),
       ),
-      directory: optional(warnOnlyIf(value => value === '', text('a directory path'))),
+      directory: optional(warnOnlyIf(value => value === '', nonEmptyString('a directory path'))),
       logDirs: optional(integer('an integer from 1 to 32', 1, 32)),
       ports: optional(
         warnOnlyIf(
           anyValue,
-          is(
+          mustBe(
             'an array of ports',
             value =>
               Array.isArray(value) &&
@@ -110,14 +110,14 @@ export function checkStart(options: StartClusterOptions): void {
         ),
       ),
       config: optional(brokerConfig),
-      security: optional(security),
-      console: optional(is('true or false', value => typeof value === 'boolean')),
-      registry: optional(is('true or false', value => typeof value === 'boolean')),
-      tieredStorage: optional(is('true, false or { directory: PATH }', isTieredStorage)),
+      security: optional(securityRule),
+      console: optional(mustBe('true or false', value => typeof value === 'boolean')),
+      registry: optional(mustBe('true or false', value => typeof value === 'boolean')),
+      tieredStorage: optional(mustBe('true, false or { directory: PATH }', isTieredStorage)),
       logLevel: optional(
         warnOnlyIf(
           value => value === null || isLogLevel(String(value as string).toLowerCase()),
-          is('a log level', isLogLevel),
+          mustBe('a log level', isLogLevel),
         ),
       ),
     },
@@ -150,10 +150,10 @@ export function checkStart(options: StartClusterOptions): void {
 }
 
 export function checkNewTopic(options: NewTopicOptions): void {
-  check<NewTopicOptions>(
+  checkOptions<NewTopicOptions>(
     'createTopic',
     {
-      name: required(text('a topic name')),
+      name: required(nonEmptyString('a topic name')),
       partitions: optional(countOrDefault('a positive integer')),
       replicationFactor: optional(countOrDefault('a positive integer')),
       configs: optional(topicConfig),
@@ -169,13 +169,13 @@ export function checkNewTopic(options: NewTopicOptions): void {
   )
 }
 
-export function checkCut(cut: OneWayCut): void {
+export function checkOneWayPartition(cut: OneWayCut): void {
   const side = required(warnOnlyIf(types.isSet, nodeIds))
-  check<OneWayCut>('partitionOneWay', { from: side, to: side }, cut)
+  checkOptions<OneWayCut>('partitionOneWay', { from: side, to: side }, cut)
 }
 
-export function checkContacts(contacts: readonly number[]): void {
-  report('addNode', nodeIds(contacts, 'contacts'))
+export function checkBootstrapNodeIds(contacts: readonly number[]): void {
+  reportProblems('addNode', nodeIds(contacts, 'contacts'))
 }
 
 export function checkGroupsOfNodes(groups: readonly (readonly number[])[]): void {
@@ -184,7 +184,7 @@ export function checkGroupsOfNodes(groups: readonly (readonly number[])[]): void
       'partition: no nodes given, so the call has no effect; for example, use partition([1], [2, 3])',
     )
   const problems = groups.flatMap(group => nodeIds(group, 'each argument'))
-  if (problems.length > 0) report('partition', [...problems, 'for example, partition([1], [2, 3])'])
+  if (problems.length > 0) reportProblems('partition', [...problems, 'for example, partition([1], [2, 3])'])
 }
 
 export function checkName(
@@ -192,19 +192,19 @@ export function checkName(
   kind: 'topic' | 'group' | 'transaction',
   name: string,
 ): void {
-  report(method, required(text(`a ${kind} name`))(name, kind))
+  reportProblems(method, required(nonEmptyString(`a ${kind} name`))(name, kind))
 }
 
 /** The controller validates the values, because their bounds depend on the cluster's config. */
 export function checkGroupSettings(group: string, settings: unknown): void {
   checkName('configureGroup', 'group', group)
-  const groupConfigRule = each((key, value) => {
-    if (!groupConfigs.has(key)) return unknownName(key, groupConfigs.keys())
+  const groupConfigRule = eachEntry((key, value) => {
+    if (!groupConfigs.has(key)) return unknownOptionMessage(key, groupConfigs.keys())
     return isConfigValue(value)
       ? null
       : `${key} must be a string, number or boolean, got ${formatValue(value)}`
   })
-  report('configureGroup', required(groupConfigRule)(settings, 'settings'))
+  reportProblems('configureGroup', required(groupConfigRule)(settings, 'settings'))
 }
 
 export function checkAdvance(byMs: number): void {
@@ -232,17 +232,17 @@ export function checkDate(method: string, to: Date | number): number {
 }
 
 const partitionRules = {
-  topic: required(text('a topic name')),
+  topic: required(nonEmptyString('a topic name')),
   partition: required(integer('a partition number')),
 }
 
 export function checkPartition(method: string, topic: string, partition: number): void {
-  check(method, partitionRules, { topic, partition })
+  checkOptions(method, partitionRules, { topic, partition })
 }
 
 /** Only warns, because `leaderOf` returns null for anything that is not a partition. */
 export function checkLeaderOf(topic: string, partition: number): void {
-  report('leaderOf', [
+  reportProblems('leaderOf', [
     ...warnOnlyIf(anyValue, partitionRules.topic)(topic, 'topic'),
     ...warnOnlyIf(anyValue, partitionRules.partition)(partition, 'partition'),
   ])

@@ -1,5 +1,5 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 import { checkGroupsOfNodes } from './option-rules.ts'
 
 type NodeGroups = readonly (readonly NodeId[])[]
@@ -8,13 +8,13 @@ type NodeGroups = readonly (readonly NodeId[])[]
  * Validates the arguments of `partition`, and returns the sides of the network partition. A single
  * group is partitioned from all other nodes.
  */
-export function partitionSides(members: Members, groups: NodeGroups): NodeGroups {
+export function partitionSides(nodes: NodeHandles, groups: NodeGroups): NodeGroups {
   checkGroupsOfNodes(groups)
   const listed = groups.flat()
-  for (const nodeId of listed) members.get(nodeId)
+  for (const nodeId of listed) nodes.get(nodeId)
   const duplicate = listed.find((nodeId, index) => listed.indexOf(nodeId) !== index)
   if (duplicate !== undefined)
     throw new ClusterError('BAD_CONFIG', `node ${duplicate} is listed twice in the partition`)
-  const rest = members.ids.filter(nodeId => !listed.includes(nodeId))
+  const rest = nodes.ids.filter(nodeId => !listed.includes(nodeId))
   return groups.length === 1 ? [...groups, rest] : groups
 }

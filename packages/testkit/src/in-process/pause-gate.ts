@@ -57,7 +57,7 @@ export class PauseGate {
   }
 
   /** Returns a clock that keeps running during a pause, but defers timers until the gate opens. */
-  clock(clock: Clock): Clock {
+  wrapClock(clock: Clock): Clock {
     return {
       monotonicMs: () => clock.monotonicMs(),
       wallMs: () => clock.wallMs(),
@@ -80,7 +80,7 @@ export class PauseGate {
    * Returns a store that completes writes during a pause, as the kernel would, but defers their
    * callbacks until the gate opens.
    */
-  store(store: QuorumStore): QuorumStore {
+  wrapStore(store: QuorumStore): QuorumStore {
     return {
       write: (write, done) => {
         this.#writesInFlight++

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
 import { loopbackHost } from './member-config.ts'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 
 /** Half-open sockets let each side finish sending after the other one has ended. */
 const socketOptions = { noDelay: true, allowHalfOpen: true }
@@ -16,14 +16,14 @@ const drainTimeoutMs = 200
 export class RegistryProxy {
   /** Stays the same when the cluster is stopped and started again. */
   port = 0
-  readonly #nodes: Members
+  readonly #nodes: NodeHandles
   readonly #logEvent: LogEvent
   readonly #server = createServer(socketOptions, client => void this.#forward(client))
   readonly #draining = new Set<Promise<void>>()
   #listening: Promise<unknown> | null = null
 
-  constructor(members: Members, logEvent: LogEvent) {
-    this.#nodes = members
+  constructor(nodes: NodeHandles, logEvent: LogEvent) {
+    this.#nodes = nodes
     this.#logEvent = logEvent
     this.#server
       .on('listening', () => (this.port = (this.#server.address() as AddressInfo).port))
@@ -55,11 +55,11 @@ export class RegistryProxy {
   async #forward(client: Socket): Promise<void> {
     const peerCount = (nodeId: number): number => this.#nodes.connectedTo(nodeId).length
     // In a network partition, only the largest side can serve requests.
-    const [member] = this.#nodes.all
+    const [handle] = this.#nodes.all
       .filter(({ state }) => state === 'running')
       .toSorted((a, b) => peerCount(b.nodeId) - peerCount(a.nodeId))
-    if (member === undefined) return void client.destroy()
-    const upstream = connect({ ...socketOptions, host: loopbackHost, port: member.ports.registry })
+    if (handle === undefined) return void client.destroy()
+    const upstream = connect({ ...socketOptions, host: loopbackHost, port: handle.ports.registry })
     const closed = new Promise<void>(resolve => client.once('close', () => resolve()))
     for (const socket of [client, upstream])
       socket.on('error', err => {
@@ -67,7 +67,7 @@ export class RegistryProxy {
         client.destroy()
       })
     client.pipe(upstream).pipe(client)
-    await member.abortOnStop(closed, () => {
+    await handle.abortOnStop(closed, () => {
       this.#draining.add(closed)
       client.unpipe().resume().end()
       client.setTimeout(drainTimeoutMs, () => client.destroy())

@@ -1,5 +1,5 @@
 import type { ConnectionContext } from '@trimaran/broker'
-import { type Clock, ClusterError, type NodeId, pause, registryClientId } from '@trimaran/common'
+import { type Clock, ClusterError, type NodeId, sleepFor, registryClientId } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis, Reader } from '@trimaran/protocol'
 import type { PendingResponse, HandlesRequests } from '@trimaran/server/node-host'
@@ -138,7 +138,7 @@ export class RequestFaults {
         split,
         metadata,
         callNode: (other = frame) => node.handle(connection, other),
-        sleep: delayMs => pause(this.#clock, delayMs),
+        sleep: delayMs => sleepFor(this.#clock, delayMs),
       }).finally(() => {
         rule.completed++
         if (rule.completed === rule.times) rule.happened.resolve()

@@ -2,13 +2,13 @@
 import { aclOperations } from '@trimaran/protocol'
 import {
   type AclOptions,
-  administrator,
+  adminUserName,
   namedResources,
   type QuotaOptions,
   type UserOptions,
 } from '@trimaran/local-cluster/secure/users'
 import { formatValue } from '../warnings.ts'
-import { is, isObject, optional, type Rule, type Rules, unknownName, integer } from './arguments.ts'
+import { mustBe, isObject, optional, type Rule, type Rules, unknownOptionMessage, integer } from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
 
 /**
@@ -24,7 +24,7 @@ const fields =
     return [
       ...Object.keys(value)
         .filter(key => !names.includes(key))
-        .map(key => `${name}: ${unknownName(key, names, aliases[key])}`),
+        .map(key => `${name}: ${unknownOptionMessage(key, names, aliases[key])}`),
       ...Object.entries<Rule>(rules).flatMap(([key, rule]) =>
         optional(rule)(value[key], `${name}.${key}`),
       ),
@@ -48,7 +48,7 @@ const operations = oneOrMore(
   oneOf(Object.keys(aclOperations).filter(name => !unsupportedOperations.includes(name))),
 )
 const names = oneOrMore(
-  is('a non-empty string', value => typeof value === 'string' && value !== ''),
+  mustBe('a non-empty string', value => typeof value === 'string' && value !== ''),
 )
 
 const aclFields = fields<AclOptions>(
@@ -58,7 +58,7 @@ const aclFields = fields<AclOptions>(
     topic: names,
     group: names,
     transactionalId: names,
-    cluster: is('true or false', value => typeof value === 'boolean'),
+    cluster: mustBe('true or false', value => typeof value === 'boolean'),
   },
   { operation: 'allow', operations: 'allow' },
 )
@@ -74,7 +74,7 @@ const acl: Rule = (value, name) => {
     : [`${name} needs ${namedResources.join(', ')} or cluster`]
 }
 
-const rate = is('a positive number', value => Number.isFinite(value) && Number(value) > 0)
+const rate = mustBe('a positive number', value => Number.isFinite(value) && Number(value) > 0)
 
 const user = fields<UserOptions>(
   {
@@ -110,7 +110,7 @@ const securityFields = fields<SecurityOptions>(
   { sasl: 'mechanism', ssl: 'protocol', tls: 'protocol', acls: 'users', quotas: 'users' },
 )
 
-export const security: Rule = (value, name) => {
+export const securityRule: Rule = (value, name) => {
   if (typeof value === 'boolean') return []
   const problems = securityFields(value, name)
   return problems.length > 0 ? problems : ineffectiveOptions(value as SecurityOptions, name)
@@ -125,8 +125,8 @@ function ineffectiveOptions(
   const isByCertificate = protocol === 'SSL'
   if (isByCertificate && mechanism !== undefined)
     problems.push(`${name}.mechanism: with SSL, users authenticate by certificate; use SASL_SSL`)
-  if (users[administrator]?.acls !== undefined)
-    problems.push(`${name}.users.${administrator}.acls: ACLs do not apply to the super user`)
+  if (users[adminUserName]?.acls !== undefined)
+    problems.push(`${name}.users.${adminUserName}.acls: ACLs do not apply to the super user`)
   // A distinguished name escapes these characters, so the principal would not match the user name.
   const invalidCharacters = isByCertificate ? /^[ #]| $|[\p{Cc},+"\\<>;=]/u : /\p{Cc}/u
   for (const [key, { password }] of Object.entries(users)) {

@@ -4,11 +4,11 @@ import { usesTls } from '@trimaran/common'
 import { scramAlgorithms, deriveScramKeys, type ScramMechanism } from '@trimaran/protocol'
 import { scramIterationsMin } from '@trimaran/metadata'
 import {
-  type CertifiedKey,
-  createAuthority,
+  type KeyAndCertificate,
+  createCertificateAuthority,
   issueCertificate,
-} from '@trimaran/security/throw-away-certificates'
-import { hashingWith } from '@trimaran/runtime/hashing'
+} from '@trimaran/security/test-certificates'
+import { createHashing } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { jaasConfig, type Login, type Mechanism } from '@trimaran/local-cluster/secure/credentials'
 import {
@@ -19,7 +19,7 @@ import {
 } from '@trimaran/local-cluster/secure/node-settings'
 import {
   buildAcls,
-  administrator,
+  adminUserName,
   defaultUsers,
   randomPassword,
   type UserOptions,
@@ -44,9 +44,9 @@ export class ClusterSecurity {
   /** The security configs for each node. */
   readonly settings: Readonly<Record<string, string>>
   readonly #mechanism: Mechanism | null
-  readonly #authority: CertifiedKey | null
+  readonly #authority: KeyAndCertificate | null
   readonly #users: ReadonlyMap<string, UserOptions & { readonly password: string }>
-  readonly #certificates = new Map<string, CertifiedKey>()
+  readonly #certificates = new Map<string, KeyAndCertificate>()
 
   constructor(options: SecurityOptions) {
     const {
@@ -56,9 +56,9 @@ export class ClusterSecurity {
     } = options
     this.protocol = protocol
     this.#mechanism = protocol === 'SSL' ? null : mechanism
-    this.#authority = usesTls(protocol) ? createAuthority() : null
+    this.#authority = usesTls(protocol) ? createCertificateAuthority() : null
     this.#users = new Map(
-      Object.entries<UserOptions>({ [administrator]: {}, ...users }).map(([name, user]) => [
+      Object.entries<UserOptions>({ [adminUserName]: {}, ...users }).map(([name, user]) => [
         name,
         { ...user, password: user.password ?? randomPassword() },
       ]),
@@ -99,7 +99,7 @@ export class ClusterSecurity {
    * Returns a user's credentials. An OAUTHBEARER token's expiry is relative to `nowMs`, the
    * cluster's time.
    */
-  loginOf(user: User, nowMs: number): Login {
+  credentialsOf(user: User, nowMs: number): Login {
     if (typeof user !== 'string') return this.#withPassword(user)
     const password = this.#users.get(user)?.password
     if (password === undefined)
@@ -156,7 +156,7 @@ export class ClusterSecurity {
     const passwords = [...this.#users].map(([name, { password }]) => [`user_${name}`, password])
     const optionsByMechanism: Partial<Record<Mechanism, Record<string, string>>> = {
       PLAIN: Object.fromEntries(passwords),
-      OAUTHBEARER: { unsecuredLoginStringClaim_sub: administrator },
+      OAUTHBEARER: { unsecuredLoginStringClaim_sub: adminUserName },
     }
     const prefix = `listener.name.${this.protocol}.${mechanism}`.toLowerCase()
     return {
@@ -175,7 +175,7 @@ async function deriveScramCredential(
   const algorithm = scramAlgorithms[mechanism]
   const keyBytes = algorithm === 'sha256' ? 32 : 64
   const salted = await promisify(pbkdf2)(password, salt, iterations, keyBytes, algorithm)
-  const keys = deriveScramKeys(hashingWith(systemRandom()), mechanism, salted)
+  const keys = deriveScramKeys(createHashing(systemRandom()), mechanism, salted)
   return { name, mechanism, salt, iterations, ...keys }
 }
 

@@ -3,11 +3,11 @@ import {
   parseConfigResource,
   featureLevelOf,
   type Image,
-  switchedFeatures,
+  toggleableFeatures,
 } from '@trimaran/metadata'
 import { type Admin, requireSuccess } from './admin.ts'
 import { checkGroupSettings } from './option-rules.ts'
-import { asText, type ConfigValues } from './options.ts'
+import { stringifyConfigs, type ConfigValues } from './options.ts'
 import { SerialQueue } from './serial-queue.ts'
 
 /** A group has about a dozen configs, and one request can write at most 10,000 metadata records. */
@@ -17,7 +17,7 @@ const resourcesPerRequest = 500
  * Sets group configs, and reverts runtime changes to broker configs, group configs and feature
  * levels.
  */
-export class Settings {
+export class DynamicConfigs {
   readonly #admin: Admin
   #initialImage: Image | undefined
   readonly #updates = new SerialQueue()
@@ -27,12 +27,12 @@ export class Settings {
   }
 
   saveInitialState(): void {
-    this.#initialImage = this.#admin.members.image ?? undefined
+    this.#initialImage = this.#admin.nodes.image ?? undefined
   }
 
   async configureGroup(groupId: string, settings: ConfigValues): Promise<void> {
     checkGroupSettings(groupId, settings)
-    const desired = new Map(Object.entries(asText(settings)))
+    const desired = new Map(Object.entries(stringifyConfigs(settings)))
     // Each update waits to see its own values, which a concurrent one could overwrite first.
     await this.#updates.run(() => this.#updateGroup(groupId, desired))
   }
@@ -52,7 +52,7 @@ export class Settings {
   }
 
   async restore(): Promise<void> {
-    const current = this.#admin.members.image ?? undefined
+    const current = this.#admin.nodes.image ?? undefined
     const initial = this.#initialImage
     if (current === undefined || initial === undefined) return
     await this.#restoreFeatures(current, initial)
@@ -84,7 +84,7 @@ export class Settings {
 
   async #restoreFeatures(current: Image, initial: Image): Promise<void> {
     // These are the features that can be enabled and disabled at run time.
-    const updates = switchedFeatures
+    const updates = toggleableFeatures
       // The startup image may have been captured just before the features were enabled.
       .map(name => ({ name, level: initial.featureLevels.get(name) ?? 1, allowsDowngrade: true }))
       .filter(

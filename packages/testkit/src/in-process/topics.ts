@@ -3,7 +3,7 @@ import { ClusterError, type NodeId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { type Admin, requireSuccess } from './admin.ts'
-import { asText, type NewTopicOptions } from './options.ts'
+import { stringifyConfigs, type NewTopicOptions } from './options.ts'
 import { checkLeaderOf, checkName, checkNewTopic } from './option-rules.ts'
 
 /** Creates, lists and deletes the topics of an in-process cluster. */
@@ -15,7 +15,7 @@ export class Topics {
   }
 
   get names(): string[] {
-    const { image, schemasTopic } = this.#admin.members
+    const { image, schemasTopic } = this.#admin.nodes
     return [...(image?.topicsByName.keys() ?? [])]
       .filter(name => !internalTopics.has(name) && name !== schemasTopic)
       .sort()
@@ -23,7 +23,7 @@ export class Topics {
 
   /** Throws if the topic does not exist. The error lists the existing topics. */
   requireTopic(method: string, name: string): TopicImage {
-    const topic = this.#admin.members.image?.topicsByName.get(name)
+    const topic = this.#admin.nodes.image?.topicsByName.get(name)
     if (topic !== undefined) return topic
     const names =
       this.names.length === 0 ? 'there are none' : `the topics are ${this.names.join(', ')}`
@@ -35,9 +35,9 @@ export class Topics {
 
   leaderOf(topic: string, partition: number): NodeId | null {
     checkLeaderOf(topic, partition)
-    const { members } = this.#admin
-    const leader = members.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
-    return members.liveNode(leader) === null ? null : leader
+    const { nodes } = this.#admin
+    const leader = nodes.image?.topicsByName.get(topic)?.partitions[partition]?.leader ?? -1
+    return nodes.liveNode(leader) === null ? null : leader
   }
 
   async create(options: NewTopicOptions): Promise<void> {
@@ -51,10 +51,10 @@ export class Topics {
           name,
           partitionCount: Number(partitions ?? -1),
           replicationFactor: Number(
-            replicationFactor ?? Math.min(3, this.#admin.members.ids.length),
+            replicationFactor ?? Math.min(3, this.#admin.nodes.ids.length),
           ),
           assignments: [],
-          configs: Object.entries(asText(configs)).map(([key, value]) => ({ name: key, value })),
+          configs: Object.entries(stringifyConfigs(configs)).map(([key, value]) => ({ name: key, value })),
         },
       ],
     })

@@ -4,7 +4,7 @@ import type { NodeId, Offset } from '@trimaran/common'
 import { partitionFor } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server/node/node-status'
-import type { Members } from './members.ts'
+import type { NodeHandles } from './members.ts'
 import type { Waits } from './waits.ts'
 
 /** An open transaction in `explain()`, as reported by its coordinator. */
@@ -34,7 +34,7 @@ export interface OpenTransactionReport {
   readonly firstOffset: Offset
 }
 
-export function collectTransactions({ all, image }: Members): TransactionReport[] {
+export function collectTransactions({ all, image }: NodeHandles): TransactionReport[] {
   const partitions = image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
   const reports = all.flatMap(({ nodeId, node }) => {
     const coordinator = node?.broker?.transactions.coordinator
@@ -63,15 +63,15 @@ export function collectTransactions({ all, image }: Members): TransactionReport[
 }
 
 /** Returns null while the coordinator is down, and before the first transactional producer. */
-export function transactionCoordinatorOf(members: Members, transactionalId: string): NodeId | null {
-  const partitions = members.image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
+export function transactionCoordinatorOf(nodes: NodeHandles, transactionalId: string): NodeId | null {
+  const partitions = nodes.image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
   if (partitions.length === 0) return null
   const leader = partitions[partitionFor(transactionalId, partitions.length)]?.leader ?? -1
-  return members.liveNode(leader) === null ? null : leader
+  return nodes.liveNode(leader) === null ? null : leader
 }
 
-export function isTransactionalId(members: Members, name: string): boolean {
-  const node = members.liveNode(transactionCoordinatorOf(members, name) ?? -1)
+export function isTransactionalId(nodes: NodeHandles, name: string): boolean {
+  const node = nodes.liveNode(transactionCoordinatorOf(nodes, name) ?? -1)
   return node?.broker?.transactions.coordinator.describe(name).errorCode === errorCodes.NONE
 }
 
@@ -79,11 +79,11 @@ export function isTransactionalId(members: Members, name: string): boolean {
  * Returns the transactions that are open in the log of a partition's leader, the earliest first.
  */
 export function openTransactionsIn(
-  members: Members,
+  nodes: NodeHandles,
   { topic, topicId, partition, leader }: PartitionStatus,
   transactions: readonly TransactionReport[],
 ): OpenTransactionReport[] {
-  const hosted = members.liveNode(leader)?.broker?.replicas.partition(topicId, partition)
+  const hosted = nodes.liveNode(leader)?.broker?.replicas.partition(topicId, partition)
   const partitionTransactions = transactions.filter(({ partitions }) =>
     partitions.some(each => each.topic === topic && each.partition === partition),
   )
@@ -101,24 +101,24 @@ export function openTransactionsIn(
 /**
  * Fences the producers of all open transactions, and resolves when the transactions have completed.
  */
-export async function endTransactions(members: Members, waits: Waits): Promise<void> {
-  if (members.image?.topicsByName.has(transactionStateTopic) !== true) return
+export async function endTransactions(nodes: NodeHandles, waits: Waits): Promise<void> {
+  if (nodes.image?.topicsByName.has(transactionStateTopic) !== true) return
   const noFilters = {
     stateFilters: [],
     producerIdFilters: [],
     durationFilter: -1,
     transactionalIdPattern: null,
   }
-  await waits.until(async () => {
-    const coordinators = members.live.flatMap(
+  await waits.retryUntil(async () => {
+    const coordinators = nodes.live.flatMap(
       ({ broker }) => broker?.transactions.coordinator ?? [],
     )
     // A coordinator that is still loading returns an error here.
     const lists = await Promise.all(coordinators.map(each => each.list(noFilters)))
-    const open = collectTransactions(members)
+    const open = collectTransactions(nodes)
     for (const { coordinator, transactionalId, timeoutMs: transactionTimeoutMs } of open) {
       const request = { transactionalId, transactionTimeoutMs, producerId: -1, producerEpoch: -1 }
-      await members.liveNode(coordinator)?.broker?.transactions.coordinator.initProducerId(request)
+      await nodes.liveNode(coordinator)?.broker?.transactions.coordinator.initProducerId(request)
     }
     return (open.length === 0 && lists.every(each => each.errorCode === errorCodes.NONE)) || null
   }, 'the open transactions did not end')

@@ -6,7 +6,7 @@ import { type Admin, requireSuccess } from './admin.ts'
 import { loopbackHost } from './member-config.ts'
 
 export async function addVoter(admin: Admin, nodeId: NodeId): Promise<void> {
-  const { node, ports } = admin.members.get(nodeId)
+  const { node, ports } = admin.nodes.get(nodeId)
   if (node === null) throw new ClusterError('RPC_UNAVAILABLE', `node ${nodeId} is not running`)
   const { directoryId } = node.raft.core.state.config
   const endpoint = { host: loopbackHost, port: ports.node, waitsForCommit: true }
@@ -14,7 +14,7 @@ export async function addVoter(admin: Admin, nodeId: NodeId): Promise<void> {
 }
 
 export async function removeVoter(admin: Admin, nodeId: NodeId): Promise<void> {
-  const voters = admin.members.newest?.raft.status.voters
+  const voters = admin.nodes.nodeWithNewestMetadata?.raft.status.voters
   const voter = voters?.find(each => each.nodeId === nodeId)
   const directoryId = voter?.directoryId ?? zeroUuid
   await changeVoters(admin, 'removeRaftVoter', { clusterId: null, nodeId, directoryId })
@@ -26,9 +26,9 @@ async function changeVoters<K extends 'addRaftVoter' | 'removeRaftVoter'>(
   kind: K,
   request: ControllerRequests[K]['request'],
 ): Promise<void> {
-  const outcome = await admin.waits.until(async () => {
-    const { controller } = admin.members
-    if (controller === null || admin.members.connectedTo(controller).length === 0) return null
+  const outcome = await admin.waits.retryUntil(async () => {
+    const { controller } = admin.nodes
+    if (controller === null || admin.nodes.connectedTo(controller).length === 0) return null
     const response = await admin.request(kind, request)
     return response.errorCode === errorCodes.REQUEST_TIMED_OUT ? null : response
   }, 'the voters did not change')

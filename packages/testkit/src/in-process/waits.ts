@@ -31,7 +31,7 @@ export class Waits {
    * did not start'. Pass a function if the text describes state that can change during the wait.
    * Rejects immediately if a node crashes or the test has frozen the timers.
    */
-  for<T>(
+  withTimeout<T>(
     done: Promise<T>,
     description: string | (() => string),
     timeoutMs: number = defaultTimeoutMs,
@@ -39,7 +39,7 @@ export class Waits {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const cancel = systemClock.wakeAt(systemClock.monotonicMs() + timeoutMs, () => {
       const text = typeof description === 'string' ? description : description()
-      reject(this.error('RPC_TIMEOUT', `${text} within ${timeoutMs} ms`))
+      reject(this.createError('RPC_TIMEOUT', `${text} within ${timeoutMs} ms`))
     })
     if (this.#isStopped) reject(stoppedError())
     requireRunningTimers().catch(reject)
@@ -54,7 +54,7 @@ export class Waits {
   }
 
   /** Repeats `attempt` until it has a result that is not null. */
-  async until<T>(attempt: () => Promise<T | null> | T | null, description: string): Promise<T> {
+  async retryUntil<T>(attempt: () => Promise<T | null> | T | null, description: string): Promise<T> {
     let isFinished = false
     const retryLoop = async (): Promise<T> => {
       for (;;) {
@@ -64,7 +64,7 @@ export class Waits {
       }
     }
     try {
-      return await this.for(retryLoop(), description)
+      return await this.withTimeout(retryLoop(), description)
     } finally {
       isFinished = true
     }
@@ -73,7 +73,7 @@ export class Waits {
   onNodeCrashed(nodeId: NodeId, cause: unknown): void {
     const reason = cause instanceof Error ? cause.message : String(cause)
     this.#lastCrashError = cause
-    const error = this.error('RPC_UNAVAILABLE', `node ${nodeId} crashed: ${reason}`)
+    const error = this.createError('RPC_UNAVAILABLE', `node ${nodeId} crashed: ${reason}`)
     for (const reject of this.#rejectCallbacks) reject(error)
   }
 
@@ -94,7 +94,7 @@ export class Waits {
   /**
    * Returns an error with the state of the cluster in its message, and the last crash as its cause.
    */
-  error(code: 'RPC_TIMEOUT' | 'RPC_UNAVAILABLE', text: string): ClusterError {
+  createError(code: 'RPC_TIMEOUT' | 'RPC_UNAVAILABLE', text: string): ClusterError {
     return new ClusterError(code, `${text}\n\n${this.#explain()}`, { cause: this.#lastCrashError })
   }
 }

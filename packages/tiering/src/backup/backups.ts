@@ -1,8 +1,8 @@
-import { nextRunMs, pause, Slots } from '@trimaran/common'
+import { nextRunMs, sleepFor, Semaphore } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import type { TierContext } from '../context.ts'
-import type { TierOperation, TierSubject } from '../monitor.ts'
-import { isOperational } from '../operational-error.ts'
+import type { TierOperation, AffectedPartition } from '../monitor.ts'
+import { isOperationalError } from '../operational-error.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import type { StaticConfig } from './format.ts'
 import { MetadataBackupWriter } from './metadata-writer.ts'
@@ -13,7 +13,7 @@ import { BackupPruner } from './pruner.ts'
 const concurrentBackupsMax = 4
 
 interface BackupPorts {
-  readonly ownership: Pick<Ownership, 'isCoordinator' | 'verify' | 'waitForDeletionPermit'>
+  readonly ownership: Pick<Ownership, 'isLeaseHolder' | 'verify' | 'waitForDeletionPermit'>
   readonly staticConfig: StaticConfig
   /** The partitions that this broker leads and that need backups. */
   readonly sources: () => Iterable<BackupSource>
@@ -29,7 +29,7 @@ export class Backups {
   readonly #context: TierContext
   readonly #ports: BackupPorts
   readonly #pruner: BackupPruner
-  readonly #slots = new Slots(concurrentBackupsMax)
+  readonly #slots = new Semaphore(concurrentBackupsMax)
   readonly #running = new Set<object>()
   #metadata: MetadataBackupWriter | null = null
   #partitions = new Map<PartitionLog, PartitionBackupWriter>()
@@ -59,20 +59,20 @@ export class Backups {
       this.#checkPartitions()
       const intervalMs = Math.min(config().taskIntervalMs, Math.ceil(config().recoveryPointMs / 4))
       const nowMs = clock.monotonicMs()
-      await pause(clock, nextRunMs(nowMs, intervalMs) - nowMs)
+      await sleepFor(clock, nextRunMs(nowMs, intervalMs) - nowMs)
     }
   }
 
   #checkCluster(): void {
     const { ownership, staticConfig } = this.#ports
-    if (!ownership.isCoordinator) {
+    if (!ownership.isLeaseHolder) {
       this.#metadata = null
       this.#context.monitor.clear('backup', null)
       this.#context.monitor.clear('prune', null)
       return
     }
     const writer = (this.#metadata ??= new MetadataBackupWriter(this.#context, staticConfig))
-    if (writer.isDue())
+    if (writer.needsBackup())
       void this.#run(writer, 'backup', null, () => writer.write(() => ownership.verify()))
     void this.#run(this.#pruner, 'prune', null, () => this.#pruner.runRound())
   }
@@ -90,7 +90,7 @@ export class Backups {
       const writer = isCurrent ? existing : new PartitionBackupWriter(this.#context, tier, source)
       previous.delete(log)
       this.#partitions.set(log, writer)
-      if (!writer.isDue()) continue
+      if (!writer.needsBackup()) continue
       const write = async (): Promise<void> => {
         if (source.isLeader()) await writer.write(() => ownership.verify())
       }
@@ -103,7 +103,7 @@ export class Backups {
   async #run(
     owner: object,
     operation: TierOperation,
-    subject: TierSubject,
+    subject: AffectedPartition,
     task: () => Promise<void>,
   ): Promise<void> {
     const { monitor } = this.#context
@@ -113,7 +113,7 @@ export class Backups {
       await task()
       monitor.clear(operation, subject)
     } catch (error) {
-      if (!this.#context.isStopped() || !isOperational(error))
+      if (!this.#context.isStopped() || !isOperationalError(error))
         monitor.fail(operation, subject, error)
     } finally {
       this.#running.delete(owner)
@@ -121,7 +121,7 @@ export class Backups {
   }
 }
 
-const subjectOf = ({ topicName, partition }: PartitionLog): TierSubject => ({
+const subjectOf = ({ topicName, partition }: PartitionLog): AffectedPartition => ({
   topicName,
   partition,
 })

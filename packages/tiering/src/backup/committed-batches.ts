@@ -1,7 +1,7 @@
 import { ClusterError, type ProducerId, type Steps } from '@trimaran/common'
 import type { Fetched } from '@trimaran/log'
 import {
-  attributesAt,
+  ATTRIBUTES_OFFSET,
   int16At,
   readBatchHeader,
   setInt16,
@@ -57,6 +57,6 @@ export function* committedBatches(
 
 function removeProducer(batch: Uint8Array): void {
   batch.fill(0xff, producerFields.from, producerFields.to)
-  setInt16(batch, attributesAt, int16At(batch, attributesAt) & ~transactionalBit)
+  setInt16(batch, ATTRIBUTES_OFFSET, int16At(batch, ATTRIBUTES_OFFSET) & ~transactionalBit)
   updateCrc(batch, 0, batch.length)
 }

@@ -73,7 +73,7 @@ export class MetadataBackupWriter {
     return nowMs - this.#upToDateAtMs
   }
 
-  isDue(): boolean {
+  needsBackup(): boolean {
     if (this.#backedUpImage === null || hasAdminChange(this.#backedUpImage, this.#context.image()))
       return true
     return this.pendingAgeMs() >= this.#context.config().recoveryPointMs / 2

@@ -31,7 +31,7 @@ const fullCopyIntervalMs = 24 * 3_600_000
  */
 const smallChunksMax = 500
 /** How long an operator has to recover records that only an earlier backup still has. */
-const holdMs = 7 * 24 * 3_600_000
+const pruneHoldMs = 7 * 24 * 3_600_000
 
 /** A partition that needs backups, during one leader epoch in which this broker leads it. */
 export interface BackupSource {
@@ -83,7 +83,7 @@ export class PartitionBackupWriter {
    * True if a backup should start. The first one is due immediately, because a new leader cannot
    * know how old the changes are that its predecessor had not backed up.
    */
-  isDue(): boolean {
+  needsBackup(): boolean {
     if (this.source.stableOffset() === null) return false
     return (
       this.#written === null || this.pendingAgeMs() >= this.#context.config().recoveryPointMs / 2
@@ -137,7 +137,7 @@ export class PartitionBackupWriter {
       if (!this.source.isLeader()) return null
       // An inherited backup is never extended, because its owner may prune it.
       if (!this.#hasLostRecordsOf(base, isOwn)) return isOwn ? base : null
-      this.#pruneHold = { key, untilWallMs: clock.wallMs() + holdMs }
+      this.#pruneHold = { key, untilWallMs: clock.wallMs() + pruneHoldMs }
       const { topicName: topic, partition } = this.source.log
       logEvent('warn', 'log lacks records of its backup, which is kept for 7 days', {
         topic,

@@ -1,4 +1,4 @@
-import { type Clock, inSlices, pause, type Steps } from '@trimaran/common'
+import { type Clock, inSlices, sleepFor, type Steps } from '@trimaran/common'
 
 /**
  * A step handles one record or small batch in at most 20 µs, so a slice takes a few milliseconds.
@@ -11,7 +11,7 @@ export async function runInSlices<Result>(clock: Clock, steps: Steps<Result>): P
   for (;;) {
     const slice = slices.next()
     if (slice.done === true) return slice.value
-    await pause(clock, 0)
+    await sleepFor(clock, 0)
   }
 }
 

@@ -5,16 +5,16 @@
  * leadership or the lease that proves ownership of the tier (the cluster's key prefix in the
  * bucket).
  */
-import { partitionKey, pause, TokenBucket, type TopicId } from '@trimaran/common'
+import { partitionKey, sleepFor, TokenBucket, type TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { partitionOf, type RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
-import { isTransient } from '../operational-error.ts'
+import { isTransientError } from '../operational-error.ts'
 import type { DeletionPermit } from '../ownership/deletion-permit.ts'
 import type { Ownership } from '../ownership/ownership.ts'
-import { requireAccepted, sender } from '../ownership/tier-updates.ts'
+import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
 import { sweepPartition, type SweepPorts, sweepTopic } from './sweep.ts'
 
 /** Deletes up to 800 MiB of default chunks per second, at 6 % of S3's request limit per prefix. */
@@ -36,7 +36,7 @@ interface Progress {
   readonly leaderEpoch: number
   /** The sweeps since either changed. Each doubles the time until the next one. */
   readonly idleSweeps: number
-  readonly dueRound: number
+  readonly nextSweepRound: number
   readonly fullSweepRound: number
 }
 
@@ -94,7 +94,7 @@ export class Sweeper {
         if (isStopped() && error instanceof ObjectStoreError) return
         monitor.fail('delete', null, error)
         hasFailed = true
-        if (isTransient(error)) this.#transientFailures++
+        if (isTransientError(error)) this.#transientFailures++
       }
     }
     if (!hasFailed) monitor.clear('delete', null)
@@ -110,23 +110,23 @@ export class Sweeper {
     for (const key of this.#progress.keys()) if (!remoteLogs.has(key)) this.#progress.delete(key)
     for (const [key, log] of remoteLogs) {
       if (partitionOf(image(), log.topicId, log.partition)?.leader === brokerId)
-        yield () => this.#sweepIfDue(ports, permit, log)
+        yield () => this.#maybeSweep(ports, permit, log)
       else this.#progress.delete(key)
     }
-    if (!this.#ownership.isCoordinator) return
+    if (!this.#ownership.isLeaseHolder) return
     for (const topicId of deletedTieredTopics.keys())
       yield () => this.#sweepDeletedTopic(ports, permit, topicId)
     if (this.#round >= this.#topicScanRound) yield () => this.#reportUnknownTopics(ports, permit)
   }
 
-  async #sweepIfDue(ports: SweepPorts, permit: DeletionPermit, log: RemoteLog): Promise<void> {
+  async #maybeSweep(ports: SweepPorts, permit: DeletionPermit, log: RemoteLog): Promise<void> {
     const { topicId, partition, sequence } = log
     const key = partitionKey(topicId, partition)
     const leaderEpoch = partitionOf(permit.image, topicId, partition)?.leaderEpoch ?? 0
     const round = this.#round
     const last = this.#progress.get(key)
     const isIdle = last?.sequence === sequence && last.leaderEpoch === leaderEpoch
-    if (isIdle && round < last.dueRound) return
+    if (isIdle && round < last.nextSweepRound) return
     const isFull = last === undefined || round >= last.fullSweepRound
     const tailSequence = isFull ? 0 : last.sequence
     try {
@@ -147,8 +147,8 @@ export class Sweeper {
     }
     const idleSweeps = isIdle ? last.idleSweeps + 1 : 0
     const fullSweepRound = isFull ? round + fullSweepRounds : last.fullSweepRound
-    const dueRound = Math.min(round + 2 ** idleSweeps, fullSweepRound)
-    this.#progress.set(key, { sequence, leaderEpoch, idleSweeps, dueRound, fullSweepRound })
+    const nextSweepRound = Math.min(round + 2 ** idleSweeps, fullSweepRound)
+    this.#progress.set(key, { sequence, leaderEpoch, idleSweeps, nextSweepRound, fullSweepRound })
   }
 
   /**
@@ -171,7 +171,7 @@ export class Sweeper {
     for (const { id, isTakenOver } of permit.tier.inherited)
       if (!isTakenOver && (await hasObjects(ports.store, prefixIn(id)))) return
     const response = await context.controller.request('forgetTieredTopic', {
-      ...sender(context),
+      ...brokerIdentity(context),
       topicId,
     })
     requireAccepted(response, `forget the deleted topic ${topicId}`)
@@ -209,7 +209,7 @@ export class Sweeper {
     const limited = async <T>(request: () => Promise<T>): Promise<T> => {
       this.#requests.take(1, clock.monotonicMs())
       const waitMs = this.#requests.waitMs(clock.monotonicMs())
-      if (waitMs > 0) await pause(clock, waitMs)
+      if (waitMs > 0) await sleepFor(clock, waitMs)
       const result = await request()
       this.#transientFailures = 0
       return result

@@ -78,7 +78,7 @@ export async function findNewestManifest(
     const manifest = await readManifest(store, key)
     const isLonger = best === null || hasLaterOffsets(manifest, best.manifest)
     if (best?.isComplete === true && !isLonger) continue
-    const isComplete = await hasOwnObjects(store, manifest)
+    const isComplete = await hasAllUploadedObjects(store, manifest)
     if (isComplete || (isLonger && best?.isComplete !== true)) best = { manifest, isComplete }
   }
   return best?.manifest ?? null
@@ -116,7 +116,7 @@ const isUploadedWith =
  * Nothing from earlier uploads is left then, which distinguishes it from a live partition that has
  * lost an object.
  */
-export async function isSwept(store: ObjectStore, manifest: Manifest): Promise<boolean> {
+export async function isGarbageCollected(store: ObjectStore, manifest: Manifest): Promise<boolean> {
   const isOwn = isUploadedWith(manifest)
   try {
     const segments = [...manifest.segments]
@@ -126,7 +126,7 @@ export async function isSwept(store: ObjectStore, manifest: Manifest): Promise<b
       ...segments.filter(segment => !isOwn(segment)).map(({ key }) => indexKey(key)),
     ]
     for (const key of earlierKeys) if ((await store.get(key)) !== null) return false
-    return earlierKeys.length > 0 || !(await hasOwnObjects(store, manifest))
+    return earlierKeys.length > 0 || !(await hasAllUploadedObjects(store, manifest))
   } catch (error) {
     if (!isMissingOrCorrupt(error)) throw error
     return error.reason === 'missing'
@@ -134,7 +134,7 @@ export async function isSwept(store: ObjectStore, manifest: Manifest): Promise<b
 }
 
 /** Checks the objects that were uploaded together with the manifest. */
-async function hasOwnObjects(store: ObjectStore, manifest: Manifest): Promise<boolean> {
+async function hasAllUploadedObjects(store: ObjectStore, manifest: Manifest): Promise<boolean> {
   const isOwn = isUploadedWith(manifest)
   try {
     for (const page of manifest.pages.filter(isOwn)) await readPage(store, page)

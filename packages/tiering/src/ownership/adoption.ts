@@ -5,7 +5,7 @@
  * tier is one cluster's key prefix in the bucket; an inherited tier is an earlier one that it still
  * reads after a restore, fork or quorum recovery.
  */
-import { partitionKey, Slots } from '@trimaran/common'
+import { partitionKey, Semaphore } from '@trimaran/common'
 import {
   effectiveTopicConfig,
   emptyRemoteLog,
@@ -17,9 +17,9 @@ import {
 import type { TierContext } from '../context.ts'
 import { findNewestManifest, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
-import { findLineage, warnAboutSuccessors } from './lineage.ts'
+import { findTierAncestry, warnAboutSuccessors } from './lineage.ts'
 import { addLostPartitions } from './lost-partitions.ts'
-import { changeTier, requireAccepted, sender } from './tier-updates.ts'
+import { changeTier, requireAccepted, brokerIdentity } from './tier-updates.ts'
 
 /**
  * Partitions are looked up concurrently, because they are offline until adoption ends. At 50 ms per
@@ -32,10 +32,10 @@ interface Partition {
   readonly partition: number
 }
 
-export async function adopt(context: TierContext, tier: Tier): Promise<void> {
+export async function adoptRemoteLogs(context: TierContext, tier: Tier): Promise<void> {
   const isAdopting = (current: Tier | null): boolean =>
     current?.id === tier.id && current.state === 'adopting'
-  const ancestry = await findLineage(context, tier)
+  const ancestry = await findTierAncestry(context, tier)
   const sourceId = ancestry.at(-1)
   if (sourceId !== undefined) {
     await changeTier(context, current => {
@@ -71,7 +71,7 @@ async function listPartitions(context: TierContext, sourceId: string): Promise<P
   const topicIds = new Set(Array.from(remoteLogs.values(), log => log.topicId))
   for await (const topicId of listDirectories(context.store, topicsPrefix(sourceId)))
     if (topicsById.has(topicId)) topicIds.add(topicId)
-  const slots = new Slots(partitionsPerBatch)
+  const slots = new Semaphore(partitionsPerBatch)
   const partitionsOf = async (topic: TopicImage): Promise<Partition[]> => {
     const prefix = `${topicsPrefix(sourceId)}${topic.id}/`
     const stored = await slots.run(() => listPartitionNumbers(context.store, prefix))
@@ -111,7 +111,7 @@ async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Prom
       await enableTiering(context, name)
     await addLostPartitions(context, tier.id, topicId, logsOfTopic)
   }
-  const request = { ...sender(context), tierId: tier.id, logs }
+  const request = { ...brokerIdentity(context), tierId: tier.id, logs }
   requireAccepted(await context.controller.request('adoptRemoteLogs', request), 'adopt remote logs')
 }
 

@@ -38,7 +38,7 @@ export function writeConflictMarker(context: TierContext, tierId: string): Promi
   return context.store.put(conflictKey(tierId), [encodeJson('conflict', marker)])
 }
 
-export const deletionsSuspended = (store: ObjectStore, tierId: string): TierError =>
+export const deletionsSuspendedError = (store: ObjectStore, tierId: string): TierError =>
   new TierError(
     'notOwner',
     `Another cluster also uses ${store.location}${tierId}/, so deletions there are suspended. ` +
@@ -61,7 +61,7 @@ export class ConflictMarkers {
     const conflictingIds: string[] = []
     for (const id of ownedTierIds(tier)) if (await this.#hasLiveMarker(id)) conflictingIds.push(id)
     if (conflictingIds[0] !== undefined)
-      throw deletionsSuspended(this.#context.store, conflictingIds[0])
+      throw deletionsSuspendedError(this.#context.store, conflictingIds[0])
   }
 
   /** Restarts the expiry: during a store outage, the other cluster cannot refresh its marker. */

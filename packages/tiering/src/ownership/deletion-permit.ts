@@ -3,11 +3,11 @@
  * tier is one cluster's key prefix in the bucket. A cluster owns its own tier, and the earlier ones
  * that it got through `trimaran tier take-over`.
  */
-import { pause } from '@trimaran/common'
+import { sleepFor } from '@trimaran/common'
 import type { Image, Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { TierError } from '../monitor.ts'
-import { deletionsSuspended, ownedTierIds } from './conflict-markers.ts'
+import { deletionsSuspendedError, ownedTierIds } from './conflict-markers.ts'
 import type { Lease } from './lease.ts'
 import { conflictKey, readOwner } from './owner-object.ts'
 
@@ -66,7 +66,7 @@ export class DeletionPermit {
     await this.#lease.check()
     // A clone of this cluster also refers to the tiers that this cluster has taken over.
     for (const id of this.tierIds.slice(this.tierIds.indexOf(tierId)))
-      if ((await store.get(conflictKey(id))) !== null) throw deletionsSuspended(store, id)
+      if ((await store.get(conflictKey(id))) !== null) throw deletionsSuspendedError(store, id)
     if (tierId === this.tier.id || (await readOwner(store, tierId))?.tierId === this.tier.id) return
     throw new TierError(
       'notOwner',
@@ -87,7 +87,7 @@ export async function waitForPermit(context: TierContext, lease: Lease): Promise
     const sinceMs = clock.monotonicMs()
     let token = tier?.lease.token
     for (let renewals = 0; ;) {
-      await pause(clock, context.config().taskIntervalMs)
+      await sleepFor(clock, context.config().taskIntervalMs)
       const current = context.image().tier
       if (tier?.state !== 'active' || current?.id !== tier.id) break
       if (current.lease.token !== token) renewals++

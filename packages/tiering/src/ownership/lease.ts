@@ -7,7 +7,7 @@
  * `nextToken`. Clones draw different tokens, so after two renewals one of them finds a token that
  * it does not know.
  */
-import { type BrokerId, randomUuid, Slots } from '@trimaran/common'
+import { type BrokerId, randomUuid, Semaphore } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
@@ -20,10 +20,10 @@ import {
   readOwner,
   type StoredOwner,
 } from './owner-object.ts'
-import { activeTier, contendedTier, replaceTier, updateAttemptsMax } from './tier-updates.ts'
+import { activeTier, tierContentionError, replaceTier, updateAttemptsMax } from './tier-updates.ts'
 
 /** The broker that renewed the lease last. A token is `BROKER_ID:RANDOM`. */
-export const holderOf = ({ lease }: Tier): BrokerId | null =>
+export const leaseHolderOf = ({ lease }: Tier): BrokerId | null =>
   lease.nextToken === null ? null : Number.parseInt(lease.nextToken, 10)
 
 export class OwnershipConflict extends TierError {
@@ -46,7 +46,7 @@ export class OwnershipConflict extends TierError {
   }
 }
 
-const missingOwner = ({ store, brokerId }: TierContext, tierId: string): ObjectStoreError =>
+const missingOwnerError = ({ store, brokerId }: TierContext, tierId: string): ObjectStoreError =>
   new ObjectStoreError(
     'missing',
     `Broker ${brokerId} cannot find ${store.location}${ownerKey(tierId)}. Check that all brokers ` +
@@ -63,7 +63,7 @@ interface LeaseState {
 
 export class Lease {
   readonly #context: TierContext
-  readonly #renewals = new Slots(1)
+  readonly #renewals = new Semaphore(1)
   #isProbed = false
   /**
    * The tier state in which the lease was found to be lost. It is cached so that a lasting conflict
@@ -82,7 +82,7 @@ export class Lease {
       const tier = activeTier(context)
       const { token, nextToken } = tier.lease
       const owner = await readOwner(context.store, tier.id)
-      if (owner === null && token !== null) throw missingOwner(context, tier.id)
+      if (owner === null && token !== null) throw missingOwnerError(context, tier.id)
       if (owner === null || owner.token === token || owner.token === nextToken) {
         this.#lostInTier = null
         return { tier, owner }
@@ -95,7 +95,7 @@ export class Lease {
         throw new OwnershipConflict(context.store.location, tier.id, owner)
       }
     }
-    throw contendedTier()
+    throw tierContentionError()
   }
 
   /** Like `check`, but first creates the owner object if the tier is new. */
@@ -111,7 +111,7 @@ export class Lease {
         const state = await this.check()
         if (isRenewed(state.tier) || (await this.#advance(state))) return
       }
-      throw contendedTier()
+      throw tierContentionError()
     })
   }
 

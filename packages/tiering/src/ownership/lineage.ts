@@ -17,7 +17,7 @@ interface Candidate {
 }
 
 /** Returns the tier that the cluster last wrote to, after any ancestors that the metadata lack. */
-export async function findLineage(context: TierContext, { inherited }: Tier): Promise<string[]> {
+export async function findTierAncestry(context: TierContext, { inherited }: Tier): Promise<string[]> {
   const { store } = context
   const sourceId = await findLastWrittenTier(
     store,
@@ -32,14 +32,14 @@ export async function findLineage(context: TierContext, { inherited }: Tier): Pr
         'the bucket and key prefix that the cluster used before `quorum recover`.',
     )
   }
-  return findForgottenLineage(context)
+  return searchBucketForAncestry(context)
 }
 
 /**
  * Searches the bucket for a tier that the metadata do not name, because they predate it or were
  * rebuilt from the log directories.
  */
-async function findForgottenLineage(context: TierContext): Promise<string[]> {
+async function searchBucketForAncestry(context: TierContext): Promise<string[]> {
   const all = await listCandidates(context)
   const directoryIds = new Set(directoryIdsOf(context.image()))
   const sameDisks = all.filter(

@@ -2,13 +2,13 @@
 import type { TopicId } from '@trimaran/common'
 import {
   encodeRecords,
-  epochMargin,
+  recoveryEpochMargin,
   isCordoned,
   type RemoteLog,
   targetReplicationFactor,
 } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { requireAccepted, sender } from './tier-updates.ts'
+import { requireAccepted, brokerIdentity } from './tier-updates.ts'
 
 /**
  * Extends a topic so that it has a partition for each of the logs. Otherwise an operator would add
@@ -36,10 +36,10 @@ export async function addLostPartitions(
     name: topic.name,
     partitionCount,
     replicationFactor: Math.max(1, Math.min(targetReplicationFactor(firstPartition), brokerCount)),
-    leaderEpoch: Math.max(...logs.map(({ epochs }) => epochs.at(-1)?.epoch ?? 0)) + epochMargin,
+    leaderEpoch: Math.max(...logs.map(({ epochs }) => epochs.at(-1)?.epoch ?? 0)) + recoveryEpochMargin,
     configs: [],
   }
-  const request = { ...sender(context), tierId, records: encodeRecords([]), topics: [extended] }
+  const request = { ...brokerIdentity(context), tierId, records: encodeRecords([]), topics: [extended] }
   requireAccepted(
     await context.controller.request('restoreMetadata', request),
     `add partitions to topic ${topic.name}`,

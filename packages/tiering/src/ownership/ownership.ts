@@ -1,12 +1,12 @@
-import { backoffMs, nextRunMs, pause } from '@trimaran/common'
+import { backoffMs, nextRunMs, sleepFor } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { adopt } from './adoption.ts'
+import { adoptRemoteLogs } from './adoption.ts'
 import { ConflictMarkers, writeConflictMarker } from './conflict-markers.ts'
 import { type DeletionPermit, waitForPermit } from './deletion-permit.ts'
-import { holderOf, Lease, OwnershipConflict } from './lease.ts'
-import { currentTier, requireAccepted, sender, waitForImage } from './tier-updates.ts'
+import { leaseHolderOf, Lease, OwnershipConflict } from './lease.ts'
+import { currentTier, requireAccepted, brokerIdentity, waitForImage } from './tier-updates.ts'
 
 /** The task intervals without a renewal after which the first other broker takes the lease. */
 const failoverIntervals = 3
@@ -38,12 +38,12 @@ export class Ownership {
    * True on the broker that does cluster-wide work. It is the one that last renewed the lease, so
    * it can write to the store. Two brokers may briefly both see true.
    */
-  get isCoordinator(): boolean {
+  get isLeaseHolder(): boolean {
     const { brokerId } = this.#context
     const { tier, brokers } = this.#context.image()
     return (
       tier?.state === 'active' &&
-      holderOf(tier) === brokerId &&
+      leaseHolderOf(tier) === brokerId &&
       brokers.get(brokerId)?.fenced === false
     )
   }
@@ -70,7 +70,7 @@ export class Ownership {
     const { clock, monitor } = context
     for (let polls = 0; !context.isStopped();) {
       if (context.image().brokers.get(context.brokerId)?.fenced !== false) {
-        await pause(clock, startupPollMs)
+        await sleepFor(clock, startupPollMs)
         continue
       }
       try {
@@ -88,7 +88,7 @@ export class Ownership {
       const delayMs = nextRunMs(nowMs, context.config().taskIntervalMs) - nowMs
       const hasLease = tier?.state === 'active' && tier.lease.token !== null
       if (hasLease) polls = 0
-      await pause(clock, hasLease ? delayMs : backoffMs(startupPollMs, polls++, delayMs))
+      await sleepFor(clock, hasLease ? delayMs : backoffMs(startupPollMs, polls++, delayMs))
     }
   }
 
@@ -96,14 +96,14 @@ export class Ownership {
     const context = this.#context
     if (context.image().tier === null) {
       requireAccepted(
-        await context.controller.request('createTier', sender(context)),
+        await context.controller.request('createTier', brokerIdentity(context)),
         'create the tier',
       )
       await waitForImage(context, image => image.tier !== null)
     }
     const tier = currentTier(context)
     const shouldAct = this.#shouldActAsHolder(tier)
-    if (tier.state === 'adopting' && shouldAct) await adopt(context, tier)
+    if (tier.state === 'adopting' && shouldAct) await adoptRemoteLogs(context, tier)
     if (tier.state !== 'active') return
     try {
       await (shouldAct ? this.#lease.renew(tier.lease.token) : this.#lease.check())
@@ -111,7 +111,7 @@ export class Ownership {
       if (error instanceof OwnershipConflict) await writeConflictMarker(context, error.tierId)
       throw error
     }
-    if (this.isCoordinator) await this.#markers.check(currentTier(context))
+    if (this.isLeaseHolder) await this.#markers.check(currentTier(context))
     else this.#markers.reset()
   }
 
@@ -123,7 +123,7 @@ export class Ownership {
     const { brokerId, clock } = this.#context
     const key = `${tier.id}/${tier.state}/${tier.lease.token}`
     if (this.#progress.key !== key) this.#progress = { key, sinceMs: clock.monotonicMs() }
-    const holder = holderOf(tier)
+    const holder = leaseHolderOf(tier)
     if (holder === brokerId) return true
     let intervals = 0
     for (const { id, fenced } of this.#context.image().brokers.values()) {

@@ -2,7 +2,7 @@
  * Updates the cluster's `Tier` through the controller. That is the metadata record of its key
  * prefix in the bucket, and of the lease that proves that it owns the prefix.
  */
-import { backoffMs, type BrokerEpoch, type BrokerId, pause } from '@trimaran/common'
+import { backoffMs, type BrokerEpoch, type BrokerId, sleepFor } from '@trimaran/common'
 import type { CallOutcome, Image, Tier } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { TierContext } from '../context.ts'
@@ -20,7 +20,7 @@ const imageWaitMaxMs = 10_000
 export const updateAttemptsMax = 8
 
 /** The fields that identify this broker in a request to the controller. */
-export const sender = (context: TierContext): { brokerId: BrokerId; brokerEpoch: BrokerEpoch } => ({
+export const brokerIdentity = (context: TierContext): { brokerId: BrokerId; brokerEpoch: BrokerEpoch } => ({
   brokerId: context.brokerId,
   brokerEpoch: context.brokerEpoch(),
 })
@@ -55,7 +55,7 @@ export async function waitForImage(
       const message = `Broker ${brokerId} has stale metadata. Check its controller connection.`
       throw new TierError('controller', message)
     }
-    await pause(clock, backoffMs(2, polls, 200))
+    await sleepFor(clock, backoffMs(2, polls, 200))
   }
 }
 
@@ -70,7 +70,7 @@ export async function replaceTier(
 ): Promise<boolean> {
   const { id, lease } = before
   const response = await context.controller.request('updateTier', {
-    ...sender(context),
+    ...brokerIdentity(context),
     expectedId: id,
     expectedCounter: lease.counter,
     tier: { ...after, lease: { ...after.lease, counter: lease.counter + 1 } },
@@ -81,7 +81,7 @@ export async function replaceTier(
   return !isStale
 }
 
-export const contendedTier = (): TierError =>
+export const tierContentionError = (): TierError =>
   new TierError(
     'controller',
     'Other brokers kept updating the tiered storage metadata concurrently. Try again.',
@@ -97,5 +97,5 @@ export async function changeTier(
     const after = change(before)
     if (after === null || (await replaceTier(context, before, after))) return
   }
-  throw contendedTier()
+  throw tierContentionError()
 }

@@ -1,6 +1,6 @@
 /** Selects batches from a chunk (a downloaded data object) by their headers. */
-import { emptyBytes, lend, type Offset } from '@trimaran/common'
-import { type Fetched, type FetchLimits, nothingFetched } from '@trimaran/log'
+import { emptyBytes, lendView, type Offset } from '@trimaran/common'
+import { type Fetched, type FetchLimits, emptyFetchResult } from '@trimaran/log'
 import { batchBaseOffset, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
 import type { Chunk } from '../format/chunk.ts'
 
@@ -35,7 +35,7 @@ export function seekBatch(
 
 /**
  * Returns the batches from `position` that fit the limits, as a reference-counted view of the chunk
- * (see `lend`). `nextOffset` is −1 if no batch fits.
+ * (see `lendView`). `nextOffset` is −1 if no batch fits.
  */
 export function takeBatches(
   { records, aborted }: Chunk,
@@ -50,7 +50,7 @@ export function takeBatches(
     last = end
     end = next
   }
-  if (last < 0) return { fetched: nothingFetched(limits), nextOffset: -1 }
+  if (last < 0) return { fetched: emptyFetchResult(limits), nextOffset: -1 }
   const baseOffset = batchBaseOffset(records, position)
   const nextOffset = readBatchHeader(records, last).lastOffset + 1
   // Listing a transaction whose marker precedes these batches would make the client drop the
@@ -62,7 +62,7 @@ export function takeBatches(
           .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
       : null
   return {
-    fetched: { records: lend(records.subarray(position, end)), abortedTransactions },
+    fetched: { records: lendView(records.subarray(position, end)), abortedTransactions },
     nextOffset,
   }
 }

@@ -1,7 +1,7 @@
-import { release, share, TokenBucket } from '@trimaran/common'
+import { releaseBuffer, markShared, TokenBucket } from '@trimaran/common'
 import { type Chunk, decodeChunk } from '../format/chunk.ts'
 import { readObject } from '../format/document.ts'
-import { catalogFraction, type ChunkLocation } from './catalog.ts'
+import { catalogCacheFraction, type ChunkLocation } from './catalog.ts'
 import { type Downloads, withSkipHint } from './downloads.ts'
 import type { ReadContext, RemoteSource } from './source.ts'
 
@@ -11,7 +11,7 @@ import type { ReadContext, RemoteSource } from './source.ts'
  */
 const pinMs = 2000
 /** A chunk that no fetch has requested for this long may be evicted for a prefetch. */
-export const abandonedMs = 10_000
+export const unusedChunkTimeoutMs = 10_000
 /** Unused chunks are dropped after one to two such periods, to release their memory. */
 const expiryMs = 60_000
 /**
@@ -21,7 +21,7 @@ const expiryMs = 60_000
  */
 const unreadExpiryMs = 300_000
 /** How often queued downloads recheck pins and the quota, which is dynamic. */
-const admissionIntervalMs = 100
+const queueCheckIntervalMs = 100
 /**
  * Starting a download scans the cache, so the number of chunks is limited: each counts as at least
  * 1/`chunksMax` of the cache size.
@@ -45,20 +45,20 @@ interface CachedChunk {
  * downloaded only when the cache is empty.
  *
  * Eviction frees a chunk's buffer, because garbage chunks would trigger frequent full collections.
- * Callers must use a chunk synchronously, and `lend` any view that they keep.
+ * Callers must use a chunk synchronously, and call `lendView` on any view that they keep.
  */
 export class ChunkCache {
   readonly #context: ReadContext
   readonly #downloads: Downloads
   /** Least recently used first. */
   readonly #chunks = new Map<string, CachedChunk>()
-  readonly #queue: { readonly location: ChunkLocation; readonly admit: (bytes: number) => void }[] =
+  readonly #queue: { readonly location: ChunkLocation; readonly startDownload: (bytes: number) => void }[] =
     []
   /** The chunks that `visit` is waiting for. If evicted, they are left to the garbage collector. */
   readonly #visits = new Set<{ readonly key: string }>()
   #quota: TokenBucket | null = null
   #sizeBytes = 0
-  #isAdmissionScheduled = false
+  #isQueueCheckScheduled = false
   #isExpiryScheduled = false
 
   constructor(context: ReadContext, downloads: Downloads) {
@@ -72,7 +72,7 @@ export class ChunkCache {
   }
 
   get bytesMax(): number {
-    return this.#context.config().cacheBytes * (1 - catalogFraction)
+    return this.#context.config().cacheBytes * (1 - catalogCacheFraction)
   }
 
   get(key: string): Chunk | undefined {
@@ -133,9 +133,9 @@ export class ChunkCache {
     const { key, entry } = location
     const { store, clock } = this.#context
     const download = async (): Promise<Chunk> =>
-      decodeChunk(share(await readObject(store, key)), entry, store.location + key)
-    const reservedBytes = await new Promise<number>(admit => {
-      this.#queue.push({ location, admit })
+      decodeChunk(markShared(await readObject(store, key)), entry, store.location + key)
+    const reservedBytes = await new Promise<number>(startDownload => {
+      this.#queue.push({ location, startDownload })
       this.#startQueued()
     })
     try {
@@ -158,11 +158,11 @@ export class ChunkCache {
     for (let next; (next = this.#queue[0]);) {
       const { sizeBytes } = next.location.entry
       const chargedBytes = this.#chargeFor(sizeBytes)
-      if (this.#isThrottled() || !this.#evictFor(chargedBytes)) return this.#scheduleAdmission()
+      if (this.#isThrottled() || !this.#evictFor(chargedBytes)) return this.#scheduleQueueCheck()
       this.#queue.shift()
       this.#quota?.take(sizeBytes, this.#context.clock.monotonicMs())
       this.#sizeBytes += chargedBytes
-      next.admit(chargedBytes)
+      next.startDownload(chargedBytes)
     }
   }
 
@@ -183,7 +183,7 @@ export class ChunkCache {
       if (!mayEvict(cached, nowMs)) continue
       this.#chunks.delete(key)
       this.#sizeBytes -= cached.sizeBytes
-      if (![...this.#visits].some(visit => visit.key === key)) release(cached.chunk.records)
+      if (![...this.#visits].some(visit => visit.key === key)) releaseBuffer(cached.chunk.records)
     }
   }
 
@@ -195,12 +195,12 @@ export class ChunkCache {
     return this.#quota !== null && this.#quota.waitMs(nowMs) > 0
   }
 
-  #scheduleAdmission(): void {
+  #scheduleQueueCheck(): void {
     const { clock, isStopped } = this.#context
-    if (this.#isAdmissionScheduled || isStopped()) return
-    this.#isAdmissionScheduled = true
-    clock.wakeAt(clock.monotonicMs() + admissionIntervalMs, () => {
-      this.#isAdmissionScheduled = false
+    if (this.#isQueueCheckScheduled || isStopped()) return
+    this.#isQueueCheckScheduled = true
+    clock.wakeAt(clock.monotonicMs() + queueCheckIntervalMs, () => {
+      this.#isQueueCheckScheduled = false
       this.#startQueued()
     })
   }
@@ -218,7 +218,7 @@ export class ChunkCache {
 }
 
 const isUnneeded = ({ state, usedMs }: CachedChunk, nowMs: number): boolean =>
-  state === 'consumed' || nowMs - usedMs >= abandonedMs
+  state === 'consumed' || nowMs - usedMs >= unusedChunkTimeoutMs
 
 const isExpired = ({ state, usedMs }: CachedChunk, nowMs: number): boolean =>
   nowMs - usedMs >= (state === 'unread' ? unreadExpiryMs : expiryMs)

@@ -1,6 +1,6 @@
 import { type Clock, emptyBytes, type Offset } from '@trimaran/common'
 import { BoundedMap } from './bounded-map.ts'
-import { abandonedMs } from './chunk-cache.ts'
+import { unusedChunkTimeoutMs } from './chunk-cache.ts'
 import { type RemoteSource, sourceKey } from './source.ts'
 
 /** A consumer whose cursor is evicted only loses its read-ahead. */
@@ -38,14 +38,14 @@ export class Cursors {
   }
 
   /** Returns a copy, which is remembered only if it is saved. */
-  at(source: RemoteSource, fetchOffset: Offset): Cursor {
+  cursorFor(source: RemoteSource, fetchOffset: Offset): Cursor {
     const usedMs = this.#clock.monotonicMs()
     const last = this.#byPartition
       .get(sourceKey(source))
       ?.find(each => continuesAt(each, fetchOffset))
     if (last?.fetchOffset === fetchOffset) return { ...last, usedMs }
     // The chunks that are read ahead for a slower consumer could be evicted before it reads them.
-    const isSequential = last !== undefined && usedMs - last.usedMs < abandonedMs
+    const isSequential = last !== undefined && usedMs - last.usedMs < unusedChunkTimeoutMs
     return {
       fetchOffset,
       sequentialBytes: isSequential ? last.sequentialBytes + last.sizeBytes : 0,

@@ -1,4 +1,4 @@
-import { type Offset, pause } from '@trimaran/common'
+import { type Offset, sleepFor } from '@trimaran/common'
 import { isMissingOrCorrupt, ObjectStoreError } from '@trimaran/common/object-store'
 import type { Extent } from '../format/manifest.ts'
 import { BoundedMap } from './bounded-map.ts'
@@ -52,7 +52,7 @@ export class Downloads {
   readonly #downloads = new Map<string, Download>()
   readonly #problems = new BoundedMap<ReadFailure>(() => allProblemsBytesMax)
   /**
-   * The requests that wait for a free slot. The `Slots` semaphore is not used, because its size is
+   * The requests that wait for a free slot. `Semaphore` is not used, because its size is
    * fixed and `remote.log.reader.threads` is dynamic.
    */
   readonly #slotWaiters: (() => void)[] = []
@@ -157,7 +157,7 @@ export class Downloads {
     if (this.#context.isStopped()) return
     if (download.error !== null) {
       for (const wake of download.waiters) wake()
-      await pause(this.#context.clock, retryBackoffMs)
+      await sleepFor(this.#context.clock, retryBackoffMs)
     }
     this.#downloads.delete(key)
     for (const wake of download.waiters) wake()

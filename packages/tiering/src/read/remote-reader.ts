@@ -2,7 +2,7 @@ import type { Offset } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Fetched, FetchLimits, RecordPosition } from '@trimaran/log'
 import type { Chunk } from '../format/chunk.ts'
-import { isTransient } from '../operational-error.ts'
+import { isTransientError } from '../operational-error.ts'
 import { Catalog, type CatalogMiss, type ChunkLocation } from './catalog.ts'
 import { seekBatch, takeBatches } from './chunk-batches.ts'
 import { ChunkCache } from './chunk-cache.ts'
@@ -87,12 +87,12 @@ export class RemoteReader {
   /** Returns batches of one cached chunk. It starts no download. */
   read(position: RemotePosition, limits: FetchLimits): RemoteRead {
     const { source, fetchOffset } = position
-    const cursor = this.#cursors.at(source, fetchOffset)
+    const cursor = this.#cursors.cursorFor(source, fetchOffset)
     const found = this.#seek(position, cursor)
     if (found.kind === 'exhausted') return found
     if (found.kind === 'miss') {
       const error = this.#downloads.watch(found.target.key, source)
-      const hasFailed = error instanceof ObjectStoreError && !isTransient(error)
+      const hasFailed = error instanceof ObjectStoreError && !isTransientError(error)
       return hasFailed ? { kind: 'failed', error } : { kind: 'pending' }
     }
     const { chunk, at, target } = found
@@ -107,7 +107,7 @@ export class RemoteReader {
 
   /** Returns the offset up to which earlier reads at the fetch offset have found no records. */
   gapEndOffset({ source, fetchOffset }: RemotePosition): Offset {
-    return this.#cursors.at(source, fetchOffset).offset
+    return this.#cursors.cursorFor(source, fetchOffset).offset
   }
 
   /**
@@ -122,7 +122,7 @@ export class RemoteReader {
     let isBlocked = !positions.some(({ hasRecords }) => hasRecords)
     for (const position of positions) {
       const { source, fetchOffset } = position
-      const cursor = this.#cursors.at(source, fetchOffset)
+      const cursor = this.#cursors.cursorFor(source, fetchOffset)
       if (cursor.offset >= remoteEndOffsetOf(position)) continue
       const target = this.#catalog.locate(source, cursor.offset)
       const state = this.#stateOf(source, target)

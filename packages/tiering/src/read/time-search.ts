@@ -1,6 +1,6 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import type { RecordPosition } from '@trimaran/log'
-import { storedRecords } from '@trimaran/log/stored-records'
+import { decodeStoredRecords } from '@trimaran/log/stored-records'
 import { type BatchHeader, forEachBatch } from '@trimaran/protocol'
 import { chunkKey } from '../format/keys.ts'
 import type { Extent, SegmentEntry } from '../format/manifest.ts'
@@ -111,7 +111,7 @@ function recordTimestamps(
   header: BatchHeader,
 ): readonly Pick<RecordPosition, 'offset' | 'timestampMs'>[] {
   try {
-    return storedRecords(batch)
+    return decodeStoredRecords(batch)
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== 'CORRUPT') throw error
     return [{ offset: header.baseOffset, timestampMs: header.maxTimestampMs }]

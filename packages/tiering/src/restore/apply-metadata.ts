@@ -14,7 +14,7 @@ import {
 import { aclPermissions } from '@trimaran/protocol'
 import { runInSlices } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
-import { requireAccepted, sender } from '../ownership/tier-updates.ts'
+import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
 import type { RestoreJob } from './job.ts'
 import { readImage } from './plan.ts'
 
@@ -23,7 +23,7 @@ const recordsPerRequest = 500
 
 type TopicRequest = ControllerRequests['restoreMetadata']['request']['topics'][number]
 
-function* inRequests<T>(
+function* splitIntoRequests<T>(
   items: Iterable<T>,
   recordCountOf = (_item: T): number => 1,
 ): Generator<T[]> {
@@ -90,13 +90,13 @@ export async function applyMetadata(
     records: readonly MetadataRecord[],
     topics: readonly TopicRequest[],
   ): Promise<void> => {
-    const request = { ...sender(context), tierId, records: encodeRecords(records), topics }
+    const request = { ...brokerIdentity(context), tierId, records: encodeRecords(records), topics }
     requireAccepted(await controller.request('restoreMetadata', request), 'restore the metadata')
   }
   const image = await readImage(store, job.backup, clock)
-  for (const records of inRequests(await runInSlices(clock, restorableRecords(image))))
+  for (const records of splitIntoRequests(await runInSlices(clock, restorableRecords(image))))
     await send(records, [])
-  for (const parts of inRequests(topicParts(job), part => part.recordCount))
+  for (const parts of splitIntoRequests(topicParts(job), part => part.recordCount))
     await send(
       [],
       parts.map(({ topic }) => topic),
@@ -104,9 +104,9 @@ export async function applyMetadata(
   const remoteLogs = job.topics.flatMap(({ partitions }) =>
     partitions.flatMap(each => each.remoteLog ?? []),
   )
-  for (const logs of inRequests(remoteLogs)) {
+  for (const logs of splitIntoRequests(remoteLogs)) {
     const response = await controller.request('adoptRemoteLogs', {
-      ...sender(context),
+      ...brokerIdentity(context),
       tierId,
       logs,
     })

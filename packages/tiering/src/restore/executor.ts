@@ -3,7 +3,7 @@ import {
   type BrokerEpoch,
   type BrokerId,
   ClusterError,
-  pause,
+  sleepFor,
   type TopicId,
 } from '@trimaran/common'
 import { formatNodes } from '@trimaran/common/format'
@@ -14,7 +14,7 @@ import { collect } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
 import { encodeJson, listKeys } from '../format/document.ts'
 import { TierError } from '../monitor.ts'
-import { isOperational } from '../operational-error.ts'
+import { isOperationalError } from '../operational-error.ts'
 import { changeTier, waitForImage } from '../ownership/tier-updates.ts'
 import { applyMetadata } from './apply-metadata.ts'
 import { GroupStateRewriter } from './group-state.ts'
@@ -71,12 +71,12 @@ export class RestoreExecutor {
         await this.#runSteps()
         this.#clearProblem()
       } catch (error) {
-        if (!isOperational(error)) throw error
+        if (!isOperationalError(error)) throw error
         if (!this.#isRestoring()) break
         this.#problem = (error as Error).message
         monitor.fail('restore', null, error)
       }
-      await pause(clock, backoffMs(retryFirstMs, attempts, retryMaxMs))
+      await sleepFor(clock, backoffMs(retryFirstMs, attempts, retryMaxMs))
     }
     this.#job = null
     this.#clearProblem()
@@ -159,7 +159,7 @@ export class RestoreExecutor {
     const errors = results.flatMap(result =>
       result.status === 'rejected' ? [result.reason as Error] : [],
     )
-    const error = errors.find(each => !isOperational(each)) ?? errors[0]
+    const error = errors.find(each => !isOperationalError(each)) ?? errors[0]
     if (error !== undefined) throw error
   }
 
@@ -168,7 +168,7 @@ export class RestoreExecutor {
     for (let waitedMs = 0; waitedMs < retryMaxMs; waitedMs += retryFirstMs) {
       const replica = this.#findReplica(topicId, partition)
       if (replica !== null) return replica
-      await pause(this.#context.clock, retryFirstMs)
+      await sleepFor(this.#context.clock, retryFirstMs)
     }
     throw new ClusterError(
       'DISK_FAILED',

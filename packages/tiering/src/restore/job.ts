@@ -9,7 +9,7 @@ import {
   type Image,
   isBrokerActive,
   isCordoned,
-  producerIdMargin,
+  recoveryProducerIdMargin,
 } from '@trimaran/metadata'
 import {
   type MetadataBackup,
@@ -90,7 +90,7 @@ export function createJob(
     blockers,
     backup,
     tierIds: plan.tierIds,
-    nextProducerId: image.nextProducerId + producerIdMargin,
+    nextProducerId: image.nextProducerId + recoveryProducerIdMargin,
     createdWallMs: context.clock.wallMs(),
   }
 }

@@ -24,10 +24,10 @@ function batchesFrom(batches: Uint8Array, offset: Offset): Uint8Array {
 }
 
 function requireWritable(replica: IdleReplica): void {
-  const { directory, room } = replica.log
+  const { directory, diskCapacity } = replica.log
   if (!replica.isIdle())
     throw new ClusterError('DISK_FAILED', `${directory} went offline during the restore.`)
-  if (room.isLow)
+  if (diskCapacity.isLow)
     throw new ClusterError(
       'DISK_FULL',
       `There is no space to restore ${directory}. Enlarge the volume.`,
@@ -59,7 +59,7 @@ export async function loadReplica(
       })
       requireWritable(replica)
       log.appendAsFollower(batches)
-      await log.unwritten
+      await log.pendingWrite
     }
     options.onLoaded(chunk.sizeBytes)
   }

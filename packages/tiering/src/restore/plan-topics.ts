@@ -4,7 +4,7 @@
  * bucket; an inherited tier is an earlier one that it still reads after a restore, fork or quorum
  * recovery.
  */
-import { type LeaderEpoch, partitionKey, Slots, type TopicId, uuidPattern } from '@trimaran/common'
+import { type LeaderEpoch, partitionKey, Semaphore, type TopicId, uuidPattern } from '@trimaran/common'
 import {
   isMissingOrCorrupt,
   type ObjectStore,
@@ -14,7 +14,7 @@ import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-
 import {
   configKey,
   deletableOffset,
-  epochMargin,
+  recoveryEpochMargin,
   type Image,
   isTieredTopic,
   type RemoteLog,
@@ -33,14 +33,14 @@ import {
 } from '../backup/format.ts'
 import {
   findNewestManifest,
-  isSwept,
+  isGarbageCollected,
   listDirectories,
   listPartitionNumbers,
 } from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { readManifest } from '../format/manifest.ts'
-import { RestoreError, type Source } from './source.ts'
+import { RestoreError, type RestoreSource } from './source.ts'
 
 /** With two requests of 50 ms per partition, 10,000 partitions take about a minute. */
 const concurrentLookupsMax = 16
@@ -56,7 +56,7 @@ export interface PlannedTopic extends RestoredTopic {
   readonly partitions: readonly PlannedPartition[]
 }
 
-interface PlanContext extends Source {
+interface PlanContext extends RestoreSource {
   readonly store: ObjectStore
   readonly image: Image
   readonly tierIds: readonly string[]
@@ -111,7 +111,7 @@ export async function planTopics(search: PlanContext): Promise<PlannedTopic[]> {
 
 class TopicPlanner {
   readonly #search: PlanContext
-  readonly #slots = new Slots(concurrentLookupsMax)
+  readonly #slots = new Semaphore(concurrentLookupsMax)
   #hasFailed = false
 
   constructor(search: PlanContext) {
@@ -169,7 +169,7 @@ class TopicPlanner {
       warnings.push(`The objects of an earlier topic named ${name} (${id}) are not restored.`)
       return null
     }
-    if (tiered.length > 0 && (await this.#areAllSwept(tiered))) {
+    if (tiered.length > 0 && (await this.#areAllGarbageCollected(tiered))) {
       warnings.push(
         `Topic ${name} (${id}) is not restored. The metadata backup lacks it, and its records have been deleted.`,
       )
@@ -191,13 +191,13 @@ class TopicPlanner {
    * manifest after its topic was deleted and garbage-collected, and that must not bring the topic
    * back.
    */
-  async #areAllSwept(found: readonly PartitionSource[]): Promise<boolean> {
+  async #areAllGarbageCollected(found: readonly PartitionSource[]): Promise<boolean> {
     const { store } = this.#search
     for (const { planned } of found) {
       const key = planned.remoteLog?.manifestKey ?? null
       if (key === null) continue
       const isCollected = await this.#lookUp(async () =>
-        isSwept(store, await readManifest(store, key)),
+        isGarbageCollected(store, await readManifest(store, key)),
       )
       if (isCollected === false) return false
     }
@@ -228,7 +228,7 @@ class TopicPlanner {
     return {
       ...topic,
       replicationFactor: Math.max(1, highest(referencePartitions.map(targetReplicationFactor))),
-      leaderEpoch: highest([...recorded, ...found].map(each => each.leaderEpoch)) + epochMargin,
+      leaderEpoch: highest([...recorded, ...found].map(each => each.leaderEpoch)) + recoveryEpochMargin,
       partitions,
     }
   }

@@ -10,7 +10,7 @@ import type { MetadataBackup } from '../backup/format.ts'
 import { runInSlices } from '../backup/steps.ts'
 import { readDocument } from '../format/document.ts'
 import { type PlannedTopic, planTopics } from './plan-topics.ts'
-import { chooseSource, type Source } from './source.ts'
+import { chooseSource, type RestoreSource } from './source.ts'
 
 export { RestoreError } from './source.ts'
 
@@ -22,7 +22,7 @@ export interface PlanOptions {
   readonly clock?: Clock
 }
 
-export interface RestorePlan extends Source {
+export interface RestorePlan extends RestoreSource {
   /** The backed-up metadata. */
   readonly image: Image
   /** The source tier, preceded by those that it inherited. */

@@ -1,10 +1,10 @@
-import { randomUuid, Slots, type TopicId } from '@trimaran/common'
+import { randomUuid, Semaphore, type TopicId } from '@trimaran/common'
 import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-report'
 import { errorCodes } from '@trimaran/protocol'
 import type { StaticConfig } from '../backup/format.ts'
 import type { TierContext } from '../context.ts'
 import { encodeJson } from '../format/document.ts'
-import { sender, waitForImage } from '../ownership/tier-updates.ts'
+import { brokerIdentity, waitForImage } from '../ownership/tier-updates.ts'
 import { type FindReplica, RestoreExecutor } from './executor.ts'
 import { createJob, jobKey, type JobOptions, readJob, reportOf, type RestoreJob } from './job.ts'
 import { type PlanOptions, planRestore } from './plan.ts'
@@ -24,7 +24,7 @@ export class Restores {
   readonly #staticConfig: StaticConfig
   readonly #findReplica: FindReplica
   /** A plan holds a metadata image in memory, so only one is made at a time. */
-  readonly #planning = new Slots(1)
+  readonly #planning = new Semaphore(1)
   #planned: { readonly tierId: string; readonly job: RestoreJob } | null = null
   #cancelExpiry: (() => void) | null = null
   #executor: RestoreExecutor | null = null
@@ -95,7 +95,7 @@ export class Restores {
     this.#setPlan(null)
     await context.store.put(jobKey(tierId), [encodeJson('restore-job', job)])
     const { errorCode, errorMessage } = await context.controller.request('beginRestore', {
-      ...sender(context),
+      ...brokerIdentity(context),
       tierId,
       inheritedIds: job.tierIds,
       nextProducerId: job.nextProducerId,

@@ -16,12 +16,12 @@ export class RestoreError extends Error {
   override readonly name = 'RestoreError'
 }
 
-export interface Source {
+export interface RestoreSource {
   readonly tierId: string
   readonly backup: MetadataBackup
 }
 
-async function readSource(store: ObjectStore, tierId: string): Promise<Source | null> {
+async function readSource(store: ObjectStore, tierId: string): Promise<RestoreSource | null> {
   const key = await findNewestBackup(store, metadataPrefix(tierId))
   return key === null ? null : { tierId, backup: await readMetadataBackup(store, key) }
 }
@@ -35,8 +35,8 @@ const hasRecords = async (store: ObjectStore, tierId: string): Promise<boolean> 
  */
 async function isSuperseded(
   store: ObjectStore,
-  { tierId }: Source,
-  all: readonly Source[],
+  { tierId }: RestoreSource,
+  all: readonly RestoreSource[],
 ): Promise<boolean> {
   const references = all.flatMap(({ backup }) => backup.inherited.filter(({ id }) => id === tierId))
   if (references.length === 0) return false
@@ -47,7 +47,7 @@ async function isSuperseded(
   )
 }
 
-function describeChoices(sources: readonly Source[]): string {
+function describeChoices(sources: readonly RestoreSource[]): string {
   const newestMs = Math.max(...sources.map(({ backup }) => backup.writtenWallMs))
   const lines = sources.map(({ tierId, backup }) => {
     const minutes = Math.ceil((newestMs - backup.writtenWallMs) / 60_000)
@@ -64,9 +64,9 @@ export async function chooseSource(
   store: ObjectStore,
   requestedId: string | null,
   warnings: string[],
-): Promise<Source> {
-  const sources: Source[] = []
-  const withRecords = new Set<Source>()
+): Promise<RestoreSource> {
+  const sources: RestoreSource[] = []
+  const withRecords = new Set<RestoreSource>()
   for await (const tierId of listDirectories(store, '')) {
     if (requestedId !== null && tierId !== requestedId) continue
     const source = await readSource(store, tierId)
@@ -82,7 +82,7 @@ export async function chooseSource(
   }
   // Prefer tiers with records, because the new cluster also has a metadata backup as soon as a
   // client has created an empty topic in it.
-  const candidates: Source[] = []
+  const candidates: RestoreSource[] = []
   for (const source of withRecords.size > 0 ? withRecords : sources)
     if (!(await isSuperseded(store, source, sources))) candidates.push(source)
   if (candidates.length > 1)

@@ -1,7 +1,7 @@
 import type { LeaderEpoch } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import type { TierContext } from '../context.ts'
-import { isOperational } from '../operational-error.ts'
+import { isOperationalError } from '../operational-error.ts'
 
 /** A partition's leader, for one leader epoch. */
 export interface Leadership {
@@ -19,5 +19,5 @@ export function reportFailure(
   operation: 'upload' | 'retention',
   error: unknown,
 ): void {
-  if (isCurrent() || !isOperational(error)) monitor.fail(operation, log, error)
+  if (isCurrent() || !isOperationalError(error)) monitor.fail(operation, log, error)
 }

@@ -25,7 +25,7 @@ export const combineExtents = (extents: readonly Extent[]): Extent => ({
   maxTimestampMs: extents.reduce((max, { maxTimestampMs }) => Math.max(max, maxTimestampMs), -1),
 })
 
-export function totalsOf({
+export function computeManifestTotals({
   pages,
   segments,
 }: SegmentList): Pick<PageEntry, 'sizeBytes' | 'segmentCount' | 'retentionTimestampMs'> {
@@ -46,7 +46,7 @@ async function writePage(
 ): Promise<PageEntry> {
   const key = newPageKey()
   await store.put(key, [encodeJson('page', segments)])
-  return { key, ...combineExtents(segments), ...totalsOf({ pages: [], segments }) }
+  return { key, ...combineExtents(segments), ...computeManifestTotals({ pages: [], segments }) }
 }
 
 export async function appendSegment(

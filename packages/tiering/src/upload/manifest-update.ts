@@ -12,14 +12,14 @@ import {
   segmentsPrefix,
 } from '../format/keys.ts'
 import { type Manifest, readManifest } from '../format/manifest.ts'
-import { requireAccepted, sender } from '../ownership/tier-updates.ts'
+import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
 import type { Leadership } from './leadership.ts'
 import {
   appendSegment,
   copyInheritedPages,
   dropSegmentsBelow,
   type SegmentList,
-  totalsOf,
+  computeManifestTotals,
 } from './manifest-edits.ts'
 import { SegmentUpload, type UploadedSegment, type UploadRange } from './segment-upload.ts'
 
@@ -88,7 +88,7 @@ export class ManifestUpdate {
     this.#isManifestStored = true
     await verifyOwnership()
     if (!shouldContinue()) return false
-    const request = { ...sender(this.#context), tierId: this.#tierId, leaderEpoch, log }
+    const request = { ...brokerIdentity(this.#context), tierId: this.#tierId, leaderEpoch, log }
     requireAccepted(
       await controller.request('commitRemoteLog', request, controllerTimeoutMs),
       'commit an upload',
@@ -122,7 +122,7 @@ export class ManifestUpdate {
       manifestKey: this.#newKey(manifestsPrefix),
       startOffset,
       endOffset: uploaded?.entry.endOffset ?? base.endOffset,
-      ...totalsOf(list),
+      ...computeManifestTotals(list),
       epochs: this.#epochs,
       abortedProducerIds: (uploaded ?? base).abortedProducerIds,
     }
@@ -162,7 +162,7 @@ export async function advanceStartOffset(
   { log: { topicId, partition }, leaderEpoch }: Leadership,
   startOffset: Offset,
 ): Promise<void> {
-  const request = { ...sender(context), topicId, partition, leaderEpoch, startOffset }
+  const request = { ...brokerIdentity(context), topicId, partition, leaderEpoch, startOffset }
   requireAccepted(
     await context.controller.request('advanceRemoteStart', request, controllerTimeoutMs),
     'advance the log start offset',

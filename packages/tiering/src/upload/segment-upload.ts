@@ -1,6 +1,6 @@
-import { emptyBytes, free, type Offset, type ProducerId } from '@trimaran/common'
+import { emptyBytes, freeBuffer, type Offset, type ProducerId } from '@trimaran/common'
 import { offsetAfter, type PartitionLog } from '@trimaran/log'
-import { producerSnapshotAt, readAborted, readForUpload } from '@trimaran/log/tiering'
+import { producerSnapshotAt, readAbortedTransactions, readForUpload } from '@trimaran/log/tiering'
 import type { TierContext } from '../context.ts'
 import { encodeChunk } from '../format/chunk.ts'
 import { encodeDocument, encodeJson } from '../format/document.ts'
@@ -59,7 +59,7 @@ export class SegmentUpload {
     const { store, clock } = this.#context
     const { baseOffset, endOffset } = this.range
     this.#producers ??= await producerSnapshotAt(this.#log, endOffset)
-    const lastAborted = await readAborted(this.#log, endOffset - 1, endOffset)
+    const lastAborted = await readAbortedTransactions(this.#log, endOffset - 1, endOffset)
     while ((this.#chunks[this.#storedCount - 1]?.endOffset ?? baseOffset) < endOffset)
       if (!(await this.#storeNextChunks(isLeader))) return null
     await allSettled([
@@ -96,7 +96,7 @@ export class SegmentUpload {
       chunks.map(async ({ entry, parts }, index) => {
         await throttleCopy(entry.sizeBytes)
         await store.put(chunkKey(this.#key, this.#storedCount + index), parts)
-        free(parts[0] as Uint8Array)
+        freeBuffer(parts[0] as Uint8Array)
       }),
     )
     this.#storedCount += chunks.length
@@ -114,7 +114,7 @@ export class SegmentUpload {
       : await readForUpload(log, from, endOffset, this.#context.config().chunkBytes)
     if (records === null) return null
     const to = records.length === 0 ? endOffset : offsetAfter(records, from)
-    const aborted = await readAborted(log, from, to)
+    const aborted = await readAbortedTransactions(log, from, to)
     if (log.version !== version || log.logStartOffset > (this.#isGap ? to : from)) return null
     const chunk = encodeChunk({ records, aborted }, from, to)
     if (previous !== undefined && !isSameChunk(previous, chunk.entry)) return null

@@ -1,4 +1,4 @@
-import { concatBytes, pause } from '@trimaran/common'
+import { concatBytes, sleepFor } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { offsetAfter } from '@trimaran/log'
 import { emptyRemoteLog } from '@trimaran/metadata'
@@ -167,7 +167,7 @@ export class ReaderFixture {
       fetchOffset: source.log.startOffset,
       offsets: [],
     }))
-    for (const open = new Set(all); open.size > 0; await pause(this.clock, pollMs)) {
+    for (const open = new Set(all); open.size > 0; await sleepFor(this.clock, pollMs)) {
       const parts = [...open]
       for (const [at, read] of (await this.fetch(parts)).entries()) {
         const part = parts[at]
@@ -203,7 +203,7 @@ export class ReaderFixture {
     this.requests.push(key)
     this.peakRequests = Math.max(this.peakRequests, ++this.#runningRequests)
     this.peakBytes = Math.max(this.peakBytes, this.reader.cachedBytes)
-    await pause(this.clock, this.latencyMs)
+    await sleepFor(this.clock, this.latencyMs)
     this.#runningRequests--
     if (this.failure !== null) throw this.failure
     return this.objects.has(key)

@@ -1,4 +1,4 @@
-import { free } from '@trimaran/common'
+import { freeBuffer } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
@@ -95,18 +95,18 @@ test('read_committed gets only overlapping aborts, from one chunk (KAFKA-16780)'
     { producerId: 8, firstOffset: 3, lastOffset: 159 },
   ]
   const source = fixture.addPartition(chunks)
-  const abortedAt = async (offset: number, limits?) =>
+  const readAbortedEntry = async (offset: number, limits?) =>
     (await fixture.read(source, offset, limits)).fetched.abortedTransactions
-  expect(await abortedAt(3)).toEqual([{ producerId: 8, firstOffset: 3 }])
+  expect(await readAbortedEntry(3)).toEqual([{ producerId: 8, firstOffset: 3 }])
   expect(fixture.requests).toEqual([
     '0/manifest',
     '0/page-0',
     '0/segment-0.index',
     '0/segment-0.000000.chunk',
   ])
-  expect(await abortedAt(2)).toEqual([])
-  expect(await abortedAt(1)).toEqual([{ producerId: 7, firstOffset: 0 }])
-  expect(await abortedAt(1, { reader: 'readUncommitted' })).toBeNull()
+  expect(await readAbortedEntry(2)).toEqual([])
+  expect(await readAbortedEntry(1)).toEqual([{ producerId: 7, firstOffset: 0 }])
+  expect(await readAbortedEntry(1, { reader: 'readUncommitted' })).toBeNull()
 })
 
 test.each([50, 'largest'])('a lookup of timestamp %s downloads one chunk', async target => {
@@ -194,7 +194,7 @@ describe('caching', () => {
     const searches = Promise.all(sources.map(source => fixture.search(source, 5)))
     expect(await fixture.finish(searches)).toMatchObject([{ offset: 0 }, { offset: 0 }])
     expect(records).toHaveLength(batch.length)
-    free(records)
+    freeBuffer(records)
     expect(records).toHaveLength(0)
   })
 

@@ -25,10 +25,10 @@ import {
   snapshotKey,
 } from '../../src/format/keys.ts'
 import { readManifest, segmentsOf } from '../../src/format/manifest.ts'
-import { isOperational } from '../../src/operational-error.ts'
+import { isOperationalError } from '../../src/operational-error.ts'
 import { Ownership } from '../../src/ownership/ownership.ts'
-import { changeTier, requireAccepted, sender } from '../../src/ownership/tier-updates.ts'
-import { appendSegment, dropSegmentsBelow, totalsOf } from '../../src/upload/manifest-edits.ts'
+import { changeTier, requireAccepted, brokerIdentity } from '../../src/ownership/tier-updates.ts'
+import { appendSegment, dropSegmentsBelow, computeManifestTotals } from '../../src/upload/manifest-edits.ts'
 
 export const intervalMs = 1_000
 export const deleteDelayMs = 10_000
@@ -121,7 +121,7 @@ class Broker {
       },
       monitor: {
         fail: (operation, _subject, error) => {
-          if (!isOperational(error)) throw error
+          if (!isOperationalError(error)) throw error
           this.problems.set(operation, error.message)
         },
         clear: operation => this.problems.delete(operation),
@@ -190,7 +190,7 @@ export class OwningCluster {
   async recover(): Promise<this> {
     const before = this.tier === null ? [] : [...this.tier.inherited, this.tier]
     const inherited = before.map(({ id }) => ({ id, isTakenOver: false }))
-    await this.metadata.ask('createTier', sender(this.context))
+    await this.metadata.ask('createTier', brokerIdentity(this.context))
     const id = randomUuid(this.world.random)
     await changeTier(this.context, () => ({ ...newTier(id), state: 'adopting', inherited }))
     return this
@@ -254,7 +254,7 @@ export class OwningCluster {
     const list = await appendSegment(writer, kept, segment, this.segmentsPerPage)
     const log = {
       ...base,
-      ...totalsOf(list),
+      ...computeManifestTotals(list),
       sequence,
       manifestKey: newKey('manifests'),
       startOffset: Math.max(startOffset, base.startOffset),
@@ -262,7 +262,7 @@ export class OwningCluster {
       epochs: [{ epoch: leaderEpoch, startOffset: 0 }],
     }
     await store.put(log.manifestKey, [encodeJson('manifest', { topicName: topic, log, ...list })])
-    const request = { ...sender(this.brokers[leader - 1].context), tierId, leaderEpoch, log }
+    const request = { ...brokerIdentity(this.brokers[leader - 1].context), tierId, leaderEpoch, log }
     if (commits) requireAccepted(await this.metadata.ask('commitRemoteLog', request), 'commit')
     return log
   }

@@ -1,5 +1,5 @@
 import type { Http2Stream } from 'node:http2'
-import { ClusterError, free, markOwned } from '@trimaran/common'
+import { ClusterError, freeBuffer, markOwned } from '@trimaran/common'
 import { countDeadBuffers } from '@trimaran/runtime/heap-memory'
 import type { LinkStream } from '../link-stream.ts'
 import { frameMessages, GatheredMessage, MessageReader } from './message-framing.ts'
@@ -54,7 +54,7 @@ export class CallStream implements LinkStream {
   }
 
   /** Reads this stream in place of grpc-js, which must not have read from it yet. */
-  takeOver(stream: Http2Stream): void {
+  useRawStream(stream: Http2Stream): void {
     this.#stream = stream
     stream.removeAllListeners('data').pause()
     if (this.#receive !== null) this.#read(stream)
@@ -106,8 +106,8 @@ export class CallStream implements LinkStream {
     stream.write(last, error => {
       if (error) return
       this.#queuedBytes -= sizeBytes
-      for (const buffer of buffers) free(buffer)
-      free(last)
+      for (const buffer of buffers) freeBuffer(buffer)
+      freeBuffer(last)
     })
     if (buffers.length > 0) stream.uncork()
   }

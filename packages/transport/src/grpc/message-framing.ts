@@ -2,8 +2,8 @@
  * gRPC message framing on an HTTP/2 stream: a one-byte compression flag, a four-byte length, and
  * the payload.
  */
-import { assert, free, isOwned, lend, markOwned, totalLength } from '@trimaran/common'
-import { invalid } from '../rpc/frame-assembler.ts'
+import { assert, freeBuffer, isOwned, lendView, markOwned, totalLength } from '@trimaran/common'
+import { invalidFrameError } from '../rpc/frame-assembler.ts'
 
 const prefixBytes = 5
 /** Smaller pieces are cheaper to copy than to write separately. */
@@ -31,7 +31,7 @@ export class GatheredMessage {
       offset === targetStart + this.length,
       'a piece of a message was freed before it was sent',
     )
-    for (const piece of this.pieces) free(piece)
+    for (const piece of this.pieces) freeBuffer(piece)
     return this.length
   }
 }
@@ -64,14 +64,14 @@ export function frameMessages(messages: readonly GatheredMessage[]): Uint8Array[
     for (const piece of pieces) {
       if (isReferenced(piece)) {
         if (offset > start) buffers.push(copied.subarray(start, offset))
-        buffers.push(lend(piece.subarray()))
+        buffers.push(lendView(piece.subarray()))
         start = offset
       } else {
         copied.set(piece, offset)
         offset += piece.length
       }
     }
-    for (const piece of pieces) free(piece)
+    for (const piece of pieces) freeBuffer(piece)
   }
   if (offset > start) buffers.push(start === 0 ? copied : copied.subarray(start))
   return buffers
@@ -114,10 +114,10 @@ export class MessageReader {
 
   #addToPrefix(byte: number): void {
     if (this.#prefixBytesRead === 0 && byte !== 0)
-      throw invalid('a message is compressed or is not a gRPC message')
+      throw invalidFrameError('a message is compressed or is not a gRPC message')
     this.#lengthBytes = this.#lengthBytes * 256 + byte
     if (++this.#prefixBytesRead === prefixBytes && this.#lengthBytes > this.#bytesMax)
-      throw invalid(
+      throw invalidFrameError(
         `a message has ${this.#lengthBytes} bytes, which exceeds the limit of ${this.#bytesMax}`,
       )
   }

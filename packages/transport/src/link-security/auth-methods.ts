@@ -1,7 +1,7 @@
 import { ClusterError, usesSasl, usesTls } from '@trimaran/common'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
-import { filled, type Settings, createSettingsLookup } from '@trimaran/security/settings'
-import type { LinkPlan, NodeListener } from '@trimaran/config/link-plan'
+import { nonBlank, type Settings, createSettingsLookup } from '@trimaran/security/settings'
+import type { LinkSecurityConfig, NodeListener } from '@trimaran/config/link-plan'
 import { badConfig } from '@trimaran/config/notices'
 import { readSecrets } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'
@@ -59,13 +59,13 @@ async function loadMethodPair(
   config: LinkConfig,
   secrets: readonly string[],
 ): Promise<Partial<Record<LinkScope, LinkAuthMethod | null>>> {
-  const { links: plan, roles } = config
-  const isControllerSecured = plan.controller.protocol !== 'PLAINTEXT'
+  const { links: securityConfig, roles } = config
+  const isControllerSecured = securityConfig.controller.protocol !== 'PLAINTEXT'
   const controller =
     isControllerSecured || secrets.length > 0
       ? await loadMethod('controller', config, secrets)
       : null
-  if (isControllerSecured && (!roles.broker || plan.interBroker.protocol === 'PLAINTEXT'))
+  if (isControllerSecured && (!roles.broker || securityConfig.interBroker.protocol === 'PLAINTEXT'))
     return { controller }
   try {
     return {
@@ -75,7 +75,7 @@ async function loadMethodPair(
   } catch (error) {
     // Kafka's controllers ignore the inter-broker listener's settings, so on a controller they may
     // be incomplete.
-    const isOptional = !roles.broker && (plan.mode === 'auto' || controller !== null)
+    const isOptional = !roles.broker && (securityConfig.mode === 'auto' || controller !== null)
     if (isOptional && error instanceof ClusterError) return { controller }
     throw error
   }
@@ -102,10 +102,10 @@ async function loadMethod(
   secrets: readonly string[],
   controllerMethod: LinkAuthMethod | null = null,
 ): Promise<LinkAuthMethod> {
-  const { links: plan, discovery } = config
+  const { links: securityConfig, discovery } = config
   const hasSecret = secrets.length > 0
   const isInterBroker = listener === 'inter-broker'
-  const listeners = isInterBroker ? [plan.interBroker, plan.controller] : [plan.controller]
+  const listeners = isInterBroker ? [securityConfig.interBroker, securityConfig.controller] : [securityConfig.controller]
   const scopes = isInterBroker ? allScopes : scopesOfControllerMethod(config, hasSecret)
   const tlsListener = listeners.find(({ protocol }) => usesTls(protocol))
   const saslListeners = listeners.filter(({ protocol }) => usesSasl(protocol))
@@ -118,7 +118,7 @@ async function loadMethod(
     ? await secretPasswords(secrets, scopes)
     : await jaasPasswords(saslListeners, scopes, config)
   const hasKeys = passwords.localKeys.length > 0
-  if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], plan)
+  if (tls === null && !hasKeys) throw missingCredentials(saslListeners[0], securityConfig)
   const usesCertificateIdentity =
     !hasSecret && (!hasKeys || listeners.some(({ protocol }) => protocol === 'SSL'))
   // `mayAcceptAnyPrincipal` lets any trusted certificate identify a node, whatever its name. With a
@@ -130,7 +130,7 @@ async function loadMethod(
       : hasKeys || saslListeners.length === 0
   const certificates =
     usesCertificateIdentity && tls !== null
-      ? certificateRule(plan, tls.localIdentity, mayAcceptAnyPrincipal)
+      ? certificateRule(securityConfig, tls.localIdentity, mayAcceptAnyPrincipal)
       : null
   const controllerTls = isInterBroker ? (controllerMethod?.tls ?? null) : tls
   const verifiesControllers =
@@ -146,8 +146,8 @@ async function loadMethod(
     certificates && 'certificate',
     hasKeys && (hasSecret ? 'secret' : 'password'),
   ]
-  const openTo = hasKeys
-    ? passwords.openTo
+  const clientsAcceptedAsNodes = hasKeys
+    ? passwords.clientsAcceptedAsNodes
     : 'every server certificate that the trust store accepts'
   return {
     ...passwords,
@@ -160,12 +160,12 @@ async function loadMethod(
     verifiesHost: host =>
       verifiesAll
         ? tls?.material.verifiesHostNames === true
-        : verifiesControllers && plan.controllerHosts.includes(host),
+        : verifiesControllers && securityConfig.controllerHosts.includes(host),
     certificates,
     secrets,
     // A peer needs every credential of the method, so if only nodes' certificates are accepted, no
     // client can authenticate as a node.
-    openTo: certificates?.isOpen === false ? null : openTo,
+    clientsAcceptedAsNodes: certificates?.acceptsAnyPrincipal === false ? null : clientsAcceptedAsNodes,
   }
 }
 
@@ -174,7 +174,7 @@ const requiresMutualTls = ({ name, protocol }: NodeListener, { properties }: Lin
   parseClientAuth(listenerTlsSettings(properties, name, protocol)) === 'required'
 
 const hasKeyStore = (settings: Settings): boolean =>
-  ['ssl.keystore.location', 'ssl.keystore.key'].some(key => filled(settings(key)) !== undefined)
+  ['ssl.keystore.location', 'ssl.keystore.key'].some(key => nonBlank(settings(key)) !== undefined)
 
 /**
  * A broker that only connects to the controller listener may have no key store for it. In that
@@ -204,7 +204,7 @@ async function loadLinkTls(
 
 function missingCredentials(
   saslListeners: NodeListener | undefined,
-  { mode }: LinkPlan,
+  { mode }: LinkSecurityConfig,
 ): ClusterError {
   const secret =
     "set the same node.link.secret on all nodes (generate one with 'openssl rand -base64 32')"

@@ -3,9 +3,9 @@ import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
 import { grpc } from '../grpc/library.ts'
 import { rejectionPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
-import type { Connected } from './link-guard.ts'
+import type { EstablishedConnection } from './link-guard.ts'
 
-export type Secure = (socket: Socket, signal: AbortSignal) => Promise<Connected>
+export type AuthenticateSocket = (socket: Socket, signal: AbortSignal) => Promise<EstablishedConnection>
 
 export interface SecuredCredentials {
   readonly credentials: Grpc.ChannelCredentials
@@ -23,7 +23,7 @@ export interface SecuredCredentials {
 /**
  * Returns credentials that make one gRPC client run the link handshake in place of a TLS handshake.
  */
-export function securedCredentials(secure: Secure): SecuredCredentials {
+export function securedCredentials(secure: AuthenticateSocket): SecuredCredentials {
   const inProgress = new Set<AbortController>()
   let isAborted = false
   let hasRun = false

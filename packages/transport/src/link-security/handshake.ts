@@ -9,7 +9,7 @@ import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { Image } from '@trimaran/metadata'
 import { securedPreface } from '@trimaran/listener/node-port'
-import type { Claim } from '../rpc/objections.ts'
+import type { ClaimedIdentity } from '../rpc/objections.ts'
 import type { LinkAuthMethod } from './auth-methods.ts'
 import {
   noMethodChoice,
@@ -20,7 +20,7 @@ import {
   readMessage,
   send,
 } from './messages.ts'
-import { emptyResult, type Proved, sendProofs, verifyProofs } from './proof-exchange.ts'
+import { emptyResult, type ProofResult, sendProofs, verifyProofs } from './proof-exchange.ts'
 import { buildTranscript } from './transcript.ts'
 
 const nonceBytes = 32
@@ -39,7 +39,7 @@ const printable = (text: string, lengthMax = 500): string =>
 export const formatMethodNames = (methods: readonly LinkAuthMethod[]): string =>
   methods.map(({ name }) => `'${name}'`).join(' or ')
 
-export interface Authenticated extends Proved {
+export interface Authenticated extends ProofResult {
   readonly socket: Socket
 }
 
@@ -50,7 +50,7 @@ interface LocalCredentials {
 }
 
 export interface Initiator {
-  readonly claim: Claim
+  readonly claim: ClaimedIdentity
   /** The host name that was dialed. */
   readonly host: string
   /**
@@ -77,7 +77,7 @@ export async function initiateHandshake(
   socket.write(Buffer.concat([Buffer.from(securedPreface), offer]))
   const { message: choice, frame } = await readMessage(socket, messages.choice)
   initiator.onResponse()
-  if (choice.refusal !== '') throw new LinkAuthError(printable(choice.refusal))
+  if (choice.authError !== '') throw new LinkAuthError(printable(choice.authError))
   const method = methods.find(({ name }) => name === choice.method)
   if (method === undefined) {
     throw new UnsecuredPeerError(
@@ -96,9 +96,9 @@ export async function initiateHandshake(
   const connection = secured ?? socket
   const exchange = { connection, method, image, transcript: buildTranscript(offer, frame, secured) }
   const { result, scopes, scram } = await sendProofs(exchange, choice.version)
-  if (result.refusal !== '') throw new LinkAuthError(printable(result.refusal))
+  if (result.authError !== '') throw new LinkAuthError(printable(result.authError))
   if (scopes.length === 0) throw rejection('it does not know the password or secret')
-  if (result.objection !== '') throw new WrongPeerError(printable(result.objection))
+  if (result.producerIdErrorResponse !== '') throw new WrongPeerError(printable(result.producerIdErrorResponse))
   return { socket: connection, scopes, scram }
 }
 
@@ -106,8 +106,8 @@ export interface Acceptor {
   /** Why this node has no authentication method. */
   readonly unavailableReason: string
   /** Returns the reason to reject a peer even though it has authenticated, or null. */
-  rejectionReason(claim: Claim): string | null
-  onRejected(claim: Claim, reason: string): void
+  rejectionReason(claim: ClaimedIdentity): string | null
+  onRejected(claim: ClaimedIdentity, reason: string): void
 }
 
 /**
@@ -137,7 +137,7 @@ export async function acceptHandshake(
   const choice = encodeFrame(messages.choice, {
     nonce: randomBytes(nonceBytes),
     method: method.name,
-    refusal: '',
+    authError: '',
     version: handshakeVersion,
   })
   socket.write(choice)
@@ -154,10 +154,10 @@ export async function acceptHandshake(
   const proved = problem === null ? await verifyProofs(exchange, proofs, offer.clusterId) : null
   const result =
     proved === null
-      ? { ...emptyResult, refusal: reject(problem ?? wrongKeyText(method, proofs)) }
-      : { ...proved.result, objection: printable(acceptor.rejectionReason(offer) ?? '') }
+      ? { ...emptyResult, authError: reject(problem ?? wrongKeyText(method, proofs)) }
+      : { ...proved.result, producerIdErrorResponse: printable(acceptor.rejectionReason(offer) ?? '') }
   await send(connection, encodeFrame(messages.result, result))
-  if (proved !== null && result.objection === '')
+  if (proved !== null && result.producerIdErrorResponse === '')
     return { socket: connection, scopes: proved.scopes, scram: proved.scram }
   connection.resume().end()
   return null

@@ -6,7 +6,7 @@ import { emptyImage, type Image, isDynamicTlsKey } from '@trimaran/metadata'
 import { badConfig } from '@trimaran/config/notices'
 import { hasSecret, readSecrets } from '@trimaran/config/secrets'
 import { securedPreface } from '@trimaran/listener/node-port'
-import { type Claim, rejectionPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
+import { type ClaimedIdentity, rejectionPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
 import { type LinkAuthMethod, type LinkConfig, loadAuthMethods } from './auth-methods.ts'
 import { allScopes, type LinkGrant, plaintextGrant } from './grant.ts'
 import {
@@ -42,18 +42,18 @@ const reloadIntervalMs = 10_000
 
 type Entries = readonly (readonly [key: string, value: string])[]
 
-export interface Dial extends Initiator {
+export interface DialOptions extends Initiator {
   /** The peer is not known to be a broker. */
   readonly mayBeController: boolean
 }
 
-export interface Connected {
+export interface EstablishedConnection {
   readonly socket: Socket
   readonly grant: LinkGrant
 }
 
 /** Authenticates inter-node connections before they are passed to gRPC. */
-export class LinkGuard {
+export class LinkAuthenticator {
   readonly #config: LinkConfig
   readonly #logEvent: LogEvent
   #methods: readonly LinkAuthMethod[]
@@ -89,7 +89,7 @@ export class LinkGuard {
     this.#timer = setInterval(() => void this.reload(), reloadIntervalMs).unref()
     const hasNoSubject = this.#methods.some(
       ({ tls, certificates }) =>
-        certificates?.isOpen === false && tls?.localIdentity.principal === null,
+        certificates?.acceptsAnyPrincipal === false && tls?.localIdentity.principal === null,
     )
     if (hasNoSubject && config.links.principals?.some(name => name.startsWith('DNS:')) !== true)
       logEvent('warn', "this node's certificate has an empty subject, which identifies no node", {
@@ -107,8 +107,8 @@ export class LinkGuard {
    */
   async accept(
     socket: Socket,
-    rejectionReason: (claim: Claim) => string | null,
-  ): Promise<Connected | null> {
+    rejectionReason: (claim: ClaimedIdentity) => string | null,
+  ): Promise<EstablishedConnection | null> {
     const { remoteAddress } = socket
     this.watchUnauthenticated(socket)
     socket.read(securedPreface.length)
@@ -163,7 +163,7 @@ export class LinkGuard {
    * Authenticates an outgoing connection. If authentication fails, the error message starts with
    * `unauthenticatedPrefix`.
    */
-  async connect(socket: Socket, dial: Dial, signal: AbortSignal): Promise<Connected> {
+  async connect(socket: Socket, dial: DialOptions, signal: AbortSignal): Promise<EstablishedConnection> {
     const { remoteAddress: host, remotePort: port = 0 } = socket
     const { toNodeId } = dial.claim
     signal.addEventListener('abort', () => socket.destroy())
@@ -236,7 +236,7 @@ export class LinkGuard {
   }
 
   /** Applies this broker's dynamic config. */
-  follow(dynamic: ReadonlyMap<string, string>): void {
+  applyDynamicConfig(dynamic: ReadonlyMap<string, string>): void {
     this.#dynamicConfig = [...dynamic].filter(([key]) => isDynamicTlsKey(key))
     void this.reload()
   }
@@ -274,7 +274,7 @@ export class LinkGuard {
   #createGrant(
     { socket, scopes, scram }: Authenticated,
     side: 'initiator' | 'acceptor',
-  ): Connected {
+  ): EstablishedConnection {
     // As in Kafka, a controller knows a broker's password, but the broker need not know the
     // controller's. In that case, the controller scope (the permissions of the controller listener)
     // can be proved only on a connection that the broker opens.

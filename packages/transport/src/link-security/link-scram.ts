@@ -12,7 +12,7 @@ import {
   scramIterationsMin,
 } from '@trimaran/metadata'
 import { scramAlgorithms, deriveScramKeys, type ScramMechanism } from '@trimaran/protocol'
-import { hashingWith } from '@trimaran/runtime/hashing'
+import { createHashing } from '@trimaran/runtime/hashing'
 import { systemRandom } from '@trimaran/runtime/random'
 import { sequentialPasswordSalter } from '@trimaran/listener/salt-password'
 import type { LinkScope } from './grant.ts'
@@ -20,7 +20,7 @@ import type { UserCredential } from './jaas-credentials.ts'
 import type { ScramChallenge, ScramProof } from './messages.ts'
 import { noBytes, type Transcript } from './transcript.ts'
 
-const hashing = hashingWith(systemRandom())
+const hashing = createHashing(systemRandom())
 const saltPassword = sequentialPasswordSalter()
 
 type SaltAndIterations = Pick<ScramCredential, 'salt' | 'iterations'>
@@ -39,7 +39,7 @@ export interface ScramResult {
 interface LinkScramOptions {
   readonly listener: LinkScope
   readonly mechanism: ScramMechanism
-  readonly login: UserCredential
+  readonly credential: UserCredential
   /** The listeners (inter-broker, controller) whose traffic a peer with a valid proof may send. */
   readonly scopes: readonly LinkScope[]
   readonly isNode: (principal: Principal) => boolean
@@ -60,7 +60,7 @@ export class LinkScram {
   constructor(options: LinkScramOptions) {
     this.#options = options
     this.listener = options.listener
-    this.user = options.login.user
+    this.user = options.credential.user
     this.scopes = options.scopes
   }
 
@@ -141,10 +141,10 @@ export class LinkScram {
   async #saltedPassword({ salt, iterations }: SaltAndIterations): Promise<Uint8Array | null> {
     // An unauthenticated peer must not make a proof cheap to guess or slow to compute.
     if (iterations < scramIterationsMin || iterations > scramIterationsMax) return null
-    const { mechanism, login } = this.#options
+    const { mechanism, credential } = this.#options
     const key = `${iterations} ${Buffer.from(salt).toString('hex')}`
     if (this.#salted?.key !== key) {
-      const password = saltPassword(scramAlgorithms[mechanism], login.password, salt, iterations)
+      const password = saltPassword(scramAlgorithms[mechanism], credential.password, salt, iterations)
       this.#salted = { key, password }
     }
     return this.#salted.password

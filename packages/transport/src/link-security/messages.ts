@@ -30,7 +30,7 @@ const offer = {
   toNodeId: int<NodeId>(5),
 }
 /** The acceptor's reply: a method, an `authError`, or neither if its links are not secured. */
-const choice = { nonce: nonceField, method: text(2), refusal: text(3), version: int(4) }
+const choice = { nonce: nonceField, method: text(2), authError: text(3), version: int(4) }
 const scramChallenge = { listener: text(1), salt: bytes(2), iterations: int(3) }
 const scramProof = { listener: text(1), user: text(2), proof: bytes(3), signature: bytes(4) }
 /** From here on, messages are sent over TLS if the method has it. */
@@ -42,12 +42,12 @@ const proofs = {
 const result = {
   mac: bytes(1),
   /** The rejection reason if authentication failed. */
-  refusal: text(2),
+  authError: text(2),
   /**
    * The rejection reason if the proofs were valid, but the initiator belongs to another cluster or
    * dialed another node.
    */
-  objection: text(3),
+  producerIdErrorResponse: text(3),
   otherMacs: list(4, { mac: bytes(1) }),
   /** A result with challenges is not final: the initiator responds with a second `proofs`. */
   challenges: list(5, scramChallenge),
@@ -121,11 +121,11 @@ function readBytes(socket: Socket, count: number): Promise<Buffer> {
   })
 }
 
-export const noMethodChoice = (refusal: string): Buffer =>
+export const noMethodChoice = (authError: string): Buffer =>
   encodeFrame(messages.choice, {
     nonce: Buffer.alloc(0),
     method: '',
-    refusal,
+    authError,
     version: handshakeVersion,
   })
 

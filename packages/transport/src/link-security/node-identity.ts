@@ -1,6 +1,6 @@
 /** Decides which authenticated users and certificates are nodes, and which are only clients. */
-import { anonymous, type Principal, userPrincipal } from '@trimaran/common'
-import type { LinkPlan } from '@trimaran/config/link-plan'
+import { anonymousPrincipal, type Principal, userPrincipal } from '@trimaran/common'
+import type { LinkSecurityConfig } from '@trimaran/config/link-plan'
 
 export interface CertificateIdentity {
   /** Null if the subject is empty, or the mapping rules reduce it to an empty name. */
@@ -12,7 +12,7 @@ export interface CertificateIdentity {
 
 export interface NodeRule<Identity> {
   /** Every authenticated peer counts as a node. */
-  readonly isOpen: boolean
+  readonly acceptsAnyPrincipal: boolean
   readonly isNode: (identity: Identity) => boolean
 }
 
@@ -25,7 +25,7 @@ export const emptyPrincipal = userPrincipal('')
  * docs/security/inter-node-authentication.md has this rule as a table.
  */
 export function principalRule(
-  { principals, authorizer }: LinkPlan,
+  { principals, authorizer }: LinkSecurityConfig,
   localPrincipals: readonly Principal[],
   mayAcceptAnyPrincipal: boolean,
 ): NodeRule<Principal> {
@@ -35,33 +35,33 @@ export function principalRule(
   // the brokers.
   const kafkaAcceptsAnyPrincipal =
     authorizer === null ||
-    (!isListed && (authorizer.allowsEveryone || superUsers.includes(anonymous)))
-  const isOpen = mayAcceptAnyPrincipal && principals === null && kafkaAcceptsAnyPrincipal
+    (!isListed && (authorizer.allowsEveryoneIfNoAclFound || superUsers.includes(anonymousPrincipal)))
+  const acceptsAnyPrincipal = mayAcceptAnyPrincipal && principals === null && kafkaAcceptsAnyPrincipal
   const nodePrincipals = new Set([...localPrincipals, ...(principals ?? superUsers)])
   nodePrincipals.delete(emptyPrincipal)
-  return { isOpen, isNode: principal => isOpen || nodePrincipals.has(principal) }
+  return { acceptsAnyPrincipal, isNode: principal => acceptsAnyPrincipal || nodePrincipals.has(principal) }
 }
 
 /** A certificate without a subject is identified by its alternative names (RFC 5280, 4.1.2.6). */
 export function certificateRule(
-  plan: LinkPlan,
+  securityConfig: LinkSecurityConfig,
   localIdentity: CertificateIdentity,
   mayAcceptAnyPrincipal: boolean,
 ): NodeRule<CertificateIdentity> {
-  const { isOpen, isNode } = principalRule(
-    plan,
+  const { acceptsAnyPrincipal, isNode } = principalRule(
+    securityConfig,
     [localIdentity.principal ?? emptyPrincipal],
     mayAcceptAnyPrincipal,
   )
   const localNames = localIdentity.principal === null ? localIdentity.alternativeNames.join() : ''
   const isListed = (name: string): boolean =>
-    name.startsWith('DNS:') && plan.principals?.includes(name) === true
+    name.startsWith('DNS:') && securityConfig.principals?.includes(name) === true
   return {
-    isOpen,
+    acceptsAnyPrincipal,
     isNode: ({ principal, alternativeNames, fingerprint }) =>
       principal !== null
         ? isNode(principal)
-        : isOpen ||
+        : acceptsAnyPrincipal ||
           fingerprint === localIdentity.fingerprint ||
           (localNames !== '' && alternativeNames.join() === localNames) ||
           alternativeNames.some(isListed),

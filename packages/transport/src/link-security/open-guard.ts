@@ -1,7 +1,7 @@
 import { ClusterError, type LogEvent } from '@trimaran/common'
 import { hasSecret } from '@trimaran/config/secrets'
 import type { LinkAuthMethod, LinkConfig } from './auth-methods.ts'
-import type { LinkGuard } from './link-guard.ts'
+import type { LinkAuthenticator } from './link-guard.ts'
 
 /**
  * The outcome of loading the inter-node credentials:
@@ -40,13 +40,13 @@ export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity
 }
 
 /** Returns null if the links are in plaintext. Loads the credentials unless they are given. */
-export async function openLinkGuard(
+export async function openLinkAuthenticator(
   config: LinkConfig,
   logEvent: LogEvent,
   loaded?: LinkSecurity,
-): Promise<LinkGuard | null> {
+): Promise<LinkAuthenticator | null> {
   const security = loaded ?? (await loadLinkSecurity(config))
   if (security.kind === 'open') return null
   const methodsOrReason = security.kind === 'closed' ? security.reason : security.methods
-  return new (await import('./link-guard.ts')).LinkGuard(config, methodsOrReason, logEvent)
+  return new (await import('./link-guard.ts')).LinkAuthenticator(config, methodsOrReason, logEvent)
 }

@@ -32,7 +32,7 @@ export interface Passwords {
    * Describes the principals that are accepted as nodes although they may be clients; null if there
    * are none.
    */
-  readonly openTo: string | null
+  readonly clientsAcceptedAsNodes: string | null
 }
 
 /**
@@ -56,7 +56,7 @@ export async function secretPasswords(
   scopes: readonly LinkScope[],
 ): Promise<Passwords> {
   const keys = await Promise.all(secrets.map(password => deriveKey({ user: '', password }, scopes)))
-  return { localKeys: keys.slice(0, 1), keys, scram: [], openTo: null }
+  return { localKeys: keys.slice(0, 1), keys, scram: [], clientsAcceptedAsNodes: null }
 }
 
 /**
@@ -68,7 +68,7 @@ export async function jaasPasswords(
   methodScopes: readonly LinkScope[],
   config: LinkConfig,
 ): Promise<Passwords> {
-  const { links: plan, properties } = config
+  const { links: securityConfig, properties } = config
   const configured = saslListeners
     .map(listener => ({
       listener,
@@ -78,19 +78,19 @@ export async function jaasPasswords(
   const localPrincipals = configured.flatMap(({ nodeCredential }) =>
     nodeCredential ? [userPrincipal(nodeCredential.user)] : [],
   )
-  if (localPrincipals.length === 0) return { localKeys: [], keys: [], scram: [], openTo: null }
-  const jaasUserRule = principalRule(plan, localPrincipals, true)
+  if (localPrincipals.length === 0) return { localKeys: [], keys: [], scram: [], clientsAcceptedAsNodes: null }
+  const jaasUserRule = principalRule(securityConfig, localPrincipals, true)
   // SCRAM users are not tied to a listener, so with an authorizer only the listed ones are nodes.
-  const scramUserRule = principalRule(plan, localPrincipals, plan.authorizer === null)
+  const scramUserRule = principalRule(securityConfig, localPrincipals, securityConfig.authorizer === null)
   const localKeys: SharedKey[] = []
   const otherKeys: SharedKey[] = []
   const scram: LinkScram[] = []
   for (const { listener, nodeCredential, users } of configured) {
-    const scope: LinkScope = listener === plan.controller ? 'controller' : 'inter-broker'
+    const scope: LinkScope = listener === securityConfig.controller ? 'controller' : 'inter-broker'
     const isOnlyCredential = nodeCredential !== null && localPrincipals.length === 1
     const scopes = isOnlyCredential ? methodScopes : [scope]
     const nodes = users.filter(({ user }) => jaasUserRule.isNode(userPrincipal(user)))
-    otherKeys.push(...(await Promise.all(nodes.map(login => deriveKey(login, scopes)))))
+    otherKeys.push(...(await Promise.all(nodes.map(credential => deriveKey(credential, scopes)))))
     if (nodeCredential === null) continue
     localKeys.push(await deriveKey(nodeCredential, scopes))
     const mechanism = resolveLinkMechanism(properties, listener)
@@ -99,21 +99,21 @@ export async function jaasPasswords(
         new LinkScram({
           listener: scope,
           mechanism,
-          login: nodeCredential,
+          credential: nodeCredential,
           scopes,
           isNode: scramUserRule.isNode,
         }),
       )
   }
   const hasOtherUsers = otherKeys.some(({ user }) => !localPrincipals.includes(userPrincipal(user)))
-  const openTo = [
-    jaasUserRule.isOpen &&
+  const clientsAcceptedAsNodes = [
+    jaasUserRule.acceptsAnyPrincipal &&
       hasOtherUsers &&
       'every user in the JAAS config of the inter-node listeners',
-    scramUserRule.isOpen && scram.length > 0 && 'every SCRAM user',
+    scramUserRule.acceptsAnyPrincipal && scram.length > 0 && 'every SCRAM user',
   ]
   const keys = [...localKeys, ...otherKeys]
-  return { localKeys, keys, scram, openTo: openTo.filter(Boolean).join(', and ') || null }
+  return { localKeys, keys, scram, clientsAcceptedAsNodes: clientsAcceptedAsNodes.filter(Boolean).join(', and ') || null }
 }
 
 /**

@@ -12,7 +12,7 @@ import type { HandshakeResult, Proofs, ScramProof } from './messages.ts'
 import type { SharedKey } from './passwords.ts'
 import { noBytes } from './transcript.ts'
 
-export interface Exchange extends ScramContext {
+export interface HandshakeContext extends ScramContext {
   readonly connection: Socket
   readonly method: LinkAuthMethod
 }
@@ -21,7 +21,7 @@ export interface Exchange extends ScramContext {
  * What the peer has proved. `scopes` are the listeners (inter-broker, controller) whose traffic it
  * may send. If there are none, authentication has failed.
  */
-export interface Proved {
+export interface ProofResult {
   readonly scopes: readonly LinkScope[]
   readonly scram: readonly ScramResult[]
 }
@@ -31,8 +31,8 @@ export const emptyResult: HandshakeResult = {
   otherMacs: [],
   challenges: [],
   scram: [],
-  refusal: '',
-  objection: '',
+  authError: '',
+  producerIdErrorResponse: '',
 }
 
 const computeMac = ({ bytes }: SharedKey, signed: Buffer): Buffer =>
@@ -59,7 +59,7 @@ const grantedScopes = (
   method: LinkAuthMethod,
   keys: readonly SharedKey[],
   scram: readonly ScramResult[],
-): Proved => ({
+): ProofResult => ({
   scopes: method.keys.length === 0 ? method.scopes : unionOfScopes([...keys, ...scram]),
   scram,
 })
@@ -81,9 +81,9 @@ function keysForVersion0({ localKeys, scopes }: LinkAuthMethod): readonly Shared
 
 /** The side of the node that connected: sends its proofs, and verifies those in the response. */
 export async function sendProofs(
-  exchange: Exchange,
+  exchange: HandshakeContext,
   acceptorVersion: number,
-): Promise<Proved & { readonly result: HandshakeResult }> {
+): Promise<ProofResult & { readonly result: HandshakeResult }> {
   const { connection, method, transcript } = exchange
   const request = async (message: Proofs): Promise<HandshakeResult> => {
     await send(connection, encodeFrame(messages.proofs, message))
@@ -122,10 +122,10 @@ export async function sendProofs(
  * this node, and so nothing for an offline dictionary attack.
  */
 export async function verifyProofs(
-  exchange: Exchange,
+  exchange: HandshakeContext,
   first: Proofs,
   clusterId: string,
-): Promise<(Proved & { readonly result: HandshakeResult }) | null> {
+): Promise<(ProofResult & { readonly result: HandshakeResult }) | null> {
   const { connection, method, transcript } = exchange
   const keys = provedKeys(method.keys, first.proofs, transcript.initiator)
   const byKeys = unionOfScopes(keys)

@@ -1,7 +1,7 @@
 import type { NodeId } from '@trimaran/common'
 import type { Hello } from '../rpc/envelope.ts'
 import type { PeerAddress } from '../rpc/peer-links.ts'
-import type { CopyGuard } from './copy-guard.ts'
+import type { RestoredCopyGuard } from './copy-guard.ts'
 
 type RepeatHello = (to: NodeId, linkedPeers: readonly PeerAddress[]) => void
 
@@ -16,11 +16,11 @@ type RepeatHello = (to: NodeId, linkedPeers: readonly PeerAddress[]) => void
  * earlier releases.
  */
 export class AddressGossip {
-  readonly #guard: CopyGuard
+  readonly #guard: RestoredCopyGuard
   readonly #repeatHello: RepeatHello
   readonly #linked = new Map<NodeId, Hello>()
 
-  constructor(guard: CopyGuard, repeatHello: RepeatHello) {
+  constructor(guard: RestoredCopyGuard, repeatHello: RepeatHello) {
     this.#guard = guard
     this.#repeatHello = repeatHello
   }
@@ -31,13 +31,13 @@ export class AddressGossip {
     const before = guard.state
     this.#linked.set(hello.nodeId, hello)
     guard.onHello(hello)
-    const reported = hello.relocation?.linkedPeers ?? []
+    const reported = hello.copyDetection?.linkedPeers ?? []
     guard.confirm(reported.filter(({ nodeId }) => !this.#linked.has(nodeId)))
     const hasChanged = guard.state !== before
     if (!isNewLink && !hasChanged) return
     const all = [...this.#linked.values()]
     for (const peer of all) {
-      if (peer.relocation === null) continue
+      if (peer.copyDetection === null) continue
       if (hasChanged || peer === hello)
         this.#repeatHello(
           peer.nodeId,

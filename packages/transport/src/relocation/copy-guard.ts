@@ -2,7 +2,7 @@ import type { HostPort, NodeId } from '@trimaran/common'
 import type { Hello } from '../rpc/envelope.ts'
 import { restoredCopyText } from '../rpc/objections.ts'
 import type { PeerAddress } from '../rpc/peer-links.ts'
-import type { Lineage, RelocationInfo, RelocationState } from './messages.ts'
+import type { StartHistory, CopyDetectionInfo, AddressState } from './messages.ts'
 
 /**
  * Maximum remembered peers, which equals the number of nodes that may follow the quorum. Beyond it,
@@ -29,8 +29,8 @@ export interface KnownPeer extends PeerAddress {
 export interface LocationRecord {
   readonly address: HostPort
   readonly location: string
-  readonly state: RelocationState
-  readonly lineage: Lineage
+  readonly state: AddressState
+  readonly lineage: StartHistory
   /** Peers whose addresses were confirmed while this node had its current address. */
   readonly peers: readonly KnownPeer[]
 }
@@ -55,12 +55,12 @@ export const unconfirmedAddressText =
  *    process starts) that lacks the peer's last known start. This catches a copy whose
  *    configuration still points to the original.
  */
-export class CopyGuard {
+export class RestoredCopyGuard {
   readonly #record: LocationRecord
   readonly #isStartRecorded: boolean
   readonly #save: (record: LocationRecord) => void
   readonly #peers: Map<NodeId, KnownPeer>
-  #state: RelocationState
+  #state: AddressState
   #configured: readonly PeerAddress[] = []
 
   constructor(
@@ -75,11 +75,11 @@ export class CopyGuard {
     this.#peers = new Map(record.peers.map(peer => [peer.nodeId, peer]))
   }
 
-  get state(): RelocationState {
+  get state(): AddressState {
     return this.#state
   }
 
-  info(linkedPeers: readonly PeerAddress[]): RelocationInfo {
+  info(linkedPeers: readonly PeerAddress[]): CopyDetectionInfo {
     const { location, lineage } = this.#record
     // If peers remembered a start that is not on disk, they would later mistake this node for a
     // copy.
@@ -101,10 +101,10 @@ export class CopyGuard {
   }
 
   /** Returns why the sender is rejected, or null. */
-  rejectionReason({ nodeId, relocation }: Hello): string | null {
+  rejectionReason({ nodeId, copyDetection }: Hello): string | null {
     const last = this.#peers.get(nodeId)?.lastStart ?? null
-    if (last === null || relocation === null || relocation.lineage === null) return null
-    const { location, lineage } = relocation
+    if (last === null || copyDetection === null || copyDetection.lineage === null) return null
+    const { location, lineage } = copyDetection
     if (location === last.location || !hasDiverged(lineage, last)) return null
     return (
       `node ${nodeId} at ${location} ${restoredCopyText} of node ${nodeId} at ` +
@@ -119,13 +119,13 @@ export class CopyGuard {
    * Processes a Hello (the message that identifies a node) from a connected peer, either the first
    * or a repeated one.
    */
-  onHello({ nodeId, host, port, relocation }: Hello): void {
+  onHello({ nodeId, host, port, copyDetection }: Hello): void {
     // A 'settled' peer (one that trusts the addresses in its metadata) dials them anyway, as does
     // one of a release without this guard. Once this node is connected to such a peer, it may too.
-    const peerState = relocation?.state ?? 'settled'
+    const peerState = copyDetection?.state ?? 'settled'
     const before = this.#state
     if (peerState === 'settled' || before === 'empty') this.#state = peerState
-    const hasChanged = this.#upsertPeer({ nodeId, host, port, lastStart: latestStart(relocation) })
+    const hasChanged = this.#upsertPeer({ nodeId, host, port, lastStart: latestStart(copyDetection) })
     if (hasChanged || this.#state !== before) this.#persist()
   }
 
@@ -157,7 +157,7 @@ export class CopyGuard {
   }
 }
 
-function latestStart(info: RelocationInfo | null): PeerStart | null {
+function latestStart(info: CopyDetectionInfo | null): PeerStart | null {
   if (info === null || info.lineage === null) return null
   const { origin, startCount, startIds } = info.lineage
   return { location: info.location, origin, startCount, startId: startIds[0] ?? '' }
@@ -167,7 +167,7 @@ function latestStart(info: RelocationInfo | null): PeerStart | null {
  * True if the start history contradicts the peer's last known start. A start that is too old to be
  * listed proves nothing, and neither does a history from a new metadata directory.
  */
-function hasDiverged({ origin, startCount, startIds }: Lineage, last: PeerStart): boolean {
+function hasDiverged({ origin, startCount, startIds }: StartHistory, last: PeerStart): boolean {
   if (origin !== last.origin) return false
   const age = startCount - last.startCount
   return age < 0 || (age < startIds.length && startIds[age] !== last.startId)

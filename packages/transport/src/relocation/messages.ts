@@ -11,7 +11,7 @@ import {
   nullable,
   text,
   texts,
-  word,
+  enumField,
 } from '@trimaran/common/message-fields'
 
 /**
@@ -20,8 +20,8 @@ import {
  *   the metadata may belong to the original.
  * - `empty`: the node started without metadata, and adopts the state of the nodes that it joins.
  */
-export const relocationStates = ['settled', 'relocated', 'empty'] as const
-export type RelocationState = (typeof relocationStates)[number]
+export const addressStates = ['settled', 'relocated', 'empty'] as const
+export type AddressState = (typeof addressStates)[number]
 
 /**
  * The history of process starts of one metadata directory. A copy and its original diverge at their
@@ -37,10 +37,10 @@ const lineage = {
   /** Random ids of the latest starts, newest first. */
   startIds: texts<string>(3),
 }
-export type Lineage = MessageOf<typeof lineage>
+export type StartHistory = MessageOf<typeof lineage>
 
-export const relocationInfo = {
-  state: word(1, relocationStates),
+export const copyDetectionInfo = {
+  state: enumField(1, addressStates),
   /** The machine and the listener. Unlike the advertised address, two processes cannot share it. */
   location: text(2),
   /** The start history; null if this start could not be recorded. */
@@ -48,4 +48,4 @@ export const relocationInfo = {
   /** The sender's connected peers. Only a repeated Hello has any. */
   linkedPeers: list(4, { nodeId: int<NodeId>(1), host: text(2), port: int(3) }),
 }
-export type RelocationInfo = MessageOf<typeof relocationInfo>
+export type CopyDetectionInfo = MessageOf<typeof copyDetectionInfo>

@@ -75,7 +75,7 @@ export class PeerBrokerChannel implements BrokerChannel {
 }
 
 /** The server side of the channel: a broker's handler for each call. */
-export const brokerServers: {
+export const brokerRpcHandlers: {
   readonly [K in keyof BrokerRequests]: (
     broker: Broker,
     request: BrokerRequests[K]['request'],

@@ -24,7 +24,7 @@ import type {
 } from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
 import type { HistoryName, Message } from '@trimaran/raft'
-import { relocationInfo } from '../relocation/messages.ts'
+import { copyDetectionInfo } from '../relocation/messages.ts'
 import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'
@@ -75,16 +75,16 @@ const hello = {
    * The sender can multiplex the link into lanes, using `part` and `receipt` messages (see
    * lane-framing.ts). Unless both nodes can, large envelopes are sent as `chunk` messages.
    */
-  hasLanes: bool(7),
+  supportsMultiplexing: bool(7),
   /** A digest of the sender's authorizer settings; empty without an authorizer. */
   authorizerDigest: text(8),
   /** The sender supports `clientRequest`, the relayed Kafka requests of a console. */
-  relaysClients: bool(9),
+  supportsRelayedRequests: bool(9),
   /**
    * Lets the receiver detect a node that runs on a restored copy of another node's data. Null from
    * earlier releases, and from nodes that store nothing on disk.
    */
-  relocation: nullable(nested(10, relocationInfo)),
+  copyDetection: nullable(nested(10, copyDetectionInfo)),
   /** The settings that the sender applies while it is the active controller. */
   controllerSettings: list(20, { key: text(1), value: text(2) }),
 }
@@ -336,7 +336,7 @@ function decodeCall(reader: Reader, end: number, kind: 'request' | 'response'): 
 }
 
 /** Returns null unless the message is a valid Hello. */
-export function helloIn(message: Uint8Array): Hello | null {
+export function tryDecodeHello(message: Uint8Array): Hello | null {
   if (message[0] !== delimitedTag(numbers.hello)) return null
   try {
     const envelope = decodeEnvelope(message)

@@ -1,4 +1,4 @@
-import { ClusterError, free, lend, markOwned, totalLength } from '@trimaran/common'
+import { ClusterError, freeBuffer, lendView, markOwned, totalLength } from '@trimaran/common'
 import { decodeEnvelope, encodeChunk, isChunkFrame } from './envelope.ts'
 
 /**
@@ -24,7 +24,7 @@ export function splitFrame(frame: readonly Uint8Array[]): readonly (readonly Uin
     for (let offset = 0; offset < piece.length;) {
       // Each message frees its views when it is sent, and the buffer must stay valid until the last
       // message is.
-      const part = lend(piece.subarray(offset, offset + remainingBytes))
+      const part = lendView(piece.subarray(offset, offset + remainingBytes))
       chunk.push(part)
       offset += part.length
       remainingBytes -= part.length
@@ -35,7 +35,7 @@ export function splitFrame(frame: readonly Uint8Array[]): readonly (readonly Uin
     }
   }
   if (chunk.length > 0) messages.push(encodeChunk(sizeBytes, chunk))
-  for (const piece of frame) free(piece)
+  for (const piece of frame) freeBuffer(piece)
   return messages
 }
 
@@ -63,11 +63,11 @@ export class PieceJoiner {
   add(sizeBytes: number, piece: Uint8Array): Uint8Array | null {
     if (!this.isUnfinished) this.#announcedBytes = sizeBytes
     if (sizeBytes !== this.#announcedBytes || sizeBytes > this.#bytesMax || piece.length === 0) {
-      throw invalid(`invalid piece of a frame of ${sizeBytes} bytes`)
+      throw invalidFrameError(`invalid piece of a frame of ${sizeBytes} bytes`)
     }
     if (piece.length === sizeBytes && !this.isUnfinished) return piece
     this.#sizeBytes += piece.length
-    if (this.#sizeBytes > sizeBytes) throw invalid('the pieces exceed the announced frame size')
+    if (this.#sizeBytes > sizeBytes) throw invalidFrameError('the pieces exceed the announced frame size')
     this.#buffered.push(piece)
     if (this.#sizeBytes * 4 < sizeBytes) return null
     const frame = (this.#frame ??= Buffer.allocUnsafeSlow(sizeBytes))
@@ -75,7 +75,7 @@ export class PieceJoiner {
     for (const each of this.#buffered) {
       frame.set(each, offset)
       offset += each.length
-      free(each)
+      freeBuffer(each)
     }
     this.#buffered = []
     if (this.#sizeBytes < sizeBytes) return null
@@ -96,13 +96,13 @@ export class FrameAssembler {
   /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
   add(message: Uint8Array): Uint8Array | null {
     if (!isChunkFrame(message)) {
-      if (this.isUnfinished) throw invalid('received a frame between the chunks of another')
+      if (this.isUnfinished) throw invalidFrameError('received a frame between the chunks of another')
       return message
     }
     const envelope = decodeEnvelope(message)
-    if (envelope.kind !== 'chunk') throw invalid('not a chunk')
+    if (envelope.kind !== 'chunk') throw invalidFrameError('not a chunk')
     return this.#joiner.add(envelope.chunk.sizeBytes, envelope.chunk.piece)
   }
 }
 
-export const invalid = (problem: string): ClusterError => new ClusterError('RPC_INVALID', problem)
+export const invalidFrameError = (problem: string): ClusterError => new ClusterError('RPC_INVALID', problem)

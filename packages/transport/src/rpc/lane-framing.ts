@@ -1,4 +1,4 @@
-import { type Clock, free, lend, totalLength } from '@trimaran/common'
+import { type Clock, freeBuffer, lendView, totalLength } from '@trimaran/common'
 import {
   decodePart,
   decodeReceipt,
@@ -7,7 +7,7 @@ import {
   isPart,
   isReceipt,
 } from './envelope.ts'
-import { FrameAssembler, frameBytesMax, invalid, PieceJoiner } from './frame-assembler.ts'
+import { FrameAssembler, frameBytesMax, invalidFrameError, PieceJoiner } from './frame-assembler.ts'
 import { type Direction, type Lane, lanes, type Transfer } from './peer-links.ts'
 import { defaultLinkLimits, type LinkLimits, SendWindow } from './send-window.ts'
 
@@ -86,7 +86,7 @@ class OutgoingFrame {
       const view = piece.subarray(this.#offsetInPiece, this.#offsetInPiece + remainingBytes)
       // Each message frees its views when it is sent, and the buffer must stay valid until the last
       // message is.
-      taken.push(lend(view))
+      taken.push(lendView(view))
       remainingBytes -= view.length
       this.unsentBytes -= view.length
       this.#offsetInPiece += view.length
@@ -94,7 +94,7 @@ class OutgoingFrame {
       this.#pieceIndex++
       this.#offsetInPiece = 0
     }
-    if (this.unsentBytes === 0) for (const piece of this.pieces) free(piece)
+    if (this.unsentBytes === 0) for (const piece of this.pieces) freeBuffer(piece)
     return taken
   }
 }
@@ -178,7 +178,7 @@ export class LaneFraming implements Framing {
     if (isPart(message)) return this.#receivePart(message)
     if (!isReceipt(message)) return this.#chunks.add(message)
     const lane = this.#pendingReceipts.shift()
-    if (lane === undefined) throw invalid('received an acknowledgement for no sent part')
+    if (lane === undefined) throw invalidFrameError('received an acknowledgement for no sent part')
     const nowMs = this.#ports.clock.monotonicMs()
     this.#window.onReceipt(decodeReceipt(message).arrivedMs, nowMs)
     if (lane !== null) {
@@ -236,7 +236,7 @@ export class LaneFraming implements Framing {
     const { lane: number, sizeBytes, piece } = decodePart(message)
     const lane = this.#lanes[number]
     if (lane === undefined)
-      throw invalid(`received a frame part for unknown traffic class ${number}`)
+      throw invalidFrameError(`received a frame part for unknown traffic class ${number}`)
     const isUnsplit = piece.length === sizeBytes
     const frame = lane.joiner.add(sizeBytes, piece)
     const nowMs = this.#ports.clock.monotonicMs()

@@ -3,7 +3,7 @@ import type { NodeId } from '@trimaran/common'
 import type { Hello } from './envelope.ts'
 
 /** The identity that a sender claims, and the node that it dialed. */
-export type Claim = Pick<Hello, 'clusterId' | 'nodeId' | 'toNodeId'>
+export type ClaimedIdentity = Pick<Hello, 'clusterId' | 'nodeId' | 'toNodeId'>
 
 /** The peer's node id in a dial for which only an address is known. */
 export const anyNodeId = -1
@@ -31,8 +31,8 @@ export const restoredCopyText = 'runs on a copy of the data'
  * if known.
  */
 export function claimRejectionReason(
-  claim: Claim,
-  { clusterId, nodeId }: Omit<Claim, 'toNodeId'>,
+  claim: ClaimedIdentity,
+  { clusterId, nodeId }: Omit<ClaimedIdentity, 'toNodeId'>,
   expected: NodeId | null = null,
 ): string | null {
   if (claim.clusterId !== clusterId) {

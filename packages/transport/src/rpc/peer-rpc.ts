@@ -106,7 +106,7 @@ export class PeerRpc {
     return new Promise((resolve, reject) => {
       const id = this.#nextId++
       const { clock } = this.#options
-      const timer = this.#timers.at(clock.monotonicMs() + timeoutMs, () => this.#expire(id))
+      const timer = this.#timers.scheduleAt(clock.monotonicMs() + timeoutMs, () => this.#expire(id))
       const history = this.#options.history() ?? undefined
       const frame = encodeEnvelope({ kind: 'request', id, call, body, history })
       const sent = this.#options.send(to, frame, requestLane(call))
@@ -180,7 +180,7 @@ export class PeerRpc {
    * Called for a new link. Requests that were sent on the previous link fail, and queued ones are
    * sent.
    */
-  reachable(nodeId: NodeId): void {
+  onPeerReachable(nodeId: NodeId): void {
     for (const [id, pending] of this.#pendingTo(nodeId)) {
       if (pending.frame === null) this.#fail(id, nodeId)
       else if (this.#options.send(nodeId, pending.frame, requestLane(pending.call)))
@@ -189,7 +189,7 @@ export class PeerRpc {
   }
 
   /** Called when the node is reported as down. Fails all requests to it. */
-  gone(nodeId: NodeId): void {
+  onPeerDown(nodeId: NodeId): void {
     for (const [id] of this.#pendingTo(nodeId)) this.#fail(id, nodeId)
   }
 

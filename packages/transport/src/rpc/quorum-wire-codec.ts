@@ -8,7 +8,7 @@ import {
   message,
   nullable,
   text,
-  word,
+  enumField,
   type Fields,
   type FieldsOf,
 } from '@trimaran/common/message-fields'
@@ -22,7 +22,7 @@ const snapshotId: FieldsOf<SnapshotId> = { endOffset: int(1), epoch: int(2) }
 
 const entry: FieldsOf<Entry> = {
   epoch: int(1),
-  kind: word(2, ['data', 'leaderChange', 'voters']),
+  kind: enumField(2, ['data', 'leaderChange', 'voters']),
   payload: bytes(3),
 }
 
@@ -74,7 +74,7 @@ const bodies: {
       fetchId: int(1),
       epoch: int(2),
       leaderId: nullable(int(3)),
-      outcome: word(4, ['entries', 'diverging', 'snapshot', 'notLeader']),
+      outcome: enumField(4, ['entries', 'diverging', 'snapshot', 'notLeader']),
       highWatermark: int(5),
       logStartOffset: int(6),
       baseOffset: int(7),
@@ -110,7 +110,7 @@ const bodies: {
 
 /**
  * The quorum message types, each with its field number. Every message also has the sender's quorum
- * history ID (which identifies the quorum's bootstrap and recoveries), and `knowsReceiver`: whether
+ * history ID (which identifies the quorum's bootstrap and recoveries), and `isReceiverKnownVoter`: whether
  * the sender's log lists the receiver as a voter.
  */
 export const quorumMessages = Object.fromEntries(
@@ -118,7 +118,7 @@ export const quorumMessages = Object.fromEntries(
     kind,
     {
       number,
-      fields: { ...fields, knowsReceiver: bool(14), history: nullable(text(15)) } as Fields,
+      fields: { ...fields, isReceiverKnownVoter: bool(14), history: nullable(text(15)) } as Fields,
     },
   ]),
 ) as Record<Kind, { readonly number: number; readonly fields: Fields }>

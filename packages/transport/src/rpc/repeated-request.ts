@@ -12,10 +12,10 @@ const success: CallOutcome = { errorCode: errorCodes.NONE, errorMessage: null }
  * already exists, the earlier attempt most likely made it, so the error is replaced with success.
  */
 export function adjustRetriedResponse<K extends Kind>(kind: K, response: Response<K>): Response<K> {
-  // `doneIf` lists the error codes which show that the change already exists.
-  const { doneIf = [] }: ControllerCall = controllerCalls[kind]
+  // `successOnRetryErrors` lists the error codes which show that the change already exists.
+  const { successOnRetryErrors = [] }: ControllerCall = controllerCalls[kind]
   const adjustOutcome = <O extends CallOutcome>(outcome: O): O =>
-    doneIf.includes(outcome.errorCode) ? { ...outcome, ...success } : outcome
+    successOnRetryErrors.includes(outcome.errorCode) ? { ...outcome, ...success } : outcome
   if ('results' in response)
     return { ...response, results: (response.results as CallOutcome[]).map(adjustOutcome) }
   return 'topics' in response

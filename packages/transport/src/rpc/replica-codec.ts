@@ -17,7 +17,7 @@ import {
   message,
   nullable,
   text,
-  word,
+  enumField,
   type FieldsOf,
 } from '@trimaran/common/message-fields'
 
@@ -30,7 +30,7 @@ const fetchPartition: FieldsOf<ReplicaFetchPartition> = {
   logStartOffset: int(6),
   maxBytes: int(7),
   partitionEpoch: int(8),
-  lacksPrefix: bool(9),
+  hasMissingPrefix: bool(9),
   logDirIndex: int(10),
   remoteOffsetCount: int(11),
 }
@@ -58,8 +58,8 @@ const request: FieldsOf<ReplicaFetchRequest> = {
   maxBytes: int(7),
   partitions: list(8, fetchPartition),
   forgotten: list(9, { topicId: text(1), partition: int(2) }),
-  diskState: word(10, diskStates),
-  fullLogDirs: list(11, { index: int(1), state: word(2, diskStates) }),
+  diskState: enumField(10, diskStates),
+  fullLogDirs: list(11, { index: int(1), state: enumField(2, diskStates) }),
 }
 
 const response: FieldsOf<ReplicaFetchResponse> = {

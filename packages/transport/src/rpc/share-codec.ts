@@ -13,7 +13,7 @@ import {
   message,
   nullable,
   text,
-  word,
+  enumField,
 } from '@trimaran/common/message-fields'
 
 const batch = {
@@ -28,7 +28,7 @@ const truncation = { offset: int(1), checkpoint: message(2, checkpoint) }
 
 const stateRequest: FieldsOf<ShareStateRequest> = {
   operations: list(1, {
-    kind: word(1, ['initialize', 'reset', 'delete', 'summarize', 'read', 'write']),
+    kind: enumField(1, ['initialize', 'reset', 'delete', 'summarize', 'read', 'write']),
     groupId: text(2),
     topicId: text(3),
     partition: int(4),

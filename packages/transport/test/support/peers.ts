@@ -29,11 +29,11 @@ export async function peer(
   options: {
     port?: number
     clusterId?: string
-    detours?: readonly PeerAddress[]
+    addressOverrides?: readonly PeerAddress[]
     lookUp?
     clock?
     host?
-    guard?
+    authenticator?
     authorizerDigest?: string
     brokers?: readonly NodeId[]
   } = {},
@@ -56,7 +56,7 @@ export async function peer(
   const links = await GrpcLinks.open({
     clock: options.clock ?? systemClock,
     lookUp: options.lookUp,
-    guard: await options.guard?.(logEvent),
+    authenticator: await options.authenticator?.(logEvent),
     authorizerDigest: options.authorizerDigest,
     clusterId: options.clusterId ?? 'cluster-a',
     nodeId,
@@ -67,7 +67,7 @@ export async function peer(
       note('client')
     },
     advertised: { host: '127.0.0.1', port: 0 },
-    ...(options.detours === undefined ? {} : { detours: options.detours }),
+    ...(options.addressOverrides === undefined ? {} : { addressOverrides: options.addressOverrides }),
     logEvent,
   })
   open.add(links)

@@ -1,9 +1,9 @@
-import { createAuthority, issueCertificate } from '@trimaran/security/throw-away-certificates'
+import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { loadConfig } from '../../../config/src/server-config.ts'
-import { openLinkGuard } from '../../src/link-security/open-guard.ts'
+import { openLinkAuthenticator } from '../../src/link-security/open-guard.ts'
 import { frame, peer, type Peer } from './peers.ts'
 
-export const authority = createAuthority()
+export const authority = createCertificateAuthority()
 export const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
 }
@@ -67,10 +67,10 @@ export const configOf = (nodeId, { environment, ...settings }) =>
 export const controllerOnly = { 'process.roles': 'controller', listeners: 'CONTROLLER://:0' }
 
 export async function node(nodeId, settings, options = {}) {
-  let guard
-  const open = async logEvent => (guard = await openLinkGuard(configOf(nodeId, settings), logEvent))
-  const opened = await peer(nodeId, { ...options, guard: open })
-  return { ...opened, nodeId, guard }
+  let authenticator
+  const open = async logEvent => (authenticator = await openLinkAuthenticator(configOf(nodeId, settings), logEvent))
+  const opened = await peer(nodeId, { ...options, authenticator: open })
+  return { ...opened, nodeId, authenticator }
 }
 
 /**

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useDebounced, type ResponseOf } from '../api.ts'
-import { counted } from '../format.ts'
-import { ListField, TextField, CheckboxGroup } from '../inputs.tsx'
+import { pluralize } from '../format.ts'
+import { SelectField, TextField, CheckboxGroup } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -12,7 +12,7 @@ import {
   Loaded,
   Notice,
   DialogButton,
-  State,
+  StatusLabel,
   Table,
   Tag,
   UserText,
@@ -86,7 +86,7 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
       onClose={onClose}
     >
       <div class="fields">
-        <ListField
+        <SelectField
           label="Permission"
           value={permission}
           options={permissions}
@@ -96,10 +96,10 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
         <TextField label="Host" placeholder="any" value={host} onChange={setHost} />
       </div>
       <div class="fields">
-        <ListField label="Resource type" value={resourceType} options={types} onChange={setType} />
+        <SelectField label="Resource type" value={resourceType} options={types} onChange={setType} />
         {!isCluster && <NameField label="Name" value={resourceName} onChange={setName} />}
         {!isCluster && (
-          <ListField
+          <SelectField
             label="Pattern type"
             value={patternType}
             options={patterns}
@@ -135,7 +135,7 @@ const columns: Column<Acl>[] = [
   {
     title: 'Permission',
     cell: row =>
-      row.permission === 'allow' ? <State>Allow</State> : <State tone="bad">Deny</State>,
+      row.permission === 'allow' ? <StatusLabel>Allow</StatusLabel> : <StatusLabel tone="bad">Deny</StatusLabel>,
   },
   { title: 'Operation', cell: row => row.operation },
   {
@@ -175,14 +175,14 @@ function PermissionCheck({ topic }: { readonly topic: string | undefined }): VNo
       ? null
       : { principal, resourceType, resourceName, host: host || undefined },
   )
-  const query = useApi('acls/check', checkInput, { keepsData: true })
+  const query = useApi('acls/check', checkInput, { keepsPreviousData: true })
   return (
     <Card title="Check permissions" note="evaluated with the brokers' authorization rules" padded>
       <div class="fields">
         <TextField label="User" value={principal} onChange={setPrincipal} />
         <TextField label="Host" placeholder="any" value={host} onChange={setHost} />
         {topic === undefined && (
-          <ListField
+          <SelectField
             label="Resource type"
             value={resourceType}
             options={types}
@@ -201,7 +201,7 @@ function PermissionCheck({ topic }: { readonly topic: string | undefined }): VNo
                 {rows.flatMap(({ operation, isAllowed, reason }) => [
                   <dt>{operation}</dt>,
                   <dd>
-                    <State tone={isAllowed ? 'good' : 'bad'}>{isAllowed ? 'Yes:' : 'No:'}</State>{' '}
+                    <StatusLabel tone={isAllowed ? 'good' : 'bad'}>{isAllowed ? 'Yes:' : 'No:'}</StatusLabel>{' '}
                     <small>
                       <UserText>{reason}</UserText>
                     </small>
@@ -235,7 +235,7 @@ const noAuthorizer = (
  */
 export function Acls({ topic }: { readonly topic?: string }): VNode {
   const { search, page, filter, pager } = usePaged()
-  const query = useApi('acls', { topic, search, ...page }, { keepsData: true })
+  const query = useApi('acls', { topic, search, ...page }, { keepsPreviousData: true })
   const controls = (
     <>
       {filter('Filter ACLs')}
@@ -253,7 +253,7 @@ export function Acls({ topic }: { readonly topic?: string }): VNode {
       {({ rows, total, isEnabled }) =>
         isEnabled ? (
           <div class="split">
-            <Card title={counted(total, 'ACL')} end={controls}>
+            <Card title={pluralize(total, 'ACL')} end={controls}>
               <Table
                 label="ACLs"
                 rows={rows}

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
-import { bytesPerSecond, counted } from '../format.ts'
-import { ListField, parseNumberField, TextField } from '../inputs.tsx'
+import { formatByteRate, pluralize } from '../format.ts'
+import { SelectField, parseNumberField, TextField } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -63,7 +63,7 @@ function SetQuota({
     >
       <div class="fields">
         {quota === undefined && (
-          <ListField
+          <SelectField
             label="Quota"
             value={key}
             options={[...kinds].map(([each, [name]]) => [each, name])}
@@ -112,7 +112,7 @@ const columns: Column<Quota>[] = [
     title: 'Limit per node',
     isNumber: true,
     cell: ({ key, value }) =>
-      unitFactor(key) === 1 ? `${value} ${kinds.get(key)?.[1] ?? ''}` : bytesPerSecond(value),
+      unitFactor(key) === 1 ? `${value} ${kinds.get(key)?.[1] ?? ''}` : formatByteRate(value),
   },
   {
     title: 'Actions',
@@ -141,7 +141,7 @@ const columns: Column<Quota>[] = [
 
 export function Quotas(): VNode {
   const { search, page, filter, pager } = usePaged()
-  const query = useApi('quotas', { search, ...page }, { keepsData: true })
+  const query = useApi('quotas', { search, ...page }, { keepsPreviousData: true })
   const controls = (
     <>
       {filter('Filter quotas')}
@@ -151,7 +151,7 @@ export function Quotas(): VNode {
     </>
   )
   return (
-    <Card title={query.data ? counted(query.data.total, 'quota') : 'Quotas'} end={controls}>
+    <Card title={query.data ? pluralize(query.data.total, 'quota') : 'Quotas'} end={controls}>
       <Loaded query={query}>
         {({ rows, total }) => (
           <>

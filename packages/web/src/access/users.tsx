@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
-import { count, counted } from '../format.ts'
-import { ListField, TextField } from '../inputs.tsx'
+import { formatNumber, pluralize } from '../format.ts'
+import { SelectField, TextField } from '../inputs.tsx'
 import {
   ActionDialog,
   Card,
@@ -42,7 +42,7 @@ function SetUser({
       <div class="fields">
         {user === undefined && <TextField label="Name" value={name} onChange={setName} />}
         <TextField label="Password" type="password" value={password} onChange={setPassword} />
-        <ListField
+        <SelectField
           label="Mechanism"
           value={mechanism}
           options={mechanisms}
@@ -59,7 +59,7 @@ const columns: Column<ResponseOf<'users'>['rows'][number]>[] = [
     title: 'SCRAM credentials',
     cell: row =>
       row.credentials
-        .map(each => `${each.mechanism} (${count(each.iterations)} iterations)`)
+        .map(each => `${each.mechanism} (${formatNumber(each.iterations)} iterations)`)
         .join(', '),
   },
   {
@@ -92,7 +92,7 @@ const columns: Column<ResponseOf<'users'>['rows'][number]>[] = [
 
 export function Users(): VNode {
   const { search, page, filter, pager } = usePaged()
-  const query = useApi('users', { search, ...page }, { keepsData: true })
+  const query = useApi('users', { search, ...page }, { keepsPreviousData: true })
   const controls = (
     <>
       {filter('Filter users')}
@@ -103,7 +103,7 @@ export function Users(): VNode {
   )
   return (
     <Card
-      title={query.data ? counted(query.data.total, 'user') : 'Users'}
+      title={query.data ? pluralize(query.data.total, 'user') : 'Users'}
       note="with SCRAM credentials"
       end={controls}
     >

@@ -5,10 +5,10 @@
 import type { ClientRow } from '@trimaran/console/clients/routes'
 import type { VNode } from 'preact'
 import { useApi } from '../api.ts'
-import { bytes, count, counted, listed, roughly, unknown } from '../format.ts'
+import { formatSize, formatNumber, pluralize, joinWithAnd, formatCoarseDuration, unknownText } from '../format.ts'
 import {
   Card,
-  Choice,
+  SegmentedControl,
   type Column,
   Empty,
   Loaded,
@@ -23,22 +23,22 @@ import { usePaged } from '../paged.tsx'
 import { Transactions } from './transactions.tsx'
 
 const columns: Column<ClientRow>[] = [
-  { title: 'Client ID', cell: row => row.clientId || unknown },
+  { title: 'Client ID', cell: row => row.clientId || unknownText },
   { title: 'User', cell: row => row.principal.replace(/^User:/, '') },
   { title: 'Address', cell: row => row.address },
-  { title: 'Software', cell: row => row.software || unknown },
+  { title: 'Software', cell: row => row.software || unknownText },
   { title: 'Listener', cell: row => row.listener },
   { title: 'Nodes', cell: row => row.nodes.join(', ') },
-  { title: 'Connections', isNumber: true, cell: row => count(row.connectionCount) },
+  { title: 'Connections', isNumber: true, cell: row => formatNumber(row.connectionCount) },
   {
     title: 'Sent',
     hint: 'Bytes sent by the client on its open connections',
     isNumber: true,
-    cell: row => bytes(row.bytesIn),
+    cell: row => formatSize(row.bytesIn),
   },
-  { title: 'Received', isNumber: true, cell: row => bytes(row.bytesOut) },
-  { title: 'Idle for', isNumber: true, cell: row => roughly(row.idleMs) },
-  { title: 'Connected for', isNumber: true, cell: row => roughly(row.connectedMs) },
+  { title: 'Received', isNumber: true, cell: row => formatSize(row.bytesOut) },
+  { title: 'Idle for', isNumber: true, cell: row => formatCoarseDuration(row.idleMs) },
+  { title: 'Connected for', isNumber: true, cell: row => formatCoarseDuration(row.connectedMs) },
 ]
 
 const orders = [
@@ -51,11 +51,11 @@ function Connections(): VNode {
   const { search, page, filter, pager } = usePaged()
   const [chosen] = useQuery('order', 'bytes')
   const order = orders.find(([each]) => each === chosen)?.[0] ?? 'bytes'
-  const query = useApi('clients', { search, order, ...page }, { keepsData: true })
+  const query = useApi('clients', { search, order, ...page }, { keepsPreviousData: true })
   const controls = (
     <>
       {filter('Filter clients')}
-      <Choice
+      <SegmentedControl
         label="Sort order"
         value={order}
         options={orders}
@@ -64,16 +64,16 @@ function Connections(): VNode {
     </>
   )
   return (
-    <Card title={query.data ? counted(query.data.total, 'client') : 'Clients'} end={controls}>
+    <Card title={query.data ? pluralize(query.data.total, 'client') : 'Clients'} end={controls}>
       <Loaded query={query}>
         {({ rows, total, silent, unable, omitted }) => (
           <>
             <UnresponsiveNotice nodes={silent} />
             {unable.length > 0 && (
-              <Notice>{`Node ${listed(unable)} cannot list connections: Apache Kafka and older Trimaran versions do not support this request.`}</Notice>
+              <Notice>{`Node ${joinWithAnd(unable)} cannot list connections: Apache Kafka and older Trimaran versions do not support this request.`}</Notice>
             )}
             {omitted > 0 && (
-              <Notice>{`Nodes report only their busiest clients; ${count(omitted)} more are omitted.`}</Notice>
+              <Notice>{`Nodes report only their busiest clients; ${formatNumber(omitted)} more are omitted.`}</Notice>
             )}
             <Table
               label="Clients"

@@ -5,7 +5,7 @@
  */
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
-import { count, counted, duration, listed, roughly, unknown } from '../format.ts'
+import { formatNumber, pluralize, formatDuration, joinWithAnd, formatCoarseDuration, unknownText } from '../format.ts'
 import {
   ActionDialog,
   Card,
@@ -15,7 +15,7 @@ import {
   Notice,
   DialogButton,
   UnresponsiveNotice,
-  State,
+  StatusLabel,
   Table,
   Time,
   UserText,
@@ -79,7 +79,7 @@ const abortColumn: Column<OpenTransaction> = {
   isNumber: true,
   cell: row => <Abort {...row} />,
 }
-const hanging = <State tone="bad">Hanging: no coordinator will complete it</State>
+const hanging = <StatusLabel tone="bad">Hanging: no coordinator will complete it</StatusLabel>
 
 function openText({ producerId, transactionalId }: TransactionsResponse['holds'][number]): string {
   if (producerId === null) return 'Open; producer details require READ'
@@ -89,7 +89,7 @@ function openText({ producerId, transactionalId }: TransactionsResponse['holds']
 const BlockingTransactions = ({ holds, holdCount }: TransactionsResponse): VNode => (
   <Card
     title="Open transactions"
-    note={`${counted(holdCount, 'transaction')} blocking read_committed consumers`}
+    note={`${pluralize(holdCount, 'transaction')} blocking read_committed consumers`}
   >
     <div class="excerpt">
       <Table
@@ -107,20 +107,20 @@ const BlockingTransactions = ({ holds, holdCount }: TransactionsResponse): VNode
           },
           {
             title: 'State',
-            cell: row => (row.hangs ? hanging : <State tone="plain">{openText(row)}</State>),
+            cell: row => (row.hangs ? hanging : <StatusLabel tone="plain">{openText(row)}</StatusLabel>),
           },
-          { title: 'Transactional ID', cell: row => row.transactionalId ?? unknown },
-          { title: 'Producer ID', isNumber: true, cell: row => String(row.producerId ?? unknown) },
-          { title: 'Start offset', isNumber: true, cell: row => count(row.startOffset) },
+          { title: 'Transactional ID', cell: row => row.transactionalId ?? unknownText },
+          { title: 'Producer ID', isNumber: true, cell: row => String(row.producerId ?? unknownText) },
+          { title: 'Start offset', isNumber: true, cell: row => formatNumber(row.startOffset) },
           {
             title: 'Blocked offsets',
             isNumber: true,
-            cell: row => counted(row.heldOffsets, 'offset'),
+            cell: row => pluralize(row.heldOffsets, 'offset'),
           },
           {
             title: 'Last write',
             cell: row =>
-              (row.lastWriteMs ?? -1) < 0 ? unknown : <Time ms={row.lastWriteMs ?? 0} />,
+              (row.lastWriteMs ?? -1) < 0 ? unknownText : <Time ms={row.lastWriteMs ?? 0} />,
           },
           abortColumn,
         ]}
@@ -144,26 +144,26 @@ function idColumns(atMs: number): Column<TransactionsResponse['rows'][number]>[]
     {
       title: 'State',
       cell({ state, startedMs, timeoutMs }) {
-        if (state !== 'Ongoing') return <State tone="plain">{stateLabels[state] ?? state}</State>
+        if (state !== 'Ongoing') return <StatusLabel tone="plain">{stateLabels[state] ?? state}</StatusLabel>
         const openMs = atMs - (startedMs ?? atMs)
         return (
-          <State
+          <StatusLabel
             tone={openMs > (timeoutMs ?? 0) / 2 ? 'warn' : 'good'}
-          >{`Open for ${roughly(openMs)}`}</State>
+          >{`Open for ${formatCoarseDuration(openMs)}`}</StatusLabel>
         )
       },
     },
     {
       title: 'Partitions',
       cell: ({ partitions, partitionCount }) =>
-        listed([
+        joinWithAnd([
           ...partitions,
           ...(partitionCount > partitions.length
             ? [`${partitionCount - partitions.length} more`]
             : []),
         ]),
     },
-    { title: 'Timeout', isNumber: true, cell: row => duration(row.timeoutMs) },
+    { title: 'Timeout', isNumber: true, cell: row => formatDuration(row.timeoutMs) },
     { title: 'Producer ID', isNumber: true, cell: row => String(row.producerId) },
     { title: 'Coordinator', cell: row => `node ${row.coordinator}` },
     {
@@ -177,7 +177,7 @@ function idColumns(atMs: number): Column<TransactionsResponse['rows'][number]>[]
 
 export function Transactions(): VNode {
   const { search, page, filter, pager } = usePaged()
-  const query = useApi('transactions', { search, ...page }, { keepsData: true })
+  const query = useApi('transactions', { search, ...page }, { keepsPreviousData: true })
   return (
     <Loaded query={query}>
       {data => (
@@ -191,7 +191,7 @@ export function Transactions(): VNode {
           )}
           {data.holdCount > 0 && <BlockingTransactions {...data} />}
           <Card
-            title={counted(data.total, 'transactional ID')}
+            title={pluralize(data.total, 'transactional ID')}
             note="oldest open transaction first"
             end={filter('Filter IDs')}
           >
@@ -227,19 +227,19 @@ const producerColumns: Column<Producer>[] = [
     cell: row => String(row.producerId),
     sortBy: row => row.producerId,
   },
-  { title: 'Epoch', isNumber: true, cell: row => count(row.producerEpoch) },
-  { title: 'Last sequence', isNumber: true, cell: row => count(row.lastSequence) },
+  { title: 'Epoch', isNumber: true, cell: row => formatNumber(row.producerEpoch) },
+  { title: 'Last sequence', isNumber: true, cell: row => formatNumber(row.lastSequence) },
   {
     title: 'Last write',
-    cell: row => (row.lastTimestampMs < 0 ? unknown : <Time ms={row.lastTimestampMs} />),
+    cell: row => (row.lastTimestampMs < 0 ? unknownText : <Time ms={row.lastTimestampMs} />),
   },
-  { title: 'Transactional ID', cell: row => row.transactionalId ?? unknown },
+  { title: 'Transactional ID', cell: row => row.transactionalId ?? unknownText },
   {
     title: 'Transaction',
     cell: row =>
       row.hangs
         ? hanging
-        : row.startOffset !== null && <State>{`Open from offset ${count(row.startOffset)}`}</State>,
+        : row.startOffset !== null && <StatusLabel>{`Open from offset ${formatNumber(row.startOffset)}`}</StatusLabel>,
   },
   abortColumn,
 ]

@@ -6,7 +6,7 @@
 import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
-import { count, counted, duration, rate, roughly, unknown } from '../format.ts'
+import { formatNumber, pluralize, formatDuration, formatRate, formatCoarseDuration, unknownText } from '../format.ts'
 import {
   ActionDialog,
   Card,
@@ -15,10 +15,10 @@ import {
   Empty,
   Loaded,
   Notice,
-  Numbers,
+  StatRow,
   DialogButton,
   UnresponsiveNotice,
-  State,
+  StatusLabel,
   Table,
   Title,
   UserText,
@@ -36,27 +36,27 @@ function adviceText(lagStatus: LagStatus): string | null {
   if (lagStatus.kind === 'overtaken')
     return 'Records were deleted, by retention or explicitly, before this group consumed them. The group resumes according to its auto.offset.reset.'
   if (lagStatus.kind !== 'stuck' && lagStatus.kind !== 'held') return null
-  const others = lagStatus.count > 1 ? ` and ${count(lagStatus.count - 1)} more` : ''
-  const stallText = `The group has lag on ${lagStatus.topic}-${lagStatus.partition}${others}, and has not committed there for ${roughly(lagStatus.forMs)}.`
+  const others = lagStatus.count > 1 ? ` and ${formatNumber(lagStatus.count - 1)} more` : ''
+  const stallText = `The group has lag on ${lagStatus.topic}-${lagStatus.partition}${others}, and has not committed there for ${formatCoarseDuration(lagStatus.forMs)}.`
   return lagStatus.kind === 'held'
     ? `${stallText} An open transaction is blocking read_committed consumers; see Clients > Transactions for its producer.`
     : `${stallText} The consumer may be hung, or failing repeatedly on the next record.`
 }
 
 function PartitionState({ position }: { readonly position: GroupPartition }): VNode {
-  if (position.end === null) return <State tone="warn">Leader not responding</State>
+  if (position.end === null) return <StatusLabel tone="warn">Leader not responding</StatusLabel>
   if (position.overtaken > 0)
-    return <State tone="bad">{`${count(position.overtaken)} deleted before consumption`}</State>
-  if (position.offset === null) return <State tone="plain">No committed offset</State>
-  if (position.age === 'none') return <State>Caught up</State>
-  if (position.member === null) return <State tone="plain">Unassigned</State>
-  if (position.stillMs < 30_000) return <State tone="plain">Lagging</State>
+    return <StatusLabel tone="bad">{`${formatNumber(position.overtaken)} deleted before consumption`}</StatusLabel>
+  if (position.offset === null) return <StatusLabel tone="plain">No committed offset</StatusLabel>
+  if (position.age === 'none') return <StatusLabel>Caught up</StatusLabel>
+  if (position.member === null) return <StatusLabel tone="plain">Unassigned</StatusLabel>
+  if (position.stillMs < 30_000) return <StatusLabel tone="plain">Lagging</StatusLabel>
   return (
-    <State tone="warn">
+    <StatusLabel tone="warn">
       {position.isHeld
         ? 'Blocked by open transaction'
-        : `No commit for ${roughly(position.stillMs)}`}
-    </State>
+        : `No commit for ${formatCoarseDuration(position.stillMs)}`}
+    </StatusLabel>
   )
 }
 
@@ -76,9 +76,9 @@ const partitionColumns = (isShare: boolean): (Column<GroupPartition> | false)[] 
   {
     title: isShare ? 'Start offset' : 'Committed offset',
     isNumber: true,
-    cell: row => count(row.offset),
+    cell: row => formatNumber(row.offset),
   },
-  { title: 'End offset', isNumber: true, cell: row => count(row.end) },
+  { title: 'End offset', isNumber: true, cell: row => formatNumber(row.end) },
   { title: 'Lag', isNumber: true, cell: lagText, sortBy: row => row.lagMax },
   {
     title: 'Time lag',
@@ -87,12 +87,12 @@ const partitionColumns = (isShare: boolean): (Column<GroupPartition> | false)[] 
       age === 'denied'
         ? 'requires READ'
         : age === 'unknown'
-          ? unknown
-          : duration(age === 'none' ? 0 : age),
+          ? unknownText
+          : formatDuration(age === 'none' ? 0 : age),
     sortBy: ({ age }) => (typeof age === 'number' ? age : null),
   },
-  !isShare && { title: 'Client ID', cell: row => row.member?.clientId ?? unknown },
-  !isShare && { title: 'Host', cell: row => row.member?.host ?? unknown },
+  !isShare && { title: 'Client ID', cell: row => row.member?.clientId ?? unknownText },
+  !isShare && { title: 'Host', cell: row => row.member?.host ?? unknownText },
 ]
 
 const Lag = ({ group, curve }: Detail): VNode => (
@@ -101,17 +101,17 @@ const Lag = ({ group, curve }: Detail): VNode => (
     note={
       group.unread === group.lagMax
         ? 'unread records'
-        : `${count(group.unread)} unread, the rest were deleted`
+        : `${formatNumber(group.unread)} unread, the rest were deleted`
     }
     end={<LagStatusLabel outlook={group.outlook} />}
     padded
   >
-    <Numbers
+    <StatRow
       facts={[
         ['Lag', lagText(group)],
         ['Time lag', timeLagText(group)],
-        ['Consume rate', group.readPerSecond === null ? unknown : `${rate(group.readPerSecond)}/s`],
-        ['Assigned partitions', `${count(group.owned)} of ${count(group.partitions)}`],
+        ['Consume rate', group.readPerSecond === null ? unknownText : `${formatRate(group.readPerSecond)}/s`],
+        ['Assigned partitions', `${formatNumber(group.owned)} of ${formatNumber(group.partitions)}`],
       ]}
     />
     {curve.lags.length > 0 && (
@@ -120,7 +120,7 @@ const Lag = ({ group, curve }: Detail): VNode => (
         values={curve.lags}
         fromMs={curve.fromMs}
         toMs={curve.toMs}
-        format={count}
+        format={formatNumber}
         tone={statusLabelOf(group.outlook)[0]}
       />
     )}
@@ -132,7 +132,7 @@ const Members = ({ group, members }: Detail): VNode => (
     title="Members"
     note={
       (group.members ?? 0) > members.length &&
-      `the first ${members.length} of ${count(group.members)}`
+      `the first ${members.length} of ${formatNumber(group.members)}`
     }
   >
     <div class="excerpt">
@@ -151,8 +151,8 @@ const Members = ({ group, members }: Detail): VNode => (
             cell: row => row.instanceId,
           },
           { title: 'Host', cell: row => row.host },
-          { title: 'Partitions', isNumber: true, cell: row => count(row.partitions) },
-          { title: 'Lag', isNumber: true, cell: row => count(row.lag), sortBy: row => row.lag },
+          { title: 'Partitions', isNumber: true, cell: row => formatNumber(row.partitions) },
+          { title: 'Lag', isNumber: true, cell: row => formatNumber(row.lag), sortBy: row => row.lag },
           { title: group.type === 'share' ? 'Consuming' : 'Assignment', cell: row => row.owns },
           members.some(row => row.givesUp !== '') && {
             title: 'Revoking',
@@ -249,7 +249,7 @@ export function Group({ id }: { readonly id: string }): VNode {
               <Members {...detail} />
             </div>
             {detail.topics.length > 1 && <Topics {...detail} />}
-            <Card title={counted(detail.partitions.total, 'partition')}>
+            <Card title={pluralize(detail.partitions.total, 'partition')}>
               <Table
                 label="Partitions"
                 rows={detail.partitions.rows}

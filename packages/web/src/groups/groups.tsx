@@ -5,10 +5,10 @@
 import type { GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'
 import { useApi } from '../api.ts'
-import { count, counted, listed, percent } from '../format.ts'
+import { formatNumber, pluralize, joinWithAnd, formatPercent } from '../format.ts'
 import {
   Card,
-  Choice,
+  SegmentedControl,
   type Column,
   Empty,
   Loaded,
@@ -25,7 +25,7 @@ import { usePaged } from '../paged.tsx'
 import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './outlook.tsx'
 
 const topicsText = ({ topics, topicCount }: GroupRow): string =>
-  topics.slice(0, 2).join(', ') + (topicCount > 2 ? ` and ${count(topicCount - 2)} more` : '')
+  topics.slice(0, 2).join(', ') + (topicCount > 2 ? ` and ${formatNumber(topicCount - 2)} more` : '')
 
 const buildColumns = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
   {
@@ -48,12 +48,12 @@ const buildColumns = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
     isNumber: true,
     cell: timeLagText,
   },
-  { title: 'Members', isNumber: true, cell: row => count(row.members) },
+  { title: 'Members', isNumber: true, cell: row => formatNumber(row.members) },
   {
     title: 'Assigned partitions',
     hint: "The percentage of the group's partitions that are assigned to a member",
     isNumber: true,
-    cell: row => percent(row.owned / row.partitions),
+    cell: row => formatPercent(row.owned / row.partitions),
   },
   showsTopics && { title: 'Topics', cell: topicsText },
   { title: 'Type', cell: row => <Tag>{typeText(row)}</Tag> },
@@ -94,11 +94,11 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
   const { search, page, filter, pager } = usePaged()
   const [chosen] = useQuery('order', 'worst')
   const order = orders.find(([each]) => each === chosen)?.[0] ?? 'worst'
-  const query = useApi('groups', { topic, search, order, ...page }, { keepsData: true })
+  const query = useApi('groups', { topic, search, order, ...page }, { keepsPreviousData: true })
   const controls = (
     <>
       {filter('Filter groups')}
-      <Choice
+      <SegmentedControl
         label="Sort order"
         value={order}
         options={orders}
@@ -107,13 +107,13 @@ export function GroupList({ topic }: { readonly topic?: string }): VNode {
     </>
   )
   return (
-    <Card title={query.data ? counted(query.data.total, 'group') : 'Groups'} end={controls}>
+    <Card title={query.data ? pluralize(query.data.total, 'group') : 'Groups'} end={controls}>
       <Loaded query={query}>
         {({ rows, total, silent, loading }) => (
           <>
             <UnresponsiveNotice nodes={silent} />
             {loading.length > 0 && (
-              <Notice tone="warn">{`Node ${listed(loading)} is still loading its groups.`}</Notice>
+              <Notice tone="warn">{`Node ${joinWithAnd(loading)} is still loading its groups.`}</Notice>
             )}
             <Table
               label="Groups"

@@ -2,8 +2,8 @@
 import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'
-import { count, counted, duration, roughly, unknown } from '../format.ts'
-import { State, type Tone } from '../kit/index.ts'
+import { formatNumber, pluralize, formatDuration, formatCoarseDuration, unknownText } from '../format.ts'
+import { StatusLabel, type Tone } from '../kit/index.ts'
 
 const statusLabels = {
   fallsBehind: ['warn', 'Lag increasing'],
@@ -21,13 +21,13 @@ const statusLabels = {
 export function statusLabelOf(lagStatus: LagStatus): readonly [Tone, string] {
   switch (lagStatus.kind) {
     case 'overtaken':
-      return ['bad', `${counted(lagStatus.records, 'record')} deleted before consumption`]
+      return ['bad', `${pluralize(lagStatus.records, 'record')} deleted before consumption`]
     case 'stuck':
-      return ['bad', `Stalled for ${roughly(lagStatus.forMs)}`]
+      return ['bad', `Stalled for ${formatCoarseDuration(lagStatus.forMs)}`]
     case 'held':
       return ['bad', 'Blocked by open transaction']
     case 'catchesUp':
-      return ['good', `Catching up, about ${roughly(lagStatus.inMs)} left`]
+      return ['good', `Catching up, about ${formatCoarseDuration(lagStatus.inMs)} left`]
     default:
       return statusLabels[lagStatus.kind]
   }
@@ -35,7 +35,7 @@ export function statusLabelOf(lagStatus: LagStatus): readonly [Tone, string] {
 
 export function LagStatusLabel({ outlook }: { readonly outlook: LagStatus }): VNode {
   const [tone, text] = statusLabelOf(outlook)
-  return <State tone={tone}>{text}</State>
+  return <StatusLabel tone={tone}>{text}</StatusLabel>
 }
 
 /**
@@ -43,9 +43,9 @@ export function LagStatusLabel({ outlook }: { readonly outlook: LagStatus }): VN
  * unread.
  */
 export const lagText = ({ lag, lagMax }: Pick<GroupRow, 'lag' | 'lagMax'>): string =>
-  lag === null && lagMax !== null && lagMax > 0 ? `≤ ${count(lagMax)}` : count(lag ?? lagMax)
+  lag === null && lagMax !== null && lagMax > 0 ? `≤ ${formatNumber(lagMax)}` : formatNumber(lag ?? lagMax)
 
 export const timeLagText = (
   row: Pick<GroupRow, 'behindMs'> & { readonly isAgeDenied?: boolean },
 ): string =>
-  row.behindMs === null ? (row.isAgeDenied ? 'requires READ' : unknown) : duration(row.behindMs)
+  row.behindMs === null ? (row.isAgeDenied ? 'requires READ' : unknownText) : formatDuration(row.behindMs)

@@ -2,8 +2,8 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type PreviewOf } from '../api.ts'
-import { count, zone } from '../format.ts'
-import { ListField, parseNumberField, TextField } from '../inputs.tsx'
+import { formatNumber, formatTimeZone } from '../format.ts'
+import { SelectField, parseNumberField, TextField } from '../inputs.tsx'
 import { ActionDialog, Table } from '../kit/index.ts'
 
 const targets = [
@@ -38,10 +38,10 @@ function PositionFields({
   readonly chosen: ResetTarget
   readonly onChange: (resetTarget: ResetTarget) => void
 }): VNode {
-  const labels = { time: `Time (${zone()})`, offset: 'Offset', by: 'Shift by (negative rewinds)' }
+  const labels = { time: `Time (${formatTimeZone()})`, offset: 'Offset', by: 'Shift by (negative rewinds)' }
   return (
     <div class="fields">
-      <ListField
+      <SelectField
         label="Reset to"
         value={target}
         options={targets}
@@ -67,8 +67,8 @@ const NewOffsets = ({ offsets }: PreviewOf<'actions/reset-group'>): VNode => (
       rowKey={row => `${row.topic}-${row.partition}`}
       columns={[
         { title: 'Partition', cell: row => `${row.topic}-${row.partition}` },
-        { title: 'Current offset', isNumber: true, cell: row => count(row.current) },
-        { title: 'New offset', isNumber: true, cell: row => count(row.offset) },
+        { title: 'Current offset', isNumber: true, cell: row => formatNumber(row.current) },
+        { title: 'New offset', isNumber: true, cell: row => formatNumber(row.offset) },
       ]}
     />
   </div>
@@ -110,7 +110,7 @@ export function ResetGroup({ group: fixedGroup, topics, record, onClose }: Reset
       onClose={onClose}
     >
       {fixedGroup === undefined && (
-        <ListField
+        <SelectField
           label="Group"
           value={group}
           options={groups.map(id => [id, id])}
@@ -119,7 +119,7 @@ export function ResetGroup({ group: fixedGroup, topics, record, onClose }: Reset
       )}
       {groupsQuery.data?.total === 0 && <p>No group has offsets in this topic.</p>}
       <div class="fields">
-        <ListField
+        <SelectField
           label="Topic"
           value={topic}
           options={[

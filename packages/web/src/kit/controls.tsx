@@ -82,7 +82,7 @@ interface OneOf<T> {
 }
 
 /** A segmented control. The label is for screen readers. */
-export const Choice = <T,>({ label, value, options, onChange }: OneOf<T>): VNode => (
+export const SegmentedControl = <T,>({ label, value, options, onChange }: OneOf<T>): VNode => (
   <div class="choice" role="group" aria-label={label}>
     {options.map(([each, text]) => (
       <button key={text} type="button" aria-pressed={each === value} onClick={() => onChange(each)}>
@@ -138,7 +138,7 @@ interface CheckProps {
   readonly children: ComponentChildren
 }
 
-export const Check = ({ checked, onChange, children }: CheckProps): VNode => (
+export const Checkbox = ({ checked, onChange, children }: CheckProps): VNode => (
   <label class="check">
     <input
       type="checkbox"
@@ -156,7 +156,7 @@ interface FilterProps {
 }
 
 /** A search box that filters a list. */
-export const Filter = ({ label, value, onChange }: FilterProps): VNode => (
+export const SearchBox = ({ label, value, onChange }: FilterProps): VNode => (
   <input
     type="search"
     aria-label={label}

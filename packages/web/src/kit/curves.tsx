@@ -1,6 +1,6 @@
 import type { RefObject, VNode } from 'preact'
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { clock } from '../format.ts'
+import { formatTime } from '../format.ts'
 import type { Tone } from './state.tsx'
 
 /** Evenly spaced samples, oldest first. Null is a gap. */
@@ -101,15 +101,15 @@ export function Chart(props: ChartProps): VNode {
           <path class="grid" d={`M0 0H${width}M0 ${height / 2}H${width}`} />
           <path class="hair" d={`M0 ${height}H${width}`} />
           <path class={`curve ${tone}`} d={linePath(values, width, height)} />
-          <text y={height + 17}>{clock(fromMs)}</text>
+          <text y={height + 17}>{formatTime(fromMs)}</text>
           <text y={height + 17} x={width} text-anchor="end">
-            {clock(toMs)}
+            {formatTime(toMs)}
           </text>
           {value !== null && <path class="hair" d={`M${x} 0V${height}`} />}
         </g>
         {value !== null && (
           <text class="ink" x={width} y="12" text-anchor="end">
-            {format(value)} at {clock(fromMs + (x / width) * (toMs - fromMs))}
+            {format(value)} at {formatTime(fromMs + (x / width) * (toMs - fromMs))}
           </text>
         )}
       </svg>

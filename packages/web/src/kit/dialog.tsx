@@ -1,4 +1,4 @@
-import type { Previewed } from '@trimaran/console/route'
+import type { PreviewResponse } from '@trimaran/console/route'
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import {
@@ -8,7 +8,7 @@ import {
   type InputOf,
   preview,
   type PreviewOf,
-  run,
+  runAction,
 } from '../api.ts'
 import { Command, Field } from './controls.tsx'
 import { Notice } from './state.tsx'
@@ -92,7 +92,7 @@ const PreviewText = ({
   result,
   children,
 }: {
-  readonly result: Previewed
+  readonly result: PreviewResponse
   readonly children: ComponentChildren
 }): VNode => (
   <div class="preview stack" aria-live="polite">
@@ -134,7 +134,7 @@ interface ActionDialogProps<P extends ActionPath> {
 export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>): VNode {
   const { action, input, onClose } = props
   const previewState = usePreview(action, input)
-  const result: Previewed | undefined = previewState.result
+  const result: PreviewResponse | undefined = previewState.result
   const [typed, setTyped] = useState('')
   const [isRunning, setRunning] = useState(false)
   const [failure, setFailure] = useState<{ key: string | undefined; sentence: string }>()
@@ -145,7 +145,7 @@ export function ActionDialog<P extends ActionPath>(props: ActionDialogProps<P>):
     if (!canSubmit || input === null) return
     setRunning(true)
     try {
-      const outcome = await run(action, input, name)
+      const outcome = await runAction(action, input, name)
       toast((outcome as { readonly sentence: string }).sentence)
       props.onDone?.(outcome)
       onClose()

@@ -98,13 +98,13 @@ export const Tabs = ({ label, tabs, current }: TabsProps): VNode => (
 )
 
 /** A label and its value. A pair whose value is null, undefined or false is left out. */
-export type Fact = readonly [label: string, value: ComponentChildren]
+export type LabeledValue = readonly [label: string, value: ComponentChildren]
 
-const withValues = (facts: readonly Fact[]): Fact[] =>
+const withValues = (facts: readonly LabeledValue[]): LabeledValue[] =>
   facts.filter(([, value]) => value !== null && value !== undefined && value !== false)
 
 /** A list of labels with their values alongside. */
-export const Facts = ({ facts }: { readonly facts: readonly Fact[] }): VNode => (
+export const DescriptionList = ({ facts }: { readonly facts: readonly LabeledValue[] }): VNode => (
   <dl class="facts">
     {withValues(facts).flatMap(([label, value]) => [
       <dt>{asUserText(label)}</dt>,
@@ -114,7 +114,7 @@ export const Facts = ({ facts }: { readonly facts: readonly Fact[] }): VNode => 
 )
 
 /** A row of figures, each under its label. */
-export const Numbers = ({ facts }: { readonly facts: readonly Fact[] }): VNode => (
+export const StatRow = ({ facts }: { readonly facts: readonly LabeledValue[] }): VNode => (
   <dl class="numbers">
     {withValues(facts).map(([label, value]) => (
       <div key={label}>

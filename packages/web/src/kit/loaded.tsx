@@ -1,7 +1,7 @@
 import type { ComponentChildren, ComponentType, VNode } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import type { QueryState } from '../api.ts'
-import { listed } from '../format.ts'
+import { joinWithAnd } from '../format.ts'
 import { Empty } from './layout.tsx'
 import { Notice } from './state.tsx'
 
@@ -40,7 +40,7 @@ export const UnresponsiveNotice = ({
     <Notice tone="warn">
       {nodes.length === 1
         ? `Node ${nodes[0]} is not responding, so its data is missing.`
-        : `Nodes ${listed(nodes)} are not responding, so their data is missing.`}
+        : `Nodes ${joinWithAnd(nodes)} are not responding, so their data is missing.`}
     </Notice>
   )
 

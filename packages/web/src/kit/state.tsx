@@ -14,7 +14,7 @@ interface ToneProps {
 
 export const StatusIcon = ({ tone }: { readonly tone: Tone }): VNode => <i class={`sign ${tone}`} />
 
-export const State = ({ tone = 'good', children }: ToneProps): VNode => (
+export const StatusLabel = ({ tone = 'good', children }: ToneProps): VNode => (
   <span class={`state ${tone}`}>
     <StatusIcon tone={tone} />
     <span>{asUserText(children)}</span>

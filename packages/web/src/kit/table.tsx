@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'
-import { count } from '../format.ts'
+import { formatNumber } from '../format.ts'
 import { classes, asUserText, escapeInvisible } from './text.tsx'
 
 export interface Column<Row> {
@@ -38,7 +38,7 @@ interface TableProps<Row> {
   /** Shown instead of the table if there are no rows. */
   readonly empty?: ComponentChildren
   /** The key of the selected row. With `onSelect`, a click or an arrow key selects another. */
-  readonly chosen?: string | number | null | undefined
+  readonly selectedKey?: string | number | null | undefined
   readonly onSelect?: (row: Row) => void
   readonly sort?: Sort | null | undefined
   readonly onSort?: (sort: Sort) => void
@@ -136,7 +136,7 @@ const Spacer = ({ rows }: { readonly rows: number }): VNode | null =>
  * before a click.
  */
 export function Table<Row>(props: TableProps<Row>): VNode {
-  const { label, rowKey, chosen, onSelect, isVirtualized = false } = props
+  const { label, rowKey, selectedKey, onSelect, isVirtualized = false } = props
   const columns = props.columns.filter(column => !!column)
   const [localSort, setLocalSort] = useState<Sort | null>(null)
   const [firstVisible, setFirstVisible] = useState(0)
@@ -154,7 +154,7 @@ export function Table<Row>(props: TableProps<Row>): VNode {
     ? Math.max(0, Math.min(firstVisible - overscanRows, rows.length - renderedRowsMax))
     : 0
   const rendered = isVirtualized ? rows.slice(first, first + renderedRowsMax) : rows
-  const tabStop = rendered.find(row => rowKey(row) === chosen) ?? rendered[0]
+  const tabStop = rendered.find(row => rowKey(row) === selectedKey) ?? rendered[0]
   return (
     <div
       class={classes('wide', isVirtualized && 'tall')}
@@ -185,8 +185,8 @@ export function Table<Row>(props: TableProps<Row>): VNode {
           {rendered.map(row => (
             <tr
               key={rowKey(row)}
-              class={classes(onSelect && 'choosable', rowKey(row) === chosen && 'chosen')}
-              aria-current={rowKey(row) === chosen || undefined}
+              class={classes(onSelect && 'choosable', rowKey(row) === selectedKey && 'chosen')}
+              aria-current={rowKey(row) === selectedKey || undefined}
               tabIndex={onSelect && (row === tabStop ? 0 : -1)}
               onClick={onSelect && (() => onSelect(row))}
               onKeyDown={onSelect && moveByKey}
@@ -219,7 +219,7 @@ export function Pager({ offset, limit, total, onChange }: PagerProps): VNode | n
   return (
     <div class="foot row">
       <small>
-        {count(Math.min(offset + 1, end))} to {count(end)} of {count(total)}
+        {formatNumber(Math.min(offset + 1, end))} to {formatNumber(end)} of {formatNumber(total)}
       </small>
       <button
         type="button"

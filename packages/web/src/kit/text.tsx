@@ -1,5 +1,5 @@
 import type { ComponentChildren, VNode } from 'preact'
-import { clock, type Precision } from '../format.ts'
+import { formatTime, type Precision } from '../format.ts'
 
 /** Control characters, bidirectional overrides and invisible characters. */
 const invisibleCharacters =
@@ -45,7 +45,7 @@ export const asUserText = (content: ComponentChildren): ComponentChildren =>
   typeof content === 'string' ? <UserText>{content}</UserText> : content
 
 export const Time = (props: { readonly ms: number; readonly precision?: Precision }): VNode => (
-  <time title={new Date(props.ms).toJSON() ?? undefined}>{clock(props.ms, props.precision)}</time>
+  <time title={new Date(props.ms).toJSON() ?? undefined}>{formatTime(props.ms, props.precision)}</time>
 )
 
 export const classes = (...names: readonly (string | false | null | undefined)[]): string =>

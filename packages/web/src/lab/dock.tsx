@@ -5,13 +5,13 @@
 import type { LabAction, LabState, LessonState, LoadSettings } from '@trimaran/console/lab'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { asApiError, run, useApi, type ActionPath, type InputOf } from '../api.ts'
-import { count } from '../format.ts'
-import { Choice, classes, Menu, Notice, Select, toast } from '../kit/index.ts'
+import { asApiError, runAction, useApi, type ActionPath, type InputOf } from '../api.ts'
+import { formatNumber } from '../format.ts'
+import { SegmentedControl, classes, Menu, Notice, Select, toast } from '../kit/index.ts'
 import { navigateTo, href } from '../location.ts'
 
 const runLabAction = <P extends ActionPath>(path: P, input: InputOf<P>): void =>
-  void run(path, input).catch((error: unknown) => toast(asApiError(error).message, 'bad'))
+  void runAction(path, input).catch((error: unknown) => toast(asApiError(error).message, 'bad'))
 
 const labels: Readonly<Record<LabAction, string>> = {
   kill: 'Kill',
@@ -50,7 +50,7 @@ function Faults({ lab }: { readonly lab: LabState }): VNode {
   const options = lab.nodes.map(({ id }) => [id, `Node ${id}`] as const)
   return (
     <>
-      <Choice label="Target node" value={node} options={options} onChange={choose} />
+      <SegmentedControl label="Target node" value={node} options={options} onChange={choose} />
       <div class="row">
         {buttonSlots.map(([fault, recovery]) =>
           recovery && validActions.includes(recovery) ? button(recovery, true) : button(fault),
@@ -75,7 +75,7 @@ function Load({ pace }: { readonly pace: LoadSettings }): VNode {
       <Select
         label="Load"
         value={pace.recordsPerSecond}
-        options={rates.map(rate => [rate, rate === 0 ? 'none' : `${count(rate)} records/s`])}
+        options={rates.map(rate => [rate, rate === 0 ? 'none' : `${formatNumber(rate)} records/s`])}
         onChange={recordsPerSecond =>
           runLabAction('actions/lab-pace', { ...pace, recordsPerSecond })
         }
@@ -165,7 +165,7 @@ export function Dock(): VNode | null {
   const { acknowledged, lost, duplicated } = lab.tally
   const counter = (value: number, word: string, isBad = value > 0): VNode => (
     <span class={isBad ? 'bad' : 'soft'}>
-      <b class="num">{count(value)}</b> {word}
+      <b class="num">{formatNumber(value)}</b> {word}
     </span>
   )
   return (

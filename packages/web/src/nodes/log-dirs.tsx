@@ -1,7 +1,7 @@
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
-import { bytes, count, unknown } from '../format.ts'
-import { Card, type Column, State, Table, Tag } from '../kit/index.ts'
+import { formatSize, formatNumber, unknownText } from '../format.ts'
+import { Card, type Column, StatusLabel, Table, Tag } from '../kit/index.ts'
 import { DiskUsage } from './nodes.tsx'
 
 type LogDir = NonNullable<ResponseOf<'node'>['facts']>['logDirs'][number]
@@ -14,7 +14,7 @@ const stateLabels: Readonly<Record<string, string>> = {
   offline: 'Offline',
 }
 
-const size = (sizeBytes: number): string => (sizeBytes < 0 ? unknown : bytes(sizeBytes))
+const size = (sizeBytes: number): string => (sizeBytes < 0 ? unknownText : formatSize(sizeBytes))
 
 function movesText({
   incomingMoveCount,
@@ -23,8 +23,8 @@ function movesText({
 }: LogDir): string {
   const parts = [
     incomingMoveCount > 0 &&
-      `${count(incomingMoveCount)} incoming (${bytes(incomingBytesRemaining)} remaining)`,
-    outgoingMoveCount > 0 && `${count(outgoingMoveCount)} outgoing`,
+      `${formatNumber(incomingMoveCount)} incoming (${formatSize(incomingBytesRemaining)} remaining)`,
+    outgoingMoveCount > 0 && `${formatNumber(outgoingMoveCount)} outgoing`,
   ]
   return parts.filter(Boolean).join(', ') || 'None'
 }
@@ -35,12 +35,12 @@ const columns: readonly Column<LogDir>[] = [
     title: 'State',
     cell: ({ state, isCordoned }) => (
       <>
-        <State tone={state === 'online' ? 'good' : 'bad'}>{stateLabels[state] ?? state}</State>{' '}
+        <StatusLabel tone={state === 'online' ? 'good' : 'bad'}>{stateLabels[state] ?? state}</StatusLabel>{' '}
         {isCordoned && <Tag>cordoned</Tag>}
       </>
     ),
   },
-  { title: 'Replicas', isNumber: true, cell: dir => count(dir.replicaCount) },
+  { title: 'Replicas', isNumber: true, cell: dir => formatNumber(dir.replicaCount) },
   { title: 'Size', isNumber: true, cell: dir => size(dir.sizeBytes) },
   { title: 'Free', isNumber: true, cell: dir => size(dir.usableBytes) },
   {

@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import { useApi, useDebounced } from '../api.ts'
-import { Card, CopyButton, Empty, Filter, Loaded, Pager, Table, UserText } from '../kit/index.ts'
+import { Card, CopyButton, Empty, SearchBox, Loaded, Pager, Table, UserText } from '../kit/index.ts'
 import { hrefWith, setQuery, useQuery } from '../location.ts'
 
 const limit = 200
@@ -31,12 +31,12 @@ const formatJson = (value: unknown): string =>
 export function MetadataTree(): VNode {
   const [path] = useQuery('path', '/')
   const offset = Number(useQuery('offset', '0')[0]) || 0
-  const query = useApi('metadata', { path: useDebounced(path), offset, limit }, { keepsData: true })
+  const query = useApi('metadata', { path: useDebounced(path), offset, limit }, { keepsPreviousData: true })
   const names = (query.data?.path ?? path).split('/').filter(Boolean)
   return (
     <>
       <div class="row">
-        <Filter
+        <SearchBox
           label="Path, such as /brokers/ids"
           value={path === '/' ? '' : path}
           onChange={text => setQuery({ path: text, offset: null })}

@@ -4,8 +4,8 @@
  */
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
-import { bytes, count, counted, duration, roughly } from '../format.ts'
-import { Card, Empty, Facts, lazy, Loaded, Notice, Tabs, Title } from '../kit/index.ts'
+import { formatSize, formatNumber, pluralize, formatDuration, formatCoarseDuration } from '../format.ts'
+import { Card, Empty, DescriptionList, lazy, Loaded, Notice, Tabs, Title } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { Charts, Meters } from '../topics/traffic.tsx'
 import { LogDirs } from './log-dirs.tsx'
@@ -22,7 +22,7 @@ function NodeFactsCard({ node }: { readonly node: NodeDetails }): VNode {
   const isMetadataBehind = facts !== null && facts.quorum.highWatermark > facts.metadataOffset
   return (
     <Card title="Details" padded>
-      <Facts
+      <DescriptionList
         facts={[
           ['Address', node.address],
           ['Rack', node.rack],
@@ -30,11 +30,11 @@ function NodeFactsCard({ node }: { readonly node: NodeDetails }): VNode {
           [
             'Replicas',
             node.isBroker &&
-              `${count(replicas.leads + replicas.refuses)} leader, ${count(replicas.follows)} in-sync follower, ${count(replicas.outOfSync)} out of sync`,
+              `${formatNumber(replicas.leads + replicas.refuses)} leader, ${formatNumber(replicas.follows)} in-sync follower, ${formatNumber(replicas.outOfSync)} out of sync`,
           ],
           [
             'Rejecting writes',
-            replicas.refuses > 0 && `on ${counted(replicas.refuses, 'partition')}`,
+            replicas.refuses > 0 && `on ${pluralize(replicas.refuses, 'partition')}`,
           ],
           [
             facts === null && node.lastHeardMs !== null ? 'Disk (last known)' : 'Disk',
@@ -43,13 +43,13 @@ function NodeFactsCard({ node }: { readonly node: NodeDetails }): VNode {
           [
             'Free space',
             disk &&
-              `${bytes(disk.usableBytes)}${facts === null || facts.logDirs.length > 1 ? '' : `; writes are rejected below ${bytes(facts.disk.reserveBytes)}`}`,
+              `${formatSize(disk.usableBytes)}${facts === null || facts.logDirs.length > 1 ? '' : `; writes are rejected below ${formatSize(facts.disk.reserveBytes)}`}`,
           ],
           [
             'Oldest pending write',
             facts !== null &&
               facts.disk.waitMs > 100 &&
-              `waiting for the disk for ${duration(facts.disk.waitMs)}`,
+              `waiting for the disk for ${formatDuration(facts.disk.waitMs)}`,
           ],
           [
             'Quorum',
@@ -59,11 +59,11 @@ function NodeFactsCard({ node }: { readonly node: NodeDetails }): VNode {
           [
             'Metadata',
             facts &&
-              `applied up to offset ${count(facts.metadataOffset)}${isMetadataBehind ? ` of ${count(facts.quorum.highWatermark)}` : ''}`,
+              `applied up to offset ${formatNumber(facts.metadataOffset)}${isMetadataBehind ? ` of ${formatNumber(facts.quorum.highWatermark)}` : ''}`,
           ],
           [
             'Connections',
-            facts && <a href={href(['clients'])}>{counted(facts.connectionCount, 'connection')}</a>,
+            facts && <a href={href(['clients'])}>{pluralize(facts.connectionCount, 'connection')}</a>,
           ],
         ]}
       />
@@ -87,7 +87,7 @@ const Summary = ({ node }: { readonly node: NodeDetails }): VNode => (
       <Notice
         key={nodeId}
         tone="warn"
-      >{`Node ${nodeId} has been unreachable from this node for ${roughly(forMs)}: ${reason}`}</Notice>
+      >{`Node ${nodeId} has been unreachable from this node for ${formatCoarseDuration(forMs)}: ${reason}`}</Notice>
     ))}
     {node.facts !== null && node.facts.logDirs.length > 0 && <LogDirs rows={node.facts.logDirs} />}
     <div class="halves">

@@ -8,14 +8,14 @@ import type { NodeRow } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
 import {
-  bytes,
-  bytesPerSecond,
-  clock,
-  count,
-  counted,
-  percent,
-  roughly,
-  unknown,
+  formatSize,
+  formatByteRate,
+  formatTime,
+  formatNumber,
+  pluralize,
+  formatPercent,
+  formatCoarseDuration,
+  unknownText,
 } from '../format.ts'
 import {
   Card,
@@ -24,7 +24,7 @@ import {
   Loaded,
   Notice,
   Sparkline,
-  State,
+  StatusLabel,
   Table,
   Tabs,
   Tag,
@@ -44,11 +44,11 @@ export function NodeState({
 }): VNode {
   const since =
     state.health === 'up' && uptimeMs !== null
-      ? ` ${roughly(uptimeMs)}`
+      ? ` ${formatCoarseDuration(uptimeMs)}`
       : lastHeardMs === null
         ? ''
-        : `, last seen ${clock(lastHeardMs)}`
-  return <State tone={state.tone}>{state.text + since}</State>
+        : `, last seen ${formatTime(lastHeardMs)}`
+  return <StatusLabel tone={state.tone}>{state.text + since}</StatusLabel>
 }
 
 export const Roles = ({ node }: { readonly node: NodeRow }): VNode => (
@@ -69,10 +69,10 @@ export function DiskUsage({
   readonly disk: NodeRow['disk']
   readonly isFull: boolean
 }): VNode {
-  if (disk === null || disk.totalBytes <= 0) return <>{unknown}</>
+  if (disk === null || disk.totalBytes <= 0) return <>{unknownText}</>
   const used = 1 - disk.usableBytes / disk.totalBytes
   return (
-    <span title={`${bytes(disk.usableBytes)} free`}>
+    <span title={`${formatSize(disk.usableBytes)} free`}>
       <svg class="meter" width="48" height="6" aria-hidden="true">
         <rect class="older" width="48" height="6" rx="3" />
         <rect
@@ -82,7 +82,7 @@ export function DiskUsage({
           rx="3"
         />
       </svg>
-      {percent(used)} of {bytes(disk.totalBytes)}
+      {formatPercent(used)} of {formatSize(disk.totalBytes)}
     </span>
   )
 }
@@ -97,7 +97,7 @@ const buildColumns = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => 
     ),
   },
   { title: 'State', cell: node => <NodeState node={node} /> },
-  { title: 'Address', cell: node => node.address ?? unknown },
+  { title: 'Address', cell: node => node.address ?? unknownText },
   rows.some(node => node.rack !== null) && { title: 'Rack', cell: node => node.rack },
   new Set(rows.flatMap(node => node.version ?? [])).size > 1 && {
     title: 'Version',
@@ -106,16 +106,16 @@ const buildColumns = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => 
   {
     title: 'Leaders',
     isNumber: true,
-    cell: ({ replicas }) => count(replicas.leads + replicas.refuses),
+    cell: ({ replicas }) => formatNumber(replicas.leads + replicas.refuses),
   },
-  { title: 'Followers', isNumber: true, cell: ({ replicas }) => count(replicas.follows) },
-  { title: 'Out of sync', isNumber: true, cell: ({ replicas }) => count(replicas.outOfSync) },
+  { title: 'Followers', isNumber: true, cell: ({ replicas }) => formatNumber(replicas.follows) },
+  { title: 'Out of sync', isNumber: true, cell: ({ replicas }) => formatNumber(replicas.outOfSync) },
   rows.some(node => node.curve.length > 0) && {
     title: 'In, last 15 min',
     cell: node => <Sparkline values={node.curve} />,
   },
-  { title: 'In', isNumber: true, cell: node => bytesPerSecond(node.rates.bytesIn) },
-  { title: 'Out', isNumber: true, cell: node => bytesPerSecond(node.rates.bytesOut) },
+  { title: 'In', isNumber: true, cell: node => formatByteRate(node.rates.bytesIn) },
+  { title: 'Out', isNumber: true, cell: node => formatByteRate(node.rates.bytesOut) },
   { title: 'Disk', cell: node => <Disk node={node} /> },
 ]
 
@@ -136,7 +136,7 @@ function Link({
   if (failure !== undefined)
     return (
       <span title={failure.reason}>
-        <State tone="bad">{`Down for ${roughly(failure.forMs)}`}</State>
+        <StatusLabel tone="bad">{`Down for ${formatCoarseDuration(failure.forMs)}`}</StatusLabel>
       </span>
     )
   // A link that silently drops frames is not reported as down, but missing quorum fetches reveal
@@ -146,9 +146,9 @@ function Link({
     quorum.leaderId === null ||
     !quorum.voters.some(voter => !voter.isWithLeader && ends.includes(voter.nodeId))
   )
-    return <State>OK</State>
+    return <StatusLabel>OK</StatusLabel>
   return ends.includes(quorum.leaderId) ? (
-    <State tone="bad">No quorum fetches</State>
+    <StatusLabel tone="bad">No quorum fetches</StatusLabel>
   ) : (
     <span class="soft">unknown</span>
   )
@@ -217,7 +217,7 @@ export function Nodes(): VNode {
         name="Nodes"
         note={
           data &&
-          `${count(data.rows.filter(node => node.state.health === 'up').length)} of ${counted(data.rows.length, 'node')} up${data.clusterId === null ? '' : ` · cluster ${data.clusterId}`}`
+          `${formatNumber(data.rows.filter(node => node.state.health === 'up').length)} of ${pluralize(data.rows.length, 'node')} up${data.clusterId === null ? '' : ` · cluster ${data.clusterId}`}`
         }
       />
       <Tabs

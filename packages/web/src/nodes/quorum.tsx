@@ -5,7 +5,7 @@
 import type { QuorumSummary, Voter } from '@trimaran/console/nodes/quorum'
 import type { VNode } from 'preact'
 import { formatNodes } from '@trimaran/common/format'
-import { count, duration, roughly } from '../format.ts'
+import { formatNumber, formatDuration, formatCoarseDuration } from '../format.ts'
 import { Card, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
 
@@ -92,7 +92,7 @@ function Link({
           fetched{' '}
           {follower.fetchedAgoMs < 950
             ? `${(follower.fetchedAgoMs / 1000).toFixed(1)} s`
-            : duration(follower.fetchedAgoMs)}{' '}
+            : formatDuration(follower.fetchedAgoMs)}{' '}
           ago
         </text>
       )}
@@ -115,7 +115,7 @@ function Member({
     roleLabel.length > 11 && Math.abs(x - width / 2) > 30 ? roleLabel.indexOf(' ', 5) : -1
   const labelLines =
     wrapIndex < 0 ? [roleLabel] : [roleLabel.slice(0, wrapIndex), roleLabel.slice(wrapIndex + 1)]
-  const lines = logEndOffset === null ? labelLines : [...labelLines, `at ${count(logEndOffset)}`]
+  const lines = logEndOffset === null ? labelLines : [...labelLines, `at ${formatNumber(logEndOffset)}`]
   return (
     <>
       <circle
@@ -187,7 +187,7 @@ export function QuorumCard({
     <p>
       Node {leaderId}{' '}
       <a href={href(['why'], { event: election.eventId })}>
-        was elected {roughly(election.agoMs)} ago
+        was elected {formatCoarseDuration(election.agoMs)} ago
       </a>
       {election.because !== null && <UserText>{`, ${election.because}`}</UserText>}.
     </p>
@@ -195,7 +195,7 @@ export function QuorumCard({
   return (
     <Card
       title="Quorum"
-      note={`epoch ${epoch} · committed offset ${count(highWatermark)}`}
+      note={`epoch ${epoch} · committed offset ${formatNumber(highWatermark)}`}
       foot={foot}
     >
       <div class="body">

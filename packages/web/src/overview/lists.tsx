@@ -4,9 +4,9 @@
  */
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
-import { bytes, count, rate, roughly } from '../format.ts'
+import { formatSize, formatNumber, formatRate, formatCoarseDuration } from '../format.ts'
 import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from '../groups/outlook.tsx'
-import { Card, Empty, StatusIcon, Sparkline, State, Table, UserText } from '../kit/index.ts'
+import { Card, Empty, StatusIcon, Sparkline, StatusLabel, Table, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
 
 type Overview = ResponseOf<'overview'>
@@ -26,7 +26,7 @@ const ViewAllLink = ({
 }): VNode | null =>
   total === 0 ? null : (
     <a href={href([section])}>
-      All {count(total)} <span class="unseen">{section}</span> →
+      All {formatNumber(total)} <span class="unseen">{section}</span> →
     </a>
   )
 
@@ -55,7 +55,7 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
         empty={<Empty title="No topics yet" action={create} command={topics.createCommand} />}
         columns={[
           { title: 'Name', cell: ({ name }) => <Name section="topics" name={name} /> },
-          { title: 'State', cell: ({ state }) => <State tone={state.tone}>{state.text}</State> },
+          { title: 'State', cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel> },
           {
             title: 'Last 15 min',
             hint: sinceFirstVisit,
@@ -63,8 +63,8 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
               <Sparkline values={curve} tone={state.tone === 'bad' ? 'bad' : 'good'} />
             ),
           },
-          { title: 'Records/s', isNumber: true, cell: ({ rates }) => rate(rates.records) },
-          { title: 'Size', isNumber: true, cell: ({ sizeBytes }) => bytes(sizeBytes) },
+          { title: 'Records/s', isNumber: true, cell: ({ rates }) => formatRate(rates.records) },
+          { title: 'Size', isNumber: true, cell: ({ sizeBytes }) => formatSize(sizeBytes) },
         ]}
       />
     </Card>
@@ -133,7 +133,7 @@ export const RecentIncidents = ({
           <a href={href(['why'], { event: mainId })}>
             <UserText>{title}</UserText>
           </a>
-          <small class="num">{roughly(nowMs - startMs)} ago</small>
+          <small class="num">{formatCoarseDuration(nowMs - startMs)} ago</small>
         </li>
       ))}
     </ol>

@@ -4,8 +4,8 @@
 import type { NodeRow, ReplicaCounts } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
-import { bytes, bytesPerSecond, clock, count, percent, roughly } from '../format.ts'
-import { Card, classes, type Fact, Legend, Numbers, State, Tag } from '../kit/index.ts'
+import { formatSize, formatByteRate, formatTime, formatNumber, formatPercent, formatCoarseDuration } from '../format.ts'
+import { Card, classes, type LabeledValue, Legend, StatRow, StatusLabel, Tag } from '../kit/index.ts'
 import { href } from '../location.ts'
 
 type Overview = ResponseOf<'overview'>
@@ -53,7 +53,7 @@ function Squares({
   readonly perSquare: number
 }): VNode {
   const label = kinds
-    .map(([kind, , description]) => `${description}: ${count(replicas[kind])}`)
+    .map(([kind, , description]) => `${description}: ${formatNumber(replicas[kind])}`)
     .join('; ')
   const squares = buildReplicaSquares(replicas, perSquare)
   return (
@@ -94,41 +94,41 @@ function renderDiskUsage(node: NodeRow): VNode | null {
   if (used >= 0.9 || node.state.health === 'diskFull')
     return (
       <span class={used >= 0.98 || node.state.health === 'diskFull' ? 'bad' : 'warn'}>
-        {bytes(usableBytes)} free
+        {formatSize(usableBytes)} free
       </span>
     )
   return (
     <>
-      {percent(used)} of {bytes(totalBytes)}
+      {formatPercent(used)} of {formatSize(totalBytes)}
     </>
   )
 }
 
-function nodeStats(node: NodeRow): Fact[] {
+function nodeStats(node: NodeRow): LabeledValue[] {
   const { replicas, rates, lastHeardMs } = node
-  const leads: Fact = ['Leaders', count(replicas.leads + replicas.refuses)]
+  const leads: LabeledValue = ['Leaders', formatNumber(replicas.leads + replicas.refuses)]
   if (isDown(node))
     return [
       leads,
-      ['Out of sync', count(replicas.outOfSync)],
-      ['Last seen', clock(lastHeardMs)],
+      ['Out of sync', formatNumber(replicas.outOfSync)],
+      ['Last seen', formatTime(lastHeardMs)],
       ['Disk (last known)', renderDiskUsage(node)],
     ]
   return [
     leads,
-    ['In', bytesPerSecond(rates.bytesIn)],
-    ['Out', bytesPerSecond(rates.bytesOut)],
+    ['In', formatByteRate(rates.bytesIn)],
+    ['Out', formatByteRate(rates.bytesOut)],
     renderDiskUsage(node) === null
-      ? ['Connections', count(node.connectionCount)]
+      ? ['Connections', formatNumber(node.connectionCount)]
       : ['Disk', renderDiskUsage(node)],
   ]
 }
 
 function stateText(node: NodeRow, nowMs: number): string {
   const { state, uptimeMs, lastHeardMs } = node
-  if (state.health === 'up' && uptimeMs !== null) return `Up ${roughly(uptimeMs)}`
+  if (state.health === 'up' && uptimeMs !== null) return `Up ${formatCoarseDuration(uptimeMs)}`
   return state.health === 'down' && lastHeardMs !== null
-    ? `Down ${roughly(nowMs - lastHeardMs)}`
+    ? `Down ${formatCoarseDuration(nowMs - lastHeardMs)}`
     : state.text
 }
 
@@ -143,13 +143,13 @@ function QuorumState({ quorum, nodes }: Pick<Overview, 'quorum' | 'nodes'>): VNo
   ).length
   const tolerableFailures = present - (Math.floor(all / 2) + 1)
   if (quorum.leaderId === null || tolerableFailures < 0)
-    return <State tone="bad">Quorum: no leader</State>
-  if (all === 1) return <State tone="plain">Quorum: one voter</State>
+    return <StatusLabel tone="bad">Quorum: no leader</StatusLabel>
+  if (all === 1) return <StatusLabel tone="plain">Quorum: one voter</StatusLabel>
   return (
-    <State tone={tolerableFailures === 0 || present < all ? 'warn' : 'good'}>
+    <StatusLabel tone={tolerableFailures === 0 || present < all ? 'warn' : 'good'}>
       Quorum: {present} of {all} voters, {tolerableFailures === 0 ? 'none' : tolerableFailures} to
       spare
-    </State>
+    </StatusLabel>
   )
 }
 
@@ -180,11 +180,11 @@ export function NodeCards({
               node.isVoter && <Tag>voter</Tag>,
               node.isActiveController && <Tag tone="good">controller</Tag>,
             ]}
-            end={<State tone={node.state.tone}>{stateText(node, verdict.atMs)}</State>}
+            end={<StatusLabel tone={node.state.tone}>{stateText(node, verdict.atMs)}</StatusLabel>}
             padded
           >
             <Squares replicas={node.replicas} perSquare={perSquare} />
-            <Numbers facts={nodeStats(node)} />
+            <StatRow facts={nodeStats(node)} />
           </Card>
         ))}
       </div>
@@ -193,7 +193,7 @@ export function NodeCards({
           lead={
             perSquare === 1
               ? 'One square is one replica:'
-              : `One square is up to ${count(perSquare)} replicas:`
+              : `One square is up to ${formatNumber(perSquare)} replicas:`
           }
           keys={rejecting ? [...usual, rejecting] : usual}
         />

@@ -6,19 +6,19 @@ import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
 import type { VNode } from 'preact'
 import { useEffect } from 'preact/hooks'
 import { type ResponseOf, useApi } from '../api.ts'
-import { clock, counted, roughly, duration } from '../format.ts'
+import { formatTime, pluralize, formatCoarseDuration, formatDuration } from '../format.ts'
 import {
   Card,
   classes,
   Command,
   Loaded,
   StatusIcon,
-  State,
+  StatusLabel,
   UserText,
   useTitle,
 } from '../kit/index.ts'
 import { href } from '../location.ts'
-import { shownVerdict } from '../verdict.ts'
+import { currentHealthVerdict } from '../verdict.ts'
 import { buildTimeLabels } from '../why/steps.ts'
 import { RecentIncidents, WorstGroups, WorstTopics } from './lists.tsx'
 import { NodeCards } from './node-cards.tsx'
@@ -35,17 +35,17 @@ const urgencies = {
 /** The cluster's health status, with its cause, whether data is safe, and the remaining risk. */
 function VerdictSummary({ verdict }: { readonly verdict: HealthVerdict }): VNode {
   const { severity, sinceMs, atMs, why, safe, risk, others } = verdict
-  const formatElapsed = (ms: number): string => (ms < 10_000 ? roughly(ms) : duration(ms))
+  const formatElapsed = (ms: number): string => (ms < 10_000 ? formatCoarseDuration(ms) : formatDuration(ms))
   return (
     <div>
       <p class="row">
-        <State tone={severity}>
+        <StatusLabel tone={severity}>
           <b>{urgencies[severity]}</b>
-        </State>
+        </StatusLabel>
         <small class="num">
           {sinceMs === null
-            ? `at ${clock(atMs)}`
-            : `since ${clock(sinceMs)}, for ${formatElapsed(atMs - sinceMs)}`}
+            ? `at ${formatTime(atMs)}`
+            : `since ${formatTime(sinceMs)}, for ${formatElapsed(atMs - sinceMs)}`}
         </small>
       </p>
       <h1 aria-live="polite">
@@ -60,7 +60,7 @@ function VerdictSummary({ verdict }: { readonly verdict: HealthVerdict }): VNode
         <ul class="others" aria-label="Other problems">
           {others.map(other => (
             <li>
-              <State tone={other.severity}>{other.sentence}</State>
+              <StatusLabel tone={other.severity}>{other.sentence}</StatusLabel>
             </li>
           ))}
         </ul>
@@ -100,7 +100,7 @@ function Chain({
   const isShown = (index: number): boolean => index < 2 || index >= chain.length - (linksMax - 2)
   const all = (
     <a href={href(['why'], { event: chain.at(-1)?.event.id })}>
-      {eventCount > 1 ? `All ${counted(eventCount, 'event')}` : 'View event'} →
+      {eventCount > 1 ? `All ${pluralize(eventCount, 'event')}` : 'View event'} →
     </a>
   )
   return (
@@ -174,8 +174,8 @@ function OverviewContent({ overview }: { readonly overview: OverviewResponse }):
 export function Overview(): VNode {
   const query = useApi('overview', {})
   useEffect(() => {
-    if (query.error !== undefined) shownVerdict.value = undefined
-    else if (query.data !== undefined) shownVerdict.value = query.data.verdict
+    if (query.error !== undefined) currentHealthVerdict.value = undefined
+    else if (query.data !== undefined) currentHealthVerdict.value = query.data.verdict
   }, [query])
   return (
     <>

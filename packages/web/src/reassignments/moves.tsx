@@ -3,14 +3,14 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf, type InputOf } from '../api.ts'
 import {
-  bytes,
-  bytesPerSecond,
-  clock,
-  count,
-  counted,
-  duration,
-  listed,
-  unknown,
+  formatSize,
+  formatByteRate,
+  formatTime,
+  formatNumber,
+  pluralize,
+  formatDuration,
+  joinWithAnd,
+  unknownText,
 } from '../format.ts'
 import { parseNumberField, TextField } from '../inputs.tsx'
 import {
@@ -22,14 +22,14 @@ import {
   Notice,
   DialogButton,
   UnresponsiveNotice,
-  State,
+  StatusLabel,
   Table,
   Title,
   UserText,
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
-import { AssignManually, ElectPreferred, megabyte, Replicas, SpreadTopics } from './plan.tsx'
+import { AssignManually, ElectPreferred, megabyte, Replicas, ReassignTopics } from './plan.tsx'
 
 type Status = ResponseOf<'moves'>
 type ReassignmentRow = Status['rows'][number]
@@ -90,11 +90,11 @@ const partitionLink = ({
 
 function ReassignmentState({ down, waitsFor }: ReassignmentRow): VNode {
   if (down.length > 0)
-    return <State tone="warn">{`Waiting for node ${listed(down)}, which is down`}</State>
+    return <StatusLabel tone="warn">{`Waiting for node ${joinWithAnd(down)}, which is down`}</StatusLabel>
   return (
-    <State>
-      {waitsFor.length === 0 ? 'Completing' : `Replicating to node ${listed(waitsFor)}`}
-    </State>
+    <StatusLabel>
+      {waitsFor.length === 0 ? 'Completing' : `Replicating to node ${joinWithAnd(waitsFor)}`}
+    </StatusLabel>
   )
 }
 
@@ -113,7 +113,7 @@ const reassignmentColumns: Column<ReassignmentRow>[] = [
     title: 'Copied',
     isNumber: true,
     cell: row =>
-      row.totalBytes === null ? unknown : `${bytes(row.copiedBytes)} of ${bytes(row.totalBytes)}`,
+      row.totalBytes === null ? unknownText : `${formatSize(row.copiedBytes)} of ${formatSize(row.totalBytes)}`,
   },
   {
     title: 'Cancel',
@@ -143,12 +143,12 @@ function InProgress({ status, pager }: { readonly status: Status; readonly pager
       title="In progress"
       note={
         total > 0 &&
-        `${counted(total, 'partition')}, ${bytes(copiedBytes)} of ${bytes(totalBytes)} copied`
+        `${pluralize(total, 'partition')}, ${formatSize(copiedBytes)} of ${formatSize(totalBytes)} copied`
       }
       end={buttons}
     >
       {total === 0 && throttle !== undefined && (
-        <Notice tone="warn">{`A throttle of ${bytesPerSecond(throttle)} is still set. It also slows throttled replicas that are catching up after a restart.`}</Notice>
+        <Notice tone="warn">{`A throttle of ${formatByteRate(throttle)} is still set. It also slows throttled replicas that are catching up after a restart.`}</Notice>
       )}
       <Table
         label="Reassignments"
@@ -178,19 +178,19 @@ const Nodes = ({ nodes }: Status): VNode => (
         {
           title: 'State',
           cell: row => (
-            <State tone={row.isLive ? 'good' : 'bad'}>{row.isLive ? 'Up' : 'Down'}</State>
+            <StatusLabel tone={row.isLive ? 'good' : 'bad'}>{row.isLive ? 'Up' : 'Down'}</StatusLabel>
           ),
         },
         nodes.some(row => row.rack !== null) && { title: 'Rack', cell: row => row.rack },
-        { title: 'Replicas', isNumber: true, cell: row => count(row.replicas) },
-        { title: 'Leaders', isNumber: true, cell: row => count(row.leaders) },
+        { title: 'Replicas', isNumber: true, cell: row => formatNumber(row.replicas) },
+        { title: 'Leaders', isNumber: true, cell: row => formatNumber(row.leaders) },
         {
           title: 'Preferred leaders',
           hint: 'Partitions for which this node is the preferred leader',
           isNumber: true,
-          cell: row => count(row.preferred),
+          cell: row => formatNumber(row.preferred),
         },
-        { title: 'Throttle', isNumber: true, cell: row => bytesPerSecond(row.throttle) },
+        { title: 'Throttle', isNumber: true, cell: row => formatByteRate(row.throttle) },
       ]}
     />
   </Card>
@@ -200,7 +200,7 @@ function scheduleText(schedule: Status['schedule']): string {
   if (schedule === null)
     return 'Viewing the automatic election schedule requires DESCRIBE_CONFIGS on the cluster.'
   return schedule.isOn
-    ? `The controller elects preferred leaders every ${duration(schedule.intervalMs)} (leader.imbalance.check.interval.seconds).`
+    ? `The controller elects preferred leaders every ${formatDuration(schedule.intervalMs)} (leader.imbalance.check.interval.seconds).`
     : 'Automatic preferred leader election is disabled (auto.leader.rebalance.enable=false).'
 }
 
@@ -209,7 +209,7 @@ function LastElection(): VNode | null {
   if (!election) return null
   return (
     <a href={href(['why'], { event: election.event })}>
-      <UserText>{`Last election at ${clock(election.atMs)}: ${election.sentence} →`}</UserText>
+      <UserText>{`Last election at ${formatTime(election.atMs)}: ${election.sentence} →`}</UserText>
     </a>
   )
 }
@@ -217,7 +217,7 @@ function LastElection(): VNode | null {
 const Leaders = ({ leaders, schedule }: Status): VNode => (
   <Card
     title="Preferred leaders"
-    note={`${count(leaders.partitionCount - leaders.unpreferredCount)} of ${count(leaders.partitionCount)} partitions`}
+    note={`${formatNumber(leaders.partitionCount - leaders.unpreferredCount)} of ${formatNumber(leaders.partitionCount)} partitions`}
     end={<LastElection />}
     foot={scheduleText(schedule)}
   >
@@ -232,9 +232,9 @@ const Leaders = ({ leaders, schedule }: Status): VNode => (
           {
             title: 'Preferred leader',
             cell: row => (
-              <State
+              <StatusLabel
                 tone={row.isElectable ? 'good' : 'warn'}
-              >{`node ${row.replicas[0]}, ${row.isElectable ? 'in sync' : 'out of sync'}`}</State>
+              >{`node ${row.replicas[0]}, ${row.isElectable ? 'in sync' : 'out of sync'}`}</StatusLabel>
             ),
           },
         ]}
@@ -248,7 +248,7 @@ const Leaders = ({ leaders, schedule }: Status): VNode => (
 export function Reassignments(): VNode {
   const { page, pager } = usePaged()
   const [topic] = useQuery('topic', '')
-  const query = useApi('moves', page, { keepsData: true })
+  const query = useApi('moves', page, { keepsPreviousData: true })
   const disabledReason = query.data?.whyNot
   return (
     <>
@@ -260,10 +260,10 @@ export function Reassignments(): VNode {
           {close => <AssignManually onClose={close} />}
         </DialogButton>
         <DialogButton label="Reassign partitions…" disabledReason={disabledReason} class="main">
-          {close => <SpreadTopics onClose={close} />}
+          {close => <ReassignTopics onClose={close} />}
         </DialogButton>
       </Title>
-      {topic !== '' && <SpreadTopics topic={topic} onClose={() => setQuery({ topic: null })} />}
+      {topic !== '' && <ReassignTopics topic={topic} onClose={() => setQuery({ topic: null })} />}
       <Loaded query={query}>
         {status => (
           <>

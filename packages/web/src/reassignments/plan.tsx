@@ -2,9 +2,9 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useDebounced, type PreviewOf } from '../api.ts'
-import { bytes, count } from '../format.ts'
-import { ListField, parseNumberField, TextField, CheckboxGroup } from '../inputs.tsx'
-import { ActionDialog, Filter, Pager, Table, escapeInvisible } from '../kit/index.ts'
+import { formatSize, formatNumber } from '../format.ts'
+import { SelectField, parseNumberField, TextField, CheckboxGroup } from '../inputs.tsx'
+import { ActionDialog, SearchBox, Pager, Table, escapeInvisible } from '../kit/index.ts'
 import { navigateTo, href } from '../location.ts'
 
 export const megabyte = 1_000_000
@@ -41,13 +41,13 @@ const Changes = ({ changes, changeCount }: PreviewOf<'actions/move-partitions'>)
           {
             title: 'Data to copy',
             isNumber: true,
-            cell: row => bytes(row.bytes === null ? null : row.bytes * row.adding.length),
+            cell: row => formatSize(row.bytes === null ? null : row.bytes * row.adding.length),
           },
         ]}
       />
     </div>
     {changeCount > changes.length && (
-      <small>And {count(changeCount - changes.length)} more partitions.</small>
+      <small>And {formatNumber(changeCount - changes.length)} more partitions.</small>
     )}
   </>
 )
@@ -69,11 +69,11 @@ const useChoices = (searchText: string) =>
   useApi(
     'moves/choices',
     { search: useDebounced(searchText), limit: 500 },
-    { pollIntervalMs: null, keepsData: true },
+    { pollIntervalMs: null, keepsPreviousData: true },
   ).data
 
 /** Generates a plan that spreads topics evenly over nodes. */
-export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
+export function ReassignTopics({ topic, onClose }: PlanProps): VNode {
   const [searchText, setSearchText] = useState('')
   const data = useChoices(searchText)
   const [topics, setTopics] = useState(topic === undefined ? [] : [topic])
@@ -100,19 +100,19 @@ export function SpreadTopics({ topic, onClose }: PlanProps): VNode {
       isLarge
     >
       <CheckboxGroup
-        label={`Topics: ${count(topics.length)} selected`}
+        label={`Topics: ${formatNumber(topics.length)} selected`}
         available={available}
         selected={topics}
         onChange={setTopics}
       >
         <div class="row">
-          <Filter label="Filter topics" value={searchText} onChange={setSearchText} />
+          <SearchBox label="Filter topics" value={searchText} onChange={setSearchText} />
           <button
             type="button"
             class="small"
             onClick={() => setTopics([...new Set([...topics, ...available])])}
           >
-            All {count(available.length)} shown
+            All {formatNumber(available.length)} shown
           </button>
           <button type="button" class="small" onClick={() => setTopics([])}>
             None
@@ -224,7 +224,7 @@ export function AssignManually({ topic: initialTopic, onClose }: PlanProps): VNo
         {(searchText !== '' || (names?.total ?? 0) > 500) && (
           <TextField label="Filter topics" value={searchText} onChange={filter} />
         )}
-        <ListField
+        <SelectField
           label="Topic"
           value={topic}
           options={available.map(name => [name, name])}

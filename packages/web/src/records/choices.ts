@@ -9,7 +9,7 @@ export type Search = InputOf<'records/search'>
 const minuteMs = 60_000
 const hourMs = 60 * minuteMs
 
-export const startOptions = [
+export const startPositionOptions = [
   ['newest', 'newest'],
   ['15m', 'last 15 min'],
   ['1h', 'last hour'],
@@ -46,7 +46,7 @@ export function parseSearchOptions(query: URLSearchParams): SearchOptions {
   const partitions = query.get('partitions')?.match(/\d+/g)?.map(Number)
   return {
     filter: query.get('filter') ?? '',
-    from: startOptions.find(([id]) => id === query.get('from'))?.[0] ?? 'newest',
+    from: startPositionOptions.find(([id]) => id === query.get('from'))?.[0] ?? 'newest',
     start: wholeNumber(query.get('start')),
     partitions,
     committed: query.get('aborted') === 'hidden',

@@ -1,17 +1,17 @@
 /** The record browser's detail pane, which shows one record's key, value and headers. */
 import type { RecordDetail, RecordPart } from '@trimaran/console/records/one-record'
-import type { Readers } from '@trimaran/console/records/readers'
+import type { GroupNames } from '@trimaran/console/records/readers'
 import type { Column, Excerpt } from '@trimaran/console/records/rows'
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import { asApiError, download, readStream, useApi } from '../api.ts'
-import { bytes, clock, count, counted } from '../format.ts'
+import { formatSize, formatTime, formatNumber, pluralize } from '../format.ts'
 import {
   Card,
-  Choice,
+  SegmentedControl,
   CopyButton,
   Empty,
-  Facts,
+  DescriptionList,
   Loading,
   Notice,
   DialogButton,
@@ -21,7 +21,7 @@ import {
 import { ResetGroup } from '../groups/reset.tsx'
 import { href, hrefWith } from '../location.ts'
 import { ProduceAgain } from './dialogs.tsx'
-import { decodeBase64, hexLines, layOut } from './json-layout.ts'
+import { decodeBase64, hexLines, layOutJson } from './json-layout.ts'
 
 type Part = 'key' | 'value'
 type View = 'json' | 'text' | 'hex'
@@ -44,7 +44,7 @@ function Json({
 }): VNode {
   return useMemo(() => {
     const pieces = [
-      ...layOut(
+      ...layOutJson(
         text,
         highlights.map(column => column.steps),
       ),
@@ -92,13 +92,13 @@ function Content({
   const isRawText = schema === null && (format === 'text' || format === 'json')
   const isCut =
     view === 'json' || (view === 'text' && isRawText) ? shown.isCut : stored.length < shown.bytes
-  const size = shown.bytes < 10_000 ? counted(shown.bytes, 'byte') : bytes(shown.bytes)
+  const size = shown.bytes < 10_000 ? pluralize(shown.bytes, 'byte') : formatSize(shown.bytes)
   const note =
     schema ?? (view === 'json' && format === 'json' ? 'numbers shown exactly as stored' : null)
   return (
     <>
       <div class="row">
-        <Choice
+        <SegmentedControl
           label={`Show the ${part} as`}
           value={view}
           options={views}
@@ -150,7 +150,7 @@ const transactionLabels = {
 } as const
 
 function producedText({ timeMs, timestampType, producerId, compression }: RecordDetail): string {
-  const time = `${clock(timeMs, 'ms')}${timestampType === 'logAppendTime' ? ' (log append time)' : ''}`
+  const time = `${formatTime(timeMs, 'ms')}${timestampType === 'logAppendTime' ? ' (log append time)' : ''}`
   return `${time}${producerId === null ? '' : ` by producer ${producerId}`}${compression === 'none' ? '' : `, ${compression}`}`
 }
 
@@ -168,12 +168,12 @@ const Headers = ({
         {value === null ? <i class="soft">null</i> : <UserText>{inlineText(value)}</UserText>}
       </code>
     ))}
-    {headerCount > headers.length && `and ${count(headerCount - headers.length)} more`}
+    {headerCount > headers.length && `and ${formatNumber(headerCount - headers.length)} more`}
   </>
 )
 
 function readersText(
-  { groups, total }: Readers,
+  { groups, total }: GroupNames,
   singular: string,
   plural: string,
 ): ComponentChildren {
@@ -182,7 +182,7 @@ function readersText(
       <UserText>{id}</UserText>
     </a>
   ))
-  const parts = total > groups.length ? [...names, `${count(total - groups.length)} more`] : names
+  const parts = total > groups.length ? [...names, `${formatNumber(total - groups.length)} more`] : names
   const joined = parts.flatMap((part, at) => [
     at === 0 ? '' : at < parts.length - 1 ? ', ' : ' and ',
     part,
@@ -252,7 +252,7 @@ function Record({ topic, record, highlights }: LoadedRecordProps): VNode {
       ) : (
         <Content shown={shown} part={part} highlights={highlights} />
       )}
-      <Facts
+      <DescriptionList
         facts={[
           ['Key', keyFact ?? 'None'],
           ['Headers', record.headerCount > 0 && <Headers record={record} />],
@@ -297,7 +297,7 @@ export function Detail({ topic, at, highlights }: RecordProps & { readonly at: s
     <Card
       padded
       class="record"
-      title={`Partition ${partition}, offset ${count(offset)}`}
+      title={`Partition ${partition}, offset ${formatNumber(offset)}`}
       end={
         <CopyButton text={link} class="plain">
           Copy link

@@ -4,7 +4,7 @@ import type { Excerpt } from '@trimaran/console/records/rows'
 import { signal } from '@preact/signals'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { ActionDialog, Check, Choice, Field } from '../kit/index.ts'
+import { ActionDialog, Checkbox, SegmentedControl, Field } from '../kit/index.ts'
 import { wholeNumber } from './choices.ts'
 import { decodeBase64 } from './json-layout.ts'
 
@@ -57,7 +57,7 @@ function EncodedField({ label, typed, none, rows = 1, onChange }: EncodedFieldPr
           onInput={event => onChange({ ...(typed ?? blank), text: event.currentTarget.value })}
         />
       </Field>
-      <Choice<EncodedText['encoding'] | null>
+      <SegmentedControl<EncodedText['encoding'] | null>
         label={`${label} encoding`}
         value={typed?.encoding ?? null}
         options={options}
@@ -244,9 +244,9 @@ export function ProduceAgain({
         <NumberField label="Partition" placeholder="chosen by key" text={text} onChange={setText} />
       </div>
       {editable && (
-        <Check checked={draft !== null} onChange={isOn => setDraft(isOn ? editable : null)}>
+        <Checkbox checked={draft !== null} onChange={isOn => setDraft(isOn ? editable : null)}>
           Edit before producing
-        </Check>
+        </Checkbox>
       )}
       {draft && <DraftFields draft={draft} onChange={setDraft} />}
     </ActionDialog>
@@ -283,7 +283,7 @@ export function DeleteRecords({ topic, onClose }: DialogProps): VNode {
       onDone={notifyChange}
       onClose={onClose}
     >
-      <Choice<typeof which>
+      <SegmentedControl<typeof which>
         label="Records to delete"
         value={which}
         options={options}

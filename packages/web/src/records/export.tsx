@@ -3,7 +3,7 @@ import type { SearchEnd } from '@trimaran/console/records/search'
 import type { VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { asApiError, download, readStream, type InputOf } from '../api.ts'
-import { bytes, count, counted } from '../format.ts'
+import { formatSize, formatNumber, pluralize } from '../format.ts'
 import { Dialog, Menu, Notice } from '../kit/index.ts'
 import type { Search } from './choices.ts'
 import { type SearchResults, rowsMax } from './reading.ts'
@@ -62,7 +62,7 @@ async function save(
     )
     if (state.end?.pause != null && state.end.pause !== 'unread')
       notices.add(
-        `Exports are limited to ${count(rowsMax)} rows or ${bytes(fileBytesMax)}. Use trimaran consume -f json for more.`,
+        `Exports are limited to ${formatNumber(rowsMax)} rows or ${formatSize(fileBytesMax)}. Use trimaran consume -f json for more.`,
       )
   } catch (error) {
     notices.add(
@@ -87,7 +87,7 @@ function Exporting({ job, onClose }: { readonly job: Job; readonly onClose: () =
     void save(job, abort.signal, setProgress)
     return () => abort.abort('closed')
   }, [])
-  const amount = `${counted(progress.rows, 'record')}, ${bytes(progress.bytes)}`
+  const amount = `${pluralize(progress.rows, 'record')}, ${formatSize(progress.bytes)}`
   const outcome = progress.rows === 0 ? 'No records were exported.' : `Saved ${amount}.`
   return (
     <Dialog title="Export" onClose={onClose}>
@@ -133,7 +133,7 @@ export function Export({
     <>
       <Menu label="Export">
         {found.rows.length > 0 &&
-          items(`${counted(found.rows.length, 'row')}`, found.coverage?.cursor)}
+          items(`${pluralize(found.rows.length, 'row')}`, found.coverage?.cursor)}
         {(found.pause !== null || found.rows.length === 0) &&
           items(search.filter === undefined ? 'Entire range' : 'All matches')}
         <p class="note">JSON Lines exports are lossless and can be produced again.</p>

@@ -1,5 +1,5 @@
 import type { VNode } from 'preact'
-import { clock } from '../format.ts'
+import { formatTime } from '../format.ts'
 import { useWidth } from '../kit/index.ts'
 import type { Search } from './choices.ts'
 import type { SearchResults } from './reading.ts'
@@ -14,9 +14,9 @@ const labelPx = 130
  * Counts the rows in each bar. `unsearchedBars` are reserved for the range that has not been
  * searched yet, which extends back to `startMs` if that is known.
  */
-function countRowsPerBar(found: SearchResults, search: Search, bars: number) {
-  const { offsets = 0, offsetsLeft = 0, reachedMs = null } = found.coverage ?? {}
-  const times = found.rows.map(row => row.timeMs)
+function countRowsPerBar(results: SearchResults, search: Search, bars: number) {
+  const { offsets = 0, offsetsLeft = 0, reachedMs = null } = results.coverage ?? {}
+  const times = results.rows.map(row => row.timeMs)
   const known = [...times, ...(reachedMs === null ? [] : [reachedMs])]
   const startMs = search.order === 'newest' ? search.sinceMs : undefined
   const firstMs = known.reduce((a, b) => Math.min(a, b), (offsetsLeft === 0 && startMs) || Infinity)
@@ -39,15 +39,15 @@ function countRowsPerBar(found: SearchResults, search: Search, bars: number) {
 
 /** A histogram of matches over time, alongside the range that has not been searched yet. */
 export function Histogram({
-  found,
+  results,
   search,
 }: {
-  readonly found: SearchResults
+  readonly results: SearchResults
   readonly search: Search
 }): VNode {
   const [frame, width] = useWidth()
   const bars = Math.max(2, Math.floor(width / barPx))
-  const { counts, unsearchedBars, firstMs, lastMs, startMs } = countRowsPerBar(found, search, bars)
+  const { counts, unsearchedBars, firstMs, lastMs, startMs } = countRowsPerBar(results, search, bars)
   const top = Math.max(1, ...counts)
   const step = width / bars
   const [searchedAt, unsearchedAt] =
@@ -63,7 +63,7 @@ export function Histogram({
     />
   )
   const label = (timeMs: number): string =>
-    clock(timeMs, lastMs - firstMs > 600_000 ? 'min' : lastMs - firstMs > 10_000 ? 's' : 'ms')
+    formatTime(timeMs, lastMs - firstMs > 600_000 ? 'min' : lastMs - firstMs > 10_000 ? 's' : 'ms')
   const busiestMs = firstMs + (counts.indexOf(top) / counts.length) * (lastMs - firstMs)
   return (
     <div ref={frame}>

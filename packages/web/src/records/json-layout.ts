@@ -24,7 +24,7 @@ function unquoteName(quoted: string): string {
 }
 
 /** Splits JSON into indented tokens. The input may be truncated. */
-export function* layOut(
+export function* layOutJson(
   json: string,
   highlightedPaths: readonly (readonly Step[])[] = [],
 ): Generator<JsonToken> {

@@ -1,7 +1,7 @@
 /** The record browser's table of records. */
 import type { Excerpt, RecordRow } from '@trimaran/console/records/rows'
 import type { ComponentChildren, VNode } from 'preact'
-import { bytes, clock, count } from '../format.ts'
+import { formatSize, formatTime, formatNumber } from '../format.ts'
 import { type Column, Notice, Table, Tag, Time, UserText } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
 import type { RecordList } from './reading.ts'
@@ -44,14 +44,14 @@ const Value = ({ row: { value, transaction, gap } }: { readonly row: RecordRow }
         class="tag"
         title="Compaction removed the offsets between this record and the previously read record of its partition."
       >
-        gap of {count(gap)}
+        gap of {formatNumber(gap)}
       </span>
     )}
     {transaction === 'aborted' && <Tag tone="warn">aborted</Tag>}
     {transaction === 'open' && <Tag tone="warn">pending</Tag>}
     {value === null && <Tag>tombstone</Tag>}
     {value?.bytes === 0 && <Tag>empty</Tag>}
-    {value !== null && value.bytes >= 100_000 && <Tag>{bytes(value.bytes)}</Tag>}
+    {value !== null && value.bytes >= 100_000 && <Tag>{formatSize(value.bytes)}</Tag>}
     {value !== null && <Code class="soft" text={formatCellText(value)} />}
   </>
 )
@@ -71,7 +71,7 @@ function buildColumns({ rows, columns }: RecordList): (Column<RecordRow> | false
   return [
     {
       title: 'Time',
-      width: measureColumnWidth(row => clock(row.timeMs, 'ms'), 12, 23) + 26,
+      width: measureColumnWidth(row => formatTime(row.timeMs, 'ms'), 12, 23) + 26,
       cell: row => (
         <span class="soft">
           <Time ms={row.timeMs} precision="ms" />
@@ -81,10 +81,10 @@ function buildColumns({ rows, columns }: RecordList): (Column<RecordRow> | false
     {
       title: 'Partition · offset',
       isNumber: true,
-      width: measureColumnWidth(row => `${row.partition} · ${count(row.offset)}`, 13, 26) + 16,
+      width: measureColumnWidth(row => `${row.partition} · ${formatNumber(row.offset)}`, 13, 26) + 16,
       cell: row => (
         <>
-          <span class="soft">{row.partition} ·</span> {count(row.offset)}
+          <span class="soft">{row.partition} ·</span> {formatNumber(row.offset)}
         </>
       ),
     },
@@ -137,7 +137,7 @@ export const List = ({ listed, chosen, empty }: ListProps): VNode => (
       rows={listed.rows}
       rowKey={recordKeyOf}
       columns={buildColumns(listed)}
-      chosen={chosen}
+      selectedKey={chosen}
       onSelect={choose}
       empty={empty}
     />

@@ -40,13 +40,13 @@ export const rowsMax = 100_000
 const followedRowsMax = 2000
 
 /** Adds a response line to the results. `before` holds the results from before this request. */
-function withLine(found: SearchResults, before: SearchResults, line: SearchLine): SearchResults {
-  if (line.kind === 'begin') return { ...found, columns: line.columns, whyEmpty: line.whyEmpty }
+function withLine(results: SearchResults, before: SearchResults, line: SearchLine): SearchResults {
+  if (line.kind === 'begin') return { ...results, columns: line.columns, whyEmpty: line.whyEmpty }
   // Unreadable partitions are retried, so keep only the latest request's notices about them.
   const earlier = before.notices.filter(notice => !notice.startsWith('Partition'))
   return {
-    ...found,
-    rows: line.kind === 'rows' ? [...found.rows, ...line.rows] : found.rows,
+    ...results,
+    rows: line.kind === 'rows' ? [...results.rows, ...line.rows] : results.rows,
     pause: line.kind === 'end' ? line.pause : undefined,
     coverage: line,
     records: before.records + line.records,
@@ -57,7 +57,7 @@ function withLine(found: SearchResults, before: SearchResults, line: SearchLine)
 
 /** Restarts the search whenever the identity of `search` changes. */
 export function useSearch(search: Search) {
-  const [found, setFound] = useState(emptyResults)
+  const [results, setFound] = useState(emptyResults)
   const running = useRef<AbortController | null>(null)
   const resume = async (before: SearchResults): Promise<void> => {
     running.current?.abort()
@@ -95,7 +95,7 @@ export function useSearch(search: Search) {
       running.current = null
     }
   }, [search])
-  return { found, resume: () => void resume(found), stop: () => running.current?.abort() }
+  return { found: results, resume: () => void resume(results), stop: () => running.current?.abort() }
 }
 
 export interface TailResults extends RecordList {
@@ -109,7 +109,7 @@ export function useTail(
   input: InputOf<'records/follow'>,
   isPaused: boolean,
 ): TailResults & { readonly isRunning: boolean } {
-  const [followed, setFollowed] = useState<TailResults>({ ...emptyResults, skipped: 0, unread: [] })
+  const [tail, setFollowed] = useState<TailResults>({ ...emptyResults, skipped: 0, unread: [] })
   const { error, isRunning } = useStream('records/follow', isPaused ? null : input, {
     restarts: true,
     onLines(lines) {
@@ -137,5 +137,5 @@ export function useTail(
         })
     },
   })
-  return { ...followed, error, isRunning }
+  return { ...tail, error, isRunning }
 }

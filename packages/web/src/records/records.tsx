@@ -1,7 +1,7 @@
 /** The Records tab of a topic page. */
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
-import { bytes } from '../format.ts'
+import { formatSize } from '../format.ts'
 import { Card, Empty, Loading, DialogButton } from '../kit/index.ts'
 import { currentLocation } from '../location.ts'
 import { type SearchOptions, parseSearchOptions, buildSearch } from './choices.ts'
@@ -50,23 +50,23 @@ function Panes({ topic, listed, first, empty, children }: PanesProps): VNode {
 function NoRecords({
   topic,
   whyNotProduce,
-  found,
+  results,
   searchOptions,
-}: ModeProps & { readonly found: SearchResults }): VNode | null {
-  if (found.isRunning) return found.coverage === undefined ? <Loading /> : null
-  if (found.whyEmpty !== null) {
+}: ModeProps & { readonly results: SearchResults }): VNode | null {
+  if (results.isRunning) return results.coverage === undefined ? <Loading /> : null
+  if (results.whyEmpty !== null) {
     const action = (
       <DialogButton label="Produce a record…" disabledReason={whyNotProduce}>
         {close => <Produce topic={topic} onClose={close} />}
       </DialogButton>
     )
-    return <Empty title={found.whyEmpty} action={action} />
+    return <Empty title={results.whyEmpty} action={action} />
   }
   if (searchOptions.filter.trim() === '') return <Empty title="No records were read." />
   return (
     <Empty
       title={
-        found.pause === null ? 'No matching records.' : `No match in ${bytes(found.bytes)} so far.`
+        results.pause === null ? 'No matching records.' : `No match in ${formatSize(results.bytes)} so far.`
       }
     >
       Matching is case-sensitive. Refer to a field by its path, as in value.customer.id = 7.
@@ -81,8 +81,8 @@ function SearchView(props: ModeProps): VNode {
     () => buildSearch(topic, searchOptions, Date.now()),
     [topic, JSON.stringify(searchOptions), searchCount, recordChanges.value],
   )
-  const { found, resume, stop } = useSearch(search)
-  const [first] = found.rows
+  const { found: results, resume, stop } = useSearch(search)
+  const [first] = results.rows
   return (
     <>
       <Toolbar
@@ -90,16 +90,16 @@ function SearchView(props: ModeProps): VNode {
         partitionCount={partitionCount}
         onRepeat={() => setSearchCount(searchCount + 1)}
       >
-        <Export search={search} found={found} />
+        <Export search={search} found={results} />
       </Toolbar>
       <Panes
         topic={topic}
-        listed={found}
+        listed={results}
         first={first && recordKeyOf(first)}
-        empty={<NoRecords {...props} found={found} />}
+        empty={<NoRecords {...props} results={results} />}
       >
-        {found.coverage !== undefined && found.whyEmpty === null && (
-          <SearchSummary found={found} search={search} resume={resume} stop={stop} />
+        {results.coverage !== undefined && results.whyEmpty === null && (
+          <SearchSummary results={results} search={search} resume={resume} stop={stop} />
         )}
       </Panes>
     </>

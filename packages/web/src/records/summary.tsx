@@ -1,7 +1,7 @@
 /** The status line above the record list, which shows the progress of a search or a live tail. */
 import type { VNode } from 'preact'
-import { bytes, count, counted, duration } from '../format.ts'
-import { State } from '../kit/index.ts'
+import { formatSize, formatNumber, pluralize, formatDuration } from '../format.ts'
+import { StatusLabel } from '../kit/index.ts'
 import type { Search } from './choices.ts'
 import { Histogram } from './histogram.tsx'
 import { type TailResults, type SearchResults, rowsMax } from './reading.ts'
@@ -13,26 +13,26 @@ const isWorthDrawing = ({ rows }: SearchResults): boolean =>
 const isComplete = ({ pause }: SearchResults): boolean => pause === null
 
 function summaryText(
-  found: SearchResults,
+  results: SearchResults,
   search: Search,
 ): readonly [strong: string, rest: string] {
-  const { rows, records, pause, coverage, isRunning } = found
+  const { rows, records, pause, coverage, isRunning } = results
   const side = search.order === 'newest' ? 'newest' : 'first'
   if (search.filter === undefined) {
-    if (isComplete(found)) return [counted(rows.length, 'record'), 'and no more in this range.']
+    if (isComplete(results)) return [pluralize(rows.length, 'record'), 'and no more in this range.']
     const remaining = coverage?.offsetsLeft ?? 0
     return [
-      `The ${side} ${counted(rows.length, 'record')}`,
-      remaining === 0 ? '' : `of up to ${count(rows.length + remaining)}.`,
+      `The ${side} ${pluralize(rows.length, 'record')}`,
+      remaining === 0 ? '' : `of up to ${formatNumber(rows.length + remaining)}.`,
     ]
   }
-  const matches = rows.length === 0 ? 'No match' : counted(rows.length, 'match', 'matches')
-  const where = `in ${isComplete(found) ? 'all' : `the ${side}`} ${counted(records, 'record')}`
-  if (isRunning) return [matches, `so far, ${where} (${bytes(found.bytes)}).`]
+  const matches = rows.length === 0 ? 'No match' : pluralize(rows.length, 'match', 'matches')
+  const where = `in ${isComplete(results) ? 'all' : `the ${side}`} ${pluralize(records, 'record')}`
+  if (isRunning) return [matches, `so far, ${where} (${formatSize(results.bytes)}).`]
   if (pause === 'bytes' || pause === 'time')
     return [
       matches,
-      `${where}. The search paused after ${bytes(coverage?.bytes)} and ${duration(coverage?.tookMs)}.`,
+      `${where}. The search paused after ${formatSize(coverage?.bytes)} and ${formatDuration(coverage?.tookMs)}.`,
     ]
   return [matches, `${where}${pause === undefined ? '. The search was stopped' : ''}.`]
 }
@@ -44,32 +44,32 @@ function continueLabel({ pause }: SearchResults, { filter, order }: Search): str
 }
 
 interface SearchSummaryProps {
-  readonly found: SearchResults
+  readonly results: SearchResults
   readonly search: Search
   readonly resume: () => void
   readonly stop: () => void
 }
 
-export function SearchSummary({ found, search, resume, stop }: SearchSummaryProps): VNode {
-  const [strong, rest] = summaryText(found, search)
-  const canContinue = !isComplete(found) && found.rows.length < rowsMax
+export function SearchSummary({ results, search, resume, stop }: SearchSummaryProps): VNode {
+  const [strong, rest] = summaryText(results, search)
+  const canContinue = !isComplete(results) && results.rows.length < rowsMax
   return (
     <div class="scan">
       <div class="row">
-        <p role="status" aria-busy={found.isRunning}>
+        <p role="status" aria-busy={results.isRunning}>
           <b>{strong}</b> <span class="soft">{rest}</span>
         </p>
-        {(found.isRunning || canContinue) && (
+        {(results.isRunning || canContinue) && (
           <button
             type="button"
-            class={found.isRunning ? 'end' : 'main end'}
-            onClick={found.isRunning ? stop : resume}
+            class={results.isRunning ? 'end' : 'main end'}
+            onClick={results.isRunning ? stop : resume}
           >
-            {found.isRunning ? 'Stop' : continueLabel(found, search)}
+            {results.isRunning ? 'Stop' : continueLabel(results, search)}
           </button>
         )}
       </div>
-      {isWorthDrawing(found) && <Histogram found={found} search={search} />}
+      {isWorthDrawing(results) && <Histogram results={results} search={search} />}
     </div>
   )
 }
@@ -83,15 +83,15 @@ interface FollowSummaryProps {
 export const FollowSummary = ({ followed, isPaused, setPaused }: FollowSummaryProps): VNode => (
   <div class="scan">
     <div class="row">
-      <State tone={isPaused || followed.error ? 'plain' : 'good'}>
+      <StatusLabel tone={isPaused || followed.error ? 'plain' : 'good'}>
         {isPaused ? 'Paused' : followed.error ? 'Waiting' : 'Following'}
-      </State>
+      </StatusLabel>
       <p>
-        <b>{counted(followed.records, 'new record')}</b>{' '}
+        <b>{pluralize(followed.records, 'new record')}</b>{' '}
         <span class="soft">
-          read{followed.rows.length < followed.records && `, ${count(followed.rows.length)} shown`}.
+          read{followed.rows.length < followed.records && `, ${formatNumber(followed.rows.length)} shown`}.
           {followed.skipped > 0 &&
-            ` Up to ${count(followed.skipped)} were skipped because the rate exceeded 200 rows or 4 MB per second.`}
+            ` Up to ${formatNumber(followed.skipped)} were skipped because the rate exceeded 200 rows or 4 MB per second.`}
         </span>
       </p>
       <button type="button" class="end" onClick={() => setPaused(!isPaused)}>

@@ -1,8 +1,8 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { Check, Choice, Menu, Select } from '../kit/index.ts'
+import { Checkbox, SegmentedControl, Menu, Select } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
-import { type SearchOptions, localTime, startOptions, wholeNumber } from './choices.ts'
+import { type SearchOptions, localTime, startPositionOptions, wholeNumber } from './choices.ts'
 
 const filterToken =
   /("(?:[^"\\]|\\.)*"?|'[^']*'?|\b(?:and|or|not|contains|exists)\b|\b(?:value|key|headers)\.|[=!<>()]+|(?<![\w.-])-?\d[\d.]*(?![\w-]))/i
@@ -100,12 +100,12 @@ function Partitions({
         All
       </button>
       {Array.from({ length: count }, (_, partition) => (
-        <Check
+        <Checkbox
           checked={chosen?.includes(partition) ?? false}
           onChange={isOn => toggle(partition, isOn)}
         >
           {String(partition)}
-        </Check>
+        </Checkbox>
       ))}
     </Menu>
   )
@@ -119,7 +119,7 @@ function Start({ from, start }: SearchOptions): VNode {
     })
   return (
     <>
-      <Select<string> label="From" value={from} options={startOptions} onChange={selectStart} />
+      <Select<string> label="From" value={from} options={startPositionOptions} onChange={selectStart} />
       {from === 'time' && (
         <input
           type="datetime-local"
@@ -179,7 +179,7 @@ export const Toolbar = ({
       ]}
       onChange={isHidden => setQuery({ aborted: isHidden ? 'hidden' : null })}
     />
-    <Choice
+    <SegmentedControl
       label="Mode"
       value={searchOptions.isFollowing}
       options={[

@@ -1,8 +1,8 @@
 import type { SchemaVersion } from '@trimaran/console/schemas/routes'
 import type { VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
-import { count, counted } from '../format.ts'
-import { Card, Check, classes, Empty, UserText } from '../kit/index.ts'
+import { formatNumber, pluralize } from '../format.ts'
+import { Card, Checkbox, classes, Empty, UserText } from '../kit/index.ts'
 import { useQuery } from '../location.ts'
 import {
   changedLinesMax,
@@ -29,7 +29,7 @@ const elements = { unchanged: 'span', added: 'ins', removed: 'del' } as const
 
 function Row({ row, isDiff }: { readonly row: Line | Gap; readonly isDiff: boolean }): VNode {
   if (row.kind === 'gap')
-    return <div class="omitted">{counted(row.lineCount, 'unchanged line')}</div>
+    return <div class="omitted">{pluralize(row.lineCount, 'unchanged line')}</div>
   const Text = elements[row.kind]
   return (
     <div class={row.kind}>
@@ -65,7 +65,7 @@ function Listing({ label, rows, isDiff = false }: ListingProps): VNode {
       {rows.length > shownCount && (
         <div class="foot row">
           <small>
-            {count(shownCount)} of {counted(rows.length, 'line')}
+            {formatNumber(shownCount)} of {pluralize(rows.length, 'line')}
           </small>
           <button
             type="button"
@@ -117,7 +117,7 @@ export function SchemaDiff({ from, to }: DiffProps): VNode {
   )
   if (lines === null)
     return (
-      <Empty title={`More than ${count(changedLinesMax)} lines differ`}>
+      <Empty title={`More than ${formatNumber(changedLinesMax)} lines differ`}>
         Copy both versions and compare them with a diff tool.
       </Empty>
     )
@@ -129,12 +129,12 @@ export function SchemaDiff({ from, to }: DiffProps): VNode {
       <Listing label="Changes" rows={shown === 'all' ? lines : collapseUnchanged(lines)} isDiff />
       <div class="foot row">
         <small>
-          {counted(added, 'line')} added, {count(removed)} removed
+          {pluralize(added, 'line')} added, {formatNumber(removed)} removed
         </small>
         <div class="end">
-          <Check checked={shown === 'all'} onChange={isAll => setShown(isAll ? 'all' : 'changed')}>
+          <Checkbox checked={shown === 'all'} onChange={isAll => setShown(isAll ? 'all' : 'changed')}>
             Show all lines
-          </Check>
+          </Checkbox>
         </div>
       </div>
     </>

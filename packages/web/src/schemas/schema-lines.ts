@@ -1,7 +1,7 @@
 /** Formats and compares schema text, separately from rendering. */
 import type { SchemaVersion } from '@trimaran/console/schemas/routes'
 import { diffArrays } from 'diff'
-import { layOut } from '../records/json-layout.ts'
+import { layOutJson } from '../records/json-layout.ts'
 
 export interface Line {
   readonly kind: 'unchanged' | 'added' | 'removed'
@@ -25,7 +25,7 @@ const contextLines = 6
 
 export function formatSchema({ type, schema }: Pick<SchemaVersion, 'type' | 'schema'>): string[] {
   const formatted =
-    type === 'PROTOBUF' ? schema : Array.from(layOut(schema), token => token.text).join('')
+    type === 'PROTOBUF' ? schema : Array.from(layOutJson(schema), token => token.text).join('')
   return formatted.trimEnd().split(/\r?\n/)
 }
 

@@ -1,13 +1,13 @@
 import type { SubjectRow } from '@trimaran/console/schemas/routes'
 import type { VNode } from 'preact'
 import { useApi } from '../api.ts'
-import { count, counted } from '../format.ts'
+import { formatNumber, pluralize } from '../format.ts'
 import {
   Card,
   type Column,
   Empty,
   Loaded,
-  State,
+  StatusLabel,
   Table,
   Tag,
   Title,
@@ -20,7 +20,7 @@ import { session } from '../session.ts'
 export const typeLabels = { AVRO: 'Avro', JSON: 'JSON Schema', PROTOBUF: 'Protobuf' } as const
 
 /** Poll slowly: schemas rarely change, and each row of the list costs one registry request. */
-export const pollOptions = { pollIntervalMs: 15_000, keepsData: true }
+export const pollOptions = { pollIntervalMs: 15_000, keepsPreviousData: true }
 
 const columns: Column<SubjectRow>[] = [
   {
@@ -34,14 +34,14 @@ const columns: Column<SubjectRow>[] = [
   {
     title: 'Type',
     cell: ({ latest, problem }) =>
-      latest === null ? <State tone="warn">{problem}</State> : <Tag>{typeLabels[latest.type]}</Tag>,
+      latest === null ? <StatusLabel tone="warn">{problem}</StatusLabel> : <Tag>{typeLabels[latest.type]}</Tag>,
   },
   { title: 'Latest version', isNumber: true, cell: ({ latest }) => latest?.version },
   { title: 'Schema ID', isNumber: true, cell: ({ latest }) => latest?.id },
   {
     title: 'References',
     isNumber: true,
-    cell: ({ latest }) => latest && count(latest.referenceCount),
+    cell: ({ latest }) => latest && formatNumber(latest.referenceCount),
   },
 ]
 
@@ -93,7 +93,7 @@ export function SubjectList({ topic }: { readonly topic?: string }): VNode {
     )
   return (
     <Card
-      title={data ? counted(data.total, 'subject') : 'Subjects'}
+      title={data ? pluralize(data.total, 'subject') : 'Subjects'}
       note={data && `in the ${data.registry} registry`}
       end={filter('Filter subjects')}
     >

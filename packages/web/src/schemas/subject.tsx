@@ -1,11 +1,11 @@
 import type { SchemaVersion } from '@trimaran/console/schemas/routes'
 import type { VNode } from 'preact'
 import { type ResponseOf, useApi } from '../api.ts'
-import { counted } from '../format.ts'
+import { pluralize } from '../format.ts'
 import {
   Card,
   CopyButton,
-  Facts,
+  DescriptionList,
   Loaded,
   Select,
   Table,
@@ -116,7 +116,7 @@ function Details({ details: { selected, compared, level, isLevelGlobal } }: Deta
       </div>
       <div class="stack">
         <Card title={`Version ${selected.version}`} padded>
-          <Facts
+          <DescriptionList
             facts={[
               ['Schema ID', selected.id],
               ['Type', typeLabels[selected.type]],
@@ -140,7 +140,7 @@ function SubjectPage({ subject }: { readonly subject: string }): VNode {
       <Title
         name={subject}
         parent={{ label: 'Schemas', href: href(['schemas']) }}
-        note={data && counted(data.versions.length, 'version')}
+        note={data && pluralize(data.versions.length, 'version')}
       >
         {data && <VersionControls details={data} />}
       </Title>

@@ -3,15 +3,15 @@ import type { SettingRow, Source } from '@trimaran/console/settings/routes'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi } from '../api.ts'
-import { bytes, counted, duration } from '../format.ts'
+import { formatSize, pluralize, formatDuration } from '../format.ts'
 import {
   ActionDialog,
   Card,
-  Check,
+  Checkbox,
   Command,
   Empty,
   Field,
-  Filter,
+  SearchBox,
   Loaded,
   DialogButton,
   Table,
@@ -42,7 +42,7 @@ const sources: Readonly<Record<Source, string>> = {
  * the raw value is clearer.
  */
 function humanReadableValue(key: string, value: string | null): string | null {
-  const format = key.endsWith('.ms') ? duration : key.endsWith('.bytes') ? bytes : null
+  const format = key.endsWith('.ms') ? formatDuration : key.endsWith('.bytes') ? formatSize : null
   if (format === null || value === null || !/^-?\d+$/.test(value)) return null
   if (value === '9223372036854775807' || (value === '-1' && key.includes('retention')))
     return 'no limit'
@@ -118,9 +118,9 @@ function Change({ of, name, row, onDone, onClose }: ChangeProps): VNode {
         />
       </Field>
       {row?.isOwn && (
-        <Check checked={isRemoved} onChange={setRemoved}>
+        <Checkbox checked={isRemoved} onChange={setRemoved}>
           Remove this override and use the default
-        </Check>
+        </Checkbox>
       )}
     </ActionDialog>
   )
@@ -172,7 +172,7 @@ export function Settings(owner: Owner): VNode {
   return (
     <>
       <div class="row">
-        <Filter label="Filter by name" value={filter} onChange={setFilter} />
+        <SearchBox label="Filter by name" value={filter} onChange={setFilter} />
         <div class="row end">
           <DialogButton label="Set a value…" disabledReason={disabledReason}>
             {close => <Change {...owner} onDone={setRollback} onClose={close} />}
@@ -190,7 +190,7 @@ export function Settings(owner: Owner): VNode {
             title="Settings"
             note={
               rows.length > 0 &&
-              `${counted(rows.filter(row => row.source !== 'default').length, 'differs', 'differ')} from the default`
+              `${pluralize(rows.filter(row => row.source !== 'default').length, 'differs', 'differ')} from the default`
             }
           >
             <Table

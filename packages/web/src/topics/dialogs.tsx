@@ -1,6 +1,6 @@
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
-import { counted } from '../format.ts'
+import { pluralize } from '../format.ts'
 import { ActionDialog, Field, Notice } from '../kit/index.ts'
 import { navigateTo, href } from '../location.ts'
 
@@ -113,7 +113,7 @@ export function AddPartitions({ topics, onClose, onDone = () => {} }: AddPartiti
   const partitions = parseCount(total)
   return (
     <ActionDialog
-      title={`Add partitions to ${topics.length === 1 ? topics[0]?.name : counted(topics.length, 'topic')}`}
+      title={`Add partitions to ${topics.length === 1 ? topics[0]?.name : pluralize(topics.length, 'topic')}`}
       action="actions/add-partitions"
       input={
         partitions === undefined ? null : { topics: topics.map(each => each.name), partitions }

@@ -19,7 +19,7 @@ export interface Cell extends Span {
    * The CSS class: committed in an earlier epoch (`older`) or in this one (`leads`),
    * not yet committed (`pending`), or about to be truncated (`divergent`).
    */
-  readonly paint: 'older' | 'leads' | 'pending' | 'divergent'
+  readonly fillClass: 'older' | 'leads' | 'pending' | 'divergent'
 }
 
 /** The number of records shown before the first offset at which the replicas differ. */

@@ -5,7 +5,7 @@
  */
 import { capitalize, formatNodes } from '@trimaran/common/format'
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
-import { count, counted, roughly } from '../format.ts'
+import { formatNumber, pluralize, formatCoarseDuration } from '../format.ts'
 
 type ReplicaView = PartitionSnapshot['copies'][number]
 
@@ -36,7 +36,7 @@ export function formatReplicaRole(
       ? health === 'down'
         ? 'down'
         : 'not responding'
-      : `last seen ${roughly(ageMs)} ago`
+      : `last seen ${formatCoarseDuration(ageMs)} ago`
   if (nodeId === leaderId) return `leader, epoch ${leaderEpoch}`
   if (health === 'cutOff') return `isolated, ${sync}`
   if (replica?.role === 'leader') return 'stale leader'
@@ -56,9 +56,9 @@ function divergenceText(snapshot: PartitionSnapshot): string {
           : 'None is known to be committed.'
       const outcomeText =
         divergent.committed > 0
-          ? `${count(divergent.committed)} of them were committed, and are lost.`
+          ? `${formatNumber(divergent.committed)} of them were committed, and are lost.`
           : uncommitted
-      return `Node ${replicaView.nodeId} has ${counted(divergent.all, 'record')} that the leader does not have. ${outcomeText}`
+      return `Node ${replicaView.nodeId} has ${pluralize(divergent.all, 'record')} that the leader does not have. ${outcomeText}`
     })
     .join(' ')
 }
@@ -95,7 +95,7 @@ export function partitionSummaryText(
     const required = minInSyncReplicas === null ? 'more are' : `${minInSyncReplicas} are`
     return [
       `Node ${leaderId} rejects writes with acks=all.`,
-      `${counted(isr.length, 'replica is', 'replicas are')} in sync and ${required} required, so the high watermark cannot advance. ${divergence}`,
+      `${pluralize(isr.length, 'replica is', 'replicas are')} in sync and ${required} required, so the high watermark cannot advance. ${divergence}`,
     ]
   }
   if (lacks.length > 0) {

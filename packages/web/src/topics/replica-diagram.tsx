@@ -5,7 +5,7 @@
  */
 import type { PartitionSnapshot } from '@trimaran/console/topics/partitions'
 import type { VNode } from 'preact'
-import { count, counted } from '../format.ts'
+import { formatNumber, pluralize } from '../format.ts'
 import { classes, useWidth, escapeInvisible } from '../kit/index.ts'
 import {
   buildCells,
@@ -18,7 +18,7 @@ import {
 import { divergentRecordsOf, formatReplicaRole } from './log-labels.ts'
 
 /** A consumer group and its committed offset in this partition. */
-export interface Reader {
+export interface GroupOffset {
   readonly group: string
   readonly offset: number
 }
@@ -48,7 +48,7 @@ interface Frame {
 function computeFrame(snapshot: PartitionSnapshot, width: number): Frame {
   const isNarrow = width < 560
   const left = isNarrow ? 0 : 134
-  const endPx = isNarrow ? 4 : 44 + count(highWatermarkOf(snapshot)).length * characterPx
+  const endPx = isNarrow ? 4 : 44 + formatNumber(highWatermarkOf(snapshot)).length * characterPx
   const spans = buildSpans(
     snapshot,
     Math.max(4, Math.min(cellsMax, Math.floor((width - left - endPx) / cellSpacingPx))),
@@ -73,18 +73,18 @@ interface OffsetMarker {
 
 function buildMarkers(
   snapshot: PartitionSnapshot,
-  readers: readonly Reader[],
+  readers: readonly GroupOffset[],
   { spans }: Frame,
 ): OffsetMarker[] {
   const leader = leaderOf(snapshot)
   const highWatermark = highWatermarkOf(snapshot)
   const markers: OffsetMarker[] = [
-    { offset: highWatermark, text: `High watermark ${count(highWatermark)}`, isMain: true },
+    { offset: highWatermark, text: `High watermark ${formatNumber(highWatermark)}`, isMain: true },
   ]
   if (leader !== null && leader.lastStableOffset < highWatermark)
     markers.push({
       offset: leader.lastStableOffset,
-      text: `Open transaction from ${count(leader.lastStableOffset)}`,
+      text: `Open transaction from ${formatNumber(leader.lastStableOffset)}`,
     })
   const epochStart =
     leader?.epochs.find(({ epoch }) => epoch === leader.leaderEpoch)?.startOffset ??
@@ -93,13 +93,13 @@ function buildMarkers(
   if (leader !== null && epochStart > (spans[0]?.from ?? 0))
     markers.push({
       offset: epochStart,
-      text: `Epoch ${leader.leaderEpoch} starts at ${count(epochStart)}`,
+      text: `Epoch ${leader.leaderEpoch} starts at ${formatNumber(epochStart)}`,
     })
   for (const { group, offset } of readers) {
     const name = escapeInvisible(group)
     markers.push({
       offset,
-      text: `${name.length > 24 ? `${name.slice(0, 23)}…` : name} is at ${count(offset)}`,
+      text: `${name.length > 24 ? `${name.slice(0, 23)}…` : name} is at ${formatNumber(offset)}`,
     })
   }
   return markers
@@ -143,16 +143,16 @@ function CellAt({
 }): VNode {
   const size = cell.to - cell.from
   const textClass = { older: 'ink', leads: 'on-fill', pending: 'teal', divergent: 'amber' }[
-    cell.paint
+    cell.fillClass
   ]
   return (
     <g transform={`translate(${x} ${y})`} text-anchor="middle">
       <title>
         {size === 1
-          ? `Offset ${count(cell.from)}`
-          : `Offsets ${count(cell.from)} to ${count(cell.to - 1)}`}
+          ? `Offset ${formatNumber(cell.from)}`
+          : `Offsets ${formatNumber(cell.from)} to ${formatNumber(cell.to - 1)}`}
       </title>
-      <rect class={cell.paint} x=".5" y=".5" width="29" height="31" rx="5" />
+      <rect class={cell.fillClass} x=".5" y=".5" width="29" height="31" rx="5" />
       <text class={textClass} x="15" y={size === 1 ? 20 : 15}>
         {cell.epoch}
       </text>
@@ -178,8 +178,8 @@ function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
   const isOut = snapshot.leaderId === null || !snapshot.isr.includes(nodeId)
   const tone = isSilent || isOut ? 'amber' : nodeId === snapshot.leaderId ? 'teal' : ''
   const cells = buildCells(snapshot, replicaView, spans).map(cell =>
-    cell !== null && isSilent && cell.paint !== 'divergent'
-      ? { ...cell, paint: 'older' as const }
+    cell !== null && isSilent && cell.fillClass !== 'divergent'
+      ? { ...cell, fillClass: 'older' as const }
       : cell,
   )
   const endX = cells.some(Boolean) ? offsetToX(logEndOffset ?? 0) + 12 : left
@@ -210,7 +210,7 @@ function Row({ snapshot, copy: replicaView, frame, y }: RowProps): VNode {
           y={y + (isNarrow ? -7 : 20)}
           text-anchor={isNarrow ? 'end' : 'start'}
         >
-          LEO <tspan class="ink">{count(logEndOffset)}</tspan>
+          LEO <tspan class="ink">{formatNumber(logEndOffset)}</tspan>
         </text>
       )}
     </g>
@@ -225,7 +225,7 @@ function Ruler({
   readonly frame: Frame
   readonly y: number
 }): VNode {
-  const sizePx = count(spans.at(-1)?.from).length * characterPx
+  const sizePx = formatNumber(spans.at(-1)?.from).length * characterPx
   const step = Math.max(5, Math.ceil((sizePx + 16) / cellSpacingPx))
   const ticks = spans
     .map((span, at) => ({ span, at, x: left + at * cellSpacingPx }))
@@ -234,7 +234,7 @@ function Ruler({
     <g>
       {ticks.map(({ span, x }) => (
         <text key={x} class="halo" x={x + 1} y={y}>
-          {count(span.from)}
+          {formatNumber(span.from)}
         </text>
       ))}
     </g>
@@ -273,7 +273,7 @@ export function ReplicaDiagram({
   readers,
 }: {
   readonly snapshot: PartitionSnapshot
-  readonly readers: readonly Reader[]
+  readonly readers: readonly GroupOffset[]
 }): VNode {
   const [element, width] = useWidth()
   const frame = computeFrame(snapshot, width)
@@ -288,11 +288,11 @@ export function ReplicaDiagram({
   })
   const ends = snapshot.copies.map(
     replicaView =>
-      `Node ${replicaView.nodeId}: ${formatReplicaRole(snapshot, replicaView)}; log end offset ${count(replicaView.logEndOffset)}.`,
+      `Node ${replicaView.nodeId}: ${formatReplicaRole(snapshot, replicaView)}; log end offset ${formatNumber(replicaView.logEndOffset)}.`,
   )
   const note =
     divergent &&
-    `Node ${divergent.nodeId} will truncate ${counted(divergent.all, 'record')} when it rejoins.`
+    `Node ${divergent.nodeId} will truncate ${pluralize(divergent.all, 'record')} when it rejoins.`
   return (
     <div ref={element}>
       <svg

@@ -6,21 +6,21 @@ import type { PartitionRow, PartitionSnapshot } from '@trimaran/console/topics/p
 import type { VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { useApi, useStream, type ResponseOf } from '../api.ts'
-import { bytes, count, counted, roughly, unknown } from '../format.ts'
+import { formatSize, formatNumber, pluralize, formatCoarseDuration, unknownText } from '../format.ts'
 import {
   Card,
-  Choice,
+  SegmentedControl,
   Empty,
   Legend,
   Loaded,
   Pager,
-  State,
+  StatusLabel,
   Table,
   type Column,
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { QuorumCard } from '../nodes/quorum.tsx'
-import { ReplicaDiagram, type Reader } from './replica-diagram.tsx'
+import { ReplicaDiagram, type GroupOffset } from './replica-diagram.tsx'
 import { partitionSummaryText } from './log-labels.ts'
 
 const limit = 50
@@ -62,7 +62,7 @@ function LastChange({
     <>
       <a href={href(['why'], { event: change.eventId })}>{change.what}</a>
       <span class="soft">
-        {change.because !== null && ` ${change.because}`}, {roughly(changes.nowMs - change.timeMs)}{' '}
+        {change.because !== null && ` ${change.because}`}, {formatCoarseDuration(changes.nowMs - change.timeMs)}{' '}
         ago
       </span>
     </>
@@ -83,29 +83,29 @@ function buildColumns(
       return lag === undefined
         ? ''
         : lag.records === null
-          ? unknown
-          : counted(lag.records, 'record')
+          ? unknownText
+          : pluralize(lag.records, 'record')
     }
   return [
-    { title: 'Partition', cell: row => count(row.partition) },
+    { title: 'Partition', cell: row => formatNumber(row.partition) },
     { title: 'Replicas', cell: row => <ReplicaChips row={row} /> },
-    { title: 'State', cell: ({ state }) => <State tone={state.tone}>{state.text}</State> },
+    { title: 'State', cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel> },
     {
       title: 'Leader epoch',
       isNumber: true,
-      cell: row => (row.leaderEpoch < 0 ? unknown : count(row.leaderEpoch)),
+      cell: row => (row.leaderEpoch < 0 ? unknownText : formatNumber(row.leaderEpoch)),
     },
-    { title: 'Start offset', isNumber: true, cell: row => count(row.logStartOffset) },
-    { title: 'High watermark', isNumber: true, cell: row => count(row.highWatermark) },
+    { title: 'Start offset', isNumber: true, cell: row => formatNumber(row.logStartOffset) },
+    { title: 'High watermark', isNumber: true, cell: row => formatNumber(row.highWatermark) },
     rows.some(row => row.uncommitted !== null) && {
       title: 'Uncommitted',
       isNumber: true,
-      cell: row => count(row.uncommitted),
+      cell: row => formatNumber(row.uncommitted),
     },
     rows.some(row => row.sizeBytes !== null) && {
       title: 'Size',
       isNumber: true,
-      cell: row => bytes(row.sizeBytes),
+      cell: row => formatSize(row.sizeBytes),
     },
     ...laggingNodes
       .filter(nodeId =>
@@ -129,7 +129,7 @@ function Logs({
   readers,
 }: {
   readonly snapshot: PartitionSnapshot
-  readonly readers: readonly Reader[]
+  readonly readers: readonly GroupOffset[]
 }): VNode {
   const [fact, rest] = partitionSummaryText(snapshot)
   const isDrawn = snapshot.copies.some(({ replica }) => replica !== null)
@@ -177,7 +177,7 @@ function Live({
   const input = isLive ? { topic, partition } : null
   const snapshots = useStream('topic/replicas', input, { restarts: true })
   const { data: groupOffsets } = useApi('topic/readers', input, { pollIntervalMs: 1000 })
-  const readers = useRef<readonly Reader[]>([])
+  const readers = useRef<readonly GroupOffset[]>([])
   if (isLive) readers.current = groupOffsets?.rows ?? readers.current
   const quorum = snapshots.data?.quorum ?? null
   return (
@@ -186,7 +186,7 @@ function Live({
         title={`Partition ${partition}`}
         note="the log tail of each replica"
         end={
-          <Choice
+          <SegmentedControl
             label="Updates"
             value={isLive}
             options={[
@@ -220,7 +220,7 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
   const [chosen] = useQuery('partition', '0')
   const partition = /^\d{1,9}$/.test(chosen) ? Number(chosen) : 0
   const page = { topic, offset: partition - (partition % limit), limit }
-  const query = useApi('topic/partitions', page, { pollIntervalMs: 1000, keepsData: true })
+  const query = useApi('topic/partitions', page, { pollIntervalMs: 1000, keepsPreviousData: true })
   const { data: changes } = useApi('topic/changes', page, { pollIntervalMs: 3000 })
   return (
     <>
@@ -234,7 +234,7 @@ export function Replicas({ topic }: { readonly topic: string }): VNode {
                 rows={rows}
                 rowKey={row => row.partition}
                 columns={buildColumns(rows, changes)}
-                chosen={partition}
+                selectedKey={partition}
                 onSelect={row => setQuery({ partition: row.partition })}
               />
               <Pager

@@ -5,7 +5,7 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, type ResponseOf } from '../api.ts'
-import { bytes, count, counted } from '../format.ts'
+import { formatSize, formatNumber, pluralize } from '../format.ts'
 import {
   Card,
   Empty,
@@ -13,7 +13,7 @@ import {
   Loaded,
   Menu,
   DialogButton,
-  State,
+  StatusLabel,
   Table,
   Tabs,
   Title,
@@ -37,7 +37,7 @@ const WhyTab = lazy(async () => (await import('../why/why.tsx')).WhyTab)
 /** A dialog's code is fetched when it is opened. */
 const Produce = lazy(async () => (await import('../records/dialogs.tsx')).Produce)
 const DeleteRecords = lazy(async () => (await import('../records/dialogs.tsx')).DeleteRecords)
-const SpreadTopics = lazy(async () => (await import('../reassignments/plan.tsx')).SpreadTopics)
+const ReassignTopics = lazy(async () => (await import('../reassignments/plan.tsx')).ReassignTopics)
 const AssignManually = lazy(async () => (await import('../reassignments/plan.tsx')).AssignManually)
 const ElectPreferred = lazy(async () => (await import('../reassignments/plan.tsx')).ElectPreferred)
 
@@ -56,9 +56,9 @@ const Traffic = ({ topic }: { readonly topic: TopicDetails }): VNode => (
               title: 'Node',
               cell: ({ nodeId }) => <a href={href(['nodes', nodeId])}>Node {nodeId}</a>,
             },
-            { title: 'Replicas', isNumber: true, cell: row => count(row.replicaCount) },
-            { title: 'Leaders', isNumber: true, cell: row => count(row.leaderCount) },
-            { title: 'Size', isNumber: true, cell: row => bytes(row.sizeBytes) },
+            { title: 'Replicas', isNumber: true, cell: row => formatNumber(row.replicaCount) },
+            { title: 'Leaders', isNumber: true, cell: row => formatNumber(row.leaderCount) },
+            { title: 'Size', isNumber: true, cell: row => formatSize(row.sizeBytes) },
           ]}
         />
       </Card>
@@ -107,7 +107,7 @@ const buildActions = (details: TopicDetails, topic = details.name): TopicAction[
     label: 'Reassign partitions…',
     tab: 'replicas',
     disabledReason: details.whyNot.move,
-    dialog: close => <SpreadTopics topic={topic} onClose={close} />,
+    dialog: close => <ReassignTopics topic={topic} onClose={close} />,
   },
   {
     label: 'Elect preferred leaders…',
@@ -180,16 +180,16 @@ function TopicSubtitle({ topic }: { readonly topic: TopicDetails }): VNode {
   const { partitionCount, replicationFactor, minInSyncReplicas, sizeBytes, remoteBytes, state } =
     topic
   const parts = [
-    counted(partitionCount, 'partition'),
-    counted(replicationFactor, 'replica'),
+    pluralize(partitionCount, 'partition'),
+    pluralize(replicationFactor, 'replica'),
     minInSyncReplicas !== null && `min ISR ${minInSyncReplicas}`,
-    sizeBytes !== null && `${bytes(sizeBytes)}${remoteBytes === null ? '' : ' local'}`,
-    remoteBytes !== null && `${bytes(remoteBytes)} remote`,
+    sizeBytes !== null && `${formatSize(sizeBytes)}${remoteBytes === null ? '' : ' local'}`,
+    remoteBytes !== null && `${formatSize(remoteBytes)} remote`,
   ]
   return (
     <span class="row">
       <span>{parts.filter(Boolean).join(' · ')}</span>
-      {state.tone !== 'good' && <State tone={state.tone}>{state.text}</State>}
+      {state.tone !== 'good' && <StatusLabel tone={state.tone}>{state.text}</StatusLabel>}
     </span>
   )
 }

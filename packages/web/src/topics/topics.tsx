@@ -4,20 +4,20 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useDebounced, type ResponseOf } from '../api.ts'
 import { formatNodes } from '@trimaran/common/format'
-import { bytes, bytesPerSecond, clock, count, counted, percent, rate } from '../format.ts'
+import { formatSize, formatByteRate, formatTime, formatNumber, pluralize, formatPercent, formatRate } from '../format.ts'
 import {
   Card,
-  Check,
-  Choice,
+  Checkbox,
+  SegmentedControl,
   Empty,
-  Filter,
+  SearchBox,
   Loaded,
   Notice,
   DialogButton,
   Pager,
   UnresponsiveNotice,
   Sparkline,
-  State,
+  StatusLabel,
   Table,
   Title,
   UserText,
@@ -51,10 +51,10 @@ const general: readonly Column<TopicRow>[] = [
   {
     title: 'State',
     sortKey: 'state',
-    cell: ({ state }) => <State tone={state.tone}>{state.text}</State>,
+    cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel>,
   },
-  numeric('Partitions', 'partitions', row => count(row.partitionCount)),
-  numeric('Replicas', 'replicas', row => count(row.replicationFactor)),
+  numeric('Partitions', 'partitions', row => formatNumber(row.partitionCount)),
+  numeric('Replicas', 'replicas', row => formatNumber(row.replicationFactor)),
 ]
 
 const traffic: readonly Column<TopicRow>[] = [
@@ -67,22 +67,22 @@ const traffic: readonly Column<TopicRow>[] = [
       />
     ),
   },
-  numeric('Records/s', 'recordRate', row => rate(row.rates.records)),
-  numeric('In', 'bytesIn', row => bytesPerSecond(row.rates.bytesIn)),
-  numeric('Out', 'bytesOut', row => bytesPerSecond(row.rates.bytesOut)),
+  numeric('Records/s', 'recordRate', row => formatRate(row.rates.records)),
+  numeric('In', 'bytesIn', row => formatByteRate(row.rates.bytesIn)),
+  numeric('Out', 'bytesOut', row => formatByteRate(row.rates.bytesOut)),
   {
-    ...numeric('Records', 'records', row => count(row.records)),
+    ...numeric('Records', 'records', row => formatNumber(row.records)),
     hint: 'Offsets between the log start and the high watermark, including compacted records and transaction markers',
   },
 ]
 
 function sizeColumns({ hasTieredTopics }: List): Column<TopicRow>[] {
   const local = {
-    ...numeric(hasTieredTopics ? 'Local' : 'Size', 'size', row => bytes(row.sizeBytes)),
+    ...numeric(hasTieredTopics ? 'Local' : 'Size', 'size', row => formatSize(row.sizeBytes)),
     hint: 'Total across all replicas',
   }
   const remote = {
-    ...numeric('Remote', 'remoteSize', row => bytes(row.remoteBytes)),
+    ...numeric('Remote', 'remoteSize', row => formatSize(row.remoteBytes)),
     hint: 'Size in tiered storage',
   }
   return hasTieredTopics ? [local, remote] : [local]
@@ -100,14 +100,14 @@ const percentColumn = (
   isNumber: true,
   cell: ({ balance }) =>
     balance[key] === ideal || key === 'spread' ? (
-      percent(balance[key])
+      formatPercent(balance[key])
     ) : (
-      <State tone="warn">{percent(balance[key])}</State>
+      <StatusLabel tone="warn">{formatPercent(balance[key])}</StatusLabel>
     ),
 })
 
 const balance: readonly Column<TopicRow>[] = [
-  { title: 'Nodes', isNumber: true, cell: row => count(row.brokerIds.length) },
+  { title: 'Nodes', isNumber: true, cell: row => formatNumber(row.brokerIds.length) },
   percentColumn('Broker spread', 'spread', 1, 'Percentage of brokers that host a replica'),
   percentColumn(
     'Replica skew',
@@ -218,7 +218,7 @@ function useTopics(node: number | undefined) {
     node,
   }
   return {
-    response: useApi('topics', input, { keepsData: true }),
+    response: useApi('topics', input, { keepsPreviousData: true }),
     filter,
     internal,
     sort: { by, isDescending },
@@ -241,7 +241,7 @@ const Rows = ({ list, sort, view, checkboxColumn, empty }: RowsProps): VNode => 
       foot={
         view === 'traffic' &&
         list.total > 0 &&
-        `History starts at ${clock(list.curvesSinceMs)}, when the console began sampling.`
+        `History starts at ${formatTime(list.curvesSinceMs)}, when the console began sampling.`
       }
     >
       <Table
@@ -284,20 +284,20 @@ export function TopicList({
     <>
       {heading?.(response.data)}
       <div class="row">
-        <Filter
+        <SearchBox
           label="Filter by name"
           value={filter}
           onChange={text => setQuery({ filter: text, offset: null })}
         />
-        <Check
+        <Checkbox
           checked={internal}
           onChange={isOn => setQuery({ internal: isOn || null, offset: null })}
         >
           Internal topics
-        </Check>
+        </Checkbox>
         <div class="row end">
           {selected.size > 0 && (
-            <DialogButton label={`Add partitions to ${counted(selected.size, 'topic')}…`}>
+            <DialogButton label={`Add partitions to ${pluralize(selected.size, 'topic')}…`}>
               {close => (
                 <AddPartitions
                   topics={[...selected.values()]}
@@ -307,7 +307,7 @@ export function TopicList({
               )}
             </DialogButton>
           )}
-          <Choice
+          <SegmentedControl
             label="Columns"
             value={view}
             options={[
@@ -339,7 +339,7 @@ const renderTitle = (list: List | undefined): VNode => (
     note={
       list &&
       list.total > 0 &&
-      `${counted(list.total, 'topic')} · ${counted(list.partitionCount, 'partition')}${list.rates.records === null ? '' : ` · ${rate(list.rates.records)} records/s`}`
+      `${pluralize(list.total, 'topic')} · ${pluralize(list.partitionCount, 'partition')}${list.rates.records === null ? '' : ` · ${formatRate(list.rates.records)} records/s`}`
     }
   >
     <Create disabledReason={list?.whyNotCreate} />

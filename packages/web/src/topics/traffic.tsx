@@ -2,7 +2,7 @@ import type { Rates } from '@trimaran/console/rates'
 import type { RateSeries } from '@trimaran/console/authorized-view'
 import type { MeterRow } from '@trimaran/console/traffic'
 import type { VNode } from 'preact'
-import { bytes, bytesPerSecond, count, rate } from '../format.ts'
+import { formatSize, formatByteRate, formatNumber, formatRate } from '../format.ts'
 import { Card, Chart, Empty, Table } from '../kit/index.ts'
 
 interface TrafficProps {
@@ -13,9 +13,9 @@ interface TrafficProps {
 }
 
 const charts = [
-  ['records', 'Records in', (value: number | null): string => `${rate(value)}/s`],
-  ['bytesIn', 'Bytes in', bytesPerSecond],
-  ['bytesOut', 'Bytes out', bytesPerSecond],
+  ['records', 'Records in', (value: number | null): string => `${formatRate(value)}/s`],
+  ['bytesIn', 'Bytes in', formatByteRate],
+  ['bytesOut', 'Bytes out', formatByteRate],
 ] as const
 
 export function Charts({ rates, curves, curvesFromMs, sampledMs }: TrafficProps): VNode {
@@ -74,12 +74,12 @@ export const Meters = ({ rows }: { readonly rows: readonly MeterRow[] }): VNode 
         ...['1 min', '5 min', '15 min'].map((title, at) => ({
           title,
           isNumber: true,
-          cell: (row: MeterRow) => (isBytes(row) ? bytes : rate)(row.rates[at]),
+          cell: (row: MeterRow) => (isBytes(row) ? formatSize : formatRate)(row.rates[at]),
         })),
         {
           title: 'Total since startup',
           isNumber: true,
-          cell: row => (isBytes(row) ? bytes : count)(row.count),
+          cell: row => (isBytes(row) ? formatSize : formatNumber)(row.count),
         },
       ]}
     />

@@ -2,7 +2,7 @@
  * Layout of an incident's causal tree. An incident is a group of related cluster events, and a step
  * is one of those events. Steps are in depth-first order, each followed by its effects.
  */
-import { clock, duration } from '../format.ts'
+import { formatTime, formatDuration } from '../format.ts'
 
 interface TreeStep {
   readonly depth: number
@@ -32,8 +32,8 @@ export function buildTimeLabels(steps: readonly TreeStep[]): string[] {
     // Clock skew between nodes can make an effect appear to precede its cause.
     const isClose = base !== undefined && Math.abs(time - base) < relativeTimeMaxMs
     bases.push(isClose ? base : time)
-    if (!isClose) return clock(time, 'ms')
-    return time <= base ? '+0 ms' : `+${duration(time - base)}`
+    if (!isClose) return formatTime(time, 'ms')
+    return time <= base ? '+0 ms' : `+${formatDuration(time - base)}`
   })
 }
 

@@ -2,10 +2,10 @@
  * The timeline of the Why screen. Each lane is a horizontal row for one node or one kind of event.
  * It shows instantaneous events as dots (marks), and conditions that last as bars (spans).
  */
-import type { Lane, Mark, Span } from '@trimaran/diagnostics/lanes'
+import type { TimelineLane, TimelineMarker, TimelineSpan } from '@trimaran/diagnostics/lanes'
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
-import { clock, day, rate } from '../format.ts'
+import { formatTime, formatDate, formatRate } from '../format.ts'
 import { classes, linePath, useWidth, escapeInvisible } from '../kit/index.ts'
 import { characterPx, placeLabels, computeTicks } from './axis.ts'
 
@@ -40,16 +40,16 @@ interface Selection {
   readonly onSelect: (eventId: string) => void
 }
 
-const isSpan = (item: Mark): item is Span => 'endMs' in item
+const isSpan = (item: TimelineMarker): item is TimelineSpan => 'endMs' in item
 
-function layOutLaneItems(lane: Lane, timeToX: Scale['timeToX'], chosen: Selection): Mark[] {
-  const rankItem = (item: Mark): number =>
+function layOutLaneItems(lane: TimelineLane, timeToX: Scale['timeToX'], chosen: Selection): TimelineMarker[] {
+  const rankItem = (item: TimelineMarker): number =>
     Number(item.eventId === chosen.id) * 16 +
     Number(isSpan(item) && item.endMs === null) * 8 +
     Number(chosen.ids.has(item.eventId)) * 4 +
     ranks[item.severity]
   // Among items within a few pixels of each other, draw only the most important.
-  const items: Mark[] = []
+  const items: TimelineMarker[] = []
   for (const item of [...lane.spans, ...lane.marks].sort(
     (a, b) => rankItem(b) - rankItem(a) || b.time - a.time,
   ))
@@ -59,13 +59,13 @@ function layOutLaneItems(lane: Lane, timeToX: Scale['timeToX'], chosen: Selectio
 }
 
 interface LaneProps {
-  readonly lane: Lane
+  readonly lane: TimelineLane
   readonly scale: Scale
   readonly chosen: Selection
 }
 
 function LaneRow({ lane, scale: { width, timeToX }, chosen }: LaneProps): VNode {
-  const endX = ({ endMs }: Span): number => (endMs === null ? width : timeToX(endMs))
+  const endX = ({ endMs }: TimelineSpan): number => (endMs === null ? width : timeToX(endMs))
   const items = layOutLaneItems(lane, timeToX, chosen)
   const labels = placeLabels(
     items.map(item => ({
@@ -100,7 +100,7 @@ function LaneRow({ lane, scale: { width, timeToX }, chosen }: LaneProps): VNode 
         )
         return (
           <g class="item" onClick={() => chosen.onSelect(item.eventId)}>
-            <title>{`${clock(item.time)} ${escapeInvisible(item.label)}`}</title>
+            <title>{`${formatTime(item.time)} ${escapeInvisible(item.label)}`}</title>
             {label && !background && <path class="gap" d={`M${x} 0H${label.x}`} />}
             {label && (
               <text
@@ -151,10 +151,10 @@ function Axis({
   const { stepMs, times } = computeTicks(fromMs, toMs, width / 120)
   const formatTick = (time: number): string =>
     stepMs >= 86_400_000
-      ? day(time).slice(5)
-      : clock(time, stepMs < 60_000 ? 's' : 'min').slice(stepMs < 60_000 ? -8 : -5)
+      ? formatDate(time).slice(5)
+      : formatTime(time, stepMs < 60_000 ? 's' : 'min').slice(stepMs < 60_000 ? -8 : -5)
   const isMarked = markedMs !== undefined && markedMs >= fromMs
-  const markedText = isMarked ? clock(markedMs) : ''
+  const markedText = isMarked ? formatTime(markedMs) : ''
   const half = (markedText.length * characterPx) / 2 + 6
   const markedX = isMarked ? Math.max(half, Math.min(width - half, timeToX(markedMs))) : -Infinity
   const isFree = (x: number): boolean => Math.abs(x - markedX) > half + 30
@@ -201,7 +201,7 @@ function Writes({
   const rejections = lanes
     .flatMap(({ key, spans }) => (key === 'inSync' || key === 'leaders' ? spans : []))
     .filter(({ severity }) => severity === 'bad')
-  const since = x > 320 ? `, sampled since ${clock(writes.fromMs)}` : ''
+  const since = x > 320 ? `, sampled since ${formatTime(writes.fromMs)}` : ''
   return (
     <>
       <path class="grid" d={`M0 ${writesPx}H${width}`} />
@@ -221,7 +221,7 @@ function Writes({
         />
       ))}
       <text class={classes(x > 8 && 'halo')} x="8" y={writesPx - 9}>
-        {rate(writes.perSecond)} records/s{since}
+        {formatRate(writes.perSecond)} records/s{since}
       </text>
     </>
   )

@@ -1,15 +1,15 @@
 /** Shows an incident as a tree of causes and effects, in which each step is one cluster event. */
-import type { Incident, Step } from '@trimaran/diagnostics/incidents'
-import { partitionList } from '@trimaran/diagnostics/words'
+import type { Incident, IncidentStep } from '@trimaran/diagnostics/incidents'
+import { formatPartitionList } from '@trimaran/diagnostics/words'
 import type { VNode } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
-import { count } from '../format.ts'
+import { formatNumber } from '../format.ts'
 import {
   Card,
   classes,
   Command,
   CopyLink,
-  Facts,
+  DescriptionList,
   StatusIcon,
   Tag,
   Time,
@@ -28,7 +28,7 @@ const Hints = (): VNode => (
 )
 
 interface GuidesProps {
-  readonly step: Step
+  readonly step: IncidentStep
   readonly lines: readonly boolean[]
   readonly hasEffects: boolean
 }
@@ -52,7 +52,7 @@ const Guides = ({ step, lines, hasEffects }: GuidesProps): VNode => (
 
 interface TreeProps {
   readonly incident: Incident
-  readonly chosen: Step
+  readonly chosen: IncidentStep
   readonly onSelect: (eventId: string) => void
   readonly foot: string
 }
@@ -108,7 +108,7 @@ export function Tree({ incident, chosen, onSelect, foot }: TreeProps): VNode {
             <Guides step={step} lines={lines[index] ?? []} hasEffects={causes.includes(index)} />
             <p>
               <UserText>{step.sentence}</UserText> {step.isProbable && <Tag>probable effect</Tag>}
-              {step.omitted > 0 && <Tag>{`and ${count(step.omitted)} similar`}</Tag>}
+              {step.omitted > 0 && <Tag>{`and ${formatNumber(step.omitted)} similar`}</Tag>}
             </p>
             <small
               class={classes(
@@ -131,8 +131,8 @@ function CauseText({
   step,
   cause,
 }: {
-  readonly step: Step
-  readonly cause: Step | undefined
+  readonly step: IncidentStep
+  readonly cause: IncidentStep | undefined
 }): VNode {
   if (cause !== undefined)
     return (
@@ -157,21 +157,21 @@ function CauseText({
 function Partitions({
   topics,
 }: {
-  readonly topics: NonNullable<Step['event']['about']['topics']>
+  readonly topics: NonNullable<IncidentStep['event']['about']['topics']>
 }): VNode {
-  const first = <UserText>{partitionList(topics, 4)}</UserText>
+  const first = <UserText>{formatPartitionList(topics, 4)}</UserText>
   if (topics.length <= 4) return first
   return (
     <details>
       <summary>{first}</summary>
-      <UserText>{partitionList(topics, 1000)}</UserText>
+      <UserText>{formatPartitionList(topics, 1000)}</UserText>
     </details>
   )
 }
 
 interface DetailProps {
   readonly incident: Incident
-  readonly step: Step
+  readonly step: IncidentStep
   /** `trimaran why` with the address of the cluster. */
   readonly command: string
 }
@@ -199,7 +199,7 @@ export function Detail({ incident: { steps }, step, command }: DetailProps): VNo
         <h2 class="large">
           <UserText>{`${step.sentence}.`}</UserText>
         </h2>
-        <Facts
+        <DescriptionList
           facts={[
             ['Cause', <CauseText step={step} cause={cause} />],
             ['Rule', step.rule],
@@ -220,7 +220,7 @@ export function Detail({ incident: { steps }, step, command }: DetailProps): VNo
             ['Transaction', transactionalId],
             offset === undefined || event.kind === 'node.away'
               ? ['Reported by', `Node ${event.node}`]
-              : ['Decided by', `Node ${event.node}, at metadata offset ${count(offset)}`],
+              : ['Decided by', `Node ${event.node}, at metadata offset ${formatNumber(offset)}`],
             ['Next step', step.next],
           ]}
         />

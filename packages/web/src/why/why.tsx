@@ -5,17 +5,17 @@
  */
 import type { VNode } from 'preact'
 import { useRef } from 'preact/hooks'
-import { type ResponseOf, asApiError, save, useApi } from '../api.ts'
+import { type ResponseOf, asApiError, downloadFromRoute, useApi } from '../api.ts'
 import { formatNodes } from '@trimaran/common/format'
-import { clock, count, counted, duration } from '../format.ts'
+import { formatTime, formatNumber, pluralize, formatDuration } from '../format.ts'
 import {
   Card,
-  Choice,
+  SegmentedControl,
   Empty,
   Loaded,
   Notice,
   Select,
-  State,
+  StatusLabel,
   Table,
   Tag,
   Title,
@@ -61,7 +61,7 @@ const Incidents = ({ why }: { readonly why: WhyResponse }): VNode => (
     title="All incidents"
     note={
       why.incidentCount > why.incidents.length
-        ? `the newest ${why.incidents.length} of ${count(why.incidentCount)}`
+        ? `the newest ${why.incidents.length} of ${formatNumber(why.incidentCount)}`
         : 'newest first'
     }
   >
@@ -69,16 +69,16 @@ const Incidents = ({ why }: { readonly why: WhyResponse }): VNode => (
       label="Incidents"
       rows={why.incidents}
       rowKey={({ id }) => id}
-      chosen={why.incident?.id}
+      selectedKey={why.incident?.id}
       onSelect={({ mainId }) => setQuery({ event: mainId })}
       columns={[
-        { title: 'Started', cell: ({ startMs }) => <time class="soft">{clock(startMs)}</time> },
+        { title: 'Started', cell: ({ startMs }) => <time class="soft">{formatTime(startMs)}</time> },
         {
           title: 'Incident',
           wraps: true,
-          cell: ({ severity, title }) => <State tone={severity}>{title}</State>,
+          cell: ({ severity, title }) => <StatusLabel tone={severity}>{title}</StatusLabel>,
         },
-        { title: 'Events', isNumber: true, cell: ({ eventCount }) => count(eventCount) },
+        { title: 'Events', isNumber: true, cell: ({ eventCount }) => formatNumber(eventCount) },
         {
           title: 'Duration',
           isNumber: true,
@@ -86,7 +86,7 @@ const Incidents = ({ why }: { readonly why: WhyResponse }): VNode => (
             isOngoing ? (
               <Tag tone={severity}>ongoing</Tag>
             ) : lastMs > startMs ? (
-              duration(lastMs - startMs)
+              formatDuration(lastMs - startMs)
             ) : (
               ''
             ),
@@ -163,16 +163,16 @@ function useWhy(about: WhyFilter) {
   const response = useApi(
     'why',
     { ...about, spanMs, event: lastRequest.current.event },
-    { keepsData: true, pollIntervalMs: spanMs > 60 * minuteMs ? 10_000 : 2000 },
+    { keepsPreviousData: true, pollIntervalMs: spanMs > 60 * minuteMs ? 10_000 : 2000 },
   )
   lastRequest.current.why = response.data
   const saveReport = (): void =>
-    void save('why/report', { ...about, spanMs }).catch((error: unknown) =>
+    void downloadFromRoute('why/report', { ...about, spanMs }).catch((error: unknown) =>
       toast(asApiError(error).message, 'bad'),
     )
   const controls = (
     <>
-      <Choice
+      <SegmentedControl
         label="Time range"
         value={span}
         options={[...spans].map(([key, [label]]) => [key, label] as const)}
@@ -198,7 +198,7 @@ export function WhyTab(about: WhyFilter): VNode {
       <div class="row">
         <span class="soft">
           {response.data &&
-            `${counted(response.data.incidentCount, 'incident')}, each with its causes`}
+            `${pluralize(response.data.incidentCount, 'incident')}, each with its causes`}
         </span>
         <div class="row end">{controls}</div>
       </div>

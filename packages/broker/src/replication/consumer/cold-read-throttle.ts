@@ -43,7 +43,7 @@ export class ColdReadThrottle {
     if (!this.#isBusy) return
     const startMs = Math.max(nowMs, this.#nextReadMs)
     this.#nextReadMs = startMs + sizeBytes / coldBytesPerMs
-    if (startMs > nowMs) await new Promise<void>(resume => this.#timers.at(startMs, resume))
+    if (startMs > nowMs) await new Promise<void>(resume => this.#timers.scheduleAt(startMs, resume))
   }
 
   #sample(nowMs: number): void {

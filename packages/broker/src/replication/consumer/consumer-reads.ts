@@ -2,7 +2,7 @@ import {
   type BrokerId,
   ClusterError,
   emptyBytes,
-  free,
+  freeBuffer,
   noEpoch,
   type Offset,
   type TopicId,
@@ -12,7 +12,7 @@ import {
   type Fetched,
   fetchedBytes,
   type FetchLimits,
-  nothingFetched,
+  emptyFetchResult,
   offsetAfter,
   type PartitionLog,
 } from '@trimaran/log'
@@ -20,7 +20,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import { clampToLogStart, findConsumerDivergence } from '../epoch-ends.ts'
 import { leaderEpochError } from '../partition-table.ts'
-import type { ParkedFetch, PartitionWaiters } from '../partition-waiters.ts'
+import type { DelayedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type {
   FetchPartition,
@@ -69,12 +69,12 @@ export class ConsumerReads {
     this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
   }
 
-  #retry(fetch: ParkedFetch): AttemptResult | Promise<AttemptResult> {
+  #retry(fetch: DelayedFetch): AttemptResult | Promise<AttemptResult> {
     const { request, requester } = fetch
     const reserveMemory = (): FittedRequest =>
       reserveFetchMemory(request, requester, () => this.purgatory.wakeFetch(fetch))
     const respond = (fitted: FittedRequest, files: LoadedReads): AttemptResult =>
-      this.#attemptAndRelease(requester, { ...fitted, files }, fetch.isDue)
+      this.#attemptAndRelease(requester, { ...fitted, files }, fetch.mustComplete)
     const diskReads = this.#findDiskReads(request)
     if (diskReads.length === 0) return respond(reserveMemory(), nothingLoaded)
     return this.#files.load(fetch, diskReads, reserveMemory, respond)
@@ -114,7 +114,7 @@ export class ConsumerReads {
       const hosted = this.#context.table.get(topicId, partition)
       if (hosted) partitionWaiters.push(hosted.ensureWaiters())
     }
-    return this.purgatory.park({ request, requester, partitionWaiters }, attemptsInPurgatory)
+    return this.purgatory.addDelayedFetch({ request, requester, partitionWaiters }, attemptsInPurgatory)
   }
 
   /**
@@ -138,7 +138,7 @@ export class ConsumerReads {
       if (!partition || !mayServe(partition, request)) continue
       const { log } = partition
       const offset =
-        this.#context.tier?.fetches.skipGap(partition, part.fetchOffset) ?? part.fetchOffset
+        this.#context.tiering?.fetches.skipGap(partition, part.fetchOffset) ?? part.fetchOffset
       const endOffset = visibleEndOffset(partition, request)
       if (offset < log.logStartOffset || offset >= endOffset) continue
       if (this.#context.stalledDirs?.hasStalledRead(log) === true) continue
@@ -184,7 +184,7 @@ export class ConsumerReads {
     const leaderState = partition?.leading
     if (target === null || !partition || !leaderState) return this.listOffset(request)
     try {
-      const found = await (this.#context.tier?.lookups.search(partition, target, deadlineMs) ??
+      const found = await (this.#context.tiering?.lookups.search(partition, target, deadlineMs) ??
         partition.log.offsetForTimestampAsync(target))
       if (found !== null && 'errorCode' in found) return listOffsetError(found.errorCode)
       // A leader never truncates its log, so the record still exists.
@@ -221,7 +221,7 @@ export class ConsumerReads {
   followersWithOffset(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[] {
     const leading = this.#context.table.get(topicId, partition)?.leading
     if (!leading) return []
-    return leading.progress
+    return leading.followerProgress
       .filter(({ brokerId }) => leading.isrState.isr.has(brokerId))
       .filter(each => each.logStartOffset <= offset && offset <= each.logEndOffset)
       .toSorted((a, b) => b.logEndOffset - a.logEndOffset)
@@ -254,7 +254,7 @@ export class ConsumerReads {
     }
     // Records from tiered storage do not wait for `minBytes`, because they could be evicted from
     // the cache meanwhile.
-    if (this.#context.tier?.fetches.afterAttempt(request, results) === true) isUrgent = true
+    if (this.#context.tiering?.fetches.afterAttempt(request, results) === true) isUrgent = true
     // An empty request has nothing to wait for.
     if (isUrgent || usefulBytes >= request.minBytes || request.partitions.length === 0)
       return results
@@ -323,7 +323,7 @@ export class ConsumerReads {
       minOneBatch: isFirst,
       reader: request.isolation,
     }
-    const remote = this.#context.tier?.fetches.read(partition, fetchOffset, limits)
+    const remote = this.#context.tiering?.fetches.read(partition, fetchOffset, limits)
     if (remote) return { ...emptyResult(partition), ...remote }
     try {
       const { records, region, abortedTransactions } = fetchFrom(log, part, limits, files)
@@ -416,11 +416,11 @@ function fetchFrom(
   // between.
   const fetchOffset = Math.max(part.fetchOffset, log.logStartOffset)
   const hasCapacity = limits.minOneBatch || limits.maxBytes > 0
-  if (fetchOffset >= limits.endOffset || !hasCapacity) return nothingFetched(limits)
+  if (fetchOffset >= limits.endOffset || !hasCapacity) return emptyFetchResult(limits)
   if (files === 'wait' || log.isInMemory(fetchOffset, limits.reader))
     return log.fetch(fetchOffset, limits)
   const loaded = files.get(part)
-  return loaded?.isValidFor(log) === true ? loaded.take(limits) : nothingFetched(limits)
+  return loaded?.isValidFor(log) === true ? loaded.take(limits) : emptyFetchResult(limits)
 }
 
 const noOffset: Offset = -1
@@ -434,7 +434,7 @@ const wasteFactorMax = 4
 export function copyIfSparse(view: Uint8Array): Uint8Array {
   if (view.buffer.byteLength <= view.length * wasteFactorMax) return view
   const copy = new Uint8Array(view)
-  free(view)
+  freeBuffer(view)
   return copy
 }
 

@@ -1,5 +1,5 @@
 import { type Clock, EndOfIterationTask, type TimerQueue } from '@trimaran/common'
-import type { ParkedFetch } from '../partition-waiters.ts'
+import type { DelayedFetch } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchResult } from '../types.ts'
 
@@ -8,7 +8,7 @@ export type AttemptResult = readonly FetchResult[] | null
  * Returns null if there is not enough data and the fetch has not expired. Returns a promise if
  * files must be read.
  */
-type AttemptFetch = (fetch: ParkedFetch) => AttemptResult | Promise<AttemptResult>
+type AttemptFetch = (fetch: DelayedFetch) => AttemptResult | Promise<AttemptResult>
 
 /**
  * Holds consumer fetches that are waiting for more data or for file reads. A partition change wakes
@@ -19,8 +19,8 @@ export class FetchPurgatory {
   readonly #clock: Clock
   readonly #timers: TimerQueue
   readonly #attempt: AttemptFetch
-  readonly #delayedFetches = new Set<ParkedFetch>()
-  readonly #woken = new Set<ParkedFetch>()
+  readonly #delayedFetches = new Set<DelayedFetch>()
+  readonly #woken = new Set<DelayedFetch>()
   readonly #endOfIteration: EndOfIterationTask
 
   constructor(clock: Clock, timers: TimerQueue, attempt: AttemptFetch) {
@@ -38,26 +38,26 @@ export class FetchPurgatory {
    * Adds a delayed fetch. With `attemptImmediately`, the first attempt runs right after it is
    * added, so that no partition change is missed during its reads.
    */
-  park(
-    pending: Pick<ParkedFetch, 'request' | 'requester' | 'partitionWaiters'>,
+  addDelayedFetch(
+    pending: Pick<DelayedFetch, 'request' | 'requester' | 'partitionWaiters'>,
     attemptImmediately: boolean,
   ): Promise<readonly FetchResult[]> {
     const { request, requester, partitionWaiters } = pending
     return new Promise(respond => {
-      const fetch: ParkedFetch = {
+      const fetch: DelayedFetch = {
         request,
         requester,
         partitionWaiters,
         respond,
         timer: null,
         unsubscribe: () => {},
-        isDue: request.maxWaitMs <= 0,
+        mustComplete: request.maxWaitMs <= 0,
         reading: 'no',
       }
       this.#delayedFetches.add(fetch)
       for (const waiters of partitionWaiters) waiters.addFetch(fetch)
       const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs
-      fetch.timer = this.#timers.at(deadlineMs, () => this.#expire(fetch))
+      fetch.timer = this.#timers.scheduleAt(deadlineMs, () => this.#expire(fetch))
       fetch.unsubscribe = requester.onClose(() => this.#expire(fetch))
       if (attemptImmediately) this.#tryComplete(fetch)
     })
@@ -73,7 +73,7 @@ export class FetchPurgatory {
   }
 
   /** Wakes a fetch that was granted the memory it was waiting for. */
-  wakeFetch(fetch: ParkedFetch): void {
+  wakeFetch(fetch: DelayedFetch): void {
     this.#woken.add(fetch)
     this.#endOfIteration.request()
   }
@@ -90,12 +90,12 @@ export class FetchPurgatory {
     for (const fetch of woken) this.#tryComplete(fetch)
   }
 
-  #expire(fetch: ParkedFetch): void {
-    fetch.isDue = true
+  #expire(fetch: DelayedFetch): void {
+    fetch.mustComplete = true
     this.#tryComplete(fetch)
   }
 
-  #tryComplete(fetch: ParkedFetch): void {
+  #tryComplete(fetch: DelayedFetch): void {
     if (!this.#delayedFetches.has(fetch)) return
     if (fetch.reading !== 'no') {
       fetch.reading = 'woken'
@@ -108,14 +108,14 @@ export class FetchPurgatory {
     } else if (attempted) this.#complete(fetch, attempted)
   }
 
-  #afterReading(fetch: ParkedFetch, results: AttemptResult): void {
+  #afterReading(fetch: DelayedFetch, results: AttemptResult): void {
     const wasWoken = fetch.reading === 'woken'
     fetch.reading = 'no'
     if (results) this.#complete(fetch, results)
     else if (wasWoken) this.#tryComplete(fetch)
   }
 
-  #complete(fetch: ParkedFetch, results: readonly FetchResult[]): void {
+  #complete(fetch: DelayedFetch, results: readonly FetchResult[]): void {
     this.#delayedFetches.delete(fetch)
     this.#woken.delete(fetch)
     for (const waiters of fetch.partitionWaiters) waiters.removeFetch(fetch)

@@ -1,4 +1,4 @@
-import { type Offset, Slots } from '@trimaran/common'
+import { type Offset, Semaphore } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import type { ReplicationContext } from '../context.ts'
 import { FileFetch } from '../file-fetch.ts'
@@ -45,7 +45,7 @@ export type LoadedReads = ReadonlyMap<FetchPartition, FileFetch>
 export class FileFetches {
   readonly #findDiskReads: (request: FetchRequest) => DiskRead[]
   readonly #context: ReplicationContext
-  readonly #coldSlots = new Slots(coldFetchesMax)
+  readonly #coldSlots = new Semaphore(coldFetchesMax)
   readonly #coldReadThrottle: ColdReadThrottle
 
   /** `findDiskReads` lists the partitions to read from disk, in request order. */

@@ -1,9 +1,9 @@
 import {
   backoffMs,
   type BrokerId,
-  ByPartition,
+  TopicPartitionMap,
   ClusterError,
-  free,
+  freeBuffer,
   partitionKey,
   type Timer,
 } from '@trimaran/common'
@@ -94,7 +94,7 @@ const quickWriteBytesMax = 32 * 1024
 /**
  * Fetching from a leader pauses while more than this many of its bytes are waiting to be written.
  */
-export const unwrittenBytesMax = 16 * 1024 * 1024
+export const pendingWriteBytesMax = 16 * 1024 * 1024
 /** The session epoch is an int32 on the wire. */
 const sessionEpochMax = 2 ** 31 - 1
 const noPartitions: ReadonlySet<FollowedPartition> = new Set()
@@ -108,7 +108,7 @@ const noPartitions: ReadonlySet<FollowedPartition> = new Set()
 export class ReplicaFetcher {
   readonly #context: ReplicationContext
   readonly #options: ReplicaFetcherOptions
-  readonly #followed = new ByPartition<FollowedPartition>()
+  readonly #followed = new TopicPartitionMap<FollowedPartition>()
   readonly #changed = new Set<FollowedPartition>()
   readonly #forgotten = new Map<string, PartitionName>()
   /** Partitions still writing the last response's records, which they must not acknowledge yet. */
@@ -214,7 +214,7 @@ export class ReplicaFetcher {
   #waitsForDirectory(followed: FollowedPartition): boolean {
     const { jbod, config } = this.#context
     if (jbod === null) return false
-    const shareBytes = (config.unwrittenBytesMax ?? unwrittenBytesMax) / jbod.dirs.length
+    const shareBytes = (config.pendingWriteBytesMax ?? pendingWriteBytesMax) / jbod.dirs.length
     if ((this.#slowWriteBytes.get(followed.partition.log.logDirectory) ?? 0) <= shareBytes)
       return false
     this.#changed.delete(followed)
@@ -227,9 +227,9 @@ export class ReplicaFetcher {
    * acknowledges them all.
    */
   #sendWhenWritten(): void {
-    const { timers, clock, dueFetches } = this.#context
+    const { timers, clock, imminentFetches } = this.#context
     if (this.#beingWritten.size > 0) {
-      this.#writeTimer ??= timers.at(clock.monotonicMs() + writeWaitMaxMs, () => {
+      this.#writeTimer ??= timers.scheduleAt(clock.monotonicMs() + writeWaitMaxMs, () => {
         this.#writeTimer = null
         for (const followed of this.#beingWritten) this.#markSlow(followed)
         this.#beingWritten.clear()
@@ -240,7 +240,7 @@ export class ReplicaFetcher {
     if (this.#writeTimer) timers.cancel(this.#writeTimer)
     this.#writeTimer = null
     this.send()
-    dueFetches.settle(this.#options.leader)
+    imminentFetches.remove(this.#options.leader)
   }
 
   /**
@@ -255,7 +255,7 @@ export class ReplicaFetcher {
 
   stop(): void {
     this.#isStopped = true
-    this.#context.dueFetches.settle(this.#options.leader)
+    this.#context.imminentFetches.remove(this.#options.leader)
     if (this.#writeTimer) this.#context.timers.cancel(this.#writeTimer)
     if (this.#backoffTimer) this.#context.timers.cancel(this.#backoffTimer)
     for (const { partition } of this.#followed.values()) this.#detach(partition)
@@ -269,10 +269,10 @@ export class ReplicaFetcher {
     if (
       this.#isStopped ||
       this.#backoffTimer ||
-      this.#pendingWriteBytes > (this.#context.config.unwrittenBytesMax ?? unwrittenBytesMax)
+      this.#pendingWriteBytes > (this.#context.config.pendingWriteBytesMax ?? pendingWriteBytesMax)
     )
       return
-    const { brokerId, brokerEpoch, config, disks: fullDisks } = this.#context
+    const { brokerId, brokerEpoch, config, fullDisks } = this.#context
     // The leader must be notified of a full disk before it accepts records that this replica cannot
     // store.
     const hasUpdates = this.#changed.size > 0 || (this.#isIdle && fullDisks.isAnyLocalFull)
@@ -358,7 +358,7 @@ export class ReplicaFetcher {
         logStartOffset: partition.log.logStartOffset,
         remoteOffsetCount: partition.log.logStartOffset - partition.logStartOffset,
         // A missing prefix means that the log's oldest segment files were deleted manually.
-        lacksPrefix: this.#context.missingPrefixes.of(partition.log) !== null,
+        hasMissingPrefix: this.#context.missingPrefixes.get(partition.log) !== null,
         logDirIndex: this.#context.jbod?.dirOf(partition.topicId, partition.partition)?.index ?? 0,
         // A replica with a full disk would drop the records, but still needs the leader's log start
         // offset.
@@ -416,8 +416,8 @@ export class ReplicaFetcher {
     this.#isIdle = response.partitions.length === 0 && sessionEpoch === this.#sessionEpoch - 1
     for (const result of response.partitions) this.#apply(result, sessionEpoch)
     // The log has either copied or discarded the records.
-    for (const { records } of response.partitions) free(records)
-    if (this.#isFetchImminent()) this.#context.dueFetches.announce(this.#options.leader)
+    for (const { records } of response.partitions) freeBuffer(records)
+    if (this.#isFetchImminent()) this.#context.imminentFetches.add(this.#options.leader)
     this.#sendWhenWritten()
   }
 
@@ -475,7 +475,7 @@ export class ReplicaFetcher {
   #retryAfter(delayMs: number, followed: FollowedPartition): void {
     const { timers, clock } = this.#context
     if (followed.backoffTimer) timers.cancel(followed.backoffTimer)
-    followed.backoffTimer = timers.at(clock.monotonicMs() + delayMs, () => {
+    followed.backoffTimer = timers.scheduleAt(clock.monotonicMs() + delayMs, () => {
       followed.backoffTimer = null
       this.#changed.add(followed)
       this.send()
@@ -492,7 +492,7 @@ export class ReplicaFetcher {
     logEvent('debug', 'replica fetch failed', { leader: this.#options.leader, ...fields })
     this.#resetSession()
     if (this.#backoffTimer) timers.cancel(this.#backoffTimer)
-    this.#backoffTimer = timers.at(clock.monotonicMs() + this.#delayMs(this.#failures++), () => {
+    this.#backoffTimer = timers.scheduleAt(clock.monotonicMs() + this.#delayMs(this.#failures++), () => {
       this.#backoffTimer = null
       this.send()
     })

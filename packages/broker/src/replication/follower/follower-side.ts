@@ -4,7 +4,7 @@ import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchChannel, ReplicaFetchResult } from '../../channels.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { ReplicationContext } from '../context.ts'
-import { holdsLiveState, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
+import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import { truncationOffset } from '../epoch-ends.ts'
 import type { Flusher } from '../flusher.ts'
 import { isInIsrOrElr } from '../isr.ts'
@@ -41,7 +41,7 @@ export class FollowerSide {
     this.#peers = peers
     this.#truncator = new LogTruncator(context, partition => this.refetch(partition))
     const notifyLeaders = new EndOfIterationTask(context.clock, () => this.send())
-    context.disks.onLocalChange(() => notifyLeaders.request())
+    context.fullDisks.onLocalChange(() => notifyLeaders.request())
   }
 
   /**
@@ -52,9 +52,9 @@ export class FollowerSide {
     const { leader, leaderEpoch } = partition.image
     const follower = new FollowerState(leader, leaderEpoch)
     follower.isProbing =
-      this.#context.missingPrefixes.of(partition.log) !== null &&
-      holdsLiveState(partition) &&
-      !partition.hasLostPrefixOnline &&
+      this.#context.missingPrefixes.get(partition.log) !== null &&
+      isCompactedOrInternal(partition) &&
+      !partition.hasLostPrefixSinceStartup &&
       !isInIsrOrElr(partition.image, this.#context.brokerId)
     partition.following = follower
     this.#fetcher(leader).add(partition, follower)
@@ -119,7 +119,7 @@ export class FollowerSide {
   ): ApplyResult {
     const action = follower.decide(requested, result, partition.log)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
-    follower.leaderMissingFrom = result.missingFromOffset
+    follower.leaderMissingFromOffset = result.missingFromOffset
     if (action.kind === 'append')
       partition.mayHaveLastCopyOfPrefix = result.missingFromOffset !== null
     try {
@@ -196,7 +196,7 @@ export class FollowerSide {
         })
       case 'bootstrap': {
         follower.matchesLeaderLog = false
-        const restart = this.#context.tier?.bootstrap.planRestart(
+        const restart = this.#context.tiering?.bootstrap.planRestart(
           partition,
           action.leaderLocalStartOffset,
         )
@@ -215,7 +215,7 @@ export class FollowerSide {
     follower.matchesLeaderLog = false
     // Records that the leader is missing only because files were deleted are quarantined, not
     // dropped.
-    const leaderLogStartOffset = follower.leaderMissingFrom ?? truncation.leaderLogStartOffset
+    const leaderLogStartOffset = follower.leaderMissingFromOffset ?? truncation.leaderLogStartOffset
     const outcome = this.#truncator.truncate(partition, follower, {
       ...truncation,
       leaderLogStartOffset,
@@ -225,7 +225,7 @@ export class FollowerSide {
     // from the emptied log. Otherwise, on becoming leader, this replica would make the others
     // delete their copies of those records.
     if (truncation.kind !== 'truncate' && truncation.offset === truncation.leaderLogStartOffset)
-      this.#context.missingPrefixes.setDeletedBelow(partition.log, leaderLogStartOffset)
+      this.#context.missingPrefixes.setIntentionallyDeletedBelow(partition.log, leaderLogStartOffset)
     partition.clampHighWatermark()
     this.#fetchPurgatory.wake(partition)
     return 'again'
@@ -240,7 +240,7 @@ export class FollowerSide {
     const { records, leaderLogStartOffset } = action
     follower.matchesLeaderLog = true
     follower.isDiskFull =
-      records.length > 0 && !this.#context.disks.mayReplicate(partition, records)
+      records.length > 0 && !this.#context.fullDisks.mayReplicate(partition, records)
     if (records.length > 0 && !follower.isDiskFull) {
       // Records that start below the log end offset are duplicates from a fetch at an earlier
       // position. An empty log is the exception, because it may start inside a batch.

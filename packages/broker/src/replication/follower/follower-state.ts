@@ -72,7 +72,7 @@ export class FollowerState {
    * If the leader's oldest segments were deleted manually, the offset at which its log started
    * before that, as of its last response.
    */
-  leaderMissingFrom: Offset | null = null
+  leaderMissingFromOffset: Offset | null = null
   /** The error from the reads that prepare a truncation. It is handled with the next response. */
   truncationFailure: Error | null = null
 

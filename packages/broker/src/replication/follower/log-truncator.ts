@@ -57,7 +57,7 @@ export class LogTruncator {
     const options = truncationOptions(partition, follower, truncation)
     const quarantine = this.#quarantineTail(partition, options)
     const status = quarantine?.statusFor(options) ?? 'durable'
-    if (quarantine !== null && status === 'noRoom') return this.#waitForSpace(partition, quarantine)
+    if (quarantine !== null && status === 'noSpace') return this.#waitForSpace(partition, quarantine)
     if (status !== 'durable') return 'idle'
     this.#quarantines.delete(partition)
     const from = partition.logEndOffset
@@ -105,20 +105,20 @@ export class LogTruncator {
     const existing = this.#quarantines.get(partition)
     if (existing !== undefined && existing.statusFor(options) !== 'outdated') return existing
     this.cancel(partition)
-    const quarantine = partition.log.keepTail(options)
+    const quarantine = partition.log.quarantineTail(options)
     if (quarantine === null) return null
     this.#quarantines.set(partition, quarantine)
     void quarantine.done.then(() => this.#refetch(partition))
     return quarantine
   }
 
-  #waitForSpace(partition: Partition, { note }: QuarantinedTail): 'backOff' {
+  #waitForSpace(partition: Partition, { metadata }: QuarantinedTail): 'backOff' {
     this.cancel(partition)
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs - this.#noSpaceReportedMs < noSpaceReportIntervalMs) return 'backOff'
     this.#noSpaceReportedMs = nowMs
     this.#context.logEvent('error', 'not enough disk space to quarantine records', {
-      ...note,
+      ...metadata,
       hint: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy',
     })
     return 'backOff'
@@ -131,7 +131,7 @@ export class LogTruncator {
     quarantine: QuarantinedTail | null,
   ): void {
     const { leader, leaderEpoch, logEndOffset: to } = partition
-    const { reason, firstOffset, endOffset, highWatermark } = quarantine?.note ?? {}
+    const { reason, firstOffset, endOffset, highWatermark } = quarantine?.metadata ?? {}
     const records = (endOffset ?? 0) - (firstOffset ?? 0)
     const isLoss = reason === 'cut' || reason === 'uncleanElection'
     const lostRecords = Math.min(records, Math.max(0, (highWatermark ?? 0) - (firstOffset ?? 0)))
@@ -156,10 +156,10 @@ export class LogTruncator {
   #reportLostAcknowledgedRecords(partition: Partition, quarantine: QuarantinedTail | null): number {
     const endOffset = partition.acknowledgedEndOffset
     partition.acknowledgedEndOffset = Math.min(endOffset, partition.logEndOffset)
-    if (quarantine === null || quarantine.note.reason === 'outdated') return 0
+    if (quarantine === null || quarantine.metadata.reason === 'outdated') return 0
     const firstOffset = Math.max(
-      quarantine.note.firstOffset ?? 0,
-      quarantine.note.highWatermark ?? 0,
+      quarantine.metadata.firstOffset ?? 0,
+      quarantine.metadata.highWatermark ?? 0,
     )
     if (endOffset <= firstOffset) return 0
     this.#context.logEvent('warn', 'records acknowledged with acks=1 are lost', {
@@ -173,9 +173,9 @@ export class LogTruncator {
     return endOffset - firstOffset
   }
 
-  #logQuarantined({ leader, leaderEpoch }: Partition, { path, note }: QuarantinedTail): void {
+  #logQuarantined({ leader, leaderEpoch }: Partition, { path, metadata }: QuarantinedTail): void {
     const { logEvent } = this.#context
-    const { topic, partition, reason, firstOffset, endOffset, highWatermark } = note
+    const { topic, partition, reason, firstOffset, endOffset, highWatermark } = metadata
     const location = { topic, partition, leader, leaderEpoch }
     const fields = { ...location, firstOffset, endOffset, highWatermark, keptIn: path }
     if (reason === 'tail' || reason === 'outdated')
@@ -202,7 +202,7 @@ function truncationOptions(
   // the leader lacks no old segments, or if the follower has checked that the leader's log starts
   // earlier (`isProbing`).
   const isOutdated =
-    truncation.kind === 'rebuild' && (follower.isProbing || follower.leaderMissingFrom === null)
+    truncation.kind === 'rebuild' && (follower.isProbing || follower.leaderMissingFromOffset === null)
   return {
     toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
     leaderLogStartOffset: truncation.leaderLogStartOffset,

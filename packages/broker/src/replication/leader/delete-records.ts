@@ -34,25 +34,25 @@ export class RecordDeletions {
     const offset = request.offset === -1 ? partition.highWatermark : request.offset
     if (offset < 0 || offset > partition.highWatermark)
       return failed(errorCodes.OFFSET_OUT_OF_RANGE)
-    const tiering = partition.config.tiering === undefined ? null : this.#context.tier
+    const tiering = partition.config.tiering === undefined ? null : this.#context.tiering
     if (tiering === null) this.#advanceLogStart(partition, offset)
     const waiters = partition.ensureWaiters()
     return new Promise(resolve => {
-      const timer = timers.at(clock.monotonicMs() + request.timeoutMs, () =>
-        deletion.settle({ errorCode: errorCodes.REQUEST_TIMED_OUT, lowWatermark: -1 }),
+      const timer = timers.scheduleAt(clock.monotonicMs() + request.timeoutMs, () =>
+        deletion.complete({ errorCode: errorCodes.REQUEST_TIMED_OUT, lowWatermark: -1 }),
       )
       const deletion = {
         offset,
-        settle: (result: DeleteRecordsResult): void => {
+        complete: (result: DeleteRecordsResult): void => {
           timers.cancel(timer)
           waiters.removeDeletion(deletion)
-          if (waiters.deletions === null) this.#leaderSide.deleting.delete(partition)
+          if (waiters.deletions === null) this.#leaderSide.awaitingDeleteRecords.delete(partition)
           resolve(result)
         },
       }
       waiters.addDeletion(deletion)
-      this.#leaderSide.deleting.add(partition)
-      settleDeletions(partition, table.image)
+      this.#leaderSide.awaitingDeleteRecords.add(partition)
+      tryCompleteDeleteRecords(partition, table.image)
       // With tiered storage, the controller stores the new start offset. That is needed even if it
       // is below the local log start offset, where it may cover manually deleted segments.
       if (offset > (partition.remote?.startOffset ?? 0))
@@ -106,17 +106,17 @@ export class RecordDeletions {
  * Completes the waiting DeleteRecords requests that every online replica has applied, according to
  * its last fetch.
  */
-export function settleDeletions(partition: Partition, image: Image): void {
+export function tryCompleteDeleteRecords(partition: Partition, image: Image): void {
   const deletions = partition.waiters?.deletions
   if (!deletions || !partition.leading) return
   let lowWatermark = partition.logStartOffset
-  for (const { brokerId, logStartOffset, remoteOffsetCount } of partition.leading.progress) {
+  for (const { brokerId, logStartOffset, remoteOffsetCount } of partition.leading.followerProgress) {
     const isAlive = image.brokers.get(brokerId)?.fenced === false
     const isOffline = isInOfflineLogDir(image, brokerId, partition.topicId, partition.partition)
     if (isAlive && !isOffline)
       lowWatermark = Math.min(lowWatermark, logStartOffset - remoteOffsetCount)
   }
-  for (const { offset, settle } of deletions) {
-    if (lowWatermark >= offset) settle({ errorCode: errorCodes.NONE, lowWatermark })
+  for (const { offset, complete } of deletions) {
+    if (lowWatermark >= offset) complete({ errorCode: errorCodes.NONE, lowWatermark })
   }
 }

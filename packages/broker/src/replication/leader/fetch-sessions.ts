@@ -24,7 +24,7 @@ export const highWatermarkLingerMs = 50
  */
 export const responseBytesMax = 960 * 1024
 /** Maximum file reads held per follower. Each is at most one response or one batch in size. */
-export const readingFilesMax = 8
+export const activeFileReadsMax = 8
 /** Each peer needs one session. The limit allows for brokers that restarted with a different id. */
 const sessionsMax = 2048
 
@@ -41,7 +41,7 @@ interface PositionResult {
  *
  * A fetch is completed at the end of the event loop iteration in which data became available, so
  * that all appends of that iteration are sent together, or slightly later if this broker is about
- * to send that follower a fetch of its own, so that both share a socket write (`DueFetches`). Each
+ * to send that follower a fetch of its own, so that both share a socket write (`ImminentFetches`). Each
  * follower has one session, and a new one replaces the old.
  */
 export class FetchSessions {
@@ -96,17 +96,17 @@ export class FetchSessions {
    * Delays the fetch until `read` finds enough data among the queued positions, or until its
    * deadline.
    */
-  park(
+  delayFetch(
     session: FetchSession,
     request: ReplicaFetchRequest,
     read: ReadPosition,
   ): Promise<ReplicaFetchResponse> {
     return new Promise(respond => {
       const { clock, timers } = this.#context
-      const deadlineTimer = timers.at(clock.monotonicMs() + request.maxWaitMs, () =>
+      const deadlineTimer = timers.scheduleAt(clock.monotonicMs() + request.maxWaitMs, () =>
         this.#tryRespond(session, 'deadline'),
       )
-      session.parked = { request, read, respond, deadlineTimer, lingerTimer: null }
+      session.delayedFetch = { request, read, respond, deadlineTimer, lingerTimer: null }
       if (session.queue.length > 0 || canStartRead(session)) this.#scheduleResponse(session)
     })
   }
@@ -148,7 +148,7 @@ export class FetchSessions {
     if (!waiting) return
     this.#unhosted.delete(key)
     for (const position of waiting) partition.addPosition(position)
-    this.wake(partition.positions)
+    this.wake(partition.followerPositions)
   }
 
   /**
@@ -194,9 +194,9 @@ export class FetchSessions {
       positions: new Set(),
       queue: [],
       awaitingMetadata: new Set(),
-      readingFiles: new Set(),
+      activeFileReads: new Set(),
       awaitingRead: new Set(),
-      parked: null,
+      delayedFetch: null,
     }
     this.#sessions.set(request.replicaId, session)
     return session
@@ -209,7 +209,7 @@ export class FetchSessions {
     hosted: Partition | undefined,
   ): FollowerPosition | undefined {
     const candidates =
-      hosted?.positions ?? this.#unhosted.get(partitionKey(name.topicId, name.partition)) ?? []
+      hosted?.followerPositions ?? this.#unhosted.get(partitionKey(name.topicId, name.partition)) ?? []
     for (const position of candidates) if (position.session === session) return position
     return undefined
   }
@@ -265,23 +265,23 @@ export class FetchSessions {
   }
 
   #scheduleResponse(session: FetchSession): void {
-    if (!session.parked) return
+    if (!session.delayedFetch) return
     this.#ready.add(session)
-    if (!this.#context.dueFetches.has(session.replicaId)) this.#endOfIteration.request()
+    if (!this.#context.imminentFetches.has(session.replicaId)) this.#endOfIteration.request()
   }
 
   #respondToReady(): void {
-    const { dueFetches } = this.#context
-    const ready = [...this.#ready].filter(({ replicaId }) => !dueFetches.has(replicaId))
+    const { imminentFetches } = this.#context
+    const ready = [...this.#ready].filter(({ replicaId }) => !imminentFetches.has(replicaId))
     for (const session of ready) this.#ready.delete(session)
     for (const session of ready) this.#tryRespond(session, 'endOfIteration')
   }
 
   #linger(session: FetchSession): void {
-    const { parked: delayedFetch } = session
+    const { delayedFetch } = session
     if (!delayedFetch || delayedFetch.lingerTimer) return
     const { clock, timers } = this.#context
-    delayedFetch.lingerTimer = timers.at(clock.monotonicMs() + highWatermarkLingerMs, () => {
+    delayedFetch.lingerTimer = timers.scheduleAt(clock.monotonicMs() + highWatermarkLingerMs, () => {
       delayedFetch.lingerTimer = null
       this.#tryRespond(session, 'lingered')
     })
@@ -304,7 +304,7 @@ export class FetchSessions {
    * sent.
    */
   #tryRespond(session: FetchSession, trigger: 'endOfIteration' | 'lingered' | 'deadline'): void {
-    const delayedFetch = session.parked
+    const delayedFetch = session.delayedFetch
     if (!delayedFetch) return
     const isDeadline = trigger === 'deadline'
     if (isDeadline) for (const position of session.awaitingMetadata) this.#enqueue(position)
@@ -356,9 +356,9 @@ export class FetchSessions {
   }
 
   #finish(session: FetchSession, partitions: readonly ReplicaFetchResult[]): void {
-    const delayedFetch = session.parked
+    const delayedFetch = session.delayedFetch
     if (!delayedFetch) return
-    session.parked = null
+    session.delayedFetch = null
     const { timers } = this.#context
     timers.cancel(delayedFetch.deadlineTimer)
     if (delayedFetch.lingerTimer) timers.cancel(delayedFetch.lingerTimer)
@@ -366,17 +366,17 @@ export class FetchSessions {
   }
 }
 
-const canStartRead = ({ awaitingRead, readingFiles }: FetchSession): boolean =>
-  awaitingRead.size > 0 && readingFiles.size < readingFilesMax
+const canStartRead = ({ awaitingRead, activeFileReads }: FetchSession): boolean =>
+  awaitingRead.size > 0 && activeFileReads.size < activeFileReadsMax
 
 /**
  * Dequeues only as many positions as may start a read. Scanning all of them for every response
  * would be quadratic.
  */
-function takeNextToRead({ awaitingRead, readingFiles }: FetchSession): FollowerPosition[] {
+function takeNextToRead({ awaitingRead, activeFileReads }: FetchSession): FollowerPosition[] {
   const taken: FollowerPosition[] = []
   for (const position of awaitingRead) {
-    if (readingFiles.size + taken.length >= readingFilesMax) break
+    if (activeFileReads.size + taken.length >= activeFileReadsMax) break
     awaitingRead.delete(position)
     if (!position.isQueued) taken.push(position)
   }

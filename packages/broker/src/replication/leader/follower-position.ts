@@ -32,14 +32,14 @@ export interface FetchSession {
    */
   readonly awaitingMetadata: Set<FollowerPosition>
   /** The positions whose `fileRead` is set. */
-  readonly readingFiles: Set<FollowerPosition>
-  /** Positions waiting for a slot in `readingFiles`, in FIFO order. */
+  readonly activeFileReads: Set<FollowerPosition>
+  /** Positions waiting for a slot in `activeFileReads`, in FIFO order. */
   readonly awaitingRead: Set<FollowerPosition>
-  parked: ParkedReplicaFetch | null
+  delayedFetch: DelayedReplicaFetch | null
 }
 
 /** A delayed replica fetch: one that waits at the leader for new data or for its deadline. */
-export interface ParkedReplicaFetch {
+export interface DelayedReplicaFetch {
   readonly request: ReplicaFetchRequest
   readonly read: ReadPosition
   readonly respond: (response: ReplicaFetchResponse) => void
@@ -87,7 +87,7 @@ export class FollowerPosition {
   /** How many offsets below `logStartOffset` the follower serves from tiered storage. */
   remoteOffsetCount: number
   /** True if the follower's oldest segment files were deleted manually. */
-  lacksPrefix: boolean
+  hasMissingPrefix: boolean
   logDirIndex: number
   maxBytes: number
   /** The last high watermark sent to the follower, or −1 if it must be sent again. */
@@ -117,7 +117,7 @@ export class FollowerPosition {
     this.lastFetchedEpoch = requested.lastFetchedEpoch
     this.logStartOffset = requested.logStartOffset
     this.remoteOffsetCount = requested.remoteOffsetCount
-    this.lacksPrefix = requested.lacksPrefix
+    this.hasMissingPrefix = requested.hasMissingPrefix
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
   }
@@ -134,7 +134,7 @@ export class FollowerPosition {
     this.lastFetchedEpoch = requested.lastFetchedEpoch
     this.logStartOffset = requested.logStartOffset
     this.remoteOffsetCount = requested.remoteOffsetCount
-    this.lacksPrefix = requested.lacksPrefix
+    this.hasMissingPrefix = requested.hasMissingPrefix
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
     this.awaitsNextFetch = false
@@ -144,7 +144,7 @@ export class FollowerPosition {
   dropFileRead(): void {
     if (this.fileRead === null) return
     this.fileRead = null
-    this.session.readingFiles.delete(this)
+    this.session.activeFileReads.delete(this)
   }
 
   markSent(result: ReplicaFetchResult): void {

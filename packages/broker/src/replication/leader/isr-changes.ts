@@ -55,7 +55,7 @@ export class IsrChanges {
 
   /** Queues a proposal, replacing the partition's previous one, which is resolved by now. */
   submit(partition: Partition, proposal: IsrProposal): void {
-    this.#context.events.log('isr change proposed', partition, () => ({
+    this.#context.partitionLogger.log('isr change proposed', partition, () => ({
       leaderEpoch: proposal.leaderEpoch,
       partitionEpoch: proposal.partitionEpoch,
       isr: [...partition.isr],
@@ -111,7 +111,7 @@ export class IsrChanges {
         ),
         recovering: false,
         successor: null,
-        trouble: proposal.shrinkReason ?? null,
+        shrinkReason: proposal.shrinkReason ?? null,
       })),
     }
     return controller.request('alterPartition', request, alterPartitionTimeoutMs).then(
@@ -167,18 +167,18 @@ export class IsrChanges {
   ): boolean {
     const leader = partition.leading
     if (leader?.leaderEpoch !== proposal.leaderEpoch) return true
-    const { clock, events } = this.#context
+    const { clock, partitionLogger } = this.#context
     const { errorCode, partitionEpoch, isr } = response
     const nowMs = clock.monotonicMs()
     const sizeBefore = leader.isrState.isr.size
     const isOnlyAttempt = nowMs - lastUnacknowledgedMs > attemptInFlightMaxMs
     const outcome = leader.onResponse(proposal, response, isOnlyAttempt, nowMs)
     if (outcome === 'committed') {
-      events.log('isr change committed', partition, () => ({ partitionEpoch, isr }))
+      partitionLogger.log('isr change committed', partition, () => ({ partitionEpoch, isr }))
       this.onCommitted(partition, leader, sizeBefore)
     } else if (outcome === 'rejected') {
       this.counts.failedIsrUpdates++
-      events.log('isr change rejected', partition, () => ({ errorCode }))
+      partitionLogger.log('isr change rejected', partition, () => ({ errorCode }))
     }
     this.#applyDecisions(partition)
     return outcome !== 'retry'

@@ -54,7 +54,7 @@ export class LeaderAcks {
     let endOffset = partition.durableEndOffset
     if (!this.appliesTo(partition)) return endOffset
     let hasFollowers = false
-    for (const { brokerId, logEndOffset } of leader.progress) {
+    for (const { brokerId, logEndOffset } of leader.followerProgress) {
       if (!leader.isInMaximalIsr(brokerId)) continue
       hasFollowers = true
       if (lag && logEndOffset >= lag.targetOffset) lag.sinceMs.delete(brokerId)
@@ -66,10 +66,10 @@ export class LeaderAcks {
   }
 
   /** Delays the acknowledgement until the records below `endOffset` are safe. */
-  park(partition: Partition, endOffset: Offset, part: ProducePart): void {
+  delayUntilSafe(partition: Partition, endOffset: Offset, part: ProducePart): void {
     const waiters = partition.ensureWaiters()
-    if (!this.appliesTo(partition)) return waiters.parkUntilDurable(endOffset, part)
-    waiters.parkUntilReplicated(endOffset, part)
+    if (!this.appliesTo(partition)) return waiters.delayUntilDurable(endOffset, part)
+    waiters.delayUntilReplicated(endOffset, part)
     this.#active.add(partition)
     this.#scheduleCheck()
   }
@@ -95,7 +95,7 @@ export class LeaderAcks {
     if (this.#isCheckScheduled || this.#active.size === 0) return
     this.#isCheckScheduled = true
     const { clock, timers } = this.#context
-    timers.at(clock.monotonicMs() + lagCheckIntervalMs, () => {
+    timers.scheduleAt(clock.monotonicMs() + lagCheckIntervalMs, () => {
       this.#isCheckScheduled = false
       for (const partition of this.#active) {
         if (partition.leading) this.#checkLag(partition.leading, clock.monotonicMs())
@@ -109,7 +109,7 @@ export class LeaderAcks {
   #checkLag(leader: LeaderState, nowMs: number): void {
     const lag = this.#lags.get(leader) ?? { targetOffset: -1, sinceMs: new Map() }
     this.#lags.set(leader, lag)
-    for (const { brokerId, logEndOffset } of leader.progress) {
+    for (const { brokerId, logEndOffset } of leader.followerProgress) {
       const isLagging = leader.isInMaximalIsr(brokerId) && logEndOffset < lag.targetOffset
       if (!isLagging) lag.sinceMs.delete(brokerId)
       else if (!lag.sinceMs.has(brokerId)) lag.sinceMs.set(brokerId, nowMs)

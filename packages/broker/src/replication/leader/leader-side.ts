@@ -6,7 +6,7 @@ import { DeletedPrefixes } from '../repair/deleted-prefixes.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { hasLastCopyOfPrefix } from '../removal.ts'
-import { settleDeletions } from './delete-records.ts'
+import { tryCompleteDeleteRecords } from './delete-records.ts'
 import { FetchSessions } from './fetch-sessions.ts'
 import { LeadershipTransfers } from './leadership-transfers.ts'
 import { IsrChanges } from './isr-changes.ts'
@@ -45,7 +45,7 @@ class PartitionLeaderContext implements LeaderContext {
   }
 
   isDiskFull(brokerId: BrokerId): boolean {
-    return this.#context.disks.isFull(brokerId, this.#partition)
+    return this.#context.fullDisks.isFull(brokerId, this.#partition)
   }
 
   areReadsStalled(): boolean {
@@ -60,12 +60,12 @@ class PartitionLeaderContext implements LeaderContext {
  */
 export class LeaderSide {
   /** Handles leaders whose oldest segments were deleted manually. */
-  readonly prefixes: DeletedPrefixes
+  readonly deletedPrefixes: DeletedPrefixes
   readonly sessions: FetchSessions
   readonly isrChanges: IsrChanges
   readonly acks: LeaderAcks
   /** The partitions on which a DeleteRecords request waits for followers. */
-  readonly deleting = new Set<Partition>()
+  readonly awaitingDeleteRecords = new Set<Partition>()
   /**
    * Leader partitions with fewer in-sync than assigned replicas. Their ISR can change over time or
    * when a broker returns.
@@ -80,8 +80,8 @@ export class LeaderSide {
     this.#context = context
     this.#fetchPurgatory = fetchPurgatory
     this.#flusher = flusher
-    this.prefixes = new DeletedPrefixes(context, ({ positions }) =>
-      this.sessions.wakeSoon(positions),
+    this.deletedPrefixes = new DeletedPrefixes(context, ({ followerPositions }) =>
+      this.sessions.wakeSoon(followerPositions),
     )
     this.#transfers = new LeadershipTransfers(context)
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
@@ -98,14 +98,14 @@ export class LeaderSide {
     if (!leading) return
     if (leading.isUnderReplicated) this.underReplicated.add(partition)
     else this.underReplicated.delete(partition)
-    this.prefixes.transferIfNeeded(partition, leading)
+    this.deletedPrefixes.transferIfNeeded(partition, leading)
     const proposal = leading.takeProposal()
     if (proposal) this.isrChanges.submit(partition, proposal)
     this.acks.advance(partition)
     if (!partition.raiseHighWatermark(leading.highWatermark)) return
     partition.waiters?.acknowledgeCommitted(partition.highWatermark)
     this.#fetchPurgatory.wake(partition)
-    this.sessions.wakeSoon(partition.positions)
+    this.sessions.wakeSoon(partition.followerPositions)
   }
 
   /**
@@ -115,7 +115,7 @@ export class LeaderSide {
   onAppend(partition: Partition, nowMs: number): void {
     partition.leading?.onAppend(partition.logEndOffset, partition.durableEndOffset, nowMs)
     if (partition.needsFlushBeforeAck) this.#flusher.request(partition)
-    this.sessions.wake(partition.positions)
+    this.sessions.wake(partition.followerPositions)
     this.applyDecisions(partition)
   }
 
@@ -134,7 +134,7 @@ export class LeaderSide {
     const { log } = partition
     partition.image = image
     if (image.recovering) partition.uncleanEpoch = image.leaderEpoch
-    this.prefixes.onElected(partition)
+    this.deletedPrefixes.onElected(partition)
     partition.leading = new LeaderState({
       context: new PartitionLeaderContext(context, partition),
       image,
@@ -158,9 +158,9 @@ export class LeaderSide {
     if (leader.partitionEpoch !== before) this.isrChanges.withdraw(partition)
     this.isrChanges.onCommitted(partition, leader, sizeBefore)
     this.applyDecisions(partition)
-    settleDeletions(partition, this.#context.table.image)
+    tryCompleteDeleteRecords(partition, this.#context.table.image)
     // The set of replicas may have changed, so positions that waited for metadata are read again.
-    this.sessions.wake(partition.positions)
+    this.sessions.wake(partition.followerPositions)
   }
 
   /**
@@ -174,7 +174,7 @@ export class LeaderSide {
     partition.leading = null
     this.isrChanges.withdraw(partition)
     this.underReplicated.delete(partition)
-    this.prefixes.onResigned(partition)
+    this.deletedPrefixes.onResigned(partition)
     partition.waiters?.failProduces(errorCode)
     partition.waiters?.failDeletions(errorCode)
     this.wakeReaders(partition)
@@ -193,7 +193,7 @@ export class LeaderSide {
     this.sessions.closeDeparted()
     this.tick(this.underReplicated)
     this.isrChanges.retryNow()
-    for (const partition of this.deleting) settleDeletions(partition, this.#context.table.image)
+    for (const partition of this.awaitingDeleteRecords) tryCompleteDeleteRecords(partition, this.#context.table.image)
   }
 
   /** Checks which followers have to leave or may join the ISR by now. */
@@ -212,13 +212,13 @@ export class LeaderSide {
    */
   wakeReaders(partition: Partition): void {
     this.applyDecisions(partition)
-    this.sessions.wake(partition.positions)
+    this.sessions.wake(partition.followerPositions)
     this.#fetchPurgatory.wake(partition)
   }
 
   stop(): void {
     this.isrChanges.stop()
-    this.prefixes.stop()
+    this.deletedPrefixes.stop()
     this.#transfers.stop()
     this.sessions.stop()
   }

@@ -7,7 +7,7 @@ import {
   type Offset,
   type PartitionEpoch,
 } from '@trimaran/common'
-import type { IsrProblem, PartitionImage } from '@trimaran/metadata'
+import type { IsrShrinkReason, PartitionImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { committedIsr, isInIsrOrElr, type IsrState, maximalIsr, proposedIsr } from '../isr.ts'
 
@@ -23,7 +23,7 @@ export interface ReplicaProgress {
   /** How many offsets below `logStartOffset` the replica serves from tiered storage. */
   remoteOffsetCount: number
   /** True if the replica's oldest segment files were deleted manually. */
-  lacksPrefix: boolean
+  hasMissingPrefix: boolean
   /**
    * The broker epoch in the replica's last fetch, or −1. A broker gets a higher one at each
    * restart.
@@ -66,7 +66,7 @@ export interface IsrProposal {
   readonly partitionEpoch: PartitionEpoch
   readonly newIsr: readonly { readonly brokerId: BrokerId; readonly brokerEpoch: BrokerEpoch }[]
   /** The reason for removing the first member that `newIsr` omits. */
-  readonly shrinkReason?: IsrProblem
+  readonly shrinkReason?: IsrShrinkReason
 }
 
 export interface AlterPartitionResponse {
@@ -186,7 +186,7 @@ export class LeaderState {
   get isUnderReplicated(): boolean {
     return this.#state.isr.size < this.#image.replicas.length
   }
-  get progress(): readonly Readonly<ReplicaProgress>[] {
+  get followerProgress(): readonly Readonly<ReplicaProgress>[] {
     return this.#followers
   }
 
@@ -270,7 +270,7 @@ export class LeaderState {
       readonly fetchOffset: Offset
       readonly logStartOffset: Offset
       readonly remoteOffsetCount?: number
-      readonly lacksPrefix?: boolean
+      readonly hasMissingPrefix?: boolean
       readonly isThrottled?: boolean
     },
     nowMs: number,
@@ -295,7 +295,7 @@ export class LeaderState {
     replica.logEndOffset = fetch.fetchOffset
     replica.logStartOffset = fetch.logStartOffset
     replica.remoteOffsetCount = fetch.remoteOffsetCount ?? 0
-    replica.lacksPrefix = fetch.lacksPrefix === true
+    replica.hasMissingPrefix = fetch.hasMissingPrefix === true
     replica.isThrottled = fetch.isThrottled === true
     if (hasLostLog && this.#state.kind === 'committed') this.#removeReplicasWithLostLog()
     this.#expand(replica)
@@ -448,7 +448,7 @@ export class LeaderState {
     )
   }
 
-  #shrinkReason(replica: ReplicaProgress, nowMs: number | null): IsrProblem {
+  #shrinkReason(replica: ReplicaProgress, nowMs: number | null): IsrShrinkReason {
     const { brokerId, logEndOffset, lastCaughtUpMs } = replica
     const lagRecords = logEndOffset < 0 ? null : this.#logEndOffset - logEndOffset
     if (nowMs === null) return { reason: 'lostLog', lagMs: null, lagRecords }
@@ -480,7 +480,7 @@ export class LeaderState {
     this.#propose({ kind: 'pendingExpand', isr: this.#state.isr, adding: brokerId })
   }
 
-  #propose(state: IsrState, shrinkReason?: IsrProblem): void {
+  #propose(state: IsrState, shrinkReason?: IsrShrinkReason): void {
     this.#state = state
     this.#maximal = maximalIsr(state)
     this.#proposal = {
@@ -558,7 +558,7 @@ const newProgress = (
   logEndOffset: -1,
   logStartOffset: -1,
   remoteOffsetCount: 0,
-  lacksPrefix: false,
+  hasMissingPrefix: false,
   brokerEpoch: -1,
   partitionEpoch: -1,
   leftInPartitionEpoch: -1,

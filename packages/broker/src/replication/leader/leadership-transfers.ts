@@ -32,7 +32,7 @@ export class LeadershipTransfers {
   }
 
   #send(): Promise<NextRequest> | null {
-    const { brokerId, brokerEpoch, controller, events } = this.#context
+    const { brokerId, brokerEpoch, controller, partitionLogger } = this.#context
     const partitions = []
     for (const partition of this.#pending) {
       if (partitions.length === partitionsPerRequestMax) break
@@ -40,7 +40,7 @@ export class LeadershipTransfers {
       const { leading } = partition
       if (leading?.shouldTransferLeadership !== true) continue
       const { leaderEpoch, partitionEpoch } = leading
-      events.log('transferring leadership because the disk is full', partition, () => ({
+      partitionLogger.log('transferring leadership because the disk is full', partition, () => ({
         leaderEpoch,
       }))
       partitions.push({
@@ -53,7 +53,7 @@ export class LeadershipTransfers {
           .map(id => ({ brokerId: id, brokerEpoch: -1 })),
         recovering: false,
         successor: null,
-        trouble: { reason: 'diskFull', lagMs: null, lagRecords: null } as const,
+        shrinkReason: { reason: 'diskFull', lagMs: null, lagRecords: null } as const,
       })
     }
     if (partitions.length === 0) return null

@@ -28,7 +28,7 @@ export class Produces {
   readonly #context: ReplicationContext
   readonly #leaderSide: LeaderSide
   readonly #rejectedWrites: RejectedWrites
-  parkedCount = 0
+  delayedCount = 0
 
   constructor(context: ReplicationContext, leaderSide: LeaderSide) {
     this.#context = context
@@ -41,14 +41,14 @@ export class Produces {
    * it never rejects.
    */
   append(request: AppendRequest): Promise<readonly AppendResult[]> {
-    return Promise.resolve(this.appendOrPark(request))
+    return Promise.resolve(this.appendOrDelay(request))
   }
 
   /**
    * Like `append`, but returns the results synchronously if there is nothing to wait for, such as
    * after a rejection.
    */
-  appendOrPark(request: AppendRequest): readonly AppendResult[] | Promise<readonly AppendResult[]> {
+  appendOrDelay(request: AppendRequest): readonly AppendResult[] | Promise<readonly AppendResult[]> {
     const results: AppendResult[] = []
     for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks))
     const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
@@ -68,14 +68,14 @@ export class Produces {
         const endOffset = result.lastOffset + 1
         if (acks.safeEndOffset(partition, partition.leading) >= endOffset)
           recordAcknowledged(partition, result)
-        else acks.park(partition, endOffset, produce.waitFor(index, partition))
+        else acks.delayUntilSafe(partition, endOffset, produce.waitFor(index, partition))
       } else {
         delayUnlessSatisfied(partition, result.lastOffset + 1, request.acks, produce, index)
         hasFollowers ||= (partition.leading?.isrState.isr.size ?? 0) > 1
       }
     }
     if (!produce.isPending) return results
-    this.parkedCount++
+    this.delayedCount++
     // Only a produce that waits for followers can time out. Any other waits for the disk, whatever
     // `timeoutMs` is.
     if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
@@ -96,8 +96,8 @@ export class Produces {
     if (!partition?.leading) return Promise.resolve(errorCodes.NOT_LEADER_OR_FOLLOWER)
     if (partition.highWatermark >= endOffset) return Promise.resolve(errorCodes.NONE)
     return new Promise(resolve => {
-      const produce = { settle: (_index: number, errorCode: number) => resolve(errorCode) }
-      partition.ensureWaiters().parkUntilCommitted(endOffset, { produce, index: 0 })
+      const produce = { complete: (_index: number, errorCode: number) => resolve(errorCode) }
+      partition.ensureWaiters().delayUntilCommitted(endOffset, { produce, index: 0 })
     })
   }
 
@@ -127,7 +127,7 @@ export class Produces {
         ...rejectedResult(part.rejection.errorCode),
         errorMessage: part.rejection.errorMessage,
       }
-    const diskFull = this.#context.disks.checkAppend(partition, part)
+    const diskFull = this.#context.fullDisks.checkAppend(partition, part)
     const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
     if (diskFull || isUnderMinIsr)
       this.#rejectedWrites.record(partition, diskFull?.brokerId ?? null)
@@ -172,7 +172,7 @@ export class Produces {
     const { clock, timers, metrics } = this.#context
     const delayedAtMs = clock.monotonicMs()
     return new DelayedProduce(timers, results, response => {
-      this.parkedCount--
+      this.delayedCount--
       if (acks === -1 && response.every(isAcknowledged))
         metrics.replicationTime.record(clock.monotonicMs() - delayedAtMs)
       resolve(response)
@@ -196,9 +196,9 @@ function delayUnlessSatisfied(
     produce.fail(index, errorCodes.KAFKA_STORAGE_ERROR)
   } else if (acks === -1) {
     if (partition.highWatermark < endOffset)
-      partition.ensureWaiters().parkUntilCommitted(endOffset, produce.waitFor(index))
+      partition.ensureWaiters().delayUntilCommitted(endOffset, produce.waitFor(index))
   } else if (partition.durableEndOffset < endOffset) {
-    partition.ensureWaiters().parkUntilDurable(endOffset, produce.waitFor(index))
+    partition.ensureWaiters().delayUntilDurable(endOffset, produce.waitFor(index))
   }
 }
 
@@ -238,9 +238,9 @@ class DelayedProduce {
    * in the log.
    */
   startTimer(deadlineMs: number): void {
-    this.#timer = this.#timers.at(deadlineMs, () => {
+    this.#timer = this.#timers.scheduleAt(deadlineMs, () => {
       for (const index of this.#pending.keys()) {
-        this.settle(index, errorCodes.REQUEST_TIMED_OUT)
+        this.complete(index, errorCodes.REQUEST_TIMED_OUT)
       }
     })
   }
@@ -254,7 +254,7 @@ class DelayedProduce {
     this.#results[index] = { ...(this.#results[index] as AppendResult), errorCode }
   }
 
-  settle(index: number, errorCode: number): void {
+  complete(index: number, errorCode: number): void {
     const partition = this.#pending.get(index)
     if (!this.#pending.delete(index)) return
     if (errorCode !== errorCodes.NONE) this.fail(index, errorCode)

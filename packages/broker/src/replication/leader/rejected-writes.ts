@@ -66,7 +66,7 @@ export class RejectedWrites {
     if (this.#isCheckScheduled || this.#periods.size === 0) return
     this.#isCheckScheduled = true
     const { clock, timers } = this.#context
-    timers.at(clock.monotonicMs() + checkIntervalMs, () => {
+    timers.scheduleAt(clock.monotonicMs() + checkIntervalMs, () => {
       this.#isCheckScheduled = false
       for (const [key, period] of this.#periods) {
         if (period.unreportedCount > 0) this.#emitRejections(period)
@@ -109,7 +109,7 @@ export class RejectedWrites {
   }
 
   #resumeReason(partition: Partition, { fullNode }: RejectionPeriod): ResumeReason | null {
-    const { disks, brokerId } = this.#context
+    const { fullDisks, brokerId } = this.#context
     if (!partition.leading) return 'leaderMoved'
     if (fullNode === null) {
       const isIsrRestored = partition.image.isr.length >= partition.effectiveMinIsr
@@ -117,7 +117,7 @@ export class RejectedWrites {
     }
     const isNeeded = fullNode === brokerId || partition.isr.includes(fullNode)
     if (!isNeeded) return 'enoughInSync'
-    return disks.isFull(fullNode, partition) ? null : 'diskFreed'
+    return fullDisks.isFull(fullNode, partition) ? null : 'diskFreed'
   }
 
   #eventSubject({ topicName: name }: RejectionPeriod, partitions: readonly Partition[]) {

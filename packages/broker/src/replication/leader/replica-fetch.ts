@@ -12,8 +12,8 @@ import { findDivergingEpoch } from '../epoch-ends.ts'
 import { FileFetch } from '../file-fetch.ts'
 import { leaderEpochError } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
-import { settleDeletions } from './delete-records.ts'
-import { readingFilesMax, responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
+import { tryCompleteDeleteRecords } from './delete-records.ts'
+import { activeFileReadsMax, responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
 import type {
   FollowerPosition,
   PositionResponse,
@@ -42,13 +42,13 @@ export class ReplicaFetches {
   fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
     const session = this.#sessions.open(request)
     if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
-    this.#context.disks.onFetch(request)
+    this.#context.fullDisks.onFetch(request)
     for (const requested of request.partitions) {
       const partition = this.#context.table.get(requested.topicId, requested.partition)
       const position = this.#sessions.updatePosition(session, requested, partition)
       if (partition) this.#recordProgress(partition, position)
     }
-    return this.#sessions.park(session, request, this.#read)
+    return this.#sessions.delayFetch(session, request, this.#read)
   }
 
   /**
@@ -72,7 +72,7 @@ export class ReplicaFetches {
       fetchOffset,
       logStartOffset,
       remoteOffsetCount: position.remoteOffsetCount,
-      lacksPrefix: position.lacksPrefix,
+      hasMissingPrefix: position.hasMissingPrefix,
       isThrottled,
     }
     position.isProgressRecorded = leader.onFollowerFetch(
@@ -81,7 +81,7 @@ export class ReplicaFetches {
       clock.monotonicMs(),
     )
     this.#leaderSide.applyDecisions(partition)
-    settleDeletions(partition, table.image)
+    tryCompleteDeleteRecords(partition, table.image)
   }
 
   readonly #read: ReadPosition = (position, responseLimits) => {
@@ -105,7 +105,7 @@ export class ReplicaFetches {
     if (!position.isProgressRecorded) this.#recordProgress(partition, position)
     const diverging = findDivergence(partition, position)
     if (!diverging) return this.#readRecords(partition, position, responseLimits)
-    const missingFromOffset = this.#context.missingPrefixes.of(partition.log)?.fromOffset ?? null
+    const missingFromOffset = this.#context.missingPrefixes.get(partition.log)?.fromOffset ?? null
     const fields =
       diverging === 'outOfRange'
         ? {
@@ -152,7 +152,7 @@ export class ReplicaFetches {
     // Followers delete everything below the log start offset that they are sent. If this log's
     // oldest segments were deleted manually, they may have the last copy, so send the offset at
     // which the log started before.
-    const missingPrefix = this.#context.missingPrefixes.of(log)
+    const missingPrefix = this.#context.missingPrefixes.get(log)
     const logStartOffset = missingPrefix?.fromOffset ?? partition.logStartOffset
     const hasChanged =
       records.length > 0 ||
@@ -194,7 +194,7 @@ export class ReplicaFetches {
       stalledDirs.onResume(log, position, () => this.#sessions.wake([position]))
       return 'nothingNew'
     }
-    if (session.readingFiles.size >= readingFilesMax) return 'awaitsRead'
+    if (session.activeFileReads.size >= activeFileReadsMax) return 'awaitsRead'
     const fileRead = new FileFetch(log, position.fetchOffset, {
       maxBytes: Math.min(maxBytes, responseBytesMax),
       endOffset: log.logEndOffset,
@@ -202,11 +202,11 @@ export class ReplicaFetches {
       reader: 'replica',
     })
     position.fileRead = fileRead
-    session.readingFiles.add(position)
+    session.activeFileReads.add(position)
     void stalledDirs?.awaitRead(log, fileRead.loaded).then(isLoaded => {
       if (isLoaded || position.fileRead !== fileRead) return
       // Give the slot to a partition in another directory.
-      session.readingFiles.delete(position)
+      session.activeFileReads.delete(position)
       this.#sessions.wake([position])
     })
     void fileRead.loaded.then(() => {

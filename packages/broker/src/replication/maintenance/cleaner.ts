@@ -95,7 +95,7 @@ export class Cleaner {
    */
   #mayHaveSpace(partition: Partition): boolean {
     const { clock } = this.#context
-    const spareBytes = partition.log.room.spareBytes('compaction')
+    const spareBytes = partition.log.diskCapacity.availableBytesFor('compaction')
     this.#spareBytesAtPassStart = spareBytes
     const lastFailure = this.#outOfSpace.get(partition)
     if (lastFailure === undefined || spareBytes <= 0) return spareBytes > 0
@@ -116,11 +116,11 @@ export class Cleaner {
   }
 
   #runStep(pass: CompactionPass, partition: Partition, next: () => void): void {
-    if (partition.log.room.spareBytes('compaction') <= 0) {
+    if (partition.log.diskCapacity.availableBytesFor('compaction') <= 0) {
       this.#abandonForSpace(pass, partition)
       return this.#runAfter(0, next)
     }
-    const { movedBytes } = pass
+    const { processedBytes } = pass
     const step = this.#runOrFailAsync(partition, () => pass.stepAsync())
     void this.#untilHung(partition, step).then(hasMore => {
       // If the directory is hung, the step is still running. Abandon the pass when it ends, to free
@@ -128,7 +128,7 @@ export class Cleaner {
       if (hasMore === null)
         void step.then(isOpen => isOpen && this.#runOrFail(partition, () => pass.abandon()))
       this.#afterThrottle(
-        pass.movedBytes - movedBytes,
+        pass.processedBytes - processedBytes,
         hasMore === true ? () => this.#runStep(pass, partition, next) : next,
       )
     })
@@ -187,6 +187,6 @@ export class Cleaner {
   #runAfter(delayMs: number, run: () => void): void {
     if (this.#isStopped) return
     const { clock, timers } = this.#context
-    this.#timer = timers.at(clock.monotonicMs() + delayMs, run)
+    this.#timer = timers.scheduleAt(clock.monotonicMs() + delayMs, run)
   }
 }

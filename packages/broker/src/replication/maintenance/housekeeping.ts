@@ -60,7 +60,7 @@ export class Housekeeping {
     this.#runEvery(underReplicatedCheckMs, () => leaderSide.tick(leaderSide.underReplicated))
     this.#runEvery(config.highWatermarkCheckpointIntervalMs, () => this.checkpoint())
     this.#runEvery(config.recoveryPointCheckpointIntervalMs, () => this.#checkpointRecoveryPoints())
-    this.#runEvery(config.retentionCheckIntervalMs, () => this.retain())
+    this.#runEvery(config.retentionCheckIntervalMs, () => this.runRetention())
     this.#runEvery(config.producerExpirationCheckIntervalMs, () =>
       this.#runInSlices(table, ({ log }) => log.expireProducers(context.clock.wallMs())),
     )
@@ -82,14 +82,14 @@ export class Housekeeping {
    */
   #checkDisks(): void {
     const { context, leaderSide, logs } = this.#options
-    const { disks, table } = context
-    if (disks.isAnyFull) this.#runInSlices(table, partition => leaderSide.tick([partition]))
-    if (!disks.isAnyLocalLow) return
+    const { fullDisks, table } = context
+    if (fullDisks.isAnyFull) this.#runInSlices(table, partition => leaderSide.tick([partition]))
+    if (!fullDisks.isAnyLocalLow) return
     logs.reclaimSpace()
     if (this.#isFreeingSpace) return
     this.#isFreeingSpace = true
     this.#runInSlices(
-      [...table].filter(({ log }) => log.room.isLow),
+      [...table].filter(({ log }) => log.diskCapacity.isLow),
       partition => this.#applyRetention(partition),
       () => (this.#isFreeingSpace = false),
     )
@@ -102,7 +102,7 @@ export class Housekeeping {
   }
 
   /** Removes the segments that exceed their topic's retention by age or by size. */
-  retain(): void {
+  runRetention(): void {
     this.#runInSlices(this.#options.context.table, partition => this.#applyRetention(partition))
   }
 
@@ -112,8 +112,8 @@ export class Housekeeping {
   checkpoint(): void {
     const { logs, context } = this.#options
     const entries: HighWatermarkEntry[] = []
-    const { checkpointDue } = context.table
-    for (const partition of checkpointDue) {
+    const { awaitingCheckpoint } = context.table
+    for (const partition of awaitingCheckpoint) {
       // Skip a log whose directory does not exist yet. Creating the directory would remove its
       // checkpoint entry, which forces a rewrite of the whole file.
       if (!partition.log.isOnDisk) continue
@@ -123,7 +123,7 @@ export class Housekeeping {
         partition: partition.partition,
         offset: partition.highWatermark,
       })
-      checkpointDue.delete(partition)
+      awaitingCheckpoint.delete(partition)
     }
     this.#tryCheckpoint(() => logs.checkpointHighWatermarks(entries))
   }
@@ -148,9 +148,9 @@ export class Housekeeping {
     const { context, leaderSide } = this.#options
     if (context.stalledDirs?.isHung(partition.log) === true) return undefined
     const nowWallMs = context.clock.wallMs()
-    partition.log.rollIfDue(nowWallMs)
+    partition.log.maybeRollByAge(nowWallMs)
     // Roll the active segment, because only a closed segment can be removed after DeleteRecords.
-    if (partition.log.room.isLow && partition.logStartOffset === partition.logEndOffset)
+    if (partition.log.diskCapacity.isLow && partition.logStartOffset === partition.logEndOffset)
       partition.log.roll()
     const reading = partition.log.prepareRetention(partition.highWatermark, nowWallMs)
     if (reading !== null) return context.stalledDirs?.untilHung(partition.log, reading) ?? reading
@@ -159,7 +159,7 @@ export class Housekeeping {
     if (removed > 0 && partition.leading)
       this.#emitRetention(partition, removed, { logStartOffset, sizeBytes })
     if (partition.lastStableOffset > lastStableOffset) leaderSide.wakeReaders(partition)
-    else if (removed > 0) leaderSide.sessions.wake(partition.positions)
+    else if (removed > 0) leaderSide.sessions.wake(partition.followerPositions)
     return undefined
   }
 
@@ -183,7 +183,7 @@ export class Housekeeping {
 
   #flushIfNeeded(partition: Partition): void {
     const { clock } = this.#options.context
-    if (partition.log.flushDue(clock.monotonicMs())) this.#options.flusher.sync(partition)
+    if (partition.log.isFlushRequired(clock.monotonicMs())) this.#options.flusher.sync(partition)
   }
 
   /**
@@ -243,7 +243,7 @@ export class Housekeeping {
 
   #runAt(deadlineMs: number, job: () => void): void {
     if (this.#isStopped) return
-    const timer = this.#options.context.timers.at(deadlineMs, () => {
+    const timer = this.#options.context.timers.scheduleAt(deadlineMs, () => {
       this.#timers.delete(timer)
       job()
     })

@@ -1,5 +1,5 @@
 /** Runs compaction and retention immediately, for tests, instead of on their schedules. */
-import { type Offset, pause } from '@trimaran/common'
+import { type Offset, sleepFor } from '@trimaran/common'
 import { errorCodes, forEachBatch } from '@trimaran/protocol'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
@@ -22,10 +22,10 @@ export async function compactNow(
 ): Promise<void> {
   const { clock } = context
   const { log } = partition
-  while (partition.highWatermark < upTo && !log.isClosed) await pause(clock, pollMs)
+  while (partition.highWatermark < upTo && !log.isClosed) await sleepFor(clock, pollMs)
   const endOffset = log.logEndOffset
   log.roll()
-  while (partition.highWatermark < endOffset && !log.isClosed) await pause(clock, pollMs)
+  while (partition.highWatermark < endOffset && !log.isClosed) await sleepFor(clock, pollMs)
   // The first pass runs even without new records, to remove expired tombstones. A pass ends early
   // if another pass or retention changes the log.
   for (
@@ -46,8 +46,8 @@ export async function compactNow(
     )
     if (pass === null) return
     while (await pass.stepAsync()) {
-      if (partition.log.room.spareBytes('compaction') <= 0) return pass.abandon()
-      await pause(clock, 0)
+      if (partition.log.diskCapacity.availableBytesFor('compaction') <= 0) return pass.abandon()
+      await sleepFor(clock, 0)
     }
   }
 }
@@ -70,7 +70,7 @@ export async function expireNow(
  * Returns null if tiered storage is unreadable.
  */
 async function retentionStartOffset(
-  { clock, tier: tiering }: ReplicationContext,
+  { clock, tiering }: ReplicationContext,
   reads: ReplicaManager['reads'],
   partition: Partition,
 ): Promise<Offset | null> {

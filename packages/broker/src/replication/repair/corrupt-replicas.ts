@@ -6,7 +6,7 @@ import { isInIsrOrElr } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { PartitionName } from '../types.ts'
-import type { LostReplicas } from './lost-replicas.ts'
+import type { IsrRemovals } from './lost-replicas.ts'
 import { UnreadableReplicas } from './unreadable-replicas.ts'
 
 /** A corrupt replica is rebuilt at most once an hour. Repeated corruption points to a bad disk. */
@@ -42,7 +42,7 @@ const deferralAdvice = {
 export class CorruptReplicas {
   readonly unreadable: UnreadableReplicas
   readonly #context: ReplicationContext
-  readonly #isrRemovals: LostReplicas
+  readonly #isrRemovals: IsrRemovals
   readonly #followerSide: FollowerSide
   readonly #corrupt = new Map<string, PartitionName>()
   /** When each replica was last quarantined and rebuilt. */
@@ -52,7 +52,7 @@ export class CorruptReplicas {
 
   constructor(
     context: ReplicationContext,
-    isrRemovals: LostReplicas,
+    isrRemovals: IsrRemovals,
     followerSide: FollowerSide,
     resume: (partition: Partition) => void,
   ) {
@@ -116,10 +116,10 @@ export class CorruptReplicas {
 
   #deferralReason(partition: Partition, replicaCount: number): keyof typeof deferralAdvice | null {
     if (replicaCount <= partition.config.minInsyncReplicas) return 'minIsr'
-    const { room: diskSpace, logDirectory } = partition.log
+    const { diskCapacity: diskSpace, logDirectory } = partition.log
     // Use the same space limit as compaction, so that the copy cannot fill the disk and make the
     // node reject producers.
-    const spareBytes = diskSpace.spareBytes('compaction') - this.#bytesLeftToCopy(logDirectory)
+    const spareBytes = diskSpace.availableBytesFor('compaction') - this.#bytesLeftToCopy(logDirectory)
     return diskSpace.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
   }
 

@@ -25,7 +25,7 @@ const hungSuccessorBackoffMs = 10_000
 const partitionsPerRequestMax = 500
 
 /** True if old segments hold the current values of keys, or the state of a coordinator. */
-export const holdsLiveState = ({ log, topicName }: Partition): boolean =>
+export const isCompactedOrInternal = ({ log, topicName }: Partition): boolean =>
   log.config.cleanupCompact || internalTopics.has(topicName)
 
 /**
@@ -37,14 +37,14 @@ export function shrinkMissingPrefix(
   { log }: Partition,
   offset: Offset,
 ): boolean {
-  const prefix = missingPrefixes.of(log)
+  const prefix = missingPrefixes.get(log)
   if (prefix === null || offset <= prefix.fromOffset) return false
-  missingPrefixes.setDeletedBelow(log, offset)
+  missingPrefixes.setIntentionallyDeletedBelow(log, offset)
   return true
 }
 
 export function reportMissingPrefix(context: ReplicationContext, partition: Partition): void {
-  const prefix = context.missingPrefixes.of(partition.log)
+  const prefix = context.missingPrefixes.get(partition.log)
   if (prefix === null) return
   const { directory, logStartOffset } = partition.log
   context.emit({
@@ -97,7 +97,7 @@ export class DeletedPrefixes {
   }
 
   onElected(partition: Partition): void {
-    if (this.#context.missingPrefixes.of(partition.log) !== null) partition.servingMode = 'standby'
+    if (this.#context.missingPrefixes.get(partition.log) !== null) partition.servingMode = 'standby'
   }
 
   /**
@@ -117,11 +117,11 @@ export class DeletedPrefixes {
 
   /** Called after every change of the ISR or of a follower's position. */
   transferIfNeeded(partition: Partition, leading: LeaderState): void {
-    const prefix = this.#context.missingPrefixes.of(partition.log)
+    const prefix = this.#context.missingPrefixes.get(partition.log)
     if (prefix === null) return this.#serve(partition)
     const best = this.#chooseSuccessor(partition, leading)
     if (best === undefined) {
-      const isMissingOnAllReplicas = leading.progress.every(
+      const isMissingOnAllReplicas = leading.followerProgress.every(
         replica => replica.logStartOffset >= prefix.toOffset,
       )
       if (isMissingOnAllReplicas) this.#acceptLoss(partition, prefix)
@@ -144,13 +144,13 @@ export class DeletedPrefixes {
   #chooseSuccessor(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs < this.#backoffUntilMs) return undefined
-    return leading.progress
+    return leading.followerProgress
       .filter(
         ({ brokerId, logStartOffset }) =>
           logStartOffset < partition.log.logStartOffset &&
           leading.isrState.isr.has(brokerId) &&
           nowMs >= (this.#skippedUntilMs.get(brokerId) ?? -Infinity) &&
-          !this.#context.disks.isFull(brokerId, partition),
+          !this.#context.fullDisks.isFull(brokerId, partition),
       )
       .sort((a, b) => a.logStartOffset - b.logStartOffset)[0]
   }
@@ -222,7 +222,7 @@ export class DeletedPrefixes {
         .map(id => ({ brokerId: id, brokerEpoch: -1 })),
       recovering: false,
       successor: successor.brokerId,
-      trouble: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
+      shrinkReason: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
     }
   }
 }

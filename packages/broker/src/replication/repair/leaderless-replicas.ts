@@ -162,16 +162,16 @@ export class LeaderlessReplicas {
     const name = { topicId, partition: index, leaderEpoch: image.leaderEpoch }
     const partition = table.get(topicId, index)
     if (partition === undefined) {
-      const { survivingData, previousEndOffset = 0 } = this.#logs.corruptLog(topicId, index) ?? {}
+      const { readableState, previousEndOffset = 0 } = this.#logs.corruptLog(topicId, index) ?? {}
       const {
         latestEpoch = -1,
         logStartOffset = 0,
         logEndOffset = -1,
         gaps = null,
-      } = survivingData ?? {}
+      } = readableState ?? {}
       const extent = { latestEpoch, logStartOffset, logEndOffset, previousEndOffset }
       const unknown = { highWatermark: 0, isKnownEmpty: false, hasLostSyncedRecords: false }
-      return { ...name, ...extent, ...unknown, isDamaged: true, gaps, epochStarts: [] }
+      return { ...name, ...extent, ...unknown, isCorrupt: true, gaps, epochStarts: [] }
     }
     const { log, highWatermark, failure } = partition
     const { latestEpoch, logStartOffset, logEndOffset } = log
@@ -186,11 +186,11 @@ export class LeaderlessReplicas {
       logEndOffset,
       highWatermark,
       previousEndOffset: loss?.previousEndOffset ?? 0,
-      isDamaged: isCorrupt || failure !== null,
+      isCorrupt: isCorrupt || failure !== null,
       gaps: isCorrupt && failure === null ? gaps : null,
       epochStarts: partition.lastEpochs(epochStartsMax),
       isKnownEmpty: this.#logs.isKnownEmpty(log),
-      hasLostSyncedRecords: loss?.isOfUnsyncedTail === false,
+      hasLostSyncedRecords: loss?.isUnsyncedTailLoss === false,
     }
   }
 }

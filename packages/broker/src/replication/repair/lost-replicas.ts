@@ -25,7 +25,7 @@ type PendingRemoval = PartitionName & LeaveConditions
  * epochs until the metadata has the change. Otherwise the leader would notice only when this
  * replica fails to fetch a new record. There is at most one entry per partition of the broker.
  */
-export class LostReplicas {
+export class IsrRemovals {
   readonly #context: ReplicationContext
   readonly #pending = new Map<string, PendingRemoval>()
   readonly #loop: RequestLoop
@@ -116,7 +116,7 @@ export class LostReplicas {
         .map(id => ({ brokerId: id, brokerEpoch: table.image.brokers.get(id)?.epoch ?? -1 })),
       recovering: image.recovering,
       successor: null,
-      trouble: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
+      shrinkReason: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
     }
   }
 }

@@ -1,5 +1,5 @@
 import { ClusterError, noLeader, type TopicId, type NewEvent } from '@trimaran/common'
-import type { CorruptLog, BrokerLogs, Loss } from '@trimaran/log'
+import type { CorruptLog, BrokerLogs, DataLoss } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
@@ -82,7 +82,7 @@ export class MissingRecords {
       hasOtherReplicas,
     }
     try {
-      if (hasOtherReplicas && loss.isOfUnsyncedTail) this.#logs.acceptLoss(loss)
+      if (hasOtherReplicas && loss.isUnsyncedTailLoss) this.#logs.acceptLoss(loss)
       else this.#logs.resumeAfterLoss(partition.log, options)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
@@ -93,9 +93,9 @@ export class MissingRecords {
   }
 
   /** Returns true if the controller elected this replica despite the reported corruption. */
-  maySalvage({ survivingData }: CorruptLog, image: PartitionImage): boolean {
+  maySalvage({ readableState }: CorruptLog, image: PartitionImage): boolean {
     const isAlone = image.leader === this.#context.brokerId && image.isr.length === 1
-    return isAlone && (image.recovering || !survivingData.gaps.needsUncleanElection)
+    return isAlone && (image.recovering || !readableState.gaps.needsUncleanElection)
   }
 
   /** Discards a log's corrupt records. `onReopened` is called once the log is open again. */
@@ -135,13 +135,13 @@ export class MissingRecords {
     return incomplete
   }
 
-  #lossEventFields(partition: Partition, loss: Loss): Pick<NewEvent, 'about' | 'details'> {
+  #lossEventFields(partition: Partition, loss: DataLoss): Pick<NewEvent, 'about' | 'details'> {
     const { directory, logEndOffset } = partition.log
-    const { previousEndOffset, isOfUnsyncedTail } = loss
+    const { previousEndOffset, isUnsyncedTailLoss } = loss
     return {
       about: aboutReplica(this.#context.brokerId, partition),
       // These become log fields, whose names are a released interface.
-      details: { directory, logEndOffset, formerEndOffset: previousEndOffset, isOfUnsyncedTail },
+      details: { directory, logEndOffset, formerEndOffset: previousEndOffset, isOfUnsyncedTail: isUnsyncedTailLoss },
     }
   }
 }
@@ -159,7 +159,7 @@ function describeOpenReplica(
     partition: partition.partition,
     ...extent,
     missingCount,
-    isDamaged: isCorrupt,
+    isCorrupt,
   }
 }
 
@@ -169,7 +169,7 @@ function describeCorruptLog({
   partition,
   ...log
 }: CorruptLog): IncompleteReplica {
-  const { files, gaps, logStartOffset, logEndOffset } = log.survivingData
+  const { files, gaps, logStartOffset, logEndOffset } = log.readableState
   return {
     topicId,
     topicName,
@@ -178,6 +178,6 @@ function describeCorruptLog({
     logStartOffset,
     logEndOffset,
     missingCount: Math.max(1, gaps.offsetCount + log.previousEndOffset - logEndOffset),
-    isDamaged: true,
+    isCorrupt: true,
   }
 }

@@ -104,7 +104,7 @@ export class UnreadableReplicas {
     if (offset === null || offset > partition.highWatermark || partition.failure) return false
     if (partition.leading && this.#actions.hasSuccessor(partition)) return false
     try {
-      this.#context.missingPrefixes.dropDeleted(partition.log, offset)
+      this.#context.missingPrefixes.dropManuallyDeleted(partition.log, offset)
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       this.#context.takeOffline(partition, error)
@@ -113,7 +113,7 @@ export class UnreadableReplicas {
     // Records that are in tiered storage are not missing.
     if (partition.remote !== null)
       shrinkMissingPrefix(this.#context, partition, deletableOffset(partition.remote))
-    partition.hasLostPrefixOnline = true
+    partition.hasLostPrefixSinceStartup = true
     this.#resolve(partition)
     reportMissingPrefix(this.#context, partition)
     return true
@@ -134,7 +134,7 @@ export class UnreadableReplicas {
 
   #probeAfter(delayMs: number, partition: Partition, failure: Failure): void {
     const { clock, timers } = this.#context
-    timers.at(clock.monotonicMs() + delayMs, () => void this.#probe(partition, failure))
+    timers.scheduleAt(clock.monotonicMs() + delayMs, () => void this.#probe(partition, failure))
   }
 
   async #probe(partition: Partition, failure: Failure): Promise<void> {
@@ -142,7 +142,7 @@ export class UnreadableReplicas {
     const { brokerId, missingPrefixes, emit } = this.#context
     const result = await err.probe()
     const isMissing = result === 'persists' && err.systemCode === 'ENOENT'
-    failure.deletedBelow = isMissing ? await missingPrefixes.findDeleted(partition.log) : null
+    failure.deletedBelow = isMissing ? await missingPrefixes.findManuallyDeleted(partition.log) : null
     if (partition.log.isClosed || partition.failure) this.#failures.delete(partition)
     if (this.#failures.get(partition) !== failure) return
     if (result === 'resolved') {

@@ -1,6 +1,6 @@
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { isOperational } from '@trimaran/tiering/operational-error'
+import { isOperationalError } from '@trimaran/tiering/operational-error'
 import { forkTier, planTakeover, takeOverTiers } from '@trimaran/tiering/ownership/takeover'
 import { activeTier } from '@trimaran/tiering/ownership/tier-updates'
 import { logChange } from '../../api/audit-log.ts'
@@ -26,7 +26,7 @@ export async function handleAlterTier(
 ): Promise<Result> {
   if (operation !== 'fork' && operation !== 'takeOver')
     return invalid('The operation must be fork or takeOver.')
-  const context = handlerContext.replicas.tier?.context
+  const context = handlerContext.replicas.tiering?.context
   if (context === undefined)
     return invalid(`Tiered storage is disabled on broker ${handlerContext.nodeId}.`)
   try {
@@ -44,11 +44,11 @@ export async function handleAlterTier(
         targets.map(({ tierId }) => tierId),
       )
     }
-    if (expectedTierId !== null) await handlerContext.propagation.wait()
+    if (expectedTierId !== null) await handlerContext.propagation.waitForAllBrokers()
     const { location } = context.store
     return { errorCode: errorCodes.NONE, location, tierId: activeTier(context).id, targets }
   } catch (error) {
-    if (!isOperational(error)) throw error
+    if (!isOperationalError(error)) throw error
     const code = error instanceof ObjectStoreError ? 'KAFKA_STORAGE_ERROR' : 'UNKNOWN_SERVER_ERROR'
     return { errorCode: errorCodes[code], errorMessage: (error as Error).message }
   }

@@ -1,5 +1,5 @@
 /** Creates the config, clock and object store that a broker's tiered storage components share. */
-import { type Clock, pause, TokenBucket } from '@trimaran/common'
+import { type Clock, sleepFor, TokenBucket } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { effectiveBrokerConfig, type Image, Settings } from '@trimaran/metadata'
 import type { TierConfig, TierContext } from '@trimaran/tiering/context'
@@ -65,7 +65,7 @@ const stoppableClock = ({ clock, timers }: ReplicationContext): Clock => ({
   monotonicMs: () => clock.monotonicMs(),
   wallMs: () => clock.wallMs(),
   wakeAt(deadlineMs, wake) {
-    const timer = timers.at(deadlineMs, wake)
+    const timer = timers.scheduleAt(deadlineMs, wake)
     return () => timers.cancel(timer)
   },
 })
@@ -82,7 +82,7 @@ function copyThrottle(clock: Clock, config: () => TierConfig): TierContext['thro
       bucket.setRate(rate, rate, clock.monotonicMs())
       const waitMs = bucket.waitMs(clock.monotonicMs())
       if (waitMs === 0) return bucket.take(sizeBytes, clock.monotonicMs())
-      await pause(clock, Math.min(waitMs, quotaCheckMs))
+      await sleepFor(clock, Math.min(waitMs, quotaCheckMs))
     }
   }
   // Callers are served in order, so that none starves.

@@ -17,7 +17,7 @@ export async function applyLocalRetention(partition: Partition): Promise<void> {
   const endOffset = Math.min(deletableOffset(remote), partition.highWatermark)
   const expiredEnd = await expiredEndOffset(log, endOffset, {
     retentionMs: config.tiering.localRetentionMs,
-    retentionBytes: log.room.isLow ? 0 : config.tiering.localRetentionBytes,
+    retentionBytes: log.diskCapacity.isLow ? 0 : config.tiering.localRetentionBytes,
     ignoresFutureTimestamps: true,
   })
   // Recheck before each deletion: the log may have been truncated meanwhile, or tiering may have

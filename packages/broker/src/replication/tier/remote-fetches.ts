@@ -1,5 +1,5 @@
 import { emptyBytes, markOwned, type Offset } from '@trimaran/common'
-import { batchesWithin, type Fetched, type FetchLimits, nothingFetched } from '@trimaran/log'
+import { batchesWithin, type Fetched, type FetchLimits, emptyFetchResult } from '@trimaran/log'
 import type { RemoteLog } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
@@ -83,7 +83,7 @@ export class RemoteFetches {
       const records = copyIfSparse(fetched.records)
       return records === fetched.records ? fetched : { ...fetched, records: markOwned(records) }
     }
-    if (read.kind === 'pending') return { ...nothingFetched(limits), isStalled: true }
+    if (read.kind === 'pending') return { ...emptyFetchResult(limits), isStalled: true }
     // If the uploaded records end below the local log start offset, the offsets in between are
     // unavailable. They are skipped only once an uploaded segment shows that they have no records.
     if (read.kind === 'failed' || read.offset < position.localStartOffset)
@@ -91,13 +91,13 @@ export class RemoteFetches {
     // No local records are visible either. Return an empty batch, which advances the consumer to
     // the end of the log.
     if (position.localStartOffset >= limits.endOffset)
-      return { ...nothingFetched(limits), records: batchesWithin(read.emptyBatch, limits) }
+      return { ...emptyFetchResult(limits), records: batchesWithin(read.emptyBatch, limits) }
     if (wasGapKnown) return null
     // The next records are local, but that was unknown when this attempt chose its disk reads. Wake
     // the fetch for another attempt.
     const { clock } = this.#context
     clock.wakeAt(clock.monotonicMs(), () => this.#wakeReaders(partition))
-    return { ...nothingFetched(limits), isStalled: true }
+    return { ...emptyFetchResult(limits), isStalled: true }
   }
 
   /**

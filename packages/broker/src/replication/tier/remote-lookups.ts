@@ -1,4 +1,4 @@
-import { within } from '@trimaran/common'
+import { waitAtMost } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { RecordPosition } from '@trimaran/log'
 import { hasRemoteRecords } from '@trimaran/metadata'
@@ -74,7 +74,7 @@ export class RemoteLookups {
     try {
       const query = { target, localStartOffset, localMatch }
       const search = this.#reader.search({ topicName, leaderEpoch, log }, query)
-      const found = await within(clock, waitMs, Promise.race([search, stopped.promise]))
+      const found = await waitAtMost(clock, waitMs, Promise.race([search, stopped.promise]))
       return found === undefined ? { errorCode: errorCodes.REQUEST_TIMED_OUT } : found
     } catch (error) {
       // The reader has reported the cause.

@@ -1,4 +1,4 @@
-import { assert, ClusterError, must, type Offset, Slots } from '@trimaran/common'
+import { assert, ClusterError, must, type Offset, Semaphore } from '@trimaran/common'
 import { restoreProducers } from '@trimaran/log/tiering'
 import { deletableOffset, hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
 import { encodeMarkerBatch } from '@trimaran/protocol'
@@ -33,7 +33,7 @@ export class ReplicaBootstrap {
   readonly #context: TierContext
   readonly #resume: (partition: Partition) => void
   readonly #truncator: LogTruncator
-  readonly #slots = new Slots(downloadsMax)
+  readonly #slots = new Semaphore(downloadsMax)
   readonly #downloads = new Map<Partition, Download>()
   readonly #failed = new Set<Partition>()
 

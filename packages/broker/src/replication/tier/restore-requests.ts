@@ -4,7 +4,7 @@
  */
 import { emptyBytes } from '@trimaran/common'
 import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { isOperational } from '@trimaran/tiering/operational-error'
+import { isOperationalError } from '@trimaran/tiering/operational-error'
 import { RestoreError } from '@trimaran/tiering/restore/plan'
 import type { Restores } from '@trimaran/tiering/restore/restores'
 import { logChange } from '../../api/audit-log.ts'
@@ -21,7 +21,7 @@ const failed = (errorCode: number, errorMessage: string): Response => ({
 })
 
 export async function handleRestore(request: Request, context: HandlerContext): Promise<Response> {
-  const restores = context.replicas.tier?.restores
+  const restores = context.replicas.tiering?.restores
   if (restores === undefined) {
     return failed(
       errorCodes.INVALID_CONFIG,
@@ -34,7 +34,7 @@ export async function handleRestore(request: Request, context: HandlerContext): 
     return { errorCode: errorCodes.NONE, errorMessage: null, result }
   } catch (error) {
     if (error instanceof RestoreError) return failed(errorCodes.INVALID_REQUEST, error.message)
-    if (!isOperational(error)) throw error
+    if (!isOperationalError(error)) throw error
     return failed(errorCodes.KAFKA_STORAGE_ERROR, (error as Error).message)
   }
 }

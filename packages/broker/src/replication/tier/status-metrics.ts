@@ -1,6 +1,6 @@
 /** Prometheus gauges for tiered storage. */
 import type { TieredReplicaStatus, TierStatus } from '@trimaran/common/tier-status'
-import { type ItemFamily, itemsText } from '../../item-series.ts'
+import { type PerItemGauge, formatPerItemGauges } from '../../item-series.ts'
 import type { Partition } from '../partition.ts'
 
 export interface LeaderStatus extends TieredReplicaStatus {
@@ -17,7 +17,7 @@ const total =
   ([, leaders]: TopicLeaders): number =>
     leaders.reduce((sum, each) => sum + each[key], 0)
 
-const topicFamilies: readonly ItemFamily<TopicLeaders>[] = [
+const topicFamilies: readonly PerItemGauge<TopicLeaders>[] = [
   {
     name: 'kafka_server_brokertopicmetrics_remotelogsizebytes',
     help: 'Bytes in tiered storage',
@@ -45,7 +45,7 @@ const topicFamilies: readonly ItemFamily<TopicLeaders>[] = [
   },
 ]
 
-const brokerFamilies: readonly ItemFamily<BrokerStatus>[] = [
+const brokerFamilies: readonly PerItemGauge<BrokerStatus>[] = [
   {
     name: 'trimaran_tier_recovery_point_age_seconds',
     help: 'Age of the oldest change that this broker has yet to upload or back up',
@@ -66,7 +66,7 @@ const brokerFamilies: readonly ItemFamily<BrokerStatus>[] = [
 export function tierGaugesText(broker: BrokerStatus, leaders: readonly LeaderStatus[]): string {
   const topics = [...Map.groupBy(leaders, ({ partition }) => partition.topicName)]
   return (
-    itemsText(brokerFamilies, [broker], () => '') +
-    itemsText(topicFamilies, topics, ([topic]) => `topic="${topic}"`)
+    formatPerItemGauges(brokerFamilies, [broker], () => '') +
+    formatPerItemGauges(topicFamilies, topics, ([topic]) => `topic="${topic}"`)
   )
 }

@@ -1,10 +1,10 @@
-import { partitionKey, pause } from '@trimaran/common'
+import { partitionKey, sleepFor } from '@trimaran/common'
 import type { TieredReplicaStatus, TierFailure, TierStatus } from '@trimaran/common/tier-status'
-import { sealedEndAbove } from '@trimaran/log/tiering'
+import { nextSealedEndOffset } from '@trimaran/log/tiering'
 import { isTieredTopic, type TopicImage } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
 import type { TierProblem } from '@trimaran/tiering/monitor'
-import type { TierTraffic } from '@trimaran/tiering/traffic'
+import type { ObjectStoreMetrics } from '@trimaran/tiering/traffic'
 import type { ReplicationContext } from '../context.ts'
 import type { PartitionName } from '../types.ts'
 import { type LeaderStatus, tierGaugesText } from './status-metrics.ts'
@@ -29,10 +29,10 @@ const messageLengthMax = 1000
 export class TierReporter {
   readonly #table: ReplicationContext['table']
   readonly #context: TierContext
-  readonly #traffic: TierTraffic
+  readonly #traffic: ObjectStoreMetrics
   readonly #sources: StatusSources
 
-  constructor({ table }: ReplicationContext, traffic: TierTraffic, sources: StatusSources) {
+  constructor({ table }: ReplicationContext, traffic: ObjectStoreMetrics, sources: StatusSources) {
     this.#table = table
     this.#context = traffic.context
     this.#traffic = traffic
@@ -109,7 +109,7 @@ export class TierReporter {
     const { clock, config, isStopped, monitor } = this.#context
     while (!isStopped()) {
       monitor.prune(problem => this.#isObsolete(problem))
-      await pause(clock, config().taskIntervalMs)
+      await sleepFor(clock, config().taskIntervalMs)
     }
   }
 
@@ -126,7 +126,7 @@ export class TierReporter {
 /** True if an open transaction starts in the first segment that is not uploaded. */
 function waitsForTransaction({ partition, tieredEndOffset }: LeaderStatus): boolean {
   const { log, lastStableOffset, highWatermark } = partition
-  const sealedEnd = sealedEndAbove(log, Math.max(tieredEndOffset, log.logStartOffset))
+  const sealedEnd = nextSealedEndOffset(log, Math.max(tieredEndOffset, log.logStartOffset))
   return lastStableOffset < Math.min(highWatermark, sealedEnd ?? Infinity)
 }
 

@@ -1,5 +1,5 @@
-import { backoffMs, ClusterError, type Offset, type Slots } from '@trimaran/common'
-import { currentProducerSnapshot, isStableBelow, sealedEndAbove } from '@trimaran/log/tiering'
+import { backoffMs, ClusterError, type Offset, type Semaphore } from '@trimaran/common'
+import { currentProducerSnapshot, isStableBelow, nextSealedEndOffset } from '@trimaran/log/tiering'
 import { hasRemoteRecords } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
 import { ManifestUpdate } from '@trimaran/tiering/upload/manifest-update'
@@ -23,7 +23,7 @@ const fullDiskDelayMs = 5_000
 export interface LeaderServices {
   readonly replication: ReplicationContext
   readonly context: TierContext
-  readonly retentionCommits: Slots
+  readonly retentionCommits: Semaphore
 }
 
 /**
@@ -69,15 +69,15 @@ export class TieredLeader {
   get hasWork(): boolean {
     if (this.#update?.isPending === true && this.#isCommitted) return false
     if (this.#context.clock.monotonicMs() < this.#retryAtMs) return false
-    return this.#failures > 0 || this.retention.isRemoteCheckDue || this.#nextRange() !== null
+    return this.#failures > 0 || this.retention.needsRemoteCheck || this.#nextRange() !== null
   }
 
   /** Performs one retention check and one manifest update, if they are needed. */
-  async work(): Promise<void> {
+  async runPendingWork(): Promise<void> {
     const { monitor, clock, config } = this.#context
     if (this.#update?.isPending === false) this.#update = null
     const needsRewrite =
-      this.retention.isRemoteCheckDue && (await this.retention.expireRemoteSegments())
+      this.retention.needsRemoteCheck && (await this.retention.expireRemoteSegments())
     try {
       if (!this.leadership.isCurrent()) return
       const update = (this.#update ??= this.#planUpdate(needsRewrite))
@@ -115,7 +115,7 @@ export class TieredLeader {
       const message = `${log.directory} differs from the uploaded records, so uploads of this partition are paused. Restart this node or elect another leader; this replica's differing records are then quarantined.`
       throw new ClusterError('CORRUPT', message)
     }
-    if (this.#replication.missingPrefixes.of(log) !== null) {
+    if (this.#replication.missingPrefixes.get(log) !== null) {
       const message = `${log.directory} lacks its oldest segments, which another replica may have, so uploads of this partition are paused. Start all replicas so that one with those records can lead, or discard the records permanently with kafka-delete-records.`
       throw new ClusterError('CORRUPT', message)
     }
@@ -134,7 +134,7 @@ export class TieredLeader {
     if (baseOffset < log.logStartOffset) return this.#uploadForLostOffsets(baseOffset)
     if (config.tiering?.isCopyDisabled !== false || baseOffset >= log.logEndOffset) return null
     const endOffsetMin = Math.max(baseOffset + 1, this.#highestFollowerStart())
-    const sealedEnd = sealedEndAbove(log, endOffsetMin - 1)
+    const sealedEnd = nextSealedEndOffset(log, endOffsetMin - 1)
     if (sealedEnd !== null && sealedEnd <= lastStableOffset)
       return { baseOffset, endOffset: sealedEnd, producers: null }
     if (this.#activeSegmentUpload !== null && this.#activeSegmentUpload.endOffset <= baseOffset)
@@ -162,12 +162,12 @@ export class TieredLeader {
   }
 
   get #shouldUploadActiveSegment(): boolean {
-    const { isDue: isUploadRequired, ageMs } = this.backlog
+    const { isUploadRequired, ageMs } = this.backlog
     if (isUploadRequired) return true
     // Active segments alone can fill a disk. Producers are then rejected, so none would be sealed.
     const partition = this.#partition
-    const { disks } = this.#replication
-    return ageMs >= fullDiskDelayMs && partition.replicas.some(id => disks.isFull(id, partition))
+    const { fullDisks } = this.#replication
+    return ageMs >= fullDiskDelayMs && partition.replicas.some(id => fullDisks.isFull(id, partition))
   }
 
   /**
@@ -180,7 +180,7 @@ export class TieredLeader {
     const { leading, remoteOrEmpty } = this.#partition
     if (leading === null || hasRemoteRecords(remoteOrEmpty)) return 0
     let highest = 0
-    for (const { brokerId, logStartOffset } of leading.progress) {
+    for (const { brokerId, logStartOffset } of leading.followerProgress) {
       if (logStartOffset < 0 && leading.isrState.isr.has(brokerId)) return Infinity
       highest = Math.max(highest, logStartOffset)
     }

@@ -1,4 +1,4 @@
-import { nextRunMs, type Offset, partitionKey, pause, type TopicId } from '@trimaran/common'
+import { nextRunMs, type Offset, partitionKey, sleepFor, type TopicId } from '@trimaran/common'
 import { measureTail } from '@trimaran/log/tiering'
 import {
   deletableOffset,
@@ -9,16 +9,16 @@ import {
 import { Sweeper } from '@trimaran/tiering/cleanup/sweeper'
 import type { Backups } from '@trimaran/tiering/backup/backups'
 import type { TierContext } from '@trimaran/tiering/context'
-import { isOperational } from '@trimaran/tiering/operational-error'
+import { isOperationalError } from '@trimaran/tiering/operational-error'
 import { Ownership } from '@trimaran/tiering/ownership/ownership'
 import { RemoteReader } from '@trimaran/tiering/read/remote-reader'
 import type { Restores } from '@trimaran/tiering/restore/restores'
-import { TierTraffic } from '@trimaran/tiering/traffic'
+import { ObjectStoreMetrics } from '@trimaran/tiering/traffic'
 import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
 import type { ReplicationContext } from '../context.ts'
-import { settleDeletions } from '../leader/delete-records.ts'
+import { tryCompleteDeleteRecords } from '../leader/delete-records.ts'
 import type { Partition } from '../partition.ts'
-import { holdsLiveState, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
+import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import type { PartitionName, TierOptions } from '../types.ts'
 import { createBackups, createRestores } from './backup-ports.ts'
 import { createTierContext } from './create-tier-context.ts'
@@ -93,7 +93,7 @@ export class Tiering {
   #isStopped = false
 
   constructor(replication: ReplicationContext, options: TierOptions, hooks: TierHooks) {
-    const traffic = new TierTraffic(createTierContext(replication, options, () => this.#isStopped))
+    const traffic = new ObjectStoreMetrics(createTierContext(replication, options, () => this.#isStopped))
     const { context } = traffic
     this.context = context
     this.#replication = replication
@@ -162,7 +162,7 @@ export class Tiering {
       // DeleteRecords waits until the followers report the new start offset.
       if (partition.logStartOffset !== logStartOffset) this.#hooks.refetch(partition)
       this.#hooks.wakeReaders(partition)
-      settleDeletions(partition, table.image)
+      tryCompleteDeleteRecords(partition, table.image)
       this.#uploads.check(partition)
       void this.#applyRetention(partition)
     }
@@ -190,7 +190,7 @@ export class Tiering {
     // bucket, and may not show yet that a topic is tiered. If this replica led now, consumers would
     // skip ahead to the local log start offset.
     const isAdopting = tier?.state === 'adopting' && tier.inherited.length > 0
-    if (isAdopting && log.logStartOffset > 0 && !holdsLiveState(partition)) return true
+    if (isAdopting && log.logStartOffset > 0 && !isCompactedOrInternal(partition)) return true
     return config.tiering !== undefined || (remote !== null && hasRemoteRecords(remote))
   }
 
@@ -216,8 +216,8 @@ export class Tiering {
     // If this log starts after the last uploaded record, mark the offsets in between as missing.
     // Leadership then moves to a replica that has them and can upload them.
     const { missingPrefixes } = this.#replication
-    if (hasRemoteRecords(remote) && image.replicas.length > 1 && missingPrefixes.of(log) === null)
-      missingPrefixes.setDeletedBelow(log, remote.endOffset)
+    if (hasRemoteRecords(remote) && image.replicas.length > 1 && missingPrefixes.get(log) === null)
+      missingPrefixes.setIntentionallyDeletedBelow(log, remote.endOffset)
     return true
   }
 
@@ -237,8 +237,8 @@ export class Tiering {
         return await advanceStartOffset(this.context, leader.leadership, offset)
       } catch (error) {
         // The client gets a timeout if no attempt succeeds.
-        if (!isOperational(error)) throw error
-        await pause(this.context.clock, deleteRetryMs)
+        if (!isOperationalError(error)) throw error
+        await sleepFor(this.context.clock, deleteRetryMs)
       }
     }
   }
@@ -273,12 +273,12 @@ export class Tiering {
       let count = 0
       for (const partition of this.#replication.table) {
         if (partition.config.tiering === undefined) continue
-        if (++count % replicasPerIteration === 0) await pause(clock, 0)
+        if (++count % replicasPerIteration === 0) await sleepFor(clock, 0)
         this.#uploads.check(partition)
-        if (shouldRunRetention || partition.log.room.isLow) void this.#applyRetention(partition)
+        if (shouldRunRetention || partition.log.diskCapacity.isLow) void this.#applyRetention(partition)
       }
       const nextMs = nextRunMs(clock.monotonicMs(), Math.min(taskIntervalMs, checkIntervalMaxMs))
-      await pause(clock, nextMs - clock.monotonicMs())
+      await sleepFor(clock, nextMs - clock.monotonicMs())
     }
   }
 
@@ -299,7 +299,7 @@ export class Tiering {
       )
       if (isUsable()) await this.#uploads.leaderOf(partition)?.retention.expireLocalSegments()
     } catch (err) {
-      if (!isOperational(err)) throw err
+      if (!isOperationalError(err)) throw err
       const fields = { topic: log.topicName, partition: log.partition, err }
       const nowMs = this.context.clock.monotonicMs()
       if (!isUsable() || nowMs - this.#warnedMs < warningIntervalMs) return

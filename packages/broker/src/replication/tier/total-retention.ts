@@ -1,4 +1,4 @@
-import type { Offset, Slots } from '@trimaran/common'
+import type { Offset, Semaphore } from '@trimaran/common'
 import { expiredEndOffset, measureTail } from '@trimaran/log/tiering'
 import { hasRemoteRecords } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
@@ -22,7 +22,7 @@ export class TotalRetention {
   readonly #context: TierContext
   readonly #partition: Partition
   readonly #leadership: Leadership
-  readonly #controllerRequestSlots: Slots
+  readonly #controllerRequestSlots: Semaphore
   /**
    * The highest offset reported in a `segments.deleted` event. It prevents duplicate events if two
    * checks expire the same records before the metadata shows the first result.
@@ -40,7 +40,7 @@ export class TotalRetention {
     context: TierContext,
     partition: Partition,
     leadership: Leadership,
-    controllerRequestSlots: Slots,
+    controllerRequestSlots: Semaphore,
   ) {
     this.#context = context
     this.#partition = partition
@@ -70,7 +70,7 @@ export class TotalRetention {
     return manifestKey !== null && tier !== null && !isInTier(manifestKey, tier.id)
   }
 
-  get isRemoteCheckDue(): boolean {
+  get needsRemoteCheck(): boolean {
     const { manifestKey, startOffset, segmentCount } = this.#partition.remoteOrEmpty
     if (manifestKey === null || this.#context.clock.monotonicMs() < this.#nextRemoteCheckMs)
       return false

@@ -49,7 +49,7 @@ export class UploadBacklog {
     return this.#context.config().recoveryPointMs / 2
   }
 
-  get isDue(): boolean {
+  get isUploadRequired(): boolean {
     return this.ageMs >= this.#uploadThresholdMs
   }
 

@@ -1,4 +1,4 @@
-import { Slots } from '@trimaran/common'
+import { Semaphore } from '@trimaran/common'
 import type { TierContext } from '@trimaran/tiering/context'
 import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
@@ -27,7 +27,7 @@ export class Uploads {
     context: TierContext,
     verifyOwnership: () => Promise<void>,
   ) {
-    this.#services = { replication, context, retentionCommits: new Slots(retentionCommitsMax) }
+    this.#services = { replication, context, retentionCommits: new Semaphore(retentionCommitsMax) }
     this.#verifyOwnership = verifyOwnership
   }
 
@@ -90,7 +90,7 @@ export class Uploads {
 
   async #run(leader: TieredLeader): Promise<void> {
     this.#running.add(leader)
-    await leader.work()
+    await leader.runPendingWork()
     this.#running.delete(leader)
     this.#enqueue(leader)
   }

@@ -1,14 +1,14 @@
 /** Starts the console's worker on demand, forwards requests to it, and terminates it when idle. */
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
-import { anonymous, must, siblingModuleUrl } from '@trimaran/common'
+import { anonymousPrincipal, must, siblingModuleUrl } from '@trimaran/common'
 import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/exchange'
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
 import { schemasTopicOf } from '@trimaran/config/registry-listener'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../inner/connections.ts'
-import type { Chunk, FromWorker, Head, RegistryMessage, ToWorker, WorkerData } from './messages.ts'
+import type { BodyChunk, FromWorker, ResponseHead, RegistryMessage, ToWorker, WorkerData } from './messages.ts'
 
 const defaultIdleMs = 15 * 60_000
 const watchdogIntervalMs = 5000
@@ -28,7 +28,7 @@ function createWorkerData(
   { config, consoleConfig, host, key, startedBy }: ConsoleNode,
   sessions: SessionStore,
 ): WorkerData {
-  const { admits, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } =
+  const { anonymousAccess, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } =
     consoleConfig
   const endpoint = host.endpoints.find(({ listener }) => listener === consoleConfig.listenerName)
   const [broker] = host.node?.image.brokers.values() ?? []
@@ -45,14 +45,14 @@ function createWorkerData(
       schemasTopic: schemasTopicOf(config.properties),
     },
     policy: {
-      admits,
+      anonymousAccess,
       hasAnonymousWrite: consoleConfig.hasAnonymousWrite,
-      principal: anonymous,
+      principal: anonymousPrincipal,
       key,
       account,
       hasSasl: mechanisms.length > 0,
     },
-    memory: sessions,
+    sessions,
     mechanisms,
     bootstrapServers: formatAddress(endpoint ?? anyBroker),
     hasRegistry: host.registry !== null,
@@ -67,7 +67,7 @@ async function* readChunks(
     port.postMessage(null)
     const { done, value } = await messages.next()
     if (done === true) throw new Error('the console worker closed the response early')
-    const chunk = value[0] as Chunk
+    const chunk = value[0] as BodyChunk
     if (chunk === null) return
     yield chunk
   }
@@ -160,7 +160,7 @@ export class ConsoleThread {
       if (message.kind === 'dial')
         serveConnection({ config, host, listenerName: consoleConfig.listenerName }, message)
       else if (message.kind === 'registry') this.#forwardToRegistry(message)
-      else if (message.kind === 'memory') this.#sessions = message.memory
+      else if (message.kind === 'sessions') this.#sessions = message.sessions
       else if (message.kind === 'internalError')
         logEvent('error', 'console request failed', { path: message.path, stack: message.stack })
     } catch (err) {
@@ -191,7 +191,7 @@ export class ConsoleThread {
     worker.postMessage({ kind: 'request', request, port: port2 } satisfies ToWorker, [port2])
     const { done, value } = await messages.next()
     if (done === true) return failed
-    const head = value[0] as Head
+    const head = value[0] as ResponseHead
     return { ...head, body: head.body ?? readChunks(port, messages) }
   }
 }

@@ -12,10 +12,10 @@ import { Router } from '@trimaran/console/router'
 import { type HostPort, must } from '@trimaran/common'
 import type { RegistryResponse } from '@trimaran/registry/exchange'
 import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
-import { connect, yieldToClients } from '../../inner/dial.ts'
-import type { Chunk, FromWorker, Head, ToWorker, WorkerData } from './messages.ts'
+import { connect, lowerThreadPriority } from '../../inner/dial.ts'
+import type { BodyChunk, FromWorker, ResponseHead, ToWorker, WorkerData } from './messages.ts'
 
-const { settings, policy, memory, mechanisms, bootstrapServers, hasRegistry } =
+const { settings, policy, sessions, mechanisms, bootstrapServers, hasRegistry } =
   workerData as WorkerData
 const parent = must(parentPort, 'the console must run in a worker thread')
 const send = (message: FromWorker): void => parent.postMessage(message)
@@ -51,19 +51,19 @@ function registryTransport({ principal, address, ceiling }: Identity): RegistryT
 const router = new Router({
   settings,
   policy,
-  memory,
-  remember: () => send({ kind: 'memory', memory }),
+  sessionStore: sessions,
+  onSessionsChanged: () => send({ kind: 'sessions', sessions }),
   assets,
-  observer: pollerIdentity,
-  optionsOf(identity) {
+  pollerIdentity,
+  clientOptionsFor(identity) {
     const { principal, address, ceiling } = identity
-    const caller = { principal, address, ceiling, isObserver: identity === pollerIdentity }
+    const caller = { principal, address, ceiling, isBackgroundPoller: identity === pollerIdentity }
     return { bootstrapServers, prefersBootstrap: true, dial: async to => connect(to, caller) }
   },
   builtInRegistry: identity => (hasRegistry ? registryTransport(identity) : null),
   async logIn(account, address) {
     let login: Login | null = null
-    const caller = { principal: null, address, ceiling: [], isObserver: false }
+    const caller = { principal: null, address, ceiling: [], isBackgroundPoller: false }
     const dial = async (to: HostPort) => connect(to, caller, result => (login = result))
     return (await verifyPassword({ bootstrapServers, dial }, mechanisms, account)) && login
   },
@@ -78,16 +78,16 @@ async function handleRequest(request: HttpRequest, port: MessagePort): Promise<v
   // A port emits `close` only if it has a message listener.
   port.on('message', () => {
     chunks?.next().then(
-      ({ done, value }) => port.postMessage((done === true ? null : value) satisfies Chunk),
+      ({ done, value }) => port.postMessage((done === true ? null : value) satisfies BodyChunk),
       () => port.close(),
     )
   })
   const { body, ...head } = await router.handleRequest(request, ended.signal)
   if (!isBuffered(body)) chunks = body[Symbol.asyncIterator]()
-  port.postMessage({ ...head, body: isBuffered(body) ? body : null } satisfies Head)
+  port.postMessage({ ...head, body: isBuffered(body) ? body : null } satisfies ResponseHead)
 }
 
-yieldToClients()
+lowerThreadPriority()
 parent.on('message', (message: ToWorker) => {
   if (message.kind === 'ping') send({ kind: 'pong' })
   else void handleRequest(message.request, message.port)

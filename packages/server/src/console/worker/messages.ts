@@ -16,7 +16,7 @@ export interface WorkerData {
   readonly settings: ConsoleSettings
   readonly policy: AuthPolicy
   /** The login sessions. The main thread keeps a copy, so that they survive a worker restart. */
-  readonly memory: SessionStore
+  readonly sessions: SessionStore
   readonly mechanisms: ConsoleConfig['mechanisms']
   /** The bootstrap address of the console's Kafka clients. */
   readonly bootstrapServers: string
@@ -38,14 +38,14 @@ export type ToWorker =
 export type FromWorker =
   | DialMessage
   | RegistryMessage
-  | { readonly kind: 'memory'; readonly memory: SessionStore }
+  | { readonly kind: 'sessions'; readonly sessions: SessionStore }
   | { readonly kind: 'internalError'; readonly path: string; readonly stack: string }
   | { readonly kind: 'pong' }
 
 /**
  * The first message on a request's channel. If `body` is null, the main thread pulls the body by
- * sending one message per `Chunk`.
+ * sending one message per `BodyChunk`.
  */
-export type Head = Omit<HttpResponse, 'body'> & { readonly body: string | Uint8Array | null }
+export type ResponseHead = Omit<HttpResponse, 'body'> & { readonly body: string | Uint8Array | null }
 /** Null ends the body. */
-export type Chunk = string | null
+export type BodyChunk = string | null
