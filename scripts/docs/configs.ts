@@ -1,4 +1,4 @@
-import { fallbackBehaviorOf, classifyIneffectiveKey } from '@trimaran/config/inert-keys'
+import { fallbackBehaviorOf, classifyIneffectiveKey } from '@trimaran/config/ineffective-keys'
 import { rejectedKeys } from '@trimaran/config/known-keys'
 import type { ConfigDef } from '../../packages/metadata/src/configs/config-def.ts'
 import {

@@ -20,7 +20,7 @@ import {
   type NodeSnapshot,
   type TopicSnapshot,
 } from '@trimaran/diagnostics/health-snapshot'
-import { sortedUnique } from '@trimaran/diagnostics/words'
+import { sortedUnique } from '@trimaran/diagnostics/format'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { ResponseError } from './client.ts'
 import { describeConfigs, topicResource } from './configs.ts'
@@ -30,7 +30,7 @@ import {
   registeredBrokers,
   nodeTimeoutMs,
   type RegisteredBroker,
-} from './every-node.ts'
+} from './query-all-nodes.ts'
 import { describeNode, type NodeDescription } from './nodes.ts'
 import { quorumHealth, type QuorumHealth } from './quorum-health.ts'
 

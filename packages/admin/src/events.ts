@@ -14,7 +14,7 @@ import {
 } from '@trimaran/journal/file-format'
 import { privateApis } from '@trimaran/protocol'
 import { requireSuccess } from './client.ts'
-import { queryAllNodes, type NodeAddress, nodeTimeoutMs } from './every-node.ts'
+import { queryAllNodes, type NodeAddress, nodeTimeoutMs } from './query-all-nodes.ts'
 
 /**
  * Selects older events to return even after the limit is reached. Other events on those additional

@@ -9,7 +9,7 @@ import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { describeMemberships, groupTypes, type DescribedMember } from './group-members.ts'
 import { requestGroups, type ListedGroup } from './groups.ts'
-import { splitIntoChunks, type RequestRound } from './node-round.ts'
+import { splitIntoChunks, type RequestRound } from './request-round.ts'
 import {
   distinctPartitions,
   partitionsWithLeaders,

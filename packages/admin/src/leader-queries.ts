@@ -6,7 +6,7 @@ import { earliest, latest, type AssignedPartition, type Metadata } from '@trimar
 import { requestOffsets } from '@trimaran/client/list-offsets'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, decodeBatch, errorCodes, forEachBatch, type BatchHeader } from '@trimaran/protocol'
-import { splitIntoChunks, type RequestRound } from './node-round.ts'
+import { splitIntoChunks, type RequestRound } from './request-round.ts'
 
 export interface PartitionWithLeader extends AssignedPartition {
   /** The id is −1 if the partition has no leader. */

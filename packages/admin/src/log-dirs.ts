@@ -1,7 +1,7 @@
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { AssignedPartition, ClusterClient, KafkaConnection } from '@trimaran/client'
 import { requireSuccess } from './client.ts'
-import { queryAllNodes } from './every-node.ts'
+import { queryAllNodes } from './query-all-nodes.ts'
 import { comparePartitions, groupByTopic } from './partitions.ts'
 
 export interface StoredReplica extends AssignedPartition {

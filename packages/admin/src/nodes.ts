@@ -8,7 +8,7 @@ import {
   registeredBrokers,
   nodeTimeoutMs,
   type RegisteredBroker,
-} from './every-node.ts'
+} from './query-all-nodes.ts'
 
 type Page = IncomingResponseOf<typeof privateApis.describeNode>
 /** The fields are described in `protocol/src/apis/32001-describe-node.ts`. */

@@ -6,7 +6,7 @@
 import type { Metadata } from '@trimaran/client'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { splitIntoChunks, type RequestRound } from './node-round.ts'
+import { splitIntoChunks, type RequestRound } from './request-round.ts'
 import {
   producerPartitionKey,
   toPartitionProducer,

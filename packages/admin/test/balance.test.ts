@@ -5,7 +5,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { alterConfigs, brokerResource } from '../src/configs.ts'
-import { registeredBrokers } from '../src/every-node.ts'
+import { registeredBrokers } from '../src/query-all-nodes.ts'
 import { listReassignments } from '../src/reassignments.ts'
 import { throttledTopics } from '../src/replication-throttles.ts'
 import { startCluster } from '@trimaran/testkit'

@@ -27,5 +27,5 @@ export {
 } from './topics.ts'
 export { topicReplicaConfig } from './topic-configs.ts'
 export { ReplicaManager } from './replication/replica-manager.ts'
-export type { CheckStores } from './api/store-changes.ts'
+export type { CheckStores } from './api/tls-store-changes.ts'
 export type { Inspection, NodeDetails, OpenConnection } from './inspection.ts'

@@ -23,7 +23,7 @@ import {
   resolveBrokerConnection,
   clusterDirEnvVar,
   contextEnvVar,
-} from './program/which-cluster.ts'
+} from './program/cluster-selection.ts'
 
 /** A development cluster on this machine: processes or Docker Compose containers. */
 export type DevelopmentCluster = LocalNodes | ComposeCluster

@@ -23,8 +23,8 @@ import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
 import type { CommandDefinition } from './program/define-command.ts'
 import { why } from './program/why.ts'
-import { firstCommand, moveCommandFirst } from './program/word-order.ts'
-import { bootstrapServerEnvVar, resolveBrokerConnection } from './program/which-cluster.ts'
+import { firstCommand, moveCommandFirst } from './program/argument-order.ts'
+import { bootstrapServerEnvVar, resolveBrokerConnection } from './program/cluster-selection.ts'
 import type { CommandLine } from '@trimaran/container/image/command-line'
 
 /** The help lists the commands in this order. */

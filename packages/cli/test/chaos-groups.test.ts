@@ -5,7 +5,7 @@ import { prepareGroups, removeGroups } from '@trimaran/chaos/load/groups'
 import { Load } from '../../chaos/src/load/load.ts'
 import { singleTopic } from '@trimaran/chaos/load/topics'
 import { expect, onTestFinished, test } from 'vitest'
-import { verdictLines } from '../src/commands/chaos-report.ts'
+import { verdictLines } from '../src/commands/chaos-verdict.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 
 const { cluster, client } = await sharedCluster(1)

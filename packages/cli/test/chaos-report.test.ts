@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { judge } from '@trimaran/chaos/history'
-import { verdictLines } from '../src/commands/chaos-report.ts'
+import { verdictLines } from '../src/commands/chaos-verdict.ts'
 import { historyOf, lossy, ok, poll, readToEnd, send } from '../../chaos/test/history-lines.ts'
 
 const all = { countLeaderAcks: false }

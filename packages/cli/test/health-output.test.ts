@@ -3,8 +3,8 @@ import { createTopics } from '@trimaran/admin/topics'
 import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
 import { expect, test } from 'vitest'
 import { formatStatus } from '../src/commands/cluster-status.ts'
-import { describeRemoteCluster } from '../src/commands/remote-view.ts'
-import { verdictLines } from '../src/why/lines.ts'
+import { describeRemoteCluster } from '../src/commands/remote-cluster-view.ts'
+import { verdictLines } from '../src/why/format.ts'
 import { sharedCluster } from './support/fixtures.ts'
 
 const { cluster, client } = await sharedCluster(1)

@@ -5,7 +5,7 @@
 import { TransactionalProducer } from '@trimaran/client'
 import { describe, expect, test } from 'vitest'
 import { createRecordFormatter } from '../src/records/formats.ts'
-import { parseStartPosition } from '../src/records/start.ts'
+import { parseStartPosition } from '../src/records/start-position.ts'
 import { sharedCluster } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
 

@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { afterAll, afterEach, beforeEach, expect, test, vi } from 'vitest'
-import { selectRegistry } from '../src/schemas/which-registry.ts'
+import { selectRegistry } from '../src/schemas/registry-selection.ts'
 import { closedPort, scratchDirectory } from './support/fixtures.ts'
 import { command } from './support/in-process-cli.ts'
 

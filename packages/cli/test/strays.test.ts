@@ -15,7 +15,7 @@ import { createTopics } from '@trimaran/admin/topics'
 import { compareWithPartition } from '../src/strays/comparison.ts'
 import { groupQuarantinedLogs } from '../src/strays/quarantined-log.ts'
 import { findStrays } from '../src/strays/stray-directories.ts'
-import { fetchTargetTopic, TargetReader } from '../src/strays/target.ts'
+import { fetchTargetTopic, TargetReader } from '../src/strays/target-topic.ts'
 import { scratchDirectory, sharedCluster } from './support/fixtures.ts'
 import { trimaran } from './support/local-cli.ts'
 

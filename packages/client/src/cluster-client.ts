@@ -192,7 +192,7 @@ export class ClusterClient {
     if (failures.some(error => error instanceof NotServingError))
       throw new RetriableError(noBrokerReady, true)
     if (closedEarly !== null && !this.#hasResponse && this.#options.dial === undefined) {
-      const mismatch = await (await import('./mismatch.ts')).explainClosedOnConnect(...closedEarly)
+      const mismatch = await (await import('./security-mismatch.ts')).explainClosedOnConnect(...closedEarly)
       if (mismatch !== null) throw mismatch
     }
     const reasons = new Set(failures.map(error => error.message))
@@ -363,7 +363,7 @@ export class ClusterClient {
 
   async #throwIfSaslRequired(broker: KafkaConnection): Promise<void> {
     if (this.#hasResponse || this.#isClosed || this.security?.sasl !== undefined) return
-    const { explainClosedOnFirstRequest } = await import('./mismatch.ts')
+    const { explainClosedOnFirstRequest } = await import('./security-mismatch.ts')
     const mismatch = await explainClosedOnFirstRequest(this.#connectOptions(broker))
     if (mismatch !== null) throw mismatch
   }

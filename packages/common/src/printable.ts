@@ -1,7 +1,7 @@
 /**
  * Escapes client-chosen names such as group ids, whose control characters a terminal would execute.
  */
-import { shellQuote } from './shell-word.ts'
+import { shellQuote } from './shell-quote.ts'
 
 /** Control characters, plus line separators and bidirectional overrides. */
 const unprintable = /[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu

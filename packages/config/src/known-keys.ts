@@ -8,7 +8,7 @@ import {
   topicConfigs,
 } from '@trimaran/metadata'
 import { isProviderKey } from '@trimaran/security/config-providers'
-import { fallbackBehaviorOf, classifyIneffectiveKey } from './inert-keys.ts'
+import { fallbackBehaviorOf, classifyIneffectiveKey } from './ineffective-keys.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
 /** Legacy keys of older Kafka releases and images that are still supported. */

@@ -12,7 +12,7 @@ import {
   trimaranConfigs,
   topicConfigs,
 } from '@trimaran/metadata'
-import { classifyIneffectiveKey } from '../src/inert-keys.ts'
+import { classifyIneffectiveKey } from '../src/ineffective-keys.ts'
 import { loadConfig } from '../src/server-config.ts'
 
 const load = overrides => loadConfig({ overrides })

@@ -12,7 +12,7 @@ import {
   ndjsonContentType,
   type HttpRequest,
   type HttpResponse,
-} from './exchange.ts'
+} from './http-messages.ts'
 
 /**
  * The limit on concurrent console requests. It leaves half of a node's HTTP connections for health

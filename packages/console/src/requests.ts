@@ -1,5 +1,5 @@
 /** Matches a request to its route and extracts its input. */
-import type { HttpRequest } from './exchange.ts'
+import type { HttpRequest } from './http-messages.ts'
 import { HttpError } from './http-error.ts'
 import type { Route, RouteTable } from './route.ts'
 

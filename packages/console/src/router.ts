@@ -10,10 +10,10 @@ import {
   ndjsonContentType,
   type HttpRequest,
   type HttpResponse,
-} from './exchange.ts'
+} from './http-messages.ts'
 import type { ConsoleEnvironment } from './environment.ts'
 import { type Field, flag, optional, shape, text } from './input.ts'
-import { staticFileResponse } from './page-files.ts'
+import { staticFileResponse } from './static-files.ts'
 import {
   permissionDenied,
   type ErrorBody,

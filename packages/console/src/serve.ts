@@ -8,7 +8,7 @@ import type { Dial } from '@trimaran/client/channel'
 import { anonymousPrincipal, userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import { isCrossSiteRequest, isLoopback, isAllowedHost, type Sites } from '@trimaran/security/origin-checks'
-import { errorResponse, type HttpResponse } from './exchange.ts'
+import { errorResponse, type HttpResponse } from './http-messages.ts'
 import { HttpAdapter, send } from './http-adapter.ts'
 import {
   type Account,

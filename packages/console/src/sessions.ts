@@ -1,7 +1,7 @@
 /** Authenticates requests: logins, sessions, and the limits on what guests may do. */
 import { createHash, timingSafeEqual } from 'node:crypto'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { HttpRequest } from './exchange.ts'
+import type { HttpRequest } from './http-messages.ts'
 import type { Account, ConsoleEnvironment, Identity, Login } from './environment.ts'
 import { verifiedCreationMs, generateSecret } from '@trimaran/security/login-codes'
 import { LoginThrottle } from './login-throttle.ts'

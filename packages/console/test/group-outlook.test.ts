@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { historyMs, LagHistory } from '../src/groups/lag-history.ts'
 import { GroupLagView } from '../src/groups/rows.ts'
 import { TimeLagCache } from '../src/groups/time-lag.ts'
-import { GroupMonitor } from '../src/groups/watch.ts'
+import { GroupMonitor } from '../src/groups/group-monitor.ts'
 
 const place = (offset: number, end: number, more = {}) => ({
   topic: 'orders',

@@ -15,14 +15,14 @@ import { dirname, join } from 'node:path'
 import { afterAll, describe, expect, test } from 'vitest'
 import { findBitnamiStores } from '../src/image/certificates.ts'
 import { preprocessEnvironment } from '../src/image/environment.ts'
-import { findProgram } from '../src/image/other-program.ts'
+import { findProgram } from '../src/image/exec-program.ts'
 import { runCustomScript, runInitScripts } from '../src/image/init-scripts.ts'
 import {
   containerUser,
   requireWriteAccess,
   takeOwnership,
   takeSecondaryOwnership,
-} from '../src/image/owner.ts'
+} from '../src/image/ownership.ts'
 import { defaultDataDirectory, mountedConfig, readMountPoints } from '../src/image/mounts.ts'
 import { readEnvironment } from '@trimaran/config/environment'
 import { sampleFiles } from '@trimaran/kafka-scripts/samples'

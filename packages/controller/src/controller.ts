@@ -67,7 +67,7 @@ import {
   type AuditedLog,
   AuditHeaderBuilder,
   PeerObservations,
-} from './stamps/stamper.ts'
+} from './events/audit-header-builder.ts'
 import type { RequestKind, DelayedResponse, RequestOf, ResponseOf, Term } from './term.ts'
 import { decideTier, newTierRecords } from './tier.ts'
 import { createPartitions, createTopics, deleteTopics } from './topics.ts'

@@ -2,7 +2,7 @@ import type { BrokerId, ClusterError, Offset, OffsetWaiters, QuorumEpoch } from 
 import type { ControllerRequests, Image } from '@trimaran/metadata'
 import type { BrokerSessions } from './broker-sessions.ts'
 import type { ReplicaReports } from './replica-reports.ts'
-import type { AuditHeaderBuilder } from './stamps/stamper.ts'
+import type { AuditHeaderBuilder } from './events/audit-header-builder.ts'
 
 export type RequestKind = keyof ControllerRequests
 export type RequestOf<K extends RequestKind> = ControllerRequests[K]['request']

@@ -50,7 +50,7 @@ import type {
   TransactionalCommitRequest,
 } from './requests.ts'
 import { coordinatorError, type OffsetsLog } from './shard/coordinator-log.ts'
-import type { Operation } from './shard/mailbox.ts'
+import type { Operation } from './shard/operation-queue.ts'
 import { Shards } from './shard/shards.ts'
 
 export interface GroupCoordinatorOptions {

@@ -13,7 +13,7 @@ import type {
 import { isOffline, isUnderMinIsr, isUnderReplicated } from './partition-health.ts'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { EventHistory } from './event-history.ts'
-import { sortedUnique, isInternalTopic } from './words.ts'
+import { sortedUnique, isInternalTopic } from './format.ts'
 
 /** The input of each health rule. */
 export interface ClusterState {

@@ -1,7 +1,7 @@
 /** Identifies the disk or log directory that a journal event concerns, and names it in messages. */
 import type { NodeId } from '@trimaran/common'
 import { affectedNodeOf, type HistoryEvent } from './node-outages.ts'
-import { abbreviatedList, capitalizeFirst, displayName, formatNodeList } from './words.ts'
+import { abbreviatedList, capitalizeFirst, displayName, formatNodeList } from './format.ts'
 
 export interface NodeDisk {
   readonly node: NodeId

@@ -4,9 +4,9 @@
  */
 import type { ClusterEvent, EventId, NodeId, TopicPartitions } from '@trimaran/common'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
-import { describeEvent, type Severity, type EventDescription } from './sentences.ts'
+import { describeEvent, type Severity, type EventDescription } from './describe-event.ts'
 import { toEventHistory, type EventHistory, type HistoryEvent } from './event-history.ts'
-import { sortedUnique } from './words.ts'
+import { sortedUnique } from './format.ts'
 
 export interface IncidentStep extends EventDescription {
   readonly event: HistoryEvent

@@ -4,7 +4,7 @@
  * into one synthetic `node.away` event per node outage.
  */
 import type { ClusterEvent, EventId, EventOf, NodeId } from '@trimaran/common'
-import { sortedUnique } from './words.ts'
+import { sortedUnique } from './format.ts'
 
 export interface NodeOutageFacts {
   /**

@@ -5,11 +5,11 @@
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { printableLines } from '@trimaran/common/printable'
 import { buildIncidents, type Incident, type IncidentFilter, type IncidentStep } from './incidents.ts'
-import { buildTimelineLanes, type TimelineLane, type TimelineMarker } from './lanes.ts'
+import { buildTimelineLanes, type TimelineLane, type TimelineMarker } from './timeline.ts'
 import { reportStyle } from './report-style.ts'
-import type { Severity } from './sentences.ts'
+import type { Severity } from './describe-event.ts'
 import { toEventHistory, type EventHistory } from './event-history.ts'
-import { pluralize, formatDuration, formatNumber } from './words.ts'
+import { pluralize, formatDuration, formatNumber } from './format.ts'
 
 export interface ReportTable {
   readonly title: string

@@ -14,7 +14,7 @@ import { listUnchecked } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
 import { buildStep, mergeEvents, type IncidentStep } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
-import { describeEvent, type Severity } from './sentences.ts'
+import { describeEvent, type Severity } from './describe-event.ts'
 import { EventHistory, toEventHistory, type HistoryEvent } from './event-history.ts'
 import {
   activeConditions,
@@ -23,7 +23,7 @@ import {
   type ClusterState,
   findLinkRejection,
 } from './cluster-state.ts'
-import { toClause, pluralize, partitionCount, displayName } from './words.ts'
+import { toClause, pluralize, partitionCount, displayName } from './format.ts'
 
 export type { Remedy, RemedyContext } from './remedies.ts'
 

@@ -16,7 +16,7 @@ import {
 } from '@trimaran/protocol'
 import { CliError } from '@trimaran/common/tool'
 import { formatControlRecord } from './control-records.ts'
-import { OffsetGaps } from './offset-pairs.ts'
+import { OffsetGaps } from './offset-gaps.ts'
 import { ReadOnlyFile } from './read-only-file.ts'
 import { bufferView, type RecordDecoder } from './record-decoders.ts'
 import { batchAt, isValid, readLastOffset, type StoredBatch } from './script-batches.ts'

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import type { OffsetGaps } from './offset-pairs.ts'
+import type { OffsetGaps } from './offset-gaps.ts'
 import type { TextOutput } from './text-output.ts'
 
 /**

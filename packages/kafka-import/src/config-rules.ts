@@ -6,7 +6,7 @@ import {
   dynamicSecurityProblem,
   parseConfigValue,
 } from '@trimaran/metadata'
-import { type ImportIssue, importError, importWarning } from './findings.ts'
+import { type ImportIssue, importError, importWarning } from './issues.ts'
 
 /**
  * The resource types by the ID of Kafka's `ConfigResource.Type`. Type 16, client metrics

@@ -14,7 +14,7 @@ import { LevelQuorumStore } from '@trimaran/storage/quorum-store/level-quorum-st
 import { copyOwnership } from '@trimaran/storage/quorum-store/recovery-files'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from '@trimaran/storage/sync-directory'
 import type { ImportPlan } from './import-plan.ts'
-import { checkpointFileNames, filesToCopy } from './partition-folders.ts'
+import { checkpointFileNames, filesToCopy } from './partition-directories.ts'
 import { importedDirectoryId } from './quorum-log.ts'
 import { fingerprintOf } from './source.ts'
 import { findLeftovers, lockDirectoryName, targetRoots } from './targets.ts'

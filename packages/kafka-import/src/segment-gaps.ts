@@ -5,8 +5,8 @@ import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import * as names from '@trimaran/log/directory/file-names'
 import { readPlausibleHeader } from '@trimaran/log/formats'
 import { BATCH_OVERHEAD } from '@trimaran/protocol'
-import { type ImportIssue, importWarning } from './findings.ts'
-import { filesToCopy, type PartitionDirectory } from './partition-folders.ts'
+import { type ImportIssue, importWarning } from './issues.ts'
+import { filesToCopy, type PartitionDirectory } from './partition-directories.ts'
 import { readIfPresent } from './source.ts'
 
 /** Reports the first gap. It is only a warning, because the topic may once have been compacted. */

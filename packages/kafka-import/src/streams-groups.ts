@@ -1,7 +1,7 @@
 import { walkBatches } from '@trimaran/dump/batch-walk'
 import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import { decodeBatch, Reader } from '@trimaran/protocol'
-import { segmentPaths } from './partition-folders.ts'
+import { segmentPaths } from './partition-directories.ts'
 
 const streamsGroupMetadataType = 17
 

@@ -13,7 +13,7 @@ import {
   toQuotaEntity,
 } from '@trimaran/metadata'
 import { checkConfig, configResourceTypes } from './config-rules.ts'
-import { type ImportIssue, importError } from './findings.ts'
+import { type ImportIssue, importError } from './issues.ts'
 import { applyChange, offlineState } from './partition-state.ts'
 import type { KafkaChange, KafkaPartition } from './partition-state.ts'
 

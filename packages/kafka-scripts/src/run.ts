@@ -2,7 +2,7 @@ import { UsageError } from '@trimaran/common/tool'
 import { actionsHelp, checkedOptions } from './actions.ts'
 import { isUnderNohup } from './nohup.ts'
 import { flag, optionsHelp, parseOptions } from './options.ts'
-import { scripts } from './table.ts'
+import { scripts } from './script-registry.ts'
 import { formatErrorMessage, printStack } from '@trimaran/terminal/output'
 
 /** Kafka's tools exit with 1 on every kind of failure. */

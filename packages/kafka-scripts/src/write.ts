@@ -5,7 +5,7 @@ import { formatCount, CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
 import { nohupProbe } from './nohup.ts'
 import { sampleFiles } from './samples.ts'
-import { scripts } from './table.ts'
+import { scripts } from './script-registry.ts'
 
 const executable = 0o755
 

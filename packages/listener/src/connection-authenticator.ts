@@ -2,7 +2,7 @@ import type { Socket } from 'node:net'
 import { CloseConnection, type ConnectionContext } from '@trimaran/broker'
 import { requireBytes } from '@trimaran/common'
 import { apis, FrameReader, FramingError } from '@trimaran/protocol'
-import type { RequestInFlight } from './admission.ts'
+import type { RequestInFlight } from './backpressure.ts'
 import type { ListenerContext } from './kafka-connection.ts'
 import type { PreAuthMemoryPool } from './pre-auth-memory-pool.ts'
 

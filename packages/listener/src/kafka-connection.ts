@@ -22,14 +22,14 @@ import {
   withOpenRegions,
 } from '@trimaran/common'
 import { apis, FrameReader, FramingError, tlsOnPlaintextMessage } from '@trimaran/protocol'
-import { ConnectionBackpressure, type RequestInFlight, type SharedLimits } from './admission.ts'
+import { ConnectionBackpressure, type RequestInFlight, type SharedLimits } from './backpressure.ts'
 import {
   ConnectionAuthenticator,
   type AuthenticationLimits,
   waitsForSasl,
 } from './connection-authenticator.ts'
 import type { RateLimitedLogger } from './rate-limited-logger.ts'
-import { ConnectionMuter } from './mute.ts'
+import { ConnectionMuter } from './connection-muter.ts'
 import { readSocket } from './socket-reads.ts'
 import type { ConnectionLimits } from '@trimaran/config/listener-limits'
 

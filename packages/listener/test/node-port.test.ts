@@ -1,7 +1,7 @@
 import { type ClientHttp2Session, connect, createServer } from 'node:http2'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { afterEach, expect, test } from 'vitest'
-import { InterNodePort } from '../src/node-port.ts'
+import { InterNodePort } from '../src/inter-node-port.ts'
 import { Client, echo, limitedBy, listening, text } from './support/listening.ts'
 
 const open = new Set<() => void>()

@@ -11,7 +11,7 @@ import type { ReadTask } from './segment/reading.ts'
 import { Segments } from './segment/segments.ts'
 import type { TailCache } from './tail-cache.ts'
 import type { TruncationPlan } from './truncation.ts'
-import { WrittenOffsetTracker } from './written-end.ts'
+import { WrittenOffsetTracker } from './written-offset-tracker.ts'
 
 /** The result of recovering a log after an unclean shutdown. */
 export interface RecoveryReport {

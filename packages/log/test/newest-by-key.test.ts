@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { OffsetMap } from '../src/compaction/newest-by-key.ts'
+import { OffsetMap } from '../src/compaction/offset-map.ts'
 import { SipHash } from '../src/compaction/sip-hash.ts'
 
 const secret = Uint8Array.from({ length: 16 }, (_, at) => at)

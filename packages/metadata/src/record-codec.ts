@@ -17,7 +17,7 @@ import type {
   ReplicaDeletionRecord,
 } from './records.ts'
 import { initialSubjects, toQuotaComponents, toQuotaEntity } from './security-records.ts'
-import { decodeAuditHeader, encodeAuditHeader } from './stamp.ts'
+import { decodeAuditHeader, encodeAuditHeader } from './audit-header.ts'
 import { tierStates } from './tier-types.ts'
 
 /**

@@ -8,7 +8,7 @@ import type {
 } from '@trimaran/common'
 import type { LogDirState } from './log-dir-state.ts'
 import type { SecurityRecord } from './security-records.ts'
-import type { AuditHeader } from './stamp.ts'
+import type { AuditHeader } from './audit-header.ts'
 import type { TierRecord } from './tier-types.ts'
 
 /**

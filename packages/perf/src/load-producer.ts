@@ -6,7 +6,7 @@ import type { BatchSource, LoadBatch } from './batch-source.ts'
 import { MetadataRefresher } from './metadata-refresher.ts'
 import { ProduceFormat } from './produce-format.ts'
 import { FrameAssembler, openChannel, type ClientSettings } from './raw-socket.ts'
-import type { LoadStats } from './tally.ts'
+import type { LoadStats } from './load-stats.ts'
 
 /** The leader of each partition of a topic, and the address of each broker. */
 export interface TopicLeaders {

@@ -1,5 +1,5 @@
 import { LatencyHistogram, type LatencySummary } from './histogram.ts'
-import type { LoadStatsSnapshot } from './tally.ts'
+import type { LoadStatsSnapshot } from './load-stats.ts'
 
 /** An MB has 1024 × 1024 bytes here, as in Kafka's own tools. */
 export const MEGABYTE = 1024 * 1024

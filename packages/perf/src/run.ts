@@ -14,7 +14,7 @@ import {
   type EndToEndReport,
   type ProduceReport,
 } from './report.ts'
-import type { WorkShare } from './work.ts'
+import type { WorkShare } from './workload.ts'
 
 const shares = (count: number, sharedReadCount: BigInt64Array | null = null): WorkShare[] =>
   Array.from({ length: count }, (_, index) => ({ index, count, readTotal: sharedReadCount }))

@@ -3,9 +3,9 @@ import { siblingModuleUrl } from '@trimaran/common'
 import { ClientError } from '@trimaran/client'
 import type { LoadOptions } from './options.ts'
 import { computeThroughput } from './report.ts'
-import type { ProgressSample } from './tally.ts'
-import type { WorkerAssignment } from './serve.ts'
-import type { Membership, WorkerCommand, WorkerMessage, WorkloadResult } from './work.ts'
+import type { ProgressSample } from './load-stats.ts'
+import type { WorkerAssignment } from './worker-loop.ts'
+import type { Membership, WorkerCommand, WorkerMessage, WorkloadResult } from './workload.ts'
 
 const progressMs = 1000
 /** How long a worker has to close its sockets and leave its group before it is terminated. */

@@ -3,7 +3,7 @@ import { apis } from '@trimaran/protocol'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { earliest, listOffsets } from '@trimaran/client'
 import { FetchParser, type FetchPosition } from '../src/fetch-format.ts'
-import { ClusterMetadataCache } from '../src/load-cluster.ts'
+import { ClusterMetadataCache } from '../src/cluster-metadata-cache.ts'
 import { LoadConsumer, type ConsumerContext } from '../src/load-consumer.ts'
 import { runProduce } from '../src/index.ts'
 

@@ -11,9 +11,9 @@ import type {
   VoterChange,
   VoterChangeError,
 } from '@trimaran/common'
-import { trailingControlChanges, LeaderObserver } from './causes.ts'
+import { trailingControlChanges, LeaderObserver } from './change-reasons.ts'
 import type { Effects, Envelope, Input, Notice } from './effects.ts'
-import type { HistoryName } from './history-name.ts'
+import type { HistoryName } from './history-id.ts'
 import { isBootstrapping } from './history.ts'
 import { defaultLimits, entryOverheadBytes, type Limits } from './limits.ts'
 import { describe as describeMajority } from './majority.ts'

@@ -1,5 +1,5 @@
 import type { NodeId } from '@trimaran/common'
-import { compareLogs } from './history-name.ts'
+import { compareLogs } from './history-id.ts'
 import { mustDelayBootstrap } from './history.ts'
 import { preVoteDeferralMs, lostElectionBackoffMs, electionWaitAfterRejectionMs, electionJitterMs } from './limits.ts'
 import type { Message, MessageBody } from './messages.ts'

@@ -7,7 +7,7 @@ import {
   takesPrecedence,
   haveSameBootstrap,
   legacyHistoryId,
-} from './history-name.ts'
+} from './history-id.ts'
 import type { Message } from './messages.ts'
 import type { Quorum, Withdrawal } from './quorum.ts'
 import { becomeResigned, becomeUnattached } from './transitions.ts'

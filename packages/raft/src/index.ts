@@ -1,5 +1,5 @@
 export * from './driver.ts'
-export * from './history-name.ts'
+export * from './history-id.ts'
 export * from './messages.ts'
 export * from './ports.ts'
 export type { Withdrawal } from './quorum.ts'

@@ -6,7 +6,7 @@ import {
   type QuorumEpoch,
   type Uuid,
 } from '@trimaran/common'
-import { type HistoryName, legacyHistoryId } from './history-name.ts'
+import { type HistoryName, legacyHistoryId } from './history-id.ts'
 import type { Entry, SnapshotId } from './messages.ts'
 import { entryOverheadBytes } from './limits.ts'
 import { decodeLeaderChange, type LeaderChange } from './voters.ts'

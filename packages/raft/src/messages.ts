@@ -1,5 +1,5 @@
 import type { HostPort, NodeId, Offset, QuorumEpoch, Uuid, Voter } from '@trimaran/common'
-import type { HistoryName } from './history-name.ts'
+import type { HistoryName } from './history-id.ts'
 
 /**
  * An entry in the quorum's log. `voters` and `leaderChange` are control entries, and `data` is

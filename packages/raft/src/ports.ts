@@ -3,7 +3,7 @@
  * configuration.
  */
 import type { NodeId, Offset, QuorumEpoch, QuorumFacts, Uuid, Voter } from '@trimaran/common'
-import type { HistoryName } from './history-name.ts'
+import type { HistoryName } from './history-id.ts'
 import type { Entry, Message, SnapshotId } from './messages.ts'
 
 /**

@@ -1,7 +1,7 @@
 import { assert, backoffMs, randomUuid } from '@trimaran/common'
 import type { HostPort, NodeId, Offset, QuorumEpoch, Random, Uuid, Voter } from '@trimaran/common'
 import { type Effects, Outbox } from './effects.ts'
-import { type HistoryName, legacyHistoryId } from './history-name.ts'
+import { type HistoryName, legacyHistoryId } from './history-id.ts'
 import { type Limits, lostElectionBackoffMs } from './limits.ts'
 import { LogView } from './log-view.ts'
 import { majorityOf } from './majority.ts'

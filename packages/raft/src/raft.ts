@@ -12,7 +12,7 @@ import {
   onVoteResponse,
   resendTo,
 } from './election.ts'
-import { fetchIfDue, onFetchResponse, onPartReceived } from './following.ts'
+import { fetchIfDue, onFetchResponse, onPartReceived } from './follower.ts'
 import {
   acceptMessage,
   checkStore,

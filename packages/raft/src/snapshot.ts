@@ -1,5 +1,5 @@
 import { assert, concatBytes, type NodeId, type Offset } from '@trimaran/common'
-import { recordLeaderContact } from './following.ts'
+import { recordLeaderContact } from './follower.ts'
 import { snapshotBytesMax, snapshotDeferralMaxMs } from './limits.ts'
 import type { Message, SnapshotId } from './messages.ts'
 import type { Snapshot } from './ports.ts'

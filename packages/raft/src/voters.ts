@@ -1,5 +1,5 @@
 import { ClusterError, type NodeId, type Offset, type Uuid, type Voter } from '@trimaran/common'
-import type { HistoryName } from './history-name.ts'
+import type { HistoryName } from './history-id.ts'
 import type { VoterSet } from './messages.ts'
 
 /**

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import forge from 'node-forge'
 import { expect, test } from 'vitest'
 import { openPkcs12 } from '../src/pkcs12.ts'
-import { createCertificateAuthority } from '../src/throw-away-certificates.ts'
+import { createCertificateAuthority } from '../src/test-certificates.ts'
 
 // test-cluster/compat/apache-tls.test.ts has the stores that keytool and OpenSSL write.
 

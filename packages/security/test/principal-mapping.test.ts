@@ -4,7 +4,7 @@ import { expect, test } from 'vitest'
 import { readSubjectName } from '../src/distinguished-name.ts'
 import { parseMappingRules, principalOfCertificate } from '../src/principal-mapping.ts'
 import { createSettingsLookup } from '../src/settings.ts'
-import { issueCertificate } from '../src/throw-away-certificates.ts'
+import { issueCertificate } from '../src/test-certificates.ts'
 
 const derOf = subject =>
   new X509Certificate(issueCertificate(undefined, { subject }).certificate).raw

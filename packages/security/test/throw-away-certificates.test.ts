@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, createServer } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
-import { createCertificateAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
+import { createCertificateAuthority, issueCertificate } from '../src/test-certificates.ts'
 
 const authority = createCertificateAuthority()
 const parsed = options => new X509Certificate(issueCertificate(authority, options).certificate)

@@ -7,7 +7,7 @@ import fc from 'fast-check'
 import { afterAll, expect, test } from 'vitest'
 import { parsePemBlocks } from '../src/pem.ts'
 import { createSettingsLookup } from '../src/settings.ts'
-import { createCertificateAuthority, issueCertificate } from '../src/throw-away-certificates.ts'
+import { createCertificateAuthority, issueCertificate } from '../src/test-certificates.ts'
 import { haveFilesChanged, loadTls } from '../src/tls-options.ts'
 import { tls12Suites } from '../src/tls-versions.ts'
 

@@ -17,10 +17,10 @@ import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { HostPort, LogEvent, Random } from '@trimaran/common'
 import { ensureConsoleKey } from './console/key-file.ts'
 import { LazyConsole, type ConsoleNode } from './console/lazy-console.ts'
-import type { FaultInjector } from './fault-switches.ts'
+import type { FaultInjector } from './fault-injector.ts'
 import { storedDiscoveryState, type StoredDiscoveryState } from '@trimaran/config/zookeeper'
 import type { DiscoveryPorts } from './zookeeper-discovery/discovery.ts'
-import { StartupDiskSpace } from './startup-space.ts'
+import { StartupDiskSpace } from './startup-disk-space.ts'
 import type { ClusterNode } from './node.ts'
 import { collectSockets } from './exposure/sockets.ts'
 import { loadHttpAccess } from './http/http-access.ts'
@@ -484,7 +484,7 @@ function resolveExpectedClusterId(
 
 /** Loads fault injection, which only a node with `test.faults` has. */
 async function openFaults(logger: Logger, random: Random): Promise<FaultInjector> {
-  const faultInjection = await import('./fault-switches.ts')
+  const faultInjection = await import('./fault-injector.ts')
   const { logEvent } = logger
   logEvent('warn', 'test.faults is set: any process on this machine can make this node lose data')
   const die = (): void => {

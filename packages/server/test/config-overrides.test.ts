@@ -3,7 +3,7 @@ import { describeBrokerConfigs, emptyImage } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { readControllerSettings } from '../../transport/src/controller-settings.ts'
 import { findOverrides } from '../src/overrides/find-overrides.ts'
-import { OverrideMonitor } from '../src/overrides/override-watch.ts'
+import { OverrideMonitor } from '../src/overrides/override-monitor.ts'
 
 const mapOf = (text: string) => new Map(text.split(' ').map(pair => pair.split('=')))
 const imageOf = (configs = {}, rest = {}) => ({

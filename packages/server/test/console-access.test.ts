@@ -1,7 +1,7 @@
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterEach, expect, test } from 'vitest'
 import { parseConsoleConfig } from '../../config/src/console-config.ts'
-import { InProcessRequests } from '../src/inner/inner-requests.ts'
+import { InProcessRequests } from '../src/in-process/in-process-requests.ts'
 import { ensureConsoleKey, consoleKeyPath } from '../src/console/key-file.ts'
 import { relayTo, serveRelayed } from '../../transport/src/rpc/client-request.ts'
 import { closePeers } from '../../transport/test/support/peers.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { ClusterError, randomUuid } from '@trimaran/common'
 import { explainLeaderlessFromStatus } from '@trimaran/diagnostics/leaderless'
-import { describeEvent } from '@trimaran/diagnostics/sentences'
+import { describeEvent } from '@trimaran/diagnostics/describe-event'
 import { evaluateRunningCluster, evaluateStoppedCluster } from '@trimaran/diagnostics/verdict'
 import { SimDisk } from '@trimaran/log/testing'
 import { privateApis } from '@trimaran/protocol'

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { serveHttp } from '../src/http/http-server.ts'
 import { unsecuredAccess } from '../src/http/authorize.ts'
 import { Readiness } from '../src/readiness/readiness.ts'
-import { mustRejoinIsr, unmetIsrCondition, unmetConditionText } from '../src/readiness/waits.ts'
+import { mustRejoinIsr, unmetIsrCondition, unmetConditionText } from '../src/readiness/unmet-conditions.ts'
 import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 

@@ -1,6 +1,6 @@
 import { types } from 'node:util'
 import type { LocalCluster } from './local-cluster.ts'
-import { testEndedError } from './messages.ts'
+import { testEndedError } from './host-protocol.ts'
 
 /** The synchronous cluster methods. After the test has ended, they throw instead of rejecting. */
 const syncMethods: ReadonlySet<string> = new Set([

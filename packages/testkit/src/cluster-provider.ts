@@ -1,5 +1,5 @@
 import type { StartClusterOptions } from './index.ts'
-import { HostConnection } from './host-link.ts'
+import { HostConnection } from './host-connection.ts'
 import { hostAddressVariable, startHost } from './host-process.ts'
 import type { ClusterPool } from './pool.ts'
 import { RemoteCluster } from './remote-cluster.ts'

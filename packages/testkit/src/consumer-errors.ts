@@ -1,6 +1,6 @@
 import { inspect, types } from 'node:util'
 import { ClusterError } from '@trimaran/common'
-import { addErrorParagraph } from './amend.ts'
+import { addErrorParagraph } from './error-paragraph.ts'
 
 type Handler = (...args: unknown[]) => unknown
 

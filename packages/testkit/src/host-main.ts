@@ -3,7 +3,7 @@
  * channel to its parent, the test runner, closes, so it never outlives the runner.
  */
 import { type ClusterHostServer, openHost } from './host.ts'
-import { serializeError } from './messages.ts'
+import { serializeError } from './host-protocol.ts'
 import { ClusterPool } from './pool.ts'
 import { type HostOptions, hostOptionsVariable } from './host-process.ts'
 

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 import { ClusterError, siblingModuleUrl } from '@trimaran/common'
 import type { StartClusterOptions } from './index.ts'
-import { type SerializedError, deserializeError } from './messages.ts'
+import { type SerializedError, deserializeError } from './host-protocol.ts'
 
 /**
  * The environment variable that gives test workers the host's address and authentication secret.

@@ -19,7 +19,7 @@ import {
   type HostRequest,
   testEndedError,
   deserializeMessage,
-} from './messages.ts'
+} from './host-protocol.ts'
 import type { ClusterPool } from './pool.ts'
 import { RemoteMethods } from './remote-methods.ts'
 

@@ -8,7 +8,7 @@ import { Clients, type Connect } from './clients.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { encodeRecord, type Seed, type StoredRecord, toStored } from './record.ts'
 import type { Events, RecordsOptions, TestCluster, TopicOptions, Until } from './test-cluster.ts'
-import { TopicClient } from './topic-access.ts'
+import { TopicClient } from './topic-client.ts'
 import { checkIsOptionsObject, ClusterWaits, durationRule } from './until.ts'
 
 /**

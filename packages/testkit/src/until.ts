@@ -5,11 +5,11 @@ import { type EventFilter, parseEventFilter } from './in-process/event-log.ts'
 import { checkPartition } from './in-process/option-rules.ts'
 import { stoppedError } from './in-process/waits.ts'
 import { formatValue, warn, warnAboutExtraArguments } from './warnings.ts'
-import { addErrorParagraph } from './amend.ts'
+import { addErrorParagraph } from './error-paragraph.ts'
 import type { ConsumerErrors } from './consumer-errors.ts'
 import { type StoredRecord, toStored } from './record.ts'
 import type { Until, WaitOptions } from './test-cluster.ts'
-import type { TopicClient } from './topic-access.ts'
+import type { TopicClient } from './topic-client.ts'
 
 /** Captured at load time, because tests may install fake timers. */
 const { setTimeout, clearTimeout, performance } = globalThis

@@ -1,7 +1,7 @@
 import type { Clock, HostPort } from '@trimaran/common'
 import type { DnsCache } from '@trimaran/runtime/host-names'
 import type { LinkStream } from './link-stream.ts'
-import { rejectionPrefix } from './rpc/objections.ts'
+import { rejectionPrefix } from './rpc/rejections.ts'
 
 /**
  * A dial times out after this long, so that the next attempt quickly finds a peer that has

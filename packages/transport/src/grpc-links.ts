@@ -1,18 +1,18 @@
 import type { Socket } from 'node:net'
 import { type HostPort, type NodeId, totalLength } from '@trimaran/common'
 import { authorizerDifference } from './authorizer-digest.ts'
-import { BootstrapDialer, redundantLink } from './bootstrap-seeker.ts'
+import { BootstrapDialer, redundantLink } from './bootstrap-dialer.ts'
 import { Dialer, type DialEvents } from './dialer.ts'
 import { formatHostPort, GrpcTransport } from './grpc-transport.ts'
 import { encodeHello } from './hello.ts'
 import { DnsCache } from '@trimaran/runtime/host-names'
 import { LinkAuthorizer } from './link-security/link-authorizer.ts'
-import type { LinkAuthenticator } from './link-security/link-guard.ts'
+import type { LinkAuthenticator } from './link-security/link-authenticator.ts'
 import type { LinkStream } from './link-stream.ts'
 import { LinkHealth } from './link-health.ts'
 import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
-import { AddressGossip } from './relocation/address-gossip.ts'
-import { type RestoredCopyGuard, isSameAddress, unconfirmedAddressText } from './relocation/copy-guard.ts'
+import { AddressGossip } from './copy-detection/address-gossip.ts'
+import { type RestoredCopyGuard, isSameAddress, unconfirmedAddressText } from './copy-detection/copy-guard.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
 import { type Hello, tryDecodeHello } from './rpc/envelope.ts'
 import { LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
@@ -23,7 +23,7 @@ import {
   otherClusterText,
   rejectionPrefix,
   unauthenticatedPrefix,
-} from './rpc/objections.ts'
+} from './rpc/rejections.ts'
 import type {
   Direction,
   Lane,

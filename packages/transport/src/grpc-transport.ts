@@ -17,12 +17,12 @@ import {
 import { grpc } from './grpc/library.ts'
 import { type AuthenticateSocket, securedCredentials } from './link-security/credentials.ts'
 import { grantKey, type LinkGrant, plaintextGrant } from './link-security/grant.ts'
-import type { DialOptions, LinkAuthenticator } from './link-security/link-guard.ts'
+import type { DialOptions, LinkAuthenticator } from './link-security/link-authenticator.ts'
 import { declineOffer } from './link-security/messages.ts'
 import { joinStreams, type LinkStream, StreamPairs } from './link-stream.ts'
-import { InterNodePort, securedPreface } from '@trimaran/listener/node-port'
+import { InterNodePort, securedPreface } from '@trimaran/listener/inter-node-port'
 import { tryDecodeHello } from './rpc/envelope.ts'
-import type { ClaimedIdentity } from './rpc/objections.ts'
+import type { ClaimedIdentity } from './rpc/rejections.ts'
 
 /**
  * The maximum gRPC message size. Large frames are split into pieces of at most 1 MiB

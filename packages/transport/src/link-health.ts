@@ -1,5 +1,5 @@
 import type { Clock, LogEvent, NodeId } from '@trimaran/common'
-import { rejectionPrefix, restoredCopyText } from './rpc/objections.ts'
+import { rejectionPrefix, restoredCopyText } from './rpc/rejections.ts'
 import type { UnreachablePeer } from './rpc/peer-links.ts'
 
 /** Shorter outages, such as a restart or a staggered startup, do not produce a warning. */

@@ -4,7 +4,7 @@ import { createCertificateAuthority } from '@trimaran/security/test-certificates
 import { afterEach, expect, test } from 'vitest'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { assessExposure, logExposure } from '../../server/src/exposure/exposure.ts'
-import { loadLinkSecurity, openLinkAuthenticator } from '../src/link-security/open-guard.ts'
+import { loadLinkSecurity, openLinkAuthenticator } from '../src/link-security/open-authenticator.ts'
 import { closePeers, peer } from './support/peers.ts'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
 import {

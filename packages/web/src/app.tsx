@@ -1,6 +1,6 @@
 import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useErrorBoundary } from 'preact/hooks'
-import { NavigationBar, Brand } from './bar.tsx'
+import { NavigationBar, Brand } from './navigation-bar.tsx'
 import { classes, Empty, Loading, Title, Toasts } from './kit/index.ts'
 import { currentLocation } from './location.ts'
 import { LoginScreen } from './login.tsx'

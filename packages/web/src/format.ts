@@ -3,7 +3,7 @@
  * navigation bar shows.
  */
 import { formatBytes } from '@trimaran/common/format'
-import { formatDuration as durationText } from '@trimaran/diagnostics/words'
+import { formatDuration as durationText } from '@trimaran/diagnostics/format'
 
 type Maybe<T> = T | null | undefined
 
@@ -20,7 +20,7 @@ export function formatNumber(value: Maybe<number | bigint | string>): string {
   return /^-?\d+$/.test(digits) ? digits.replace(/\B(?=(\d{3})+$)/g, ',') : digits
 }
 
-export { pluralize, joinWithAnd } from '@trimaran/diagnostics/words'
+export { pluralize, joinWithAnd } from '@trimaran/diagnostics/format'
 
 /** Formats a per-second rate: `0.3`, `4`, `7,940`. */
 export function formatRate(value: Maybe<number>): string {

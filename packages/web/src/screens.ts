@@ -36,7 +36,7 @@ const screens: Readonly<Record<string, ComponentType<never>>> = {
   groups: lazy(async () => (await import('./groups/groups.tsx')).Groups),
   'groups/:id': lazy(async () => (await import('./groups/group.tsx')).Group),
   'clients/:tab?': lazy(async () => (await import('./clients/clients.tsx')).Clients),
-  moves: lazy(async () => (await import('./reassignments/moves.tsx')).Reassignments),
+  moves: lazy(async () => (await import('./reassignments/reassignments.tsx')).Reassignments),
   'access/:tab?': lazy(async () => (await import('./access/access.tsx')).Access),
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { formatSize, formatTime, formatNumber, formatDuration, formatPercent, formatRate, formatCoarseDuration } from '../src/format.ts'
-import { linePath } from '../src/kit/curves.tsx'
+import { linePath } from '../src/kit/charts.tsx'
 import { escapeInvisible } from '../src/kit/text.tsx'
 
 test('a number of 64 bits keeps its digits', () => {

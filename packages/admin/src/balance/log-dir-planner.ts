@@ -1,7 +1,7 @@
 /** Plans replica moves between the log directories of one node, without I/O. */
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError } from '@trimaran/common/tool'
-import { formatSize } from '@trimaran/diagnostics/words'
+import { formatSize } from '@trimaran/diagnostics/format'
 import { locateReplicas, type LogDirMove } from '../log-dir-moves.ts'
 import { acceptsReplicas, type LogDir } from '../log-dirs.ts'
 import { availableBytesOf, type BrokerLayout } from './layout.ts'

@@ -13,7 +13,7 @@
  */
 import { producerIdErrorResponse } from '@trimaran/coordinator'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { downgradeProducerFenced } from './fenced-code.ts'
+import { downgradeProducerFenced } from './producer-fenced.ts'
 import { handler } from './handler.ts'
 
 const firstVersionWithFenced = 4

@@ -12,7 +12,7 @@ import type { TransactionPartition } from '@trimaran/coordinator'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, type AccessResult } from '../access/rules.ts'
 import { consumerOffsetsTopic, internalTopics, partitionOf } from '../topics.ts'
-import { downgradeProducerFenced } from './fenced-code.ts'
+import { downgradeProducerFenced } from './producer-fenced.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 
 const firstVersionWithFenced = 2

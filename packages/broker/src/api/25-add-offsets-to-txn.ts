@@ -9,7 +9,7 @@
 import { must } from '@trimaran/common'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { consumerOffsetsTopic } from '../topics.ts'
-import { downgradeProducerFenced } from './fenced-code.ts'
+import { downgradeProducerFenced } from './producer-fenced.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler } from './handler.ts'
 

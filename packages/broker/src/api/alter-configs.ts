@@ -14,7 +14,7 @@ import { forwardChange } from './forward-change.ts'
 import { findDuplicates } from './duplicates.ts'
 import type { AdminContext } from './handler.ts'
 import { logConfigChange } from './audit-log.ts'
-import { changesTlsStores, validateTlsStores } from './store-changes.ts'
+import { changesTlsStores, validateTlsStores } from './tls-store-changes.ts'
 
 export const resourceTypes = {
   topic: 2,

@@ -32,7 +32,7 @@ import type { ShareState } from '../share-state/share-state.ts'
 import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
 import type { ReadEvents } from './32000-describe-events.ts'
-import type { CheckStores } from './store-changes.ts'
+import type { CheckStores } from './tls-store-changes.ts'
 
 /**
  * The services that admin request handlers need. Every node provides them, with or without the

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import {
   PartitionEventLogger,
   partitionEventsPerIteration,
-} from '../../src/replication/partition-events.ts'
+} from '../../src/replication/partition-event-logger.ts'
 import { StepRunner } from '../../src/replication/step-runner.ts'
 
 function open(stepsPerIteration: number) {

@@ -1,7 +1,7 @@
 import { readHistory } from '@trimaran/chaos/history-file'
 import { judge } from '@trimaran/chaos/history'
 import { exitCodes } from '@trimaran/common/tool'
-import { verdictLines } from './chaos-report.ts'
+import { verdictLines } from './chaos-verdict.ts'
 import { printJson, printLine } from '@trimaran/terminal/output'
 
 /**

@@ -34,7 +34,7 @@ import {
 } from '../find-cluster.ts'
 import { bold, dim } from '@trimaran/terminal/output'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
-import { clusterDirEnvVar } from '../program/which-cluster.ts'
+import { clusterDirEnvVar } from '../program/cluster-selection.ts'
 
 export interface ChaosClusterOptions extends PropertyOptions {
   readonly scenario?: string

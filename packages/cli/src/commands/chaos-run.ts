@@ -26,8 +26,8 @@ import { leaderKill } from '@trimaran/chaos/scenarios/leader-kill'
 import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { outcomeText } from '@trimaran/client'
 import { formatCount, CliError, UsageError, exitCodes } from '@trimaran/common/tool'
-import { type CompletedRun, writeReport } from './chaos-page.ts'
-import { verdictLines } from './chaos-report.ts'
+import { type CompletedRun, writeReport } from './chaos-html-report.ts'
+import { verdictLines } from './chaos-verdict.ts'
 import { ChaosScreen } from './chaos-screen.ts'
 import {
   selectCluster,

@@ -60,7 +60,7 @@ export async function status(options: StatusOptions): Promise<void> {
     return printStatus(() => fetchViewWithHealth(cluster, includesTopic), cluster, options)
   }
   const { withClient } = await import('@trimaran/client')
-  const { describeRemoteCluster } = await import('./remote-view.ts')
+  const { describeRemoteCluster } = await import('./remote-cluster-view.ts')
   await withClient(cluster, client =>
     printStatus(
       () => describeRemoteCluster(client, cluster.bootstrapServer, includesTopic),

@@ -22,10 +22,10 @@ import {
   startOffsets,
   type StartPosition,
   type StartOptions,
-} from '../records/start.ts'
+} from '../records/start-position.ts'
 import { newestRecords } from '../records/tail.ts'
 import type { DecoderOptions } from '../schemas/record-decoder.ts'
-import { selectPartitionIds } from './chosen-partitions.ts'
+import { selectPartitionIds } from './partition-selection.ts'
 
 interface ConsumeOptions extends ClientCommandOptions, StartOptions, DecoderOptions {
   readonly follow?: boolean

@@ -13,7 +13,7 @@ import {
   type ResetTarget,
 } from '@trimaran/admin/offset-reset'
 import { parsePartitionName } from '@trimaran/admin/partitions'
-import { selectPartitionIds } from './chosen-partitions.ts'
+import { selectPartitionIds } from './partition-selection.ts'
 
 export interface ResetOptions extends ClientCommandOptions {
   readonly topic?: string

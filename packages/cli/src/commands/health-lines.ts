@@ -8,7 +8,7 @@ import { describeUnavailableQuorum } from '@trimaran/local-cluster/processes/quo
 import type { TopicPartitions } from '@trimaran/common'
 import { formatCount } from '@trimaran/common/tool'
 import type { HealthRuleName } from '@trimaran/diagnostics/findings/finding'
-import { partitionCount, userTopicsFirst } from '@trimaran/diagnostics/words'
+import { partitionCount, userTopicsFirst } from '@trimaran/diagnostics/format'
 import { lostRecordLines } from '@trimaran/server/stray-lines'
 import { warningLines } from '@trimaran/server/warning-lines'
 import { dim, green, red, yellow } from '@trimaran/terminal/output'

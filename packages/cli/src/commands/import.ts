@@ -1,7 +1,7 @@
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, parseOverrides, UsageError } from '@trimaran/common/tool'
 import { splitList } from '@trimaran/config/listeners'
-import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/words'
+import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/format'
 import { executeImport, type ImportPlan, planImport } from '@trimaran/kafka-import'
 import { loadNodeConfig } from '@trimaran/server/run-node'
 import { bold, printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'

@@ -12,7 +12,7 @@ import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { createInputReader, type InputRecord } from '../records/input.ts'
 import type { EncoderOptions } from '../schemas/record-encoder.ts'
-import { selectPartitionIds } from './chosen-partitions.ts'
+import { selectPartitionIds } from './partition-selection.ts'
 
 interface ProduceOptions extends ClientCommandOptions, EncoderOptions {
   /** False with `--no-create`. */

@@ -9,7 +9,7 @@ import {
 import { addedReplicas, bytesToCopy, type PlannedMove } from '@trimaran/admin/balance/planner'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { formatCount } from '@trimaran/common/tool'
-import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/words'
+import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/format'
 import { printNotice, table } from '@trimaran/terminal/output'
 import { ProgressLine } from './progress-line.ts'
 

@@ -27,7 +27,7 @@ import { resolveClientSecurity } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'
 import { skippedTailsWarning } from '../strays/skipped-tails.ts'
-import { fetchTargetTopic, TargetReader } from '../strays/target.ts'
+import { fetchTargetTopic, TargetReader } from '../strays/target-topic.ts'
 import { TargetWriter } from '../strays/target-writer.ts'
 import { type ConfirmOptions, noStraysMessage } from './strays.ts'
 

@@ -7,7 +7,7 @@
 import { type ClusterClient, outcomeText } from '@trimaran/client'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount } from '@trimaran/common/tool'
-import { formatDuration } from '@trimaran/diagnostics/words'
+import { formatDuration } from '@trimaran/diagnostics/format'
 import { errorCodes, type IncomingResponseOf, privateApis } from '@trimaran/protocol'
 import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice } from '@trimaran/terminal/output'

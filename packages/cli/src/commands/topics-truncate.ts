@@ -7,7 +7,7 @@ import { confirm } from '@trimaran/terminal/confirm'
 import { printJson, printLine, printNotice, red } from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { selectPartitionIds } from './chosen-partitions.ts'
+import { selectPartitionIds } from './partition-selection.ts'
 import type { ConfirmOptions } from './strays.ts'
 
 interface TruncateOptions extends ClientCommandOptions, ConfirmOptions {

@@ -19,15 +19,15 @@ import {
   type Incident,
   type Subject,
 } from '@trimaran/diagnostics/incidents'
-import { incidentLines, treeLines } from '@trimaran/diagnostics/text'
+import { incidentLines, treeLines } from '@trimaran/diagnostics/incident-text'
 import { activeConditions } from '@trimaran/diagnostics/cluster-state'
-import { sortedUnique, capitalizeFirst, pluralize, displayName, formatNodeList } from '@trimaran/diagnostics/words'
+import { sortedUnique, capitalizeFirst, pluralize, displayName, formatNodeList } from '@trimaran/diagnostics/format'
 import { formatErrorMessage, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { formatDirFlag } from '../find-cluster.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { parseWholeNumber } from '../program/define-command.ts'
-import { parseTime } from '../records/start.ts'
+import { parseTime } from '../records/start-position.ts'
 import {
   formatTimeOfDay,
   formatDate,
@@ -36,8 +36,8 @@ import {
   remedyLines,
   textStyleAt,
   verdictLines,
-} from '../why/lines.ts'
-import { DiagnosisSource, type ClusterReport } from '../why/sources.ts'
+} from '../why/format.ts'
+import { DiagnosisSource, type ClusterReport } from '../why/diagnosis-source.ts'
 
 interface WhyOptions extends ClientCommandOptions {
   readonly since?: string

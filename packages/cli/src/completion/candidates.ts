@@ -1,7 +1,7 @@
 /** Computes shell completion candidates from the command declarations. */
 import type { Argument, Command, Option } from 'commander'
 import { suggestions, type ExplicitOptions } from '../program/define-command.ts'
-import { leadingOptions, splitCommandLine } from '../program/word-order.ts'
+import { leadingOptions, splitCommandLine } from '../program/argument-order.ts'
 
 export interface Candidate {
   readonly word: string

@@ -17,7 +17,7 @@ import {
   clusterDirEnvVar,
   contextEnvVar,
   registryUrlEnvVar,
-} from './which-cluster.ts'
+} from './cluster-selection.ts'
 
 export const jsonOption = { '--json': 'print the result as JSON' }
 

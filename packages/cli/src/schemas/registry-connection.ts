@@ -5,9 +5,9 @@ import { httpTransport, RegistryClient, RegistryClientError } from '@trimaran/re
 import { printWarning } from '@trimaran/terminal/output'
 import type { ExplicitOptions } from '../program/define-command.ts'
 import type { RegistryOptions } from '../program/options.ts'
-import { selectCluster } from '../program/which-cluster.ts'
+import { selectCluster } from '../program/cluster-selection.ts'
 import { registrySecurity } from './registry-security.ts'
-import { selectRegistry } from './which-registry.ts'
+import { selectRegistry } from './registry-selection.ts'
 
 export async function connectToRegistry(explicit: ExplicitOptions): Promise<RegistryClient> {
   const selected = await selectRegistry(explicit)

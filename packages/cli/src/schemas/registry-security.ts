@@ -13,7 +13,7 @@ import {
   type ClientProperties,
 } from '@trimaran/terminal/client-properties'
 import { printWarning } from '@trimaran/terminal/output'
-import type { SelectedRegistry } from './which-registry.ts'
+import type { SelectedRegistry } from './registry-selection.ts'
 
 const prefix = 'schema.registry.'
 const userInfoKey = 'basic.auth.user.info'

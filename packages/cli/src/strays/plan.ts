@@ -4,7 +4,7 @@
  */
 import { compareWithPartition, emptyCounts, type RecordCounts, type LogComparison } from './comparison.ts'
 import type { QuarantinedLog } from './quarantined-log.ts'
-import type { OffsetRange, TargetTopic, TargetReader } from './target.ts'
+import type { OffsetRange, TargetTopic, TargetReader } from './target-topic.ts'
 
 export interface PlanOptions {
   readonly withOpenTransactions?: boolean

@@ -6,7 +6,7 @@ import { type ClusterClient, Producer } from '@trimaran/client'
 import { CliError } from '@trimaran/common/tool'
 import type { Compression } from '@trimaran/protocol'
 import type { RestorePlan, ProgressCallback } from './plan.ts'
-import { ensurePartitions, type TargetTopic } from './target.ts'
+import { ensurePartitions, type TargetTopic } from './target-topic.ts'
 
 const batchBytes = 256 * 1024
 /** Flush at this size, to limit how much is written after a failed batch. */

@@ -21,7 +21,7 @@ import {
 } from '@trimaran/admin/acls'
 import type { ClusterClient } from '@trimaran/client'
 import { printableShellQuote } from '@trimaran/common/printable'
-import { pluralize } from '@trimaran/diagnostics/words'
+import { pluralize } from '@trimaran/diagnostics/format'
 import {
   type Acl,
   aclOperations,

@@ -8,7 +8,7 @@ import {
   quotaEntityTypes,
   type QuotaEntity,
 } from '@trimaran/admin/quotas'
-import { abbreviatedList } from '@trimaran/diagnostics/words'
+import { abbreviatedList } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {
   decimal,

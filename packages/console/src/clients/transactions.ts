@@ -12,7 +12,7 @@ import {
 import { fenceProducer } from '@trimaran/admin/transactions'
 import { toPartitionName, partitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { pluralize, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, optional, paginate, paging, rowsMax, text } from '../input.ts'
 import { permissionDenied, HttpError } from '../http-error.ts'

@@ -9,14 +9,14 @@ import type { GroupWithOffsets } from '@trimaran/admin/group-snapshot'
 import type { AssignedPartition } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { consumerLag, totalLag } from '@trimaran/common'
-import { formatNodeList as nodesText } from '@trimaran/diagnostics/words'
+import { formatNodeList as nodesText } from '@trimaran/diagnostics/format'
 import { aclOperations } from '@trimaran/protocol'
 import { paginate } from '../input.ts'
 import { HttpError, permissionDenied } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { historyMs } from './lag-history.ts'
 import { GroupLagView, topicsOf, restrictToTopic } from './rows.ts'
-import { startGroupMonitor, type GroupSnapshot } from './watch.ts'
+import { startGroupMonitor, type GroupSnapshot } from './group-monitor.ts'
 
 const membersShownMax = 500
 const partitionsShownMax = 12

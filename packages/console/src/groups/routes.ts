@@ -11,14 +11,14 @@ import {
 import { partitionsOfTopics } from '@trimaran/admin/partitions'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { printable } from '@trimaran/common/printable'
-import { pluralize, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, long, oneOf, optional, paging, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { action, get, type RequestContext } from '../route.ts'
 import { groupDetail, requireGroup } from './detail.ts'
 import { listGroups, topicsOf } from './rows.ts'
-import { startGroupMonitor } from './watch.ts'
+import { startGroupMonitor } from './group-monitor.ts'
 
 const resetFields = {
   group: text(),

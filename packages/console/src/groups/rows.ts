@@ -7,7 +7,7 @@ import type { Page } from '../input.ts'
 import type { RequestContext } from '../route.ts'
 import { computeLagStatus, urgencyRankOf, type LagStatus, type PartitionLag } from './lag-status.ts'
 import type { TimeLag, UnreadPartition } from './time-lag.ts'
-import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './watch.ts'
+import { startGroupMonitor, type GroupMonitor, type GroupSnapshot } from './group-monitor.ts'
 
 export interface GroupRow extends Lag {
   readonly id: string

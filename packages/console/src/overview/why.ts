@@ -14,10 +14,10 @@ import {
   type Incident,
   type Subject,
 } from '@trimaran/diagnostics/incidents'
-import { buildTimelineLanes } from '@trimaran/diagnostics/lanes'
+import { buildTimelineLanes } from '@trimaran/diagnostics/timeline'
 import { renderReport } from '@trimaran/diagnostics/report'
 import type { EventHistory } from '@trimaran/diagnostics/event-history'
-import { isInternalTopic } from '@trimaran/diagnostics/words'
+import { isInternalTopic } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { seriesStepMs } from '../time-series.ts'
 import { type Input, integer, long, optional, paginate, paging, text } from '../input.ts'

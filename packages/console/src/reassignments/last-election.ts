@@ -1,5 +1,5 @@
 import { describeEvents } from '@trimaran/admin/events'
-import { describeEvent } from '@trimaran/diagnostics/sentences'
+import { describeEvent } from '@trimaran/diagnostics/describe-event'
 import type { RequestContext } from '../route.ts'
 
 const dayMs = 86_400_000

@@ -9,7 +9,7 @@ import { releaseThrottle, distinctTopics } from '@trimaran/admin/replication-thr
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
 import { rowsMax } from '../input.ts'
 import { HttpError } from '../http-error.ts'

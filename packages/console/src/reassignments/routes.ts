@@ -18,7 +18,7 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { shellQuote } from '@trimaran/common'
-import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/words'
+import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {

@@ -4,7 +4,7 @@
  */
 import { toBuffer } from '@trimaran/client/encodings'
 import { AbortedBatchFilter, type AbortedTransaction } from '@trimaran/client/fetched-records'
-import { formatNumber, formatSize } from '@trimaran/diagnostics/words'
+import { formatNumber, formatSize } from '@trimaran/diagnostics/format'
 import {
   BATCH_OVERHEAD,
   forEachBatch,

@@ -2,7 +2,7 @@
  * Finds the schema of each key and value: from a header, from the schema registry's five-byte
  * prefix, or by topic name.
  */
-import { formatSize } from '@trimaran/diagnostics/words'
+import { formatSize } from '@trimaran/diagnostics/format'
 import {
   decodeConsumerOffsetsKey,
   decodeGroupMetadataValue,

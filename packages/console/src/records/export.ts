@@ -4,13 +4,13 @@
  */
 import { formatJsonLine } from '@trimaran/client/record-line'
 import { printableLines } from '@trimaran/common/printable'
-import { formatNumber, formatSize } from '@trimaran/diagnostics/words'
+import { formatNumber, formatSize } from '@trimaran/diagnostics/format'
 import { integer, oneOf, optional, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { parsedBytesMax, type Content } from './content.ts'
 import { formatCell, type FilterRecord } from './filter.ts'
-import type { ScannedRecord } from './lane.ts'
+import type { ScannedRecord } from './partition-reader.ts'
 import {
   cursorField,
   encodeCursor,

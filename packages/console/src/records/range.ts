@@ -2,11 +2,11 @@
  * Resolves a request's offset ranges, and encodes the cursor from which the next request resumes.
  * The server keeps no state between requests.
  */
-import { formatNumber, abbreviatedList } from '@trimaran/diagnostics/words'
+import { formatNumber, abbreviatedList } from '@trimaran/diagnostics/format'
 import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'
 import { filterLengthMax } from './filter-parser.ts'
-import type { ScanRange } from './lane.ts'
+import type { ScanRange } from './partition-reader.ts'
 import { topicRecreated, type PartitionOffsets, type TopicReader, type ReadError } from './topic-log.ts'
 
 export const selectionFields = {

@@ -6,7 +6,7 @@ import { exportFields, exportRecords } from './export.ts'
 import { follow, followFields } from './follow.ts'
 import { describeRecord, partFields, locationFields, streamRecordBytes } from './one-record.ts'
 import { produce, produceAgain } from './produce.ts'
-import { groupsByProgress } from './readers.ts'
+import { groupsByProgress } from './group-progress.ts'
 import { browseFields, search, searchFields } from './search.ts'
 
 const permissions = ({ topic }: { readonly topic: string }): Permission[] => [

@@ -1,5 +1,5 @@
 /** Converts records to list rows. */
-import { pluralize } from '@trimaran/diagnostics/words'
+import { pluralize } from '@trimaran/diagnostics/format'
 import { HttpError } from '../http-error.ts'
 import type { Scope, RequestContext } from '../route.ts'
 import type { TransactionOutcome } from './batches.ts'
@@ -7,7 +7,7 @@ import type { Content, Format } from './content.ts'
 import { RecordDecoder } from './decoding.ts'
 import { FilterError, parseFilter, pathText, type Condition, type Path } from './filter-parser.ts'
 import { formatCell, collectColumns, compileFilter, type FilterRecord } from './filter.ts'
-import type { ScannedRecord } from './lane.ts'
+import type { ScannedRecord } from './partition-reader.ts'
 import { Schemas } from './schema-sources.ts'
 
 export interface Excerpt {

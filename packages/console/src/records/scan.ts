@@ -4,7 +4,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises'
 import { TokenBucket } from '@trimaran/common'
-import { PartitionReader, type ScanContext, type ScanRange } from './lane.ts'
+import { PartitionReader, type ScanContext, type ScanRange } from './partition-reader.ts'
 import type { PartitionOffsets, ReadError } from './topic-log.ts'
 
 export interface Budget {

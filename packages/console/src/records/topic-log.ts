@@ -14,7 +14,7 @@ import {
 } from '@trimaran/client'
 import { withErrorDetails } from '@trimaran/client/error-details'
 import { requestOffsets } from '@trimaran/client/list-offsets'
-import { formatNumber, formatSize } from '@trimaran/diagnostics/words'
+import { formatNumber, formatSize } from '@trimaran/diagnostics/format'
 import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import { HttpError } from '../http-error.ts'
 import { firstDeniedPermission, isWithinPermissionLimit, permissionText } from '../permissions.ts'

@@ -12,7 +12,7 @@ import {
 } from '@trimaran/admin/configs'
 import type { KafkaConnection } from '@trimaran/client'
 import { isAuthorizationErrorCode } from '@trimaran/client/outcome'
-import { pluralize } from '@trimaran/diagnostics/words'
+import { pluralize } from '@trimaran/diagnostics/format'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { mapOf, nullable, oneOf, text, type Input } from '../input.ts'
 import { HttpError } from '../http-error.ts'

@@ -2,7 +2,7 @@
  * Warnings about risky config changes. Broker keys are first mapped to their topic-level
  * equivalents.
  */
-import { pluralize, formatDuration, formatSize } from '@trimaran/diagnostics/words'
+import { pluralize, formatDuration, formatSize } from '@trimaran/diagnostics/format'
 
 const topicKeys: ReadonlyMap<string, string> = new Map([
   ['log.retention.ms', 'retention.ms'],

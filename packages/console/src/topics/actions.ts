@@ -8,7 +8,7 @@ import {
   formatNodeList,
   formatSize,
   abbreviatedList,
-} from '@trimaran/diagnostics/words'
+} from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import { integer, listOf, mapOf, optional, text, type Input } from '../input.ts'

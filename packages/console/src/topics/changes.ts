@@ -5,7 +5,7 @@
 import { describeEvents } from '@trimaran/admin/events'
 import type { ClusterEvent, EventFacts, NodeId } from '@trimaran/common'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
-import { formatNodeList } from '@trimaran/diagnostics/words'
+import { formatNodeList } from '@trimaran/diagnostics/format'
 import type { RequestContext } from '../route.ts'
 import { loadAuthorizedView } from '../authorized-view.ts'
 

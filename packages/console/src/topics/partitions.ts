@@ -3,14 +3,14 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { nodeTimeoutMs } from '@trimaran/admin/query-all-nodes'
 import type { TopicMetadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
-import { startGroupMonitor } from '../groups/watch.ts'
+import { startGroupMonitor } from '../groups/group-monitor.ts'
 import type { Page } from '../input.ts'
 import { getAuthorizedQuorum, type QuorumSummary } from '../nodes/quorum.ts'
 import { buildNodeRows, type NodeHealth } from '../nodes/rows.ts'
 import { HttpError } from '../http-error.ts'
 import type { RequestContext } from '../route.ts'
 import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
-import { ReplicaPoller, type ReplicaState } from './replica-watch.ts'
+import { ReplicaPoller, type ReplicaState } from './replica-poller.ts'
 import {
   derivePartitionHealth,
   partitionStates,

@@ -4,7 +4,7 @@ import { adminUserName } from '@trimaran/local-cluster/secure/users'
 import { usesSasl } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
 import type { RunCommand } from '../image/command-line.ts'
-import { clusterRemove, findValidCredentials } from './administrator.ts'
+import { clusterRemove, findValidCredentials } from './admin-client.ts'
 import type { ListedObject, NamespaceClient } from './kubernetes.ts'
 import {
   noManagedResources,
@@ -13,7 +13,7 @@ import {
   writeState,
   type ReleaseValues,
   type HookState,
-} from './plan.ts'
+} from './release-state.ts'
 import { managedResources } from './reconcile.ts'
 import { unreadyDuringRollout, findUpgradeError } from './upgrade-checks.ts'
 import { ReleaseSecrets } from './release-secrets.ts'

@@ -16,10 +16,10 @@ import {
   areCredentialsAccepted,
   findValidCredentials,
   withRetries,
-} from './administrator.ts'
+} from './admin-client.ts'
 import type { NamespaceClient } from './kubernetes.ts'
 import { reconcileMinInsync } from './min-insync.ts'
-import { readState, releaseParameters, writeState, type ReleaseValues, type HookState } from './plan.ts'
+import { readState, releaseParameters, writeState, type ReleaseValues, type HookState } from './release-state.ts'
 import {
   removedResources,
   managedResources,

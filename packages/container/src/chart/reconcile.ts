@@ -31,7 +31,7 @@ import { printable } from '@trimaran/common/printable'
 import { CliError } from '@trimaran/common/tool'
 import { aclPermissions, errorCodes, errorInfo, type Acl } from '@trimaran/protocol'
 import { formatErrorMessage, printLine } from '@trimaran/terminal/output'
-import type { ManagedResources, ReleaseValues, DesiredAcl, DesiredTopic } from './plan.ts'
+import type { ManagedResources, ReleaseValues, DesiredAcl, DesiredTopic } from './release-state.ts'
 
 type DesiredState = Pick<ReleaseValues, 'users' | 'topics'>
 

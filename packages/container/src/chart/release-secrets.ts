@@ -14,7 +14,7 @@ import { createCertificateAuthority, issueCertificate } from '@trimaran/security
 import { formatCredentialForPassword } from '@trimaran/config/initial-users'
 import { printLine } from '@trimaran/terminal/output'
 import type { NamespaceClient, StringMap } from './kubernetes.ts'
-import type { ReleaseValues } from './plan.ts'
+import type { ReleaseValues } from './release-state.ts'
 
 /** The chart's self-signed certificates are not renewed automatically. */
 const validityMs = 10 * 365 * 24 * 3_600_000

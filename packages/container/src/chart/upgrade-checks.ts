@@ -1,6 +1,6 @@
 /** Checks whether an installation or upgrade over existing data is safe. */
 import type { ListedObject } from './kubernetes.ts'
-import type { ReleaseValues, HookState } from './plan.ts'
+import type { ReleaseValues, HookState } from './release-state.ts'
 
 export function findUpgradeError(
   release: ReleaseValues,

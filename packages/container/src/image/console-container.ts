@@ -4,7 +4,7 @@
  */
 import type { EnvironmentVariables } from './environment.ts'
 import { markContainerConsole } from './health.ts'
-import { containerUser } from './owner.ts'
+import { containerUser } from './ownership.ts'
 
 const cmakVariable = /^(?:ZK_HOSTS|KAFKA_MANAGER_\w+)$/
 const nodeVariable =

@@ -1,7 +1,7 @@
 import type { CommandLine } from './command-line.ts'
 import { prepareContainerConsole, isCmakEnvironment } from './console-container.ts'
 import { parseEnvAssignments, type EnvironmentVariables } from './environment.ts'
-import { findProgram, execProgram } from './other-program.ts'
+import { findProgram, execProgram } from './exec-program.ts'
 import { extractRedpandaArguments, translateRedpanda } from './redpanda.ts'
 
 /** Kafka's start script, which many compose files use as their `command`. */

@@ -9,7 +9,7 @@ import { withCachedStores } from './certificates.ts'
 import { preprocessEnvironment, type EnvironmentVariables } from './environment.ts'
 import { writeBrokerAddress, writeHealthAddress, logReadinessLines } from './health.ts'
 import { runCustomScript, runInitScripts } from './init-scripts.ts'
-import { requireWriteAccess, dropPrivileges } from './owner.ts'
+import { requireWriteAccess, dropPrivileges } from './ownership.ts'
 import { defaultDataDirectory, mountedConfig, readMountPoints } from './mounts.ts'
 import type { TranslatedCommand } from './redpanda.ts'
 

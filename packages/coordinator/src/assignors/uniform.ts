@@ -1,6 +1,6 @@
 import { StepCounter } from '@trimaran/common/work'
 import { type Assignor, createEmptyTargets, groupSubscribers, finalizeTargets } from './assignor.ts'
-import { assignHeterogeneous } from './different-topics.ts'
+import { assignHeterogeneous } from './heterogeneous.ts'
 import { assignEvenly } from './assign-evenly.ts'
 
 /**

@@ -21,7 +21,7 @@ import type {
 } from '../requests.ts'
 import { encodeAssignment, readClassicMember } from './classic-format.ts'
 import { finishOrDowngrade } from './downgrade.ts'
-import { DecisionBuilder } from './draft.ts'
+import { DecisionBuilder } from './decision-builder.ts'
 import type { ConsumerGroup } from './group.ts'
 import { mergePartitions } from './member.ts'
 import {

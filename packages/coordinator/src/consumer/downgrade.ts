@@ -5,7 +5,7 @@ import type { RebalanceCause } from '../group/group-events.ts'
 import type { GroupMetadata } from '../group/records.ts'
 import type { Decision } from '../modern/group-type.ts'
 import { encodeAssignment } from './classic-format.ts'
-import type { DecisionBuilder } from './draft.ts'
+import type { DecisionBuilder } from './decision-builder.ts'
 import { memberFactsOf, emitConverted } from './events.ts'
 import { mergePartitions } from './member.ts'
 

@@ -3,7 +3,7 @@ import type { OffsetValidator, TopicNames } from '../group/summary.ts'
 import type { Rebalance } from '../group/group-events.ts'
 import type { ModernGroup, ModernGroupContext } from '../modern/group-type.ts'
 import type { Partitions } from '../modern/target.ts'
-import { createOffsetValidator } from './commit-rules.ts'
+import { createOffsetValidator } from './offset-validator.ts'
 import {
   forEachOwned,
   hasName,

@@ -7,7 +7,7 @@ import { patternProblem } from '@trimaran/common/patterns'
 import { errorCodes } from '@trimaran/protocol'
 import type { Decision, ModernGroupContext } from '../modern/group-type.ts'
 import { finishOrDowngrade } from './downgrade.ts'
-import { DecisionBuilder } from './draft.ts'
+import { DecisionBuilder } from './decision-builder.ts'
 import { ConsumerGroup, findConsumerGroup } from './group.ts'
 import {
   staticLeaveEpoch,

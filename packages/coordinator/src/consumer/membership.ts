@@ -4,7 +4,7 @@
 import { equalBytes, must, type RebalanceReason } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import { type Decision, type ModernGroupContext, noDecision } from '../modern/group-type.ts'
-import { DecisionBuilder } from './draft.ts'
+import { DecisionBuilder } from './decision-builder.ts'
 import { type ConsumerGroup, findConsumerGroup } from './group.ts'
 import { initialAssignment, type MemberMetadata, sameNames } from './member.ts'
 import { finishOrDowngrade } from './downgrade.ts'

@@ -7,7 +7,7 @@ import type { ClassicGroup } from '../group/group.ts'
 import type { Member } from '../group/member.ts'
 import { metadataHash } from '../modern/topics.ts'
 import { byTopicId, readAssignment, readClassicMember } from './classic-format.ts'
-import type { DecisionBuilder } from './draft.ts'
+import type { DecisionBuilder } from './decision-builder.ts'
 import { emitConverted } from './events.ts'
 import { firstEpoch } from './group.ts'
 import {

@@ -1,7 +1,7 @@
 import { type Clock, type LogEvent, type Random, Timer, type EmitEvent } from '@trimaran/common'
 import { errorCodes, type MarkerResult, type TransactionMarker } from '@trimaran/protocol'
 import { type GroupConfig, pendingAppendsMax, pendingOffsetsMax } from '../config.ts'
-import { DecisionExecutor } from '../modern/decisions.ts'
+import { DecisionExecutor } from '../modern/decision-executor.ts'
 import type { DeletedTopic } from '../modern/group-type.ts'
 import { groupTypeByName } from '../modern/group-types.ts'
 import type { TransactionalCommitRequest } from '../requests.ts'

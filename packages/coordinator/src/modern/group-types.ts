@@ -1,5 +1,5 @@
 import { must } from '@trimaran/common'
-import { consumerType } from '../consumer/type.ts'
+import { consumerType } from '../consumer/consumer-type.ts'
 import type { GroupRecord } from '../group/records.ts'
 import { shareType } from '../share/share-type.ts'
 import type { GroupType, ModernRecord, ModernTypeName } from './group-type.ts'

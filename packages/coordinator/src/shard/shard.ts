@@ -21,7 +21,7 @@ import { errorCodes } from '@trimaran/protocol'
 import { type Append, AppendQueue, type WriteCallbacks } from './append-queue.ts'
 import { serializeBatch, splitIntoBatches, type SplitOptions } from './batches.ts'
 import { type LoadOptions, ShardLoader } from './loader.ts'
-import { OperationQueue, type Operation } from './mailbox.ts'
+import { OperationQueue, type Operation } from './operation-queue.ts'
 import { Pipeline } from './pipeline.ts'
 import type { ShardContext } from './shards.ts'
 

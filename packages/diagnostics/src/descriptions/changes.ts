@@ -11,7 +11,7 @@ import {
   formatSize,
   abbreviatedList,
   formatTopicNames,
-} from '../words.ts'
+} from '../format.ts'
 import {
   requesterText,
   type EventOfKind,

@@ -9,7 +9,7 @@ import {
   formatPartitions,
   partitionsWithVerb,
   formatTopicNames,
-} from '../words.ts'
+} from '../format.ts'
 import type { EventOfKind, KindsOf, Describers, DescriptionDraft } from './description.ts'
 
 const groupSubject = ({ about }: HistoryEvent): string => `Group ${displayName(about.group ?? '')}`

@@ -1,6 +1,6 @@
 /** Describes the faults that a chaos run or `trimaran lab` injected into a node. */
 import { affectedNodeOf } from '../node-outages.ts'
-import { displayName } from '../words.ts'
+import { displayName } from '../format.ts'
 import type { EventOfKind, KindsOf, Describers } from './description.ts'
 
 const actionTexts = new Map(

@@ -12,7 +12,7 @@ import {
   formatApproximateDuration,
   formatSize,
   abbreviatedList,
-} from '../words.ts'
+} from '../format.ts'
 import {
   requesterText,
   type EventOfKind,

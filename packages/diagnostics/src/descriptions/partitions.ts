@@ -12,7 +12,7 @@ import {
   partitionsWithVerb,
   formatSize,
   formatTopicNames,
-} from '../words.ts'
+} from '../format.ts'
 import {
   requesterText,
   type EventOfKind,

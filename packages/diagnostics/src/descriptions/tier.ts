@@ -2,7 +2,7 @@
  * Describes failures of tiered storage. A tier is a cluster's key prefix in the bucket. Two
  * clusters share one by accident if one was cloned or restored from the other.
  */
-import { capitalizeFirst, displayName, formatDuration } from '../words.ts'
+import { capitalizeFirst, displayName, formatDuration } from '../format.ts'
 import type { Describers } from './description.ts'
 
 const operationTexts = new Map([

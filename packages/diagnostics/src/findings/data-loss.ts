@@ -9,7 +9,7 @@ import { mergeEvents } from '../incidents.ts'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { pluralize, partitionCount, formatPartitions } from '../words.ts'
+import { pluralize, partitionCount, formatPartitions } from '../format.ts'
 import type { HealthRule } from './finding.ts'
 import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 

@@ -6,7 +6,7 @@ import type { Condition, ConditionKind } from '../conditions.ts'
 import { diskName, diskOf, diskStateText, includesDisk, type NodeDisk } from '../disk-names.ts'
 import { isLogDirFull } from '../health-snapshot.ts'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'
-import { formatApproximateDuration } from '../words.ts'
+import { formatApproximateDuration } from '../format.ts'
 import {
   type HealthRule,
   diskConditionEvents,

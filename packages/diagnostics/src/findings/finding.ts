@@ -12,7 +12,7 @@ import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { HistoryEvent } from '../event-history.ts'
 import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
-import { capitalizeFirst, formatNodeList, partitionsWithVerb } from '../words.ts'
+import { capitalizeFirst, formatNodeList, partitionsWithVerb } from '../format.ts'
 
 export type HealthRuleName =
   | 'cutOff'

@@ -8,7 +8,7 @@ import { activeConditions, type ClusterState, partitionsWhere } from '../cluster
 import { diskOf, diskStateText, includesDisk, type OfflineLogDir } from '../disk-names.ts'
 import type { HistoryEvent } from '../event-history.ts'
 import { affectedNodeOf } from '../node-outages.ts'
-import { partitionsWithVerb } from '../words.ts'
+import { partitionsWithVerb } from '../format.ts'
 import { diskConditionEvents, startEventsOf, type HealthRule, diskSymptomEvents } from './finding.ts'
 
 /**

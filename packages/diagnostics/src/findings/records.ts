@@ -12,7 +12,7 @@ import {
   formatApproximateDuration,
   abbreviatedList,
   formatTopicNames,
-} from '../words.ts'
+} from '../format.ts'
 import { type HealthRule, startEventsOf } from './finding.ts'
 
 export const hangingTransactions: HealthRule = ({ history, nowMs }, remedies) => {

@@ -8,7 +8,7 @@ import type { ReplicaProblem } from '../health-snapshot.ts'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
-import { sortedUnique, formatNodeList, formatPartitions, partitionsWithVerb } from '../words.ts'
+import { sortedUnique, formatNodeList, formatPartitions, partitionsWithVerb } from '../format.ts'
 import type { HealthRule } from './finding.ts'
 
 type NodeProblem = ReplicaProblem & { readonly node: NodeId }

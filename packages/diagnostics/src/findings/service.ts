@@ -17,7 +17,7 @@ import {
   partitionsWithVerb,
   formatApproximateDuration,
   formatTopicNames,
-} from '../words.ts'
+} from '../format.ts'
 import {
   type HealthRule,
   diskConditionEvents,

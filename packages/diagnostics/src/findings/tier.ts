@@ -7,7 +7,7 @@ import type { TierFailure, TierStatus } from '@trimaran/common/tier-status'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'
 import { isTierConflict, tierOperationText, tierReasonText } from '../descriptions/tier.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import { capitalizeFirst, pluralize, displayName, formatDuration, formatNodeList, formatSize } from '../words.ts'
+import { capitalizeFirst, pluralize, displayName, formatDuration, formatNodeList, formatSize } from '../format.ts'
 import { startEventsOf, type Finding, type HealthRule } from './finding.ts'
 
 type NodeFailure = Omit<TierFailure, 'sinceMs'> & { readonly node: NodeId }

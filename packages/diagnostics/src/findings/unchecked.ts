@@ -9,7 +9,7 @@ import type { NodeSnapshot } from '../health-snapshot.ts'
 import { mergeEvents } from '../incidents.ts'
 import type { EventHistory, HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { formatNodeList, formatPartitions } from '../words.ts'
+import { formatNodeList, formatPartitions } from '../format.ts'
 import { isLossEvent } from './data-loss.ts'
 
 const uncheckedReason = ({ isResponsive, hasController, unchecked }: NodeSnapshot) =>

@@ -16,7 +16,7 @@ import {
   resetFromFileEntries,
   scenarios,
   type ResetStrategy,
-} from './new-offsets.ts'
+} from './offset-reset.ts'
 import { csvLine } from './offsets-file.ts'
 
 /** A CSV file for a single group has no group column. */

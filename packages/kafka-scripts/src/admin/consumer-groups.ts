@@ -16,7 +16,7 @@ import { formatRow, missingValue } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetStrategy, resetOffsets } from './consumer-groups-reset.ts'
 import { parseListFilter, listGroupsForDisplay, resolveTopicPartitions, printDeletions, quoteGroupIds } from './groups.ts'
-import { scenarioOptions, scenarios } from './new-offsets.ts'
+import { scenarioOptions, scenarios } from './offset-reset.ts'
 
 const groupScope = ['group', 'all-groups']
 const resetOptions = ['all-topics', ...scenarios, 'execute', 'export']

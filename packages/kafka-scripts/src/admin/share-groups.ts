@@ -14,7 +14,7 @@ import { flag, repeatable, single, optional, printNotice, type ScriptOptions } f
 import type { Script } from '../script.ts'
 import { missingValue, paddedTable, withoutColumns, type Row } from './columns.ts'
 import { parseListFilter, listGroupsForDisplay, resolveTopicPartitions, printDeletions, quoteGroupIds } from './groups.ts'
-import { parseResetStrategy, fallbackWarnings, planOffsetReset, scenarioOptions } from './new-offsets.ts'
+import { parseResetStrategy, fallbackWarnings, planOffsetReset, scenarioOptions } from './offset-reset.ts'
 
 const groupScope = ['group', 'all-groups']
 const scenarios = ['to-earliest', 'to-latest', 'to-datetime'] as const

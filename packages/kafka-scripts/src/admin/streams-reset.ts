@@ -28,7 +28,7 @@ import {
   scenarioOptions,
   scenarios,
   type ResetStrategy,
-} from './new-offsets.ts'
+} from './offset-reset.ts'
 
 /** kafka-streams-application-reset.sh makes a Kafka Streams application reprocess its input. */
 export const streamsReset: Script = {

@@ -17,7 +17,7 @@ import { resolveGroupId } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
-import { topicLookupByName } from './topic-search.ts'
+import { topicLookupByName } from './topic-lookup.ts'
 
 const propertyFileOptions = ['consumer-config', 'command-config'] as const
 const propertyOptions = ['consumer-property', 'command-property'] as const

@@ -5,10 +5,10 @@ import { atMostOneOf } from '../actions.ts'
 import { resolveScriptCluster, clusterOptions, waitForBroker, type ScriptCluster } from '../cluster.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { reportAtInterval, printMetrics, runUntilStopSignal } from './load.ts'
+import { reportAtInterval, printMetrics, runUntilStopSignal } from './perf-test-helpers.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
-import { topicLookupByPattern, topicLookupByName } from './topic-search.ts'
+import { topicLookupByPattern, topicLookupByName } from './topic-lookup.ts'
 
 const defaultTimeoutMs = 10_000
 

@@ -15,7 +15,7 @@ import { groupSettings, parseGroupOptions, parseOffsetResetPolicy } from './cons
 import { logLine } from './log.ts'
 import { booleanSetting, isReadCommitted, warnUnsupported, integerSetting } from './settings.ts'
 import { withPlaceholderGroup } from './placeholder-group.ts'
-import { topicLookupByPattern, topicLookupByName } from './topic-search.ts'
+import { topicLookupByPattern, topicLookupByName } from './topic-lookup.ts'
 
 export interface RecordSource {
   poll(waitMs: number): Promise<readonly ConsumedRecord[]>

@@ -10,7 +10,7 @@ import { pollWithRetry } from './poll-retry.ts'
 import { maxBlockMsOf, RecordSink } from './record-sink.ts'
 import { isReadCommitted, collectProperties } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
-import { topicLookupByPattern } from './topic-search.ts'
+import { topicLookupByPattern } from './topic-lookup.ts'
 
 const commitIntervalMs = 60_000
 const limitationsText =

@@ -9,7 +9,7 @@ import { isProducerProperty, producerProperties } from '@trimaran/perf/producer-
 import { resolveScriptCluster, clusterOptions, readText, waitForBroker } from '../cluster.ts'
 import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script, ScriptContext } from '../script.ts'
-import { reportAtInterval, printMetrics, runUntilStopSignal } from './load.ts'
+import { reportAtInterval, printMetrics, runUntilStopSignal } from './perf-test-helpers.ts'
 import { collectProperties, warnUnsupported, integerSetting } from './settings.ts'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 

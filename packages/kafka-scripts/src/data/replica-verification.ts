@@ -12,7 +12,7 @@ import { noEffect, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { logLine, logTimestamp } from './log.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
-import { topicLookupByPattern } from './topic-search.ts'
+import { topicLookupByPattern } from './topic-lookup.ts'
 import { formatErrorMessage } from '@trimaran/terminal/output'
 
 /**

@@ -14,7 +14,7 @@ import { printEvent } from './events.ts'
 import { pollWithRetry } from './poll-retry.ts'
 import { isReadCommitted, collectProperties, warnUnsupported } from './settings.ts'
 import { stopSignal, type StopSignal } from '@trimaran/terminal/stop-signal'
-import { topicLookupByName } from './topic-search.ts'
+import { topicLookupByName } from './topic-lookup.ts'
 
 const autoCommitMs = 5000
 /** Options that are aliases for consumer properties. */

@@ -14,7 +14,7 @@ import {
   type Rewrite,
   reencodeBatch,
 } from './batch-jobs.ts'
-import type { OffsetMap } from './newest-by-key.ts'
+import type { OffsetMap } from './offset-map.ts'
 
 /**
  * The aborted transactions of a log. A producer's transactions do not overlap and must be added in

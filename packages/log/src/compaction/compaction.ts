@@ -24,7 +24,7 @@ import {
   recordKinds,
   type Rewrite,
 } from './batch-jobs.ts'
-import { BatchJobRunner, type BatchWithHeader } from './batch-work.ts'
+import { BatchJobRunner, type BatchWithHeader } from './batch-job-runner.ts'
 import {
   AbortedTransactions,
   emptyPaddingBatch,
@@ -34,7 +34,7 @@ import {
   type ScannedKeys,
   type SegmentRules,
 } from './compaction-filter.ts'
-import { OffsetMap } from './newest-by-key.ts'
+import { OffsetMap } from './offset-map.ts'
 
 /** Log bytes read per step. At about 100 MB/s, decoding them occupies a thread for 10 ms. */
 const stepBytesMax = 1024 * 1024

@@ -22,9 +22,9 @@ import {
   openLogState,
 } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
-import { CorruptLogError } from '../recovery/surviving-data.ts'
+import { CorruptLogError } from '../recovery/readable-log-state.ts'
 import { StartMarker } from '../segment/start-marker.ts'
-import type { Stray } from '../quarantine/stray-folders.ts'
+import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { type CheckpointEntry, formatCleanShutdown } from './checkpoints.ts'
 import {
@@ -44,7 +44,7 @@ import {
   removeUnidentified,
 } from './directory-entries.ts'
 import * as names from './file-names.ts'
-import { entriesWithoutCopies } from './folder-copies.ts'
+import { entriesWithoutCopies } from './directory-copies.ts'
 import { PreviousRun } from './previous-run.ts'
 import { toInventoryKey, type InventoryEntry, type InventoryLogId } from './inventory-file.ts'
 import { Inventory } from './inventory.ts'

@@ -7,7 +7,7 @@ import type { CorruptionListener, LogDirectory } from '../directory/log-director
 import { listLostPartitions } from '../directory/losses.ts'
 import type { CorruptLog, DataLoss, LostPartitions, ResumeOptions } from '../directory/losses.ts'
 import type { PartitionLog } from '../partition-log.ts'
-import type { Stray } from '../quarantine/stray-folders.ts'
+import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { LogDir, type LogDirOptions } from './log-dir.ts'
 import { hasSpaceForMove, LogMoves } from './log-moves.ts'

@@ -38,7 +38,7 @@ import {
   hasMatchingSummary,
   markIfUpgraded,
 } from './sealed-segments.ts'
-import { CorruptLogError, scanReadableState } from './surviving-data.ts'
+import { CorruptLogError, scanReadableState } from './readable-log-state.ts'
 import { syncInterruptedTruncation, withTruncationMarker } from './truncation-marker.ts'
 
 /** What the checkpoints and the inventory record about one log. Missing offsets are 0. */

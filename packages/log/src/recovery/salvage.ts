@@ -13,7 +13,7 @@ import { yieldDiskCall, type ReadTask } from '../segment/reading.ts'
 import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
 import { copyRange, quarantineRanges } from './quarantine-ranges.ts'
-import type { ReadableLogState, SegmentFile } from './surviving-data.ts'
+import type { ReadableLogState, SegmentFile } from './readable-log-state.ts'
 import { type CorruptRange, scanValidBatches } from './valid-batches.ts'
 
 /** Maximum number of lost offset ranges that a salvage logs. */

@@ -2,10 +2,10 @@
  * Assesses how the links (connections) between nodes are protected, for `trimaran security check`.
  */
 import { usesSasl } from '@trimaran/common'
-import type { LinkSecurityConfig } from '@trimaran/config/link-plan'
+import type { LinkSecurityConfig } from '@trimaran/config/link-security-config'
 import type { LinkAuthMethod } from '@trimaran/transport/link-security/auth-methods'
 import { type Assessment, type SecurityFinding, finding } from './protection.ts'
-import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-guard'
+import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-authenticator'
 
 export function assessInterNode(securityConfig: LinkSecurityConfig, security: LinkSecurity): Assessment {
   const unprotected = { encryption: 'none', methods: [], authorization: 'none' } as const

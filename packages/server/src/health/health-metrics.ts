@@ -15,7 +15,7 @@ import {
 import { Remedies } from '@trimaran/diagnostics/remedies'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
 import { stateFromSnapshot } from '@trimaran/diagnostics/cluster-state'
-import { sortedUnique } from '@trimaran/diagnostics/words'
+import { sortedUnique } from '@trimaran/diagnostics/format'
 import { effectiveTopicConfig } from '@trimaran/metadata'
 import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'

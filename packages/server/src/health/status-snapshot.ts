@@ -11,7 +11,7 @@ import {
   type NodeSnapshot,
   type TopicSnapshot,
 } from '@trimaran/diagnostics/health-snapshot'
-import { sortedUnique } from '@trimaran/diagnostics/words'
+import { sortedUnique } from '@trimaran/diagnostics/format'
 import type { NodeStatus } from '../node/node-status.ts'
 import { parseRecoveryTime } from './recovery-time.ts'
 import { replicaProblems } from './replica-problems.ts'

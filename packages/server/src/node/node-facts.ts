@@ -4,7 +4,7 @@ import { productVersion } from '@trimaran/common/tool'
 import type { RaftStatus } from '@trimaran/raft'
 import { parseRecoveryTime } from '../health/recovery-time.ts'
 import { collectReplicaProblems } from '../health/replica-problems.ts'
-import { unmetConditionText } from '../readiness/waits.ts'
+import { unmetConditionText } from '../readiness/unmet-conditions.ts'
 import type { DiskSpace } from './disk-space.ts'
 import { stateNames, type StatusSources } from './node-status.ts'
 

@@ -2,7 +2,7 @@ import { type BrokerConfig, type BrokerMetrics, topicReplicaConfig } from '@trim
 import type { EmitEvent, Threads } from '@trimaran/common'
 import { LogDirectory, type LogDirectoryOptions, type LogDirs } from '@trimaran/log'
 import { emptyImage, type Image } from '@trimaran/metadata'
-import { dedupeBufferBytes } from '@trimaran/config/compaction-keys'
+import { dedupeBufferBytes } from '@trimaran/config/dedupe-buffer'
 import type { MemoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { perLogDir } from './disk-stack.ts'
 import type { NodeDisks } from './node-disks.ts'

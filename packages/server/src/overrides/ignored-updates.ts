@@ -8,7 +8,7 @@ import {
   trimaranConfigs,
   settingDef,
 } from '@trimaran/metadata'
-import { classifyIneffectiveKey } from '@trimaran/config/inert-keys'
+import { classifyIneffectiveKey } from '@trimaran/config/ineffective-keys'
 
 function isIgnored(key: string, value: string): boolean {
   // `cordoned.log.dirs` takes effect as a dynamic config.

@@ -18,7 +18,7 @@ import {
   filterReplicas,
   type Wait,
   unmetConditionText,
-} from './waits.ts'
+} from './unmet-conditions.ts'
 
 export interface ReadinessOptions {
   readonly nodeId: NodeId

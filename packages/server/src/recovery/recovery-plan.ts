@@ -33,7 +33,7 @@ import {
   withStoredPartitions,
 } from './recover-quorum.ts'
 import { mayBeSecured, withLockdown } from './recovery-lockdown.ts'
-import { resetStartHistory } from '../relocation/location-file.ts'
+import { resetStartHistory } from '../copy-detection/location-file.ts'
 import {
   findSecondaryLogDirs,
   type LogDirConfig,

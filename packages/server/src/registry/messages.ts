@@ -3,7 +3,7 @@ import type { LogEvent } from '@trimaran/common'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 import type { Account, Login } from '@trimaran/console/environment'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
-import type { DialMessage } from '../inner/dial.ts'
+import type { DialMessage } from '../in-process/dial.ts'
 
 export interface WorkerData {
   readonly topic: string

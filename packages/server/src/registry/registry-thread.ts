@@ -1,7 +1,7 @@
 /** Starts the registry's worker on demand, and replaces it if it crashes or stops responding. */
 import type { Worker } from 'node:worker_threads'
 import type { LogEvent } from '@trimaran/common'
-import type { DialMessage } from '../inner/dial.ts'
+import type { DialMessage } from '../in-process/dial.ts'
 import type { Call, FromWorker, Result, ToWorker } from './messages.ts'
 import { internalError } from './responder.ts'
 

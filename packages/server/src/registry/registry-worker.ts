@@ -9,7 +9,7 @@ import {
   responseTooLargeMessage,
 } from '@trimaran/registry/exchange'
 import { Registry } from '@trimaran/registry/registry'
-import { type Caller, connect, lowerThreadPriority } from '../inner/dial.ts'
+import { type Caller, connect, lowerThreadPriority } from '../in-process/dial.ts'
 import type { Call, FromWorker, LoginCall, Result, ToWorker, WorkerData } from './messages.ts'
 
 const { topic, bootstrapServers } = workerData as WorkerData

@@ -20,8 +20,8 @@ import {
   type RegistryResponse,
   requiredOperation,
 } from '@trimaran/registry/exchange'
-import { formatAddress, serveConnection } from '../inner/connections.ts'
-import { requestDelayMaxMs } from '../node/start-gate.ts'
+import { formatAddress, serveConnection } from '../in-process/connections.ts'
+import { requestDelayMaxMs } from '../node/request-gate.ts'
 import type { WorkerData } from './messages.ts'
 import type { RegistryContext } from './node-registry.ts'
 import { RegistryThread } from './registry-thread.ts'

@@ -8,7 +8,7 @@ import type { ClusterError, HostPort, LogEvent, NodeId } from '@trimaran/common'
 import { badConfig } from '@trimaran/config/notices'
 import type { DiscoveryConfig } from '@trimaran/config/zookeeper'
 import { GrpcTransport } from '@trimaran/transport/grpc-transport'
-import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-guard'
+import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
 import { type Hello, tryDecodeHello } from '@trimaran/transport/rpc/envelope'
 import { type Unavailability, type Ensemble, isRunning } from './ensemble.ts'
 import {

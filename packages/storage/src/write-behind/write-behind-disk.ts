@@ -16,9 +16,9 @@ import type { SlowDiskDetector } from './slow-disk-detector.ts'
 import { KeyedQueue } from './keyed-queue.ts'
 import { WriteBehindFile, type NextWrite } from './write-behind-file.ts'
 import { WriteBehindHandle } from './write-behind-handle.ts'
-import { DirectoryEntryCache } from './known-names.ts'
+import { DirectoryEntryCache } from './directory-entry-cache.ts'
 import { isBelow, parentOf, PathMap } from './path-map.ts'
-import { PendingEntryChanges } from './pending-names.ts'
+import { PendingEntryChanges } from './pending-entry-changes.ts'
 import type { PrefixCopier } from './prefix-copier.ts'
 
 /**

@@ -2,7 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import type { ControllerRequests, Image, CallOutcome } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ClusterNode } from '@trimaran/server/node'
-import type { NodeHandles } from './members.ts'
+import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
 
 const requestTimeoutMs = 30_000

@@ -1,6 +1,6 @@
 import { systemClock } from '@trimaran/runtime/clock'
 import type { LinkFaults } from './link-faults.ts'
-import type { NodeHandles } from './members.ts'
+import type { NodeHandles } from './node-handles.ts'
 
 /** The nodes are idle after this many event loop iterations with no frame or write in flight. */
 const idleIterationsMin = 3

@@ -1,5 +1,5 @@
 import type { ClusterClock } from './cluster-clock.ts'
-import type { LogMaintenance } from './maintenance.ts'
+import type { LogMaintenance } from './log-maintenance.ts'
 import { checkAdvance, checkDate } from './option-rules.ts'
 import type { Waits } from './waits.ts'
 

@@ -1,6 +1,6 @@
 /** Builds the table of group members in the report of `cluster.explain()`. */
 import type { MemberAssignment } from '@trimaran/coordinator'
-import type { NodeHandles } from './members.ts'
+import type { NodeHandles } from './node-handles.ts'
 
 export const groupColumns = ['GROUP', 'TYPE', 'STATE', 'MEMBER', 'OWNS', 'REVOKING', 'PENDING']
 

@@ -6,7 +6,7 @@ import { errorCodes, errorInfo } from '@trimaran/protocol'
 import { systemClock } from '@trimaran/runtime/clock'
 import { requireSuccess } from './admin.ts'
 import { committedLag, mayHaveConsumed, shareGroupLag } from './lag.ts'
-import type { NodeHandles } from './members.ts'
+import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
 import { checkName } from './option-rules.ts'
 

@@ -7,7 +7,7 @@ import { consumerLag } from '@trimaran/common'
 import { deliveryStates, type SharePartitionKey, type ShareProgress } from '@trimaran/coordinator'
 import { resolveGroupSettings, type TopicImage } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { NodeHandles } from './members.ts'
+import type { NodeHandles } from './node-handles.ts'
 
 /** The special ListOffsets timestamps for the end and the start of a partition. */
 const latestTimestamp = -1

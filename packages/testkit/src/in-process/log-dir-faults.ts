@@ -10,7 +10,7 @@ import type { MemoryStorage } from '@trimaran/server/node-storage'
 import { formatValue } from '../warnings.ts'
 import type { Admin } from './admin.ts'
 import { badConfig } from './arguments.ts'
-import type { NodeHandle } from './member.ts'
+import type { NodeHandle } from './node-handle.ts'
 import { SerialQueue } from './serial-queue.ts'
 
 export type LogDirAction = 'fail' | 'repair' | 'replace'

@@ -1,5 +1,5 @@
 import { ClusterError, type NodeId } from '@trimaran/common'
-import type { NodeHandles } from './members.ts'
+import type { NodeHandles } from './node-handles.ts'
 import { checkGroupsOfNodes } from './option-rules.ts'
 
 type NodeGroups = readonly (readonly NodeId[])[]

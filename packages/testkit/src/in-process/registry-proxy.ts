@@ -1,8 +1,8 @@
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import type { LogEvent } from '@trimaran/common'
-import { loopbackHost } from './member-config.ts'
-import type { NodeHandles } from './members.ts'
+import { loopbackHost } from './node-config.ts'
+import type { NodeHandles } from './node-handles.ts'
 
 /** Half-open sockets let each side finish sending after the other one has ended. */
 const socketOptions = { noDelay: true, allowHalfOpen: true }

@@ -25,7 +25,7 @@ import {
   type UserOptions,
 } from '@trimaran/local-cluster/secure/users'
 import { formatValue } from '../warnings.ts'
-import type { Grants, UserCredential } from './access.ts'
+import type { Grants, UserCredential } from './access-control.ts'
 import { badConfig, isObject } from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
 

@@ -4,7 +4,7 @@ import type { NodeId, Offset } from '@trimaran/common'
 import { partitionFor } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server/node/node-status'
-import type { NodeHandles } from './members.ts'
+import type { NodeHandles } from './node-handles.ts'
 import type { Waits } from './waits.ts'
 
 /** An open transaction in `explain()`, as reported by its coordinator. */

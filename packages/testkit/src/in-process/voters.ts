@@ -3,7 +3,7 @@ import { ClusterError, type NodeId, zeroUuid } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { type Admin, requireSuccess } from './admin.ts'
-import { loopbackHost } from './member-config.ts'
+import { loopbackHost } from './node-config.ts'
 
 export async function addVoter(admin: Admin, nodeId: NodeId): Promise<void> {
   const { node, ports } = admin.nodes.get(nodeId)

@@ -17,7 +17,7 @@ import {
 import type { TierContext } from '../context.ts'
 import { findNewestManifest, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
-import { findTierAncestry, warnAboutSuccessors } from './lineage.ts'
+import { findTierAncestry, warnAboutSuccessors } from './tier-ancestry.ts'
 import { addLostPartitions } from './lost-partitions.ts'
 import { changeTier, requireAccepted, brokerIdentity } from './tier-updates.ts'
 

@@ -1,7 +1,7 @@
 import { ClusterError, usesSasl, usesTls } from '@trimaran/common'
 import { parseClientAuth, listenerTlsSettings } from '@trimaran/security/client-auth'
 import { nonBlank, type Settings, createSettingsLookup } from '@trimaran/security/settings'
-import type { LinkSecurityConfig, NodeListener } from '@trimaran/config/link-plan'
+import type { LinkSecurityConfig, NodeListener } from '@trimaran/config/link-security-config'
 import { badConfig } from '@trimaran/config/notices'
 import { readSecrets } from '@trimaran/config/secrets'
 import type { ServerConfig } from '@trimaran/config/server-config'

@@ -2,8 +2,8 @@
 import type { Socket } from 'node:net'
 import type * as Grpc from '@grpc/grpc-js'
 import { grpc } from '../grpc/library.ts'
-import { rejectionPrefix, unauthenticatedPrefix } from '../rpc/objections.ts'
-import type { EstablishedConnection } from './link-guard.ts'
+import { rejectionPrefix, unauthenticatedPrefix } from '../rpc/rejections.ts'
+import type { EstablishedConnection } from './link-authenticator.ts'
 
 export type AuthenticateSocket = (socket: Socket, signal: AbortSignal) => Promise<EstablishedConnection>
 

@@ -8,8 +8,8 @@ import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { Image } from '@trimaran/metadata'
-import { securedPreface } from '@trimaran/listener/node-port'
-import type { ClaimedIdentity } from '../rpc/objections.ts'
+import { securedPreface } from '@trimaran/listener/inter-node-port'
+import type { ClaimedIdentity } from '../rpc/rejections.ts'
 import type { LinkAuthMethod } from './auth-methods.ts'
 import {
   noMethodChoice,

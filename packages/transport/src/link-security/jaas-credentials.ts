@@ -1,5 +1,5 @@
 import { parseJaasConfig } from '@trimaran/security/jaas'
-import { findLinkJaasConfig, type NodeListener } from '@trimaran/config/link-plan'
+import { findLinkJaasConfig, type NodeListener } from '@trimaran/config/link-security-config'
 
 export interface UserCredential {
   readonly user: string

@@ -1,6 +1,6 @@
 /** Decides which authenticated users and certificates are nodes, and which are only clients. */
 import { anonymousPrincipal, type Principal, userPrincipal } from '@trimaran/common'
-import type { LinkSecurityConfig } from '@trimaran/config/link-plan'
+import type { LinkSecurityConfig } from '@trimaran/config/link-security-config'
 
 export interface CertificateIdentity {
   /** Null if the subject is empty, or the mapping rules reduce it to an empty name. */

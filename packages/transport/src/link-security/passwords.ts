@@ -2,7 +2,7 @@
 import { pbkdf2 } from 'node:crypto'
 import { promisify } from 'node:util'
 import { userPrincipal } from '@trimaran/common'
-import { resolveLinkMechanism, type NodeListener } from '@trimaran/config/link-plan'
+import { resolveLinkMechanism, type NodeListener } from '@trimaran/config/link-security-config'
 import type { LinkConfig } from './auth-methods.ts'
 import type { LinkScope } from './grant.ts'
 import { LinkScram } from './link-scram.ts'

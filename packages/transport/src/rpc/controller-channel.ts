@@ -2,7 +2,7 @@ import { backoffMs, type Clock, ClusterError, type NodeId } from '@trimaran/comm
 import type { ControllerChannel } from '@trimaran/broker'
 import type { ControllerRequests } from '@trimaran/metadata'
 import type { PeerRpc } from './peer-rpc.ts'
-import { adjustRetriedResponse } from './repeated-request.ts'
+import { adjustRetriedResponse } from './retried-request.ts'
 
 /** The backoff between retries to the same leader. A new leader is tried immediately. */
 const retryBackoffMs = 20

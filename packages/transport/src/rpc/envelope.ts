@@ -24,7 +24,7 @@ import type {
 } from '@trimaran/broker'
 import { controllerCalls, type ControllerRequests } from '@trimaran/metadata'
 import type { HistoryName, Message } from '@trimaran/raft'
-import { copyDetectionInfo } from '../relocation/messages.ts'
+import { copyDetectionInfo } from '../copy-detection/messages.ts'
 import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
 import { replicaFetch } from './replica-codec.ts'

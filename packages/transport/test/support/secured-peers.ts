@@ -1,6 +1,6 @@
 import { createCertificateAuthority, issueCertificate } from '@trimaran/security/test-certificates'
 import { loadConfig } from '../../../config/src/server-config.ts'
-import { openLinkAuthenticator } from '../../src/link-security/open-guard.ts'
+import { openLinkAuthenticator } from '../../src/link-security/open-authenticator.ts'
 import { frame, peer, type Peer } from './peers.ts'
 
 export const authority = createCertificateAuthority()

@@ -26,7 +26,7 @@ import {
 import { navigateTo, href } from '../location.ts'
 import { usePaged } from '../paged.tsx'
 import { typeText } from './groups.tsx'
-import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './outlook.tsx'
+import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './lag-status.tsx'
 import { ResetGroup } from './reset.tsx'
 
 type Detail = ResponseOf<'group'>

@@ -22,7 +22,7 @@ import {
 } from '../kit/index.ts'
 import { href, setQuery, useQuery } from '../location.ts'
 import { usePaged } from '../paged.tsx'
-import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './outlook.tsx'
+import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './lag-status.tsx'
 
 const topicsText = ({ topics, topicCount }: GroupRow): string =>
   topics.slice(0, 2).join(', ') + (topicCount > 2 ? ` and ${formatNumber(topicCount - 2)} more` : '')

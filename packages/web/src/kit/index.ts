@@ -3,7 +3,7 @@
  * characters in untrusted text.
  */
 export * from './controls.tsx'
-export * from './curves.tsx'
+export * from './charts.tsx'
 export * from './dialog.tsx'
 export * from './layout.tsx'
 export * from './loaded.tsx'

@@ -5,7 +5,7 @@
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { formatSize, formatNumber, formatRate, formatCoarseDuration } from '../format.ts'
-import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from '../groups/outlook.tsx'
+import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from '../groups/lag-status.tsx'
 import { Card, Empty, StatusIcon, Sparkline, StatusLabel, Table, UserText } from '../kit/index.ts'
 import { href } from '../location.ts'
 

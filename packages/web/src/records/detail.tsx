@@ -1,6 +1,6 @@
 /** The record browser's detail pane, which shows one record's key, value and headers. */
 import type { RecordDetail, RecordPart } from '@trimaran/console/records/one-record'
-import type { GroupNames } from '@trimaran/console/records/readers'
+import type { GroupNames } from '@trimaran/console/records/group-progress'
 import type { Column, Excerpt } from '@trimaran/console/records/rows'
 import type { ComponentChildren, VNode } from 'preact'
 import { useMemo, useState } from 'preact/hooks'

@@ -5,7 +5,7 @@ import { signal } from '@preact/signals'
 import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { ActionDialog, Checkbox, SegmentedControl, Field } from '../kit/index.ts'
-import { wholeNumber } from './choices.ts'
+import { wholeNumber } from './search-options.ts'
 import { decodeBase64 } from './json-layout.ts'
 
 /** Incremented after each change, which reloads the record list. */

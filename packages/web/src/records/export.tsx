@@ -5,8 +5,8 @@ import { useEffect, useRef, useState } from 'preact/hooks'
 import { asApiError, download, readStream, type InputOf } from '../api.ts'
 import { formatSize, formatNumber, pluralize } from '../format.ts'
 import { Dialog, Menu, Notice } from '../kit/index.ts'
-import type { Search } from './choices.ts'
-import { type SearchResults, rowsMax } from './reading.ts'
+import type { Search } from './search-options.ts'
+import { type SearchResults, rowsMax } from './use-records.ts'
 
 type Job = InputOf<'records/export'>
 

@@ -1,8 +1,8 @@
 import type { VNode } from 'preact'
 import { formatTime } from '../format.ts'
 import { useWidth } from '../kit/index.ts'
-import type { Search } from './choices.ts'
-import type { SearchResults } from './reading.ts'
+import type { Search } from './search-options.ts'
+import type { SearchResults } from './use-records.ts'
 
 const barPx = 10
 const heightPx = 34

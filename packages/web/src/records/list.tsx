@@ -4,7 +4,7 @@ import type { ComponentChildren, VNode } from 'preact'
 import { formatSize, formatTime, formatNumber } from '../format.ts'
 import { type Column, Notice, Table, Tag, Time, UserText } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
-import type { RecordList } from './reading.ts'
+import type { RecordList } from './use-records.ts'
 
 export const recordKeyOf = ({
   partition,

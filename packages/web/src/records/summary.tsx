@@ -2,9 +2,9 @@
 import type { VNode } from 'preact'
 import { formatSize, formatNumber, pluralize, formatDuration } from '../format.ts'
 import { StatusLabel } from '../kit/index.ts'
-import type { Search } from './choices.ts'
+import type { Search } from './search-options.ts'
 import { Histogram } from './histogram.tsx'
-import { type TailResults, type SearchResults, rowsMax } from './reading.ts'
+import { type TailResults, type SearchResults, rowsMax } from './use-records.ts'
 
 /** A histogram is not useful for a few rows, or for rows within the same second. */
 const isWorthDrawing = ({ rows }: SearchResults): boolean =>

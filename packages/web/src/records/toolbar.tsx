@@ -2,7 +2,7 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Checkbox, SegmentedControl, Menu, Select } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
-import { type SearchOptions, localTime, startPositionOptions, wholeNumber } from './choices.ts'
+import { type SearchOptions, localTime, startPositionOptions, wholeNumber } from './search-options.ts'
 
 const filterToken =
   /("(?:[^"\\]|\\.)*"?|'[^']*'?|\b(?:and|or|not|contains|exists)\b|\b(?:value|key|headers)\.|[=!<>()]+|(?<![\w.-])-?\d[\d.]*(?![\w-]))/i

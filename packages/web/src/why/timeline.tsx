@@ -2,7 +2,7 @@
  * The timeline of the Why screen. Each lane is a horizontal row for one node or one kind of event.
  * It shows instantaneous events as dots (marks), and conditions that last as bars (spans).
  */
-import type { TimelineLane, TimelineMarker, TimelineSpan } from '@trimaran/diagnostics/lanes'
+import type { TimelineLane, TimelineMarker, TimelineSpan } from '@trimaran/diagnostics/timeline'
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
 import { formatTime, formatDate, formatRate } from '../format.ts'

@@ -1,6 +1,6 @@
 /** Shows an incident as a tree of causes and effects, in which each step is one cluster event. */
 import type { Incident, IncidentStep } from '@trimaran/diagnostics/incidents'
-import { formatPartitionList } from '@trimaran/diagnostics/words'
+import { formatPartitionList } from '@trimaran/diagnostics/format'
 import type { VNode } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import { formatNumber } from '../format.ts'

@@ -6,7 +6,7 @@ import { isInIsrOrElr } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { PartitionName } from '../types.ts'
-import type { IsrRemovals } from './lost-replicas.ts'
+import type { IsrRemovals } from './isr-removals.ts'
 import { UnreadableReplicas } from './unreadable-replicas.ts'
 
 /** A corrupt replica is rebuilt at most once an hour. Repeated corruption points to a bad disk. */

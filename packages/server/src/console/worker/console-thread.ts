@@ -2,12 +2,12 @@
 import { on } from 'node:events'
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads'
 import { anonymousPrincipal, must, siblingModuleUrl } from '@trimaran/common'
-import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/exchange'
+import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/console/http-messages'
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
 import { schemasTopicOf } from '@trimaran/config/registry-listener'
 import type { ConsoleNode } from '../lazy-console.ts'
-import { anyBroker, formatAddress, serveConnection } from '../../inner/connections.ts'
+import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
 import type { BodyChunk, FromWorker, ResponseHead, RegistryMessage, ToWorker, WorkerData } from './messages.ts'
 
 const defaultIdleMs = 15 * 60_000

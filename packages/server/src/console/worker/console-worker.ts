@@ -5,14 +5,14 @@
 import { once } from 'node:events'
 import { MessageChannel, type MessagePort, parentPort, workerData } from 'node:worker_threads'
 import { assets } from '@trimaran/console/assets'
-import { isBuffered, type HttpRequest } from '@trimaran/console/exchange'
+import { isBuffered, type HttpRequest } from '@trimaran/console/http-messages'
 import type { Identity, Login } from '@trimaran/console/environment'
 import { verifyPassword } from '@trimaran/console/password-login'
 import { Router } from '@trimaran/console/router'
 import { type HostPort, must } from '@trimaran/common'
 import type { RegistryResponse } from '@trimaran/registry/exchange'
 import { RegistryClientError, type RegistryTransport } from '@trimaran/registry/rest-client'
-import { connect, lowerThreadPriority } from '../../inner/dial.ts'
+import { connect, lowerThreadPriority } from '../../in-process/dial.ts'
 import type { BodyChunk, FromWorker, ResponseHead, ToWorker, WorkerData } from './messages.ts'
 
 const { settings, policy, sessions, mechanisms, bootstrapServers, hasRegistry } =

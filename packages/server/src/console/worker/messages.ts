@@ -4,12 +4,12 @@
  * when the worker exits.
  */
 import type { MessagePort } from 'node:worker_threads'
-import type { HttpRequest, HttpResponse } from '@trimaran/console/exchange'
+import type { HttpRequest, HttpResponse } from '@trimaran/console/http-messages'
 import type { SessionStore, AuthPolicy } from '@trimaran/console/environment'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 import type { RegistryRequest } from '@trimaran/registry/exchange'
-import type { DialMessage } from '../../inner/dial.ts'
+import type { DialMessage } from '../../in-process/dial.ts'
 import type { RegistryIdentity } from '../../registry/service.ts'
 
 export interface WorkerData {

@@ -1,0 +1,227 @@
+/**
+ * Collects the events for `trimaran why`. Each node records cluster events, with their causes, in
+ * an event journal on disk. Running nodes are queried for it, and the files of stopped nodes are
+ * read directly.
+ */
+import { existsSync, readdirSync, statSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { ClientError, ConnectionError, RetriableError, type ClusterClient } from '@trimaran/client'
+import { composeDirectory } from '@trimaran/local-cluster/containers/compose-file'
+import { settingsInFile } from '@trimaran/local-cluster/processes/node-config'
+import {
+  formatBootstrapServers,
+  defaultDirectory,
+  nodeDirectory,
+  processState,
+  readState,
+} from '@trimaran/local-cluster/processes/state'
+import type { ClusterEvent, NodeId } from '@trimaran/common'
+import { CliError } from '@trimaran/common/tool'
+import { diagnose, type Diagnosis } from '@trimaran/admin/diagnosis'
+import { EventHistory } from '@trimaran/diagnostics/event-history'
+import {
+  evaluateStoppedCluster,
+  type RemedyContext,
+  type HealthVerdict,
+} from '@trimaran/diagnostics/verdict'
+import type { HealthSnapshot } from '@trimaran/diagnostics/health-snapshot'
+import { journalDirectoryName, readJournal } from '@trimaran/server/journal/read-files'
+import { clusterDirEnvVar } from '../program/cluster-selection.ts'
+
+export interface ClusterReport {
+  /** The cluster's current health, with its cause and suggested fixes. */
+  readonly verdict: HealthVerdict
+  readonly history: EventHistory
+  /** Null if only files were read. */
+  readonly snapshot: HealthSnapshot | null
+  /** The nodes whose journals were read. */
+  readonly reportingNodes: readonly NodeId[]
+  readonly unresponsive: readonly NodeId[]
+  readonly isTruncated: boolean
+}
+
+export interface SourceOptions {
+  readonly bootstrapServer: string
+  readonly context: string | undefined
+  readonly commandConfig?: string
+  readonly dir?: string
+  /** True if `--bootstrap-server` was passed on the command line. */
+  readonly hasExplicitBootstrap: boolean
+}
+
+const defaultKafkaAddress = 'localhost:9092'
+
+export class DiagnosisSource {
+  /** The directory that contains the cluster's files, if known. */
+  readonly directory: string | null
+  readonly #options: SourceOptions
+  #previous: Diagnosis | undefined
+
+  constructor(options: SourceOptions) {
+    this.#options = options
+    const { dir, hasExplicitBootstrap, context, bootstrapServer } = options
+    const localDirectory = process.env[clusterDirEnvVar] ?? defaultDirectory
+    const nodes =
+      hasExplicitBootstrap || context !== undefined || dir !== undefined
+        ? undefined
+        : readState(localDirectory)?.nodes
+    const isLocalCluster =
+      nodes !== undefined && [formatBootstrapServers(nodes), defaultKafkaAddress].includes(bootstrapServer)
+    this.directory = dir ?? (isLocalCluster ? localDirectory : null)
+  }
+
+  /** Returns the state of each process of a `cluster up` cluster. */
+  #processes(): { readonly id: NodeId; readonly state: string }[] {
+    const { directory } = this
+    if (directory === null) return []
+    return (readState(directory)?.nodes ?? []).map(({ id }) => ({
+      id,
+      state: processState(directory, id),
+    }))
+  }
+
+  get hasRunningNode(): boolean {
+    return this.#processes().some(({ state }) => state !== 'down')
+  }
+
+  get paused(): NodeId[] {
+    return this.#processes().flatMap(({ id, state }) => (state === 'paused' ? [id] : []))
+  }
+
+  get isLocal(): boolean {
+    return this.#processes().length > 0
+  }
+
+  /**
+   * Returns how the cluster was started and which connection flags select it, so that suggested
+   * commands can be run as printed.
+   */
+  #remedyContext(isLocalCluster: boolean): RemedyContext {
+    const { hasExplicitBootstrap, bootstrapServer, context, commandConfig, dir } = this.#options
+    const cluster = hasExplicitBootstrap
+      ? ['-b', bootstrapServer]
+      : context !== undefined
+        ? ['--context', context]
+        : isLocalCluster && dir !== undefined
+          ? ['--dir', dir]
+          : []
+    const isCompose =
+      cluster.length === 0 &&
+      composeDirectory() !== null &&
+      /^(localhost|127\.)/.test(bootstrapServer)
+    return {
+      startedBy: isLocalCluster ? 'cluster up' : isCompose ? 'container' : 'unknown',
+      directory: dir,
+      connectionArgs: [
+        ...cluster,
+        ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
+      ],
+    }
+  }
+
+  /** Queries the cluster, falling back to its journal files if no node responds. */
+  async read(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
+    if (this.#options.dir !== undefined && !this.hasRunningNode) return this.#readFiles()
+    try {
+      return await this.#queryCluster(client, eventsMax)
+    } catch (error) {
+      const isUnavailable =
+        error instanceof RetriableError ||
+        error instanceof ConnectionError ||
+        (error instanceof ClientError && error.problem.kind === 'unreachable')
+      if (!isUnavailable || this.directory === null) throw error
+      return this.#readFiles()
+    }
+  }
+
+  async #queryCluster(client: ClusterClient, eventsMax: number): Promise<ClusterReport> {
+    const processes = this.hasRunningNode ? this.#processes() : []
+    const nodeIdsInState = (targetState: string): NodeId[] =>
+      processes.filter(({ state }) => state === targetState).map(({ id }) => id)
+    const stoppedJournals = await Promise.all(
+      nodeIdsInState('down').map(async id => readJournal(await this.#dataDirectory(id))),
+    )
+    const found = await diagnose(client, {
+      ...this.#remedyContext(processes.length > 0),
+      paused: this.paused,
+      extraEvents: stoppedJournals.flat(),
+      eventsMax,
+      previous: this.#previous,
+    })
+    this.#previous = found
+    const readFromDisk = nodeIdsInState('down').filter(
+      (_, index) => (stoppedJournals[index]?.length ?? 0) > 0,
+    )
+    return {
+      verdict: found.verdict,
+      history: found.history,
+      snapshot: found.snapshot,
+      isTruncated: found.isTruncated,
+      reportingNodes: [...found.reportingNodes, ...readFromDisk],
+      unresponsive: found.unresponsive.filter(id => !readFromDisk.includes(id)),
+    }
+  }
+
+  async #dataDirectory(id: NodeId): Promise<string> {
+    const directory = this.directory ?? ''
+    const nodePath = nodeDirectory(directory, id)
+    // A `cluster bundle` archive contains the journal but no server.properties.
+    if (existsSync(join(nodePath, journalDirectoryName))) return nodePath
+    // In a copied directory, log.dirs still points to the original location.
+    const defaultPath = join(nodePath, 'data')
+    if (existsSync(join(defaultPath, journalDirectoryName))) return defaultPath
+    return (await settingsInFile(directory, id)).get('log.dirs')?.split(',')[0] ?? defaultPath
+  }
+
+  async #readFiles(): Promise<ClusterReport> {
+    const directory = this.directory ?? ''
+    const processes = this.#processes()
+    const dataDirectories =
+      processes.length > 0
+        ? await Promise.all(processes.map(({ id }) => this.#dataDirectory(id)))
+        : journalsIn(directory)
+    const events: ClusterEvent[] = (
+      await Promise.all(dataDirectories.map(each => readJournal(each)))
+    ).flat()
+    if (events.length === 0) {
+      throw new CliError(
+        `There is no journal in ${resolve(directory)}. Specify a cluster directory, a node's data directory, or a directory containing several of those.`,
+      )
+    }
+    const nodesWithEvent = (test: (event: ClusterEvent) => boolean): Set<NodeId> =>
+      new Set(events.filter(test).flatMap(({ about }) => about.nodes ?? []))
+    // Ids that start with `m` belong to replicated metadata events, which every journal has. Only
+    // local events show whose journal was read.
+    const reportingNodes = new Set(
+      events.filter(({ id }) => !id.startsWith('m')).map(({ node }) => node),
+    )
+    const unregistered = nodesWithEvent(({ kind }) => kind === 'broker.unregistered')
+    const { paused } = this
+    return {
+      verdict: evaluateStoppedCluster(events, this.#remedyContext(processes.length > 0), paused),
+      history: new EventHistory(events, { paused }),
+      snapshot: null,
+      reportingNodes: [...reportingNodes],
+      unresponsive: [...nodesWithEvent(({ kind }) => kind === 'broker.registered')].filter(
+        id => !reportingNodes.has(id) && !unregistered.has(id),
+      ),
+      isTruncated: false,
+    }
+  }
+}
+
+/**
+ * Returns the data directories that have a journal: `directory` itself, or otherwise the node
+ * directories in it.
+ */
+function journalsIn(directory: string): string[] {
+  if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true) return []
+  const withJournal = (path: string): string[] =>
+    [path, join(path, 'data')].filter(each => existsSync(join(each, journalDirectoryName)))
+  const directJournal = withJournal(directory)
+  const found =
+    directJournal.length > 0
+      ? directJournal
+      : readdirSync(directory).flatMap(name => withJournal(join(directory, name)))
+  return found.length > 0 ? found : [directory]
+}

@@ -1,0 +1,52 @@
+import { ClusterError, type LogEvent } from '@trimaran/common'
+import { hasSecret } from '@trimaran/config/secrets'
+import type { LinkAuthMethod, LinkConfig } from './auth-methods.ts'
+import type { LinkAuthenticator } from './link-authenticator.ts'
+
+/**
+ * The outcome of loading the inter-node credentials:
+ *
+ * - `open`: links are in plaintext, without authentication.
+ * - `closed`: the node has no usable credentials, and rejects all links for this `reason`.
+ * - `secured`: peers must authenticate with one of the `methods`.
+ */
+export type LinkSecurity =
+  | { readonly kind: 'open' }
+  | { readonly kind: 'closed'; readonly reason: string }
+  | { readonly kind: 'secured'; readonly methods: readonly LinkAuthMethod[] }
+
+export const secureLinksHint =
+  'give all nodes the same node.link.secret, or map the inter-broker or the controller listener to SSL or SASL'
+
+/** Throws BAD_CONFIG if the node has peers and lacks the credentials that its settings require. */
+export async function loadLinkSecurity(config: LinkConfig): Promise<LinkSecurity> {
+  const { mode, isEnabled, isAnythingSecured, peers } = config.links
+  try {
+    const methods = isEnabled
+      ? await (await import('./auth-methods.ts')).loadAuthMethods(config)
+      : []
+    if (methods.length > 0) return { kind: 'secured', methods }
+  } catch (error) {
+    // Kafka starts a single node even if no second node could authenticate with its configuration.
+    const isOptional =
+      mode === 'auto' && peers !== 'some' && !hasSecret(config.properties, 'node.link.secret')
+    if (isOptional && config.roles.broker && error instanceof ClusterError)
+      return { kind: 'closed', reason: error.message }
+    throw error
+  }
+  const reason = `this node is secured but has no inter-node credentials; ${secureLinksHint}`
+  const isClosed = isAnythingSecured && mode === 'auto' && peers === 'none'
+  return isClosed ? { kind: 'closed', reason } : { kind: 'open' }
+}
+
+/** Returns null if the links are in plaintext. Loads the credentials unless they are given. */
+export async function openLinkAuthenticator(
+  config: LinkConfig,
+  logEvent: LogEvent,
+  loaded?: LinkSecurity,
+): Promise<LinkAuthenticator | null> {
+  const security = loaded ?? (await loadLinkSecurity(config))
+  if (security.kind === 'open') return null
+  const methodsOrReason = security.kind === 'closed' ? security.reason : security.methods
+  return new (await import('./link-authenticator.ts')).LinkAuthenticator(config, methodsOrReason, logEvent)
+}
