@@ -1,4 +1,4 @@
-import type { BenchmarkComparison, Measure } from '@trimaran/common/testing/microbenchmark'
+import type { BenchmarkComparison, Microbenchmark } from '@trimaran/common/testing/microbenchmark'
 
 export interface Pace {
   /** Each round runs both implementations once. */
@@ -24,7 +24,7 @@ export interface Outcome {
   readonly stepBytes: number
   /** The median over all rounds of the baseline's time divided by ours. */
   readonly ratio: number
-  readonly must: number
+  readonly speedupMin: number
   readonly holds: boolean
 }
 
@@ -92,15 +92,15 @@ async function race(comparison: BenchmarkComparison, pace: Pace) {
 }
 
 export async function measure(
-  { name, naive, must }: Measure,
+  { name, naive, speedupMin }: Microbenchmark,
   comparison: BenchmarkComparison,
   pace: Pace,
 ): Promise<Outcome> {
   let best = await race(comparison, pace)
-  for (let attempt = 1; attempt < attemptsMax && best.ratio < must; attempt++) {
+  for (let attempt = 1; attempt < attemptsMax && best.ratio < speedupMin; attempt++) {
     const again = await race(comparison, pace)
     if (again.ratio > best.ratio) best = again
   }
   const { stepBytes } = comparison
-  return { name, naive, ...best, stepBytes, must, holds: best.ratio >= must }
+  return { name, naive, ...best, stepBytes, speedupMin, holds: best.ratio >= speedupMin }
 }

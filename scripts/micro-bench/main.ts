@@ -3,7 +3,7 @@ import { globSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
-import type { Measure } from '@trimaran/common/testing/microbenchmark'
+import type { Microbenchmark } from '@trimaran/common/testing/microbenchmark'
 import { tuneHeapGrowth, MemoryDisk, NodeDisk, systemClock } from '@trimaran/server/testing'
 import { measure, paces, type Outcome } from './contest.ts'
 import { jsonReport, textReport } from './report.ts'
@@ -29,11 +29,11 @@ const root = join(import.meta.dirname, '..', '..')
 
 async function loadMeasures(
   only: string,
-): Promise<{ readonly area: string; readonly of: Measure }[]> {
-  const found: { readonly area: string; readonly of: Measure }[] = []
+): Promise<{ readonly area: string; readonly of: Microbenchmark }[]> {
+  const found: { readonly area: string; readonly of: Microbenchmark }[] = []
   for (const file of globSync('packages/*/bench/*.bench.ts', { cwd: root }).toSorted()) {
     const area = file.split('/')[1] as string
-    const { measures } = (await import(join(root, file))) as { measures: readonly Measure[] }
+    const { measures } = (await import(join(root, file))) as { measures: readonly Microbenchmark[] }
     for (const of of measures) if (area === only || of.name.includes(only)) found.push({ area, of })
   }
   return found

@@ -12,15 +12,17 @@ const speed = (us: number, stepBytes: number): string =>
 const header = ['name', 'ours', 'baseline', 'ratio', 'minimum', '', 'baseline implementation']
 
 export function textReport(outcomes: readonly Outcome[]): string {
-  const rows = outcomes.map(({ name, naive, oursUs, naiveUs, stepBytes, ratio, must, holds }) => [
-    name,
-    speed(oursUs, stepBytes),
-    speed(naiveUs, stepBytes),
-    ratio.toFixed(2),
-    `≥ ${must}`,
-    holds ? '✓' : '✗',
-    naive,
-  ])
+  const rows = outcomes.map(
+    ({ name, naive, oursUs, naiveUs, stepBytes, ratio, speedupMin, holds }) => [
+      name,
+      speed(oursUs, stepBytes),
+      speed(naiveUs, stepBytes),
+      ratio.toFixed(2),
+      `≥ ${speedupMin}`,
+      holds ? '✓' : '✗',
+      naive,
+    ],
+  )
   const lines = textTable(header, rows, { rightAligned: /^[\d≥]/ })
   return `${lines.join('\n')}\n`
 }

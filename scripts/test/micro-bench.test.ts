@@ -54,7 +54,7 @@ test('reports show the speed, the ratio and missed minimums', () => {
     naiveUs: 50,
     stepBytes: 100_000,
     ratio: 0.5,
-    must: 0.6,
+    speedupMin: 0.6,
     holds: false,
   }
   const text = textReport([outcome, { ...outcome, name: 'open', stepBytes: 0, holds: true }])

@@ -20,7 +20,10 @@ export interface LogDirFiles {
  */
 export function* intactBatches(bytes: Uint8Array): Iterable<readonly [BatchHeader, number]> {
   for (let at = 0; at < bytes.length;) {
-    const header = readPlausibleHeader(bytes, at, { nextOffset: 0, remainingBytes: bytes.length - at })
+    const header = readPlausibleHeader(bytes, at, {
+      nextOffset: 0,
+      remainingBytes: bytes.length - at,
+    })
     if (typeof header !== 'string' && verifyBatchCrc(bytes, at, header.sizeBytes)) {
       yield [header, at]
       at += header.sizeBytes

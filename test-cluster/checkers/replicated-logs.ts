@@ -1,4 +1,10 @@
-import { TopicPartitionMap, ClusterError, type NodeId, type Offset, type TopicId } from '@trimaran/common'
+import {
+  TopicPartitionMap,
+  ClusterError,
+  type NodeId,
+  type Offset,
+  type TopicId,
+} from '@trimaran/common'
 import { batchSizeBytes, type DecodedRecord, readBatchHeader } from '@trimaran/protocol'
 import type { NodeView, ReplicaView } from './cluster-view.ts'
 import { CommittedLog, type LogWatch, Mirror, noIncarnation } from './committed-log.ts'

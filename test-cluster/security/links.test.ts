@@ -115,7 +115,10 @@ test(
       'node.listener': `${host}:0`,
     })
     const second = start('second', { ...joining(2), ...stores('second') })
-    const stranger = start('stranger', { ...joining(3), ...stores('stranger', createCertificateAuthority()) })
+    const stranger = start('stranger', {
+      ...joining(3),
+      ...stores('stranger', createCertificateAuthority()),
+    })
     const reason = 'its certificate is not from an issuer in the trust store'
     await expect.poll(() => ask(second, '/healthz'), slowly).toBe('ok\n')
     await expect.poll(() => ask(stranger, '/healthz'), slowly).toContain(reason)

@@ -65,7 +65,12 @@ export async function probeInterNode({
   const transport = await GrpcTransport.load()
   const link = transport.dial(host, port)
   const identity = { clusterId, nodeId: 9, toNodeId: 1, incarnationId: clusterId, host, port }
-  const rest = { authorizerDigest: '', copyDetection: null, controllerSettings: [], supportsMultiplexing: true }
+  const rest = {
+    authorizerDigest: '',
+    copyDetection: null,
+    controllerSettings: [],
+    supportsMultiplexing: true,
+  }
   link.write(encodeEnvelope({ kind: 'hello', hello: { ...identity, ...rest } }))
   return new Promise<'served' | 'rejected' | null>(resolve => {
     link.onMessage(() => resolve('served'))

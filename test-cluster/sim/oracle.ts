@@ -167,7 +167,9 @@ export class Oracle {
     this.groups?.rebalances.onEvent(event)
     if (!this.quorum.isOutside(nodeId)) this.journal.onEvent(event)
     else if (metadataOffsetOf(event.id) === null)
-      this.journal.onEvent(metadataOffsetOf(event.cause ?? '') === null ? event : { ...event, cause: null })
+      this.journal.onEvent(
+        metadataOffsetOf(event.cause ?? '') === null ? event : { ...event, cause: null },
+      )
   }
 
   /** Records that a new leader skips offsets that its files have lost. */

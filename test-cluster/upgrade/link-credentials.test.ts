@@ -53,7 +53,8 @@ async function startCluster(name: string, nodeIds: number[], main: string) {
 async function outsider(cluster: SecuredCluster, credentials = null) {
   const nodeId = 9
   const overrides = { ...cluster.settingsOf(nodeId), ...credentials }
-  const authenticator = credentials && (await openLinkAuthenticator(loadConfig({ overrides }), () => {}))
+  const authenticator =
+    credentials && (await openLinkAuthenticator(loadConfig({ overrides }), () => {}))
   const transport = await GrpcTransport.load(authenticator)
   onTestFinished(() => transport.close())
   const attempt = (toNodeId: number): Promise<string> => {
@@ -62,7 +63,13 @@ async function outsider(cluster: SecuredCluster, credentials = null) {
     const link = transport.dial(host, nodePort, { claim, host, onResponse() {} })
     const address = { host, port: cluster.portsOf(nodeId).nodePort }
     const empty = { authorizerDigest: '', copyDetection: null, controllerSettings: [] }
-    const hello = { ...claim, ...address, ...empty, incarnationId: clusterId, supportsMultiplexing: true }
+    const hello = {
+      ...claim,
+      ...address,
+      ...empty,
+      incarnationId: clusterId,
+      supportsMultiplexing: true,
+    }
     link.write(encodeEnvelope({ kind: 'hello', hello }))
     return new Promise(resolve => {
       link.onMessage(() => resolve('linked'))

@@ -107,7 +107,7 @@ export async function diagnose(
     : await fetchMinIsr(client, metadata)
   const snapshot = {
     nowMs: Date.now(),
-    via,
+    viaNodeId: via,
     nodes: nodeSnapshots(responses, journals, securityErrors),
     quorum,
     quorumRecoveredAtMs: mostCurrentNode(descriptions)?.quorumRecoveredAtMs ?? -1,
@@ -219,8 +219,9 @@ function nodeSnapshots(
       id,
       host: addresses.find(({ nodeId }) => nodeId === id)?.host ?? null,
       rack: broker?.rack ?? null,
-      answers: broker === undefined ? null : description !== undefined,
-      unchecked: description === undefined ? null : uncheckedReason(description, id, journals),
+      isResponsive: broker === undefined ? null : description !== undefined,
+      uncheckedReason:
+        description === undefined ? null : uncheckedReason(description, id, journals),
       hasController: nodeFacts == null || knowsQuorumLeader(nodeFacts.quorum.role),
       isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
       // `hasRoom` is the disk state of a node that has free space.

@@ -73,7 +73,11 @@ class StreamReader {
   #readCount = 0
   readonly #search: EventSearch | undefined
   readonly #connection: KafkaConnection
-  readonly #request: { readonly stream: JournalStream; readonly sinceMs: number; readonly untilMs: number }
+  readonly #request: {
+    readonly stream: JournalStream
+    readonly sinceMs: number
+    readonly untilMs: number
+  }
 
   constructor(connection: KafkaConnection, stream: JournalStream, query: EventQuery) {
     const { sinceMs = 0, untilMs = Infinity } = query

@@ -116,7 +116,11 @@ export async function firstRecordTime(
   return { time: 'unknown', bytes }
 }
 
-async function fetchOneBatch(round: RequestRound, target: PartitionWithLeader, fetchOffset: number) {
+async function fetchOneBatch(
+  round: RequestRound,
+  target: PartitionWithLeader,
+  fetchOffset: number,
+) {
   // A leader always returns the complete first batch, however low the limit is.
   const limitBytes = 1024
   const partitions = [{ partition: target.partition, fetchOffset, partitionMaxBytes: limitBytes }]

@@ -67,7 +67,8 @@ export async function tryLogDirQuery<T>(
   try {
     return await query()
   } catch (error) {
-    if (!(error instanceof ResponseError && isAuthorizationErrorCode(error.status.errorCode))) throw error
+    if (!(error instanceof ResponseError && isAuthorizationErrorCode(error.status.errorCode)))
+      throw error
     warn(`Ignoring log directories, because they cannot be described: ${error.message}`)
     return null
   }
@@ -105,7 +106,10 @@ export async function resolvePlanLogDirs(
   return plan.map(move => withoutLogDirs(move, ignored))
 }
 
-function withoutLogDirs({ logDirs, ...move }: PartitionAssignment, nodeIds: readonly number[]): PartitionAssignment {
+function withoutLogDirs(
+  { logDirs, ...move }: PartitionAssignment,
+  nodeIds: readonly number[],
+): PartitionAssignment {
   const paths = move.replicas.map((id, index) =>
     nodeIds.includes(id) ? anyLogDir : (logDirs?.[index] ?? anyLogDir),
   )

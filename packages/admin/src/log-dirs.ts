@@ -34,7 +34,9 @@ export async function describeLogDirs(
   timeoutMs?: number,
 ): Promise<LogDir[]> {
   const requested =
-    selectedPartitions === null ? null : groupByTopic(selectedPartitions, ({ partition }) => partition)
+    selectedPartitions === null
+      ? null
+      : groupByTopic(selectedPartitions, ({ partition }) => partition)
   const topics = requested?.map(({ name, partitions }) => ({ topic: name, partitions })) ?? null
   const response = await broker.request(apis.describeLogDirs, { topics }, timeoutMs)
   requireSuccess(response)

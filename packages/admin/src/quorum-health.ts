@@ -46,7 +46,8 @@ export async function quorumHealth(client: ClusterClient): Promise<QuorumHealth 
       epoch: leaderEpoch,
     }
   } catch (error) {
-    if (error instanceof ResponseError) return isAuthorizationErrorCode(error.status.errorCode) ? null : leaderless
+    if (error instanceof ResponseError)
+      return isAuthorizationErrorCode(error.status.errorCode) ? null : leaderless
     if (error instanceof ConnectionError) return leaderless
     throw error
   }

@@ -52,7 +52,9 @@ export function parsePlan(
         '{"version":1,"partitions":[{"topic":"orders","partition":0,"replicas":[1,2,3]}]}.',
     )
   const moves = parseJsonList(text, 'partitions', invalidFile).map((item, index) => {
-    const { topic, partition, replicas } = (item ?? {}) as Partial<Record<keyof PartitionAssignment, unknown>>
+    const { topic, partition, replicas } = (item ?? {}) as Partial<
+      Record<keyof PartitionAssignment, unknown>
+    >
     const where = `partitions[${index}]`
     if (typeof topic !== 'string' || topic === '') throw invalidFile(`${where} has no topic`)
     if (partition === undefined) throw invalidFile(`${where} has no partition number`)

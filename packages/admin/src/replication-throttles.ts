@@ -19,7 +19,10 @@ import { queryLogDirs } from './log-dirs.ts'
 import { currentAssignments, type PartitionAssignment } from './reassign-plan.ts'
 import { listReassignments, originalReplicas } from './reassignments.ts'
 
-export const throttleRateKeys = ['leader.replication.throttled.rate', 'follower.replication.throttled.rate']
+export const throttleRateKeys = [
+  'leader.replication.throttled.rate',
+  'follower.replication.throttled.rate',
+]
 const logDirRateKey = 'replica.alter.log.dirs.io.max.bytes.per.second'
 const leadersKey = 'leader.replication.throttled.replicas'
 const followersKey = 'follower.replication.throttled.replicas'

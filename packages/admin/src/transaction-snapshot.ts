@@ -143,7 +143,9 @@ export interface BlockingTransaction {
 export async function findBlockingTransactions(
   round: RequestRound,
   topics: Metadata['topics'],
-): Promise<TransactionsSnapshot & { readonly blockingTransactions: readonly BlockingTransaction[] }> {
+): Promise<
+  TransactionsSnapshot & { readonly blockingTransactions: readonly BlockingTransaction[] }
+> {
   const partitions = [...partitionsWithLeaders(topics).values()]
   // Fetch the high watermarks before the last stable offsets. In the other order, a record written
   // in between would make a partition without transactions look blocked.

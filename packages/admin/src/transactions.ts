@@ -1,6 +1,9 @@
 /** Lists and describes transactions at their coordinators, and fences their producers. */
 import type { AssignedPartition, ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
-import { TransactionCoordinatorClient, type ProducerIdAndEpoch } from '@trimaran/client/coordinator-link'
+import {
+  TransactionCoordinatorClient,
+  type ProducerIdAndEpoch,
+} from '@trimaran/client/coordinator-link'
 import { CliError } from '@trimaran/common/tool'
 import {
   apis,
@@ -15,7 +18,12 @@ import { comparePartitions } from './partitions.ts'
 export const transactionStateTopic = '__transaction_state'
 
 /** The states in which a transaction has started and some of its markers are not written yet. */
-export const openTransactionStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']
+export const openTransactionStates = [
+  'Ongoing',
+  'PrepareCommit',
+  'PrepareAbort',
+  'PrepareEpochFence',
+]
 
 export interface ListedTransaction {
   readonly transactionalId: string

@@ -11,7 +11,7 @@ import {
 import type {
   BenchmarkComparison,
   BenchmarkEnvironment,
-  Measure,
+  Microbenchmark,
 } from '@trimaran/common/testing/microbenchmark'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig, discardingDisk } from '@trimaran/log/testing'
@@ -223,29 +223,29 @@ async function idle(lab: BenchmarkEnvironment): Promise<BenchmarkComparison> {
 
 const bare = 'fs.writeSync into three files, crc32c for two'
 
-export const measures: readonly Measure[] = [
+export const measures: readonly Microbenchmark[] = [
   {
     name: 'replicate batches of 64 KiB',
     naive: bare,
-    must: 0.15,
+    speedupMin: 0.15,
     prepare: lab => replicate(lab, { recordCount: 62, valueBytes: 1024, batches: 2 }),
   },
   {
     name: 'replicate batches of 64 KiB, without the writes',
     naive: 'a copy, crc32c for two',
-    must: 0.2,
+    speedupMin: 0.2,
     prepare: replicateUnwritten,
   },
   {
     name: 'replicate batches of 1.6 KiB',
     naive: bare,
-    must: 0.12,
+    speedupMin: 0.12,
     prepare: lab => replicate(lab, { recordCount: 14, valueBytes: 100, batches: 10 }),
   },
   {
     name: `replicate beside ${idleCount.toLocaleString('en')} idle partitions`,
     naive: 'the same without them',
-    must: 0.55,
+    speedupMin: 0.55,
     prepare: idle,
   },
 ]

@@ -73,9 +73,11 @@ export class TopicAutoCreator {
     const pending = this.#inFlight.get(name)
     if (pending !== undefined) return pending
     if (this.#inFlight.size >= inFlightMax) return Promise.resolve(LEADER_NOT_AVAILABLE)
-    const creation = waitAtMost(this.#clock, metadataWaitMs, this.#create(name, origin, client)).then(
-      errorCode => errorCode ?? LEADER_NOT_AVAILABLE,
-    )
+    const creation = waitAtMost(
+      this.#clock,
+      metadataWaitMs,
+      this.#create(name, origin, client),
+    ).then(errorCode => errorCode ?? LEADER_NOT_AVAILABLE)
     this.#inFlight.set(name, creation)
     return creation
   }

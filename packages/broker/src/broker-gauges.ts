@@ -80,7 +80,10 @@ export function registerBrokerGauges(
     registry.gauge(bean('kafka.server', 'ReplicaManager', name, help), () => replication()[count])
   }
   for (const [name, count, help] of replicaCounters) {
-    registry.functionCounter(bean('kafka.server', 'ReplicaManager', name, help), () => replication()[count])
+    registry.functionCounter(
+      bean('kafka.server', 'ReplicaManager', name, help),
+      () => replication()[count],
+    )
   }
   const purgatory = bean(
     'kafka.server',

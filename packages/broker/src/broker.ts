@@ -288,7 +288,10 @@ export class Broker implements MetadataPublisher {
 
   /** Serves a node that is waiting for a change to propagate before it responds to a client. */
   awaitMetadata({ metadataOffset }: AwaitMetadataRequest): Promise<void> {
-    return this.#imageWaiters.waitUntil(image => image.endOffset >= metadataOffset, awaitMetadataMaxMs)
+    return this.#imageWaiters.waitUntil(
+      image => image.endOffset >= metadataOffset,
+      awaitMetadataMaxMs,
+    )
   }
 
   /** Transfers leadership away while still serving. Resolves when the broker may stop. */
@@ -383,7 +386,12 @@ function lifecycleOptions(
   const { diskReport, hungDisk, wantsFencing } = options
   const directories = directoriesOf(logs).map(({ path }) => ({ path, isOnline: true }))
   const { staticCordonedLogDirs } = config
-  const singleDirectory = { version: 1, directories, offlineReplicas: [], staticCordon: staticCordonedLogDirs }
+  const singleDirectory = {
+    version: 1,
+    directories,
+    offlineReplicas: [],
+    staticCordon: staticCordonedLogDirs,
+  }
   const {
     endpoints,
     nodeHost,

@@ -75,7 +75,8 @@ export class ControllerEndpoint {
   /** Has the same contract as `Broker.handle`. */
   handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
     const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
-    const readsMetadata = apiKeysThatReadMetadata.has(apiKey) || connection.sasl?.readsMetadata === true
+    const readsMetadata =
+      apiKeysThatReadMetadata.has(apiKey) || connection.sasl?.readsMetadata === true
     if (readsMetadata && !this.#hasLoadedMetadata()) {
       return Promise.reject(new CloseConnection('the node has not loaded the metadata yet'))
     }

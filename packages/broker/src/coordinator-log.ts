@@ -1,5 +1,10 @@
 import { type Clock, type LeaderEpoch, type Offset, type TopicId } from '@trimaran/common'
-import type { AppendOutcomeOrPromise, AppendOutcome, LogBounds, OffsetsLog } from '@trimaran/coordinator'
+import type {
+  AppendOutcomeOrPromise,
+  AppendOutcome,
+  LogBounds,
+  OffsetsLog,
+} from '@trimaran/coordinator'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import {
   errorCodes,

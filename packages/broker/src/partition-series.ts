@@ -130,6 +130,8 @@ export function partitionMetricsText(partitions: Iterable<HostedPartition>): str
   }
   return (
     formatPerItemGauges(logFamilies, all, partitionLabels, [byTopic]) +
-    formatPerItemGauges(leaderFamilies, led, ({ partition }) => partitionLabels(partition), [ledByTopic])
+    formatPerItemGauges(leaderFamilies, led, ({ partition }) => partitionLabels(partition), [
+      ledByTopic,
+    ])
   )
 }

@@ -94,7 +94,9 @@ export class Progress {
   /** Reports that the cluster has recovered from a round of faults. */
   reportRecovery(): void {
     const acknowledged = this.#source?.counters().acknowledged ?? 0
-    this.reportEvent(`all replicas are in sync again; ${formatCount(acknowledged, 'record')} acknowledged`)
+    this.reportEvent(
+      `all replicas are in sync again; ${formatCount(acknowledged, 'record')} acknowledged`,
+    )
   }
 
   /** Wraps the target so that its waits are shown. */

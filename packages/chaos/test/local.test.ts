@@ -20,7 +20,9 @@ test('disk faults need test.faults on all nodes, and link faults need proxies', 
     for (const node of state.nodes) writeNodeConfig(scratch, state, node, new Map(overrides))
   }
   const can = (network: LinkNetwork | null): string[] =>
-    [...new LocalTarget(new ProcessCluster(scratch, state), ['t'], network).supportedFaults].toSorted()
+    [
+      ...new LocalTarget(new ProcessCluster(scratch, state), ['t'], network).supportedFaults,
+    ].toSorted()
   expect(can(null)).toEqual(['kill', 'pause', 'stop'])
   configure(['test.faults', 'false'])
   expect(can(null)).toEqual(['kill', 'pause', 'stop'])
@@ -43,7 +45,9 @@ test('a fault on a node that exited unexpectedly fails with an error', async () 
 test("a target without access to the cluster's files rejects file faults", async () => {
   const target = new LocalTarget(new ProcessCluster(scratch, newCluster(1, port + 10)), ['t'], null)
   await expect(target.applyAction('new-disk', 1)).rejects.toThrow('requires a temporary cluster')
-  await expect(target.applyAction('lose-log-dir', 1)).rejects.toThrow('requires a temporary cluster')
+  await expect(target.applyAction('lose-log-dir', 1)).rejects.toThrow(
+    'requires a temporary cluster',
+  )
 })
 
 test('the manual lists every fault with its remedy, and every route', () => {

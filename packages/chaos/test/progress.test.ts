@@ -11,7 +11,10 @@ beforeEach(() => {
   vi.useFakeTimers()
   said = []
   shown = []
-  progress = new Progress({ printLine: line => said.push(line), showStatus: line => shown.push(line) })
+  progress = new Progress({
+    printLine: line => said.push(line),
+    showStatus: line => shown.push(line),
+  })
 })
 afterEach(() => {
   progress.close()

@@ -70,7 +70,9 @@ async function setUp() {
     await commits(load.counters.committedTransactionCount + 2)
   }
   const commits = async (count: number): Promise<void> => {
-    await expect.poll(() => load.counters.committedTransactionCount, { timeout }).toBeGreaterThanOrEqual(count)
+    await expect
+      .poll(() => load.counters.committedTransactionCount, { timeout })
+      .toBeGreaterThanOrEqual(count)
   }
   load.start()
   return { cluster, client, load, file, judgeNow, forgeMarkers, commits }

@@ -61,7 +61,9 @@ export async function searchCluster(directory: string | undefined): Promise<Clus
   return { cluster: areContainersRunning ? containers : (local ?? containers), warning }
 }
 
-export async function searchContainers(): Promise<ClusterSearchResult & { cluster: ComposeCluster | null }> {
+export async function searchContainers(): Promise<
+  ClusterSearchResult & { cluster: ComposeCluster | null }
+> {
   const directory = composeDirectory()
   if (directory === null) return { cluster: null, warning: null }
   try {

@@ -28,7 +28,10 @@ test('long lines wrap with a hanging indent, even with colours and long words', 
     '  no progress   one two',
     '                three',
   ])
-  expect(wrapWords('\u001b[1mone\u001b[0m two three', 7)).toEqual(['\u001b[1mone\u001b[0m two', 'three'])
+  expect(wrapWords('\u001b[1mone\u001b[0m two three', 7)).toEqual([
+    '\u001b[1mone\u001b[0m two',
+    'three',
+  ])
   expect(wrapWords('history  /a/very/long/path', 12)).toEqual(['history  /a/very/long/path'])
   expect(wrapWords('', 80)).toEqual([''])
 })

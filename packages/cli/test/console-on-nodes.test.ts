@@ -150,7 +150,11 @@ test('the worker starts on the first visit and exits when idle or on failure, an
   const lines = []
   const door = new LazyConsole({
     config: { nodeId: 1, roles: {}, properties: new Map() },
-    consoleConfig: { anonymousAccess: 'nobody', account: { user: 'a', password: 'b' }, mechanisms: [] },
+    consoleConfig: {
+      anonymousAccess: 'nobody',
+      account: { user: 'a', password: 'b' },
+      mechanisms: [],
+    },
     host: { endpoints: [], node: null, registry: null },
     key: null,
     logEvent: (_level, phrase) => lines.push(phrase),

@@ -20,7 +20,10 @@ const snapshotOf = (...nodes) => ({
 test('a degraded cluster with a warning is not described as working', () => {
   const textWith = warnings =>
     verdictLines(
-      evaluateRunningCluster(snapshotOf({ warnings }, {}, { isResponsive: false, isFenced: true }), []),
+      evaluateRunningCluster(
+        snapshotOf({ warnings }, {}, { isResponsive: false, isFenced: true }),
+        [],
+      ),
     ).join(' ')
   expect(textWith([])).toMatch(/^The cluster is available/)
   expect(textWith(['Node 1 lacks the oldest records.'])).toMatch(/^Node 3 is down.*oldest records/)

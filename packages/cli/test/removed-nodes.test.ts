@@ -2,7 +2,11 @@ import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { scratchDirectory } from '../../runtime/test/support/scratch.ts'
-import { isFullyOnline, listUnrestoredStrays, deleteOrKeepNodeDirectory } from '../src/strays/removed-nodes.ts'
+import {
+  isFullyOnline,
+  listUnrestoredStrays,
+  deleteOrKeepNodeDirectory,
+} from '../src/strays/removed-nodes.ts'
 
 const cluster = scratchDirectory()
 

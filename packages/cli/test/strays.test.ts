@@ -9,7 +9,13 @@ import {
 } from 'node:fs'
 import { join } from 'node:path'
 import { Producer } from '@trimaran/client'
-import { apis, decodeBatch, encodeBatch, encodeMarkerBatch, assignOffsetAndEpoch } from '@trimaran/protocol'
+import {
+  apis,
+  decodeBatch,
+  encodeBatch,
+  encodeMarkerBatch,
+  assignOffsetAndEpoch,
+} from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { createTopics } from '@trimaran/admin/topics'
 import { compareWithPartition } from '../src/strays/comparison.ts'

@@ -192,7 +192,9 @@ export class ClusterClient {
     if (failures.some(error => error instanceof NotServingError))
       throw new RetriableError(noBrokerReady, true)
     if (closedEarly !== null && !this.#hasResponse && this.#options.dial === undefined) {
-      const mismatch = await (await import('./security-mismatch.ts')).explainClosedOnConnect(...closedEarly)
+      const mismatch = await (
+        await import('./security-mismatch.ts')
+      ).explainClosedOnConnect(...closedEarly)
       if (mismatch !== null) throw mismatch
     }
     const reasons = new Set(failures.map(error => error.message))

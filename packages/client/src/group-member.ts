@@ -402,7 +402,8 @@ export async function commitOffsets(
       if (errorCode === undefined) continue
       const topic = name || metadata.topics.find(each => each.topicId === topicId)?.name
       const text = formatKafkaError(errorCode, null, { topic, group: groupId })
-      if (isAuthorizationErrorCode(errorCode)) throw withErrorDetails(new ClientError(text), { errorCode, topic })
+      if (isAuthorizationErrorCode(errorCode))
+        throw withErrorDetails(new ClientError(text), { errorCode, topic })
       const retriable =
         errorInfo(errorCode).retriable && errorCode !== errorCodes.REBALANCE_IN_PROGRESS
       throw new RetriableError(text, retriable)

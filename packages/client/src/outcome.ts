@@ -11,7 +11,10 @@ export interface Resources {
 }
 
 /** Returns the Java client's message for an authorization error, or null for other errors. */
-export function authorizationErrorText(errorCode: number, resources: Resources = {}): string | null {
+export function authorizationErrorText(
+  errorCode: number,
+  resources: Resources = {},
+): string | null {
   const { topic, group, transactionalId } = resources
   const notAuthorized = (name: string | null | undefined, resource: string): string | null =>
     typeof name === 'string' ? `Not authorized to access ${resource}` : null

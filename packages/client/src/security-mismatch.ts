@@ -70,7 +70,9 @@ const probeConnection = (options: ConnectOptions, tls?: ClientTls): Promise<unkn
  * Diagnoses an unauthenticated connection that closed on its first request. Returns null if the
  * listener does not use SASL.
  */
-export async function explainClosedOnFirstRequest(options: ConnectOptions): Promise<ClientError | null> {
+export async function explainClosedOnFirstRequest(
+  options: ConnectOptions,
+): Promise<ClientError | null> {
   const tls = options.security?.tls
   const connection = await connect(options, tls).catch(() => null)
   const response = await connection

@@ -137,7 +137,12 @@ export class ShareSession {
           )
         fetched.needsMetadataRefresh ||= errorCode !== errorCodes.NONE
         if (data.records === null || data.acquiredRecords.length === 0) continue
-        const sent = decodeFetchedRecords(data.records, 0, null, toPartitionName(topicPartition)).records
+        const sent = decodeFetchedRecords(
+          data.records,
+          0,
+          null,
+          toPartitionName(topicPartition),
+        ).records
         const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
         for (const gap of gaps)
           this.acknowledge(topicPartition, { ...gap, type: acknowledgeTypes.gap })

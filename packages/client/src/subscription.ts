@@ -109,7 +109,10 @@ export class Subscription {
           : new GroupMember(client, groupId, this.#topicNames, member)
     }
     // The offset reset policy: `to` is the reset target, and `tell` is called on each reset.
-    const resetPolicy = { to: autoOffsetReset === latest ? latest : earliest, tell: onOffsetReset } as const
+    const resetPolicy = {
+      to: autoOffsetReset === latest ? latest : earliest,
+      tell: onOffsetReset,
+    } as const
     const mayReset = autoOffsetReset !== 'none'
     this.#reader = new PartitionReader(client, {
       readCommitted,
@@ -130,7 +133,9 @@ export class Subscription {
   async hasConsumedAssignment(): Promise<boolean> {
     const member = this.#member
     if (!this.isAtEnd) return false
-    return !(member instanceof ConsumerMember) || this.#client.retry(() => member.ownsTargetAssignment())
+    return (
+      !(member instanceof ConsumerMember) || this.#client.retry(() => member.ownsTargetAssignment())
+    )
   }
 
   /** Rejoins the group if necessary, then fetches once, waiting at most `waitMs` for records. */
@@ -295,7 +300,10 @@ export class Subscription {
       const names = partitions.map(toPartitionName).join(', ')
       throw new ClientError(`Undefined offset with no reset policy for partitions: [${names}]`)
     }
-    const start = typeof autoOffsetReset === 'object' ? Math.max(0, Date.now() - autoOffsetReset.agoMs) : autoOffsetReset
+    const start =
+      typeof autoOffsetReset === 'object'
+        ? Math.max(0, Date.now() - autoOffsetReset.agoMs)
+        : autoOffsetReset
     const starts = new Map<string, number>()
     const groups = Map.groupBy(partitions, each => {
       const isAddedLater = this.#initialPartitions?.has(toPartitionName(each)) === false

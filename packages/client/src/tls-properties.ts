@@ -58,7 +58,10 @@ export async function loadClientTls(reader: PropertyReader): Promise<ClientTls> 
     'client',
   )
   reader.warnings.push(...material.warnings)
-  const isVerified = parseBooleanSetting(nonBlank(settings('enable.ssl.certificate.verification')), true)
+  const isVerified = parseBooleanSetting(
+    nonBlank(settings('enable.ssl.certificate.verification')),
+    true,
+  )
   const verifies = material.verifiesHostNames ? 'hostName' : 'authority'
   return { context: material.options, verifies: isVerified ? verifies : 'nothing' }
 }

@@ -2,7 +2,11 @@ import { apis, errorCodes, sequenceAfter } from '@trimaran/protocol'
 import { BatchSender, type DeliveryOptions, type OutgoingRecord } from './batch-sender.ts'
 import type { ClusterClient } from './cluster-client.ts'
 import { ClientError } from './errors.ts'
-import { TransactionCoordinatorClient, noProducerId, type ProducerIdAndEpoch } from './coordinator-link.ts'
+import {
+  TransactionCoordinatorClient,
+  noProducerId,
+  type ProducerIdAndEpoch,
+} from './coordinator-link.ts'
 import { softwareOf } from './handshake.ts'
 import { formatKafkaError } from './outcome.ts'
 import { partitionName } from './group-member.ts'

@@ -7,7 +7,11 @@ export const sleepFor = (clock: Clock, delayMs: number): Promise<void> =>
   })
 
 /** Waits up to `waitMs` for the promise, then resolves to undefined. The work is not cancelled. */
-export function waitAtMost<T>(clock: Clock, waitMs: number, work: Promise<T>): Promise<T | undefined> {
+export function waitAtMost<T>(
+  clock: Clock,
+  waitMs: number,
+  work: Promise<T>,
+): Promise<T | undefined> {
   return new Promise((resolve, reject) => {
     const cancel = clock.wakeAt(clock.monotonicMs() + waitMs, () => resolve(undefined))
     work.finally(cancel).then(resolve, reject)

@@ -10,7 +10,13 @@ export const productVersion = '0.3.0'
  * The exit codes of the CLI. `failed` includes a request that the cluster rejected, `unreachable`
  * means that no cluster responded, and `partialFailure` that only some of the items failed.
  */
-export const exitCodes = { done: 0, failed: 1, usage: 2, unreachable: 3, partialFailure: 4 } as const
+export const exitCodes = {
+  done: 0,
+  failed: 1,
+  usage: 2,
+  unreachable: 3,
+  partialFailure: 4,
+} as const
 export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes]
 
 /**

@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest'
-import { freeBuffer, isOwned, lendView, releaseBuffer, markOwned, markShared } from '../src/index.ts'
+import {
+  freeBuffer,
+  isOwned,
+  lendView,
+  releaseBuffer,
+  markOwned,
+  markShared,
+} from '../src/index.ts'
 
 test('a buffer that was passed on is freed once, through any view on it', () => {
   const whole = markOwned(new Uint8Array(100_000))

@@ -9,7 +9,10 @@ const matches = (pattern: Pattern, text: string): boolean => runSynchronously(pa
 
 test('a pattern matches whole names', () => {
   const names = ['orders-eu', 'orders-eu-retry', 'old-orders-eu', 'orders-us']
-  expect(runSynchronously(namesMatching('orders-[a-z]+', names))).toEqual(['orders-eu', 'orders-us'])
+  expect(runSynchronously(namesMatching('orders-[a-z]+', names))).toEqual([
+    'orders-eu',
+    'orders-us',
+  ])
 })
 
 test('a pattern may list hundreds of topics', () => {

@@ -117,7 +117,8 @@ export function parseConsoleConfig(
   const needsLogin = !hasAccessKey || hasTls || user !== '' || (isSecured && !trustsLoopback)
   const anonymousAccess = needsLogin ? 'nobody' : isSecured ? 'this machine' : 'anybody'
   const isAnonymousWriteRequested = settings.boolean('console.anonymous.write')
-  const hasAnonymousWrite = isAnonymousWriteRequested && anonymousAccess === 'anybody' && trustsLoopback
+  const hasAnonymousWrite =
+    isAnonymousWriteRequested && anonymousAccess === 'anybody' && trustsLoopback
   if (isAnonymousWriteRequested && !hasAnonymousWrite)
     warnIfSet(['console.anonymous.write'], 'a node with security settings requires a login')
   return {

@@ -121,7 +121,9 @@ export function formatOrVerifySecondaryDirectory(
   if (stored instanceof ClusterError) throw stored
   const directoryId = stored?.directoryId ?? randomUuid(random)
   if (stored?.primaryId !== primary.directoryId)
-    writeIdentity(directory, { ...primary, directoryId }, [`${primaryDirectoryIdKey}=${primary.directoryId}`])
+    writeIdentity(directory, { ...primary, directoryId }, [
+      `${primaryDirectoryIdKey}=${primary.directoryId}`,
+    ])
   return directoryId
 }
 

@@ -100,7 +100,11 @@ export function checkKeys(properties: ReadonlyMap<string, string>): readonly Con
     if (noEffectKind !== null) noEffectKeys[noEffectKind].push(key)
     const kind = kindOfKey(key)
     if (kind === 'client') clientKeys.push(key)
-    if (kind === 'unknown' && key !== 'cluster.id' && !key.startsWith(objectStoreKeyPrefix(properties))) {
+    if (
+      kind === 'unknown' &&
+      key !== 'cluster.id' &&
+      !key.startsWith(objectStoreKeyPrefix(properties))
+    ) {
       const nearest = nearestKey(key)
       notices.push({
         level: 'warn',

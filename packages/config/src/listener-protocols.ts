@@ -68,7 +68,12 @@ export function resolveProtocols(
     localListenerNames.find(name => controllers.includes(name)) ??
     (isSecured ? null : (controllers[0] ?? ''))
   const interBrokerListenerName = resolveInterBrokerName(properties, clientListeners)
-  return { securityProtocols: protocols, isSecured, interNodePortListenerName, interBrokerListenerName }
+  return {
+    securityProtocols: protocols,
+    isSecured,
+    interNodePortListenerName,
+    interBrokerListenerName,
+  }
 }
 
 function resolveInterBrokerName(

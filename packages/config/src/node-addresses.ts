@@ -15,7 +15,11 @@ import {
 import type { BindAddress } from '@trimaran/runtime/addresses'
 import { type ListenerProtocols, resolveProtocols } from './listener-protocols.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
-import { controllerListener, controllerListenerNames, defaultInterNodePort } from './quorum-config.ts'
+import {
+  controllerListener,
+  controllerListenerNames,
+  defaultInterNodePort,
+} from './quorum-config.ts'
 import { checkTlsKeys } from './tls-keys.ts'
 
 const defaultBrokerPort = 9092
@@ -97,7 +101,9 @@ function loopbackNotices(
   topology: NodeTopology,
 ): ConfigNotice[] {
   const otherVoters = (topology.voters ?? []).filter(({ nodeId }) => nodeId !== topology.nodeId)
-  const remote = [...otherVoters, ...topology.joinAddresses].find(peer => !isLoopbackHost(peer.host))
+  const remote = [...otherVoters, ...topology.joinAddresses].find(
+    peer => !isLoopbackHost(peer.host),
+  )
   if (remote === undefined || ![host, extraHost].every(isLoopbackHost)) return []
   const message = 'the inter-node port is bound to loopback, like the inter-broker listener'
   const hint =

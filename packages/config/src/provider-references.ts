@@ -113,7 +113,10 @@ const warnAboutKeys = (message: string, keys: readonly string[]): ConfigNotice[]
  * providers. Other keys are not resolved, because their errors would return the value to the
  * client. Throws BAD_CONFIG.
  */
-export function resolveDynamicTlsSecrets(staticConfig: Properties, dynamic: Properties): Properties {
+export function resolveDynamicTlsSecrets(
+  staticConfig: Properties,
+  dynamic: Properties,
+): Properties {
   const references = [...dynamic].filter(
     ([key, text]) => isDynamicTlsKey(key) && hasReference(text),
   )

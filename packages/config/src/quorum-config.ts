@@ -58,7 +58,8 @@ export function resolveQuorum(
           'kafka-storage format --initial-controllers',
         )
       : null
-  if (formatted?.some(voter => voter.nodeId === nodeId)) return { voters: formatted, joinAddresses: [] }
+  if (formatted?.some(voter => voter.nodeId === nodeId))
+    return { voters: formatted, joinAddresses: [] }
   const isStandalone = isController && servers.length === 1 && isSelfAddress(first, properties)
   return isStandalone
     ? { voters: [{ nodeId, ...first }], joinAddresses: [] }
@@ -128,7 +129,9 @@ export function controllerListener(
   return found === undefined ? null : { host: found.host, port: found.port }
 }
 
-export const controllerListenerNames = (properties: ReadonlyMap<string, string>): readonly string[] =>
+export const controllerListenerNames = (
+  properties: ReadonlyMap<string, string>,
+): readonly string[] =>
   (properties.get('controller.listener.names') ?? 'CONTROLLER')
     .split(',')
     .map(name => name.trim().toUpperCase())

@@ -14,7 +14,9 @@ export function readRackFile(properties: Map<string, string>): ConfigNotice[] {
   if (rack.includes('\n')) throw badConfig(`${key}: ${path} has several lines; keep only the rack`)
   // Kubernetes writes an empty file for a label that is missing.
   if (rack === '')
-    return [{ level: 'warn', message: `${key} is empty, so the node has no rack`, fields: { path } }]
+    return [
+      { level: 'warn', message: `${key} is empty, so the node has no rack`, fields: { path } },
+    ]
   properties.set('broker.rack', rack)
   return []
 }

@@ -3,7 +3,11 @@ import { usesSasl } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
 import type { ScramMechanism } from '@trimaran/protocol'
 import { parseJaasConfig, parseSystemProperties } from '@trimaran/security/jaas'
-import { nonBlank, type Settings as Lookup, createSettingsLookup } from '@trimaran/security/settings'
+import {
+  nonBlank,
+  type Settings as Lookup,
+  createSettingsLookup,
+} from '@trimaran/security/settings'
 import type { Environment } from './environment.ts'
 import { classifyIneffectiveKey, saslKey } from './ineffective-keys.ts'
 import type { NodeAddresses } from './node-addresses.ts'
@@ -114,7 +118,8 @@ function unusedKeyNotices(
 ): ConfigNotice[] {
   const isUnused = (key: string): boolean => {
     const { listener, mechanism, name } = saslKey.exec(key)?.groups ?? {}
-    if (name === undefined || properties.get(key) === '' || classifyIneffectiveKey(key) !== null) return false
+    if (name === undefined || properties.get(key) === '' || classifyIneffectiveKey(key) !== null)
+      return false
     if (name === 'sasl.jaas.config' && mechanism === undefined) return true
     const matchingListeners = [...protocols].filter(
       ([listenerName, protocol]) =>

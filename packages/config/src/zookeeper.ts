@@ -222,7 +222,10 @@ export function zookeeperNotices(
   return [{ level: 'warn', message, fields: { ignored, hint } }]
 }
 
-function suggestedVotersSetting(properties: ReadonlyMap<string, string>, context: NodeContext): string {
+function suggestedVotersSetting(
+  properties: ReadonlyMap<string, string>,
+  context: NodeContext,
+): string {
   const { nodeId, isContainer } = context
   const count = Math.max(
     voterCountMin,

@@ -41,7 +41,9 @@ test('every key is read by a part of the node, or is on the list of those withou
     // properties.
     .filter(
       path =>
-        !/(?:-table|ineffective-keys|ignored-security|topic-config|empty-values|cordon)\.ts$/.test(path),
+        !/(?:-table|ineffective-keys|ignored-security|topic-config|empty-values|cordon)\.ts$/.test(
+          path,
+        ),
     )
     .map(path => readFileSync(join(packages, path), 'utf8'))
     .join()

@@ -407,9 +407,9 @@ describe('a data directory', () => {
       `directory.id=${first.directoryId}`,
       '',
     ])
-    expect(formatOrVerifyDirectory(directory, { clusterId: first.clusterId, nodeId: 3 }, prng)).toEqual(
-      first,
-    )
+    expect(
+      formatOrVerifyDirectory(directory, { clusterId: first.clusterId, nodeId: 3 }, prng),
+    ).toEqual(first)
     expect(formatOrVerifyDirectory(directory, { clusterId: null, nodeId: 3 }, prng)).toEqual(first)
   })
 
@@ -457,7 +457,8 @@ test('keys without effect are reported once at startup, unless they have their d
     },
     {
       level: 'info',
-      message: 'configuration keys without effect: they tune components that Trimaran does not have',
+      message:
+        'configuration keys without effect: they tune components that Trimaran does not have',
       fields: { keys: ['num.network.threads', 'socket.send.buffer.bytes'] },
     },
   ])

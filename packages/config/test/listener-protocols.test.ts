@@ -44,10 +44,10 @@ test.each([
 })
 
 test('a secured node serves clients only on configured ports', () => {
-  expect([configOf({}).interNodePortListenerName, configOf(secured).interNodePortListenerName]).toEqual([
-    'CONTROLLER',
-    null,
-  ])
+  expect([
+    configOf({}).interNodePortListenerName,
+    configOf(secured).interNodePortListenerName,
+  ]).toEqual(['CONTROLLER', null])
   const environment = { KAFKA_ADVERTISED_LISTENERS: 'PLAINTEXT://kafka:29092,SSL://kafka:29093' }
   expect(loadConfig({ environment }).listeners.map(({ port }) => port)).toEqual([29_092, 29_093])
 })

@@ -298,7 +298,12 @@ export class AuthorizedView {
         nodeSamples.some(
           each => each.nodeId === leaderId && each.underMinIsr.includes(partitionIndex),
         )
-      const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isReportedUnderMinIsr }
+      const partition = {
+        leader: leaderId,
+        isr: isrNodes,
+        replicas: replicaNodes,
+        isReportedUnderMinIsr,
+      }
       if (isUnderMinIsr(partition, isMinIsrVisible ? minimum : null))
         underMinIsr.add(partitionIndex)
     }

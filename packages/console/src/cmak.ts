@@ -13,7 +13,11 @@ import { requireGroup } from './groups/detail.ts'
 import { topicsOf } from './groups/rows.ts'
 import { startGroupMonitor, type GroupSnapshot } from './groups/group-monitor.ts'
 import { oneOf, text } from './input.ts'
-import { nodeIdsOf, listPartitionPlacements, type PartitionPlacement } from './reassignments/status.ts'
+import {
+  nodeIdsOf,
+  listPartitionPlacements,
+  type PartitionPlacement,
+} from './reassignments/status.ts'
 import { HttpError } from './http-error.ts'
 import { get } from './route.ts'
 
@@ -90,7 +94,11 @@ function buildTopicIdentity(
 async function topicIdentities(client: ClusterClient) {
   const round = new RequestRound(client)
   const { brokers, topics } = await round.metadata(null)
-  const endOffsets = await fetchOffsetBounds(round, [...partitionsWithLeaders(topics).values()], 'end')
+  const endOffsets = await fetchOffsetBounds(
+    round,
+    [...partitionsWithLeaders(topics).values()],
+    'end',
+  )
   return topics
     .toSorted((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1))
     .map(topic => buildTopicIdentity(topic, brokers.length, endOffsets))
@@ -233,7 +241,7 @@ export const cmakRoutes = {
       })
       return {
         consumers: consumers.toSorted((a, b) => (a.name < b.name ? -1 : 1)),
-        silent: [...round.silent, ...loading],
+        silent: [...round.unresponsive, ...loading],
       }
     },
   }),

@@ -4,7 +4,11 @@
  */
 import { once } from 'node:events'
 import type { IncomingMessage, ServerResponse } from 'node:http'
-import { isAddressedToLocalhost, isEncrypted, isLocalRequest } from '@trimaran/security/origin-checks'
+import {
+  isAddressedToLocalhost,
+  isEncrypted,
+  isLocalRequest,
+} from '@trimaran/security/origin-checks'
 import {
   type RequestHandler,
   errorResponse,

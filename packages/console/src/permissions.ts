@@ -27,8 +27,7 @@ export const permissionLimits = {
 export const isWithinPermissionLimit = (
   limit: PermissionLimit,
   [operation, type]: Permission,
-): boolean =>
-  limit === null || limit.includes(operation) || limit.includes(`${operation} ${type}`)
+): boolean => limit === null || limit.includes(operation) || limit.includes(`${operation} ${type}`)
 
 /** Returns, for example, `READ on topic orders`. */
 export function permissionText([operation, type, name]: Permission): string {

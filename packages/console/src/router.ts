@@ -22,7 +22,12 @@ import {
   toHttpError,
 } from './http-error.ts'
 import { apiPrefix, parseBody, mergeRawInput, findRoute } from './requests.ts'
-import { firstDeniedPermission, isWithinPermissionLimit, type Permission, permissionText } from './permissions.ts'
+import {
+  firstDeniedPermission,
+  isWithinPermissionLimit,
+  type Permission,
+  permissionText,
+} from './permissions.ts'
 import type { ConcurrencyLimit, Route, RouteTable, RequestContext } from './route.ts'
 import { backgroundSamplers, routes } from './routes.ts'
 import { createClient, Scopes } from './scopes.ts'

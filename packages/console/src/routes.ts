@@ -32,7 +32,10 @@ export const routes = {
 } satisfies RouteTable
 
 /** With `console.always.on`, these start sampling before the first request. */
-export const backgroundSamplers: readonly ((scope: Scope) => unknown)[] = [startGroupMonitor, createSampler]
+export const backgroundSamplers: readonly ((scope: Scope) => unknown)[] = [
+  startGroupMonitor,
+  createSampler,
+]
 
 export type Routes = typeof routes & ReturnType<typeof labRoutes>
 export type GetPath = PathOf<Routes, 'get'>

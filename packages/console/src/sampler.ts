@@ -4,7 +4,11 @@
  * `loadAuthorizedView`.
  */
 import { setTimeout as sleep } from 'node:timers/promises'
-import { queryAllNodes, registeredBrokers, type RegisteredBroker } from '@trimaran/admin/query-all-nodes'
+import {
+  queryAllNodes,
+  registeredBrokers,
+  type RegisteredBroker,
+} from '@trimaran/admin/query-all-nodes'
 import { describeQuorum, type Quorum } from '@trimaran/admin/quorum'
 import type { ClusterClient, KafkaConnection, Metadata } from '@trimaran/client'
 import type { NodeId } from '@trimaran/common'
@@ -138,21 +142,21 @@ export class Sampler {
         rates: computeRates(now, this.#baselineFor(nodeId, now)),
       }
     }
-    const { answers, silent } = await queryAllNodes(client, sampleOne, { nodes: brokers })
-    const nodes = new Map(answers)
-    for (const nodeId of silent) {
+    const { responses, unresponsive } = await queryAllNodes(client, sampleOne, { nodes: brokers })
+    const nodes = new Map(responses)
+    for (const nodeId of unresponsive) {
       const earlier = before?.get(nodeId)
       if (earlier !== undefined) nodes.set(nodeId, { ...earlier, isUnresponsive: true })
     }
     const timeMs = Date.now()
-    this.#recordRates(timeMs, answers, brokers)
-    const quorum = await this.#describeQuorumIfNeeded(answers)
+    this.#recordRates(timeMs, responses, brokers)
+    const quorum = await this.#describeQuorumIfNeeded(responses)
     const sample = {
       timeMs,
       brokers,
       nodes,
-      unresponsive: silent,
-      stale: staleNodes(answers, before ?? answers),
+      unresponsive,
+      stale: staleNodes(responses, before ?? responses),
       quorum,
     }
     preferHealthyNodes(client, sample)

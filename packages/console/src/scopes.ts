@@ -72,7 +72,8 @@ export class Scopes {
 
   constructor(environment: ConsoleEnvironment) {
     this.#environment = environment
-    this.pollerScope = environment.pollerIdentity && new OpenScope(environment, environment.pollerIdentity)
+    this.pollerScope =
+      environment.pollerIdentity && new OpenScope(environment, environment.pollerIdentity)
   }
 
   forUser(identity: Identity): OpenScope {

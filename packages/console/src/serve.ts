@@ -7,7 +7,12 @@ import { type ClientSecurity, parseBootstrap } from '@trimaran/client'
 import type { Dial } from '@trimaran/client/channel'
 import { anonymousPrincipal, userPrincipal } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { isCrossSiteRequest, isLoopback, isAllowedHost, type Sites } from '@trimaran/security/origin-checks'
+import {
+  isCrossSiteRequest,
+  isLoopback,
+  isAllowedHost,
+  type AllowedHosts,
+} from '@trimaran/security/origin-checks'
 import { errorResponse, type HttpResponse } from './http-messages.ts'
 import { HttpAdapter, send } from './http-adapter.ts'
 import {
@@ -76,7 +81,8 @@ function createAuthPolicy({
   const isOpen = !hasSasl && !isLab && (account ?? sasl ?? tls) === undefined
   return {
     anonymousAccess: isOpen ? 'this machine' : 'nobody',
-    principal: sasl !== undefined && 'username' in sasl ? userPrincipal(sasl.username) : anonymousPrincipal,
+    principal:
+      sasl !== undefined && 'username' in sasl ? userPrincipal(sasl.username) : anonymousPrincipal,
     key: hasSasl ? null : generateSecret(),
     account: account ?? null,
     hasSasl,
@@ -111,7 +117,9 @@ function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
     policy,
     sessionStore: newSessionStore(),
     assets: options.assets ?? (async () => new Map()),
-    pollerIdentity: policy.hasSasl ? null : { principal: policy.principal, address: '', ceiling: null },
+    pollerIdentity: policy.hasSasl
+      ? null
+      : { principal: policy.principal, address: '', ceiling: null },
     clientOptionsFor: ({ security = options.security }) => ({ bootstrapServers, security, dial }),
     logIn: account => logIn(options, account),
     onInternalError:
@@ -128,7 +136,7 @@ function createConsoleEnvironment(options: ConsoleOptions): ConsoleEnvironment {
  * Handles health checks and rejects disallowed hosts and origins. Returns null for requests that go
  * to the router.
  */
-function handleBeforeRouting(request: IncomingMessage, sites: Sites): HttpResponse | null {
+function handleBeforeRouting(request: IncomingMessage, sites: AllowedHosts): HttpResponse | null {
   const path = request.url?.split('?', 1)[0] ?? ''
   if (path === '/api/health' || path === '/healthz' || path === '/livez') {
     const body = path === '/api/health' ? 'healthy' : 'ok\n'

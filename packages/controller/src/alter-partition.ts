@@ -17,7 +17,11 @@ import {
   isFailure,
   success,
 } from './cluster.ts'
-import { changePartition, type PartitionChangeOptions, defaultChangeOptions } from './partition-changes.ts'
+import {
+  changePartition,
+  type PartitionChangeOptions,
+  defaultChangeOptions,
+} from './partition-changes.ts'
 
 type AlterPartition = ControllerRequests['alterPartition']
 type PartitionRequest = AlterPartition['request']['partitions'][number]

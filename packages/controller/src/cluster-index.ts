@@ -161,9 +161,11 @@ export class ClusterIndex {
     if (topicId === undefined) return
     const [old, now] = [before?.partitions ?? [], after?.partitions ?? []]
     let refs = this.#refs.get(topicId) ?? []
-    if (now.length > refs.length) refs = now.map((_, position) => refs[position] ?? { topicId, partition: position })
+    if (now.length > refs.length)
+      refs = now.map((_, position) => refs[position] ?? { topicId, partition: position })
     for (let position = 0; position < refs.length; position++) {
-      if (old[position] !== now[position]) this.#indexPartition(refs[position] as PartitionRef, old[position], now[position])
+      if (old[position] !== now[position])
+        this.#indexPartition(refs[position] as PartitionRef, old[position], now[position])
     }
     refs.length = now.length
     this.#partitionCount += now.length - old.length

@@ -81,7 +81,10 @@ function elect(
     const message = 'Leader election not needed for topic partition.'
     return { record: null, outcome: failure('ELECTION_NOT_NEEDED', message) }
   }
-  const changeOptions = { ...defaultChangeOptions(cluster, topicName), preferred: kind === 'preferred' }
+  const changeOptions = {
+    ...defaultChangeOptions(cluster, topicName),
+    preferred: kind === 'preferred',
+  }
   const record = changePartition(topicId, partition, {
     ...changeOptions,
     unclean: kind === 'unclean',

@@ -29,7 +29,10 @@ export function recordInitialSecurity(
   const records: MetadataRecord[] = []
   const initializesUsers = credentials.length > 0 || acls.length === 0
   if (initializesUsers && !initialized.includes('scramCredentials')) {
-    records.push({ kind: 'initialized', subject: 'scramCredentials' }, ...decoyKeyRecordIfMissing(cluster))
+    records.push(
+      { kind: 'initialized', subject: 'scramCredentials' },
+      ...decoyKeyRecordIfMissing(cluster),
+    )
     for (const record of credentials.map(buildCredentialRecord)) {
       if (!('kind' in record)) return { records: [], response: record }
       if (scramCredentials.get(record.user)?.has(record.mechanism) !== true) records.push(record)

@@ -1,5 +1,10 @@
 import { type Clock, TokenBucket, TokenBuckets } from '@trimaran/common'
-import { type MutationQuotaClient, type CallOutcome, effectiveQuota, Settings } from '@trimaran/metadata'
+import {
+  type MutationQuotaClient,
+  type CallOutcome,
+  effectiveQuota,
+  Settings,
+} from '@trimaran/metadata'
 import { type Cluster, type Decision, failure, success } from './cluster.ts'
 
 /**
@@ -22,7 +27,10 @@ export class MutationQuotas {
   }
 
   /** Runs `decide` under the client's quota and adds the throttle time to the response. */
-  decide<Q extends { readonly client: MutationQuotaClient | null; readonly validateOnly?: boolean }, R>(
+  decide<
+    Q extends { readonly client: MutationQuotaClient | null; readonly validateOnly?: boolean },
+    R,
+  >(
     cluster: Cluster,
     request: Q,
     decide: (cluster: Cluster, request: Q, chargeQuota?: ChargeMutationQuota) => Decision<R>,

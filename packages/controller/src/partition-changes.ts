@@ -187,9 +187,13 @@ function demoteLaggingReplica(
   changeOptions: PartitionChangeOptions,
 ): PartitionChangeOptions {
   const { leader, replicas, isr, elr = [], lastKnownElr = [] } = before
-  if (leader !== noLeader || (changeOptions.lostReplica ?? changeOptions.uncleanShutdown) !== undefined)
+  if (
+    leader !== noLeader ||
+    (changeOptions.lostReplica ?? changeOptions.uncleanShutdown) !== undefined
+  )
     return changeOptions
-  const reportedLog = (id: BrokerId): ReplicaLog | null => changeOptions.reportedLog(topicId, before, id)
+  const reportedLog = (id: BrokerId): ReplicaLog | null =>
+    changeOptions.reportedLog(topicId, before, id)
   const behind = [...isr, ...elr].find(
     id =>
       !lastKnownElr.includes(id) &&
@@ -200,7 +204,11 @@ function demoteLaggingReplica(
 
 /** Returns whether a broker's replica of this partition may lead and stay in the ISR. */
 export const isReplicaActive =
-  (topicId: TopicId, { partition }: PartitionImage, { isActive, isOffline }: PartitionChangeOptions) =>
+  (
+    topicId: TopicId,
+    { partition }: PartitionImage,
+    { isActive, isOffline }: PartitionChangeOptions,
+  ) =>
   (id: BrokerId): boolean =>
     isActive(id) && isOffline?.(id, topicId, partition) !== true
 
@@ -227,7 +235,10 @@ export function changePartition(
 ): PartitionChangeRecord | null {
   const changeOptions = demoteLaggingReplica(topicId, before, requestedOptions)
   const elrBefore = before.elr ?? []
-  const requested = liveIsr(changeOptions.isr ?? before.isr, isReplicaActive(topicId, before, changeOptions))
+  const requested = liveIsr(
+    changeOptions.isr ?? before.isr,
+    isReplicaActive(topicId, before, changeOptions),
+  )
   let isr = removeLossyReplica(requested, before, changeOptions)
   let assignment: ReplicaAssignment = changeOptions.assignment ?? before
   assignment = completedAssignment(assignment, isr) ?? assignment
@@ -258,11 +269,19 @@ export function changePartition(
   elr ??= nextElr(before, assignment.replicas, isr, changeOptions)
   const { replicas } = assignment
   // Record the data loss, because an empty log on a new disk looks like one that never had records.
-  if (changeOptions.hasNewDisk === true && leader === noLeader && isr[0] === changeOptions.lostReplica) {
+  if (
+    changeOptions.hasNewDisk === true &&
+    leader === noLeader &&
+    isr[0] === changeOptions.lostReplica
+  ) {
     recovering = true
   }
   const isLeaderComplete = election.kind === 'elected' && election.from !== 'compared'
-  lastKnownElr ??= nextLastKnownElr(before, { leader, isr, replicas, isLeaderComplete }, changeOptions)
+  lastKnownElr ??= nextLastKnownElr(
+    before,
+    { leader, isr, replicas, isLeaderComplete },
+    changeOptions,
+  )
   const hasNewAssignment = assignment !== before
   // The replica set only grows within a leader epoch. When a replica is removed, the record repeats
   // the leader to bump the epoch.
@@ -389,7 +408,11 @@ export function electionsFor(
 ): MetadataRecord[] {
   const records: MetadataRecord[] = []
   for (const { topicId, topicName, partition } of partitions) {
-    const record = changePartition(topicId, partition, defaultChangeOptions(cluster, topicName, isActive))
+    const record = changePartition(
+      topicId,
+      partition,
+      defaultChangeOptions(cluster, topicName, isActive),
+    )
     if (record !== null) records.push(record)
   }
   return records

@@ -142,7 +142,8 @@ export function placePartitions(
     broker.replicaCount++
     if (index === 0) broker.leaderCount++
   }
-  for (const replicas of request.existing) replicas.forEach((id, index) => count(byId.get(id), index))
+  for (const replicas of request.existing)
+    replicas.forEach((id, index) => count(byId.get(id), index))
   const partitionsMax = request.existing.length + partitionCount
   const assignments: BrokerId[][] = []
   for (let rotation = 0; rotation < partitionCount; rotation++) {

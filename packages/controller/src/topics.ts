@@ -221,7 +221,12 @@ function planNewPartitions(
       return { outcome: failure('INVALID_REPLICA_ASSIGNMENT', message) }
     }
     for (const [position, brokerIds] of assignments.entries()) {
-      const outcome = checkAssignment(cluster.image, current + position, brokerIds, replicationFactor)
+      const outcome = checkAssignment(
+        cluster.image,
+        current + position,
+        brokerIds,
+        replicationFactor,
+      )
       if (isFailure(outcome)) return { outcome }
     }
     return { outcome: success, assignments }

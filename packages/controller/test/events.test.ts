@@ -216,7 +216,11 @@ test('a lagging follower has the reason and the lag that its leader gives, and i
     'replica.failing unknown',
     'isr.shrunk unknown < replica.failing',
   ])
-  expect(events[1]).toMatchObject({ about: { nodes: [3] }, certainty: 'probable', facts: shrinkReason })
+  expect(events[1]).toMatchObject({
+    about: { nodes: [3] },
+    certainty: 'probable',
+    facts: shrinkReason,
+  })
 })
 
 test('partitions that lose different nodes are in different events', async () => {

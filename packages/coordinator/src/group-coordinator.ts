@@ -167,7 +167,8 @@ export class GroupCoordinator {
   ): Promise<R> {
     return this.#runInGroupQueue(groupId, errorResponse, (shard, group, reply) => {
       const { modernGroup } = group.stored
-      const members = modernGroup === null ? undefined : groupTypeByName(modernGroup.type).classicMembers
+      const members =
+        modernGroup === null ? undefined : groupTypeByName(modernGroup.type).classicMembers
       const reject = (code: number) => reply(errorResponse(code))
       if (modernGroup === null || members === undefined) {
         inClassic(shard, group, reply)
@@ -261,7 +262,9 @@ export class GroupCoordinator {
     const errorCode = this.transactionalCommitError(request)
     if (errorCode !== errorCodes.NONE)
       return Promise.resolve({ topics: failedCommit(request, errorCode) })
-    return this.#commit(request, (shard, group) => validateTransactionalOffsetCommit(shard, group, request))
+    return this.#commit(request, (shard, group) =>
+      validateTransactionalOffsetCommit(shard, group, request),
+    )
   }
 
   #commit(
@@ -342,7 +345,9 @@ export class GroupCoordinator {
   /** Returns the summary of a group of any type, or null if it is not coordinated here. */
   summaryOf(groupId: string): GroupSummary | null {
     const shard = this.#shards.forKey(groupId)
-    return shard?.availabilityErrorCode === errorCodes.NONE ? shard.decisionExecutor.summaryOf(groupId) : null
+    return shard?.availabilityErrorCode === errorCodes.NONE
+      ? shard.decisionExecutor.summaryOf(groupId)
+      : null
   }
 
   assignmentsOf(groupId: string): MemberAssignment[] {
@@ -380,8 +385,12 @@ export class GroupCoordinator {
   async deleteGroup(groupId: string): Promise<{ readonly errorCode: number }> {
     if (isTooLong(groupId)) return { errorCode: errorCodes.INVALID_GROUP_ID }
     const shard = this.#shards.forKey(groupId)
-    const modernGroup = shard?.availabilityErrorCode === errorCodes.NONE ? shard.stored.get(groupId).modernGroup : null
-    const deletion = modernGroup?.isEmpty === true ? groupTypeByName(modernGroup.type).deletion : undefined
+    const modernGroup =
+      shard?.availabilityErrorCode === errorCodes.NONE
+        ? shard.stored.get(groupId).modernGroup
+        : null
+    const deletion =
+      modernGroup?.isEmpty === true ? groupTypeByName(modernGroup.type).deletion : undefined
     if (shard !== undefined && deletion !== undefined) {
       const errorCode = await deletion.prepare(shard.decisionExecutor, groupId)
       if (errorCode !== errorCodes.NONE) return { errorCode }
@@ -448,7 +457,8 @@ export class GroupCoordinator {
     }
     let loadingPartitions = 0
     for (const shard of this.#shards.values()) {
-      if (shard.availabilityErrorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS) loadingPartitions++
+      if (shard.availabilityErrorCode === errorCodes.COORDINATOR_LOAD_IN_PROGRESS)
+        loadingPartitions++
       if (shard.availabilityErrorCode !== errorCodes.NONE) continue
       for (const {
         summary: { type, state },
@@ -498,7 +508,8 @@ function convertToClassic(shard: GroupShard, group: ClassicGroup, memberId: stri
   } = group
   if (modernGroup !== null && (!modernGroup.isEmpty || modernGroup.offsetValidator === null))
     return errorCodes.INCONSISTENT_GROUP_PROTOCOL
-  if (memberId !== '' && (modernGroup !== null || group.isNonexistent)) return errorCodes.UNKNOWN_MEMBER_ID
+  if (memberId !== '' && (modernGroup !== null || group.isNonexistent))
+    return errorCodes.UNKNOWN_MEMBER_ID
   if (modernGroup === null) return errorCodes.NONE
   // Offset retention counts from this record's timestamp. Without it, old offsets would expire at
   // once if the join did not complete.
@@ -515,7 +526,8 @@ const deleteGroup: GroupOperation<{ readonly errorCode: number }> = (shard, grou
     stored: { modernGroup },
   } = group
   const isPrepared =
-    modernGroup === null || (groupTypeByName(modernGroup.type).deletion?.isPrepared(modernGroup) ?? true)
+    modernGroup === null ||
+    (groupTypeByName(modernGroup.type).deletion?.isPrepared(modernGroup) ?? true)
   if (group.isNonexistent) {
     reply({ errorCode: errorCodes.GROUP_ID_NOT_FOUND })
   } else if (!group.summary.isEmpty) {

@@ -1,7 +1,8 @@
 /** Computes Java's `String.hashCode()`, which runs over UTF-16 units and wraps at 32 bits. */
 export function javaHashCode(text: string): number {
   let hash = 0
-  for (let index = 0; index < text.length; index++) hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0
+  for (let index = 0; index < text.length; index++)
+    hash = (Math.imul(hash, 31) + text.charCodeAt(index)) | 0
   return hash
 }
 

@@ -103,7 +103,8 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
   const downNodes = snapshot.nodes
     .filter(
       each =>
-        each.isFenced || (each.isResponsive === null ? isDown(each) : lacksQuorum && !each.isResponsive),
+        each.isFenced ||
+        (each.isResponsive === null ? isDown(each) : lacksQuorum && !each.isResponsive),
     )
     .map(({ id }) => id)
   const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>

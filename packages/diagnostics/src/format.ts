@@ -74,7 +74,8 @@ export const isInternalTopic = (topic: string): boolean => topic.startsWith('__'
 /** Sorts user topics before internal topics. */
 export const userTopicsFirst = <Topic extends { readonly name: string }>(
   topics: readonly Topic[],
-): Topic[] => topics.toSorted((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
+): Topic[] =>
+  topics.toSorted((a, b) => Number(isInternalTopic(a.name)) - Number(isInternalTopic(b.name)))
 
 export const partitionCount = (topics: readonly TopicPartitions[] = []): number =>
   topics.reduce((sum, { partitions: ranges = [] }) => sum + countInRanges(ranges), 0)

@@ -106,7 +106,10 @@ export interface PartitionSnapshot {
   /** The leader's own report, for callers that are not authorized to read `minInSync`. */
   readonly isReportedUnderMinIsr?: boolean
   /** Why the controller elects no leader, as last reported to each replica (`ElectionBlocker`). */
-  readonly electionBlockers?: readonly { readonly reason: string; readonly nodes: readonly NodeId[] }[]
+  readonly electionBlockers?: readonly {
+    readonly reason: string
+    readonly nodes: readonly NodeId[]
+  }[]
 }
 
 /**

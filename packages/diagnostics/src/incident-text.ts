@@ -3,7 +3,12 @@
  * cause with the tree of its effects, and a step is one journal event in that tree.
  */
 import type { ClusterEvent } from '@trimaran/common'
-import { buildIncidents, type Incident, type IncidentFilter, type IncidentStep } from './incidents.ts'
+import {
+  buildIncidents,
+  type Incident,
+  type IncidentFilter,
+  type IncidentStep,
+} from './incidents.ts'
 import type { Severity } from './describe-event.ts'
 import type { EventHistory } from './event-history.ts'
 import { toClause, pluralize, formatDuration, formatNumber } from './format.ts'
@@ -99,6 +104,7 @@ export function renderIncidents(
   const incidents = buildIncidents(events, options)
   const shown = incidents.slice(-(options.incidentsMax ?? incidents.length))
   const omittedCount = incidents.length - shown.length
-  const note = omittedCount === 0 ? [] : [`(${pluralize(omittedCount, 'earlier incident')} omitted)`]
+  const note =
+    omittedCount === 0 ? [] : [`(${pluralize(omittedCount, 'earlier incident')} omitted)`]
   return [...note, ...incidentLines(shown, options)].join('\n')
 }

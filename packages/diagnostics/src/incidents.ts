@@ -148,7 +148,11 @@ function buildIncident(
   }
 }
 
-export const buildStep = (event: HistoryEvent, depth: number, isOngoing: boolean): IncidentStep => ({
+export const buildStep = (
+  event: HistoryEvent,
+  depth: number,
+  isOngoing: boolean,
+): IncidentStep => ({
   ...describeEvent(event),
   event,
   depth,

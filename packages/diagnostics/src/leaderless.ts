@@ -458,7 +458,11 @@ function otherReplicasText(partition: LeaderlessPartition, except: readonly Brok
   return descriptions.length === 0 ? '' : ` ${capitalize(formatList(descriptions))}.`
 }
 
-function replicaContentText({ logEndOffset, sizeBytes, missingCount = 0 }: ReportedReplica): string {
+function replicaContentText({
+  logEndOffset,
+  sizeBytes,
+  missingCount = 0,
+}: ReportedReplica): string {
   if (missingCount > 0) return `a replica that is missing ${missingOffsetsText(missingCount)}`
   if ((logEndOffset ?? sizeBytes) === 0) return 'no records'
   return logEndOffset === undefined

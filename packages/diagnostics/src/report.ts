@@ -4,7 +4,12 @@
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { printableLines } from '@trimaran/common/printable'
-import { buildIncidents, type Incident, type IncidentFilter, type IncidentStep } from './incidents.ts'
+import {
+  buildIncidents,
+  type Incident,
+  type IncidentFilter,
+  type IncidentStep,
+} from './incidents.ts'
 import { buildTimelineLanes, type TimelineLane, type TimelineMarker } from './timeline.ts'
 import { reportStyle } from './report-style.ts'
 import type { Severity } from './describe-event.ts'
@@ -123,7 +128,10 @@ function renderTimeline(
   const spanMs = Math.max(untilMs - sinceMs, 1)
   const percentAt = (timeMs: number): number =>
     Math.min(Math.max((timeMs - sinceMs) / spanMs, 0), 1) * 100
-  const item = ({ eventId, time, label, severity }: TimelineMarker, endMs: number | null): Markup => {
+  const item = (
+    { eventId, time, label, severity }: TimelineMarker,
+    endMs: number | null,
+  ): Markup => {
     const width = endMs !== null && `;width:${(percentAt(endMs) - percentAt(time)).toFixed(2)}%`
     const tooltip = `${formatTimeOfDay(time)} ${label}`
     const link = shown.has(eventId) && markup` href="#${eventId}" aria-label="${tooltip}"`

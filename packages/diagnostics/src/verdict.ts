@@ -7,7 +7,12 @@ import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
 import { affectedNodeOf, type NodeOutage } from './node-outages.ts'
 import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { collectFindings, deriveHealthStatus, type HealthStatus } from './findings.ts'
-import { rackRiskText, failureRiskText, type Finding, type HealthRuleName } from './findings/finding.ts'
+import {
+  rackRiskText,
+  failureRiskText,
+  type Finding,
+  type HealthRuleName,
+} from './findings/finding.ts'
 import { offlineLogDirsText } from './findings/offline-log-dirs.ts'
 import { diskOf, includesDisk } from './disk-names.ts'
 import { listUnchecked } from './findings/unchecked.ts'
@@ -99,7 +104,9 @@ function finalShutdownTime(
     history.events.filter(({ kind }) => kind === 'broker.fenced').map(({ cause }) => cause),
   )
   const downIds = new Set(outages.map(({ about }) => about.nodes?.[0]))
-  const areAllDown = events.every(({ id, node }) => metadataOffsetOf(id) !== null || downIds.has(node))
+  const areAllDown = events.every(
+    ({ id, node }) => metadataOffsetOf(id) !== null || downIds.has(node),
+  )
   // A node with a full disk may exit with an error during its shutdown.
   const stopping = new Set(
     events.filter(({ kind }) => kind === 'node.stopping').map(({ id }) => history.find(id)?.id),
@@ -127,7 +134,12 @@ const wasQuorumLossReported = (history: EventHistory, timeMs: number): boolean =
 
 /** These rules follow from a node being down, and add nothing to a more severe finding. */
 const impliedRules: ReadonlySet<HealthRuleName> = new Set(['fragile', 'unanswered'])
-const outageRules: ReadonlySet<HealthRuleName> = new Set(['noQuorum', 'diskHung', 'offline', 'writesRefused'])
+const outageRules: ReadonlySet<HealthRuleName> = new Set([
+  'noQuorum',
+  'diskHung',
+  'offline',
+  'writesRefused',
+])
 
 /** Returns true if `other` adds nothing to the first finding and its causal chain. */
 function isImplied(

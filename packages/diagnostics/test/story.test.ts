@@ -84,7 +84,14 @@ function viewOf({
   })
   const isr = [1, 2, 3].filter(id => !down.includes(id))
   const partitions = [
-    { partition: 0, leader: 1, replicas: [1, 2, 3], isr, isReportedUnderMinIsr: false, ...partition },
+    {
+      partition: 0,
+      leader: 1,
+      replicas: [1, 2, 3],
+      isr,
+      isReportedUnderMinIsr: false,
+      ...partition,
+    },
   ]
   const quorum = { voters: [1, 2, 3], hasLeader }
   return {

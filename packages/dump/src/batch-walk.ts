@@ -45,7 +45,10 @@ export function* walkBatches(file: ReadOnlyFile, baseOffset: number): Generator<
  */
 function headerAt(file: ReadOnlyFile, position: number): BatchHeader | string {
   const remainingBytes = file.sizeBytes - position
-  return readPlausibleHeader(file.view(position, BATCH_OVERHEAD), 0, { nextOffset: 0, remainingBytes })
+  return readPlausibleHeader(file.view(position, BATCH_OVERHEAD), 0, {
+    nextOffset: 0,
+    remainingBytes,
+  })
 }
 
 const outOfOrder = (position: number, header: BatchHeader, nextOffset: number): WalkStep => ({

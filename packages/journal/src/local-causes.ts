@@ -35,7 +35,10 @@ const retentionKey = /(?<!local\.)retention\.(ms|bytes)$/
 export function findCause(event: NewEvent, history: EventHistory): Cause {
   const lastNodeEvent = (...kinds: EventKind[]): ClusterEvent | undefined =>
     history.find('node', ({ kind, about }) => kinds.includes(kind) && hasNode(about, event.about))
-  const lastPartitionEvent = (stream: JournalStream, ...kinds: EventKind[]): ClusterEvent | undefined =>
+  const lastPartitionEvent = (
+    stream: JournalStream,
+    ...kinds: EventKind[]
+  ): ClusterEvent | undefined =>
     history.find(stream, each => kinds.includes(each.kind) && hasPartition(each, event.about))
   switch (event.kind) {
     case 'node.stopped':

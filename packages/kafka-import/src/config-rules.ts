@@ -26,7 +26,9 @@ export function checkConfig(
   value: string,
 ): ImportIssue | null {
   if (type === undefined)
-    return importWarning(`Client metrics subscription ${name} is not supported and is not imported.`)
+    return importWarning(
+      `Client metrics subscription ${name} is not supported and is not imported.`,
+    )
   const subject = `Config ${key} of ${name === '' ? 'all brokers' : `${type} ${name}`}`
   if (key === 'remote.storage.enable' && value.trim().toLowerCase() === 'true') {
     return importError(
@@ -39,7 +41,9 @@ export function checkConfig(
   if (def === undefined || (type === 'broker' && def.dynamic === 'readOnly'))
     return importWarning(`${subject} is not supported and is not imported.`)
   const parsed = parseConfigValue(def, value)
-  return parsed.ok ? null : importError(`${subject} must be changed in Kafka first. ${parsed.error}`)
+  return parsed.ok
+    ? null
+    : importError(`${subject} must be changed in Kafka first. ${parsed.error}`)
 }
 
 function checkBrokerConfig(
@@ -51,7 +55,9 @@ function checkBrokerConfig(
   if (key === cordonedLogDirsKey && !['', '*'].includes(value.trim()))
     return importWarning(`${subject} names Kafka's directories and is not imported.`)
   if (key === 'min.insync.replicas' && name !== '')
-    return importError(`${subject} is not supported. In Kafka, set it for all brokers or per topic.`)
+    return importError(
+      `${subject} is not supported. In Kafka, set it for all brokers or per topic.`,
+    )
   if (dynamicSecurityProblem(key, { isForAllBrokers: name === '', isSecured: true }) === null)
     return null
   return importError(

@@ -4,7 +4,11 @@ import { chmod, copyFile, mkdir, open, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { assert, must, uuidFromBytes } from '@trimaran/common'
 import { CliError } from '@trimaran/common/tool'
-import { primaryDirectoryIdKey, storeSecondaryIds, writeIdentity } from '@trimaran/config/data-directory'
+import {
+  primaryDirectoryIdKey,
+  storeSecondaryIds,
+  writeIdentity,
+} from '@trimaran/config/data-directory'
 import { formatOffsets } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName, placementFileName } from '@trimaran/log/directory/file-names'
 import { formatPlacementFile } from '@trimaran/log/placement-file'
@@ -42,7 +46,8 @@ export async function executeImport(
   const lock = await LevelQuorumStore.open({ directory: lockDirectory, onFailure: () => {} })
   try {
     await removeDurably(findLeftovers(targets))
-    for (const root of roots) writeMarker(root, new Map([[ownDirectoryKey, partitionDirectoryNames(plan, root)]]))
+    for (const root of roots)
+      writeMarker(root, new Map([[ownDirectoryKey, partitionDirectoryNames(plan, root)]]))
     await writeQuorumStore(plan)
     writeQuorumCheckpoint(first, plan)
     await copyPartitions(plan.placements, onProgress)
@@ -54,7 +59,12 @@ export async function executeImport(
     // too, in case the import is interrupted in between.
     writeMarker(
       first,
-      new Map(roots.map(root => [root === first ? ownDirectoryKey : root, partitionDirectoryNames(plan, root)])),
+      new Map(
+        roots.map(root => [
+          root === first ? ownDirectoryKey : root,
+          partitionDirectoryNames(plan, root),
+        ]),
+      ),
     )
     for (const root of roots) copyOwnership(root, root)
     // A node cannot start without its first directory, so that one is released last.
@@ -112,7 +122,9 @@ async function copyPartitions(
   // Copy the largest partitions first. They were assigned to directories in the same order, so
   // consecutive partitions are on different disks.
   const partitionDirectories = placements
-    .flatMap(target => target.partitionDirectories.map(each => ({ ...each, to: join(target.path, each.name) })))
+    .flatMap(target =>
+      target.partitionDirectories.map(each => ({ ...each, to: join(target.path, each.name) })),
+    )
     .toSorted((a, b) => b.sizeBytes - a.sizeBytes)
   await forEachConcurrently(partitionDirectories.values(), ({ to }) => mkdir(to))
   function* files(): Generator<[from: string, to: string]> {
@@ -160,7 +172,10 @@ async function copyDurably(from: string, to: string): Promise<number> {
 }
 
 /** Each write also syncs the directory, and with it the entries of the partition directories. */
-function writeCheckpoints({ path, partitionDirectories }: LogDirAssignment, cleanShutdown: Uint8Array | null): void {
+function writeCheckpoints(
+  { path, partitionDirectories }: LogDirAssignment,
+  cleanShutdown: Uint8Array | null,
+): void {
   const disk = new NodeDisk(path)
   for (const file of checkpointFileNames) {
     const entries = partitionDirectories.flatMap(({ topicName, partition, checkpoints }) => {
@@ -185,7 +200,9 @@ function formatDirectories({ source, placements, configuredLogDirs }: ImportPlan
   const [first, secondaries] = [must(all[0], 'there is no log directory').path, all.slice(1)]
   if (secondaries.length === 0) return writeIdentity(first, primary, [])
   for (const { path, id } of secondaries)
-    writeIdentity(path, { ...primary, directoryId: id }, [`${primaryDirectoryIdKey}=${primary.directoryId}`])
+    writeIdentity(path, { ...primary, directoryId: id }, [
+      `${primaryDirectoryIdKey}=${primary.directoryId}`,
+    ])
   const content = formatPlacementFile({
     directories: all.map(({ id, path }, index) => ({
       id,

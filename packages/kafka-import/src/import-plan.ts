@@ -8,13 +8,28 @@ import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
 import { type ImportIssue, importError, importWarning } from './issues.ts'
 import { type KafkaLog, latestVoters, readKafkaLog } from './kafka-log.ts'
-import { findPartitionDirectories, type PartitionDirectory, segmentPaths } from './partition-directories.ts'
+import {
+  findPartitionDirectories,
+  type PartitionDirectory,
+  segmentPaths,
+} from './partition-directories.ts'
 import { completeReplicas } from './partition-state.ts'
 import { convertLog } from './quorum-log.ts'
 import { checkSegmentGaps } from './segment-gaps.ts'
-import { fingerprintOf, isKafkaRunning, openSource, readIfPresent, type KafkaNodeFiles } from './source.ts'
+import {
+  fingerprintOf,
+  isKafkaRunning,
+  openSource,
+  readIfPresent,
+  type KafkaNodeFiles,
+} from './source.ts'
 import { findStreamsGroups } from './streams-groups.ts'
-import { findLeftovers, measureVolumes, assignPartitionsToLogDirs, resolveTargets } from './targets.ts'
+import {
+  findLeftovers,
+  measureVolumes,
+  assignPartitionsToLogDirs,
+  resolveTargets,
+} from './targets.ts'
 import type { LogDirAssignment, Targets } from './targets.ts'
 import type { Translator } from './translator.ts'
 
@@ -64,9 +79,14 @@ export async function planImport(
   const used = [...partitionDirectories.values()].filter(({ isUnused }) => !isUnused)
   if (!config.roles.broker && used[0] !== undefined)
     issues.push(importError(`${used[0].path} has records. Add broker to process.roles.`))
-  const placements = assignPartitionsToLogDirs(used, measureVolumes(targets.logDirs, leftovers), issues)
+  const placements = assignPartitionsToLogDirs(
+    used,
+    measureVolumes(targets.logDirs, leftovers),
+    issues,
+  )
   const unlisted = checkDirectories(source, translator)
-  const missing = unlisted.length > 0 ? unlisted : checkReplicas(source, translator, partitionDirectories)
+  const missing =
+    unlisted.length > 0 ? unlisted : checkReplicas(source, translator, partitionDirectories)
   const marker = readCleanShutdownMarker(source, partitionDirectories)
   if (marker === null && config.roles.broker && !isRunning) issues.push(uncleanShutdown)
   const all = issues.concat(
@@ -132,7 +152,10 @@ function checkVoters(log: KafkaLog, { nodeId, roles, voters }: ImportConfig): Im
   return [importError(message)]
 }
 
-function checkDirectories({ nodeId, directories }: KafkaNodeFiles, translator: Translator): ImportIssue[] {
+function checkDirectories(
+  { nodeId, directories }: KafkaNodeFiles,
+  translator: Translator,
+): ImportIssue[] {
   return (translator.kafkaDirectoryIds.get(nodeId) ?? [])
     .filter(id => !directories.some(({ directoryId }) => directoryId === id))
     .map(id =>
@@ -154,9 +177,15 @@ function checkReplicas(
   return [...translator.kafkaPartitions()].flatMap(([name, state]) => {
     if (!state.replicas.includes(nodeId)) return []
     const partitionDirectory = partitionDirectories.get(name)
-    if (partitionDirectory !== undefined && (partitionDirectory.topicId ?? state.topicId) === state.topicId) {
-      const isEmpty = partitionDirectory.isUnused && segmentPaths(partitionDirectory.path).length === 0
-      return isEmpty ? [importWarning(`${partitionDirectory.path} has no segments. The replica starts empty.`)] : []
+    if (
+      partitionDirectory !== undefined &&
+      (partitionDirectory.topicId ?? state.topicId) === state.topicId
+    ) {
+      const isEmpty =
+        partitionDirectory.isUnused && segmentPaths(partitionDirectory.path).length === 0
+      return isEmpty
+        ? [importWarning(`${partitionDirectory.path} has no segments. The replica starts empty.`)]
+        : []
     }
     const problem = `Partition ${name} has no directory on this node`
     if (completeReplicas(state).some(id => id !== nodeId))
@@ -176,7 +205,8 @@ function checkSegments(
   partitionDirectories: readonly PartitionDirectory[],
 ): ImportIssue[] {
   return partitionDirectories.flatMap(partitionDirectory => {
-    if (image.topicsByName.get(partitionDirectory.topicName)?.id !== partitionDirectory.topicId) return []
+    if (image.topicsByName.get(partitionDirectory.topicName)?.id !== partitionDirectory.topicId)
+      return []
     const { cleanupPolicy } = effectiveTopicConfig(image, properties, partitionDirectory.topicName)
     return cleanupPolicy.includes('compact') ? [] : checkSegmentGaps(partitionDirectory)
   })
@@ -234,7 +264,9 @@ function readCleanShutdownMarker(
 ): Uint8Array | null {
   const markers = directories.flatMap(({ path }) => {
     const marker = readIfPresent(join(path, cleanShutdownFileName))
-    const hasPartitions = [...partitionDirectories.values()].some(each => each.path === join(path, each.name))
+    const hasPartitions = [...partitionDirectories.values()].some(
+      each => each.path === join(path, each.name),
+    )
     return marker === null && !hasPartitions ? [] : [marker]
   })
   const epochs = new Set(markers.map(each => (each && parseCleanShutdown(each))?.brokerEpoch))

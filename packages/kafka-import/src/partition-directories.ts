@@ -7,7 +7,13 @@ import * as names from '@trimaran/log/directory/file-names'
 import { parseOffsets } from '@trimaran/log/formats'
 import { batchSizeBytes, MAGIC, MAGIC_OFFSET } from '@trimaran/protocol'
 import { type ImportIssue, importError, importWarning } from './issues.ts'
-import { listNames, metadataLogDirectoryName, readIfPresent, type KafkaNodeFiles, statOf } from './source.ts'
+import {
+  listNames,
+  metadataLogDirectoryName,
+  readIfPresent,
+  type KafkaNodeFiles,
+  statOf,
+} from './source.ts'
 
 export const checkpointFileNames = [
   names.recoveryPointsFileName,
@@ -71,7 +77,13 @@ export function findPartitionDirectories(
       if (parsed === null) others.push({ path, name })
       else if (duplicate === undefined) {
         const offsets = { checkpoints: checkpoints.get(name) ?? new Map() }
-        partitions.set(name, { path, name, ...parsed, ...offsets, ...inspectPartitionDirectory(path, issues) })
+        partitions.set(name, {
+          path,
+          name,
+          ...parsed,
+          ...offsets,
+          ...inspectPartitionDirectory(path, issues),
+        })
       } else {
         const message = `Partition ${name} is in both ${duplicate.path} and ${path}. Move the outdated copy out of Kafka's directories.`
         issues.push(importError(message))
@@ -91,7 +103,8 @@ function skippedDirectoryIssue(
   partitions: ReadonlyMap<string, PartitionDirectory>,
 ): ImportIssue {
   const moved = /^(.+-\d+)\.[^.]+-future$/.exec(name)?.[1]
-  if (moved === undefined) return importWarning(`${path} is not an active partition and is not imported.`)
+  if (moved === undefined)
+    return importWarning(`${path} is not an active partition and is not imported.`)
   const subject = `${path} belongs to an unfinished move between log directories`
   return partitions.has(moved)
     ? importWarning(`${subject}. The current replica is imported instead.`)
@@ -99,7 +112,10 @@ function skippedDirectoryIssue(
 }
 
 /** Returns the offsets by directory name and then by checkpoint file. */
-function readCheckpoints(directory: string, issues: ImportIssue[]): Map<string, Map<string, Offset>> {
+function readCheckpoints(
+  directory: string,
+  issues: ImportIssue[],
+): Map<string, Map<string, Offset>> {
   const byPartition = new Map<string, Map<string, Offset>>()
   for (const file of checkpointFileNames) {
     const path = join(directory, file)

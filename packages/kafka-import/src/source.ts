@@ -91,7 +91,10 @@ const idleAppendWaitMs = 1200
  * would need write access, so it is looked up in /proc/locks. That does not show the locks of other
  * containers or hosts, where a growing metadata log reveals the process instead.
  */
-export async function isKafkaRunning({ directories, metadataLogPath }: KafkaNodeFiles): Promise<boolean> {
+export async function isKafkaRunning({
+  directories,
+  metadataLogPath,
+}: KafkaNodeFiles): Promise<boolean> {
   const lockFiles = directories.map(({ path }) => join(path, '.lock')).filter(fs.existsSync)
   if (lockFiles.length === 0) return false
   const locks = readIfPresent('/proc/locks')?.toString() ?? ''

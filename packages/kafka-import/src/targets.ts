@@ -98,7 +98,8 @@ export function findLeftovers(targets: Targets): string[] {
         const path = join(directory, name)
         if (ignoredNames.includes(name) || (own !== undefined && name === markerFileName)) return []
         if (contains(path, targets.metadataDirectory)) return visit(path)
-        const isWritten = partitionDirectories.has(path) || writtenNames.includes(name.replace(/\.tmp$/, ''))
+        const isWritten =
+          partitionDirectories.has(path) || writtenNames.includes(name.replace(/\.tmp$/, ''))
         if (planned !== undefined && isWritten) return [path]
         throw new CliError(
           `The target ${directory} is not empty: it contains ${name}. If this node was already imported, do not import it again. Otherwise use empty directories.`,
@@ -160,7 +161,8 @@ export function assignPartitionsToLogDirs(
     partitionDirectories: [],
     sizeBytes: 0,
   }))
-  const volumeOf = ({ path }: LogDirAssignment): Volume => must(volumes.get(path), 'unknown directory')
+  const volumeOf = ({ path }: LogDirAssignment): Volume =>
+    must(volumes.get(path), 'unknown directory')
   for (const partition of partitionDirectories.toSorted((a, b) => b.sizeBytes - a.sizeBytes)) {
     const ranked = placements.toSorted((a, b) => a.sizeBytes - b.sizeBytes)
     const fitting = ranked.find(each => volumeOf(each).freeBytes >= spaceFor(partition))

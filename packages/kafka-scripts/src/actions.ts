@@ -74,7 +74,11 @@ export function checkedOptions(script: Script, parsedOptions: ScriptOptions): Sc
       )
     if (hasNoEffect === true) printNotice(`--${name} has no effect. ${help}`)
   }
-  if (options.positionals.length > 0 && commands === undefined && script.takesPositionals !== true) {
+  if (
+    options.positionals.length > 0 &&
+    commands === undefined &&
+    script.takesPositionals !== true
+  ) {
     const words = options.positionals.join(' ')
     if (script.lastValueWins === true) throw new UsageError(`unrecognized arguments: '${words}'`)
     printNotice(`"${words}" is not the value of any option and has no effect.`)

@@ -89,7 +89,9 @@ export async function resolveScriptCluster(
   if (createsUser && discoveredServers === '' && local === null)
     process.stderr.write(`notice: ${zookeeperAdvice}\n`)
   const usesExplicitSecurity = local === null || settings.has('security.protocol')
-  const inherited = readClusterClientProperties(usesExplicitSecurity ? null : findClientPropertiesFile(directory))
+  const inherited = readClusterClientProperties(
+    usesExplicitSecurity ? null : findClientPropertiesFile(directory),
+  )
   return scriptClusterAt(bootstrapServers, new Map([...inherited, ...settings]))
 }
 

@@ -195,7 +195,9 @@ function looksLikeOption(table: OptionTable, text: string): boolean {
 function candidates(table: OptionTable, word: string): string[] {
   if (Object.hasOwn(table, word)) return [word]
   const names = Object.keys(table)
-  const others = names.filter(name => table[name]?.shortName === word || table[name]?.alias === word)
+  const others = names.filter(
+    name => table[name]?.shortName === word || table[name]?.alias === word,
+  )
   return others.length > 0 ? others : names.filter(name => name.startsWith(word))
 }
 

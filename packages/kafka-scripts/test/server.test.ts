@@ -171,7 +171,9 @@ describe('scripts for nodes', () => {
       [9092, 19_092, 29_092],
       [27_000, 28_000, 30_000],
     ]) {
-      const nodePorts = ports.map(port => defaultInterNodePort(new Map([['listeners', `A://:${port}`]])))
+      const nodePorts = ports.map(port =>
+        defaultInterNodePort(new Map([['listeners', `A://:${port}`]])),
+      )
       expect(new Set([...ports, ...nodePorts]).size).toBe(2 * ports.length)
       expect(Math.max(...nodePorts)).toBeLessThan(32_768)
     }

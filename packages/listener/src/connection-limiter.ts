@@ -91,7 +91,8 @@ export class ConnectionLimiter {
 
   /** Returns the config key of the count limit that has been reached, or null. */
   #exceededCountLimit(rules: ConnectionRules, listenerName: string, ip: string): string | null {
-    const extraCount = listenerName === rules.protectedListener ? protectedListenerExtraConnections : 0
+    const extraCount =
+      listenerName === rules.protectedListener ? protectedListenerExtraConnections : 0
     if (this.#count >= rules.broker.count + extraCount) return 'max.connections'
     if ((this.#countByListener.get(listenerName) ?? 0) >= rules.forListener(listenerName).count)
       return `listener.name.${listenerName.toLowerCase()}.max.connections`

@@ -281,7 +281,12 @@ export class KafkaConnection {
       if (!(error instanceof FramingError)) throw error
       // Queue the error like a response, so that the responses to earlier requests are still
       // written.
-      const ended = { frameBytes: 0, isPipelined: false, response: null, closeReason: error.message }
+      const ended = {
+        frameBytes: 0,
+        isPipelined: false,
+        response: null,
+        closeReason: error.message,
+      }
       this.#slots.push({ apiKey: -1, responseBytes: 0, ...ended })
       this.finish()
       return null

@@ -99,7 +99,11 @@ export class KafkaListener {
     const { limits, clock = systemClock, loopUtilization = eventLoopUtilizationSampler() } = options
     const nowMs = (): number => clock.monotonicMs()
     this.#rateLimitedLogger = new RateLimitedLogger(logEvent, nowMs)
-    this.#limiter = new ConnectionLimiter(options.connectionRules ?? (() => unlimitedRules), nowMs, logEvent)
+    this.#limiter = new ConnectionLimiter(
+      options.connectionRules ?? (() => unlimitedRules),
+      nowMs,
+      logEvent,
+    )
     this.#listener = {
       ...options,
       rateLimitedLogger: this.#rateLimitedLogger,
@@ -123,7 +127,9 @@ export class KafkaListener {
    * Returns the handler and a memory reservation for in-process requests, which have no socket.
    * They use the same handler and response budget as other requests.
    */
-  forInProcessRequest(): Pick<ListenerContext, 'handle' | 'failed'> & { readonly reservation: FetchReservation } {
+  forInProcessRequest(): Pick<ListenerContext, 'handle' | 'failed'> & {
+    readonly reservation: FetchReservation
+  } {
     const { handle, failed, shared } = this.#listener
     return { handle, failed, reservation: new FetchReservation(shared.responses) }
   }
@@ -250,7 +256,9 @@ export class KafkaListener {
     if (this.#isClosed) socket.on('error', () => {}).destroy()
     else
       this.#delayedConnections.afterLoad(socket, () =>
-        this.#limiter.accept(socket, listenerName, () => this.#onWithinLimits(socket, listenerName)),
+        this.#limiter.accept(socket, listenerName, () =>
+          this.#onWithinLimits(socket, listenerName),
+        ),
       )
   }
 

@@ -5,7 +5,13 @@ import type { TlsListeners } from './tls-listeners.ts'
 
 /** Returns null, without loading the TLS modules, if no listener uses TLS. Throws BAD_CONFIG. */
 export async function openTlsListeners(
-  { listeners, interNodePortListenerName, securityProtocols, properties, jvmTrustStore }: ServerConfig,
+  {
+    listeners,
+    interNodePortListenerName,
+    securityProtocols,
+    properties,
+    jvmTrustStore,
+  }: ServerConfig,
   logEvent: LogEvent,
 ): Promise<TlsListeners | null> {
   const isServed = (name: string): boolean =>

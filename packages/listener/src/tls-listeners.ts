@@ -116,7 +116,10 @@ export class TlsListeners {
    * Validates dynamic TLS store configs, and returns the problem or null. As in Kafka, setting the
    * same file name again reloads the file.
    */
-  validateDynamicConfig(dynamic: Properties, listenerNames: ReadonlySet<string>): Promise<string | null> {
+  validateDynamicConfig(
+    dynamic: Properties,
+    listenerNames: ReadonlySet<string>,
+  ): Promise<string | null> {
     return this.#enqueue(async () => {
       try {
         for (const name of listenerNames) {

@@ -9,7 +9,11 @@ import {
   type JWTVerifyOptions,
   UnsecuredJWT,
 } from 'jose'
-import type { BearerConfig, SignedTokenConfig, UnsignedTokenConfig } from '@trimaran/config/sasl-oauth'
+import type {
+  BearerConfig,
+  SignedTokenConfig,
+  UnsignedTokenConfig,
+} from '@trimaran/config/sasl-oauth'
 import { Jwks } from './jwks.ts'
 
 /**

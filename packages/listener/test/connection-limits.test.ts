@@ -3,7 +3,11 @@ import { emptyImage, quotaEntityKey } from '@trimaran/metadata'
 import { afterEach, expect, test, vi } from 'vitest'
 import { connectionRules as rulesOf } from '../../config/src/connection-rules.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
-import { ConnectionLimiter, protectedListenerExtraConnections, delayedConnectionsMax } from '../src/connection-limiter.ts'
+import {
+  ConnectionLimiter,
+  protectedListenerExtraConnections,
+  delayedConnectionsMax,
+} from '../src/connection-limiter.ts'
 import { echo, framed, limitedBy, listening, text } from './support/listening.ts'
 
 afterEach(() => void vi.useRealTimers())

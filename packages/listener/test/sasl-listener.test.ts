@@ -221,12 +221,12 @@ test('authentications are counted, and failures log one line without client inpu
 })
 
 test('a new connection waits while the node loads a metadata snapshot', async () => {
-  const { accepted } = host.listener
+  const { acceptedCount } = host.listener
   node.raft.beginSnapshotLoad()
   onTestFinished(() => node.raft.endSnapshotLoad())
   const responses = answersTo([asA], { ends: true })
   await sleep(200)
-  expect(host.listener.acceptedCount).toBe(accepted)
+  expect(host.listener.acceptedCount).toBe(acceptedCount)
   node.raft.endSnapshotLoad()
   expect(await responses).toHaveLength(2)
 })

@@ -13,7 +13,7 @@ import { Prng, writeThrough } from '@trimaran/common'
 import type {
   BenchmarkComparison,
   BenchmarkEnvironment,
-  Measure,
+  Microbenchmark,
 } from '@trimaran/common/testing/microbenchmark'
 import { crc32c, encodeBatch, readBatchHeader, setInt32 } from '@trimaran/protocol'
 import { type LogConfig, LogDirectory, type PartitionLog } from '../src/index.ts'
@@ -233,47 +233,47 @@ const write = 'a loop of fs.writeSync'
 const large = buildBatch(1024, 62)
 const small = buildBatch(100, 14)
 
-export const measures: readonly Measure[] = [
+export const measures: readonly Microbenchmark[] = [
   {
     name: 'append 64 KiB',
     naive: write,
-    must: 0.3,
+    speedupMin: 0.3,
     prepare: lab => append(lab, buildBatch(1024, 62, 7)),
   },
   {
     name: 'append 1.6 KiB',
     naive: write,
-    must: 0.2,
+    speedupMin: 0.2,
     prepare: lab => append(lab, buildBatch(100, 14, 7)),
   },
   {
     name: 'append 64 KiB of 100 B records, without the write',
     naive: 'a copy into blocks of 256 KiB',
-    must: 0.45,
+    speedupMin: 0.45,
     prepare: lab => appendUnwritten(lab, buildBatch(100, 580, 7)),
   },
   {
     name: 'read 128 KiB from the tail',
     naive: 'a copy of the bytes',
-    must: 5,
+    speedupMin: 5,
     prepare: lab => readTail(lab, large, mib / 8),
   },
   {
     name: 'read 512 KiB from the tail, blocks joined',
     naive: 'a copy of the bytes',
-    must: 0.65,
+    speedupMin: 0.65,
     prepare: lab => readTail(lab, small, mib / 2),
   },
   {
     name: 'read 512 KiB from the page cache',
     naive: 'fs.readSync into a new buffer, and its crc32c',
-    must: 0.45,
+    speedupMin: 0.45,
     prepare: lab => readCold(lab, large),
   },
   {
     name: `open a log of ${segmentCount} segments`,
     naive: 'open, fstat and close each file',
-    must: 0.15,
+    speedupMin: 0.15,
     prepare: open,
   },
 ]

@@ -63,7 +63,11 @@ export function isInMemory(
   return true
 }
 
-export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits): ReadTask<Fetched> {
+export function* readFetch(
+  state: LogState,
+  offset: Offset,
+  limits: FetchLimits,
+): ReadTask<Fetched> {
   const { segments } = state
   const region = limits.allowsRegion === true ? yield* findRegion(state, offset, limits) : null
   if (region !== null) {
@@ -87,7 +91,8 @@ export function* readFetch(state: LogState, offset: Offset, limits: FetchLimits)
   // Many clients default to read_committed, so avoid the index lookup for non-transactional
   // batches.
   const last = lastTransactionalOffset(records)
-  const abortedTransactions = last < 0 ? [] : yield* findAbortedTransactions(segments, offset, last + 1)
+  const abortedTransactions =
+    last < 0 ? [] : yield* findAbortedTransactions(segments, offset, last + 1)
   return { records, abortedTransactions }
 }
 

@@ -50,7 +50,11 @@ export function readFollowerBatches(records: Uint8Array, expected: ExpectedBatch
 }
 
 /** Returns the header of the next batch, or a description of the problem. */
-function nextBatch(records: Uint8Array, position: number, expected: ExpectedBatch): BatchHeader | string {
+function nextBatch(
+  records: Uint8Array,
+  position: number,
+  expected: ExpectedBatch,
+): BatchHeader | string {
   const { nextOffset, latestEpoch } = expected
   const header = readPlausibleHeader(records, position, {
     nextOffset: position === 0 && expected.allowsEarlierBaseOffset ? 0 : nextOffset,

@@ -66,7 +66,11 @@ export class PartitionLog {
   #state: LogState | typeof emptyLogState = emptyLogState
 
   /** `open` loads an existing log from its files. It is null for a new log. */
-  constructor(context: LogContext, log: LogDescriptor, open: ((log: PartitionLogView) => LogState) | null) {
+  constructor(
+    context: LogContext,
+    log: LogDescriptor,
+    open: ((log: PartitionLogView) => LogState) | null,
+  ) {
     this.topicId = log.topicId
     this.topicName = log.topicName
     this.partition = log.partition
@@ -132,7 +136,7 @@ export class PartitionLog {
    * Resolves when everything appended so far has been written to the files. Null if it already has.
    */
   get pendingWrite(): Promise<void> | null {
-    return this.#state.writtenOffset.unwritten
+    return this.#state.writtenOffset.pendingWrite
   }
 
   /** True once the log is closed, deleted or quarantined. Nothing more is appended or flushed. */
@@ -250,7 +254,11 @@ export class PartitionLog {
     }
     for (const run of groupIntoWrites(batches, this.config.segmentBytes)) {
       const [head, last] = [run[0] as FollowerBatch, run.at(-1) as FollowerBatch]
-      writeBatches(state, records.subarray(head.position, last.position + last.header.sizeBytes), run)
+      writeBatches(
+        state,
+        records.subarray(head.position, last.position + last.header.sizeBytes),
+        run,
+      )
     }
     state.tailCache?.clear()
     return { firstOffset: first.header.baseOffset, endOffset: state.logEndOffset }

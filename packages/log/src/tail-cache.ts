@@ -161,7 +161,8 @@ export class TailCache {
     if (end === low) return emptyBytes
     const { block, position } = batches[low] as TailBatch
     const last = batches[end - 1] as TailBatch
-    if (last.block === block) return lendView(block.bytes.subarray(position, last.position + last.sizeBytes))
+    if (last.block === block)
+      return lendView(block.bytes.subarray(position, last.position + last.sizeBytes))
     return this.#join(low, end)
   }
 

@@ -122,7 +122,10 @@ function* verifyOffsets(state: LogState, from: Offset, to: Offset): ReadTask<voi
     let beyondCount = 0
     const start = yield* segment.positionOf(Math.max(from - 1, segment.baseOffset))
     yield* segment.scan({ from: start }, ({ header: { lastOffset }, position }) => {
-      if (lastOffset >= segments.endOffset(segments.floorIndex(segment.baseOffset), state.logEndOffset))
+      if (
+        lastOffset >=
+        segments.endOffset(segments.floorIndex(segment.baseOffset), state.logEndOffset)
+      )
         throw corruptionError(segment.file.path, 'offset beyond the end of the segment', position)
       return lastOffset < to || ++beyondCount < 2
     })

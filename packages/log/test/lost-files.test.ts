@@ -179,7 +179,8 @@ test('a first record that was not written because of a kill is not treated as co
 })
 
 describe('a loss that has not been accepted', () => {
-  const verdicts = ({ directory }: Bench) => Array.from(directory.losses(), l => l.isUnsyncedTailLoss)
+  const verdicts = ({ directory }: Bench) =>
+    Array.from(directory.losses(), l => l.isUnsyncedTailLoss)
 
   /** The inventory has reached the disk, and the last two batches have not. */
   async function afterLossOfPower(): Promise<Bench> {

@@ -292,8 +292,14 @@ test('a conditional batch is appended only at its offset', () => {
   produce(bench, { baseSequence: 0, count: 2 })
   for (const offset of [0, 1, 3])
     expect(produce(bench, conditionalAppendFields(offset))).toMatchObject(outOfOrder)
-  expect(produce(bench, conditionalAppendFields(2))).toMatchObject({ kind: 'appended', baseOffset: 2 })
-  expect(produce(bench, conditionalAppendFields(2))).toMatchObject({ kind: 'duplicate', baseOffset: 2 })
+  expect(produce(bench, conditionalAppendFields(2))).toMatchObject({
+    kind: 'appended',
+    baseOffset: 2,
+  })
+  expect(produce(bench, conditionalAppendFields(2))).toMatchObject({
+    kind: 'duplicate',
+    baseOffset: 2,
+  })
 })
 
 test('a large producer ID or the conditional epoch alone does not make a batch conditional', () => {

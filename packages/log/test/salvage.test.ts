@@ -69,7 +69,10 @@ describe.each(Object.entries(stops))('after %s', (_, stop) => {
       await harm(bench)
       bench.open()
       await goOn(bench)
-      bench.directory.missingPrefixes.setIntentionallyDeletedBelow(bench.log, bench.log.logStartOffset)
+      bench.directory.missingPrefixes.setIntentionallyDeletedBelow(
+        bench.log,
+        bench.log.logStartOffset,
+      )
       expect(offsetsOf(bench)).toEqual(left)
       expect(asideBytes(bench)).toBe(badBytes)
       expect(bench.append({}, leaderEpoch)).toBe(20)

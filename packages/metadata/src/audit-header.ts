@@ -64,7 +64,8 @@ const encoder = new TextEncoder()
 const decoder = new TextDecoder()
 
 /** The header is JSON, so that a later release can add to it. */
-export const encodeAuditHeader = (header: AuditHeader): Uint8Array => encoder.encode(JSON.stringify(header))
+export const encodeAuditHeader = (header: AuditHeader): Uint8Array =>
+  encoder.encode(JSON.stringify(header))
 
 /**
  * Returns null for a malformed header. Metadata does not depend on headers, so a bad one must not

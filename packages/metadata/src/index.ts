@@ -35,7 +35,12 @@ export {
   encodeSnapshotInSlices,
   snapshotRecords,
 } from './snapshot.ts'
-export { type RecordCause, replicatedEventId, type AuditHeader, type AuditEvent } from './audit-header.ts'
+export {
+  type RecordCause,
+  replicatedEventId,
+  type AuditHeader,
+  type AuditEvent,
+} from './audit-header.ts'
 export type { Transition } from './state-change-log.ts'
 
 export * from './configs/advertised-listeners.ts'

@@ -40,7 +40,8 @@ export function internIds(
 ): readonly BrokerId[] {
   if (ids.length === 0) return none
   const isEqual =
-    ids === before || (ids.length === before.length && ids.every((id, index) => id === before[index]))
+    ids === before ||
+    (ids.length === before.length && ids.every((id, index) => id === before[index]))
   return isEqual ? before : lists.get(ids.join(), () => ids.slice())
 }
 

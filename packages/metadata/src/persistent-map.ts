@@ -47,7 +47,8 @@ function hashKey(key: MapKey): number {
   if (typeof key === 'number') {
     hash = Math.imul(hash ^ (key | 0), 0x01000193) ^ Math.trunc(key / 0x100000000)
   } else {
-    for (let index = 0; index < key.length; index++) hash = Math.imul(hash ^ key.charCodeAt(index), 0x01000193)
+    for (let index = 0; index < key.length; index++)
+      hash = Math.imul(hash ^ key.charCodeAt(index), 0x01000193)
   }
   hash = Math.imul(hash ^ (hash >>> 16), 0x85ebca6b)
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2ae35)

@@ -51,7 +51,8 @@ export class LoadStats {
     this.#latencySumMs += latencyMs * records
     this.#latencyCount += records
     if (latencyMs > this.#maxLatencyMs) this.#maxLatencyMs = latencyMs
-    if (atMs >= this.windowStartMs && atMs < this.windowEndMs) this.latency.record(latencyMs, records)
+    if (atMs >= this.windowStartMs && atMs < this.windowEndMs)
+      this.latency.record(latencyMs, records)
   }
 
   countError(name: string): void {

@@ -217,7 +217,11 @@ function checkSizes(validated: ValidatedProduceOptions): void {
     fail(`The payload file ${payloadFile} does not exist.`)
 }
 
-function checkTransactions({ transactions, idempotence, producers }: ValidatedProduceOptions): void {
+function checkTransactions({
+  transactions,
+  idempotence,
+  producers,
+}: ValidatedProduceOptions): void {
   if (transactions === undefined) return
   if (transactions.id === '') fail('The transactional id must not be empty.')
   requireInteger('transactions.durationMs', transactions.durationMs, 1)

@@ -17,7 +17,7 @@ import {
 import type { WorkShare } from './workload.ts'
 
 const shares = (count: number, sharedReadCount: BigInt64Array | null = null): WorkShare[] =>
-  Array.from({ length: count }, (_, index) => ({ index, count, readTotal: sharedReadCount }))
+  Array.from({ length: count }, (_, index) => ({ index, count, sharedReadCount }))
 
 const sumRetries = (workerStats: readonly { readonly retries: number }[]): number =>
   workerStats.reduce((total, { retries }) => total + retries, 0)

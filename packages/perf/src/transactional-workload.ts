@@ -87,7 +87,8 @@ export class TransactionalWorkload implements Workload {
         await sleep(Math.min(scheduledMs, untilMs) - nowMs)
         continue
       }
-      const scheduledCount = throughput > 0 ? Math.floor((nowMs - scheduledMs) / intervalMs) + 1 : left
+      const scheduledCount =
+        throughput > 0 ? Math.floor((nowMs - scheduledMs) / intervalMs) + 1 : left
       const values = valuesForBatch(this.#values, this.#sentCount, batchBytes).slice(
         0,
         Math.min(scheduledCount, left),

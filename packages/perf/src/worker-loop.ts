@@ -6,7 +6,11 @@ import type { MessagePort } from 'node:worker_threads'
 import { ClientError } from '@trimaran/client'
 import { ConsumerWorkload } from './consumer-workload.ts'
 import { EndToEndWorkload } from './end-to-end-workload.ts'
-import type { ValidatedConsumeOptions, ValidatedEndToEndOptions, ValidatedProduceOptions } from './options.ts'
+import type {
+  ValidatedConsumeOptions,
+  ValidatedEndToEndOptions,
+  ValidatedProduceOptions,
+} from './options.ts'
 import { ProducerWorkload } from './producer-workload.ts'
 import { TransactionalWorkload } from './transactional-workload.ts'
 import type { WorkShare, Workload, WorkerCommand, WorkerMessage } from './workload.ts'
@@ -19,7 +23,10 @@ export type WorkerAssignment = { readonly share: WorkShare } & (
 
 const tickMs = 1000
 
-function createWork(assignment: WorkerAssignment, post: (message: WorkerMessage) => void): Workload {
+function createWork(
+  assignment: WorkerAssignment,
+  post: (message: WorkerMessage) => void,
+): Workload {
   const { share } = assignment
   switch (assignment.kind) {
     case 'produce':

@@ -1,4 +1,4 @@
-import type { BenchmarkComparison, Measure } from '@trimaran/common/testing/microbenchmark'
+import type { BenchmarkComparison, Microbenchmark } from '@trimaran/common/testing/microbenchmark'
 import {
   apis,
   codecsOf,
@@ -169,16 +169,26 @@ function sum(): BenchmarkComparison {
 const copy = 'a copy of the bytes'
 const checksum = 'crc32c of the bytes'
 
-export const measures: readonly Measure[] = [
-  { name: 'read produce, 6 × 16 KiB', naive: copy, must: 3, prepare: readProduce },
-  { name: 'crc32c, 64 KiB', naive: copy, must: 1, prepare: sum },
-  { name: 'validate 64 × 1 KiB', naive: checksum, must: 0.3, prepare: () => validate(64, 1024) },
-  { name: 'validate 150 × 100 B', naive: checksum, must: 0.07, prepare: () => validate(150, 100) },
-  { name: 'encode fetch, 6 × 16 KiB', naive: copy, must: 1.5, prepare: encodeFetch },
+export const measures: readonly Microbenchmark[] = [
+  { name: 'read produce, 6 × 16 KiB', naive: copy, speedupMin: 3, prepare: readProduce },
+  { name: 'crc32c, 64 KiB', naive: copy, speedupMin: 1, prepare: sum },
+  {
+    name: 'validate 64 × 1 KiB',
+    naive: checksum,
+    speedupMin: 0.3,
+    prepare: () => validate(64, 1024),
+  },
+  {
+    name: 'validate 150 × 100 B',
+    naive: checksum,
+    speedupMin: 0.07,
+    prepare: () => validate(150, 100),
+  },
+  { name: 'encode fetch, 6 × 16 KiB', naive: copy, speedupMin: 1.5, prepare: encodeFetch },
   {
     name: 'encode metadata, 1,000 partitions',
     naive: 'the partitions written by hand',
-    must: 0.5,
+    speedupMin: 0.5,
     prepare: encodeMetadata,
   },
 ]

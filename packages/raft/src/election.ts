@@ -1,7 +1,12 @@
 import type { NodeId } from '@trimaran/common'
 import { compareLogs } from './history-id.ts'
 import { mustDelayBootstrap } from './history.ts'
-import { preVoteDeferralMs, lostElectionBackoffMs, electionWaitAfterRejectionMs, electionJitterMs } from './limits.ts'
+import {
+  preVoteDeferralMs,
+  lostElectionBackoffMs,
+  electionWaitAfterRejectionMs,
+  electionJitterMs,
+} from './limits.ts'
 import type { Message, MessageBody } from './messages.ts'
 import type { Quorum } from './quorum.ts'
 import {

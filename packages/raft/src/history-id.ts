@@ -24,8 +24,11 @@ export interface LogEnd {
  * Builds the history ID after a quorum recovery. `part` is a newly generated ID, and `end` is the
  * end of the surviving log.
  */
-export const historyIdAfterRecovery = (previous: HistoryName, part: HistoryName, end: LogEnd): HistoryName =>
-  `${previous}.${part}+${end.lastEpoch}+${end.endOffset}`
+export const historyIdAfterRecovery = (
+  previous: HistoryName,
+  part: HistoryName,
+  end: LogEnd,
+): HistoryName => `${previous}.${part}+${end.lastEpoch}+${end.endOffset}`
 
 /** True if `name` descends from `previous` through one or more quorum recoveries. */
 export const descendsFrom = (name: HistoryName, previous: HistoryName): boolean =>

@@ -30,12 +30,15 @@ import { becomeResigned, becomeUnattached } from './transitions.ts'
 export function checkStore(q: Quorum): void {
   const { externalCheckpoint } = q.config
   if (externalCheckpoint === null) return
-  const isRecovered = q.history !== null && descendsFrom(q.history, externalCheckpoint.history ?? q.history)
+  const isRecovered =
+    q.history !== null && descendsFrom(q.history, externalCheckpoint.history ?? q.history)
   if (isRecovered) return
   const isBehind =
     q.epoch < externalCheckpoint.epoch ||
     q.log.endOffset < externalCheckpoint.committedOffset ||
-    (q.history === null ? q.log.endOffset === 0 : q.history !== (externalCheckpoint.history ?? q.history))
+    (q.history === null
+      ? q.log.endOffset === 0
+      : q.history !== (externalCheckpoint.history ?? q.history))
   // The store has lost a vote or acknowledged entries, so the node must not keep its voter
   // identity.
   if (isBehind) q.renewDirectoryId()

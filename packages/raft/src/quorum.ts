@@ -163,7 +163,8 @@ export class Quorum {
     // preserves them.
     const isUnnamed = durable.snapshot !== null || this.log.proposedHistory === legacyHistoryId
     this.history =
-      durable.vote.history ?? (isUnnamed ? (config.externalCheckpoint?.history ?? legacyHistoryId) : null)
+      durable.vote.history ??
+      (isUnnamed ? (config.externalCheckpoint?.history ?? legacyHistoryId) : null)
     this.#durableHistory = this.history
   }
 

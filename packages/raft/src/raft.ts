@@ -110,7 +110,8 @@ export class Raft {
       case 'leader': {
         const soonest = Math.min(role.checkQuorumAtMs, role.beginEpochResendAtMs)
         // The first delayed fetch has the earliest deadline.
-        for (const delayedFetch of role.delayedFetches.values()) return Math.min(soonest, delayedFetch.deadlineMs)
+        for (const delayedFetch of role.delayedFetches.values())
+          return Math.min(soonest, delayedFetch.deadlineMs)
         return soonest
       }
       case 'resigned':

@@ -9,7 +9,10 @@ import {
 
 const first = '20260301T090000000Z_zzzzzzzz'
 const second = '20260302T090000000Z_aaaaaaaa'
-const recovered = historyIdAfterRecovery(first, '20260401T000000000Z_b', { lastEpoch: 7, endOffset: 100 })
+const recovered = historyIdAfterRecovery(first, '20260401T000000000Z_b', {
+  lastEpoch: 7,
+  endOffset: 100,
+})
 const recoveredLater = historyIdAfterRecovery(first, '20260402T000000000Z_a', {
   lastEpoch: 7,
   endOffset: 120,
@@ -36,7 +39,10 @@ test('a recovery continues what it came from, and nothing else', () => {
 })
 
 test('a log is left behind if any recovery on the way had a shorter one', () => {
-  const twice = historyIdAfterRecovery(recovered, '20260501T000000000Z_c', { lastEpoch: 7, endOffset: 90 })
+  const twice = historyIdAfterRecovery(recovered, '20260501T000000000Z_c', {
+    lastEpoch: 7,
+    endOffset: 90,
+  })
   expect(hasEntriesDroppedByRecovery(recovered, first, { lastEpoch: 7, endOffset: 100 })).toBe(
     false,
   )

@@ -24,7 +24,8 @@ export function readJvmTrustStore(
 /** As in Java, the JVM's trust store applies only if the settings have none of their own. */
 export function withJvmTrustStore(settings: Settings, store: JvmTrustStore | undefined): Settings {
   const configuredTrustStore =
-    nonBlank(settings('ssl.truststore.location')) ?? nonBlank(settings('ssl.truststore.certificates'))
+    nonBlank(settings('ssl.truststore.location')) ??
+    nonBlank(settings('ssl.truststore.certificates'))
   if (store === undefined || configuredTrustStore !== undefined) return settings
   return key => store.get(key) ?? settings(key)
 }

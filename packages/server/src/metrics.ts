@@ -104,7 +104,10 @@ const startSeconds = performance.timeOrigin / msPerSecond
  * Registers the client connection metrics, and samples event loop delay until the returned function
  * is called.
  */
-export function startListenerMetrics(registry: MetricsRegistry, listener: KafkaListener): () => void {
+export function startListenerMetrics(
+  registry: MetricsRegistry,
+  listener: KafkaListener,
+): () => void {
   const server = (name: string, help: string) => bean('kafka.network', 'SocketServer', name, help)
   const memoryPoolUsed = server('MemoryPoolUsed', 'Bytes of requests received or being handled')
   const unread = server('UnreadResponseBytes', 'Bytes of responses that clients have not read')

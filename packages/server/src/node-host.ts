@@ -18,11 +18,17 @@ import { type ExposedSocket, assessExposure, logExposure } from './exposure/expo
 import { GrpcLinks } from '@trimaran/transport/grpc-links'
 import type { LinkAuthenticator } from '@trimaran/transport/link-security/link-authenticator'
 import type { Journal } from './journal/journal.ts'
-import { loadLinkSecurity, openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
+import {
+  loadLinkSecurity,
+  openLinkAuthenticator,
+} from '@trimaran/transport/link-security/open-authenticator'
 import { metadataForLinks } from './node/stored-metadata.ts'
 import { KafkaListener } from '@trimaran/listener/kafka-listener'
 import { watchDynamicTlsConfig, openTlsListeners } from '@trimaran/listener/open-tls-listeners'
-import { validatorWithProviders, configTargetWithProviders } from '@trimaran/listener/tls-config-providers'
+import {
+  validatorWithProviders,
+  configTargetWithProviders,
+} from '@trimaran/listener/tls-config-providers'
 import type { SaslListeners } from '@trimaran/listener/sasl-listeners'
 import { startRateUpdates, registerProcessGauges, startListenerMetrics } from './metrics.ts'
 import { offerInitialSecurity } from './node/initial-security.ts'
@@ -266,7 +272,11 @@ export class NodeHost {
   /** Handles Kafka requests from consoles and schema registries. */
   get inProcessRequests(): InProcessRequests {
     const image = () => this.#node?.image ?? emptyImage
-    return (this.#inProcessRequests ??= new InProcessRequests(this.#options.config, this.#listener, image))
+    return (this.#inProcessRequests ??= new InProcessRequests(
+      this.#options.config,
+      this.#listener,
+      image,
+    ))
   }
 
   get listener(): KafkaListener {
@@ -458,7 +468,10 @@ async function openExposure({ config, logEvent }: NodeHostOptions): Promise<Open
   const security = await loadLinkSecurity(config)
   const exposure = assessExposure(config, security)
   logExposure(exposure, logEvent)
-  return { authenticator: await openLinkAuthenticator(config, logEvent, security), sockets: exposure.sockets }
+  return {
+    authenticator: await openLinkAuthenticator(config, logEvent, security),
+    sockets: exposure.sockets,
+  }
 }
 
 function openLinks(

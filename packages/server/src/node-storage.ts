@@ -12,7 +12,10 @@ import { Journal } from './journal/journal.ts'
 import { crashEvent } from './journal/node-events.ts'
 import type { NodeStorage } from './node-host.ts'
 import type { OnlineLogDir } from './node/node-options.ts'
-import { LevelQuorumStore, type DiskFullOptions } from '@trimaran/storage/quorum-store/level-quorum-store'
+import {
+  LevelQuorumStore,
+  type DiskFullOptions,
+} from '@trimaran/storage/quorum-store/level-quorum-store'
 import { MemoryDisk } from '@trimaran/storage/memory-disk'
 import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
 import { NodeDisk } from '@trimaran/storage/node-disk'

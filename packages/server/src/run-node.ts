@@ -416,7 +416,9 @@ async function prepareConsole(
     logEvent('warn', 'cannot create the console key, so login links will not work', { err })
     return null
   }
-  const key = consoleConfig.hasAccessKey ? await ensureConsoleKey(config.dataDirectory).catch(noKey) : null
+  const key = consoleConfig.hasAccessKey
+    ? await ensureConsoleKey(config.dataDirectory).catch(noKey)
+    : null
   return (host, port) => {
     host.consolePort = port
     return new LazyConsole({ config, consoleConfig, host, key, startedBy, logEvent })

@@ -28,10 +28,26 @@ const sasl = (protocol = 'SASL_PLAINTEXT') => ({
 const closed = { anonymousAccess: 'nobody', hasAccessKey: false, account: null }
 
 test.each([
-  ['an open cluster', {}, { anonymousAccess: 'anybody', hasAccessKey: true, listenerName: 'CLIENT' }],
-  ['http.token', { 'http.token': 'x'.repeat(16) }, { anonymousAccess: 'this machine', hasAccessKey: true }],
-  ['console.user', account, { anonymousAccess: 'nobody', hasAccessKey: true, account: { user: 'ops' } }],
-  ['TLS alone', protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'), { anonymousAccess: 'nobody', hasAccessKey: true }],
+  [
+    'an open cluster',
+    {},
+    { anonymousAccess: 'anybody', hasAccessKey: true, listenerName: 'CLIENT' },
+  ],
+  [
+    'http.token',
+    { 'http.token': 'x'.repeat(16) },
+    { anonymousAccess: 'this machine', hasAccessKey: true },
+  ],
+  [
+    'console.user',
+    account,
+    { anonymousAccess: 'nobody', hasAccessKey: true, account: { user: 'ops' } },
+  ],
+  [
+    'TLS alone',
+    protocols('PLAINTEXT', 'PLAINTEXT', 'SSL'),
+    { anonymousAccess: 'nobody', hasAccessKey: true },
+  ],
   ['SASL', { ...sasl(), ...account }, { ...closed, mechanisms: ['PLAIN'], listenerName: 'CLIENT' }],
   ['ACLs without SASL', authorizer, { ...closed, mechanisms: [] }],
   [

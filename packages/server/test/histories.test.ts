@@ -42,7 +42,9 @@ async function grownWithOrders() {
 function recoverFrom(nodeId) {
   const { store, directoryId } = nodes.machine(nodeId)
   const voter = { nodeId, directoryId, host: `node${nodeId}`, port: 9093 }
-  store.apply(recoverQuorum(readSurvivingMetadata(store.load()), { voter, name: newHistoryId(nodes) }))
+  store.apply(
+    recoverQuorum(readSurvivingMetadata(store.load()), { voter, name: newHistoryId(nodes) }),
+  )
 }
 
 function askMetadata(nodeId) {
@@ -448,9 +450,9 @@ describe('recovery', () => {
     for (const id of [1, 2]) nodes.start(id, all)
     await nodes.run(2000)
     expect(warningsOf(2)).toContain('recovered from a node with less metadata')
-    expect(readSurvivingMetadata(nodes.machine(2).store.load()).image.topicsByName.has('payments')).toBe(
-      true,
-    )
+    expect(
+      readSurvivingMetadata(nodes.machine(2).store.load()).image.topicsByName.has('payments'),
+    ).toBe(true)
     nodes.kill(2)
     nodes.machine(2).store = new DurableLog()
     nodes.start(2, all)
@@ -482,7 +484,8 @@ describe('a starting broker', () => {
     const frame = concatBytes(
       encodeRequest(apis.describeConfigs, 1, header, { resources }),
     ).subarray(4)
-    const ask = () => node.handle(new ClosableConnectionContext(1, 'CONTROLLER', '127.0.0.1'), frame)
+    const ask = () =>
+      node.handle(new ClosableConnectionContext(1, 'CONTROLLER', '127.0.0.1'), frame)
     await expect(ask()).rejects.toThrow('has not loaded the metadata yet')
     nodes.start(2, all)
     await nodes.run(1500)

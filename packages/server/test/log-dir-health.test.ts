@@ -118,7 +118,7 @@ test.each([
       failure: new ClusterError('DISK_FAILED', 'not mounted'),
     }
     const node = nodes.start(1, nodes.ids, { properties })
-    const ports = { clock: nodes.clock, logEvent: () => {}, reach: () => true }
+    const ports = { clock: nodes.clock, logEvent: () => {}, ensureLink: () => true }
     const readiness = new Readiness({ nodeId: 1, node, reclaimsLeadership: true, ...ports })
     await nodes.until(() => readiness.waits.length === 0, 4000)
     await nodes.run(500)

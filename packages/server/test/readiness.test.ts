@@ -2,7 +2,11 @@ import { expect, onTestFinished, test } from 'vitest'
 import { serveHttp } from '../src/http/http-server.ts'
 import { unsecuredAccess } from '../src/http/authorize.ts'
 import { Readiness } from '../src/readiness/readiness.ts'
-import { mustRejoinIsr, unmetIsrCondition, unmetConditionText } from '../src/readiness/unmet-conditions.ts'
+import {
+  mustRejoinIsr,
+  unmetIsrCondition,
+  unmetConditionText,
+} from '../src/readiness/unmet-conditions.ts'
 import { decodeEnvelope } from '../../transport/src/rpc/envelope.ts'
 import { Nodes } from './support/nodes.ts'
 
@@ -16,7 +20,7 @@ function watch(nodes, nodeId, { more = {}, ...options } = {}) {
     node: nodes.start(nodeId, voters, more),
     clock: nodes.clock,
     logEvent: () => {},
-    reach: id => nodes.running.has(id),
+    ensureLink: id => nodes.running.has(id),
     reclaimsLeadership: false,
     ...options,
   })
@@ -65,7 +69,7 @@ test('a node that is back waits for its ISRs, and then leads again', async () =>
 
 test('a node waits for a link to a live broker, and not to one that is fenced', async () => {
   const nodes = await withoutNode3()
-  const waits = watch(nodes, 3, { reach: id => id !== 2 })
+  const waits = watch(nodes, 3, { ensureLink: id => id !== 2 })
   await nodes.run(2000)
   expect(waits()).toEqual(['links to 1 live node: node 2'])
   nodes.kill(2)
@@ -80,7 +84,7 @@ test('a broker waits for a link to a live controller, but not to one that is dow
   expect(ofControllers.flatMap(waits => waits())).toEqual([])
   const follower = voters.find(id => id !== nodes.status(1).controllerId)
   const more = { roles: { broker: true, controller: false } }
-  const waits = watch(nodes, 4, { more, reach: id => id !== follower })
+  const waits = watch(nodes, 4, { more, ensureLink: id => id !== follower })
   await nodes.run(2000)
   expect(waits()).toEqual([`links to 1 live node: node ${follower}`])
   nodes.kill(follower)

@@ -70,7 +70,9 @@ test('a client that connects behind a crowd of consumers does not wait for all t
 })
 
 test('consumers that do not read hold no more than the limit, delay no other request, and are disconnected (bound: unread responses)', async () => {
-  const { dial, listener, client, clock, state, log } = await served({ unreadResponseMaxBytes: 8 * MiB })
+  const { dial, listener, client, clock, state, log } = await served({
+    unreadResponseMaxBytes: 8 * MiB,
+  })
   for (let at = 0; at < 6; at++)
     expect(await client.produce('busy', 0, 'x'.repeat(700 * KiB), 0)).toMatchObject({
       errorCode: 0,

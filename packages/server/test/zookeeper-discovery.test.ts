@@ -240,7 +240,9 @@ test.each([
         : { file: 'zookeeper.connect=zookeeper' }),
     })
     expect(shouldStartStandalone(discovery!, { zookeeper, waitedMs: waitMs - 1 })).toBe(false)
-    expect(shouldStartStandalone(discovery!, { zookeeper, waitedMs: waitMs })).toBe(waitMs < Infinity)
+    expect(shouldStartStandalone(discovery!, { zookeeper, waitedMs: waitMs })).toBe(
+      waitMs < Infinity,
+    )
   },
 )
 

@@ -129,6 +129,8 @@ export async function loadClientSecurity(properties: ClientProperties): Promise<
     .filter(key => isSecurityProperty(key) && !unused.includes(key))
     .filter(key => !recognizedKeys.some(pattern => pattern.test(key)))
   if (ignored.length > 0)
-    printWarning(`Unknown or unsupported security properties are ignored: ${formatPropertyKeys(ignored)}.`)
+    printWarning(
+      `Unknown or unsupported security properties are ignored: ${formatPropertyKeys(ignored)}.`,
+    )
   return security
 }

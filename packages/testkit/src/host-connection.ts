@@ -1,6 +1,11 @@
 import { MessageChannel, type MessagePort, receiveMessageOnPort, Worker } from 'node:worker_threads'
 import { ClusterError, siblingModuleUrl } from '@trimaran/common'
-import { type HostResponse, serializeMessage, deserializeMessage, deserializeError } from './host-protocol.ts'
+import {
+  type HostResponse,
+  serializeMessage,
+  deserializeMessage,
+  deserializeError,
+} from './host-protocol.ts'
 import type { ThreadData } from './host-thread.ts'
 
 /** Captured at load time, because tests may install a fake clock. */

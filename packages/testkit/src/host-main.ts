@@ -21,7 +21,9 @@ async function main(): Promise<void> {
   // Ctrl-C reaches the whole process group, but the runner may still need to tear down tests.
   process.on('SIGINT', () => {})
   process.on('SIGTERM', exit)
-  const { clusters, ...options } = JSON.parse(process.env[hostOptionsVariable] ?? '{}') as HostOptions
+  const { clusters, ...options } = JSON.parse(
+    process.env[hostOptionsVariable] ?? '{}',
+  ) as HostOptions
   const pool = new ClusterPool(clusters)
   // Start a cluster now, so that the first test need not wait for it.
   pool.release(await pool.acquire(options))

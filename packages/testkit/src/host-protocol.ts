@@ -33,8 +33,9 @@ export interface SerializedError {
 }
 
 export const serializeMessage = (message: HostRequest | HostResponse): Buffer => serialize(message)
-export const deserializeMessage = <Message extends HostRequest | HostResponse>(bytes: Uint8Array): Message =>
-  deserialize(bytes) as Message
+export const deserializeMessage = <Message extends HostRequest | HostResponse>(
+  bytes: Uint8Array,
+): Message => deserialize(bytes) as Message
 
 export function serializeError(error: unknown): SerializedError {
   const { name, message, code, exitCode, kafkaError } = (

@@ -48,7 +48,10 @@ export class RemoteCluster implements TestCluster {
     warnAboutExtraArguments(RemoteCluster.prototype, counts)
   }
 
-  static async acquire(connection: HostConnection, options: StartClusterOptions): Promise<RemoteCluster> {
+  static async acquire(
+    connection: HostConnection,
+    options: StartClusterOptions,
+  ): Promise<RemoteCluster> {
     return new RemoteCluster(
       connection,
       (await connection.request(0, 'acquire', [options])) as LeaseInfo,

@@ -67,7 +67,11 @@ export class Dialer {
     names.refresh(target.host)
     const addresses = names.addressesOf(target.host)
     if (addresses.length > 0) this.#attempt(target, addresses, addresses.length)
-    else this.#events.failed(names.describeLookupFailure(target.host) ?? `${target.host} has no address`, null)
+    else
+      this.#events.failed(
+        names.describeLookupFailure(target.host) ?? `${target.host} has no address`,
+        null,
+      )
   }
 
   /** Cancels the dials in progress without reporting a failure. */

@@ -12,7 +12,11 @@ import type { LinkStream } from './link-stream.ts'
 import { LinkHealth } from './link-health.ts'
 import type { GrpcLinksOptions, Link, Peer } from './link-types.ts'
 import { AddressGossip } from './copy-detection/address-gossip.ts'
-import { type RestoredCopyGuard, isSameAddress, unconfirmedAddressText } from './copy-detection/copy-guard.ts'
+import {
+  type RestoredCopyGuard,
+  isSameAddress,
+  unconfirmedAddressText,
+} from './copy-detection/copy-guard.ts'
 import { ChunkFraming } from './rpc/chunk-framing.ts'
 import { type Hello, tryDecodeHello } from './rpc/envelope.ts'
 import { LaneFraming, latestTransfer, waitingBytesMax } from './rpc/lane-framing.ts'
@@ -237,7 +241,11 @@ export class GrpcLinks implements PeerLinks {
     const isPlain = links.some(({ grant }) => !grant.isAuthenticated)
     const relaysClients = links.every(link => link.supportsRelayedRequests)
     const controllerSettings = links.at(-1)?.controllerSettings ?? []
-    return { relaysClients, controllerSettings, isBelowOwnSecurity: isPlain && this.authenticator !== null }
+    return {
+      relaysClients,
+      controllerSettings,
+      isBelowOwnSecurity: isPlain && this.authenticator !== null,
+    }
   }
 
   unreachable(): readonly UnreachablePeer[] {
@@ -496,7 +504,8 @@ export class GrpcLinks implements PeerLinks {
   }
 
   #onEstablished(peer: Peer, stream: LinkStream, hello: Hello): void {
-    const { incarnationId, supportsMultiplexing, supportsRelayedRequests, controllerSettings } = hello
+    const { incarnationId, supportsMultiplexing, supportsRelayedRequests, controllerSettings } =
+      hello
     const isFirst = peer.links.length === 0
     const ports = {
       clock: this.#options.clock,

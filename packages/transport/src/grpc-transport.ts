@@ -118,7 +118,11 @@ export class GrpcTransport {
         : this.#securedHandler(this.#authenticator, handlers)
     let handler = expectsPeers ? createHandler() : null
     this.#serve = socket => (handler ??= createHandler())(socket)
-    this.#interNodePort = new InterNodePort({ logEvent, grpc: socket => this.inject(socket), clients })
+    this.#interNodePort = new InterNodePort({
+      logEvent,
+      grpc: socket => this.inject(socket),
+      clients,
+    })
     this.#port = await this.#interNodePort.listen(address)
     return this.#port
   }
@@ -246,7 +250,12 @@ export class GrpcTransport {
     return link
   }
 
-  #call(address: string, path: string, linkId: string, secure: AuthenticateSocket | null): LinkStream {
+  #call(
+    address: string,
+    path: string,
+    linkId: string,
+    secure: AuthenticateSocket | null,
+  ): LinkStream {
     const securing = secure && securedCredentials(secure)
     const credentials = securing?.credentials ?? grpc.credentials.createInsecure()
     const client = new grpc.Client(address, credentials, {

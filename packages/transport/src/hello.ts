@@ -8,7 +8,7 @@ import { encodeEnvelope, type Hello } from './rpc/envelope.ts'
 export function encodeHello(
   options: GrpcLinksOptions,
   boundPort: number,
-  { toNodeId, copyDetection }: Pick<Hello, 'toNodeId' | 'relocation'>,
+  { toNodeId, copyDetection }: Pick<Hello, 'toNodeId' | 'copyDetection'>,
 ): readonly Uint8Array[] {
   const { clusterId, nodeId, incarnationId, advertised } = options
   return encodeEnvelope({

@@ -412,7 +412,9 @@ test('a new key store applies to new links, a truncated one does not, and existi
 test('a dynamically configured key store applies to new links', async () => {
   const a = await node(1, tls)
   const renewed = Object.entries(stores('renewed')).filter(([key]) => key.includes('keystore'))
-  a.authenticator.applyDynamicConfig(new Map(renewed.map(([key, value]) => [`listener.name.inner.${key}`, value])))
+  a.authenticator.applyDynamicConfig(
+    new Map(renewed.map(([key, value]) => [`listener.name.inner.${key}`, value])),
+  )
   await a.authenticator.reload()
   const b = await node(2, { ...tls, ...stores('other'), 'node.link.principals': 'User:CN=renewed' })
   expect(await dial(a, b)).toBe('linked')

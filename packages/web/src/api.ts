@@ -30,7 +30,11 @@ const actionCount = signal(0)
 /** Makes every `useApi` hook refetch immediately. */
 const refresh = (): void => void actionCount.value++
 
-export async function runAction<P extends ActionPath>(path: P, input: InputOf<P>, confirm?: string) {
+export async function runAction<P extends ActionPath>(
+  path: P,
+  input: InputOf<P>,
+  confirm?: string,
+) {
   try {
     return (await (await sendRequest(path, { input, confirm })).json()) as ResponseOf<P>
   } finally {

@@ -32,7 +32,9 @@ export function ConnectionBanner({ nodeId }: { readonly nodeId: number | null })
       <StatusLabel tone="bad">
         <b>{server} is not responding.</b>
       </StatusLabel>
-      <span>Showing data from {formatTime(connectionLoss.value.sinceMs)}. Retrying automatically.</span>
+      <span>
+        Showing data from {formatTime(connectionLoss.value.sinceMs)}. Retrying automatically.
+      </span>
       {nodeId !== null && (
         <span class="row end">
           {others.length === 0

@@ -49,7 +49,9 @@ export function formatDuration(ms: Maybe<number>): string {
 
 /** Formats only the largest unit (`3 min`), for text that should not change every second. */
 export const formatCoarseDuration = (ms: number): string =>
-  ms < 60_000 ? `${Math.max(0, Math.floor(ms / 1000))} s` : formatDuration(ms).split(' ', 2).join(' ')
+  ms < 60_000
+    ? `${Math.max(0, Math.floor(ms / 1000))} s`
+    : formatDuration(ms).split(' ', 2).join(' ')
 
 const padded = (value: number, width = 2): string => String(value).padStart(width, '0')
 

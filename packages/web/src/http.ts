@@ -77,7 +77,11 @@ async function readFailure(response: Response): Promise<ErrorBody> {
 }
 
 /** Sends a GET, or a POST if there is a body. @throws ApiError */
-export async function sendRequest(path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
+export async function sendRequest(
+  path: string,
+  body?: unknown,
+  abort?: AbortSignal,
+): Promise<Response> {
   const token = storedToken()
   try {
     const response = await fetch(`api/v1/${path}`, {

@@ -11,7 +11,11 @@ const sectionByKind = { topic: 'topics', group: 'groups', node: 'nodes' }
 
 function useSearchResults(searchText: string) {
   const search = useDebounced(searchText, 120)
-  const { data, error } = useApi('names', { search }, { pollIntervalMs: null, keepsPreviousData: true })
+  const { data, error } = useApi(
+    'names',
+    { search },
+    { pollIntervalMs: null, keepsPreviousData: true },
+  )
   const results = [
     ...sections.map(([path, label]) => ({ label, kind: 'screen', to: href([path]) })),
     ...(data?.names ?? []).map(({ kind, name }) => ({

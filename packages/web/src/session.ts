@@ -54,7 +54,9 @@ async function heartbeat(): Promise<void> {
 export async function logIn(
   credential: { code: string } | { user: string; password: string },
 ): Promise<void> {
-  const { token, ...newSession } = (await (await sendRequest('login', credential)).json()) as Session & {
+  const { token, ...newSession } = (await (
+    await sendRequest('login', credential)
+  ).json()) as Session & {
     token: string
   }
   generation++

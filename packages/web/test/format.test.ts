@@ -1,5 +1,13 @@
 import { expect, test } from 'vitest'
-import { formatSize, formatTime, formatNumber, formatDuration, formatPercent, formatRate, formatCoarseDuration } from '../src/format.ts'
+import {
+  formatSize,
+  formatTime,
+  formatNumber,
+  formatDuration,
+  formatPercent,
+  formatRate,
+  formatCoarseDuration,
+} from '../src/format.ts'
 import { linePath } from '../src/kit/charts.tsx'
 import { escapeInvisible } from '../src/kit/text.tsx'
 
@@ -31,7 +39,9 @@ test('a tiny rate and an unknown value are not shown as zero', () => {
 
 test("a time has its day unless that is today, and a record's impossible timestamp stays a number", () => {
   expect(formatTime(Date.now())).toMatch(/^\d\d:\d\d:\d\d$/)
-  expect(formatTime(new Date(2001, 1, 3, 4, 5, 6, 7).getTime(), 'ms')).toBe('2001-02-03 04:05:06.007')
+  expect(formatTime(new Date(2001, 1, 3, 4, 5, 6, 7).getTime(), 'ms')).toBe(
+    '2001-02-03 04:05:06.007',
+  )
   expect(formatTime(9e15)).toBe('9000000000000000')
 })
 

@@ -71,7 +71,9 @@ async function state() {
       each.groupId,
       each.partitions?.map(({ offset }) => offset),
     ]),
-    holds: (await findBlockingTransactions(round, topics)).blockingTransactions.map(each => each.startOffset),
+    holds: (await findBlockingTransactions(round, topics)).blockingTransactions.map(
+      each => each.startOffset,
+    ),
     acls: await describeAcls(client),
     users: await describeUsers(client),
     quotas: await describeQuotas(client, [], false),

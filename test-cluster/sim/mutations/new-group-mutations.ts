@@ -98,7 +98,10 @@ export const newGroupMutations = {
   },
   startPassesLocks: bug(
     'the start offset of a share partition moves over records that are locked',
-    window('runs.findIndex(run => !isTerminal(run))', 'runs.findIndex(run => run.state === available)'),
+    window(
+      'runs.findIndex(run => !isTerminal(run))',
+      'runs.findIndex(run => run.state === available)',
+    ),
   ),
   anyoneAcknowledges: {
     ...bug(

@@ -347,7 +347,12 @@ export const transactionMutations = {
   abortsStayLocal: {
     row: null,
     rule: 'uploaded chunks omit their aborted transactions (Redpanda 5381)',
-    edits: [at('tiering/src/upload/segment-upload.ts')('await readAbortedTransactions(log, from, to)', '[]')],
+    edits: [
+      at('tiering/src/upload/segment-upload.ts')(
+        'await readAbortedTransactions(log, from, to)',
+        '[]',
+      ),
+    ],
     focus: 'tiering',
   },
 } as const satisfies Record<string, Mutation>

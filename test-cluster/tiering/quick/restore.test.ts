@@ -30,7 +30,8 @@ async function start(directory: string, nodes: number) {
     await expect.poll(reach, patiently).toBe(jobsEndOffset)
     await expect
       .poll(
-        () => Math.max(...brokers().map(each => each.replicas.tiering.backups.recoveryPointAgeMs())),
+        () =>
+          Math.max(...brokers().map(each => each.replicas.tiering.backups.recoveryPointAgeMs())),
         patiently,
       )
       .toBe(0)

@@ -43,7 +43,9 @@ export async function writeCordon(
   ids: readonly number[],
   entries: readonly string[] | null,
 ): Promise<string | null> {
-  const responses = await alterBrokerConfigs(client, ids, [[cordonedLogDirsKey, entries?.join(',') ?? null]])
+  const responses = await alterBrokerConfigs(client, ids, [
+    [cordonedLogDirsKey, entries?.join(',') ?? null],
+  ])
   for (const each of responses) if (!rejectionCodes.includes(each.errorCode)) requireSuccess(each)
   const rejected = responses.find(({ errorCode }) => errorCode !== errorCodes.NONE)
   return rejected === undefined

@@ -118,7 +118,10 @@ export async function removeVoters(
  * Unregisters stopped brokers. Throws if a broker has been assigned a partition since it was
  * drained.
  */
-export async function unregisterBrokers(client: ClusterClient, ids: readonly number[]): Promise<void> {
+export async function unregisterBrokers(
+  client: ClusterClient,
+  ids: readonly number[],
+): Promise<void> {
   const { partitions } = await readLayout(client)
   const newlyAssigned = partitions.find(({ currentReplicas }) =>
     currentReplicas.some(id => ids.includes(id)),

@@ -156,7 +156,8 @@ export class BrokerLoads<T extends Item> {
   #transferDirectly(rules: TransferRules<T>): boolean {
     const order = [...this.#loads.values()]
     const failed = new Map(order.map(load => [load, new Set([load])]))
-    const weight = ({ bytes, items }: BrokerLoad<T>): number => bytes + items.length * this.#itemBytes
+    const weight = ({ bytes, items }: BrokerLoad<T>): number =>
+      bytes + items.length * this.#itemBytes
     let hasMoved = false
     const transferOne = (): boolean => {
       order.sort((a, b) => weight(b) - weight(a) || a.id - b.id)

@@ -33,7 +33,9 @@ export const offsetFetch = handler({
       : context.caller.check('describe', 'group', request.groupId) ||
         authorizeTopics(request, context),
   handle: (request, context) =>
-    context.leaderLease.isRequired ? fetchConfirmed(request, context) : fetchOffsets(request, context),
+    context.leaderLease.isRequired
+      ? fetchConfirmed(request, context)
+      : fetchOffsets(request, context),
   errorResponse,
 })
 

@@ -5,7 +5,12 @@
 import type { CallOutcome } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
-import { aclText, hasAuthorizer, rejectUnknownFilterCodes, securityDisabled } from './acl-requests.ts'
+import {
+  aclText,
+  hasAuthorizer,
+  rejectUnknownFilterCodes,
+  securityDisabled,
+} from './acl-requests.ts'
 import { logChange } from './audit-log.ts'
 import { changeSecurity } from './change-security.ts'
 import { handler, type AdminContext } from './handler.ts'

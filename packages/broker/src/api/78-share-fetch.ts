@@ -155,7 +155,8 @@ function planFetch(
     const errorCode = partitionError(each, context)
     if (errorCode !== errorCodes.NONE)
       rejected.push(partitionResult(each, deliveryWithoutRecords(errorResult(errorCode))))
-    else if (groupId === '') rejected.push(partitionResult(each, deliveryWithoutRecords(uninitializedResult)))
+    else if (groupId === '')
+      rejected.push(partitionResult(each, deliveryWithoutRecords(uninitializedResult)))
     else fetchable.push(each)
     hasLeaderChanged ||= errorCode === errorCodes.NOT_LEADER_OR_FOLLOWER
   }

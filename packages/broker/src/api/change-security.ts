@@ -22,7 +22,10 @@ export async function changeSecurity<K extends SecurityCall>(
   const isFormatSupported = context.image().formatVersion >= securityFormatVersion
   if (!isFormatSupported && !(await awaitFormatVersion(context, securityFormatVersion))) {
     return {
-      failure: { errorCode: errorCodes.UNSUPPORTED_VERSION, errorMessage: securityUnsupportedMessage },
+      failure: {
+        errorCode: errorCodes.UNSUPPORTED_VERSION,
+        errorMessage: securityUnsupportedMessage,
+      },
     }
   }
   const forwarded = await forwardChange(context, kind, request, context.config.requestTimeoutMs)

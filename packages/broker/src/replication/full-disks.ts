@@ -45,7 +45,8 @@ export class FullDisks {
   }
 
   get isAnyLocalFull(): boolean {
-    for (const { logs } of this.#local) if (logs && logs.diskCapacity.state !== 'hasRoom') return true
+    for (const { logs } of this.#local)
+      if (logs && logs.diskCapacity.state !== 'hasRoom') return true
     return false
   }
 
@@ -70,7 +71,9 @@ export class FullDisks {
     if (!this.isAnyLocalFull) return noLogDirs
     const { localState } = this
     return this.#local.flatMap(({ logs }, index) =>
-      logs === null || logs.diskCapacity.state === localState ? [] : { index, state: logs.diskCapacity.state },
+      logs === null || logs.diskCapacity.state === localState
+        ? []
+        : { index, state: logs.diskCapacity.state },
     )
   }
 

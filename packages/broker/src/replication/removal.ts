@@ -55,7 +55,9 @@ export function hasLastCopyOfPrefix(replica: Partition, remaining: readonly Brok
   if (!leading) return mayHaveLastCopyOfPrefix
   const others = leading.followerProgress.filter(each => remaining.includes(each.brokerId))
   return (
-    others.some(each => each.hasMissingPrefix || (each.logStartOffset < 0 && mayHaveLastCopyOfPrefix)) &&
+    others.some(
+      each => each.hasMissingPrefix || (each.logStartOffset < 0 && mayHaveLastCopyOfPrefix),
+    ) &&
     !others.some(
       each => each.logStartOffset >= 0 && each.logStartOffset <= replica.log.logStartOffset,
     )

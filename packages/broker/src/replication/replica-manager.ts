@@ -106,7 +106,9 @@ export class ReplicaManager {
     const { clock, logs } = options
     const context = createContext(options, {
       table: this.#table,
-      imminentFetches: new ImminentFetches(leader => this.#leaderSide.sessions.respondIfReady(leader)),
+      imminentFetches: new ImminentFetches(leader =>
+        this.#leaderSide.sessions.respondIfReady(leader),
+      ),
       takeOffline: (partition, error) => this.#takeOffline(partition, error),
       isUnreadable: partition => this.#corruption.unreadable.has(partition),
       rebuildDiverged: (partition, error) => this.#rebuildDiverged(partition, error),

@@ -172,7 +172,9 @@ export class Persister implements ShareStateChannel {
 
   #retry(pending: PendingOperation): void {
     const delayMs = backoffMs(initialBackoffMs, pending.failures++, backoffMaxMs)
-    this.#timers.scheduleAt(this.#options.clock.monotonicMs() + delayMs, () => this.#makeReady(pending))
+    this.#timers.scheduleAt(this.#options.clock.monotonicMs() + delayMs, () =>
+      this.#makeReady(pending),
+    )
   }
 
   #finish(pending: PendingOperation, result: ShareStateResult): void {

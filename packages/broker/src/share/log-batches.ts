@@ -57,7 +57,8 @@ export function extractAcquiredBatches(
   }
   const [view = emptyBytes, ...more] = pieces.map(({ from, to }) => records.subarray(from, to))
   if (view.length === records.length) return records
-  const acquiredBytes = more.length === 0 ? copyIfSparse(lendView(view)) : concatBytes([view, ...more])
+  const acquiredBytes =
+    more.length === 0 ? copyIfSparse(lendView(view)) : concatBytes([view, ...more])
   freeBuffer(records)
   return acquiredBytes
 }

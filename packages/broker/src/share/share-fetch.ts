@@ -144,7 +144,8 @@ export class ShareFetch implements Waiter {
     const reads: Read[] = []
     let remainingCount = this.#limits.maxRecords
     for (const partition of this.#partitions) {
-      if (!partition.refresh()) this.#deliveries.set(partition, deliveryWithoutRecords(notLeaderResult))
+      if (!partition.refresh())
+        this.#deliveries.set(partition, deliveryWithoutRecords(notLeaderResult))
       const range = remainingCount > 0 ? partition.availableRange(remainingCount) : null
       if (range === null || this.#deliveries.has(partition)) continue
       reads.push({ partition, range })

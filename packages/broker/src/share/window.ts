@@ -353,7 +353,8 @@ const invalidState = (errorMessage: string): ShareResult => ({
 })
 
 function notLockedError(run: Run, offset: Offset): ShareResult {
-  if (isTerminal(run)) return invalidState(`The offset ${offset} is already acknowledged or archived.`)
+  if (isTerminal(run))
+    return invalidState(`The offset ${offset} is already acknowledged or archived.`)
   const currentState =
     run.state === acquired ? 'another member holds it' : 'it will be delivered again'
   return invalidState(

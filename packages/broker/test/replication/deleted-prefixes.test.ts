@@ -4,7 +4,8 @@ import { expect, test } from 'vitest'
 import { type Cluster, replicaConfig, startedCluster, topicId } from '../support/replica-cluster.ts'
 
 const startsOf = (cluster: Cluster) => cluster.nodes.map(({ id }) => cluster.log(id).logStartOffset)
-const straysOf = (cluster: Cluster) => cluster.nodes.flatMap(({ logs }) => [...logs.strayDirectories()])
+const straysOf = (cluster: Cluster) =>
+  cluster.nodes.flatMap(({ logs }) => [...logs.strayDirectories()])
 const warningsOf = (cluster: Cluster) => cluster.nodes.flatMap(({ manager }) => manager.warnings())
 
 async function append(cluster: Cluster, count: number): Promise<Cluster> {
@@ -167,7 +168,8 @@ test('a replica that ends exactly at the end of the missing prefix keeps its rec
   // The remaining records are in a later epoch, so they say nothing about broker 2's log.
   cluster.elect(1)
   await append(cluster, 2)
-  for (const id of [1, 3]) cluster.node(id).logs.missingPrefixes.dropManuallyDeleted(cluster.log(id), 2)
+  for (const id of [1, 3])
+    cluster.node(id).logs.missingPrefixes.dropManuallyDeleted(cluster.log(id), 2)
   reconnect()
   await cluster.clock.run(5_000)
   expect([startsOf(cluster), straysOf(cluster)]).toEqual([[2, 0, 2], []])
@@ -187,7 +189,8 @@ test('a diverged replica that ends at the end of the missing prefix resets its l
   await cluster.appendWithin(2_000, 2)
   cluster.elect(2)
   await cluster.appendWithin(2_000, 2)
-  for (const id of [2, 3]) cluster.node(id).logs.missingPrefixes.dropManuallyDeleted(cluster.log(id), 2)
+  for (const id of [2, 3])
+    cluster.node(id).logs.missingPrefixes.dropManuallyDeleted(cluster.log(id), 2)
   reconnect()
   await cluster.clock.run(5_000)
   expect(cluster.replica(1)).toMatchObject({ logStartOffset: 2, logEndOffset: 3 })
@@ -198,7 +201,8 @@ test('a consumer is not sent to the end of an epoch inside the missing prefix', 
   const cluster = await append(await startedCluster(), 1)
   cluster.elect(1)
   await append(cluster, 3)
-  for (const { id, logs } of cluster.nodes) logs.missingPrefixes.dropManuallyDeleted(cluster.log(id), 2)
+  for (const { id, logs } of cluster.nodes)
+    logs.missingPrefixes.dropManuallyDeleted(cluster.log(id), 2)
   await cluster.clock.run(2_000)
   const { leader } = cluster.replica(1)
   const request = { topicId, partition: 0, currentLeaderEpoch: -1, leaderEpoch: 0 }

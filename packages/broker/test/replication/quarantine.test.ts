@@ -50,7 +50,9 @@ test.each([0, 1])(
 
 test('a log that is too corrupt to truncate is quarantined as a loss in full', async () => {
   const cluster = await withRecords()
-  cluster.node(3).disk.corruptFile(`data/orders-0/${'0'.repeat(20)}.log`, bytes => bytes.fill(0, 0, 70))
+  cluster
+    .node(3)
+    .disk.corruptFile(`data/orders-0/${'0'.repeat(20)}.log`, bytes => bytes.fill(0, 0, 70))
   electAfterLoss(cluster)
   await cluster.clock.run(8_000)
   expect(cluster.replica(3)).toMatchObject({ logEndOffset: 1 })

@@ -140,7 +140,9 @@ describe('uploads', () => {
     await tiered.append()
     tiered.intercept = unavailable
     const { log } = tiered.leader
-    Object.defineProperty(log, 'diskCapacity', { value: { ...log.room, isLow: true, state: 'full' } })
+    Object.defineProperty(log, 'diskCapacity', {
+      value: { ...log.room, isLow: true, state: 'full' },
+    })
     await tiered.run(10_000)
     expect(tiered.localStarts).toEqual([5])
     tiered.intercept = () => {}

@@ -1,4 +1,9 @@
-import { anonymousPrincipal, concatBytes, type Principal, type SecurityProtocol } from '@trimaran/common'
+import {
+  anonymousPrincipal,
+  concatBytes,
+  type Principal,
+  type SecurityProtocol,
+} from '@trimaran/common'
 import {
   apis,
   decodeResponse,

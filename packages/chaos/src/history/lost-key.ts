@@ -44,7 +44,9 @@ export function* keyOutcomes(
         lastAcked,
         lastRead: writes.findLast(({ value }) => log.polled.has(value)),
         mustExist: !mayBeDeleted(writes, lastAcked, log, log.keyed, readAt),
-        compactedCount: guaranteed.filter(write => write !== lastAcked && !log.polled.has(write.value)).length,
+        compactedCount: guaranteed.filter(
+          write => write !== lastAcked && !log.polled.has(write.value),
+        ).length,
       }
     }
   }
@@ -89,7 +91,9 @@ export function* lostKeys(
   for (const outcome of keyOutcomes(history, logs, options)) {
     const { partition, key, lastAcked, lastRead, mustExist } = outcome
     if (lastRead === undefined ? !mustExist : isSameOrLater(lastRead, lastAcked)) continue
-    const description = lastAcked.isTombstone ? `the tombstone ${lastAcked.value}` : `the value ${lastAcked.value}`
+    const description = lastAcked.isTombstone
+      ? `the tombstone ${lastAcked.value}`
+      : `the value ${lastAcked.value}`
     const location = lastAcked.offset < Infinity ? `${partition}@${lastAcked.offset}` : partition
     yield {
       id: 'P1',

@@ -91,7 +91,11 @@ export class Lab implements LabControls {
       new LocalTarget(cluster.processes, [topic], cluster.network),
       options.onAction,
     )
-    this.#orders = new OrderWorkload(cluster.bootstrapServers, options.loadSettings, () => this.#partitions)
+    this.#orders = new OrderWorkload(
+      cluster.bootstrapServers,
+      options.loadSettings,
+      () => this.#partitions,
+    )
   }
 
   async open(): Promise<void> {

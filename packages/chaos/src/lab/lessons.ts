@@ -137,7 +137,8 @@ const noQuorum: Lesson = {
     {
       text: `Node ${remainingNode} has every record, but there is no controller to elect it leader. It cannot distinguish two failed nodes from a network partition.`,
       button: 'Start both',
-      run: context => Promise.all([context.applyAction('start', leader), context.applyAction('start', follower)]),
+      run: context =>
+        Promise.all([context.applyAction('start', leader), context.applyAction('start', follower)]),
     },
   ],
   conclusion:

@@ -9,7 +9,12 @@ import { Subscription } from '@trimaran/client/subscription'
 import type { LoadSettings, DeliveryCounts } from '@trimaran/console/lab'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { PartitionStatus } from '@trimaran/server'
-import { errorBackoffMs, sleepMsMax, recordsPerSendMax, PartitionSender } from '../load/partition-writer.ts'
+import {
+  errorBackoffMs,
+  sleepMsMax,
+  recordsPerSendMax,
+  PartitionSender,
+} from '../load/partition-writer.ts'
 import { Ledger } from './ledger.ts'
 
 export const topic = 'orders'
@@ -91,7 +96,8 @@ export class OrderWorkload {
     for (let lastMs = performance.now(); !this.#isStopped; await sleep(sleepMsMax)) {
       const nowMs = performance.now()
       pendingRecords = Math.min(
-        pendingRecords + ((nowMs - lastMs) * this.loadSettings.recordsPerSecond) / partitions / 1000,
+        pendingRecords +
+          ((nowMs - lastMs) * this.loadSettings.recordsPerSecond) / partitions / 1000,
         recordsPerSendMax,
       )
       lastMs = nowMs

@@ -111,7 +111,13 @@ export class TransactionWriter {
   async #openProducer(): Promise<TransactionalProducer> {
     const { client, topics, process, versionMax, compression = 'none' } = this.#options
     const transactionalId = `${topics[0]?.name}-${process}-${this.#idNumber}`
-    const options = { ...producerTimeouts, transactionalId, transactionTimeoutMs, versionMax, compression }
+    const options = {
+      ...producerTimeouts,
+      transactionalId,
+      transactionTimeoutMs,
+      versionMax,
+      compression,
+    }
     this.#producer = await TransactionalProducer.open(client, options)
     return this.#producer
   }

@@ -30,7 +30,9 @@ export function hookInjector({ bootstrapServers, commands }: Hooks): Injector {
   const configuredFaults = Object.keys(commands).filter(isFault)
   return {
     bootstrapServers,
-    supportedFaults: new Set(configuredFaults.filter(fault => commands[revertActionOf(fault)] !== undefined)),
+    supportedFaults: new Set(
+      configuredFaults.filter(fault => commands[revertActionOf(fault)] !== undefined),
+    ),
     async applyAction(action, node) {
       const command = commands[action]
       if (command === undefined) throw new CliError(`There is no command for ${action}.`)

@@ -217,7 +217,8 @@ async function composeCluster(
     diskFaultsHint: `TRIMARAN_TEST_FAULTS=true ${composeCommand(cluster)} up`,
     // This also waits for containers that are still starting.
     prepare: () => startAll(cluster, context, id => cluster.start(id)),
-    restoreNodeSync: (node, isKilled) => (isKilled ? cluster.restartSync(node) : cluster.resumeAndReconnectSync(node)),
+    restoreNodeSync: (node, isKilled) =>
+      isKilled ? cluster.restartSync(node) : cluster.resumeAndReconnectSync(node),
   }
 }
 

@@ -11,7 +11,12 @@ import type { Scenario } from '@trimaran/chaos/scenarios/scenario'
 import { withClient } from '@trimaran/client'
 import type { ClusterEvent } from '@trimaran/common'
 import { renderReport, type Report, type ReportTable } from '@trimaran/diagnostics/report'
-import { capitalizeFirst, formatDuration, formatNumber, formatNodeList } from '@trimaran/diagnostics/format'
+import {
+  capitalizeFirst,
+  formatDuration,
+  formatNumber,
+  formatNodeList,
+} from '@trimaran/diagnostics/format'
 import { formatHeadline } from './chaos-verdict.ts'
 import type { ChaosCluster } from './chaos-cluster.ts'
 
@@ -58,7 +63,9 @@ async function fetchJournal({
     )
     const missing = [...unresponsive, ...unsupported]
     const notes = [
-      ...(missing.length === 0 ? [] : [`No event journal was received from ${formatNodeList(missing)}.`]),
+      ...(missing.length === 0
+        ? []
+        : [`No event journal was received from ${formatNodeList(missing)}.`]),
       ...(isTruncated ? ['The oldest events are omitted.'] : []),
     ]
     return { events, notes }

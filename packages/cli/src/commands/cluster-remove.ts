@@ -12,7 +12,7 @@ import { cancelMoves } from '@trimaran/admin/balance/plan-executor'
 import {
   planDecommission,
   removeVoters,
-  unregister,
+  unregisterBrokers,
   fetchVoters,
 } from '@trimaran/admin/balance/decommission'
 import { registeredBrokers } from '@trimaran/admin/query-all-nodes'
@@ -32,7 +32,11 @@ import { bold, printJson, printLine, printWarning } from '@trimaran/terminal/out
 import { withClient } from '@trimaran/terminal/with-client'
 import { formatDirFlag, requireAnyCluster, resolveClientSecurity } from '../find-cluster.ts'
 import type { AnyClusterOptions } from '../program/options.ts'
-import { isFullyOnline, deleteOrKeepNodeDirectory, listUnrestoredStrays } from '../strays/removed-nodes.ts'
+import {
+  isFullyOnline,
+  deleteOrKeepNodeDirectory,
+  listUnrestoredStrays,
+} from '../strays/removed-nodes.ts'
 import {
   reassignWithProgress,
   planText,
@@ -99,7 +103,10 @@ export async function removeNodes(
   const brokers =
     'bootstrapServer' in cluster
       ? cluster
-      : { bootstrapServer: cluster.bootstrapServers, security: await resolveClientSecurity(cluster, options) }
+      : {
+          bootstrapServer: cluster.bootstrapServers,
+          security: await resolveClientSecurity(cluster, options),
+        }
   await withClient(brokers, async client => {
     const layout = await readLayout(client)
     const idsAbove = layout.brokers
@@ -290,7 +297,7 @@ async function unregisterStopped({ client, ids, options, print }: Removal): Prom
   }
   const unregistered = ids.filter(id => !running.includes(id))
   if (unregistered.length > 0) {
-    await unregister(client, unregistered)
+    await unregisterBrokers(client, unregistered)
     print(bold(`${nodesAre(unregistered)} removed from the cluster.`))
   }
   if (running.length > 0) {
@@ -320,10 +327,12 @@ async function deleteLocal(
     bootstrapServer: formatBootstrapServers(others),
     security: client.security,
   }
-  await withClient(remainingCluster, rest => unregister(rest, ids))
+  await withClient(remainingCluster, rest => unregisterBrokers(rest, ids))
   writeState(directory, { ...state, nodes: others })
   const wasUp = new Set(brokers.filter(isFullyOnline).map(({ id }) => id))
-  const keptDirectories = ids.flatMap(id => deleteOrKeepNodeDirectory(directory, id, !wasUp.has(id)) ?? [])
+  const keptDirectories = ids.flatMap(
+    id => deleteOrKeepNodeDirectory(directory, id, !wasUp.has(id)) ?? [],
+  )
   const remainingIds = others.map(({ id }) => id).join(', ')
   const data = keptDirectories.length > 0 ? '' : `, with ${ids.length === 1 ? 'its' : 'their'} data`
   print(`${bold(`${nodesAre(ids)} removed`)}${data}. Remaining nodes: ${remainingIds}.`)

@@ -84,7 +84,8 @@ async function printStatus(
     if (options.json === true) printJson(view)
     else printLine(formatStatus(view, cluster).join('\n'))
     // `well` means that no health rule found a problem.
-    if (options.check === true && view.health.rule !== 'well') process.exitCode = exitCodes.partialFailure
+    if (options.check === true && view.health.rule !== 'well')
+      process.exitCode = exitCodes.partialFailure
     return
   }
   const intervalMs = watchSeconds(options.watch) * 1000
@@ -114,7 +115,10 @@ function watchSeconds(watch: boolean | string): number {
 function fitToWindow(lines: readonly string[]): readonly string[] {
   const height = (process.stdout.rows ?? Infinity) - 3
   if (lines.length <= height) return lines
-  return [...lines.slice(0, height - 1), dim(`… ${formatCount(lines.length - height + 1, 'line')} more`)]
+  return [
+    ...lines.slice(0, height - 1),
+    dim(`… ${formatCount(lines.length - height + 1, 'line')} more`),
+  ]
 }
 
 /**
@@ -160,7 +164,9 @@ export function formatStatus(view: ViewWithHealth, cluster: AnyCluster): readonl
     ],
     view.nodes.map(node => [
       node.id,
-      node.isCordoned === true ? colouredCell(yellow, `${node.state}, cordoned`) : stateText(node.state),
+      node.isCordoned === true
+        ? colouredCell(yellow, `${node.state}, cordoned`)
+        : stateText(node.state),
       node.roles.join('+') || '-',
       ...(isRemote(cluster)
         ? [node.host ?? '-', node.port < 0 ? '-' : node.port]

@@ -31,7 +31,8 @@ export async function wipe(directory: string, state: LocalClusterState) {
   const { topics, users, aclCount, quarantinedPartitions: quarantined } = deleted
   const items = [
     topics === null ? 'all topics, users and ACLs' : formatCountAndNames(topics, 'topic'),
-    quarantined.length > 0 && `quarantined records of ${formatCountAndNames(quarantined, 'partition')}`,
+    quarantined.length > 0 &&
+      `quarantined records of ${formatCountAndNames(quarantined, 'partition')}`,
     users.length > 0 && formatCountAndNames(users, 'user'),
     aclCount > 0 && formatCount(aclCount, 'ACL'),
     state.isSecured === true && 'the certificates and passwords',

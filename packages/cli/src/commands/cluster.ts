@@ -146,7 +146,11 @@ const connectionOption = (
 ): string => (state.isSecured === true ? formatDirFlag(directory) : ` -b 127.0.0.1:${port}`)
 
 /** Warns that `--nodes`, `--port` and `--log-dirs` apply only to a new cluster. */
-function warnOfIgnoredOptions(state: LocalClusterState, options: UpOptions, command: Command): void {
+function warnOfIgnoredOptions(
+  state: LocalClusterState,
+  options: UpOptions,
+  command: Command,
+): void {
   const { nodes, logDirCount = 1 } = state
   if (command.getOptionValueSource('logDirs') === 'cli' && options.logDirs !== logDirCount)
     printWarning(
@@ -181,7 +185,9 @@ async function containerPortConflict(nodes: readonly LocalNode[]): Promise<CliEr
 async function fetchTopicCount({ nodes }: LocalClusterState): Promise<number | null> {
   const status = await fetchStatus(nodes[0] as LocalNode)
   if (status === null) return null
-  const names = status.partitions.map(({ topic }) => topic).filter(name => !isInternalTopicName(name))
+  const names = status.partitions
+    .map(({ topic }) => topic)
+    .filter(name => !isInternalTopicName(name))
   return new Set(names).size
 }
 

@@ -41,7 +41,10 @@ function parseResource(kind: string, name: string): ConfigResource {
 }
 
 /** A broker's own configs must be requested from that broker. */
-async function connectionFor(client: ClusterClient, resource: ConfigResource): Promise<KafkaConnection> {
+async function connectionFor(
+  client: ClusterClient,
+  resource: ConfigResource,
+): Promise<KafkaConnection> {
   if (resource.resourceType === resourceTypes.brokers && resource.resourceName !== '') {
     if (!/^\d+$/.test(resource.resourceName))
       throw new UsageError(`The broker id must be a number, not "${resource.resourceName}".`)
@@ -151,7 +154,8 @@ function printChanges(
     const formatConfigValue = (config: Config | undefined): string =>
       config?.isSensitive === true ? '(hidden)' : (config?.value ?? 'not set')
     printNotice(printable(`  ${key}: ${formatConfigValue(old)} → ${formatConfigValue(updated)}`))
-    if (old?.configSource !== overrideSource) revertFlags.push(`--delete ${printableShellQuote(key)}`)
+    if (old?.configSource !== overrideSource)
+      revertFlags.push(`--delete ${printableShellQuote(key)}`)
     // Brokers do not reveal the old value of a secret, so no command can restore it.
     else if (!old.isSensitive)
       revertFlags.push(`--set ${printableShellQuote(`${key}=${old.value ?? ''}`)}`)

@@ -53,7 +53,10 @@ export async function localConsoleLink(
   return createConsoleLink(url ?? nodeUrl, join(nodeDirectory(directory, node.id), 'data'))
 }
 
-export async function consoleLinkFromConfig(file: string, url: string | undefined): Promise<ConsoleLink> {
+export async function consoleLinkFromConfig(
+  file: string,
+  url: string | undefined,
+): Promise<ConsoleLink> {
   const [{ loadConfig }, { parseConsoleConfig }, { hasHttpTls }, { readText }] = await Promise.all([
     import('@trimaran/config/server-config'),
     import('@trimaran/config/console-config'),

@@ -16,7 +16,11 @@ import {
 } from '@trimaran/container/image/health'
 import { readContexts } from '../program/context-file.ts'
 import type { ClientCommandOptions } from '../program/options.ts'
-import { bootstrapServerEnvVar, clusterDirEnvVar, contextEnvVar } from '../program/cluster-selection.ts'
+import {
+  bootstrapServerEnvVar,
+  clusterDirEnvVar,
+  contextEnvVar,
+} from '../program/cluster-selection.ts'
 import { type ConsoleLink, findConsoleLink, consoleLinkFromConfig } from './console-link.ts'
 
 interface Options extends ClientCommandOptions {

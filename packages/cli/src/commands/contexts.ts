@@ -14,7 +14,11 @@ import {
   type ContextFile,
 } from '../program/context-file.ts'
 import { commandLineProperties, type PropertyOptions } from '../program/command-line-properties.ts'
-import { bootstrapServerEnvVar, clusterDirEnvVar, contextEnvVar } from '../program/cluster-selection.ts'
+import {
+  bootstrapServerEnvVar,
+  clusterDirEnvVar,
+  contextEnvVar,
+} from '../program/cluster-selection.ts'
 
 interface ContextOptions extends PropertyOptions {
   readonly bootstrapServer?: string

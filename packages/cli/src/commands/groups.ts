@@ -166,7 +166,9 @@ function printOffsets({ type }: DescribedGroup, rows: readonly PartitionLag[]): 
   const { lagMax, unread } = totalLag(rows.filter(({ end }) => end !== null))
   if (unread !== lagMax)
     printLine(
-      dim(`The lag includes deleted records. Still readable: ${formatCount(unread ?? 0, 'record')}.`),
+      dim(
+        `The lag includes deleted records. Still readable: ${formatCount(unread ?? 0, 'record')}.`,
+      ),
     )
   if (rows.some(({ lag }) => (lag ?? 0) < 0))
     printLine(

@@ -57,7 +57,10 @@ function buildHeadings(
   total: string,
   restoreCommands: readonly string[],
 ): Partial<
-  Record<HealthRuleName, (topics: readonly TopicPartitions[], sentence: string) => readonly string[]>
+  Record<
+    HealthRuleName,
+    (topics: readonly TopicPartitions[], sentence: string) => readonly string[]
+  >
 > {
   const stateOf = (id: number): string => nodes.find(node => node.id === id)?.state ?? 'gone'
   const affectedText = (topics: readonly TopicPartitions[]): string =>
@@ -73,7 +76,9 @@ function buildHeadings(
       ...restoreCommands.map(each => `  To restore them: ${each}`),
     ],
     fragile: topics =>
-      topics.length === 0 ? [] : [`${formatCount(partitionCount(topics), 'partition')} under-replicated`],
+      topics.length === 0
+        ? []
+        : [`${formatCount(partitionCount(topics), 'partition')} under-replicated`],
   }
 }
 

@@ -62,7 +62,8 @@ async function executeWithProgress(plan: ImportPlan): Promise<void> {
   const show = (copiedBytes: number): void => {
     const leftMs = ((totalBytes - copiedBytes) * (performance.now() - startMs)) / copiedBytes
     // The small files finish first, and say nothing about the throughput.
-    const estimate = copiedBytes > totalBytes / 100 ? ` · about ${formatApproximateDuration(leftMs)} left` : ''
+    const estimate =
+      copiedBytes > totalBytes / 100 ? ` · about ${formatApproximateDuration(leftMs)} left` : ''
     line.update(`${formatSize(copiedBytes)} of ${formatSize(totalBytes)}${estimate}`)
   }
   try {

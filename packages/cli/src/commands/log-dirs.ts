@@ -4,7 +4,14 @@ import { isOnline, type LogDir, queryLogDirs, replicaUsage } from '@trimaran/adm
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, exitCodes } from '@trimaran/common/tool'
-import { colouredCell, printJson, printLine, printWarning, red, table } from '@trimaran/terminal/output'
+import {
+  colouredCell,
+  printJson,
+  printLine,
+  printWarning,
+  red,
+  table,
+} from '@trimaran/terminal/output'
 import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import { sizeText } from './topic-sizes.ts'

@@ -33,5 +33,6 @@ export function reportOutcomes(
     }
   }
   const failed = outcomes.filter(({ ok }) => !ok).length
-  if (failed > 0) process.exitCode = failed === items.length ? exitCodes.failed : exitCodes.partialFailure
+  if (failed > 0)
+    process.exitCode = failed === items.length ? exitCodes.failed : exitCodes.partialFailure
 }

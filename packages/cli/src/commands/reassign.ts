@@ -325,7 +325,10 @@ function waitingText(moving: readonly ReassignmentProgress[]): string {
   return `${formatCount(blocked, 'partition')} ${verb} for ${formatNodes(down, null)}, which ${down.length === 1 ? 'is' : 'are'} down.`
 }
 
-function progressText(moving: readonly ReassignmentProgress[], moves: readonly PartitionAssignment[]): string {
+function progressText(
+  moving: readonly ReassignmentProgress[],
+  moves: readonly PartitionAssignment[],
+): string {
   const moved = `${moves.length - moving.length} of ${formatCount(moves.length, 'partition')} moved`
   const [first] = moving
   const blocker =
@@ -360,7 +363,8 @@ function printResult(
   }
   const failed = progress.filter(({ state }) => state === 'failed' || state === 'elsewhere')
   if (failed.length > 0)
-    process.exitCode = failed.length === progress.length ? exitCodes.failed : exitCodes.partialFailure
+    process.exitCode =
+      failed.length === progress.length ? exitCodes.failed : exitCodes.partialFailure
 }
 
 async function verify(

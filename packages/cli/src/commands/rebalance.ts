@@ -60,7 +60,8 @@ async function cancel(client: ClusterClient, options: RebalanceOptions): Promise
   await requestLogDirMoves(client, moves.map(toCancellation))
   if (found !== null) await releaseLogDirThrottle(client)
   if (options.json === true) return printJson({ cancelledPartitions, cancelledMoves: moves.length })
-  const movesText = moves.length === 0 ? '' : ` and ${formatCount(moves.length, 'log directory move')},`
+  const movesText =
+    moves.length === 0 ? '' : ` and ${formatCount(moves.length, 'log directory move')},`
   printLine(
     `Cancelled ${formatCount(cancelledPartitions, 'reassignment')}${movesText} and removed the throttle.`,
   )

@@ -43,7 +43,7 @@ export async function describeRemoteCluster(
     warnings,
     leaderOf: partitions.filter(({ leader }) => leader === id).length,
     replicaOf: partitions.filter(({ replicas }) => replicas.includes(id)).length,
-    isCordoned: cordons.answers.get(id) === true,
+    isCordoned: cordons.responses.get(id) === true,
   }))
   const view = withTotals({
     clusterId: metadata.clusterId ?? '',
@@ -60,7 +60,10 @@ export async function describeRemoteCluster(
  * In the result, `answering` lists the voters that respond, and `canDecide` is true if the quorum
  * is available.
  */
-function quorumView({ quorum, brokers, descriptions }: DiagnosisResponses, health: Health): QuorumView {
+function quorumView(
+  { quorum, brokers, descriptions }: DiagnosisResponses,
+  health: Health,
+): QuorumView {
   if (quorum === null) return { leader: -1, voters: [], answering: [], canDecide: false }
   const { leaderId, voters, missing } = quorum
   const responds = (id: number): boolean =>

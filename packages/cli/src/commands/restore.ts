@@ -166,10 +166,10 @@ async function waitForBrokers(client: ClusterClient): Promise<void> {
   const line = new ProgressLine()
   const reported = new Set<string>()
   for (;;) {
-    const { answers } = await client.retry(() => queryAllNodes(client, readProgress))
-    const all = [...answers.values()]
+    const { responses } = await client.retry(() => queryAllNodes(client, readProgress))
+    const all = [...responses.values()]
     if (all.length > 0 && all.every(({ state }) => state === 'restored')) return line.clear()
-    for (const [nodeId, { problem }] of answers) {
+    for (const [nodeId, { problem }] of responses) {
       if (problem === null || reported.has(problem)) continue
       reported.add(problem)
       line.clear()

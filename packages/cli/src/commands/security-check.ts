@@ -65,8 +65,11 @@ async function loadConfig(
     return { config, settings: options.config ?? 'environment' }
   }
   const { preprocessEnvironment } = await import('@trimaran/container/image/environment')
-  const { configure: loadContainerConfig } = await import('@trimaran/container/image/start')
-  const { config, settings } = await loadContainerConfig(sources, preprocessEnvironment(environment))
+  const { loadContainerConfig } = await import('@trimaran/container/image/start')
+  const { config, settings } = await loadContainerConfig(
+    sources,
+    preprocessEnvironment(environment),
+  )
   if ((environment['CUSTOM_INIT_SCRIPT'] ?? '') === '') return { config, settings }
   const message = 'CUSTOM_INIT_SCRIPT was not run, and may change the configuration at startup'
   const notices = [...config.notices, { level: 'warn', message, fields: {} } as const]

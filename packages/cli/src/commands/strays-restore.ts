@@ -22,7 +22,13 @@ import {
   markRestored,
   waitForStrayStatusUpdate,
 } from '../strays/stray-directories.ts'
-import { type RestorePlan, planPartitionRestore, type PlanOptions, type ProgressCallback, totalCounts } from '../strays/plan.ts'
+import {
+  type RestorePlan,
+  planPartitionRestore,
+  type PlanOptions,
+  type ProgressCallback,
+  totalCounts,
+} from '../strays/plan.ts'
 import { resolveClientSecurity } from '../find-cluster.ts'
 import type { PropertyOptions } from '../program/command-line-properties.ts'
 import { planJson, planLines } from '../strays/plan-text.ts'

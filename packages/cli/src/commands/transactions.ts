@@ -10,7 +10,15 @@ import {
   listTransactions,
   openTransactionStates,
 } from '@trimaran/admin/transactions'
-import { formatTimeAgo, dim, colouredCell, printJson, printLine, red, table } from '@trimaran/terminal/output'
+import {
+  formatTimeAgo,
+  dim,
+  colouredCell,
+  printJson,
+  printLine,
+  red,
+  table,
+} from '@trimaran/terminal/output'
 import type { ClientCommandOptions } from '../program/options.ts'
 
 interface ListOptions extends ClientCommandOptions {

@@ -21,7 +21,13 @@ import {
 } from '@trimaran/diagnostics/incidents'
 import { incidentLines, treeLines } from '@trimaran/diagnostics/incident-text'
 import { activeConditions } from '@trimaran/diagnostics/cluster-state'
-import { sortedUnique, capitalizeFirst, pluralize, displayName, formatNodeList } from '@trimaran/diagnostics/format'
+import {
+  sortedUnique,
+  capitalizeFirst,
+  pluralize,
+  displayName,
+  formatNodeList,
+} from '@trimaran/diagnostics/format'
 import { formatErrorMessage, printJson, printLine, printWarning } from '@trimaran/terminal/output'
 import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { formatDirFlag } from '../find-cluster.ts'
@@ -166,10 +172,17 @@ function incidentsFor(report: ClusterReport, { args, sinceMs, event }: WhyQuery)
   return { subject, shown, omittedCount: all.length - shown.length }
 }
 
-function formatDiagnosis(report: ClusterReport, query: WhyQuery, sources: DiagnosisSource): string[] {
+function formatDiagnosis(
+  report: ClusterReport,
+  query: WhyQuery,
+  sources: DiagnosisSource,
+): string[] {
   const { verdict, history, snapshot } = report
   const { subject, shown, omittedCount } = incidentsFor(report, query)
-  const causeTrees = incidentLines(shown, textStyleAt(snapshot === null ? verdict.atMs : Date.now()))
+  const causeTrees = incidentLines(
+    shown,
+    textStyleAt(snapshot === null ? verdict.atMs : Date.now()),
+  )
   const event = history.find(query.event ?? null)
   if (event !== undefined) {
     const isOngoing = history.conditions.active.some(each => each.event.id === event.id)
@@ -215,7 +228,9 @@ function stoppedClusterSummary(
   const stopped = new Set(activeConditions(history, 'nodeDown').map(({ node }) => node))
   const withoutShutdown = reportingNodes.filter(id => !stopped.has(id))
   const end =
-    withoutShutdown.length === 0 ? '' : `, and ${formatNodeList(withoutShutdown)} did not record a shutdown`
+    withoutShutdown.length === 0
+      ? ''
+      : `, and ${formatNodeList(withoutShutdown)} did not record a shutdown`
   return {
     heading: `No node is running${end}. ${heading}`,
     remedies: [{ text: 'Start the cluster.', command: `trimaran cluster up${dir}` }],

@@ -2,7 +2,11 @@ import { withClient } from '@trimaran/client'
 import { resolveBootstrapServers } from '@trimaran/local-cluster/processes/local-bootstrap'
 import { apis } from '@trimaran/protocol'
 import type { ExplicitOptions } from '../program/define-command.ts'
-import { bootstrapServerEnvVar, resolveBrokerConnection, clusterDirEnvVar } from '../program/cluster-selection.ts'
+import {
+  bootstrapServerEnvVar,
+  resolveBrokerConnection,
+  clusterDirEnvVar,
+} from '../program/cluster-selection.ts'
 
 /** Fetches names from the cluster that the command being completed would connect to. */
 export async function clusterNames(

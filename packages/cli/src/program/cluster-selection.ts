@@ -98,7 +98,9 @@ async function findCluster(
   const inherited = explicit['commandConfig'] === undefined ? (properties ?? null) : null
   const inheritedProperties =
     typeof inherited === 'string'
-      ? (await import('@trimaran/terminal/client-properties')).readClusterClientProperties(inherited)
+      ? (await import('@trimaran/terminal/client-properties')).readClusterClientProperties(
+          inherited,
+        )
       : inherited && new Map(Object.entries(inherited))
   return { discovered, inheritedProperties, explicitProperties }
 }

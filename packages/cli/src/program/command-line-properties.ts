@@ -30,6 +30,8 @@ export function commandLineProperties({
   ]
   const others = all.map(([key]) => key).filter(key => !isSupported(key))
   if (others.length > 0)
-    printWarning(`Only connection properties are supported here. Ignoring ${formatPropertyKeys(others)}.`)
+    printWarning(
+      `Only connection properties are supported here. Ignoring ${formatPropertyKeys(others)}.`,
+    )
   return new Map(all.filter(([key]) => isSupported(key)))
 }

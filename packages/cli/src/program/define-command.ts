@@ -64,11 +64,9 @@ type PlainValue<Flags> = Flags extends `${string}>`
 type OptionValues<O> = {
   [F in keyof O as NameOf<F>]?: O[F] extends OptionSpec<infer T> ? T : PlainValue<F>
 } & {
-  [F in keyof O as O[F] extends OptionWithValue<unknown> ? NameOf<F> : never]: O[F] extends OptionSpec<
-    infer T
-  >
-    ? T
-    : never
+  [
+    F in keyof O as O[F] extends OptionWithValue<unknown> ? NameOf<F> : never
+  ]: O[F] extends OptionSpec<infer T> ? T : never
 } & (O extends { readonly '--context <context>': unknown } ? { security?: ClientSecurity } : {})
 type ArgumentValue<A, T = string> = A extends readonly [infer Name, string, ...infer Parse]
   ? ArgumentValue<Name, Parse extends [(text: string) => infer Parsed] ? Parsed : string>
@@ -253,7 +251,8 @@ export const envOptionWithDefault = (
   variable: string,
   fallback: () => string,
   help: string,
-): OptionWithValue<string> => withRequiredValue(help, option => option.env(variable).default(fallback()))
+): OptionWithValue<string> =>
+  withRequiredValue(help, option => option.env(variable).default(fallback()))
 
 /** An option that defaults to the environment variable. */
 export const envOption = (variable: string, help: string): OptionSpec<string> => ({
@@ -262,7 +261,10 @@ export const envOption = (variable: string, help: string): OptionSpec<string> =>
 })
 
 /** The first choice is the default. */
-export const oneOf = <const T extends string>(choices: readonly T[], help = ''): OptionWithValue<T> =>
+export const oneOf = <const T extends string>(
+  choices: readonly T[],
+  help = '',
+): OptionWithValue<T> =>
   withRequiredValue(help, option => option.choices(choices).default(choices[0]))
 
 export const repeatable = (help: string): OptionWithValue<readonly string[]> =>

@@ -71,7 +71,10 @@ export class RecordDecoder {
 
   requireNoneSkipped(): void {
     if (this.#skipped > 0)
-      throw new CliError(`Skipped ${formatCount(this.#skipped, 'undecodable record')}.`, exitCodes.partialFailure)
+      throw new CliError(
+        `Skipped ${formatCount(this.#skipped, 'undecodable record')}.`,
+        exitCodes.partialFailure,
+      )
   }
 
   async #toJson(record: ConsumedRecord, part: RecordPart): Promise<string> {

@@ -39,12 +39,16 @@ export async function registrySecurity({
 function warnAboutIgnoredKeys(keys: readonly string[], usesTls: boolean): void {
   const unused = usesTls ? [] : keys.filter(isTlsKey)
   if (unused.length > 0)
-    printWarning(`Ignored because the registry URL does not use HTTPS: ${formatPropertyKeys(unused)}.`)
+    printWarning(
+      `Ignored because the registry URL does not use HTTPS: ${formatPropertyKeys(unused)}.`,
+    )
   const unknown = keys.filter(
     key => !isTlsKey(key) && !['url', userInfoKey, sourceKey].includes(withoutPrefix(key)),
   )
   if (unknown.length > 0)
-    printWarning(`Unknown or unsupported registry properties are ignored: ${formatPropertyKeys(unknown)}.`)
+    printWarning(
+      `Unknown or unsupported registry properties are ignored: ${formatPropertyKeys(unknown)}.`,
+    )
 }
 
 async function loadTls(properties: ClientProperties): Promise<ClientTls | undefined> {

@@ -2,7 +2,12 @@
  * Plans `strays restore`: compares quarantined records (those in `*-stray` directories) with the
  * partition that they are to be restored into.
  */
-import { compareWithPartition, emptyCounts, type RecordCounts, type LogComparison } from './comparison.ts'
+import {
+  compareWithPartition,
+  emptyCounts,
+  type RecordCounts,
+  type LogComparison,
+} from './comparison.ts'
 import type { QuarantinedLog } from './quarantined-log.ts'
 import type { OffsetRange, TargetTopic, TargetReader } from './target-topic.ts'
 
@@ -24,7 +29,11 @@ export type ProgressCallback = () => void
 
 export async function planPartitionRestore(
   reader: TargetReader,
-  { partition, range, logs }: { partition: number; range: OffsetRange; logs: readonly QuarantinedLog[] },
+  {
+    partition,
+    range,
+    logs,
+  }: { partition: number; range: OffsetRange; logs: readonly QuarantinedLog[] },
   options: PlanOptions,
   onRecord: ProgressCallback,
 ): Promise<RestorePlan> {

@@ -35,7 +35,11 @@ export const isFullyOnline = ({ isUp, logDirs }: Layout['brokers'][number]): boo
  * down has not reconciled its replicas with their leaders, which may be missing records after an
  * unclean election.
  */
-export function deleteOrKeepNodeDirectory(clusterDirectory: string, id: number, wasDown: boolean): string | null {
+export function deleteOrKeepNodeDirectory(
+  clusterDirectory: string,
+  id: number,
+  wasDown: boolean,
+): string | null {
   const nodePath = nodeDirectory(clusterDirectory, id)
   const replicas = wasDown ? listLogDirsOfNode(nodePath).flatMap(replicasIn) : []
   if (replicas.length === 0 && listUnrestoredStrays(nodePath).length === 0) {

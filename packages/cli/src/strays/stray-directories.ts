@@ -153,7 +153,9 @@ function readStray(path: string, isExplicitPath: boolean): StrayDirectory[] {
 export function readClusterId({ path }: StrayDirectory): string | null {
   const file = join(dirname(resolve(path)), 'meta.properties')
   if (!existsSync(file)) return null
-  return /^cluster\.id=(.+)$/m.exec(withReadErrors(file, () => readFileSync(file, 'utf8')))?.[1] ?? null
+  return (
+    /^cluster\.id=(.+)$/m.exec(withReadErrors(file, () => readFileSync(file, 'utf8')))?.[1] ?? null
+  )
 }
 
 /**

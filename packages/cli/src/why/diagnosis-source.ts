@@ -66,7 +66,8 @@ export class DiagnosisSource {
         ? undefined
         : readState(localDirectory)?.nodes
     const isLocalCluster =
-      nodes !== undefined && [formatBootstrapServers(nodes), defaultKafkaAddress].includes(bootstrapServer)
+      nodes !== undefined &&
+      [formatBootstrapServers(nodes), defaultKafkaAddress].includes(bootstrapServer)
     this.directory = dir ?? (isLocalCluster ? localDirectory : null)
   }
 

@@ -8,7 +8,12 @@ import { describeEvent, type Severity } from '@trimaran/diagnostics/describe-eve
 import type { EventHistory, HistoryEvent } from '@trimaran/diagnostics/event-history'
 import { wrapText, type TextStyle } from '@trimaran/diagnostics/incident-text'
 import type { HealthVerdict } from '@trimaran/diagnostics/verdict'
-import { formatDuration, formatNumber, displayName, formatPartitionList } from '@trimaran/diagnostics/format'
+import {
+  formatDuration,
+  formatNumber,
+  displayName,
+  formatPartitionList,
+} from '@trimaran/diagnostics/format'
 import { bold, dim, green, red, yellow } from '@trimaran/terminal/output'
 
 const columns = 80
@@ -61,7 +66,9 @@ export function verdictLines({
   unchecked,
 }: HealthVerdict): string[] {
   const since =
-    sinceMs === null ? '' : ` Duration: ${formatDuration(atMs - sinceMs)}, since ${formatTimeOfDay(sinceMs)}.`
+    sinceMs === null
+      ? ''
+      : ` Duration: ${formatDuration(atMs - sinceMs)}, since ${formatTimeOfDay(sinceMs)}.`
   return [
     ...paragraph(sentence, severity).map(bold),
     ...paragraph(

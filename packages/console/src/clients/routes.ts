@@ -54,7 +54,9 @@ export const clientRoutes = {
     },
     permissions: () => [['describe', 'cluster']],
     async handle({ client }, { search, order, ...page }) {
-      const { nodes, unresponsive, unsupported } = await describeNodes(client, { includeClients: true })
+      const { nodes, unresponsive, unsupported } = await describeNodes(client, {
+        includeClients: true,
+      })
       if ([...nodes.values()].some(({ node }) => node === null))
         throw permissionDenied(['describe', 'cluster'])
       const searchText = search.toLowerCase()
@@ -68,7 +70,13 @@ export const clientRoutes = {
         )
       const omitted = [...nodes.values()].reduce((sum, each) => sum + each.omittedClientCount, 0)
       // `silent` lists the unresponsive nodes, and `unable` those without DescribeNode.
-      return { ...paginate(rows, page), omitted, silent: unresponsive, unable: unsupported, atMs: Date.now() }
+      return {
+        ...paginate(rows, page),
+        omitted,
+        silent: unresponsive,
+        unable: unsupported,
+        atMs: Date.now(),
+      }
     },
   }),
   ...transactionRoutes,

@@ -59,7 +59,7 @@ const transactions = get({
       holdCount: holds.length,
       isComplete: blocking.isComplete,
       /** The unresponsive nodes. */
-      silent: round.silent,
+      silent: round.unresponsive,
       atMs: Date.now(),
     }
   },
@@ -89,7 +89,7 @@ const producers = get({
       .toSorted(
         (a, b) => Number(b.hangs) - Number(a.hangs) || b.lastTimestampMs - a.lastTimestampMs,
       )
-    return { ...paginate(rows, page), silent: round.silent, atMs: Date.now() }
+    return { ...paginate(rows, page), silent: round.unresponsive, atMs: Date.now() }
   },
 })
 

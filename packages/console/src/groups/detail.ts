@@ -35,7 +35,9 @@ export async function requireGroup(
   if (group?.isDenied === true) throw permissionDenied(['describe', 'group', id])
   if (group !== undefined && group.partitions !== null) return [group, snapshot]
   const missing =
-    group === undefined ? [...snapshot.round.silent, ...snapshot.loading] : [group.coordinatorId]
+    group === undefined
+      ? [...snapshot.round.unresponsive, ...snapshot.loading]
+      : [group.coordinatorId]
   if (missing.length > 0)
     throw new HttpError(
       503,
@@ -88,7 +90,7 @@ export async function groupDetail(
   const partitionPage = paginate(groupPartitions, page)
   return {
     atMs: groupSnapshot.atMs,
-    silent: groupSnapshot.round.silent,
+    silent: groupSnapshot.round.unresponsive,
     group: lagView.buildRow(group),
     assignor: group.assignor,
     whyNotReset,

@@ -96,7 +96,9 @@ const resetGroup = action({
     return {
       sentences: [
         `Resets the offsets of ${input.group} in ${pluralize(offsets.length, 'partition')} of ${topics}.`,
-        ...(reprocessed > 0 ? [`The group will reprocess ${pluralize(reprocessed, 'record')}.`] : []),
+        ...(reprocessed > 0
+          ? [`The group will reprocess ${pluralize(reprocessed, 'record')}.`]
+          : []),
       ],
       warnings: [
         ...(blocked === null ? [] : [blocked]),
@@ -124,7 +126,9 @@ const resetGroup = action({
     if (blocked !== null) throw new HttpError(409, blocked)
     await executeReset(context.client, group, offsets, isShare ? 'share' : 'classic')
     context.shared(startGroupMonitor).clearSnapshots()
-    return { sentence: `Reset the offsets of ${group} in ${pluralize(offsets.length, 'partition')}.` }
+    return {
+      sentence: `Reset the offsets of ${group} in ${pluralize(offsets.length, 'partition')}.`,
+    }
   },
 })
 

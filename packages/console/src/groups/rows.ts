@@ -93,7 +93,7 @@ async function listGroupRows(
     .map(({ group }) => group)
   // Skip the time lag if this request has already waited for an unresponsive node. A later request
   // fetches it.
-  if (snapshot.round.silent.length === 0 || performance.now() - startedMs < nodeTimeoutMs)
+  if (snapshot.round.unresponsive.length === 0 || performance.now() - startedMs < nodeTimeoutMs)
     await lagView.fetchTimeLags(page, agesPerRowMax)
   const rows = page.map(group => ({
     ...lagView.buildRow(group),
@@ -105,7 +105,7 @@ async function listGroupRows(
     total: groups.length,
     offset,
     atMs,
-    silent: round.silent,
+    silent: round.unresponsive,
     loading,
   }
 }

@@ -56,7 +56,11 @@ function topicEntry({ topicId, partitions }: TopicMetadata): Entry {
   }
 }
 
-function configEntry(context: RequestContext, resource: ConfigResource, view: AuthorizedView): Entry {
+function configEntry(
+  context: RequestContext,
+  resource: ConfigResource,
+  view: AuthorizedView,
+): Entry {
   const value = async () => {
     const broker = view.brokers.find(
       each =>

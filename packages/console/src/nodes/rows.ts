@@ -84,7 +84,10 @@ const states: Readonly<Record<NodeHealth, HealthLabel>> = {
   down: { tone: 'bad', text: 'Down' },
 }
 
-const unreachableState: HealthLabel = { tone: 'plain', text: 'Up, but unreachable from the console' }
+const unreachableState: HealthLabel = {
+  tone: 'plain',
+  text: 'Up, but unreachable from the console',
+}
 
 /** Returns all nodes by ID: brokers, voters, and nodes that appear only in replica assignments. */
 export async function nodeRows(context: RequestContext): Promise<NodeRow[]> {

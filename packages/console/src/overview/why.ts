@@ -194,7 +194,11 @@ async function buildWhyResponse(
   return {
     fromMs,
     toMs,
-    lanes: buildTimelineLanes(history, { about, sinceMs: fromMs, nodes: snapshot.nodes.map(({ id }) => id) }),
+    lanes: buildTimelineLanes(history, {
+      about,
+      sinceMs: fromMs,
+      nodes: snapshot.nodes.map(({ id }) => id),
+    }),
     writes: await writeRateSeries(context, about, fromMs, toMs),
     incident: requestedIncident ?? defaultIncident(incidents, verdict.incidentId) ?? null,
     /** The requested event, or the event that it was merged into. */

@@ -9,7 +9,12 @@ import { releaseThrottle, distinctTopics } from '@trimaran/admin/replication-thr
 import type { ClusterClient, Metadata } from '@trimaran/client'
 import { outcomeText } from '@trimaran/client/outcome'
 import { toPartitionName } from '@trimaran/client/partition-name'
-import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/format'
+import {
+  pluralize,
+  formatNodeList as nodesText,
+  formatSize,
+  abbreviatedList,
+} from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
 import { rowsMax } from '../input.ts'
 import { HttpError } from '../http-error.ts'
@@ -44,7 +49,10 @@ export async function requireTopics(client: ClusterClient, names: readonly strin
   }
 }
 
-function toReplicaChanges(moves: readonly PartitionAssignment[], metadata: Metadata): Omit<Change, 'bytes'>[] {
+function toReplicaChanges(
+  moves: readonly PartitionAssignment[],
+  metadata: Metadata,
+): Omit<Change, 'bytes'>[] {
   const known = new Map(
     listPartitionPlacements(metadata.topics).map(each => [toPartitionName(each), each]),
   )

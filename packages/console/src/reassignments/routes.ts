@@ -18,7 +18,12 @@ import {
 import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { shellQuote } from '@trimaran/common'
-import { pluralize, formatNodeList as nodesText, formatSize, abbreviatedList } from '@trimaran/diagnostics/format'
+import {
+  pluralize,
+  formatNodeList as nodesText,
+  formatSize,
+  abbreviatedList,
+} from '@trimaran/diagnostics/format'
 import { errorCodes } from '@trimaran/protocol'
 import { equivalentCommand } from '../equivalent-command.ts'
 import {
@@ -185,7 +190,9 @@ const cancelAction = action({
     const cancelled = await cancelReassignments(client, reassignments)
     for (const each of cancelled) requireSuccess(each)
     await releaseThrottle(client, distinctTopics(reassignments))
-    return { sentence: `Cancelled the reassignment of ${pluralize(cancelled.length, 'partition')}.` }
+    return {
+      sentence: `Cancelled the reassignment of ${pluralize(cancelled.length, 'partition')}.`,
+    }
   },
 })
 
@@ -200,7 +207,8 @@ const throttleAction = action({
         sentences: [
           'Removes the throttle rates of all running nodes and the throttled replica lists.',
         ],
-        warnings: size === 0 ? [] : [`${pluralize(size, 'reassignment')} will continue unthrottled.`],
+        warnings:
+          size === 0 ? [] : [`${pluralize(size, 'reassignment')} will continue unthrottled.`],
         command: equivalentCommand(context, 'reassign', [], { unthrottle: true }),
       }
     }

@@ -100,7 +100,9 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
   const round = new RequestRound(client)
   const metadata = await round.metadata(null)
   const live = nodeIdsOf(metadata)
-  const reassignments = [...(await listReassignments(client, null)).values()].toSorted(comparePartitions)
+  const reassignments = [...(await listReassignments(client, null)).values()].toSorted(
+    comparePartitions,
+  )
   const [sizes, settings] = await Promise.all([
     fetchReplicaSizes(round, reassignments.length === 0 ? [] : live, reassignments),
     Promise.all(live.map(nodeId => fetchBrokerConfigs(round, nodeId))),
@@ -153,7 +155,7 @@ export async function reassignmentStatus(context: RequestContext, page: Input<ty
     /** The reason why the user may not make changes, or null. */
     whyNot: await context.denialReason([['alter', 'cluster']]),
     /** The unresponsive nodes. */
-    silent: round.silent,
+    silent: round.unresponsive,
     atMs: Date.now(),
   }
 }

@@ -10,7 +10,12 @@ import { selectionFields, filterField, unreadableMessages } from './range.ts'
 import { Matcher, openDecoder, type Column, type RecordRow } from './rows.ts'
 import { Scan } from './scan.ts'
 import { searchBudget } from './search.ts'
-import { openForReading, type PartitionOffsets, type TopicReader, type ReadError } from './topic-log.ts'
+import {
+  openForReading,
+  type PartitionOffsets,
+  type TopicReader,
+  type ReadError,
+} from './topic-log.ts'
 
 export const followFields = { ...selectionFields, filter: filterField }
 

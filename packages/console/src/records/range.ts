@@ -7,7 +7,12 @@ import { flag, integer, listOf, long, oneOf, optional, text, type Input } from '
 import { HttpError } from '../http-error.ts'
 import { filterLengthMax } from './filter-parser.ts'
 import type { ScanRange } from './partition-reader.ts'
-import { topicRecreated, type PartitionOffsets, type TopicReader, type ReadError } from './topic-log.ts'
+import {
+  topicRecreated,
+  type PartitionOffsets,
+  type TopicReader,
+  type ReadError,
+} from './topic-log.ts'
 
 export const selectionFields = {
   topic: text(),

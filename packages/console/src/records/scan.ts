@@ -59,7 +59,10 @@ export class Scan<Row> {
   /** The bytes fetched, plus the bytes added by decompression. */
   cost = 0
 
-  constructor(options: ScanOptions<Row>, spans: readonly (readonly [ScanRange, PartitionOffsets])[]) {
+  constructor(
+    options: ScanOptions<Row>,
+    spans: readonly (readonly [ScanRange, PartitionOffsets])[],
+  ) {
     const { budget, bytesOf } = options
     this.#options = options
     this.#rate = new TokenBucket(budget.bytesPerSecond, burstBytes, this.#startMs)

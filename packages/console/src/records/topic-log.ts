@@ -172,7 +172,10 @@ export class TopicReader {
         const errorCode = codes.find(code => code !== errorCodes.NONE)
         if (errorCode !== undefined) return [partition, this.#toReadError(errorCode)]
         const [start = 0, stable = 0, end = 0, ...rest] = reported.map(each => each?.offset ?? 0)
-        return [partition, { start, stable, end, offsetsForTimes: rest.map(at => (at < 0 ? end : at)) }]
+        return [
+          partition,
+          { start, stable, end, offsetsForTimes: rest.map(at => (at < 0 ? end : at)) },
+        ]
       }),
     )
   }
@@ -263,7 +266,10 @@ export async function openForReading(
   name: string,
 ): Promise<TopicReader> {
   const permission = ['read', 'topic', name] as const
-  if (isWithinPermissionLimit(permissionLimit, permission) && (await firstDeniedPermission(client, [permission])) === null)
+  if (
+    isWithinPermissionLimit(permissionLimit, permission) &&
+    (await firstDeniedPermission(client, [permission])) === null
+  )
     return TopicReader.open(client, name)
   throw new HttpError(
     403,

@@ -144,7 +144,8 @@ async function fetchReadableSettings(
   try {
     return new Map((await fetchSettings(context, settingsOwner)).map(row => [row.name, row]))
   } catch (error) {
-    if (error instanceof ResponseError && isAuthorizationErrorCode(error.status.errorCode)) return null
+    if (error instanceof ResponseError && isAuthorizationErrorCode(error.status.errorCode))
+      return null
     throw error
   }
 }

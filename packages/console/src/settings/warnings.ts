@@ -72,7 +72,9 @@ export function dataLossWarning(
   const isLower = parseLimit(to) < parseLimit(from)
   switch (asTopicKey(key)) {
     case 'retention.ms':
-      return isLower ? `Records older than ${formatDuration(parseLimit(to))} will be deleted.` : null
+      return isLower
+        ? `Records older than ${formatDuration(parseLimit(to))} will be deleted.`
+        : null
     case 'retention.bytes':
       return isLower
         ? `The oldest records will be deleted from partitions larger than ${formatSize(parseLimit(to))}.`

@@ -96,7 +96,11 @@ function eventToChange(event: ClusterEvent): Change | null {
         event.facts.removed,
       )
     case 'isr.expanded':
-      return change(`ISR expanded by ${formatNodeList(event.facts.added, 'or')}`, event.facts.reason, [])
+      return change(
+        `ISR expanded by ${formatNodeList(event.facts.added, 'or')}`,
+        event.facts.reason,
+        [],
+      )
     default:
       return null
   }

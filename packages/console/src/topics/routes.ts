@@ -10,7 +10,11 @@ import { loadAuthorizedView } from '../authorized-view.ts'
 import { chartPointCount, chartSpanMs, buildTrafficCharts, buildMeterRows } from '../traffic.ts'
 import { addPartitions, createTopic, deleteTopic } from './actions.ts'
 import { lastChanges } from './changes.ts'
-import { partitionRows, fetchPartitionGroupOffsets, streamPartitionSnapshots } from './partitions.ts'
+import {
+  partitionRows,
+  fetchPartitionGroupOffsets,
+  streamPartitionSnapshots,
+} from './partitions.ts'
 import { byName, buildTopicRow, topicRows, worstFirst, type TopicRow } from './rows.ts'
 
 const measures = {

@@ -5,7 +5,13 @@ import type { Points } from '../time-series.ts'
 import type { Rates } from '../rates.ts'
 import type { RequestContext } from '../route.ts'
 import { loadAuthorizedView, type AuthorizedView } from '../authorized-view.ts'
-import { derivePartitionHealth, healths, topicStateOf, type Health, type HealthLabel } from './states.ts'
+import {
+  derivePartitionHealth,
+  healths,
+  topicStateOf,
+  type Health,
+  type HealthLabel,
+} from './states.ts'
 
 /**
  * CMAK's metrics of how evenly a topic is distributed over the brokers, as fractions from 0 to 1.

@@ -24,7 +24,12 @@ export function derivePartitionHealth(
   downNodes: readonly NodeId[],
 ): Health {
   const isReportedUnderMinIsr = underMinIsr.has(partitionIndex)
-  const partition = { leader: leaderId, isr: isrNodes, replicas: replicaNodes, isReportedUnderMinIsr }
+  const partition = {
+    leader: leaderId,
+    isr: isrNodes,
+    replicas: replicaNodes,
+    isReportedUnderMinIsr,
+  }
   return partitionHealth(partition, minInSyncReplicas, downNodes)
 }
 

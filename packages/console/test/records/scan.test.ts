@@ -119,7 +119,9 @@ test('paging by cursor returns each matching record once and in order, for any b
           found.push(...page)
           searched += scan.searched
           pause = scan.pause
-          spans = parseCursor(encodeCursor({ topicId: 'a-b_c', isBackward, spans: scan.spans })).spans
+          spans = parseCursor(
+            encodeCursor({ topicId: 'a-b_c', isBackward, spans: scan.spans }),
+          ).spans
         }
         // A paused search returns what it has, though another partition may still hold an earlier
         // record.

@@ -80,7 +80,10 @@ export async function withRetries<T>(attempt: () => Promise<T>): Promise<T> {
 }
 
 /** Returns whether the cluster accepts these credentials. */
-export const areCredentialsAccepted = (release: ReleaseValues, credentials: Login): Promise<boolean> =>
+export const areCredentialsAccepted = (
+  release: ReleaseValues,
+  credentials: Login,
+): Promise<boolean> =>
   withAdminClient(release, credentials, client => client.metadata([])).then(
     () => true,
     (error: unknown) => (isSecurityError(error) ? false : Promise.reject(error as Error)),

@@ -19,7 +19,13 @@ import {
 } from './admin-client.ts'
 import type { NamespaceClient } from './kubernetes.ts'
 import { reconcileMinInsync } from './min-insync.ts'
-import { readState, releaseParameters, writeState, type ReleaseValues, type HookState } from './release-state.ts'
+import {
+  readState,
+  releaseParameters,
+  writeState,
+  type ReleaseValues,
+  type HookState,
+} from './release-state.ts'
 import {
   removedResources,
   managedResources,
@@ -36,7 +42,11 @@ const brokersTimeoutMs = 120_000
 /** How long to wait for the pods removed by a scale-down to terminate. */
 const stopTimeoutSeconds = 120
 
-export async function provision(namespace: NamespaceClient, release: ReleaseValues, run: RunCommand): Promise<void> {
+export async function provision(
+  namespace: NamespaceClient,
+  release: ReleaseValues,
+  run: RunCommand,
+): Promise<void> {
   const previousState = await readState(namespace, release)
   if (previousState === null)
     throw new CliError(`The ConfigMap ${release.name}-state is missing. Rerun the upgrade.`)
@@ -52,14 +62,19 @@ export async function provision(namespace: NamespaceClient, release: ReleaseValu
   await writeState(namespace, release, { ...pendingState, managed: mergeManaged(managed, removed) })
 
   await withRetries(async () => {
-    if (usesTls(release.protocol) && !(await namespace.read('secrets', release.tlsSecret))?.['tls.crt'])
+    if (
+      usesTls(release.protocol) &&
+      !(await namespace.read('secrets', release.tlsSecret))?.['tls.crt']
+    )
       throw new RetriableError(`the secret ${release.tlsSecret} has no tls.crt`, true)
   })
   const secrets = new ReleaseSecrets(namespace, release)
   const [admin, ...users] = await secrets.ensureCredentials()
   const accepted = await findValidCredentials(release, admin, await secrets.lastAcceptedPassword())
   if (accepted !== admin)
-    await withRetries(() => withAdminClient(release, accepted, client => setPassword(client, admin)))
+    await withRetries(() =>
+      withAdminClient(release, accepted, client => setPassword(client, admin)),
+    )
   if (admin.password !== undefined) await secrets.setLastAcceptedPassword(admin.password)
 
   const problems = await withRetries(() =>
@@ -69,7 +84,8 @@ export async function provision(namespace: NamespaceClient, release: ReleaseValu
         const existing = new Set((await describeUsers(client)).map(({ name }) => name))
         for (const credentials of users) {
           const isSet =
-            existing.has(credentials.username ?? '') && (await areCredentialsAccepted(release, credentials))
+            existing.has(credentials.username ?? '') &&
+            (await areCredentialsAccepted(release, credentials))
           if (!isSet) await setPassword(client, credentials)
         }
       }
@@ -103,7 +119,10 @@ async function setPassword(client: ClusterClient, { username = '', password = ''
   printLine(`Set the password of ${username}.`)
 }
 
-async function waitForBrokers(client: ClusterClient, { topics, replicas }: ReleaseValues): Promise<void> {
+async function waitForBrokers(
+  client: ClusterClient,
+  { topics, replicas }: ReleaseValues,
+): Promise<void> {
   const deadlineMs = performance.now() + brokersTimeoutMs
   while (performance.now() < deadlineMs) {
     const found = await client.metadata(Object.keys(topics))

@@ -91,7 +91,10 @@ function without<T>(all: readonly T[], others: readonly T[], keyOf: (item: T) =>
 }
 
 /** Returns the resources that are in `before` but not in `after`. */
-export const removedResources = (before: ManagedResources, after: ManagedResources): ManagedResources => ({
+export const removedResources = (
+  before: ManagedResources,
+  after: ManagedResources,
+): ManagedResources => ({
   users: without(before.users, after.users),
   acls: without(before.acls, after.acls, aclKey),
   quotas: without(before.quotas, after.quotas),
@@ -124,10 +127,15 @@ export async function reconcileAccess(
 ): Promise<void> {
   // Add DENY rules first and delete them last, so that access never exceeds what the old or new
   // values allow.
-  const isAuthorizationErrorCode = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
+  const isAuthorizationErrorCode = (acl: Acl): number =>
+    Number(acl.permissionType === aclPermissions.deny)
   const missing = without(managedResources(desired).acls, await describeAcls(client), aclKey)
-  const added = missing.toSorted((a, b) => isAuthorizationErrorCode(b) - isAuthorizationErrorCode(a))
-  const deleted = removed.acls.toSorted((a, b) => isAuthorizationErrorCode(a) - isAuthorizationErrorCode(b))
+  const added = missing.toSorted(
+    (a, b) => isAuthorizationErrorCode(b) - isAuthorizationErrorCode(a),
+  )
+  const deleted = removed.acls.toSorted(
+    (a, b) => isAuthorizationErrorCode(a) - isAuthorizationErrorCode(b),
+  )
   await sendInChunks(added, 'Added', part => createAcls(client, part))
   await sendInChunks(deleted, 'Deleted', part => deleteAcls(client, part))
   for (const [user, { quotas }] of Object.entries(desired.users))

@@ -147,7 +147,11 @@ export class ReleaseSecrets {
     if ((await this.lastAcceptedPassword()) === password) return
     await this.#ensureSecret('nodes', () => ({
       'admin-password': password,
-      'first-users': formatCredentialForPassword(defaultAuthentication.mechanism, adminUserName, password),
+      'first-users': formatCredentialForPassword(
+        defaultAuthentication.mechanism,
+        adminUserName,
+        password,
+      ),
     }))
   }
 }

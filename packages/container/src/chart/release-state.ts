@@ -86,11 +86,17 @@ export interface HookState extends ReleaseParameters {
   readonly drainedFrom: number | null
 }
 
-export async function readState(namespace: NamespaceClient, { name }: ReleaseValues): Promise<HookState | null> {
+export async function readState(
+  namespace: NamespaceClient,
+  { name }: ReleaseValues,
+): Promise<HookState | null> {
   const { state, managed } = (await namespace.read('configmaps', `${name}-state`)) ?? {}
   if (state === undefined || managed === undefined) return null
   const decompressed = gunzipSync(Buffer.from(managed, 'base64')).toString()
-  return { ...(JSON.parse(state) as HookState), managed: JSON.parse(decompressed) as ManagedResources }
+  return {
+    ...(JSON.parse(state) as HookState),
+    managed: JSON.parse(decompressed) as ManagedResources,
+  }
 }
 
 /** Compresses `managed`, because 7,000 uncompressed ACLs would fill a ConfigMap's 1 MiB. */

@@ -21,7 +21,10 @@ export async function runContainer(
 ): Promise<number> {
   const first = args.findIndex(arg => !assignmentPattern.test(arg))
   const rest = first < 0 ? [] : args.slice(first)
-  const assignments = parseEnvAssignments(first < 0 ? args : args.slice(0, first), assignmentPattern)
+  const assignments = parseEnvAssignments(
+    first < 0 ? args : args.slice(0, first),
+    assignmentPattern,
+  )
   const [name] = rest
   if (
     name === 'console' ||

@@ -16,7 +16,10 @@ const commandTimeoutMs = 30_000
 
 export type EnvironmentVariables = Readonly<Record<string, string | undefined>>
 
-export const parseEnvAssignments = (args: readonly string[], pattern: RegExp): EnvironmentVariables =>
+export const parseEnvAssignments = (
+  args: readonly string[],
+  pattern: RegExp,
+): EnvironmentVariables =>
   Object.fromEntries(
     args.map(arg => {
       const [, name = '', value = ''] = pattern.exec(arg) ?? []
@@ -140,7 +143,11 @@ function resolveCommandVariables(variables: Record<string, string | undefined>):
   }
 }
 
-function runVariableCommand(name: string, command: string, variables: EnvironmentVariables): string {
+function runVariableCommand(
+  name: string,
+  command: string,
+  variables: EnvironmentVariables,
+): string {
   const { stdout, stderr } = spawnSync('bash', ['--norc', '-c', command], {
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'pipe'],

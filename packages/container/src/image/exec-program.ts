@@ -25,7 +25,11 @@ function isProgram(file: string): boolean {
  * program would inherit Node's ignored SIGPIPE, so `env` restores the default to make `… | head`
  * work.
  */
-export function execProgram(program: string, args: readonly string[], variables: EnvironmentVariables): never {
+export function execProgram(
+  program: string,
+  args: readonly string[],
+  variables: EnvironmentVariables,
+): never {
   const environment = Object.fromEntries(
     Object.entries(variables).filter((entry): entry is [string, string] => entry[1] !== undefined),
   )

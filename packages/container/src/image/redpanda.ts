@@ -167,7 +167,11 @@ function translateRegistry(
  * Throws if an untranslated option, a Redpanda config file or Redpanda data cannot safely be
  * ignored. The errors name options but never their values, which may be secrets.
  */
-function rejectUnsafe(ignored: readonly Option[], environment: EnvironmentVariables, root: string): void {
+function rejectUnsafe(
+  ignored: readonly Option[],
+  environment: EnvironmentVariables,
+  root: string,
+): void {
   const enablesSecurity = ([name, value]: Option): boolean =>
     // A property's value can hold further properties.
     securityPattern.test(name.startsWith('-') ? name : `${name} ${value}`) &&

@@ -150,10 +150,13 @@ export async function loadContainerConfig(
   const { httpListener } = config
   // If the default port is in use, the node replaces it with a free one.
   const isDefaultPort =
-    httpListener?.isDefaultPort ?? `${httpListener?.host}:${httpListener?.port}` === defaultHttpListener
+    httpListener?.isDefaultPort ??
+    `${httpListener?.host}:${httpListener?.port}` === defaultHttpListener
   return {
     config:
-      httpListener === null ? config : { ...config, httpListener: { ...httpListener, isDefaultPort } },
+      httpListener === null
+        ? config
+        : { ...config, httpListener: { ...httpListener, isDefaultPort } },
     settings: location?.file ?? 'environment',
   }
 }

@@ -184,7 +184,10 @@ export class AuditHeaderBuilder {
     return isReportable ? { brokerId, report } : null
   }
 
-  #startHeader(offset: Offset, trigger: WriteTrigger): { collector: EventCollector; base: AuditHeader } {
+  #startHeader(
+    offset: Offset,
+    trigger: WriteTrigger,
+  ): { collector: EventCollector; base: AuditHeader } {
     const requester = requesterOf(trigger)
     const collector = new EventCollector(this.#clock, this.#recent, offset, requester)
     const changes = this.#log.unreportedChanges()
@@ -356,7 +359,9 @@ function continuedChangeKey(image: Image, trigger: WriteTrigger): string {
   return `${broker.inControlledShutdown || wantFence ? 'fence' : 'shutdown'}/${brokerId}`
 }
 
-function causeFields(causeByRecord: readonly RecordCause[]): Pick<AuditHeader, 'motives' | 'motiveOf'> {
+function causeFields(
+  causeByRecord: readonly RecordCause[],
+): Pick<AuditHeader, 'motives' | 'motiveOf'> {
   const indexes = new Map<string, number>()
   const motives: RecordCause[] = []
   const motiveOf = causeByRecord.map(recordCause => {

@@ -110,7 +110,9 @@ function* retainPrevious(
     const count =
       previous.length > quota && extras-- > 0 ? quota + 1 : Math.min(quota, previous.length)
     // Keep an evenly spaced subset, so that a member does not lose an entire topic.
-    allocation.partitions = previous.filter((_, position) => (position * count) % previous.length < count)
+    allocation.partitions = previous.filter(
+      (_, position) => (position * count) % previous.length < count,
+    )
     for (const partition of allocation.partitions) partition.openSlots--
     if (steps.shouldYield(listOperationCost + previous.length)) yield
   }

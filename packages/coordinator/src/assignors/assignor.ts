@@ -118,7 +118,8 @@ export function* finalizeTargets(
       partitions.sort((a, b) => a - b)
       const before = member.target.get(topicId)
       isUnchanged &&=
-        before?.length === partitions.length && partitions.every((each, index) => each === before[index])
+        before?.length === partitions.length &&
+        partitions.every((each, index) => each === before[index])
       if (steps.shouldYield(listOperationCost + partitions.length)) yield
     }
     targets.set(member.memberId, isUnchanged ? member.target : target)

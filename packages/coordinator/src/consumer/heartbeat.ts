@@ -82,7 +82,9 @@ export function heartbeat(context: ModernGroupContext, received: Request): Decis
         (group === undefined ? createGroup(builder) : null) ??
         memberRejection(builder, request))
   if (rejection === null)
-    return memberEpoch < joinEpoch ? leave(builder, request) : builder.build(joinOrUpdate(builder, request))
+    return memberEpoch < joinEpoch
+      ? leave(builder, request)
+      : builder.build(joinOrUpdate(builder, request))
   // Only the temporary instance of a new group can have been modified, so there is nothing to roll
   // back.
   return reject(rejection)
@@ -115,7 +117,10 @@ function patternRejection(group: ConsumerGroup, request: Request): MemberRejecti
   }
 }
 
-function memberRejection({ group, settings }: DecisionBuilder, request: Request): MemberRejection | null {
+function memberRejection(
+  { group, settings }: DecisionBuilder,
+  request: Request,
+): MemberRejection | null {
   const { memberId, instanceId } = request
   if (request.memberEpoch !== joinEpoch)
     return identityRejection(group, memberId, instanceId) ?? epochRejection(group, request)

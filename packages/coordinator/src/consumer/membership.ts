@@ -233,7 +233,11 @@ export function armSessionTimer(builder: DecisionBuilder, memberId: string): voi
 }
 
 /** A member has one pending action at a time, so this replaces any earlier rebalance deadline. */
-export function armRebalanceDeadline(builder: DecisionBuilder, memberId: string, action: PendingAction): void {
+export function armRebalanceDeadline(
+  builder: DecisionBuilder,
+  memberId: string,
+  action: PendingAction,
+): void {
   const { rebalanceTimeoutMs } = must(
     builder.group.members.get(memberId),
     'cannot set a rebalance deadline for an unknown member',
@@ -241,8 +245,10 @@ export function armRebalanceDeadline(builder: DecisionBuilder, memberId: string,
   armDeadline(builder, memberId, action, rebalanceTimeoutMs)
 }
 
-export const hasRebalanceDeadline = ({ context, group }: DecisionBuilder, memberId: string): boolean =>
-  context.isArmed(group.groupId, rebalanceDeadlineName(memberId))
+export const hasRebalanceDeadline = (
+  { context, group }: DecisionBuilder,
+  memberId: string,
+): boolean => context.isArmed(group.groupId, rebalanceDeadlineName(memberId))
 
 export function cancelRebalanceDeadline(builder: DecisionBuilder, memberId: string): void {
   builder.deadlines.push({ name: rebalanceDeadlineName(memberId), afterMs: null })

@@ -281,7 +281,11 @@ function decodeCurrentAssignment(bytes: Uint8Array): CurrentAssignment {
       // Records from before KIP-1251 have no assignment epochs, so only the current member epoch
       // may commit.
       for (const [index, partition] of partitions.entries())
-        builder.put(topicId, partition, assignmentEpochs?.[index] ?? Math.max(stored.memberEpoch, 0))
+        builder.put(
+          topicId,
+          partition,
+          assignmentEpochs?.[index] ?? Math.max(stored.memberEpoch, 0),
+        )
     }
     return builder
   }

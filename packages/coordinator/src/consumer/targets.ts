@@ -51,7 +51,8 @@ export function refreshTarget(builder: DecisionBuilder): void {
   if (!group.needsTarget) return
   const delayMs = nextTargetInMs(builder)
   if (delayMs > 0 || context.monotonicMs() < group.transient.nextTargetMs) {
-    if (builder.isEpochBumped) builder.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
+    if (builder.isEpochBumped)
+      builder.log('debug', 'target delayed', { epoch: group.epoch, delayMs })
     return
   }
   const first = group.size <= smallGroupSizeMax ? compute(context, group).next() : undefined

@@ -45,7 +45,10 @@ export function createGroup(builder: DecisionBuilder): MemberRejection | null {
   return null
 }
 
-function upgradeProblem({ settings }: DecisionBuilder, { protocolType, size }: ClassicGroup): string | null {
+function upgradeProblem(
+  { settings }: DecisionBuilder,
+  { protocolType, size }: ClassicGroup,
+): string | null {
   const { migrationPolicy, maxSize } = settings
   if (migrationPolicy !== 'bidirectional' && migrationPolicy !== 'upgrade')
     return `it has members, and group.consumer.migration.policy is ${migrationPolicy}`

@@ -11,7 +11,12 @@ import type { ShardContext } from '../shard/shards.ts'
 import { ClassicGroup } from './group.ts'
 import type { ClassicGroupContext } from './context.ts'
 import { expiredRecords, topicTombstones } from './offsets.ts'
-import { failAwaitingRequests, armSessionTimer, onJoinDeadline, onSyncDeadline } from './rebalance.ts'
+import {
+  failAwaitingRequests,
+  armSessionTimer,
+  onJoinDeadline,
+  onSyncDeadline,
+} from './rebalance.ts'
 import {
   decodeGroupRecord,
   encodeGroupRecord,
@@ -103,7 +108,8 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
 
   protected onWriteTimeout(group: ClassicGroup, errorCode: number): void {
     for (const member of group.members()) {
-      if (member.awaitingJoin !== null || member.awaitingSync !== null) armSessionTimer(this, member)
+      if (member.awaitingJoin !== null || member.awaitingSync !== null)
+        armSessionTimer(this, member)
     }
     failAwaitingRequests(group, errorCode)
   }
@@ -244,7 +250,12 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
   #notifyTopicDeleted(groupId: string, topic: DeletedTopic): void {
     const run = ({ stored: { modernGroup } }: ClassicGroup) => {
       const decision =
-        modernGroup && groupTypeByName(modernGroup.type).onTopicDeleted?.(this.decisionExecutor, modernGroup, topic)
+        modernGroup &&
+        groupTypeByName(modernGroup.type).onTopicDeleted?.(
+          this.decisionExecutor,
+          modernGroup,
+          topic,
+        )
       if (decision && !this.decisionExecutor.executeInBackground(groupId, decision))
         this.timers.arm(new Timer(() => this.#notifyTopicDeleted(groupId, topic)), tombstoneRetryMs)
     }
@@ -288,7 +299,9 @@ export class GroupShard extends Shard<GroupRecord, ClassicGroup> implements Clas
           if (records.length === 0) return
           this.logEvent('info', 'offsets expired', { groupId, records: records.length })
           // If the log rejects the tombstones, the next check retries them.
-          this.write(groupId, records, { onComplete: () => this.decisionExecutor.onDeleted(groupId) })
+          this.write(groupId, records, {
+            onComplete: () => this.decisionExecutor.onDeleted(groupId),
+          })
         },
       })
     }

@@ -129,7 +129,9 @@ function hasCapacityFor(
       return true
     case 'PreparingRebalance': {
       const member = group.member(memberId)
-      return (member !== undefined && member.awaitingJoin !== null) || group.awaitingJoinCount < maxSize
+      return (
+        (member !== undefined && member.awaitingJoin !== null) || group.awaitingJoinCount < maxSize
+      )
     }
     case 'CompletingRebalance':
     case 'Stable':
@@ -256,7 +258,11 @@ function joinExisting(context: ClassicGroupContext, group: ClassicGroup, joining
 /**
  * Updates the member and delays its response until the join completes. Fails an earlier request.
  */
-function updateMemberAndAwaitJoin(group: ClassicGroup, member: Member, { request, reply }: JoinCall): void {
+function updateMemberAndAwaitJoin(
+  group: ClassicGroup,
+  member: Member,
+  { request, reply }: JoinCall,
+): void {
   const earlier = group.takeAwaitingJoin(member)
   earlier?.reply(joinError(errorCodes.REBALANCE_IN_PROGRESS, member.memberId))
   group.setProtocols(member, copyProtocols(request))

@@ -61,8 +61,10 @@ export function validateTransactionalOffsetCommit(
   const { modernGroup } = group.stored
   if (modernGroup !== null)
     return (
-      modernGroup.offsetValidator?.validateTransactionalOffsetCommit(request, context.config.topics()) ??
-      errorCodes.GROUP_ID_NOT_FOUND
+      modernGroup.offsetValidator?.validateTransactionalOffsetCommit(
+        request,
+        context.config.topics(),
+      ) ?? errorCodes.GROUP_ID_NOT_FOUND
     )
   const { generationId, memberId, groupInstanceId } = request
   if (group.isNonexistent && generationId >= 0) return errorCodes.ILLEGAL_GENERATION
@@ -76,7 +78,10 @@ export function validateTransactionalOffsetCommit(
  * Returns NONE if the sender may fetch the group's offsets. Only consumer groups validate the
  * member.
  */
-export function validateOffsetFetch({ modernGroup }: StoredGroup, request: FetchOffsetsRequest): number {
+export function validateOffsetFetch(
+  { modernGroup }: StoredGroup,
+  request: FetchOffsetsRequest,
+): number {
   if (modernGroup === null) return errorCodes.NONE
   return modernGroup.offsetValidator?.validateOffsetFetch(request) ?? errorCodes.NONE
 }
@@ -244,7 +249,11 @@ export function deleteOffsetsDecision(
   readonly topics: readonly TopicErrors[]
 } {
   const errorResponse = (errorCode: number) => ({ errorCode, records: [], topics: [] })
-  if (group.isNonexistent || group.state === 'Dead' || group.stored.modernGroup?.offsetValidator === null)
+  if (
+    group.isNonexistent ||
+    group.state === 'Dead' ||
+    group.stored.modernGroup?.offsetValidator === null
+  )
     return errorResponse(errorCodes.GROUP_ID_NOT_FOUND)
   const { summary } = group
   if (!summary.isEmpty && summary.protocolType !== 'consumer')
@@ -309,7 +318,8 @@ function expiryPredicate(
   if (group.summary.isEmpty) {
     // An offset commit to an empty group restarts that offset's retention, because it shows that
     // the group is in use.
-    const emptySinceMs = modernGroup === null ? (metadata?.currentStateTimestampMs ?? -1) : lastModernRecordMs
+    const emptySinceMs =
+      modernGroup === null ? (metadata?.currentStateTimestampMs ?? -1) : lastModernRecordMs
     return (_topic, offset) =>
       isPastRetention(offset, Math.max(emptySinceMs, offset.commitTimestampMs))
   }

@@ -3,7 +3,12 @@ import type { ClassicGroup } from './group.ts'
 import { emitCoordinatorMoved, emitRebalancing } from './group-events.ts'
 import type { ClassicGroupContext } from './context.ts'
 import { memberFromRecord } from './member.ts'
-import { failAwaitingRequests, armSessionTimer, onSessionDeadline, prepareRebalance } from './rebalance.ts'
+import {
+  failAwaitingRequests,
+  armSessionTimer,
+  onSessionDeadline,
+  prepareRebalance,
+} from './rebalance.ts'
 import type { GroupMetadata } from './records.ts'
 
 /**

@@ -11,7 +11,8 @@ export function samePartitions(a: Partitions, b: Partitions): boolean {
   if (a.size !== b.size) return false
   for (const [topicId, mine] of a) {
     const theirs = b.get(topicId)
-    if (theirs?.length !== mine.length || mine.some((each, index) => each !== theirs[index])) return false
+    if (theirs?.length !== mine.length || mine.some((each, index) => each !== theirs[index]))
+      return false
   }
   return true
 }

@@ -69,7 +69,9 @@ export class AppendQueue {
     const pending: PendingAppend = { append, timesOutAtMs, isTimedOut: false, outcome: null }
     this.#pending.push(pending)
     if (!this.#timeoutTimer.isArmed) timers.arm(this.#timeoutTimer, timeoutMs)
-    const appendResult: AppendOutcomeOrPromise = this.#isBroken ? { kind: 'unknown' } : append.start()
+    const appendResult: AppendOutcomeOrPromise = this.#isBroken
+      ? { kind: 'unknown' }
+      : append.start()
     if ('kind' in appendResult && appendResult.kind === 'unknown') this.#isBroken = true
     void Promise.resolve(appendResult).then(outcome => {
       pending.outcome = outcome

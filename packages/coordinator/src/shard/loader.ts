@@ -128,7 +128,9 @@ export class ShardLoader<Rec> {
         if (marker !== null) stored.replayMarker?.(marker.producerId, marker.isCommit)
         return
       }
-      const { records } = decodeBatch(batches, position, { maxDecompressedBytes: decompressedBytesMax })
+      const { records } = decodeBatch(batches, position, {
+        maxDecompressedBytes: decompressedBytesMax,
+      })
       const producer = header.isTransactional ? header : undefined
       for (const { key, value, timestampMs } of records) {
         const record = key === null ? null : codec.decode(key, value)

@@ -16,7 +16,14 @@ import { type Clock, EndOfIterationTask, type Timer, type TimerQueue } from '@tr
 import { errorCodes } from '@trimaran/protocol'
 import { pendingAppendsMax } from '../config.ts'
 import type { AppendQueue, WriteCallbacks } from './append-queue.ts'
-import { addTo, type Batch, serializeBatch, emptyBatch, fitsInto, mayExceedMaxBatchSize } from './batches.ts'
+import {
+  addTo,
+  type Batch,
+  serializeBatch,
+  emptyBatch,
+  fitsInto,
+  mayExceedMaxBatchSize,
+} from './batches.ts'
 import type { AppendOutcomeOrPromise } from './coordinator-log.ts'
 import type { StoredState } from './stored-state.ts'
 
@@ -71,7 +78,8 @@ export class Pipeline<Rec> {
       const isFirst = batch === batches[0]
       if (this.#shared !== null && !fitsInto(this.#shared.batch, batch, batchBytesMax)) this.flush()
       if (isFirst && appends.isBroken) return errorCodes.NOT_COORDINATOR
-      const isAssumedAccepted = !isFirst || (this.#isSharing && !mayExceedMaxBatchSize(batch, batchBytesMax))
+      const isAssumedAccepted =
+        !isFirst || (this.#isSharing && !mayExceedMaxBatchSize(batch, batchBytesMax))
       const inFlight = isAssumedAccepted ? this.#share(batch) : this.#appendNow(batch)
       if (typeof inFlight === 'number') return inFlight
       this.#shareFor(lingerMs)
@@ -128,7 +136,8 @@ export class Pipeline<Rec> {
     const { timers, clock } = this.#options
     this.#isSharing = true
     if (lingerMs === 0) this.#endOfIteration.request()
-    else this.#linger ??= timers.scheduleAt(clock.monotonicMs() + lingerMs, () => this.#endSharing())
+    else
+      this.#linger ??= timers.scheduleAt(clock.monotonicMs() + lingerMs, () => this.#endSharing())
   }
 
   #endSharing(): void {

@@ -182,7 +182,8 @@ export abstract class Shard<Rec, KeyState> {
   ): void {
     const queue = this.#hold(key)
     let done: { readonly result: T } | undefined
-    const run = (keyState: KeyState) => next.run(keyState, must(done, 'the step has not ended').result)
+    const run = (keyState: KeyState) =>
+      next.run(keyState, must(done, 'the step has not ended').result)
     this.enqueue(key, { ...next, run }, 'first')
     void step.then(result => {
       done = { result }

@@ -150,7 +150,8 @@ function applyUpdate(
   const { stateBatches } = uncounted
   assert(
     stateBatches.every(
-      ({ firstOffset }, index) => firstOffset > (stateBatches[index - 1]?.lastOffset ?? startOffset - 1),
+      ({ firstOffset }, index) =>
+        firstOffset > (stateBatches[index - 1]?.lastOffset ?? startOffset - 1),
     ),
     'the state batches of a share partition must be sorted and not below its start offset',
   )

@@ -45,7 +45,11 @@ export function createChangeEmitter(
         facts,
         removed: [],
       }
-    } else if (isRemoval && member !== null && transient.rebalance.removed.length < removedMembersPerEventMax)
+    } else if (
+      isRemoval &&
+      member !== null &&
+      transient.rebalance.removed.length < removedMembersPerEventMax
+    )
       transient.rebalance.removed.push({ ...member, reason })
     if (members === 0) emitRebalanced(context, groupId, epoch + 1, members)
   }

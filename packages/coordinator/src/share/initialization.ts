@@ -132,7 +132,9 @@ async function initializeAll(
   verifiesState: boolean,
 ): Promise<number> {
   const failedDeletions = await finishDeleting(context, groupId)
-  const planned = await runInGroupQueue(context, groupId, group => plan(context, group, verifiesState))
+  const planned = await runInGroupQueue(context, groupId, group =>
+    plan(context, group, verifiesState),
+  )
   if (typeof planned === 'number') return planned
   const { commands, confirmationCount } = planned
   const results = await sendCommands(context, groupId, commands)
@@ -149,7 +151,9 @@ async function initializeAll(
   const done = [...new Set(commands.map(({ topicId }) => topicId))].filter(
     topicId => !failed.has(topicId),
   )
-  const errorCode = await runInGroupQueue(context, groupId, group => markInitialized(context, group, done))
+  const errorCode = await runInGroupQueue(context, groupId, group =>
+    markInitialized(context, group, done),
+  )
   const failures = [...failedDeletions, ...failed].filter(
     ([topicId]) => context.topics().byId(topicId) !== undefined,
   )

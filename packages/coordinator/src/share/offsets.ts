@@ -69,7 +69,10 @@ export async function describeOffsets(
   )
   const results = await sendCommands(context, groupId, commands)
   const byKey = new Map(
-    commands.map(({ topicId, partition }, index) => [partitionKey(topicId, partition), results[index]]),
+    commands.map(({ topicId, partition }, index) => [
+      partitionKey(topicId, partition),
+      results[index],
+    ]),
   )
   const describePartition = (topicId: TopicId, partitionIndex: number) => {
     const {

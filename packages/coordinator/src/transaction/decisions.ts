@@ -57,7 +57,10 @@ export const producerIdErrorResponse = (errorCode: number): ProducerIdResponse =
   producerEpoch: -1,
 })
 
-const successResponse = ({ producerId, producerEpoch }: ProducerIdAndEpoch): ProducerIdResponse => ({
+const successResponse = ({
+  producerId,
+  producerEpoch,
+}: ProducerIdAndEpoch): ProducerIdResponse => ({
   errorCode: errorCodes.NONE,
   producerId,
   producerEpoch,

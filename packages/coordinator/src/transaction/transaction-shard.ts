@@ -3,7 +3,12 @@ import { errorCodes } from '@trimaran/protocol'
 import { Shard } from '../shard/shard.ts'
 import type { ShardContext } from '../shard/shards.ts'
 import { TransactionStateMachine } from './transaction-state-machine.ts'
-import { expiringIdsMax, transactionalIdsBytesMax, pendingRequestsMax, writeTimeoutMs } from './config.ts'
+import {
+  expiringIdsMax,
+  transactionalIdsBytesMax,
+  pendingRequestsMax,
+  writeTimeoutMs,
+} from './config.ts'
 import type { TransactionCoordinatorOptions } from './ports.ts'
 import { transactionCodec, type TransactionRecord } from './records.ts'
 import type { TransactionRequest } from './requests.ts'
@@ -68,7 +73,8 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
    * first happens.
    */
   hasCapacityForNewId(): boolean {
-    const isFull = this.stored.bytes >= transactionalIdsBytesMax / this.options.config.statePartitionCount()
+    const isFull =
+      this.stored.bytes >= transactionalIdsBytesMax / this.options.config.statePartitionCount()
     if (isFull && !this.#wasFull) {
       this.logEvent('warn', 'new transactional ids are rejected until old ones expire', {
         partition: this.partition,
@@ -101,12 +107,18 @@ export class TransactionShard extends Shard<TransactionRecord, TransactionStateM
   protected override onLoaded(): void {
     for (const [transactionalId, found] of this.stored.byId) {
       if (!isIdleState(found))
-        this.enqueue(transactionalId, { run: stateMachine => stateMachine.resume(found), reject: null })
+        this.enqueue(transactionalId, {
+          run: stateMachine => stateMachine.resume(found),
+          reject: null,
+        })
     }
     this.#armExpiry()
   }
 
-  protected override onWriteTimeout(stateMachine: TransactionStateMachine, errorCode: number): void {
+  protected override onWriteTimeout(
+    stateMachine: TransactionStateMachine,
+    errorCode: number,
+  ): void {
     stateMachine.rejectWaiting(errorCode)
   }
 

@@ -134,7 +134,10 @@ export class TransactionStateMachine {
       spareProducerId,
     })
     // The end of one transaction and the start of the next are written atomically in one batch.
-    const values = start === stored || start === requestBatch.next ? [requestBatch.next] : [start, requestBatch.next]
+    const values =
+      start === stored || start === requestBatch.next
+        ? [requestBatch.next]
+        : [start, requestBatch.next]
     if (requestBatch.mustWrite || start !== stored) {
       this.#write(values, requestBatch.responses, () => this.#respond(requestBatch))
       return
@@ -242,7 +245,11 @@ export class TransactionStateMachine {
     this.#completion = null
     if (transaction.state === 'Ongoing') {
       const leftMs = Math.max(0, transaction.timeoutMs - elapsedMs)
-      this.#shard.armAtNextCheckInterval(this.#timeoutTimer, options.config.timeoutCheckIntervalMs, leftMs)
+      this.#shard.armAtNextCheckInterval(
+        this.#timeoutTimer,
+        options.config.timeoutCheckIntervalMs,
+        leftMs,
+      )
     } else if (isPrepared(transaction)) {
       this.#completion = new TransactionCompletion(transaction, {
         coordinatorEpoch: leaderEpoch,

@@ -1,6 +1,10 @@
 import { errorInfo } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import type { AddPartitionsResponse, ProducerIdResponse, ProducerIdAndEpoch } from '../../src/index.ts'
+import type {
+  AddPartitionsResponse,
+  ProducerIdResponse,
+  ProducerIdAndEpoch,
+} from '../../src/index.ts'
 import {
   type Decision,
   decideAdd,
@@ -36,7 +40,8 @@ const stored = (state: TransactionState, change: Partial<Transaction> = {}): Tra
   ...change,
 })
 
-const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) => `${producerId}/${producerEpoch}`
+const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) =>
+  `${producerId}/${producerEpoch}`
 
 /**
  * Describes the written state and the response. A response alone means that the same record was

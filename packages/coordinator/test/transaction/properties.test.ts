@@ -6,7 +6,8 @@ import { isValidTransition } from '../../src/transaction/transaction.ts'
 import { adding, ending, identity, initializing, TransactionWorld } from './transaction-world.ts'
 
 const { NONE } = errorCodes
-const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) => `${producerId}/${producerEpoch}`
+const named = ({ producerId, producerEpoch }: ProducerIdAndEpoch) =>
+  `${producerId}/${producerEpoch}`
 
 /**
  * Two producers of version 2 compete for one id and send old requests again, while writes fail and

@@ -106,7 +106,8 @@ export const clientDescribers: Describers<KindsOf<'writes' | 'group' | 'share' |
       ...rebalanceDetails(event.facts),
       sentence: `${groupSubject(event)} ${members === 0 ? 'is empty' : 'rebalanced'}, because ${rebalanceCauseText(event.facts)}`,
       detail: `${membersBefore} → ${pluralize(members, 'member')}`,
-      cost: pauseMs === undefined || members === 0 ? null : `${formatDuration(pauseMs)} of rebalancing`,
+      cost:
+        pauseMs === undefined || members === 0 ? null : `${formatDuration(pauseMs)} of rebalancing`,
     }
   },
   'group.moved': event => ({

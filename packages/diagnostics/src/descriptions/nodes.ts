@@ -121,8 +121,10 @@ function describeQuorumLeader({ facts, cost }: EventOfKind<'quorum.leader'>): De
     challenged: 'Another voter started an election.',
     unknown: 'The reason for the election is unknown.',
   }[facts.reason]
-  const votes = facts.votes.length === 0 ? '' : ` It received votes from ${formatNodeList(facts.votes)}.`
-  const pause = cost.pauseMs === undefined ? null : `${formatDuration(cost.pauseMs)} without a leader`
+  const votes =
+    facts.votes.length === 0 ? '' : ` It received votes from ${formatNodeList(facts.votes)}.`
+  const pause =
+    cost.pauseMs === undefined ? null : `${formatDuration(cost.pauseMs)} without a leader`
   return {
     sentence: `Node ${facts.leader} became the quorum leader in epoch ${formatNumber(facts.epoch)}`,
     detail: pause,
@@ -246,7 +248,9 @@ export const nodeDescribers: Describers<
   'disk.low': event => ({
     ...diskLow(event, event.facts.usableBytes),
     detail:
-      event.facts.fullInMs === null ? null : `full in about ${formatApproximateDuration(event.facts.fullInMs)}`,
+      event.facts.fullInMs === null
+        ? null
+        : `full in about ${formatApproximateDuration(event.facts.fullInMs)}`,
   }),
   'disk.full': event => ({
     ...diskFull(event, event.facts.usableBytes),

@@ -9,7 +9,12 @@ import { diskOf, diskStateText, includesDisk, type OfflineLogDir } from '../disk
 import type { HistoryEvent } from '../event-history.ts'
 import { affectedNodeOf } from '../node-outages.ts'
 import { partitionsWithVerb } from '../format.ts'
-import { diskConditionEvents, startEventsOf, type HealthRule, diskSymptomEvents } from './finding.ts'
+import {
+  diskConditionEvents,
+  startEventsOf,
+  type HealthRule,
+  diskSymptomEvents,
+} from './finding.ts'
 
 /**
  * Returns the offline log directories of running nodes. For a node that has not described its

@@ -5,7 +5,13 @@ import type { PartitionSnapshot } from '../health-snapshot.ts'
 import { isOffline } from '../partition-health.ts'
 import type { HistoryEvent } from '../event-history.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { sortedUnique, isInternalTopic, formatNodeList, partitionCount, partitionsWithVerb } from '../format.ts'
+import {
+  sortedUnique,
+  isInternalTopic,
+  formatNodeList,
+  partitionCount,
+  partitionsWithVerb,
+} from '../format.ts'
 import {
   nodesWithVerb,
   type HealthRule,

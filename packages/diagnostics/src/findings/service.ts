@@ -48,7 +48,12 @@ export const isolatedNode: HealthRule = (cluster, remedies) => {
   const { snapshot, history, lacksQuorum, nowMs } = cluster
   const viaNodeId = snapshot?.viaNodeId ?? null
   const others = (snapshot?.nodes ?? []).filter(({ id }) => id !== viaNodeId)
-  if (viaNodeId === null || !lacksQuorum || others.length === 0 || others.some(each => each.isResponsive))
+  if (
+    viaNodeId === null ||
+    !lacksQuorum ||
+    others.length === 0 ||
+    others.some(each => each.isResponsive)
+  )
     return null
   // Peers that are known to have stopped are a better explanation than a network partition.
   const failureModes = startEventsOf(activeConditions(history, 'nodeDown')).map(
@@ -58,7 +63,9 @@ export const isolatedNode: HealthRule = (cluster, remedies) => {
     return null
   const symptoms = nodeConditionEvents(cluster, 'noQuorum', [viaNodeId])
   const age =
-    symptoms[0] === undefined ? 'may be stale' : `is ${formatApproximateDuration(nowMs - symptoms[0].time)} old`
+    symptoms[0] === undefined
+      ? 'may be stale'
+      : `is ${formatApproximateDuration(nowMs - symptoms[0].time)} old`
   return {
     rule: 'cutOff',
     severity: 'bad',

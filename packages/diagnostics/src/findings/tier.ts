@@ -7,7 +7,14 @@ import type { TierFailure, TierStatus } from '@trimaran/common/tier-status'
 import { activeConditions, type ClusterState } from '../cluster-state.ts'
 import { isTierConflict, tierOperationText, tierReasonText } from '../descriptions/tier.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
-import { capitalizeFirst, pluralize, displayName, formatDuration, formatNodeList, formatSize } from '../format.ts'
+import {
+  capitalizeFirst,
+  pluralize,
+  displayName,
+  formatDuration,
+  formatNodeList,
+  formatSize,
+} from '../format.ts'
 import { startEventsOf, type Finding, type HealthRule } from './finding.ts'
 
 type NodeFailure = Omit<TierFailure, 'sinceMs'> & { readonly node: NodeId }
@@ -48,7 +55,8 @@ export const tierFailureText = (
 /** Returns the error that a node reports, or null if it is hidden from the caller. */
 export function tierErrorText(failure: Omit<NodeFailure, 'node'>): string | null {
   const { topic, partition, partitionCount, message } = failure
-  const others = partitionCount > 1 ? ` and ${pluralize(partitionCount - 1, 'other partition')}` : ''
+  const others =
+    partitionCount > 1 ? ` and ${pluralize(partitionCount - 1, 'other partition')}` : ''
   const parts = [
     topic === null ? [] : `${displayName(topic)}-${partition}${others}`,
     message === null ? [] : displayName(message, messageLengthMax).replace(/\.$/, ''),

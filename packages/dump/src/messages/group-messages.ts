@@ -13,7 +13,12 @@ import {
   tagged,
   uint16,
 } from '@trimaran/protocol'
-import { defineKeyedMessages, toKeyedMessages, keyMessage, type KeyedMessages } from './keyed-messages.ts'
+import {
+  defineKeyedMessages,
+  toKeyedMessages,
+  keyMessage,
+  type KeyedMessages,
+} from './keyed-messages.ts'
 
 const groupKey = { groupId: string }
 const memberKey = { groupId: string, memberId: string }

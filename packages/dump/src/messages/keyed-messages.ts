@@ -37,4 +37,5 @@ export const toKeyedMessages = ({
   name,
   key,
   value,
-}: RecordSchema): [number, KeyedMessages] => defineKeyedMessages(type, name, key.fields, value.fields)
+}: RecordSchema): [number, KeyedMessages] =>
+  defineKeyedMessages(type, name, key.fields, value.fields)

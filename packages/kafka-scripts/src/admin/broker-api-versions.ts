@@ -3,7 +3,12 @@ import { parseBootstrap, KafkaConnection, softwareOf, type Metadata } from '@tri
 import { isSecurityError } from '@trimaran/client/errors'
 import { CliError } from '@trimaran/common/tool'
 import { printLine } from '@trimaran/terminal/output'
-import { resolveScriptCluster, clusterOptions, withCluster, type ScriptCluster } from '../cluster.ts'
+import {
+  resolveScriptCluster,
+  clusterOptions,
+  withCluster,
+  type ScriptCluster,
+} from '../cluster.ts'
 import type { Script } from '../script.ts'
 import { kafkaApis } from './kafka-apis.ts'
 

@@ -107,7 +107,10 @@ function memberTable(group: DescribedGroup, isVerbose: boolean): string[] {
     ...(isVerbose && isMixed ? [] : [10]),
   ]
   const [shown = []] = withoutColumns([widths], ...hidden)
-  const lines = paddedTable(shown.map(Number), withoutColumns([head.split(' '), ...rows], ...hidden))
+  const lines = paddedTable(
+    shown.map(Number),
+    withoutColumns([head.split(' '), ...rows], ...hidden),
+  )
   return isVerbose ? lines : lines.map(line => `${line} `)
 }
 

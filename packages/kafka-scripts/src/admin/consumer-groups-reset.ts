@@ -92,7 +92,10 @@ export async function resetOffsets(
   )
   if (options.has('export'))
     return printCsv(rows.map(row => row.slice(hasSingleGroup(options) ? 1 : 0)))
-  const widths = fitColumnWidths([15, 15, 10, 0], [...rows, ...groupIds.map(id => [id, '', '', ''])])
+  const widths = fitColumnWidths(
+    [15, 15, 10, 0],
+    [...rows, ...groupIds.map(id => [id, '', '', ''])],
+  )
   const lines = [['GROUP', 'TOPIC', 'PARTITION', 'NEW-OFFSET'], ...rows]
   printLine(`\n${lines.map(row => formatRow(widths, row)).join('\n')}`)
 }

@@ -15,7 +15,13 @@ import type { Script } from '../script.ts'
 import { formatRow, missingValue } from './columns.ts'
 import { describeGroups } from './consumer-groups-describe.ts'
 import { resetStrategy, resetOffsets } from './consumer-groups-reset.ts'
-import { parseListFilter, listGroupsForDisplay, resolveTopicPartitions, printDeletions, quoteGroupIds } from './groups.ts'
+import {
+  parseListFilter,
+  listGroupsForDisplay,
+  resolveTopicPartitions,
+  printDeletions,
+  quoteGroupIds,
+} from './groups.ts'
 import { scenarioOptions, scenarios } from './offset-reset.ts'
 
 const groupScope = ['group', 'all-groups']

@@ -94,11 +94,15 @@ export function printDeletions(
 ): void {
   const deleted = outcomes.filter(each => each.failure === null).map(({ groupId }) => groupId)
   if (deleted.length === outcomes.length)
-    return printLine(`Deletion of requested ${kind} groups (${quoteGroupIds(deleted)}) was successful.`)
+    return printLine(
+      `Deletion of requested ${kind} groups (${quoteGroupIds(deleted)}) was successful.`,
+    )
   printLine(`\nError: Deletion of some ${kind} groups failed:`)
   for (const { groupId, failure } of outcomes)
     if (failure !== null)
-      printLine(`* Group ${quoteGroupIds([groupId])} could not be deleted due to: ${printable(failure)}`)
+      printLine(
+        `* Group ${quoteGroupIds([groupId])} could not be deleted due to: ${printable(failure)}`,
+      )
   if (deleted.length > 0)
     printLine(`\nThese ${kind} groups were deleted successfully: ${quoteGroupIds(deleted)}`)
 }

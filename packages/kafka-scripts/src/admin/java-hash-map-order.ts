@@ -5,7 +5,9 @@ const smallestCapacity = 16
  * Sorts entries in the iteration order of a Java HashMap. Kafka's tools print topic configs in this
  * order, and scripts and tutorials depend on it.
  */
-export function inJavaHashMapOrder<T extends { readonly name: string }>(entries: readonly T[]): T[] {
+export function inJavaHashMapOrder<T extends { readonly name: string }>(
+  entries: readonly T[],
+): T[] {
   let capacity = smallestCapacity
   while (entries.length > capacity * loadFactor) capacity *= 2
   const bucket = ({ name }: T): number => {

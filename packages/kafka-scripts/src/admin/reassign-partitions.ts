@@ -111,7 +111,8 @@ async function executeAction(
   return { execute, verify, cancel }[action](client, plan, options)
 }
 
-const partitionNames = (moves: readonly PartitionAssignment[]): string => moves.map(toPartitionName).join(',')
+const partitionNames = (moves: readonly PartitionAssignment[]): string =>
+  moves.map(toPartitionName).join(',')
 const pluralSuffix = (moves: readonly unknown[]): string => (moves.length === 1 ? '' : 's')
 
 /** Kafka's tool always prints `log_dirs`. */
@@ -122,7 +123,10 @@ const planText = (moves: readonly PartitionAssignment[]): string =>
       .map(move => ({ logDirs: move.replicas.map(() => anyLogDir), ...move })),
   )
 
-async function currentPlanText(client: ClusterClient, current: readonly PartitionAssignment[]): Promise<string> {
+async function currentPlanText(
+  client: ClusterClient,
+  current: readonly PartitionAssignment[],
+): Promise<string> {
   try {
     return planText(await withCurrentLogDirs(client, current))
   } catch (error) {
@@ -324,7 +328,9 @@ async function cancel(
 }
 
 async function list(client: ClusterClient): Promise<void> {
-  const inProgress = [...(await listReassignments(client, null)).values()].toSorted(comparePartitions)
+  const inProgress = [...(await listReassignments(client, null)).values()].toSorted(
+    comparePartitions,
+  )
   if (inProgress.length === 0) return printLine('No partition reassignments found.')
   printLine('Current partition reassignments:')
   for (const { adding, removing, replicas, ...topicPartition } of inProgress) {
@@ -336,7 +342,10 @@ async function list(client: ClusterClient): Promise<void> {
   }
 }
 
-async function removeThrottles(client: ClusterClient, plan: readonly PartitionAssignment[]): Promise<void> {
+async function removeThrottles(
+  client: ClusterClient,
+  plan: readonly PartitionAssignment[],
+): Promise<void> {
   const topics = distinctTopics(plan)
   const ids = await clearThrottles(client, topics)
   printLine(`Clearing broker-level throttles on broker${pluralSuffix(ids)} ${ids.join(',')}`)

@@ -13,8 +13,19 @@ import { exceptionText, KafkaApiError } from '../errors.ts'
 import { flag, repeatable, single, optional, printNotice, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { missingValue, paddedTable, withoutColumns, type Row } from './columns.ts'
-import { parseListFilter, listGroupsForDisplay, resolveTopicPartitions, printDeletions, quoteGroupIds } from './groups.ts'
-import { parseResetStrategy, fallbackWarnings, planOffsetReset, scenarioOptions } from './offset-reset.ts'
+import {
+  parseListFilter,
+  listGroupsForDisplay,
+  resolveTopicPartitions,
+  printDeletions,
+  quoteGroupIds,
+} from './groups.ts'
+import {
+  parseResetStrategy,
+  fallbackWarnings,
+  planOffsetReset,
+  scenarioOptions,
+} from './offset-reset.ts'
 
 const groupScope = ['group', 'all-groups']
 const scenarios = ['to-earliest', 'to-latest', 'to-datetime'] as const
@@ -220,7 +231,9 @@ async function remove(
   options: ScriptOptions,
 ): Promise<void> {
   if (options.has('dry-run'))
-    return printLine(`Without --dry-run these share groups would be deleted: ${quoteGroupIds(groupIds)}`)
+    return printLine(
+      `Without --dry-run these share groups would be deleted: ${quoteGroupIds(groupIds)}`,
+    )
   const shareGroupIds = new Set((await listedShareGroups(client)).map(({ groupId }) => groupId))
   const tryDeleteGroup = async (groupId: string): Promise<string | null> => {
     if (!shareGroupIds.has(groupId))
@@ -255,7 +268,9 @@ function resetOperation(groupId: string, options: ScriptOptions): Operation {
     if (((await shareGroup(client, groupId))?.state ?? 'Empty') !== 'Empty')
       throw new UsageError(`Share group '${printable(groupId)}' is not empty.`)
     const partitions = options.has('topic')
-      ? (await Promise.all(options.all('topic').map(text => resolveTopicPartitions(client, text)))).flat()
+      ? (
+          await Promise.all(options.all('topic').map(text => resolveTopicPartitions(client, text)))
+        ).flat()
       : await fetchShareOffsets(client, groupId)
     const offsets = await planOffsetReset(client, { partitions, target, committed: new Map() })
     process.stdout.write(fallbackWarnings(offsets))

@@ -19,7 +19,8 @@ export const partitionFilterOptions = [
 ] as const
 
 /** Returns true if an option such as --under-replicated-partitions filters the partitions. */
-const hasFilter = (options: ScriptOptions): boolean => partitionFilterOptions.some(name => options.has(name))
+const hasFilter = (options: ScriptOptions): boolean =>
+  partitionFilterOptions.some(name => options.has(name))
 
 type Partition = TopicMetadata['partitions'][number]
 

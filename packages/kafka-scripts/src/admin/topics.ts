@@ -103,7 +103,8 @@ export const topics: Script = {
 }
 
 function checkDescribe(options: ScriptOptions): void {
-  for (const filter of partitionFilterOptions) atMostOneOf(options, [filter, 'topics-with-overrides'])
+  for (const filter of partitionFilterOptions)
+    atMostOneOf(options, [filter, 'topics-with-overrides'])
   options.wholeNumber(pageSizeOption)
   const id = options.value('topic-id')
   if (id !== undefined && !/^[\w-]{22}$/.test(id))

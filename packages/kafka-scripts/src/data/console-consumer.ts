@@ -124,7 +124,7 @@ async function consume({
     if ((await stop.race(waitForBroker(client, timeoutMs))) === 'stopped') return
     const limits = { messages: options.limit('max-messages'), timeoutMs }
     const print = (records: readonly ConsumedRecord[]): Promise<void> =>
-      printer.print(records, record => source.done(record))
+      printer.print(records, record => source.markProcessed(record))
     await pollAndPrint({ poll: waitMs => source.poll(waitMs), print }, stop, limits)
   } finally {
     await source.close().catch(error => logLine('ERROR', formatErrorMessage(error)))

@@ -12,7 +12,12 @@ import { stopSignal } from '@trimaran/terminal/stop-signal'
 import { resolveScriptCluster, clusterOptions, waitForBroker } from '../cluster.ts'
 import { flag, repeatable, single, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
-import { resolveFormatter, formatterOptions, pollAndPrint, printSummary } from './console-consumer.ts'
+import {
+  resolveFormatter,
+  formatterOptions,
+  pollAndPrint,
+  printSummary,
+} from './console-consumer.ts'
 import { resolveGroupId } from './consumer-source.ts'
 import { logLine } from './log.ts'
 import type { Formatter } from './message-formatter.ts'
@@ -72,7 +77,11 @@ export const consoleShareConsumer: Script = {
     }
     try {
       if ((await stop.race(waitForBroker(client, limits.timeoutMs))) !== 'stopped')
-        await pollAndPrint({ poll, print: records => printer.print(records, consumer) }, stop, limits)
+        await pollAndPrint(
+          { poll, print: records => printer.print(records, consumer) },
+          stop,
+          limits,
+        )
     } finally {
       warnAboutFailures(await consumer.close())
       await client.close()

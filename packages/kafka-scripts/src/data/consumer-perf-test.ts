@@ -2,7 +2,12 @@ import { ClusterClient } from '@trimaran/client'
 import { runConsume, type ConsumeReport, type Progress } from '@trimaran/perf'
 import { UsageError } from '@trimaran/common/tool'
 import { atMostOneOf } from '../actions.ts'
-import { resolveScriptCluster, clusterOptions, waitForBroker, type ScriptCluster } from '../cluster.ts'
+import {
+  resolveScriptCluster,
+  clusterOptions,
+  waitForBroker,
+  type ScriptCluster,
+} from '../cluster.ts'
 import { flag, repeatable, noEffect, single, optional, type ScriptOptions } from '../options.ts'
 import type { Script } from '../script.ts'
 import { reportAtInterval, printMetrics, runUntilStopSignal } from './perf-test-helpers.ts'

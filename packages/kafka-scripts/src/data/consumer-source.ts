@@ -20,7 +20,7 @@ import { topicLookupByPattern, topicLookupByName } from './topic-lookup.ts'
 export interface RecordSource {
   poll(waitMs: number): Promise<readonly ConsumedRecord[]>
   /** Marks a record as processed, so that its offset can be committed. */
-  done(record: ConsumedRecord): void
+  markProcessed(record: ConsumedRecord): void
   close(): Promise<void>
 }
 
@@ -196,7 +196,7 @@ class SinglePartitionSource implements RecordSource {
     this.#isAssigned = true
   }
 
-  done(): void {}
+  markProcessed(): void {}
 
   async close(): Promise<void> {}
 }

@@ -50,7 +50,7 @@ export function withPlaceholderGroup(
   }, joinAfterMs)
   return {
     poll: waitMs => source.poll(waitMs),
-    done: record => source.done(record),
+    markProcessed: record => source.markProcessed(record),
     close: async () => {
       clearInterval(timer)
       const leaving = member?.leave().catch(() => {}) ?? Promise.resolve()

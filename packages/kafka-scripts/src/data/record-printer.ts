@@ -22,18 +22,18 @@ export class RecordPrinter {
   }
 
   /**
-   * Calls `done` for every record, even one that cannot be formatted, so that the group does not
+   * Calls `markProcessed` for every record, even one that cannot be formatted, so that the group does not
    * get stuck on it.
    */
   async print(
     records: readonly ConsumedRecord[],
-    done: (record: ConsumedRecord) => void,
+    markProcessed: (record: ConsumedRecord) => void,
   ): Promise<void> {
     const texts: Uint8Array[] = []
     try {
       for (const record of records) {
         this.count++
-        done(record)
+        markProcessed(record)
         try {
           texts.push(this.#format(record))
         } catch (error) {

@@ -33,7 +33,8 @@ export function warnUnsupported(
   const others = [...settings.keys()].filter(
     name => !supported.includes(name) && !isConnectionProperty(name),
   )
-  if (others.length > 0) logLine('WARN', `Ignoring unsupported properties: ${formatPropertyKeys(others)}.`)
+  if (others.length > 0)
+    logLine('WARN', `Ignoring unsupported properties: ${formatPropertyKeys(others)}.`)
 }
 
 /** Reads a boolean formatter or reader property. As in Kafka, anything but "true" is false. */

@@ -108,7 +108,8 @@ function jvmOptions(program: JavaProgram, context: ScriptContext): string[] {
 }
 
 function logOption({ log4jConfigFile, logLevel }: JavaProgram, context: ScriptContext): string {
-  const file = log4jConfigFile === undefined ? null : join(siblingOfBin(context, 'config'), log4jConfigFile)
+  const file =
+    log4jConfigFile === undefined ? null : join(siblingOfBin(context, 'config'), log4jConfigFile)
   return file !== null && existsSync(file)
     ? `-Dlog4j2.configurationFile=${file}`
     : `-Dorg.apache.logging.log4j.level=${logLevel}`

@@ -158,7 +158,9 @@ async function runInForeground({
     logFile: join(logs, 'server.log'),
     outputFile: join(logs, outFileName),
     onStarted: node => {
-      void warnIfAwaitingQuorum(registerRunningNode(node, properties.get('zookeeper.connect') ?? null))
+      void warnIfAwaitingQuorum(
+        registerRunningNode(node, properties.get('zookeeper.connect') ?? null),
+      )
       if (peerSettings['controller.quorum.bootstrap.servers'] !== undefined) void node.becomeVoter()
     },
   })

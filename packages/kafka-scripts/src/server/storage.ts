@@ -49,7 +49,10 @@ export const storage: Script = {
       ...single('The initial voters: id@host:port:directory,…'),
       shortName: 'I',
     },
-    'release-version': { ...noEffect(single('There is only one metadata version.')), shortName: 'r' },
+    'release-version': {
+      ...noEffect(single('There is only one metadata version.')),
+      shortName: 'r',
+    },
     feature: {
       ...noEffect(repeatable('Features are finalized when the cluster starts.')),
       shortName: 'f',
@@ -71,8 +74,9 @@ export const storage: Script = {
 function loadServerProperties(options: ScriptOptions): ReadonlyMap<string, string> {
   // Resolve config provider references only in the keys that formatting needs, because an init
   // container that formats the directory may not have the node's secrets.
-  return new StaticConfigResolver(parseProperties(readText(options.require('config')))).properties(key =>
-    /^(?:log\.dirs?|metadata\.log\.dir|replaced\.log\.dir\.ids|(?:node|broker)\.id)$/.test(key),
+  return new StaticConfigResolver(parseProperties(readText(options.require('config')))).properties(
+    key =>
+      /^(?:log\.dirs?|metadata\.log\.dir|replaced\.log\.dir\.ids|(?:node|broker)\.id)$/.test(key),
   )
 }
 

@@ -67,7 +67,7 @@ export class ComposeCluster implements ManagedCluster {
         state,
         pid,
         status: state === 'running' ? await this.#status(id, path) : null,
-        lastWords: state === 'down' ? await this.#fatalError(id) : null,
+        fatalError: state === 'down' ? await this.#fatalError(id) : null,
       })),
     )
   }

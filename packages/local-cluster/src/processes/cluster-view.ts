@@ -7,7 +7,10 @@ import { isOffline, isUnderMinIsr, isUnderReplicated } from '@trimaran/diagnosti
 import { EventHistory } from '@trimaran/diagnostics/event-history'
 import type { NodeStatus } from '@trimaran/server'
 import { snapshotOfStatuses } from '@trimaran/server/health/status-snapshot'
-import { explainLeaderlessFromStatus, type LeaderlessReport } from '@trimaran/diagnostics/leaderless'
+import {
+  explainLeaderlessFromStatus,
+  type LeaderlessReport,
+} from '@trimaran/diagnostics/leaderless'
 import { computeHealth, type Health } from '@trimaran/diagnostics/health'
 import type { ManagedCluster, NodeObservation } from './managed-cluster.ts'
 import { quorumView, type QuorumView } from './quorum-view.ts'

@@ -64,7 +64,7 @@ export class LocalNodes implements ManagedCluster {
         const status = isRunning ? await fetchStatus(node, statusTimeoutMs, path) : null
         const { state, pid } = await this.stateOf(id)
         const fatalError = state === 'down' ? readFatalError(this.directory, id) : null
-        return { id, port, state, pid, status, lastWords: fatalError }
+        return { id, port, state, pid, status, fatalError }
       }),
     )
   }

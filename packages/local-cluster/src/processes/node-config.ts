@@ -98,7 +98,10 @@ interface EditedCluster {
 /**
  * Returns the cluster state with the user's edits to the nodes' server.properties files applied.
  */
-export async function withUserEdits(directory: string, state: LocalClusterState): Promise<EditedCluster> {
+export async function withUserEdits(
+  directory: string,
+  state: LocalClusterState,
+): Promise<EditedCluster> {
   const edits: string[] = []
   const warnings: string[] = []
   const nodes: LocalNode[] = []

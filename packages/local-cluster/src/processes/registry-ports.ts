@@ -17,7 +17,10 @@ export interface RegistryOptions {
 }
 
 /** Applies the registry options of `cluster up`. Without any, the nodes keep their ports. */
-export function withRegistry(state: LocalClusterState, options: RegistryOptions): LocalClusterState {
+export function withRegistry(
+  state: LocalClusterState,
+  options: RegistryOptions,
+): LocalClusterState {
   const { registryPort: firstPort, registry = firstPort === undefined ? undefined : true } = options
   if (registry === undefined) return state
   if (!registry) {

@@ -7,7 +7,12 @@ import { parseProperties } from '@trimaran/config/properties-file'
 import { secretFiles, securedSettings, defaultAuthentication } from '../secure/node-settings.ts'
 import { hasSecrets, createSecrets } from '../secure/secrets-directory.ts'
 import { buildAcls, adminUserName, defaultUserNames, defaultUsers } from '../secure/users.ts'
-import { clientPropertiesFile, type LocalClusterState, nodeDirectory, secretsDirectoryOf } from './state.ts'
+import {
+  clientPropertiesFile,
+  type LocalClusterState,
+  nodeDirectory,
+  secretsDirectoryOf,
+} from './state.ts'
 
 const exists = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false }) !== undefined
 const secretPaths = (directory: string): string[] => [
@@ -32,7 +37,10 @@ export function removeSecrets(directory: string): void {
  * Returns the security configs for each node. The first call generates the certificates and
  * passwords.
  */
-export function prepareSecurity(directory: string, { nodes }: LocalClusterState): Map<string, string> {
+export function prepareSecurity(
+  directory: string,
+  { nodes }: LocalClusterState,
+): Map<string, string> {
   const secrets = resolve(secretsDirectoryOf(directory))
   if (!hasSecrets(secrets)) {
     // A cluster that has already run has stored its users, and would not accept new passwords.

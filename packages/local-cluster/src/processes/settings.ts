@@ -27,7 +27,10 @@ export const mergeNodeSettings = (
  * Applies `--override` arguments to every node: `key=value` sets a key, and `key` alone removes its
  * override.
  */
-export function withOverrides(state: LocalClusterState, overrides: readonly string[]): LocalClusterState {
+export function withOverrides(
+  state: LocalClusterState,
+  overrides: readonly string[],
+): LocalClusterState {
   const given = parseOverrides(overrides.filter(text => text.includes('=')))
   const removed = overrides.filter(text => !text.includes('='))
   for (const key of removed) requireSetting(state, key)

@@ -57,7 +57,10 @@ export class BatchJobRunner {
     return true
   }
 
-  *rewrite(bytes: readonly Uint8Array[], data: readonly Rewrite[]): ReadTask<readonly Uint8Array[]> {
+  *rewrite(
+    bytes: readonly Uint8Array[],
+    data: readonly Rewrite[],
+  ): ReadTask<readonly Uint8Array[]> {
     return bytes.length === 0 ? [] : (yield* this.#run(rewriteBatches, { data, bytes })).bytes
   }
 

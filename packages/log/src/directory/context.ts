@@ -295,7 +295,8 @@ export class LogContext {
 
   /** Resolves when there is free space for a copy of this size, or `isWanted` returns false. */
   async waitForFreeSpace(sizeBytes: number, path: string, isWanted: () => boolean): Promise<void> {
-    const mustWait = (): boolean => isWanted() && this.diskCapacity.availableBytesFor('repair') < sizeBytes
+    const mustWait = (): boolean =>
+      isWanted() && this.diskCapacity.availableBytesFor('repair') < sizeBytes
     if (mustWait())
       this.logEvent('error', 'not enough disk space to salvage a log', { path, sizeBytes })
     while (mustWait())

@@ -27,15 +27,25 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
   const { disk, directory } = context
   repairMisidentifiedDirectories(context, previous)
   const listed = Map.groupBy(previous.inventoryEntries(), log => log.topicId)
-  const candidates = disk.list(directory).flatMap(name => readPartitionDirectory(context, name) ?? [])
+  const candidates = disk
+    .list(directory)
+    .flatMap(name => readPartitionDirectory(context, name) ?? [])
   // Copies found earlier are listed in a file. After the topic is removed from this node, nothing
   // else shows that a remaining directory is a copy.
   const copiesPath = `${directory}/${names.copiesFileName}`
   const copiesText = disk.exists(copiesPath) ? decodeText(disk.readFile(copiesPath)) : ''
   const knownCopies = new Set(copiesText.split('\n'))
   const copies = new Map<string, string>()
-  for (const [topicId, topicDirectories] of Map.groupBy(candidates, candidate => candidate.topicId)) {
-    const topic = new TopicDirectories(context, previous, topicDirectories, listed.get(topicId) ?? [])
+  for (const [topicId, topicDirectories] of Map.groupBy(
+    candidates,
+    candidate => candidate.topicId,
+  )) {
+    const topic = new TopicDirectories(
+      context,
+      previous,
+      topicDirectories,
+      listed.get(topicId) ?? [],
+    )
     for (const candidate of topic.resolve(knownCopies)) {
       const { name } = candidate
       copies.set(name, copiesFileLine(candidate))

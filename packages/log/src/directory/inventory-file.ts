@@ -106,7 +106,7 @@ function applyLine(line: string, logs: Map<string, InventoryEntry>): InventoryHe
   if (kind === 'gone') logs.delete(toInventoryKey(name))
   if (kind !== 'log') return null
   const log = { ...name, startOffset: Number(start), endOffset: Number(end) }
-  const loss = { fromOffset: Number(from), isOfUnsyncedTail: lossKind === 'unsynced' }
+  const loss = { fromOffset: Number(from), isUnsyncedTailLoss: lossKind === 'unsynced' }
   logs.set(toInventoryKey(name), lossKind === undefined ? log : { ...log, loss })
   return null
 }

@@ -156,7 +156,8 @@ export class LogDirectory {
     // Remove the incarnation marker. Otherwise the next startup would trust an older release's
     // marker and ignore the inventory.
     if (incomplete.length > 0 && !previous.isInventoryComplete) this.invalidateIncarnationMarker()
-    if (previous.possiblyWrittenLogs !== null) this.#inventory.resumeTracking(previous.possiblyWrittenLogs)
+    if (previous.possiblyWrittenLogs !== null)
+      this.#inventory.resumeTracking(previous.possiblyWrittenLogs)
     this.#saveStartupState(brokerEpoch)
   }
 
@@ -375,7 +376,11 @@ export class LogDirectory {
     if (earlier !== undefined) this.removeMovedOutLog(earlier, partitionPath, 'replaced')
   }
 
-  removeMovedOutLog(log: LogDescriptor, partitionPath: string, reason: 'delete' | StrayReason): void {
+  removeMovedOutLog(
+    log: LogDescriptor,
+    partitionPath: string,
+    reason: 'delete' | StrayReason,
+  ): void {
     if (this.#movedOutLogs.get(partitionPath) !== log) return
     this.#movedOutLogs.delete(partitionPath)
     this.#checkpoints.removeDurably(log.topicName, log.partition)
@@ -515,7 +520,12 @@ export class LogDirectory {
     this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
   }
 
-  #openLog(log: LogDescriptor, path: string, recorded: LogCheckpoints, previous: PreviousRun): void {
+  #openLog(
+    log: LogDescriptor,
+    path: string,
+    recorded: LogCheckpoints,
+    previous: PreviousRun,
+  ): void {
     const { topicId, partition } = log
     const endOffset = computePreviousEndOffset(this.#disk, path, recorded.previousEndOffset)
     const checkpoints = { ...recorded, previousEndOffset: endOffset }
@@ -553,7 +563,11 @@ export class LogDirectory {
     this.#removeLogDirectory(log, log.isOnDisk ? log.directory : null, reason)
   }
 
-  #removeLogDirectory(log: LogDescriptor, partitionPath: string | null, reason: 'delete' | StrayReason): void {
+  #removeLogDirectory(
+    log: LogDescriptor,
+    partitionPath: string | null,
+    reason: 'delete' | StrayReason,
+  ): void {
     this.#failOnError(partitionPath ?? this.directory, () => {
       this.#inventory.remove(log)
       if (partitionPath !== null)

@@ -6,7 +6,11 @@ import { ClusterError, noEpoch } from '@trimaran/common'
 import type { BrokerEpoch, LeaderEpoch, Offset, TopicId } from '@trimaran/common'
 import { emptyPaddingBatch } from '../compaction/compaction-filter.ts'
 import type { PartitionLog } from '../partition-log.ts'
-import { listSegmentFiles, type ReadableLogState, worstCaseGaps } from '../recovery/readable-log-state.ts'
+import {
+  listSegmentFiles,
+  type ReadableLogState,
+  worstCaseGaps,
+} from '../recovery/readable-log-state.ts'
 import type { LogIdentity, LogDescriptor } from './context.ts'
 import type { RecordedDataLoss, InventoryEntry, InventoryLogId } from './inventory-file.ts'
 import type { PreviousRun } from './previous-run.ts'
@@ -45,7 +49,14 @@ export function detectLoss(
         (endOffset >= recordedLoss.fromOffset || previous?.brokerEpoch === noEpoch)
   const isOfUnsyncedTail = mayBeUnsynced && (topicId === null || endOffset >= recoveryPoint)
   const logEndOffset = log === null ? null : endOffset
-  return { topicId, topicName, partition, previousEndOffset, logEndOffset, isUnsyncedTailLoss: isOfUnsyncedTail }
+  return {
+    topicId,
+    topicName,
+    partition,
+    previousEndOffset,
+    logEndOffset,
+    isUnsyncedTailLoss: isOfUnsyncedTail,
+  }
 }
 
 const toRecordedDataLoss = ({ logEndOffset, isUnsyncedTailLoss }: DataLoss): RecordedDataLoss => ({
@@ -67,7 +78,11 @@ export interface CorruptLog extends LogDescriptor {
 }
 
 /** Describes an open log in which a read has found corruption. */
-export function describeForSalvage(log: PartitionLog, segments: Segments, loss?: DataLoss): CorruptLog {
+export function describeForSalvage(
+  log: PartitionLog,
+  segments: Segments,
+  loss?: DataLoss,
+): CorruptLog {
   const { topicId, partition } = log
   const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
   const found = { gaps: worstCaseGaps(logStartOffset), files: listSegmentFiles(segments) }
@@ -137,7 +152,8 @@ export function skipLostOffsets(
 ): void {
   if (endOffset <= Math.max(log.logEndOffset, firstRecordEndOffset)) return
   if (log.sizeBytes === 0 && !options.hasOtherReplicas) log.truncateFullyAndStartAt(endOffset)
-  else log.appendAsFollower(emptyPaddingBatch(endOffset - 1, options.leaderEpoch, options.nowWallMs))
+  else
+    log.appendAsFollower(emptyPaddingBatch(endOffset - 1, options.leaderEpoch, options.nowWallMs))
 }
 
 /** The part of LogDirectory that `inventoryEntries` reads. */
@@ -178,6 +194,13 @@ export function* inventoryEntries(directory: LogLookup): Generator<InventoryEntr
   for (const lost of directory.losses()) {
     const { topicId, topicName, partition, previousEndOffset: endOffset } = lost
     if (topicId === null || directory.log(topicId, partition)?.isOnDisk !== true)
-      yield { topicId, topicName, partition, startOffset: 0, endOffset, loss: toRecordedDataLoss(lost) }
+      yield {
+        topicId,
+        topicName,
+        partition,
+        startOffset: 0,
+        endOffset,
+        loss: toRecordedDataLoss(lost),
+      }
   }
 }

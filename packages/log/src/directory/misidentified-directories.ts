@@ -103,14 +103,20 @@ function findReplaced(context: LogContext): Map<string, ReplacedLog> {
     if (named === null || !disk.exists(strayMetadataPath)) continue
     let strayMetadata: StrayMetadata
     try {
-      strayMetadata = parseStrayMetadata(disk.readFile(strayMetadataPath), { ...named, sizeBytes: null })
+      strayMetadata = parseStrayMetadata(disk.readFile(strayMetadataPath), {
+        ...named,
+        sizeBytes: null,
+      })
     } catch (error) {
       // `StrayDirectories.open` logs a directory that cannot be read.
       if (!(error instanceof ClusterError)) throw error
       continue
     }
     if (strayMetadata.reason === 'replaced' && strayMetadata.restoredAtMs === null)
-      found.set(partitionPath(context, { ...strayMetadata, topicName: strayMetadata.topic }), { directory, strayMetadata })
+      found.set(partitionPath(context, { ...strayMetadata, topicName: strayMetadata.topic }), {
+        directory,
+        strayMetadata,
+      })
   }
   return found
 }

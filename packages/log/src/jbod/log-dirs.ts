@@ -89,12 +89,18 @@ export class LogDirs implements BrokerLogs {
           ({ topicId, partition }) => topicId !== null && this.dirOf(topicId, partition) === dir,
         ) ?? [],
     )
-    const possiblyIncomplete = this.#placements.all().filter(({ mayHaveLostRecords }) => mayHaveLostRecords)
+    const possiblyIncomplete = this.#placements
+      .all()
+      .filter(({ mayHaveLostRecords }) => mayHaveLostRecords)
     return [
       ...served,
       ...this.losses().filter(({ topicId }) => topicId === null),
       // The controller needs a name only for a partition without a topic id.
-      ...possiblyIncomplete.map(({ topicId, partition }) => ({ topicId, partition, topicName: '' })),
+      ...possiblyIncomplete.map(({ topicId, partition }) => ({
+        topicId,
+        partition,
+        topicName: '',
+      })),
     ]
   }
 
@@ -211,8 +217,10 @@ export class LogDirs implements BrokerLogs {
     all: () => this.#online.flatMap(logs => logs.missingPrefixes.all()),
     setIntentionallyDeletedBelow: (log, offset) =>
       this.#logsOf(log)?.missingPrefixes.setIntentionallyDeletedBelow(log, offset),
-    findManuallyDeleted: async log => this.#logsOf(log)?.missingPrefixes.findManuallyDeleted(log) ?? null,
-    dropManuallyDeleted: (log, offset) => this.#logsOf(log)?.missingPrefixes.dropManuallyDeleted(log, offset),
+    findManuallyDeleted: async log =>
+      this.#logsOf(log)?.missingPrefixes.findManuallyDeleted(log) ?? null,
+    dropManuallyDeleted: (log, offset) =>
+      this.#logsOf(log)?.missingPrefixes.dropManuallyDeleted(log, offset),
   }
 
   #logsOf({ topicId, partition }: ReplicaId): LogDirectory | null {

@@ -63,7 +63,12 @@ export class Placements {
   }
 
   #add(stored: StoredPlacement, dir: LogDir | null): Placement {
-    const placement = { ...stored, dir: null, isDiskLost: dir === null, mayHaveLostRecords: dir === null }
+    const placement = {
+      ...stored,
+      dir: null,
+      isDiskLost: dir === null,
+      mayHaveLostRecords: dir === null,
+    }
     this.#placements.set(stored.topicId, stored.partition, placement)
     this.serveFrom(placement, dir)
     return placement

@@ -29,7 +29,8 @@ export function reconcile(
   const isStale = ({ logs, hasFailedBefore }: LogDir): boolean =>
     logs !== null && (hasFailedBefore || logs.completeBrokerEpoch !== brokerEpoch)
   const markPossibleDataLoss = (): void => {
-    for (const each of placements.all()) if (each.dir && isStale(each.dir)) each.mayHaveLostRecords = true
+    for (const each of placements.all())
+      if (each.dir && isStale(each.dir)) each.mayHaveLostRecords = true
   }
   markPossibleDataLoss()
   const found = dirs.flatMap(dir =>
@@ -96,7 +97,8 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
 /** True if the replica's serving copy is open and has lost at most what a power loss explains. */
 function isIntact({ dir, topicId, partition, mayHaveLostRecords }: Placement): boolean {
   const log = dir?.logs?.log(topicId, partition)
-  if (log === undefined || mayHaveLostRecords || dir?.logs?.missingPrefixes.get(log)?.isNew) return false
+  if (log === undefined || mayHaveLostRecords || dir?.logs?.missingPrefixes.get(log)?.isNew)
+    return false
   return dir?.logs?.lossOf(log)?.isUnsyncedTailLoss !== false
 }
 

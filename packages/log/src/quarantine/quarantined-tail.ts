@@ -39,7 +39,10 @@ const spareBytes = 1024 * 1024
 /**
  * Starts to quarantine the records that a truncation will remove. Returns null if there are none.
  */
-export function quarantineTail(state: LogState, options: TruncationOptions): QuarantinedTail | null {
+export function quarantineTail(
+  state: LogState,
+  options: TruncationOptions,
+): QuarantinedTail | null {
   const { toOffset, leaderLogStartOffset } = options
   if (toOffset !== null && toOffset >= state.logEndOffset) return null
   const plan = toOffset === null ? null : truncationPlanFor(state, toOffset)
@@ -154,7 +157,9 @@ export class QuarantinedTail {
   get #isLogUnchanged(): boolean {
     const { segments, logEndOffset } = this.#state
     const isRetained = this.#plan?.segment.file.isClosed !== true
-    return segments.version === this.#version && logEndOffset === this.metadata.endOffset && isRetained
+    return (
+      segments.version === this.#version && logEndOffset === this.metadata.endOffset && isRetained
+    )
   }
 
   get #shouldContinue(): boolean {
@@ -165,8 +170,14 @@ export class QuarantinedTail {
     const { context, flusher } = this.#state
     try {
       const usableBytes = (await context.disk.volume())?.usableBytes ?? Infinity
-      const freeBytes = Math.min(usableBytes - spareBytes, context.diskCapacity.availableBytesFor('repair'))
-      if (this.#shouldContinue && freeBytes - context.strayDirectories.copyingBytes < this.#copyBytes) {
+      const freeBytes = Math.min(
+        usableBytes - spareBytes,
+        context.diskCapacity.availableBytesFor('repair'),
+      )
+      if (
+        this.#shouldContinue &&
+        freeBytes - context.strayDirectories.copyingBytes < this.#copyBytes
+      ) {
         this.#status = 'noSpace'
         return
       }
@@ -212,7 +223,11 @@ export class QuarantinedTail {
         const lengthBytes = Math.min(chunkBytes, this.#copyBytes - position)
         // If the file was truncated externally, the read is short and only the remaining bytes are
         // kept.
-        const read = createRecordsRead(segment.file, segmentTruncation.position + position, lengthBytes)
+        const read = createRecordsRead(
+          segment.file,
+          segmentTruncation.position + position,
+          lengthBytes,
+        )
         const outcome = await tryReadAsync(read, this.#state.segments)
         if ('error' in outcome) throw outcome.error
         if (!this.#shouldContinue) return

@@ -183,7 +183,9 @@ export class StrayDirectories {
     if (isSweep) this.expire({ isSpaceLow: false })
     const all = [...this.all()]
     const permanent = all.filter(stray => !isExpirable(stray))
-    const lossesFirst = permanent.sort((a, b) => Number(containsLostRecords(b)) - Number(containsLostRecords(a)))
+    const lossesFirst = permanent.sort(
+      (a, b) => Number(containsLostRecords(b)) - Number(containsLostRecords(a)),
+    )
     // After an unclean election, a tail can hold the lost records.
     const sinceMs = this.#context.clock.wallMs() - dataLossReportWindowMs
     const recentTails = all.filter(

@@ -58,7 +58,10 @@ export const listSegmentFiles = ({ all }: Segments): SegmentFile[] =>
  * Determines the readable part of a corrupt log. Scans the segments at the end of the log, and any
  * earlier one whose size differs from that recorded when it was sealed.
  */
-export function scanReadableState(segments: Segments, checkpoints: LogCheckpoints): ReadableLogState {
+export function scanReadableState(
+  segments: Segments,
+  checkpoints: LogCheckpoints,
+): ReadableLogState {
   const { isClean, areAllWritesPresent, recoveryPoint } = checkpoints
   const lastNonEmpty = segments.all.findLastIndex(segment => !segment.isEmpty)
   // The segments from this index onward are always scanned: after an unclean shutdown, those from

@@ -53,7 +53,11 @@ export function checkFirstSegment(segments: Segments, checkpoints: LogCheckpoint
  * scanned only if no summary matches its size, and a summary is then written.
  * @throws ClusterError CORRUPT
  */
-export function checkSealedSegments(segments: Segments, count: number, checkpoints: LogCheckpoints): void {
+export function checkSealedSegments(
+  segments: Segments,
+  count: number,
+  checkpoints: LogCheckpoints,
+): void {
   for (let segmentIndex = 0; segmentIndex < count; segmentIndex++) {
     const segment = segments.at(segmentIndex)
     const endOffset = segments.at(segmentIndex + 1).baseOffset

@@ -3,7 +3,11 @@ import { readSnapshot } from '../producers/snapshots.ts'
 import type { ReadTask } from './reading.ts'
 import type { Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
-import { readAbortedEntry, type AbortedTransaction, abortedCountBelow } from './transaction-index.ts'
+import {
+  readAbortedEntry,
+  type AbortedTransaction,
+  abortedCountBelow,
+} from './transaction-index.ts'
 
 /**
  * Returns every aborted transaction that overlaps [from, to), ascending by first offset. Clients
@@ -53,7 +57,10 @@ export function* abortedInMarkerOrder(
  * See `Segment.stableOffsetAtStart`. It is derived from the snapshot at the segment's base offset,
  * which also has the previous segment's summary.
  */
-function* stableOffsetAtStart({ context, directory }: Segments, segment: Segment): ReadTask<Offset> {
+function* stableOffsetAtStart(
+  { context, directory }: Segments,
+  segment: Segment,
+): ReadTask<Offset> {
   segment.stableOffsetAtStart ??=
     (yield* readSnapshot(context.disk, directory, segment.baseOffset))?.entries.reduce(
       (lowest, { currentTransactionFirstOffset: first }) =>

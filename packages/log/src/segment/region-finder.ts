@@ -95,7 +95,11 @@ export class RegionFinder {
   *#isAvailable(): ReadTask<boolean> {
     const isAvailable = this.#port.isAvailable()
     if (typeof isAvailable === 'boolean') return isAvailable
-    return yield* yieldDiskCall({ file: this.#segment.file, runSync: () => false, runAsync: () => isAvailable })
+    return yield* yieldDiskCall({
+      file: this.#segment.file,
+      runSync: () => false,
+      runAsync: () => isAvailable,
+    })
   }
 
   *#findEnd(

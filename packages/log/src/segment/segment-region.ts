@@ -89,7 +89,9 @@ export class SegmentRegion implements FileRegion {
     if ('value' in outcome && outcome.value.length === lengthBytes) return outcome.value
     // Forget what was verified, so that the consumer's retry detects and reports the corruption.
     this.#segment.regionFinder = null
-    throw 'error' in outcome ? outcome.error : corruptionError(file.path, 'incomplete batch', position)
+    throw 'error' in outcome
+      ? outcome.error
+      : corruptionError(file.path, 'incomplete batch', position)
   }
 
   #throwIfTruncated(): void {

@@ -46,14 +46,23 @@ export class SegmentVerifier {
     if (this.#firstUnverified(range.from) >= range.to) return true
     const { file } = this.#segment
     const verifyAsync = () => this.#verifyAsync(range)
-    return yield* yieldDiskCall({ file, content: 'records', runSync: () => false, runAsync: verifyAsync })
+    return yield* yieldDiskCall({
+      file,
+      content: 'records',
+      runSync: () => false,
+      runAsync: verifyAsync,
+    })
   }
 
   /** Waits for a readahead that overlaps the range, so that nothing is read twice. */
   *awaitReadahead(range: ByteRange): ReadTask<void> {
     const readahead = this.#readahead
     if (readahead === null || !overlaps(readahead, range)) return
-    yield* yieldDiskCall({ file: this.#segment.file, runSync: () => {}, runAsync: () => readahead.done })
+    yield* yieldDiskCall({
+      file: this.#segment.file,
+      runSync: () => {},
+      runAsync: () => readahead.done,
+    })
   }
 
   /**

@@ -438,7 +438,8 @@ export class Segment {
   ): ReadTask<number> {
     const scanRange = { ...range, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
     const result = yield* scanBatches(this.file, scanRange, visit)
-    if (result.problem !== null) throw corruptionError(this.file.path, result.problem, result.position)
+    if (result.problem !== null)
+      throw corruptionError(this.file.path, result.problem, result.position)
     return result.position
   }
 

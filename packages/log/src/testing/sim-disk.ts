@@ -383,7 +383,8 @@ export class SimDisk implements AsyncDisk {
     // marker as after any failed write.
     const isMarkerRemoval =
       this.#wasFull && operation === 'remove' && path.endsWith(incarnationFileName)
-    const isHarmless = this.#isOffEventLoop || !this.#isServing || this.#hasFailed || isMarkerRemoval
+    const isHarmless =
+      this.#isOffEventLoop || !this.#isServing || this.#hasFailed || isMarkerRemoval
     assert(isHarmless, `${operation} ${path} blocks the event loop`)
   }
 
@@ -562,7 +563,8 @@ class SimFile implements AsyncFile {
   }
 
   #assertUsable(): void {
-    if (this.#disk.incarnation !== this.#incarnation) throw new Error(`${this.path}: the process is gone`)
+    if (this.#disk.incarnation !== this.#incarnation)
+      throw new Error(`${this.path}: the process is gone`)
     if (!this.#isOpen) throw new Error(`${this.path}: used after close`)
   }
 }

@@ -28,7 +28,10 @@ export function isCordoned(image: Image, brokerId: BrokerId): boolean {
   return directories?.every(({ path, isOnline }) => !isOnline || cordoned.includes(path)) === true
 }
 
-export function cordonedLogDirsProblem(value: string, broker: BrokerImage | undefined): string | null {
+export function cordonedLogDirsProblem(
+  value: string,
+  broker: BrokerImage | undefined,
+): string | null {
   const cordoned = parseCordonedDirs(value)
   if (cordoned.includes('*'))
     return cordoned.length === 1 ? null : '* cannot be combined with paths'

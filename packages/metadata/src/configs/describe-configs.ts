@@ -85,7 +85,12 @@ export function describeTopicConfigs(
     const override = overrides.get(name)
     const inherited = withDefaults(brokerSynonyms, layers)
     if (override === undefined) {
-      return describeConfig(name, def, normalizeConfigValue(def, topicDefaultText(def, layers)), inherited)
+      return describeConfig(
+        name,
+        def,
+        normalizeConfigValue(def, topicDefaultText(def, layers)),
+        inherited,
+      )
     }
     const value = normalizeConfigValue(def, override)
     const overrideSynonym = { name, value, source: configSources.DYNAMIC_TOPIC_CONFIG }

@@ -61,7 +61,10 @@ const knownAssignors = { consumer: ['uniform', 'range'], share: ['simple'] } as 
 
 function brokerValue(layers: Layers, key: string): ConfigValue {
   const def = must(brokerConfigDef(key), `${key} is not defined in any config table`)
-  return parseConfigValueOrThrow(def, collectSynonyms([key], layers)[0]?.value ?? def.defaultValue ?? '')
+  return parseConfigValueOrThrow(
+    def,
+    collectSynonyms([key], layers)[0]?.value ?? def.defaultValue ?? '',
+  )
 }
 
 interface Bound {
@@ -90,7 +93,8 @@ function effectiveValue(overrides: Values, layers: Layers, name: string): Config
   const def = must(groupConfigs.get(name), `${name} is not a group config`)
   const [synonym] = def.brokerSynonyms
   const configured = overrides.get(name)
-  if (synonym === undefined) return parseConfigValueOrThrow(def, configured ?? def.defaultValue ?? '')
+  if (synonym === undefined)
+    return parseConfigValueOrThrow(def, configured ?? def.defaultValue ?? '')
   if (configured === undefined) return brokerValue(layers, synonym)
   const { min, max } = boundsOf(layers, name)
   return Math.min(Math.max(Number(parseConfigValueOrThrow(def, configured)), min.value), max.value)

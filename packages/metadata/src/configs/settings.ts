@@ -1,5 +1,10 @@
 import { must } from '@trimaran/common'
-import { parseConfigValueOrThrow, type ConfigDef, type ConfigValue, parseTable } from './config-def.ts'
+import {
+  parseConfigValueOrThrow,
+  type ConfigDef,
+  type ConfigValue,
+  parseTable,
+} from './config-def.ts'
 import { brokerConfigDef } from './config-tables.ts'
 
 /**

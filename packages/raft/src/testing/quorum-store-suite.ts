@@ -39,7 +39,8 @@ function writeAll(store: QuorumStore, writes: readonly QuorumWrite[]): Promise<v
     let completed = 0
     writes.forEach((write, index) => {
       store.write(write, () => {
-        if (completed !== index) reject(new Error(`write ${index} completed after ${completed} others`))
+        if (completed !== index)
+          reject(new Error(`write ${index} completed after ${completed} others`))
         completed++
         if (completed === writes.length) resolve()
       })

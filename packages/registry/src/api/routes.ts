@@ -38,18 +38,30 @@ const write = (handle: Handler<WritePlan<unknown>>): Route => ({ kind: 'write', 
 const schemasPerPage = 1000
 
 /** Clients send `format=serialized` for every schema type, so an unknown format is not an error. */
-function schemaText({ parser }: SchemaCatalog, input: RequestInput, version: SchemaVersion): string {
+function schemaText(
+  { parser }: SchemaCatalog,
+  input: RequestInput,
+  version: SchemaVersion,
+): string {
   const format = input.query.get('format')?.toLowerCase()
   return (format ? parser.parseStored(version).formatted(format) : null) ?? version.schema
 }
 
-const schemaJson = (catalog: SchemaCatalog, input: RequestInput, version: SchemaVersion): JsonObject => ({
+const schemaJson = (
+  catalog: SchemaCatalog,
+  input: RequestInput,
+  version: SchemaVersion,
+): JsonObject => ({
   guid: version.guid,
   ...contentJson(version),
   schema: schemaText(catalog, input, version),
 })
 
-function versionJson(catalog: SchemaCatalog, input: RequestInput, found: SchemaVersion): JsonObject {
+function versionJson(
+  catalog: SchemaCatalog,
+  input: RequestInput,
+  found: SchemaVersion,
+): JsonObject {
   const { subject, version, id, isDeleted } = found
   return {
     subject,

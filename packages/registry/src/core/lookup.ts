@@ -28,7 +28,10 @@ export const hasSameMetadata = (a: SchemaContent, b: SchemaContent): boolean =>
   isDeepStrictEqual(comparableMetadata(a), comparableMetadata(b)) &&
   isDeepStrictEqual(a.ruleSet ?? {}, b.ruleSet ?? {})
 
-export const inheritMetadata = (content: SchemaContent, previous: SchemaContent | undefined): SchemaContent => ({
+export const inheritMetadata = (
+  content: SchemaContent,
+  previous: SchemaContent | undefined,
+): SchemaContent => ({
   ...content,
   metadata: content.metadata ?? previous?.metadata,
   ruleSet: content.ruleSet ?? previous?.ruleSet,

@@ -22,7 +22,10 @@ export interface WritePlan<T> {
 /** A subject, or null for the whole registry. */
 export type Scope = string | null
 
-export const versionKey = ({ subject, version }: Pick<SchemaVersion, 'subject' | 'version'>): string =>
+export const versionKey = ({
+  subject,
+  version,
+}: Pick<SchemaVersion, 'subject' | 'version'>): string =>
   JSON.stringify({ keytype: 'SCHEMA', subject, version, magic: 1 })
 
 type ScopeKeyType = 'CONFIG' | 'MODE' | 'DELETE_SUBJECT' | 'CLEAR_SUBJECT' | 'NOOP'

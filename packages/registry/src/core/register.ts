@@ -70,7 +70,10 @@ function withSchemaText(state: RegistryState, { subject, content }: Registration
   return { ...content, schemaType, references, schema }
 }
 
-function findExisting(catalog: SchemaCatalog, registration: Registration): SchemaVersion | undefined {
+function findExisting(
+  catalog: SchemaCatalog,
+  registration: Registration,
+): SchemaVersion | undefined {
   const { subject, content, id, version, isNormalized } = registration
   const live = catalog.state.versions(subject)
   const requestedVersion = version === 'latest' ? live.at(-1)?.version : version

@@ -14,7 +14,10 @@ export function requireVersions(
   return versions
 }
 
-export function selectVersion(versions: readonly SchemaVersion[], selector: VersionSelector): SchemaVersion {
+export function selectVersion(
+  versions: readonly SchemaVersion[],
+  selector: VersionSelector,
+): SchemaVersion {
   const found =
     selector === 'latest'
       ? (versions.findLast(each => !each.isDeleted) ?? versions.at(-1))
@@ -27,4 +30,5 @@ export function selectVersion(versions: readonly SchemaVersion[], selector: Vers
 export const describeVersion = ({
   subject,
   version,
-}: Pick<SchemaVersion, 'subject' | 'version'>): string => `version ${version} of subject '${subject}'`
+}: Pick<SchemaVersion, 'subject' | 'version'>): string =>
+  `version ${version} of subject '${subject}'`

@@ -134,10 +134,16 @@ export class TopicReader {
       if (response === null) return false
       const bytes = response.records ?? new Uint8Array()
       const aborted = response.abortedTransactions
-      const { records, nextOffset } = decodeFetchedRecords(bytes, from, aborted, `${this.#topic.name}-0`)
+      const { records, nextOffset } = decodeFetchedRecords(
+        bytes,
+        from,
+        aborted,
+        `${this.#topic.name}-0`,
+      )
       // A gap in the offsets means that compaction removed records, possibly a tombstone for
       // something that the current view still contains. The view must then be rebuilt.
-      const hasGap = records.length + countSkippedOffsets(bytes, from, aborted).count < nextOffset - from
+      const hasGap =
+        records.length + countSkippedOffsets(bytes, from, aborted).count < nextOffset - from
       if (hasGap && view === this.view) return false
       const { removalCount } = view.state
       for (const record of records) this.#replay(view, record)

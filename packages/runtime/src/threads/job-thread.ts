@@ -42,7 +42,9 @@ export class JobThread {
       this.#onMessage(message as Message<JobResult> | typeof readyMessage),
     )
     this.#worker.on('error', error => this.terminate(error))
-    this.#worker.on('exit', code => this.terminate(new Error(`worker thread exited with code ${code}`)))
+    this.#worker.on('exit', code =>
+      this.terminate(new Error(`worker thread exited with code ${code}`)),
+    )
     this.#worker.unref()
     this.#idleTimer = setTimeout(() => {
       if (this.#isReady && this.#pending.length === 0) this.terminate()

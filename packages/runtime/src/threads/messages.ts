@@ -31,7 +31,9 @@ export function postPayloads<T>(
   port: Pick<MessagePort, 'postMessage'>,
   payloads: readonly JobPayload<T>[],
 ): void {
-  const joined = Buffer.allocUnsafeSlow(payloads.reduce((sum, each) => sum + payloadSizeOf(each), 0))
+  const joined = Buffer.allocUnsafeSlow(
+    payloads.reduce((sum, each) => sum + payloadSizeOf(each), 0),
+  )
   let position = 0
   for (const { bytes } of payloads) {
     for (const part of bytes) {

@@ -85,7 +85,11 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
     isReadable = false
     return null
   })
-  const lineage = extendStartHistory(previous?.lineage ?? null, previous?.lineage.origin ?? '', startId)
+  const lineage = extendStartHistory(
+    previous?.lineage ?? null,
+    previous?.lineage.origin ?? '',
+    startId,
+  )
   // Port 0 means a different port at every start.
   if (previous === null || address.port === 0 || !isSameAddress(previous.address, address)) {
     const state = await stateFromMetadata(start, previous, isReadable)
@@ -104,7 +108,11 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
  * Adds this start to the start history (stored as `lineage`), the list of a data directory's starts
  * by which peers detect an outdated copy.
  */
-const extendStartHistory = (previous: StartHistory | null, origin: string, startId: string): StartHistory => ({
+const extendStartHistory = (
+  previous: StartHistory | null,
+  origin: string,
+  startId: string,
+): StartHistory => ({
   origin,
   startCount: (previous?.startCount ?? 0) + 1,
   startIds: [startId, ...(previous?.startIds ?? [])].slice(0, startIdsMax),

@@ -5,7 +5,10 @@
 import type { LogEvent } from '@trimaran/common'
 import { loadHttpAccess } from '../http/http-access.ts'
 import type { ServerConfig } from '@trimaran/config/server-config'
-import { loadLinkSecurity, openLinkAuthenticator } from '@trimaran/transport/link-security/open-authenticator'
+import {
+  loadLinkSecurity,
+  openLinkAuthenticator,
+} from '@trimaran/transport/link-security/open-authenticator'
 import { openTlsListeners } from '@trimaran/listener/open-tls-listeners'
 import { openRegistryTls } from '../registry/node-registry.ts'
 import { type Exposure, assessExposure } from './exposure.ts'

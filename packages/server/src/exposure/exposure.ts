@@ -7,7 +7,10 @@ import { isLoopbackHost } from '@trimaran/config/listeners'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { assessConsole, assessHttp } from './http.ts'
 import { assessInterNode } from './inter-node.ts'
-import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-authenticator'
+import {
+  type LinkSecurity,
+  secureLinksHint,
+} from '@trimaran/transport/link-security/open-authenticator'
 import { assessKafka } from './kafka.ts'
 import { type Assessment, type SecurityFinding, finding, type Protection } from './protection.ts'
 import { assessRegistry } from './registry.ts'

@@ -45,7 +45,11 @@ export function assessConsole(config: ServerConfig): Assessment {
   const local = consoleConfig.anonymousAccess === 'this machine'
   const authMethods = [
     ...consoleConfig.mechanisms,
-    ...enabled({ key: consoleConfig.hasAccessKey, password: consoleConfig.account !== null, local }),
+    ...enabled({
+      key: consoleConfig.hasAccessKey,
+      password: consoleConfig.account !== null,
+      local,
+    }),
   ]
   const withoutAcls = consoleConfig.isReadOnly ? 'read-only' : 'none'
   return {

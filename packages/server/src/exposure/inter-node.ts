@@ -5,9 +5,15 @@ import { usesSasl } from '@trimaran/common'
 import type { LinkSecurityConfig } from '@trimaran/config/link-security-config'
 import type { LinkAuthMethod } from '@trimaran/transport/link-security/auth-methods'
 import { type Assessment, type SecurityFinding, finding } from './protection.ts'
-import { type LinkSecurity, secureLinksHint } from '@trimaran/transport/link-security/open-authenticator'
+import {
+  type LinkSecurity,
+  secureLinksHint,
+} from '@trimaran/transport/link-security/open-authenticator'
 
-export function assessInterNode(securityConfig: LinkSecurityConfig, security: LinkSecurity): Assessment {
+export function assessInterNode(
+  securityConfig: LinkSecurityConfig,
+  security: LinkSecurity,
+): Assessment {
   const unprotected = { encryption: 'none', methods: [], authorization: 'none' } as const
   switch (security.kind) {
     case 'open': {
@@ -28,10 +34,15 @@ export function assessInterNode(securityConfig: LinkSecurityConfig, security: Li
 }
 
 /** The peer chooses the method, so the weakest one determines the protection. */
-function assessMethods(securityConfig: LinkSecurityConfig, methods: readonly LinkAuthMethod[]): Assessment {
+function assessMethods(
+  securityConfig: LinkSecurityConfig,
+  methods: readonly LinkAuthMethod[],
+): Assessment {
   const isOptional = securityConfig.mode === 'accept'
   const withoutTls = methods.filter(({ tls }) => tls === null).map(({ name }) => name)
-  const methodsOpenToClients = methods.filter(({ clientsAcceptedAsNodes }) => clientsAcceptedAsNodes !== null)
+  const methodsOpenToClients = methods.filter(
+    ({ clientsAcceptedAsNodes }) => clientsAcceptedAsNodes !== null,
+  )
   const findings: SecurityFinding[] = []
   if (isOptional) {
     const hint = 'set node.link.security=require once every node has credentials'
@@ -44,7 +55,8 @@ function assessMethods(securityConfig: LinkSecurityConfig, methods: readonly Lin
     const hint = 'use SSL or SASL_SSL on the controller listener'
     findings.push(finding('warning', 'unencrypted', message, { methods: withoutTls, hint }))
   }
-  if (methodsOpenToClients.length > 0) findings.push(clientsAsNodes(securityConfig, methodsOpenToClients))
+  if (methodsOpenToClients.length > 0)
+    findings.push(clientsAsNodes(securityConfig, methodsOpenToClients))
   findings.push(...sharedCredentials(securityConfig, methods))
   const tlsMode = isOptional || withoutTls.length > 0 ? 'optional' : 'tls'
   return {
@@ -57,8 +69,13 @@ function assessMethods(securityConfig: LinkSecurityConfig, methods: readonly Lin
 }
 
 /** Reports authentication methods under which a client could be accepted as a node. */
-function clientsAsNodes(securityConfig: LinkSecurityConfig, methodsOpenToClients: readonly LinkAuthMethod[]): SecurityFinding {
-  const who = [...new Set(methodsOpenToClients.map(({ clientsAcceptedAsNodes }) => clientsAcceptedAsNodes))].join(', and ')
+function clientsAsNodes(
+  securityConfig: LinkSecurityConfig,
+  methodsOpenToClients: readonly LinkAuthMethod[],
+): SecurityFinding {
+  const who = [
+    ...new Set(methodsOpenToClients.map(({ clientsAcceptedAsNodes }) => clientsAcceptedAsNodes)),
+  ].join(', and ')
   const report = (severity: SecurityFinding['severity'], reason: string): SecurityFinding =>
     finding(severity, 'clients-as-nodes', 'clients can authenticate as nodes', {
       who,
@@ -81,13 +98,17 @@ function clientsAsNodes(securityConfig: LinkSecurityConfig, methodsOpenToClients
  * Warns if credentials for the inter-broker listener also give access to the controller. Kafka
  * keeps the two listeners separate, whereas here one inter-node link carries the traffic of both.
  */
-function sharedCredentials(securityConfig: LinkSecurityConfig, methods: readonly LinkAuthMethod[]): SecurityFinding[] {
+function sharedCredentials(
+  securityConfig: LinkSecurityConfig,
+  methods: readonly LinkAuthMethod[],
+): SecurityFinding[] {
   const [interBroker, controller] = methods.filter(({ secrets }) => secrets.length === 0)
   if (interBroker === undefined || controller === undefined) return []
   const findings: SecurityFinding[] = []
   const warn = (message: string, hint: string): void =>
     void findings.push(finding('warning', 'inter-node-shared-credential', message, { hint }))
-  const bothUseSasl = usesSasl(securityConfig.interBroker.protocol) && usesSasl(securityConfig.controller.protocol)
+  const bothUseSasl =
+    usesSasl(securityConfig.interBroker.protocol) && usesSasl(securityConfig.controller.protocol)
   if (bothUseSasl && interBroker.localKeys.length === 1)
     warn(
       'one password authenticates nodes for both the inter-broker and the controller listener',

@@ -83,7 +83,9 @@ function httpSockets(config: ServerConfig): NodeSocket[] {
       role: 'http',
       name: httpListenerName,
       services: parseConsoleConfig(config) === null ? ['http'] : ['http', 'console'],
-      ...(httpListener.isDefaultPort === true && { note: 'uses a free port if this one is in use' }),
+      ...(httpListener.isDefaultPort === true && {
+        note: 'uses a free port if this one is in use',
+      }),
     },
   ]
 }

@@ -7,11 +7,11 @@ import {
   isLocalRequest,
   isLoopback,
   isAllowedHost,
-  type Sites,
+  type AllowedHosts,
 } from '@trimaran/security/origin-checks'
 import type { Https } from './https.ts'
 
-export interface HttpAccess extends Sites {
+export interface HttpAccess extends AllowedHosts {
   /** Remote clients need the token for everything except health probes. */
   readonly isSecured: boolean
   readonly token: string | null

@@ -30,6 +30,10 @@ export function clusterMetricsText(image: Image): string {
   return (
     formatPerItemGauges(clusterFamilies, [image], () => '') +
     formatPerItemGauges(brokerFamilies, [...image.brokers.values()], formatAddressLabels) +
-    formatPerItemGauges(topicFamilies, [...image.topicsById.values()], ({ name }) => `topic="${name}"`)
+    formatPerItemGauges(
+      topicFamilies,
+      [...image.topicsById.values()],
+      ({ name }) => `topic="${name}"`,
+    )
   )
 }

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os'
 import type { HostPort, LogEvent } from '@trimaran/common'
 import { Settings } from '@trimaran/metadata'
-import type { Sites } from '@trimaran/security/origin-checks'
+import type { AllowedHosts } from '@trimaran/security/origin-checks'
 import type { HttpAccess } from './authorize.ts'
 import { hasHttpTls } from '@trimaran/config/http-tls'
 import { splitList } from '@trimaran/config/listeners'
@@ -17,7 +17,7 @@ export const requiresHttpToken = ({ properties, links }: ServerConfig): boolean 
 export function readAllowedHosts(
   config: ServerConfig,
   ...httpAddresses: readonly (HostPort | null)[]
-): Sites {
+): AllowedHosts {
   const { properties, advertised, listeners, nodeAdvertised } = config
   const allowedHosts = splitList(properties.get('http.allowed.hosts')?.toLowerCase() ?? '')
   const invalid = allowedHosts.find(name => !/^[\w.-]+$/.test(name))

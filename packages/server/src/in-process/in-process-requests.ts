@@ -5,7 +5,14 @@
  * by that bound.
  */
 import { type PermissionCeiling, CloseConnection } from '@trimaran/broker'
-import { anonymousPrincipal, freeBuffer, type NodeId, requireBytes, totalLength, usesSasl } from '@trimaran/common'
+import {
+  anonymousPrincipal,
+  freeBuffer,
+  type NodeId,
+  requireBytes,
+  totalLength,
+  usesSasl,
+} from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import type { ServerConfig } from '@trimaran/config/server-config'

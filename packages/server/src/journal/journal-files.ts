@@ -13,7 +13,12 @@ import {
   journalStreamOf,
   journalStreams,
 } from '@trimaran/journal/file-format'
-import { type JournalStore, queryPageBytesMax, recentEventBytesMax, type StartRecord } from './journal.ts'
+import {
+  type JournalStore,
+  queryPageBytesMax,
+  recentEventBytesMax,
+  type StartRecord,
+} from './journal.ts'
 import { claimJournalDirectory, type JournalOwner, writeOwner } from './journal-owner.ts'
 import {
   blocksBefore,

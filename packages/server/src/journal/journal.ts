@@ -184,7 +184,9 @@ export class Journal {
 
   /** Returns the in-memory events in time order. */
   events(): ClusterEvent[] {
-    return journalStreams.flatMap(stream => this.#recent[stream].all()).sort((a, b) => a.time - b.time)
+    return journalStreams
+      .flatMap(stream => this.#recent[stream].all())
+      .sort((a, b) => a.time - b.time)
   }
 
   /**
@@ -210,7 +212,9 @@ export class Journal {
     const recent = this.#recent[stream]
     const events: ClusterEvent[] = []
     let sizeBytes = 0
-    for (const entry of recent.entriesBefore(cursor === null ? Infinity : Number(cursor.slice(1)))) {
+    for (const entry of recent.entriesBefore(
+      cursor === null ? Infinity : Number(cursor.slice(1)),
+    )) {
       if (entry.lastTime < sinceMs || entry.time > untilMs) continue
       if (sizeBytes > 0 && sizeBytes + entry.line.length > queryPageBytesMax)
         return { events, cursor: `r${entry.number + 1}` }

@@ -48,7 +48,10 @@ const orIfMissing =
   }
 
 /** Returns the numbers of a stream's files, ascending. */
-export async function fileNumbers(journalDirectory: string, stream: JournalStream): Promise<number[]> {
+export async function fileNumbers(
+  journalDirectory: string,
+  stream: JournalStream,
+): Promise<number[]> {
   const names = await readdir(journalDirectory).catch(orIfMissing([]))
   return names
     .map(parseFileName)

@@ -79,7 +79,10 @@ export class QuorumMetadataLog implements MetadataLog {
    * Appends one entry. Its first record carries `stamp`, the audit header with the time and the
    * cause of the change.
    */
-  append(records: readonly MetadataRecord[], stamp: AuditHeader): ReturnType<MetadataLog['append']> {
+  append(
+    records: readonly MetadataRecord[],
+    stamp: AuditHeader,
+  ): ReturnType<MetadataLog['append']> {
     const proposal = this.#raft.propose([encodeRecords([{ kind: 'noOp', stamp }, ...records])])
     return proposal && { offset: proposal.baseOffset, endOffset: proposal.endOffset }
   }
@@ -94,7 +97,8 @@ export class QuorumMetadataLog implements MetadataLog {
     // A node that starts from a snapshot taken here would miss journal events: those of a partly
     // applied change, or of an election that the controller has not yet recorded in an entry's
     // audit header.
-    const wouldHideEvents = this.#events.hasUnfinishedChange || entries.at(-1)?.offset !== endOffset - 1
+    const wouldHideEvents =
+      this.#events.hasUnfinishedChange || entries.at(-1)?.offset !== endOffset - 1
     if (wouldHideEvents && since.delays++ < snapshotDelayMax) return
     this.#sinceSnapshot = { bytes: 0, entries: 0, delays: 0 }
     const { image } = this.#loader

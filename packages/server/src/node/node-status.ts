@@ -190,7 +190,10 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     formatVersion: image.formatVersion,
     warnings: [...sources.warnings, ...corruptionWarnings(sources, partitions)],
     unreachable: sources.unreachable,
-    readiness: { isReady: waits.length === 0, waitsFor: waits.map(wait => unmetConditionText(wait)) },
+    readiness: {
+      isReady: waits.length === 0,
+      waitsFor: waits.map(wait => unmetConditionText(wait)),
+    },
     quorum: {
       history: raft.status.history,
       epoch,

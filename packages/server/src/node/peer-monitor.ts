@@ -68,7 +68,8 @@ export class PeerMonitor {
       node,
       // A lease is needed if the active controller uses fast fencing. It is also needed if this
       // node's own settings enable it, because the next controller may be configured the same way.
-      isFastFencingEnabled: () => this.#fencesBrokers || node.broker?.usesFastFailureDetection === true,
+      isFastFencingEnabled: () =>
+        this.#fencesBrokers || node.broker?.usesFastFailureDetection === true,
       requestView: voter => rpc.request(voter, 'describeQuorum', { isLocal: true }, probeTimeoutMs),
     })
   }

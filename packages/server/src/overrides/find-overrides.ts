@@ -2,7 +2,12 @@
  * Finds the values in a node's configuration that have no effect because another value takes
  * precedence.
  */
-import { isStaticAccessControlConfig, type LocalFacts, type NodeId, shellQuote } from '@trimaran/common'
+import {
+  isStaticAccessControlConfig,
+  type LocalFacts,
+  type NodeId,
+  shellQuote,
+} from '@trimaran/common'
 import {
   type Acl,
   brokerConfigLayers,
@@ -17,7 +22,10 @@ import {
   topicConfigs,
   topicDefaultText,
 } from '@trimaran/metadata'
-import { controllerConfigKeys, type ControllerSettings } from '@trimaran/transport/controller-settings'
+import {
+  controllerConfigKeys,
+  type ControllerSettings,
+} from '@trimaran/transport/controller-settings'
 
 export type Override = LocalFacts['config.overridden']
 
@@ -71,7 +79,11 @@ function overriddenByPrecedence(
   if (trimaranConfigs.has(key) || isStaticAccessControlConfig(key)) return null
   const def = multiUnitConfigs.find(({ brokerSynonyms }) => brokerSynonyms.includes(key))
   // The controller ignores per-broker values.
-  const layers = brokerConfigLayers(image, properties, controllerConfigKeys.includes(key) ? null : nodeId)
+  const layers = brokerConfigLayers(
+    image,
+    properties,
+    controllerConfigKeys.includes(key) ? null : nodeId,
+  )
   const [winner] = collectSynonyms(def?.brokerSynonyms ?? [key], layers)
   if (winner === undefined) return null
   const { name, value, source } = winner
@@ -105,7 +117,8 @@ function overriddenByController({ image, properties, controller }: OverrideSourc
   if (controller === null) return []
   return controller.settings.flatMap(({ key, value }) => {
     const text = properties.get(key)
-    if (text === undefined || !controllerConfigKeys.includes(key) || stored?.has(key) === true) return []
+    if (text === undefined || !controllerConfigKeys.includes(key) || stored?.has(key) === true)
+      return []
     const [configured, effective] = [displayValue(key, text), displayValue(key, value)]
     if (configured === effective) return []
     const source = `the active controller, node ${controller.nodeId}`

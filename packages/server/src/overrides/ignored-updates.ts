@@ -15,7 +15,11 @@ function isIgnored(key: string, value: string): boolean {
   if (key === cordonedLogDirsKey) return false
   // Kafka stores unknown keys for its plugins, so the controller accepts a misspelled one.
   if (settingDef(key) === undefined) return true
-  if (trimaranConfigs.has(key) || isStaticAccessControlConfig(key) || classifyIneffectiveKey(key, value) !== null)
+  if (
+    trimaranConfigs.has(key) ||
+    isStaticAccessControlConfig(key) ||
+    classifyIneffectiveKey(key, value) !== null
+  )
     return true
   // A cluster without secured listeners stores the security keys that a secured one rejects.
   return dynamicSecurityProblem(key, { isForAllBrokers: false, isSecured: true }) !== null

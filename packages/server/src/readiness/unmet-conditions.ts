@@ -30,7 +30,11 @@ export function unmetConditionText({ what, names = [] }: Wait, maySeeNames = tru
 
 const toPartitionName = ({ topic, partition }: Replica): string => `${topic}-${partition}`
 
-export function unmetQuorumCondition(status: RaftStatus, nodeId: NodeId, isController: boolean): Wait | null {
+export function unmetQuorumCondition(
+  status: RaftStatus,
+  nodeId: NodeId,
+  isController: boolean,
+): Wait | null {
   const { leaderId, role, hasCaughtUp, isVoter, voters, lostVoters } = status
   if (leaderId === null || role === 'prospective' || role === 'candidate')
     return { what: 'a leader of the quorum' }

@@ -40,7 +40,12 @@ export interface SurvivingMetadata extends LogEnd {
   readonly image: Image
 }
 
-export function readSurvivingMetadata({ vote, snapshot, logStartOffset, entries }: DurableState): SurvivingMetadata {
+export function readSurvivingMetadata({
+  vote,
+  snapshot,
+  logStartOffset,
+  entries,
+}: DurableState): SurvivingMetadata {
   const loader = new MetadataLoader({ publishers: [] })
   if (snapshot !== null) loader.snapshotLoaded(snapshot.state, snapshot.id.endOffset)
   const endOffset = logStartOffset + entries.length
@@ -142,7 +147,10 @@ export function recoverQuorum(
   { voter, name }: Recovery,
 ): Required<Pick<QuorumWrite, 'vote' | 'truncateTo' | 'snapshot'>> {
   const epoch = survivingMetadata.epoch + recoveryEpochMargin
-  const history = survivingMetadata.history === null ? name : historyIdAfterRecovery(survivingMetadata.history, name, survivingMetadata)
+  const history =
+    survivingMetadata.history === null
+      ? name
+      : historyIdAfterRecovery(survivingMetadata.history, name, survivingMetadata)
   const { voters, lost } = survivingMetadata.voters
   const others = [...voters, ...lost].filter(({ nodeId }) => nodeId !== voter.nodeId)
   // The snapshot ends beyond every log that may follow this quorum, so that it replaces each of
@@ -154,7 +162,9 @@ export function recoverQuorum(
     snapshot: {
       id: { endOffset, epoch },
       voters: encodeVoters({ voters: [voter], lost: others }),
-      state: encodeRecords(recordsWithBumpedEpochs(withNewTierId(survivingMetadata.image, history))),
+      state: encodeRecords(
+        recordsWithBumpedEpochs(withNewTierId(survivingMetadata.image, history)),
+      ),
     },
   }
 }

@@ -70,7 +70,10 @@ export interface RecoveryPlan {
  * Makes no changes. `from` is another node's data or metadata directory, whose log is used instead.
  * @throws ClusterError WRONG_DIRECTORY
  */
-export async function planRecovery(nodeConfig: RecoveryNodeConfig, from?: string): Promise<RecoveryPlan> {
+export async function planRecovery(
+  nodeConfig: RecoveryNodeConfig,
+  from?: string,
+): Promise<RecoveryPlan> {
   const { dataDirectory } = nodeConfig
   const identity = storedIdentity(dataDirectory)
   if (identity === null) {
@@ -79,7 +82,8 @@ export async function planRecovery(nodeConfig: RecoveryNodeConfig, from?: string
     )
   }
   const { paths, missingLogDirs } = findLogDirs(nodeConfig)
-  const source = from === undefined ? nodeConfig.metadataDirectory : findMetadataStore(from, identity)
+  const source =
+    from === undefined ? nodeConfig.metadataDirectory : findMetadataStore(from, identity)
   const { durable, problem } = await readStore(source)
   const storedLog = readSurvivingMetadata(durable)
   const checkpoint = readQuorumCheckpoint(new NodeDisk(dataDirectory), {
@@ -116,7 +120,8 @@ export async function planRecovery(nodeConfig: RecoveryNodeConfig, from?: string
     identity,
     survivingMetadata: {
       ...storedLog,
-      image: mayLackAcls && mayBeSecured(image, nodeConfig.properties) ? withLockdown(image) : image,
+      image:
+        mayLackAcls && mayBeSecured(image, nodeConfig.properties) ? withLockdown(image) : image,
       epoch: Math.max(storedLog.epoch, checkpoint?.epoch ?? 0),
       // The other nodes accept only a recovery of the latest history that they know.
       history:
@@ -168,7 +173,10 @@ function allStoredPartitions(paths: readonly [string, ...string[]]) {
 }
 
 /** @throws ClusterError DISK_FAILED if the recovery could omit partitions of a missing directory */
-export function requireAllLogDirs({ isMetadataIncomplete, missingLogDirs: [missing] }: RecoveryPlan): void {
+export function requireAllLogDirs({
+  isMetadataIncomplete,
+  missingLogDirs: [missing],
+}: RecoveryPlan): void {
   if (!isMetadataIncomplete || missing === undefined) return
   throw new ClusterError(
     'DISK_FAILED',
@@ -204,9 +212,14 @@ export async function executeRecovery(plan: RecoveryPlan): Promise<string | null
   const broker = survivingMetadata.image.brokers.get(nodeId)
   const { host, port } =
     survivingMetadata.voters.voters.find(voter => voter.nodeId === nodeId) ??
-    (broker === undefined ? nodeConfig.nodeAdvertised : { host: broker.nodeHost, port: broker.nodePort })
+    (broker === undefined
+      ? nodeConfig.nodeAdvertised
+      : { host: broker.nodeHost, port: broker.nodePort })
   const name = newHistoryId({ clock: systemClock, random: systemRandom() })
-  const write = recoverQuorum(survivingMetadata, { voter: { nodeId, directoryId, host, port }, name })
+  const write = recoverQuorum(survivingMetadata, {
+    voter: { nodeId, directoryId, host, port },
+    name,
+  })
   const identityPath = join(nodeConfig.dataDirectory, 'meta.properties')
   requireOwnedLinkTarget(identityPath, nodeConfig.metadataDirectory)
   const previous = await replaceStore(nodeConfig.metadataDirectory, write, name)

@@ -7,7 +7,7 @@ import { registryAddresses, registryListenerName } from '@trimaran/config/regist
 import type { ServerConfig } from '@trimaran/config/server-config'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
 import { resolveBindHosts } from '@trimaran/runtime/addresses'
-import type { Sites } from '@trimaran/security/origin-checks'
+import type { AllowedHosts } from '@trimaran/security/origin-checks'
 import { ConnectionTable } from '../http/connection-table.ts'
 import { readAllowedHosts } from '../http/http-access.ts'
 import type { Https } from '../http/https.ts'
@@ -56,7 +56,7 @@ interface RegistryOptions {
 
 export interface RegistryContext extends RegistryOptions {
   readonly policy: RegistryPolicy
-  readonly sites: Sites
+  readonly sites: AllowedHosts
   readonly https: Https | null
   readonly connections: ConnectionTable
   readonly responder: Responder

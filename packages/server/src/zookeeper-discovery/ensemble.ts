@@ -127,7 +127,8 @@ export class Ensemble {
   async #lookUp(servers: readonly HostPort[]): Promise<void> {
     for (const { host } of servers) this.#names.refresh(host)
     const untilMs = performance.now() + lookupTimeoutMs
-    const isPending = (): boolean => servers.some(({ host }) => this.#names.isFirstLookupPending(host))
+    const isPending = (): boolean =>
+      servers.some(({ host }) => this.#names.isFirstLookupPending(host))
     while (isPending() && performance.now() < untilMs) await sleep(lookUpPollMs)
   }
 }

@@ -168,7 +168,11 @@ function findUnreplacedMembers(roster: Roster): {
     nodeId === null && isDockerGeneratedHost(host)
   const missing = unmatched.filter(
     ({ nodeId, host }) =>
-      !(nodeId >= firstAssignedId && isDockerGeneratedHost(host) && removeFirst(hasGeneratedIdentity)),
+      !(
+        nodeId >= firstAssignedId &&
+        isDockerGeneratedHost(host) &&
+        removeFirst(hasGeneratedIdentity)
+      ),
   )
   return { missing, isGuessed: missing.length < unmatched.length }
 }

@@ -163,7 +163,8 @@ export class FaultyDisk implements AsyncDisk {
   static whenNoEntryChangeInFlight(disks: readonly FaultyDisk[], use: () => void): void {
     const changes = disks.flatMap(disk => [...disk.#entryChanges])
     if (changes.length === 0) use()
-    else void Promise.allSettled(changes).then(() => FaultyDisk.whenNoEntryChangeInFlight(disks, use))
+    else
+      void Promise.allSettled(changes).then(() => FaultyDisk.whenNoEntryChangeInFlight(disks, use))
   }
 
   async writeFileAtomicAsync(path: string, content: Uint8Array): Promise<void> {

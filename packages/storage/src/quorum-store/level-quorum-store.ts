@@ -239,9 +239,13 @@ export class LevelQuorumStore implements QuorumStore {
    */
   async #retryWhenSpaceAvailable(operations: Operation[], failure: unknown): Promise<void> {
     if (!isOutOfSpace(failure)) throw failure
-    this.#onDiskFull?.logEvent('error', 'disk is full, the metadata log is waiting for free space', {
-      err: failure,
-    })
+    this.#onDiskFull?.logEvent(
+      'error',
+      'disk is full, the metadata log is waiting for free space',
+      {
+        err: failure,
+      },
+    )
     for (;;) {
       if (this.#onDiskFull?.ballast.release() !== true) await sleep(retryEveryMs)
       if (this.#isStopped || this.#isClosing) throw failure

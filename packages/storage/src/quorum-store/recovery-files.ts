@@ -102,7 +102,8 @@ export async function replaceStore(
   const present = quorumStoreFileNames.filter(name => fs.existsSync(join(directory, name)))
   if (present.length > 0) fs.mkdirSync(backup)
   for (const name of present) fs.renameSync(join(directory, name), join(backup, name))
-  for (const name of quorumStoreFileNames) fs.renameSync(join(stagingDirectory, name), join(directory, name))
+  for (const name of quorumStoreFileNames)
+    fs.renameSync(join(stagingDirectory, name), join(directory, name))
   fs.rmdirSync(stagingDirectory)
   syncDirectoryAt(directory)
   return present.length > 0 ? backup : null

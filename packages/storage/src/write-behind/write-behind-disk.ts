@@ -72,7 +72,9 @@ export class WriteBehindDisk implements ServingDisk {
     this.#copier = options.copier
     this.#disk = options.disk
     this.#root = options.root
-    this.#knownNames = new DirectoryEntryCache(options.root, directory => this.#listOnDisk(directory))
+    this.#knownNames = new DirectoryEntryCache(options.root, directory =>
+      this.#listOnDisk(directory),
+    )
     this.#queue = new KeyedQueue(error => {
       // The only remaining write records the failure on disk, and it must be synchronous.
       this.#isWriteBehind = false

@@ -66,7 +66,9 @@ export class Admin {
         ({ nodeId, node }) =>
           node?.broker == null || brokers.get(nodeId)?.epoch === node.broker.brokerEpoch,
       )
-    const waits = nodes.live.map(node => nodes.handleOf(node).abortOnStop(node.whenImage(isComplete)))
+    const waits = nodes.live.map(node =>
+      nodes.handleOf(node).abortOnStop(node.whenImage(isComplete)),
+    )
     return this.waits.withTimeout(Promise.all(waits), description)
   }
 

@@ -26,7 +26,12 @@ import { logDirControls } from './log-dir-controls.ts'
 import { NodeHandle, type NodeContext } from './node-handle.ts'
 import { dataDirectoryOf, nodeConfig } from './node-config.ts'
 import { NodeHandles } from './node-handles.ts'
-import { checkBootstrapNodeIds, checkOneWayPartition, checkName, checkStartOptions } from './option-rules.ts'
+import {
+  checkBootstrapNodeIds,
+  checkOneWayPartition,
+  checkName,
+  checkStartOptions,
+} from './option-rules.ts'
 import type { ConfigValues, NewTopicOptions, OneWayCut, StartClusterOptions } from './options.ts'
 import { partitionSides } from './partition-sides.ts'
 import { SecurityFailures } from './security-failures.ts'
@@ -199,7 +204,9 @@ export class Cluster implements AsyncDisposable {
    */
   credentials(user?: User): Credentials {
     if (this.#security !== null)
-      return buildCredentials(this.#security.credentialsOf(user ?? adminUserName, this.#clock.wallMs()))
+      return buildCredentials(
+        this.#security.credentialsOf(user ?? adminUserName, this.#clock.wallMs()),
+      )
     if (user !== undefined)
       warn(
         'this cluster has no authentication, so the user is ignored; start it with { security: true }',
@@ -268,7 +275,8 @@ export class Cluster implements AsyncDisposable {
     await handle.restart(() => this.#votersFor(nodeId))
     // A node can be restarted after the whole cluster has stopped.
     if (handle.registry !== null) await this.#registry.open(this.#logEvent)
-    if (this.#linkFaults.blockedLinks.some(({ from, to }) => from === nodeId || to === nodeId)) return
+    if (this.#linkFaults.blockedLinks.some(({ from, to }) => from === nodeId || to === nodeId))
+      return
     await this.#waits.withTimeout(
       handle.abortOnStop(
         this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),

@@ -37,7 +37,9 @@ export function parseEventFilter(method: string, given: EventKind | EventFilter)
       ),
     ),
     group: optional(nonEmptyString('a group ID')),
-    after: optional(mustBe('an event', value => isObject(value) && typeof value['id'] === 'string')),
+    after: optional(
+      mustBe('an event', value => isObject(value) && typeof value['id'] === 'string'),
+    ),
   }
   checkOptions(method, rules, filter, { type: 'kind', nodeId: 'node', groupId: 'group' })
   return filter

@@ -11,7 +11,11 @@ import {
   type LeaderlessReport,
 } from '@trimaran/diagnostics/leaderless'
 import type { NodeStatus, PartitionStatus } from '@trimaran/server/node/node-status'
-import { directoryWithLostRecords, lostRecordLines, otherStrayLines } from '@trimaran/server/stray-lines'
+import {
+  directoryWithLostRecords,
+  lostRecordLines,
+  otherStrayLines,
+} from '@trimaran/server/stray-lines'
 import { warningLines } from '@trimaran/server/warning-lines'
 import { textTable } from '@trimaran/common/text-table'
 import { computeHealth } from '@trimaran/diagnostics/health'

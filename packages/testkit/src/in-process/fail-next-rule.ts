@@ -5,7 +5,15 @@
 import type { NodeId } from '@trimaran/common'
 import { apiByKey, apis, errorCodes, errorInfo } from '@trimaran/protocol'
 import type { ApiName, ErrorName } from '@trimaran/protocol'
-import { badConfig, checkOptions, mustBe, optional, required, nonEmptyString, integer } from './arguments.ts'
+import {
+  badConfig,
+  checkOptions,
+  mustBe,
+  optional,
+  required,
+  nonEmptyString,
+  integer,
+} from './arguments.ts'
 import { failNextApiOf, type FailNextApi } from './fail-next-apis.ts'
 
 /**
@@ -68,7 +76,10 @@ export function parseFailNextRule(options: FailNextOptions): FailNextRule {
     'failNext',
     {
       api: required(
-        mustBe('an API name or key', value => typeof value === 'string' || typeof value === 'number'),
+        mustBe(
+          'an API name or key',
+          value => typeof value === 'string' || typeof value === 'number',
+        ),
       ),
       error: (error, name) => {
         if (error === undefined)

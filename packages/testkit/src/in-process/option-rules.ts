@@ -184,7 +184,8 @@ export function checkGroupsOfNodes(groups: readonly (readonly number[])[]): void
       'partition: no nodes given, so the call has no effect; for example, use partition([1], [2, 3])',
     )
   const problems = groups.flatMap(group => nodeIds(group, 'each argument'))
-  if (problems.length > 0) reportProblems('partition', [...problems, 'for example, partition([1], [2, 3])'])
+  if (problems.length > 0)
+    reportProblems('partition', [...problems, 'for example, partition([1], [2, 3])'])
 }
 
 export function checkName(

@@ -8,7 +8,15 @@ import {
   type UserOptions,
 } from '@trimaran/local-cluster/secure/users'
 import { formatValue } from '../warnings.ts'
-import { mustBe, isObject, optional, type Rule, type Rules, unknownOptionMessage, integer } from './arguments.ts'
+import {
+  mustBe,
+  isObject,
+  optional,
+  type Rule,
+  type Rules,
+  unknownOptionMessage,
+  integer,
+} from './arguments.ts'
 import type { SecurityOptions } from './options.ts'
 
 /**

@@ -50,11 +50,12 @@ export class Topics {
         {
           name,
           partitionCount: Number(partitions ?? -1),
-          replicationFactor: Number(
-            replicationFactor ?? Math.min(3, this.#admin.nodes.ids.length),
-          ),
+          replicationFactor: Number(replicationFactor ?? Math.min(3, this.#admin.nodes.ids.length)),
           assignments: [],
-          configs: Object.entries(stringifyConfigs(configs)).map(([key, value]) => ({ name: key, value })),
+          configs: Object.entries(stringifyConfigs(configs)).map(([key, value]) => ({
+            name: key,
+            value,
+          })),
         },
       ],
     })

@@ -63,7 +63,10 @@ export function collectTransactions({ all, image }: NodeHandles): TransactionRep
 }
 
 /** Returns null while the coordinator is down, and before the first transactional producer. */
-export function transactionCoordinatorOf(nodes: NodeHandles, transactionalId: string): NodeId | null {
+export function transactionCoordinatorOf(
+  nodes: NodeHandles,
+  transactionalId: string,
+): NodeId | null {
   const partitions = nodes.image?.topicsByName.get(transactionStateTopic)?.partitions ?? []
   if (partitions.length === 0) return null
   const leader = partitions[partitionFor(transactionalId, partitions.length)]?.leader ?? -1
@@ -110,9 +113,7 @@ export async function endTransactions(nodes: NodeHandles, waits: Waits): Promise
     transactionalIdPattern: null,
   }
   await waits.retryUntil(async () => {
-    const coordinators = nodes.live.flatMap(
-      ({ broker }) => broker?.transactions.coordinator ?? [],
-    )
+    const coordinators = nodes.live.flatMap(({ broker }) => broker?.transactions.coordinator ?? [])
     // A coordinator that is still loading returns an error here.
     const lists = await Promise.all(coordinators.map(each => each.list(noFilters)))
     const open = collectTransactions(nodes)

@@ -54,7 +54,10 @@ export class Waits {
   }
 
   /** Repeats `attempt` until it has a result that is not null. */
-  async retryUntil<T>(attempt: () => Promise<T | null> | T | null, description: string): Promise<T> {
+  async retryUntil<T>(
+    attempt: () => Promise<T | null> | T | null,
+    description: string,
+  ): Promise<T> {
     let isFinished = false
     const retryLoop = async (): Promise<T> => {
       for (;;) {

@@ -36,10 +36,16 @@ export async function addLostPartitions(
     name: topic.name,
     partitionCount,
     replicationFactor: Math.max(1, Math.min(targetReplicationFactor(firstPartition), brokerCount)),
-    leaderEpoch: Math.max(...logs.map(({ epochs }) => epochs.at(-1)?.epoch ?? 0)) + recoveryEpochMargin,
+    leaderEpoch:
+      Math.max(...logs.map(({ epochs }) => epochs.at(-1)?.epoch ?? 0)) + recoveryEpochMargin,
     configs: [],
   }
-  const request = { ...brokerIdentity(context), tierId, records: encodeRecords([]), topics: [extended] }
+  const request = {
+    ...brokerIdentity(context),
+    tierId,
+    records: encodeRecords([]),
+    topics: [extended],
+  }
   requireAccepted(
     await context.controller.request('restoreMetadata', request),
     `add partitions to topic ${topic.name}`,

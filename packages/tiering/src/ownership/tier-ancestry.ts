@@ -17,7 +17,10 @@ interface Candidate {
 }
 
 /** Returns the tier that the cluster last wrote to, after any ancestors that the metadata lack. */
-export async function findTierAncestry(context: TierContext, { inherited }: Tier): Promise<string[]> {
+export async function findTierAncestry(
+  context: TierContext,
+  { inherited }: Tier,
+): Promise<string[]> {
   const { store } = context
   const sourceId = await findLastWrittenTier(
     store,

@@ -20,7 +20,9 @@ const imageWaitMaxMs = 10_000
 export const updateAttemptsMax = 8
 
 /** The fields that identify this broker in a request to the controller. */
-export const brokerIdentity = (context: TierContext): { brokerId: BrokerId; brokerEpoch: BrokerEpoch } => ({
+export const brokerIdentity = (
+  context: TierContext,
+): { brokerId: BrokerId; brokerEpoch: BrokerEpoch } => ({
   brokerId: context.brokerId,
   brokerEpoch: context.brokerEpoch(),
 })

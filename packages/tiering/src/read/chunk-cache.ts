@@ -52,8 +52,10 @@ export class ChunkCache {
   readonly #downloads: Downloads
   /** Least recently used first. */
   readonly #chunks = new Map<string, CachedChunk>()
-  readonly #queue: { readonly location: ChunkLocation; readonly startDownload: (bytes: number) => void }[] =
-    []
+  readonly #queue: {
+    readonly location: ChunkLocation
+    readonly startDownload: (bytes: number) => void
+  }[] = []
   /** The chunks that `visit` is waiting for. If evicted, they are left to the garbage collector. */
   readonly #visits = new Set<{ readonly key: string }>()
   #quota: TokenBucket | null = null

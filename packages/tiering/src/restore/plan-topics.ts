@@ -4,7 +4,13 @@
  * bucket; an inherited tier is an earlier one that it still reads after a restore, fork or quorum
  * recovery.
  */
-import { type LeaderEpoch, partitionKey, Semaphore, type TopicId, uuidPattern } from '@trimaran/common'
+import {
+  type LeaderEpoch,
+  partitionKey,
+  Semaphore,
+  type TopicId,
+  uuidPattern,
+} from '@trimaran/common'
 import {
   isMissingOrCorrupt,
   type ObjectStore,
@@ -228,7 +234,8 @@ class TopicPlanner {
     return {
       ...topic,
       replicationFactor: Math.max(1, highest(referencePartitions.map(targetReplicationFactor))),
-      leaderEpoch: highest([...recorded, ...found].map(each => each.leaderEpoch)) + recoveryEpochMargin,
+      leaderEpoch:
+        highest([...recorded, ...found].map(each => each.leaderEpoch)) + recoveryEpochMargin,
       partitions,
     }
   }

@@ -28,7 +28,11 @@ import { readManifest, segmentsOf } from '../../src/format/manifest.ts'
 import { isOperationalError } from '../../src/operational-error.ts'
 import { Ownership } from '../../src/ownership/ownership.ts'
 import { changeTier, requireAccepted, brokerIdentity } from '../../src/ownership/tier-updates.ts'
-import { appendSegment, dropSegmentsBelow, computeManifestTotals } from '../../src/upload/manifest-edits.ts'
+import {
+  appendSegment,
+  dropSegmentsBelow,
+  computeManifestTotals,
+} from '../../src/upload/manifest-edits.ts'
 
 export const intervalMs = 1_000
 export const deleteDelayMs = 10_000
@@ -262,7 +266,12 @@ export class OwningCluster {
       epochs: [{ epoch: leaderEpoch, startOffset: 0 }],
     }
     await store.put(log.manifestKey, [encodeJson('manifest', { topicName: topic, log, ...list })])
-    const request = { ...brokerIdentity(this.brokers[leader - 1].context), tierId, leaderEpoch, log }
+    const request = {
+      ...brokerIdentity(this.brokers[leader - 1].context),
+      tierId,
+      leaderEpoch,
+      log,
+    }
     if (commits) requireAccepted(await this.metadata.ask('commitRemoteLog', request), 'commit')
     return log
   }

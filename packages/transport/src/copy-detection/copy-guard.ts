@@ -125,7 +125,12 @@ export class RestoredCopyGuard {
     const peerState = copyDetection?.state ?? 'settled'
     const before = this.#state
     if (peerState === 'settled' || before === 'empty') this.#state = peerState
-    const hasChanged = this.#upsertPeer({ nodeId, host, port, lastStart: latestStart(copyDetection) })
+    const hasChanged = this.#upsertPeer({
+      nodeId,
+      host,
+      port,
+      lastStart: latestStart(copyDetection),
+    })
     if (hasChanged || this.#state !== before) this.#persist()
   }
 

@@ -105,7 +105,9 @@ async function loadMethod(
   const { links: securityConfig, discovery } = config
   const hasSecret = secrets.length > 0
   const isInterBroker = listener === 'inter-broker'
-  const listeners = isInterBroker ? [securityConfig.interBroker, securityConfig.controller] : [securityConfig.controller]
+  const listeners = isInterBroker
+    ? [securityConfig.interBroker, securityConfig.controller]
+    : [securityConfig.controller]
   const scopes = isInterBroker ? allScopes : scopesOfControllerMethod(config, hasSecret)
   const tlsListener = listeners.find(({ protocol }) => usesTls(protocol))
   const saslListeners = listeners.filter(({ protocol }) => usesSasl(protocol))
@@ -165,7 +167,8 @@ async function loadMethod(
     secrets,
     // A peer needs every credential of the method, so if only nodes' certificates are accepted, no
     // client can authenticate as a node.
-    clientsAcceptedAsNodes: certificates?.acceptsAnyPrincipal === false ? null : clientsAcceptedAsNodes,
+    clientsAcceptedAsNodes:
+      certificates?.acceptsAnyPrincipal === false ? null : clientsAcceptedAsNodes,
   }
 }
 

@@ -5,7 +5,10 @@ import { grpc } from '../grpc/library.ts'
 import { rejectionPrefix, unauthenticatedPrefix } from '../rpc/rejections.ts'
 import type { EstablishedConnection } from './link-authenticator.ts'
 
-export type AuthenticateSocket = (socket: Socket, signal: AbortSignal) => Promise<EstablishedConnection>
+export type AuthenticateSocket = (
+  socket: Socket,
+  signal: AbortSignal,
+) => Promise<EstablishedConnection>
 
 export interface SecuredCredentials {
   readonly credentials: Grpc.ChannelCredentials

@@ -98,7 +98,8 @@ export async function initiateHandshake(
   const { result, scopes, scram } = await sendProofs(exchange, choice.version)
   if (result.authError !== '') throw new LinkAuthError(printable(result.authError))
   if (scopes.length === 0) throw rejection('it does not know the password or secret')
-  if (result.producerIdErrorResponse !== '') throw new WrongPeerError(printable(result.producerIdErrorResponse))
+  if (result.producerIdErrorResponse !== '')
+    throw new WrongPeerError(printable(result.producerIdErrorResponse))
   return { socket: connection, scopes, scram }
 }
 
@@ -155,7 +156,10 @@ export async function acceptHandshake(
   const result =
     proved === null
       ? { ...emptyResult, authError: reject(problem ?? wrongKeyText(method, proofs)) }
-      : { ...proved.result, producerIdErrorResponse: printable(acceptor.rejectionReason(offer) ?? '') }
+      : {
+          ...proved.result,
+          producerIdErrorResponse: printable(acceptor.rejectionReason(offer) ?? ''),
+        }
   await send(connection, encodeFrame(messages.result, result))
   if (proved !== null && result.producerIdErrorResponse === '')
     return { socket: connection, scopes: proved.scopes, scram: proved.scram }

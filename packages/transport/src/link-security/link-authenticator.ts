@@ -163,7 +163,11 @@ export class LinkAuthenticator {
    * Authenticates an outgoing connection. If authentication fails, the error message starts with
    * `unauthenticatedPrefix`.
    */
-  async connect(socket: Socket, dial: DialOptions, signal: AbortSignal): Promise<EstablishedConnection> {
+  async connect(
+    socket: Socket,
+    dial: DialOptions,
+    signal: AbortSignal,
+  ): Promise<EstablishedConnection> {
     const { remoteAddress: host, remotePort: port = 0 } = socket
     const { toNodeId } = dial.claim
     signal.addEventListener('abort', () => socket.destroy())

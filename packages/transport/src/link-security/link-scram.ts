@@ -144,7 +144,12 @@ export class LinkScram {
     const { mechanism, credential } = this.#options
     const key = `${iterations} ${Buffer.from(salt).toString('hex')}`
     if (this.#salted?.key !== key) {
-      const password = saltPassword(scramAlgorithms[mechanism], credential.password, salt, iterations)
+      const password = saltPassword(
+        scramAlgorithms[mechanism],
+        credential.password,
+        salt,
+        iterations,
+      )
       this.#salted = { key, password }
     }
     return this.#salted.password

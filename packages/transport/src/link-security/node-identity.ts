@@ -35,11 +35,16 @@ export function principalRule(
   // the brokers.
   const kafkaAcceptsAnyPrincipal =
     authorizer === null ||
-    (!isListed && (authorizer.allowsEveryoneIfNoAclFound || superUsers.includes(anonymousPrincipal)))
-  const acceptsAnyPrincipal = mayAcceptAnyPrincipal && principals === null && kafkaAcceptsAnyPrincipal
+    (!isListed &&
+      (authorizer.allowsEveryoneIfNoAclFound || superUsers.includes(anonymousPrincipal)))
+  const acceptsAnyPrincipal =
+    mayAcceptAnyPrincipal && principals === null && kafkaAcceptsAnyPrincipal
   const nodePrincipals = new Set([...localPrincipals, ...(principals ?? superUsers)])
   nodePrincipals.delete(emptyPrincipal)
-  return { acceptsAnyPrincipal, isNode: principal => acceptsAnyPrincipal || nodePrincipals.has(principal) }
+  return {
+    acceptsAnyPrincipal,
+    isNode: principal => acceptsAnyPrincipal || nodePrincipals.has(principal),
+  }
 }
 
 /** A certificate without a subject is identified by its alternative names (RFC 5280, 4.1.2.6). */

@@ -48,5 +48,9 @@ export async function openLinkAuthenticator(
   const security = loaded ?? (await loadLinkSecurity(config))
   if (security.kind === 'open') return null
   const methodsOrReason = security.kind === 'closed' ? security.reason : security.methods
-  return new (await import('./link-authenticator.ts')).LinkAuthenticator(config, methodsOrReason, logEvent)
+  return new (await import('./link-authenticator.ts')).LinkAuthenticator(
+    config,
+    methodsOrReason,
+    logEvent,
+  )
 }

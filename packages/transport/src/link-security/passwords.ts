@@ -78,10 +78,15 @@ export async function jaasPasswords(
   const localPrincipals = configured.flatMap(({ nodeCredential }) =>
     nodeCredential ? [userPrincipal(nodeCredential.user)] : [],
   )
-  if (localPrincipals.length === 0) return { localKeys: [], keys: [], scram: [], clientsAcceptedAsNodes: null }
+  if (localPrincipals.length === 0)
+    return { localKeys: [], keys: [], scram: [], clientsAcceptedAsNodes: null }
   const jaasUserRule = principalRule(securityConfig, localPrincipals, true)
   // SCRAM users are not tied to a listener, so with an authorizer only the listed ones are nodes.
-  const scramUserRule = principalRule(securityConfig, localPrincipals, securityConfig.authorizer === null)
+  const scramUserRule = principalRule(
+    securityConfig,
+    localPrincipals,
+    securityConfig.authorizer === null,
+  )
   const localKeys: SharedKey[] = []
   const otherKeys: SharedKey[] = []
   const scram: LinkScram[] = []
@@ -113,7 +118,12 @@ export async function jaasPasswords(
     scramUserRule.acceptsAnyPrincipal && scram.length > 0 && 'every SCRAM user',
   ]
   const keys = [...localKeys, ...otherKeys]
-  return { localKeys, keys, scram, clientsAcceptedAsNodes: clientsAcceptedAsNodes.filter(Boolean).join(', and ') || null }
+  return {
+    localKeys,
+    keys,
+    scram,
+    clientsAcceptedAsNodes: clientsAcceptedAsNodes.filter(Boolean).join(', and ') || null,
+  }
 }
 
 /**

@@ -67,7 +67,8 @@ export class PieceJoiner {
     }
     if (piece.length === sizeBytes && !this.isUnfinished) return piece
     this.#sizeBytes += piece.length
-    if (this.#sizeBytes > sizeBytes) throw invalidFrameError('the pieces exceed the announced frame size')
+    if (this.#sizeBytes > sizeBytes)
+      throw invalidFrameError('the pieces exceed the announced frame size')
     this.#buffered.push(piece)
     if (this.#sizeBytes * 4 < sizeBytes) return null
     const frame = (this.#frame ??= Buffer.allocUnsafeSlow(sizeBytes))
@@ -96,7 +97,8 @@ export class FrameAssembler {
   /** Returns the frame that `message` completes, or null. Throws RPC_INVALID. */
   add(message: Uint8Array): Uint8Array | null {
     if (!isChunkFrame(message)) {
-      if (this.isUnfinished) throw invalidFrameError('received a frame between the chunks of another')
+      if (this.isUnfinished)
+        throw invalidFrameError('received a frame between the chunks of another')
       return message
     }
     const envelope = decodeEnvelope(message)
@@ -105,4 +107,5 @@ export class FrameAssembler {
   }
 }
 
-export const invalidFrameError = (problem: string): ClusterError => new ClusterError('RPC_INVALID', problem)
+export const invalidFrameError = (problem: string): ClusterError =>
+  new ClusterError('RPC_INVALID', problem)

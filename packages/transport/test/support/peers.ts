@@ -67,7 +67,9 @@ export async function peer(
       note('client')
     },
     advertised: { host: '127.0.0.1', port: 0 },
-    ...(options.addressOverrides === undefined ? {} : { addressOverrides: options.addressOverrides }),
+    ...(options.addressOverrides === undefined
+      ? {}
+      : { addressOverrides: options.addressOverrides }),
     logEvent,
   })
   open.add(links)

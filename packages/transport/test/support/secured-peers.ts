@@ -68,7 +68,8 @@ export const controllerOnly = { 'process.roles': 'controller', listeners: 'CONTR
 
 export async function node(nodeId, settings, options = {}) {
   let authenticator
-  const open = async logEvent => (authenticator = await openLinkAuthenticator(configOf(nodeId, settings), logEvent))
+  const open = async logEvent =>
+    (authenticator = await openLinkAuthenticator(configOf(nodeId, settings), logEvent))
   const opened = await peer(nodeId, { ...options, authenticator: open })
   return { ...opened, nodeId, authenticator }
 }

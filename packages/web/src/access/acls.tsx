@@ -96,7 +96,12 @@ function AddAcl({ topic = '', onClose }: AddProps): VNode {
         <TextField label="Host" placeholder="any" value={host} onChange={setHost} />
       </div>
       <div class="fields">
-        <SelectField label="Resource type" value={resourceType} options={types} onChange={setType} />
+        <SelectField
+          label="Resource type"
+          value={resourceType}
+          options={types}
+          onChange={setType}
+        />
         {!isCluster && <NameField label="Name" value={resourceName} onChange={setName} />}
         {!isCluster && (
           <SelectField
@@ -135,7 +140,11 @@ const columns: Column<Acl>[] = [
   {
     title: 'Permission',
     cell: row =>
-      row.permission === 'allow' ? <StatusLabel>Allow</StatusLabel> : <StatusLabel tone="bad">Deny</StatusLabel>,
+      row.permission === 'allow' ? (
+        <StatusLabel>Allow</StatusLabel>
+      ) : (
+        <StatusLabel tone="bad">Deny</StatusLabel>
+      ),
   },
   { title: 'Operation', cell: row => row.operation },
   {
@@ -201,7 +210,9 @@ function PermissionCheck({ topic }: { readonly topic: string | undefined }): VNo
                 {rows.flatMap(({ operation, isAllowed, reason }) => [
                   <dt>{operation}</dt>,
                   <dd>
-                    <StatusLabel tone={isAllowed ? 'good' : 'bad'}>{isAllowed ? 'Yes:' : 'No:'}</StatusLabel>{' '}
+                    <StatusLabel tone={isAllowed ? 'good' : 'bad'}>
+                      {isAllowed ? 'Yes:' : 'No:'}
+                    </StatusLabel>{' '}
                     <small>
                       <UserText>{reason}</UserText>
                     </small>

@@ -5,7 +5,14 @@
 import type { ClientRow } from '@trimaran/console/clients/routes'
 import type { VNode } from 'preact'
 import { useApi } from '../api.ts'
-import { formatSize, formatNumber, pluralize, joinWithAnd, formatCoarseDuration, unknownText } from '../format.ts'
+import {
+  formatSize,
+  formatNumber,
+  pluralize,
+  joinWithAnd,
+  formatCoarseDuration,
+  unknownText,
+} from '../format.ts'
 import {
   Card,
   SegmentedControl,

@@ -5,7 +5,14 @@
  */
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
-import { formatNumber, pluralize, formatDuration, joinWithAnd, formatCoarseDuration, unknownText } from '../format.ts'
+import {
+  formatNumber,
+  pluralize,
+  formatDuration,
+  joinWithAnd,
+  formatCoarseDuration,
+  unknownText,
+} from '../format.ts'
 import {
   ActionDialog,
   Card,
@@ -107,10 +114,15 @@ const BlockingTransactions = ({ holds, holdCount }: TransactionsResponse): VNode
           },
           {
             title: 'State',
-            cell: row => (row.hangs ? hanging : <StatusLabel tone="plain">{openText(row)}</StatusLabel>),
+            cell: row =>
+              row.hangs ? hanging : <StatusLabel tone="plain">{openText(row)}</StatusLabel>,
           },
           { title: 'Transactional ID', cell: row => row.transactionalId ?? unknownText },
-          { title: 'Producer ID', isNumber: true, cell: row => String(row.producerId ?? unknownText) },
+          {
+            title: 'Producer ID',
+            isNumber: true,
+            cell: row => String(row.producerId ?? unknownText),
+          },
           { title: 'Start offset', isNumber: true, cell: row => formatNumber(row.startOffset) },
           {
             title: 'Blocked offsets',
@@ -144,7 +156,8 @@ function idColumns(atMs: number): Column<TransactionsResponse['rows'][number]>[]
     {
       title: 'State',
       cell({ state, startedMs, timeoutMs }) {
-        if (state !== 'Ongoing') return <StatusLabel tone="plain">{stateLabels[state] ?? state}</StatusLabel>
+        if (state !== 'Ongoing')
+          return <StatusLabel tone="plain">{stateLabels[state] ?? state}</StatusLabel>
         const openMs = atMs - (startedMs ?? atMs)
         return (
           <StatusLabel
@@ -239,7 +252,9 @@ const producerColumns: Column<Producer>[] = [
     cell: row =>
       row.hangs
         ? hanging
-        : row.startOffset !== null && <StatusLabel>{`Open from offset ${formatNumber(row.startOffset)}`}</StatusLabel>,
+        : row.startOffset !== null && (
+            <StatusLabel>{`Open from offset ${formatNumber(row.startOffset)}`}</StatusLabel>
+          ),
   },
   abortColumn,
 ]

@@ -6,7 +6,14 @@
 import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
-import { formatNumber, pluralize, formatDuration, formatRate, formatCoarseDuration, unknownText } from '../format.ts'
+import {
+  formatNumber,
+  pluralize,
+  formatDuration,
+  formatRate,
+  formatCoarseDuration,
+  unknownText,
+} from '../format.ts'
 import {
   ActionDialog,
   Card,
@@ -46,7 +53,9 @@ function adviceText(lagStatus: LagStatus): string | null {
 function PartitionState({ position }: { readonly position: GroupPartition }): VNode {
   if (position.end === null) return <StatusLabel tone="warn">Leader not responding</StatusLabel>
   if (position.overtaken > 0)
-    return <StatusLabel tone="bad">{`${formatNumber(position.overtaken)} deleted before consumption`}</StatusLabel>
+    return (
+      <StatusLabel tone="bad">{`${formatNumber(position.overtaken)} deleted before consumption`}</StatusLabel>
+    )
   if (position.offset === null) return <StatusLabel tone="plain">No committed offset</StatusLabel>
   if (position.age === 'none') return <StatusLabel>Caught up</StatusLabel>
   if (position.member === null) return <StatusLabel tone="plain">Unassigned</StatusLabel>
@@ -110,8 +119,14 @@ const Lag = ({ group, curve }: Detail): VNode => (
       facts={[
         ['Lag', lagText(group)],
         ['Time lag', timeLagText(group)],
-        ['Consume rate', group.readPerSecond === null ? unknownText : `${formatRate(group.readPerSecond)}/s`],
-        ['Assigned partitions', `${formatNumber(group.owned)} of ${formatNumber(group.partitions)}`],
+        [
+          'Consume rate',
+          group.readPerSecond === null ? unknownText : `${formatRate(group.readPerSecond)}/s`,
+        ],
+        [
+          'Assigned partitions',
+          `${formatNumber(group.owned)} of ${formatNumber(group.partitions)}`,
+        ],
       ]}
     />
     {curve.lags.length > 0 && (
@@ -152,7 +167,12 @@ const Members = ({ group, members }: Detail): VNode => (
           },
           { title: 'Host', cell: row => row.host },
           { title: 'Partitions', isNumber: true, cell: row => formatNumber(row.partitions) },
-          { title: 'Lag', isNumber: true, cell: row => formatNumber(row.lag), sortBy: row => row.lag },
+          {
+            title: 'Lag',
+            isNumber: true,
+            cell: row => formatNumber(row.lag),
+            sortBy: row => row.lag,
+          },
           { title: group.type === 'share' ? 'Consuming' : 'Assignment', cell: row => row.owns },
           members.some(row => row.givesUp !== '') && {
             title: 'Revoking',

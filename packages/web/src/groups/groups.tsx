@@ -25,7 +25,8 @@ import { usePaged } from '../paged.tsx'
 import { timeLagText, lagText, LagStatusLabel, statusLabelOf } from './lag-status.tsx'
 
 const topicsText = ({ topics, topicCount }: GroupRow): string =>
-  topics.slice(0, 2).join(', ') + (topicCount > 2 ? ` and ${formatNumber(topicCount - 2)} more` : '')
+  topics.slice(0, 2).join(', ') +
+  (topicCount > 2 ? ` and ${formatNumber(topicCount - 2)} more` : '')
 
 const buildColumns = (showsTopics: boolean): (Column<GroupRow> | false)[] => [
   {

@@ -2,7 +2,13 @@
 import type { LagStatus } from '@trimaran/console/groups/lag-status'
 import type { GroupRow } from '@trimaran/console/groups/rows'
 import type { VNode } from 'preact'
-import { formatNumber, pluralize, formatDuration, formatCoarseDuration, unknownText } from '../format.ts'
+import {
+  formatNumber,
+  pluralize,
+  formatDuration,
+  formatCoarseDuration,
+  unknownText,
+} from '../format.ts'
 import { StatusLabel, type Tone } from '../kit/index.ts'
 
 const statusLabels = {
@@ -43,9 +49,15 @@ export function LagStatusLabel({ outlook }: { readonly outlook: LagStatus }): VN
  * unread.
  */
 export const lagText = ({ lag, lagMax }: Pick<GroupRow, 'lag' | 'lagMax'>): string =>
-  lag === null && lagMax !== null && lagMax > 0 ? `≤ ${formatNumber(lagMax)}` : formatNumber(lag ?? lagMax)
+  lag === null && lagMax !== null && lagMax > 0
+    ? `≤ ${formatNumber(lagMax)}`
+    : formatNumber(lag ?? lagMax)
 
 export const timeLagText = (
   row: Pick<GroupRow, 'behindMs'> & { readonly isAgeDenied?: boolean },
 ): string =>
-  row.behindMs === null ? (row.isAgeDenied ? 'requires READ' : unknownText) : formatDuration(row.behindMs)
+  row.behindMs === null
+    ? row.isAgeDenied
+      ? 'requires READ'
+      : unknownText
+    : formatDuration(row.behindMs)

@@ -38,7 +38,11 @@ function PositionFields({
   readonly chosen: ResetTarget
   readonly onChange: (resetTarget: ResetTarget) => void
 }): VNode {
-  const labels = { time: `Time (${formatTimeZone()})`, offset: 'Offset', by: 'Shift by (negative rewinds)' }
+  const labels = {
+    time: `Time (${formatTimeZone()})`,
+    offset: 'Offset',
+    by: 'Shift by (negative rewinds)',
+  }
   return (
     <div class="fields">
       <SelectField

@@ -45,7 +45,9 @@ export const asUserText = (content: ComponentChildren): ComponentChildren =>
   typeof content === 'string' ? <UserText>{content}</UserText> : content
 
 export const Time = (props: { readonly ms: number; readonly precision?: Precision }): VNode => (
-  <time title={new Date(props.ms).toJSON() ?? undefined}>{formatTime(props.ms, props.precision)}</time>
+  <time title={new Date(props.ms).toJSON() ?? undefined}>
+    {formatTime(props.ms, props.precision)}
+  </time>
 )
 
 export const classes = (...names: readonly (string | false | null | undefined)[]): string =>

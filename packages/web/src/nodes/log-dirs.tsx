@@ -35,7 +35,9 @@ const columns: readonly Column<LogDir>[] = [
     title: 'State',
     cell: ({ state, isCordoned }) => (
       <>
-        <StatusLabel tone={state === 'online' ? 'good' : 'bad'}>{stateLabels[state] ?? state}</StatusLabel>{' '}
+        <StatusLabel tone={state === 'online' ? 'good' : 'bad'}>
+          {stateLabels[state] ?? state}
+        </StatusLabel>{' '}
         {isCordoned && <Tag>cordoned</Tag>}
       </>
     ),

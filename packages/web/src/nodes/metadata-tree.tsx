@@ -31,7 +31,11 @@ const formatJson = (value: unknown): string =>
 export function MetadataTree(): VNode {
   const [path] = useQuery('path', '/')
   const offset = Number(useQuery('offset', '0')[0]) || 0
-  const query = useApi('metadata', { path: useDebounced(path), offset, limit }, { keepsPreviousData: true })
+  const query = useApi(
+    'metadata',
+    { path: useDebounced(path), offset, limit },
+    { keepsPreviousData: true },
+  )
   const names = (query.data?.path ?? path).split('/').filter(Boolean)
   return (
     <>

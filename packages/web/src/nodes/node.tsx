@@ -4,7 +4,13 @@
  */
 import type { VNode } from 'preact'
 import { useApi, type ResponseOf } from '../api.ts'
-import { formatSize, formatNumber, pluralize, formatDuration, formatCoarseDuration } from '../format.ts'
+import {
+  formatSize,
+  formatNumber,
+  pluralize,
+  formatDuration,
+  formatCoarseDuration,
+} from '../format.ts'
 import { Card, Empty, DescriptionList, lazy, Loaded, Notice, Tabs, Title } from '../kit/index.ts'
 import { href } from '../location.ts'
 import { Charts, Meters } from '../topics/traffic.tsx'
@@ -63,7 +69,9 @@ function NodeFactsCard({ node }: { readonly node: NodeDetails }): VNode {
           ],
           [
             'Connections',
-            facts && <a href={href(['clients'])}>{pluralize(facts.connectionCount, 'connection')}</a>,
+            facts && (
+              <a href={href(['clients'])}>{pluralize(facts.connectionCount, 'connection')}</a>
+            ),
           ],
         ]}
       />

@@ -109,7 +109,11 @@ const buildColumns = (rows: readonly NodeRow[]): (Column<NodeRow> | false)[] => 
     cell: ({ replicas }) => formatNumber(replicas.leads + replicas.refuses),
   },
   { title: 'Followers', isNumber: true, cell: ({ replicas }) => formatNumber(replicas.follows) },
-  { title: 'Out of sync', isNumber: true, cell: ({ replicas }) => formatNumber(replicas.outOfSync) },
+  {
+    title: 'Out of sync',
+    isNumber: true,
+    cell: ({ replicas }) => formatNumber(replicas.outOfSync),
+  },
   rows.some(node => node.curve.length > 0) && {
     title: 'In, last 15 min',
     cell: node => <Sparkline values={node.curve} />,

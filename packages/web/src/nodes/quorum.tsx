@@ -115,7 +115,8 @@ function Member({
     roleLabel.length > 11 && Math.abs(x - width / 2) > 30 ? roleLabel.indexOf(' ', 5) : -1
   const labelLines =
     wrapIndex < 0 ? [roleLabel] : [roleLabel.slice(0, wrapIndex), roleLabel.slice(wrapIndex + 1)]
-  const lines = logEndOffset === null ? labelLines : [...labelLines, `at ${formatNumber(logEndOffset)}`]
+  const lines =
+    logEndOffset === null ? labelLines : [...labelLines, `at ${formatNumber(logEndOffset)}`]
   return (
     <>
       <circle

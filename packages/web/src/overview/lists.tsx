@@ -55,7 +55,10 @@ export function WorstTopics({ overview: { topics } }: { readonly overview: Overv
         empty={<Empty title="No topics yet" action={create} command={topics.createCommand} />}
         columns={[
           { title: 'Name', cell: ({ name }) => <Name section="topics" name={name} /> },
-          { title: 'State', cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel> },
+          {
+            title: 'State',
+            cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel>,
+          },
           {
             title: 'Last 15 min',
             hint: sinceFirstVisit,

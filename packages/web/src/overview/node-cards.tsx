@@ -4,8 +4,23 @@
 import type { NodeRow, ReplicaCounts } from '@trimaran/console/nodes/rows'
 import type { VNode } from 'preact'
 import type { ResponseOf } from '../api.ts'
-import { formatSize, formatByteRate, formatTime, formatNumber, formatPercent, formatCoarseDuration } from '../format.ts'
-import { Card, classes, type LabeledValue, Legend, StatRow, StatusLabel, Tag } from '../kit/index.ts'
+import {
+  formatSize,
+  formatByteRate,
+  formatTime,
+  formatNumber,
+  formatPercent,
+  formatCoarseDuration,
+} from '../format.ts'
+import {
+  Card,
+  classes,
+  type LabeledValue,
+  Legend,
+  StatRow,
+  StatusLabel,
+  Tag,
+} from '../kit/index.ts'
 import { href } from '../location.ts'
 
 type Overview = ResponseOf<'overview'>

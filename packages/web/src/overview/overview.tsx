@@ -35,7 +35,8 @@ const urgencies = {
 /** The cluster's health status, with its cause, whether data is safe, and the remaining risk. */
 function VerdictSummary({ verdict }: { readonly verdict: HealthVerdict }): VNode {
   const { severity, sinceMs, atMs, why, safe, risk, others } = verdict
-  const formatElapsed = (ms: number): string => (ms < 10_000 ? formatCoarseDuration(ms) : formatDuration(ms))
+  const formatElapsed = (ms: number): string =>
+    ms < 10_000 ? formatCoarseDuration(ms) : formatDuration(ms)
   return (
     <div>
       <p class="row">

@@ -90,7 +90,9 @@ const partitionLink = ({
 
 function ReassignmentState({ down, waitsFor }: ReassignmentRow): VNode {
   if (down.length > 0)
-    return <StatusLabel tone="warn">{`Waiting for node ${joinWithAnd(down)}, which is down`}</StatusLabel>
+    return (
+      <StatusLabel tone="warn">{`Waiting for node ${joinWithAnd(down)}, which is down`}</StatusLabel>
+    )
   return (
     <StatusLabel>
       {waitsFor.length === 0 ? 'Completing' : `Replicating to node ${joinWithAnd(waitsFor)}`}
@@ -113,7 +115,9 @@ const reassignmentColumns: Column<ReassignmentRow>[] = [
     title: 'Copied',
     isNumber: true,
     cell: row =>
-      row.totalBytes === null ? unknownText : `${formatSize(row.copiedBytes)} of ${formatSize(row.totalBytes)}`,
+      row.totalBytes === null
+        ? unknownText
+        : `${formatSize(row.copiedBytes)} of ${formatSize(row.totalBytes)}`,
   },
   {
     title: 'Cancel',
@@ -178,7 +182,9 @@ const Nodes = ({ nodes }: Status): VNode => (
         {
           title: 'State',
           cell: row => (
-            <StatusLabel tone={row.isLive ? 'good' : 'bad'}>{row.isLive ? 'Up' : 'Down'}</StatusLabel>
+            <StatusLabel tone={row.isLive ? 'good' : 'bad'}>
+              {row.isLive ? 'Up' : 'Down'}
+            </StatusLabel>
           ),
         },
         nodes.some(row => row.rack !== null) && { title: 'Rack', cell: row => row.rack },

@@ -182,7 +182,8 @@ function readersText(
       <UserText>{id}</UserText>
     </a>
   ))
-  const parts = total > groups.length ? [...names, `${formatNumber(total - groups.length)} more`] : names
+  const parts =
+    total > groups.length ? [...names, `${formatNumber(total - groups.length)} more`] : names
   const joined = parts.flatMap((part, at) => [
     at === 0 ? '' : at < parts.length - 1 ? ', ' : ' and ',
     part,

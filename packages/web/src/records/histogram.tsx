@@ -47,7 +47,11 @@ export function Histogram({
 }): VNode {
   const [frame, width] = useWidth()
   const bars = Math.max(2, Math.floor(width / barPx))
-  const { counts, unsearchedBars, firstMs, lastMs, startMs } = countRowsPerBar(results, search, bars)
+  const { counts, unsearchedBars, firstMs, lastMs, startMs } = countRowsPerBar(
+    results,
+    search,
+    bars,
+  )
   const top = Math.max(1, ...counts)
   const step = width / bars
   const [searchedAt, unsearchedAt] =

@@ -81,7 +81,8 @@ function buildColumns({ rows, columns }: RecordList): (Column<RecordRow> | false
     {
       title: 'Partition · offset',
       isNumber: true,
-      width: measureColumnWidth(row => `${row.partition} · ${formatNumber(row.offset)}`, 13, 26) + 16,
+      width:
+        measureColumnWidth(row => `${row.partition} · ${formatNumber(row.offset)}`, 13, 26) + 16,
       cell: row => (
         <>
           <span class="soft">{row.partition} ·</span> {formatNumber(row.offset)}

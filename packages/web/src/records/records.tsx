@@ -66,7 +66,9 @@ function NoRecords({
   return (
     <Empty
       title={
-        results.pause === null ? 'No matching records.' : `No match in ${formatSize(results.bytes)} so far.`
+        results.pause === null
+          ? 'No matching records.'
+          : `No match in ${formatSize(results.bytes)} so far.`
       }
     >
       Matching is case-sensitive. Refer to a field by its path, as in value.customer.id = 7.

@@ -89,7 +89,10 @@ export const FollowSummary = ({ followed, isPaused, setPaused }: FollowSummaryPr
       <p>
         <b>{pluralize(followed.records, 'new record')}</b>{' '}
         <span class="soft">
-          read{followed.rows.length < followed.records && `, ${formatNumber(followed.rows.length)} shown`}.
+          read
+          {followed.rows.length < followed.records &&
+            `, ${formatNumber(followed.rows.length)} shown`}
+          .
           {followed.skipped > 0 &&
             ` Up to ${formatNumber(followed.skipped)} were skipped because the rate exceeded 200 rows or 4 MB per second.`}
         </span>

@@ -2,7 +2,12 @@ import type { ComponentChildren, VNode } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { Checkbox, SegmentedControl, Menu, Select } from '../kit/index.ts'
 import { setQuery } from '../location.ts'
-import { type SearchOptions, localTime, startPositionOptions, wholeNumber } from './search-options.ts'
+import {
+  type SearchOptions,
+  localTime,
+  startPositionOptions,
+  wholeNumber,
+} from './search-options.ts'
 
 const filterToken =
   /("(?:[^"\\]|\\.)*"?|'[^']*'?|\b(?:and|or|not|contains|exists)\b|\b(?:value|key|headers)\.|[=!<>()]+|(?<![\w.-])-?\d[\d.]*(?![\w-]))/i
@@ -119,7 +124,12 @@ function Start({ from, start }: SearchOptions): VNode {
     })
   return (
     <>
-      <Select<string> label="From" value={from} options={startPositionOptions} onChange={selectStart} />
+      <Select<string>
+        label="From"
+        value={from}
+        options={startPositionOptions}
+        onChange={selectStart}
+      />
       {from === 'time' && (
         <input
           type="datetime-local"

@@ -95,7 +95,11 @@ export function useSearch(search: Search) {
       running.current = null
     }
   }, [search])
-  return { found: results, resume: () => void resume(results), stop: () => running.current?.abort() }
+  return {
+    found: results,
+    resume: () => void resume(results),
+    stop: () => running.current?.abort(),
+  }
 }
 
 export interface TailResults extends RecordList {

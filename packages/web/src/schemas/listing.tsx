@@ -132,7 +132,10 @@ export function SchemaDiff({ from, to }: DiffProps): VNode {
           {pluralize(added, 'line')} added, {formatNumber(removed)} removed
         </small>
         <div class="end">
-          <Checkbox checked={shown === 'all'} onChange={isAll => setShown(isAll ? 'all' : 'changed')}>
+          <Checkbox
+            checked={shown === 'all'}
+            onChange={isAll => setShown(isAll ? 'all' : 'changed')}
+          >
             Show all lines
           </Checkbox>
         </div>

@@ -34,7 +34,11 @@ const columns: Column<SubjectRow>[] = [
   {
     title: 'Type',
     cell: ({ latest, problem }) =>
-      latest === null ? <StatusLabel tone="warn">{problem}</StatusLabel> : <Tag>{typeLabels[latest.type]}</Tag>,
+      latest === null ? (
+        <StatusLabel tone="warn">{problem}</StatusLabel>
+      ) : (
+        <Tag>{typeLabels[latest.type]}</Tag>
+      ),
   },
   { title: 'Latest version', isNumber: true, cell: ({ latest }) => latest?.version },
   { title: 'Schema ID', isNumber: true, cell: ({ latest }) => latest?.id },

@@ -100,7 +100,7 @@ export function buildCells(
     return {
       ...span,
       epoch,
-      paint:
+      fillClass:
         span.from >= divergentFrom
           ? 'divergent'
           : span.from >= highWatermark

@@ -6,7 +6,13 @@ import type { PartitionRow, PartitionSnapshot } from '@trimaran/console/topics/p
 import type { VNode } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { useApi, useStream, type ResponseOf } from '../api.ts'
-import { formatSize, formatNumber, pluralize, formatCoarseDuration, unknownText } from '../format.ts'
+import {
+  formatSize,
+  formatNumber,
+  pluralize,
+  formatCoarseDuration,
+  unknownText,
+} from '../format.ts'
 import {
   Card,
   SegmentedControl,
@@ -62,8 +68,8 @@ function LastChange({
     <>
       <a href={href(['why'], { event: change.eventId })}>{change.what}</a>
       <span class="soft">
-        {change.because !== null && ` ${change.because}`}, {formatCoarseDuration(changes.nowMs - change.timeMs)}{' '}
-        ago
+        {change.because !== null && ` ${change.because}`},{' '}
+        {formatCoarseDuration(changes.nowMs - change.timeMs)} ago
       </span>
     </>
   )
@@ -89,7 +95,10 @@ function buildColumns(
   return [
     { title: 'Partition', cell: row => formatNumber(row.partition) },
     { title: 'Replicas', cell: row => <ReplicaChips row={row} /> },
-    { title: 'State', cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel> },
+    {
+      title: 'State',
+      cell: ({ state }) => <StatusLabel tone={state.tone}>{state.text}</StatusLabel>,
+    },
     {
       title: 'Leader epoch',
       isNumber: true,

@@ -4,7 +4,15 @@ import type { VNode } from 'preact'
 import { useState } from 'preact/hooks'
 import { useApi, useDebounced, type ResponseOf } from '../api.ts'
 import { formatNodes } from '@trimaran/common/format'
-import { formatSize, formatByteRate, formatTime, formatNumber, pluralize, formatPercent, formatRate } from '../format.ts'
+import {
+  formatSize,
+  formatByteRate,
+  formatTime,
+  formatNumber,
+  pluralize,
+  formatPercent,
+  formatRate,
+} from '../format.ts'
 import {
   Card,
   Checkbox,

@@ -42,7 +42,11 @@ interface Selection {
 
 const isSpan = (item: TimelineMarker): item is TimelineSpan => 'endMs' in item
 
-function layOutLaneItems(lane: TimelineLane, timeToX: Scale['timeToX'], chosen: Selection): TimelineMarker[] {
+function layOutLaneItems(
+  lane: TimelineLane,
+  timeToX: Scale['timeToX'],
+  chosen: Selection,
+): TimelineMarker[] {
   const rankItem = (item: TimelineMarker): number =>
     Number(item.eventId === chosen.id) * 16 +
     Number(isSpan(item) && item.endMs === null) * 8 +

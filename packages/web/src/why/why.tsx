@@ -72,7 +72,10 @@ const Incidents = ({ why }: { readonly why: WhyResponse }): VNode => (
       selectedKey={why.incident?.id}
       onSelect={({ mainId }) => setQuery({ event: mainId })}
       columns={[
-        { title: 'Started', cell: ({ startMs }) => <time class="soft">{formatTime(startMs)}</time> },
+        {
+          title: 'Started',
+          cell: ({ startMs }) => <time class="soft">{formatTime(startMs)}</time>,
+        },
         {
           title: 'Incident',
           wraps: true,

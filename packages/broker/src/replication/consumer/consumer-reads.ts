@@ -114,7 +114,10 @@ export class ConsumerReads {
       const hosted = this.#context.table.get(topicId, partition)
       if (hosted) partitionWaiters.push(hosted.ensureWaiters())
     }
-    return this.purgatory.addDelayedFetch({ request, requester, partitionWaiters }, attemptsInPurgatory)
+    return this.purgatory.addDelayedFetch(
+      { request, requester, partitionWaiters },
+      attemptsInPurgatory,
+    )
   }
 
   /**

@@ -492,10 +492,13 @@ export class ReplicaFetcher {
     logEvent('debug', 'replica fetch failed', { leader: this.#options.leader, ...fields })
     this.#resetSession()
     if (this.#backoffTimer) timers.cancel(this.#backoffTimer)
-    this.#backoffTimer = timers.scheduleAt(clock.monotonicMs() + this.#delayMs(this.#failures++), () => {
-      this.#backoffTimer = null
-      this.send()
-    })
+    this.#backoffTimer = timers.scheduleAt(
+      clock.monotonicMs() + this.#delayMs(this.#failures++),
+      () => {
+        this.#backoffTimer = null
+        this.send()
+      },
+    )
   }
 
   #delayMs(failures: number): number {

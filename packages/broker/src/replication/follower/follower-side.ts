@@ -225,7 +225,10 @@ export class FollowerSide {
     // from the emptied log. Otherwise, on becoming leader, this replica would make the others
     // delete their copies of those records.
     if (truncation.kind !== 'truncate' && truncation.offset === truncation.leaderLogStartOffset)
-      this.#context.missingPrefixes.setIntentionallyDeletedBelow(partition.log, leaderLogStartOffset)
+      this.#context.missingPrefixes.setIntentionallyDeletedBelow(
+        partition.log,
+        leaderLogStartOffset,
+      )
     partition.clampHighWatermark()
     this.#fetchPurgatory.wake(partition)
     return 'again'

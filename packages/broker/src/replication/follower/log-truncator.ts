@@ -57,7 +57,8 @@ export class LogTruncator {
     const options = truncationOptions(partition, follower, truncation)
     const quarantine = this.#quarantineTail(partition, options)
     const status = quarantine?.statusFor(options) ?? 'durable'
-    if (quarantine !== null && status === 'noSpace') return this.#waitForSpace(partition, quarantine)
+    if (quarantine !== null && status === 'noSpace')
+      return this.#waitForSpace(partition, quarantine)
     if (status !== 'durable') return 'idle'
     this.#quarantines.delete(partition)
     const from = partition.logEndOffset
@@ -202,7 +203,8 @@ function truncationOptions(
   // the leader lacks no old segments, or if the follower has checked that the leader's log starts
   // earlier (`isProbing`).
   const isOutdated =
-    truncation.kind === 'rebuild' && (follower.isProbing || follower.leaderMissingFromOffset === null)
+    truncation.kind === 'rebuild' &&
+    (follower.isProbing || follower.leaderMissingFromOffset === null)
   return {
     toOffset: truncation.kind === 'truncate' ? truncation.offset : null,
     leaderLogStartOffset: truncation.leaderLogStartOffset,

@@ -110,7 +110,8 @@ export function tryCompleteDeleteRecords(partition: Partition, image: Image): vo
   const deletions = partition.waiters?.deletions
   if (!deletions || !partition.leading) return
   let lowWatermark = partition.logStartOffset
-  for (const { brokerId, logStartOffset, remoteOffsetCount } of partition.leading.followerProgress) {
+  for (const { brokerId, logStartOffset, remoteOffsetCount } of partition.leading
+    .followerProgress) {
     const isAlive = image.brokers.get(brokerId)?.fenced === false
     const isOffline = isInOfflineLogDir(image, brokerId, partition.topicId, partition.partition)
     if (isAlive && !isOffline)

@@ -209,7 +209,9 @@ export class FetchSessions {
     hosted: Partition | undefined,
   ): FollowerPosition | undefined {
     const candidates =
-      hosted?.followerPositions ?? this.#unhosted.get(partitionKey(name.topicId, name.partition)) ?? []
+      hosted?.followerPositions ??
+      this.#unhosted.get(partitionKey(name.topicId, name.partition)) ??
+      []
     for (const position of candidates) if (position.session === session) return position
     return undefined
   }
@@ -281,10 +283,13 @@ export class FetchSessions {
     const { delayedFetch } = session
     if (!delayedFetch || delayedFetch.lingerTimer) return
     const { clock, timers } = this.#context
-    delayedFetch.lingerTimer = timers.scheduleAt(clock.monotonicMs() + highWatermarkLingerMs, () => {
-      delayedFetch.lingerTimer = null
-      this.#tryRespond(session, 'lingered')
-    })
+    delayedFetch.lingerTimer = timers.scheduleAt(
+      clock.monotonicMs() + highWatermarkLingerMs,
+      () => {
+        delayedFetch.lingerTimer = null
+        this.#tryRespond(session, 'lingered')
+      },
+    )
   }
 
   /**

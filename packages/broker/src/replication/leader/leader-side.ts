@@ -193,7 +193,8 @@ export class LeaderSide {
     this.sessions.closeDeparted()
     this.tick(this.underReplicated)
     this.isrChanges.retryNow()
-    for (const partition of this.awaitingDeleteRecords) tryCompleteDeleteRecords(partition, this.#context.table.image)
+    for (const partition of this.awaitingDeleteRecords)
+      tryCompleteDeleteRecords(partition, this.#context.table.image)
   }
 
   /** Checks which followers have to leave or may join the ISR by now. */

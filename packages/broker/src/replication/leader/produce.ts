@@ -48,7 +48,9 @@ export class Produces {
    * Like `append`, but returns the results synchronously if there is nothing to wait for, such as
    * after a rejection.
    */
-  appendOrDelay(request: AppendRequest): readonly AppendResult[] | Promise<readonly AppendResult[]> {
+  appendOrDelay(
+    request: AppendRequest,
+  ): readonly AppendResult[] | Promise<readonly AppendResult[]> {
     const results: AppendResult[] = []
     for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks))
     const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()

@@ -119,7 +119,8 @@ export class CorruptReplicas {
     const { diskCapacity: diskSpace, logDirectory } = partition.log
     // Use the same space limit as compaction, so that the copy cannot fill the disk and make the
     // node reject producers.
-    const spareBytes = diskSpace.availableBytesFor('compaction') - this.#bytesLeftToCopy(logDirectory)
+    const spareBytes =
+      diskSpace.availableBytesFor('compaction') - this.#bytesLeftToCopy(logDirectory)
     return diskSpace.state === 'hasRoom' && partition.sizeBytes <= spareBytes ? null : 'space'
   }
 

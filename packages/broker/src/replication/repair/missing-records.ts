@@ -141,7 +141,12 @@ export class MissingRecords {
     return {
       about: aboutReplica(this.#context.brokerId, partition),
       // These become log fields, whose names are a released interface.
-      details: { directory, logEndOffset, formerEndOffset: previousEndOffset, isOfUnsyncedTail: isUnsyncedTailLoss },
+      details: {
+        directory,
+        logEndOffset,
+        formerEndOffset: previousEndOffset,
+        isOfUnsyncedTail: isUnsyncedTailLoss,
+      },
     }
   }
 }

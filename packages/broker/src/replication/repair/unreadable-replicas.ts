@@ -142,7 +142,9 @@ export class UnreadableReplicas {
     const { brokerId, missingPrefixes, emit } = this.#context
     const result = await err.probe()
     const isMissing = result === 'persists' && err.systemCode === 'ENOENT'
-    failure.deletedBelow = isMissing ? await missingPrefixes.findManuallyDeleted(partition.log) : null
+    failure.deletedBelow = isMissing
+      ? await missingPrefixes.findManuallyDeleted(partition.log)
+      : null
     if (partition.log.isClosed || partition.failure) this.#failures.delete(partition)
     if (this.#failures.get(partition) !== failure) return
     if (result === 'resolved') {

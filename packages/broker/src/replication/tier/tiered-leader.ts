@@ -167,7 +167,9 @@ export class TieredLeader {
     // Active segments alone can fill a disk. Producers are then rejected, so none would be sealed.
     const partition = this.#partition
     const { fullDisks } = this.#replication
-    return ageMs >= fullDiskDelayMs && partition.replicas.some(id => fullDisks.isFull(id, partition))
+    return (
+      ageMs >= fullDiskDelayMs && partition.replicas.some(id => fullDisks.isFull(id, partition))
+    )
   }
 
   /**

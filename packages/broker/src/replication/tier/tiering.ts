@@ -93,7 +93,9 @@ export class Tiering {
   #isStopped = false
 
   constructor(replication: ReplicationContext, options: TierOptions, hooks: TierHooks) {
-    const traffic = new ObjectStoreMetrics(createTierContext(replication, options, () => this.#isStopped))
+    const traffic = new ObjectStoreMetrics(
+      createTierContext(replication, options, () => this.#isStopped),
+    )
     const { context } = traffic
     this.context = context
     this.#replication = replication
@@ -275,7 +277,8 @@ export class Tiering {
         if (partition.config.tiering === undefined) continue
         if (++count % replicasPerIteration === 0) await sleepFor(clock, 0)
         this.#uploads.check(partition)
-        if (shouldRunRetention || partition.log.diskCapacity.isLow) void this.#applyRetention(partition)
+        if (shouldRunRetention || partition.log.diskCapacity.isLow)
+          void this.#applyRetention(partition)
       }
       const nextMs = nextRunMs(clock.monotonicMs(), Math.min(taskIntervalMs, checkIntervalMaxMs))
       await sleepFor(clock, nextMs - clock.monotonicMs())

@@ -8,7 +8,14 @@ import { type SessionStore, newSessionStore } from '@trimaran/console/environmen
 import { schemasTopicOf } from '@trimaran/config/registry-listener'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
-import type { BodyChunk, FromWorker, ResponseHead, RegistryMessage, ToWorker, WorkerData } from './messages.ts'
+import type {
+  BodyChunk,
+  FromWorker,
+  ResponseHead,
+  RegistryMessage,
+  ToWorker,
+  WorkerData,
+} from './messages.ts'
 
 const defaultIdleMs = 15 * 60_000
 const watchdogIntervalMs = 5000
@@ -28,8 +35,15 @@ function createWorkerData(
   { config, consoleConfig, host, key, startedBy }: ConsoleNode,
   sessions: SessionStore,
 ): WorkerData {
-  const { anonymousAccess, account, mechanisms, isReadOnly, isAlwaysOn, schemaRegistryUrl, schemaDir } =
-    consoleConfig
+  const {
+    anonymousAccess,
+    account,
+    mechanisms,
+    isReadOnly,
+    isAlwaysOn,
+    schemaRegistryUrl,
+    schemaDir,
+  } = consoleConfig
   const endpoint = host.endpoints.find(({ listener }) => listener === consoleConfig.listenerName)
   const [broker] = host.node?.image.brokers.values() ?? []
   const commandLineAddress = endpoint ?? broker?.endpoints[0] ?? { host: 'localhost', port: 9092 }

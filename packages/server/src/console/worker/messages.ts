@@ -46,6 +46,8 @@ export type FromWorker =
  * The first message on a request's channel. If `body` is null, the main thread pulls the body by
  * sending one message per `BodyChunk`.
  */
-export type ResponseHead = Omit<HttpResponse, 'body'> & { readonly body: string | Uint8Array | null }
+export type ResponseHead = Omit<HttpResponse, 'body'> & {
+  readonly body: string | Uint8Array | null
+}
 /** Null ends the body. */
 export type BodyChunk = string | null
