@@ -222,7 +222,11 @@ test.each(scenarios)(
     )
     expect(disturbed.records).toBeGreaterThan(0.9 * baseline.records)
     expect(peakMegabytes(pids) - megabytesBefore).toBeLessThan(baseGrowthMb + scenario.growthMb)
-    const increase = (await sumMetric(cluster, scenario.metric)) - metricBefore
-    expect(increase).toBeGreaterThanOrEqual(scenario.increaseMin)
+    // A busy node throttles backlogged clients, so a slow machine counts their requests later.
+    await expect
+      .poll(async () => (await sumMetric(cluster, scenario.metric)) - metricBefore, {
+        timeout: 5_000,
+      })
+      .toBeGreaterThanOrEqual(scenario.increaseMin)
   },
 )
