@@ -105,6 +105,7 @@ const toPartitionKey = (topicName: string, partition: number): string => `${topi
  * bytes: it advances after a flush, and after a truncation it is lowered before the next append.
  */
 export class DirectoryCheckpoints {
+  readonly #disk: ServingDisk
   readonly #recoveryPoints: OffsetsFile
   readonly #highWatermarks: OffsetsFile
   readonly #logStartOffsets: OffsetsFile
@@ -114,6 +115,7 @@ export class DirectoryCheckpoints {
   constructor(disk: ServingDisk, directory: string, logEvent: LogEvent) {
     const file = (name: string): OffsetsFile =>
       new OffsetsFile(disk, `${directory}/${name}`, logEvent)
+    this.#disk = disk
     this.#recoveryPoints = file(recoveryPointsFileName)
     this.#highWatermarks = file(highWatermarksFileName)
     this.#logStartOffsets = file(logStartOffsetsFileName)
@@ -215,14 +217,15 @@ export class DirectoryCheckpoints {
     })
   }
 
-  #recordStartOffset({
-    topicName,
-    partition,
-    startsInsideSegment,
-    logStartOffset,
-  }: PartitionLog): void {
-    if (startsInsideSegment) this.#logStartOffsets.set(topicName, partition, logStartOffset)
-    else this.#logStartOffsets.delete(topicName, partition)
+  #recordStartOffset(log: PartitionLog): void {
+    const { topicName, partition } = log
+    if (log.startsInsideSegment)
+      return this.#logStartOffsets.set(topicName, partition, log.logStartOffset)
+    // Without the entry, only the segment file names preserve the log start offset, so they must be
+    // durable before the entry is removed.
+    if (this.#logStartOffsets.get(topicName, partition) > 0)
+      this.#disk.queueDirectorySync(log.directory)
+    this.#logStartOffsets.delete(topicName, partition)
   }
 
   /**
