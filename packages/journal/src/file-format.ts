@@ -100,7 +100,7 @@ const isEvent = (value: unknown): value is ClusterEvent =>
   isAbsentOr(value['count'], Number.isSafeInteger) &&
   Number.isSafeInteger(value['node']) &&
   [value['cause'], value['by']].every(each => each === null || isText(each)) &&
-  (value['certainty'] === 'previous' || value['certainty'] === 'probable') &&
+  (value['certainty'] === 'known' || value['certainty'] === 'probable') &&
   isAbout(value['about']) &&
   isObject(value['facts']) &&
   isObject(value['cost'])
