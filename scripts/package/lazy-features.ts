@@ -27,6 +27,11 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'log/src/compaction/compaction.ts',
     'broker/src/replication/maintenance/on-demand.ts',
   ],
+  'log-recovery': ['log/src/recovery/recovery.ts'],
+  quarantine: ['log/src/quarantine/quarantined-tail.ts'],
+  'security-changes': ['controller/src/{acls,client-quotas,scram-credentials}.ts'],
+  'feature-updates': ['controller/src/features.ts'],
+  'verified-batches': ['broker/src/transactions/verified-batches.ts'],
   salvage: ['log/src/recovery/salvage.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [

@@ -17,10 +17,11 @@ type Decide<K extends SecurityCall> = (
 ) => Decision<ControllerRequests[K]['response']>
 
 const decisions: { readonly [K in SecurityCall]: Decide<K> } = {
-  createAcls,
-  deleteAcls,
-  alterClientQuotas,
-  alterScramCredentials,
+  // These are wrapped so that the package loads their modules on first use, not at startup.
+  createAcls: (cluster, request) => createAcls(cluster, request),
+  deleteAcls: (cluster, request) => deleteAcls(cluster, request),
+  alterClientQuotas: (cluster, request) => alterClientQuotas(cluster, request),
+  alterScramCredentials: (cluster, request) => alterScramCredentials(cluster, request),
   recordInitialSecurity,
   createDelegationToken,
   renewDelegationToken,
