@@ -220,8 +220,7 @@ function nodeSnapshots(
       host: addresses.find(({ nodeId }) => nodeId === id)?.host ?? null,
       rack: broker?.rack ?? null,
       isResponsive: broker === undefined ? null : description !== undefined,
-      uncheckedReason:
-        description === undefined ? null : uncheckedReason(description, id, journals),
+      unchecked: description === undefined ? null : uncheckedReason(description, id, journals),
       hasController: nodeFacts == null || knowsQuorumLeader(nodeFacts.quorum.role),
       isFenced: !alive.has(id) && (broker !== undefined || !voters.includes(id)),
       // `hasRoom` is the disk state of a node that has free space.

@@ -59,6 +59,13 @@ const replicaCounters: readonly (readonly [name: string, count: StatusField, hel
   ['FailedIsrUpdatesPerSec', 'failedIsrUpdates', 'ISR changes rejected by the controller'],
 ]
 
+const brokerStateBean = bean(
+  'kafka.server',
+  'KafkaServer',
+  'BrokerState',
+  '1 starting, 2 recovery, 3 running, 6 pending controlled shutdown, 7 shutting down',
+)
+
 /**
  * Registers the metrics that describe the state of a broker. They are computed when they are read.
  */
@@ -122,15 +129,7 @@ export function registerBrokerGauges(
     // Confluent's dashboard selects the metric by this label, in this spelling.
     { clientid: 'Replica' },
   )
-  registry.gauge(
-    bean(
-      'kafka.server',
-      'KafkaServer',
-      'BrokerState',
-      '1 starting, 2 recovery, 3 running, 6 pending controlled shutdown, 7 shutting down',
-    ),
-    () => stateNumbers[read.state()],
-  )
+  registry.gauge(brokerStateBean, () => stateNumbers[read.state()])
   registerStrayGauges(registry, cachedBriefly(clock, read.strays))
   registerGroupGauges(registry, cachedBriefly(clock, read.groups))
   registerTransactionGauges(registry, cachedBriefly(clock, read.transactions))

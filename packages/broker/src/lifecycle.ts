@@ -365,7 +365,8 @@ export class BrokerLifecycle {
     }
     this.#fenced = response.isFenced
     this.#confirmedLogDirVersion = response.logDirStateVersion
-    // `allowsLongHeartbeatInterval` allows less frequent heartbeats, which implies fast failure detection.
+    // `allowsLongHeartbeatInterval` allows less frequent heartbeats, which implies fast failure
+    // detection.
     this.usesFastFailureDetection = response.allowsLongHeartbeatInterval
     this.#hasReportedStall = diskStall !== null
     this.#requiredMetadataOffset = response.requiredMetadataOffset ?? 0

@@ -152,11 +152,8 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const { voters, joinAddresses } = resolveQuorum(given, nodeId, fromEnvironment.formatArguments)
   const roles = parseRoles(given, nodeId, { voters, joinAddresses }, notices)
   const isStandalone = voters === null && joinAddresses.length === 0
-  const addresses = resolveAddresses(
-    given,
-    { nodeId, roles, voters, joinAddresses, isStandalone },
-    notices,
-  )
+  const membership = { nodeId, roles, voters, joinAddresses, isStandalone }
+  const addresses = resolveAddresses(given, membership, notices)
   const { listeners, isSecured } = addresses
   const sasl = resolveSaslListeners(given, fromEnvironment.variables, addresses, notices)
   const voterSet = voters ?? (isStandalone ? [{ nodeId, ...addresses.nodeAdvertised }] : [])

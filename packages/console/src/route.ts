@@ -142,9 +142,9 @@ export interface ActionResult {
 }
 
 /**
- * `POST actions/NAME` accepts `{input, preview: true}` and responds with a `PreviewResponse`, or accepts
- * `{input, confirm}` and responds with the result. The router runs `preview` before every `run`, so
- * input that `preview` rejects is never run.
+ * `POST actions/NAME` accepts `{input, preview: true}` and responds with a `PreviewResponse`, or
+ * accepts `{input, confirm}` and responds with the result. The router runs `preview` before every
+ * `run`, so input that `preview` rejects is never run.
  */
 export interface Action<F extends Fields, P extends Preview, O extends ActionResult> {
   readonly kind: 'action'

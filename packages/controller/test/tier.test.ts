@@ -137,7 +137,9 @@ describe('configs', () => {
     const enable = async asker =>
       (await cluster.ask('alterConfigs', { validateOnly: true, resources, asker })).resources[0]
         .errorMessage
-    expect(await enable({ principal: 'User:admin', clientId: 'test' })).toContain('adopting')
+    expect(await enable({ principal: 'User:admin', clientId: 'test' })).toContain(
+      'recovering tiered data',
+    )
     expect(await enable(null)).toBeNull()
   })
 

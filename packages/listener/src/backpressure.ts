@@ -50,8 +50,8 @@ const slowReaderTimeoutMs = 10_000
 const slowSenderTimeoutMs = 5_000
 const progressBytes = 64 * 1024
 /**
- * When request memory is short, `RequestBudget` lets one privileged connection keep reading to finish
- * its frame. The connection loses that privilege if its client sends nothing for this long.
+ * When request memory is short, `RequestBudget` lets one privileged connection keep reading to
+ * finish its frame. The connection loses that privilege if its client sends nothing for this long.
  */
 const privilegedIdleMs = 50
 /**

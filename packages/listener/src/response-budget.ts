@@ -19,8 +19,8 @@ const batchShare = 1 / 4
 
 /**
  * Limits the response bytes that a node holds, from before a response is built until the client has
- * read it. Fetches reserve memory for their records through a `FetchReservation`. Other responses are
- * counted once they exist.
+ * read it. Fetches reserve memory for their records through a `FetchReservation`. Other responses
+ * are counted once they exist.
  */
 export class ResponseBudget {
   readonly #limitBytes: number

@@ -16,7 +16,7 @@ const inLogDirs = (rule: string, edit: Edit): Mutation => ({
 export const logDirMutations = {
   ackBeforeMoveCommits: inLogDirs(
     'a replica acknowledges records on the target before its move is committed',
-    moves('state.written.delayWrittenOffsetUntil(committed.promise)', ''),
+    moves('state.writtenOffset.delayWrittenOffsetUntil(committed.promise)', ''),
   ),
   copyNotSynced: inLogDirs(
     'a move is committed although its copy is not synced',

@@ -41,7 +41,7 @@ export const transactionMutations = {
     edits: [
       activeId(
         'let hasTimedOut = false',
-        'let hasTimedOut = false\n    if (last !== null && last !== before && isPrepared(last)) this.#enter(last, 0)',
+        'let hasTimedOut = false\n    if (last !== null && last !== before && isPrepared(last)) this.#enterState(last, 0)',
       ),
     ],
   },

@@ -6,7 +6,9 @@ import type { HandlerContext } from './handler.ts'
 
 /** How long `confirmMetadata` waits. It exceeds the failover time of an unresponsive controller. */
 const confirmationTimeoutMs = 2_500
-/** How long `tryRenewLeaderLease` waits: enough to catch up with the metadata after a process pause. */
+/**
+ * How long `tryRenewLeaderLease` waits: enough to catch up with the metadata after a process pause.
+ */
 const renewalTimeoutMs = 500
 
 /**

@@ -76,7 +76,7 @@ test('uploads continue after uploaded segment files were deleted on a running le
   const { log } = tiered.leader
   const missing = new ClusterError('DISK_FAILED', 'no such file', { cause: { code: 'ENOENT' } })
   log.fileState.segments.first.file.readAsync = () => Promise.reject(missing)
-  log.fileState.tail.clear()
+  log.fileState.tailCache.clear()
   tiered.cluster.logs.get(1).missingPrefixes.findManuallyDeleted = async () => 5
   const limits = { endOffset: 5, maxBytes: 1000, minOneBatch: true, reader: 'replica' }
   await expect(log.fetchAsync(0, limits)).rejects.toThrow('no such file')
@@ -103,12 +103,12 @@ test('an election does not commit an open transaction that starts in a gap', asy
 
 /** Makes the disk return a wrong base offset for one batch of the leader's first segment. */
 function corruptBaseOffset(tiered, offset, wrongOffset) {
-  const { segments, tail } = tiered.leader.log.fileState
+  const { segments, tailCache } = tiered.leader.log.fileState
   const { file } = segments.first
   const bytes = Buffer.from(file.read(0, file.sizeBytes))
   bytes.writeBigInt64BE(BigInt(wrongOffset), offset * 170)
   file.readAsync = async (at, length) => bytes.subarray(at, at + length)
-  tail.clear()
+  tailCache.clear()
 }
 
 const wrongOffsets = [1, 2, 5].flatMap(chunkBatches =>

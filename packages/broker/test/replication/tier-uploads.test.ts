@@ -26,18 +26,21 @@ describe('uploads', () => {
     await using tiered = await tieredPartition()
     tiered.intercept = unavailable
     await tiered.fill(2)
-    const { tier } = tiered.manager
+    const { tiering } = tiered.manager
     expect(tiered.localStarts).toEqual([0, 0, 0])
-    expect(tier.statusOf(tiered.name)).toMatchObject({ lagSegments: 2, lagBytes: 2 * segmentBytes })
-    expect(tier.statusOf(tiered.name).pendingAgeMs).toBeGreaterThan(3000)
-    expect(tier.context.monitor.problems).toContainEqual(
+    expect(tiering.statusOf(tiered.name)).toMatchObject({
+      lagSegments: 2,
+      lagBytes: 2 * segmentBytes,
+    })
+    expect(tiering.statusOf(tiered.name).pendingAgeMs).toBeGreaterThan(3000)
+    expect(tiering.context.monitor.problems).toContainEqual(
       expect.objectContaining({ operation: 'upload', reason: 'unavailable' }),
     )
     tiered.intercept = () => {}
     await tiered.run()
     expect(tiered.localStarts).toEqual([10, 10, 10])
-    expect(tier.statusOf(tiered.name)).toMatchObject({ lagSegments: 0, pendingAgeMs: 0 })
-    expect(tier.context.monitor.problems.filter(each => each.operation === 'upload')).toEqual([])
+    expect(tiering.statusOf(tiered.name)).toMatchObject({ lagSegments: 0, pendingAgeMs: 0 })
+    expect(tiering.context.monitor.problems.filter(each => each.operation === 'upload')).toEqual([])
   })
 
   test('an upload completes even if no attempt can store all of its chunks', async () => {
@@ -141,7 +144,7 @@ describe('uploads', () => {
     tiered.intercept = unavailable
     const { log } = tiered.leader
     Object.defineProperty(log, 'diskCapacity', {
-      value: { ...log.room, isLow: true, state: 'full' },
+      value: { ...log.diskCapacity, isLow: true, state: 'full' },
     })
     await tiered.run(10_000)
     expect(tiered.localStarts).toEqual([5])

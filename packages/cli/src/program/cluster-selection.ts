@@ -18,7 +18,9 @@ import {
 import type { Discovery, ExplicitOptions } from './define-command.ts'
 
 export const bootstrapServerEnvVar = 'TRIMARAN_BOOTSTRAP_SERVER'
-/** The client properties file that applies only to `bootstrapServerEnvVar` and `registryUrlEnvVar`. */
+/**
+ * The client properties file that applies only to `bootstrapServerEnvVar` and `registryUrlEnvVar`.
+ */
 const commandConfigEnvVar = 'TRIMARAN_COMMAND_CONFIG'
 export const contextEnvVar = 'TRIMARAN_CONTEXT'
 export const clusterDirEnvVar = 'TRIMARAN_CLUSTER_DIR'

@@ -22,8 +22,8 @@ export class RecordPrinter {
   }
 
   /**
-   * Calls `markProcessed` for every record, even one that cannot be formatted, so that the group does not
-   * get stuck on it.
+   * Calls `markProcessed` for every record, even one that cannot be formatted, so that the group
+   * does not get stuck on it.
    */
   async print(
     records: readonly ConsumedRecord[],

@@ -1,7 +1,7 @@
 /**
  * Determines at each start whether the node's data was written at another address, and so may be a
- * restored copy, and records the start. The `RestoredCopyGuard` uses this to keep a copy from connecting to
- * the original cluster.
+ * restored copy, and records the start. The `RestoredCopyGuard` uses this to keep a copy from
+ * connecting to the original cluster.
  */
 import { hostname } from 'node:os'
 import { type LogEvent, type Random, randomUuid } from '@trimaran/common'

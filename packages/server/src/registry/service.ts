@@ -99,8 +99,8 @@ export class RegistryService {
   }
 
   /**
-   * Waits up to `requestDelayMaxMs` for the broker to start serving, as the Kafka listeners do. Returns
-   * null once it is serving, and otherwise the error response to send.
+   * Waits up to `requestDelayMaxMs` for the broker to start serving, as the Kafka listeners do.
+   * Returns null once it is serving, and otherwise the error response to send.
    */
   async waitUntilReady(): Promise<RegistryResponse | null> {
     for (let waitedMs = 0; !this.isReady; waitedMs += readyPollMs) {

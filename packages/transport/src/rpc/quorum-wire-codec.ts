@@ -110,8 +110,8 @@ const bodies: {
 
 /**
  * The quorum message types, each with its field number. Every message also has the sender's quorum
- * history ID (which identifies the quorum's bootstrap and recoveries), and `isReceiverKnownVoter`: whether
- * the sender's log lists the receiver as a voter.
+ * history ID (which identifies the quorum's bootstrap and recoveries), and `isReceiverKnownVoter`:
+ * whether the sender's log lists the receiver as a voter.
  */
 export const quorumMessages = Object.fromEntries(
   Object.entries(bodies).map(([kind, { number, fields }]) => [

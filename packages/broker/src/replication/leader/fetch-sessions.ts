@@ -41,8 +41,8 @@ interface PositionResult {
  *
  * A fetch is completed at the end of the event loop iteration in which data became available, so
  * that all appends of that iteration are sent together, or slightly later if this broker is about
- * to send that follower a fetch of its own, so that both share a socket write (`ImminentFetches`). Each
- * follower has one session, and a new one replaces the old.
+ * to send that follower a fetch of its own, so that both share a socket write (`ImminentFetches`).
+ * Each follower has one session, and a new one replaces the old.
  */
 export class FetchSessions {
   readonly #context: ReplicationContext
