@@ -241,7 +241,7 @@ export const transactionMutations = {
     edits: [
       activeId(
         'if (requestBatch.mustWrite || start !== stored) {',
-        "if (requestBatch.mustWrite || start !== stored) {\n      if (requestBatch.next?.state === 'Ongoing') this.#respond({ diagnostics: [], responses: round.responses.splice(0) })",
+        "if (requestBatch.mustWrite || start !== stored) {\n      if (requestBatch.next?.state === 'Ongoing') this.#respond({ diagnostics: [], responses: requestBatch.responses.splice(0) })",
       ),
     ],
   },
