@@ -191,11 +191,12 @@ export const removeDelegationToken = record(26, 'RemoveDelegationToken', { token
 export const scramDecoyKey = record(102, 'ScramDecoyKey', { key: bytes })
 
 /**
- * Kafka has no such record, because it bootstraps users from the first leader's formatted
- * directory.
+ * Records that the initial SCRAM users or ACLs from the nodes' configuration have been created, so
+ * that a restart does not create them again after an operator deletes them. Kafka has no such
+ * record, because it bootstraps users from the first leader's formatted directory.
  */
 export const initialized = record(101, 'Initialized', {
-  /** Index in `initialSubjects`. */
+  /** Which of the two were created, as an index in `initialSubjects`. */
   subject: int8,
 })
 
@@ -208,7 +209,13 @@ export const tier = record(104, 'Tier', {
   id: string,
   /** Index in `tierStates`. */
   state: int8,
+  /** `isTakenOver` is true once an operator has allowed the cluster to delete under that prefix. */
   inherited: array(struct({ id: string, isTakenOver: boolean })),
+  /**
+   * Detects a clone of the cluster that writes to the same prefix. `token` is the last ownership
+   * token known to be in the bucket, and `nextToken` is committed before it is written there.
+   * `counter` increases with every update of this record.
+   */
   lease: struct({ counter: int64, token: nullable(string), nextToken: nullable(string) }),
 })
 

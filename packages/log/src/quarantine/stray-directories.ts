@@ -147,12 +147,13 @@ export class StrayDirectories {
       setAsideAtMs: clock.wallMs(),
       firstOffset: log.logStartOffset ?? null,
       endOffset: log.logEndOffset ?? null,
+      // The whole log is quarantined, so there is no truncation offset.
       cutToOffset: null,
       highWatermark: null,
       sizeBytes: log.sizeBytes ?? null,
       restoredAtMs: null,
     }
-    // The path that blocks a new log may be a file instead of a directory.
+    // `from` may be a plain file that occupies the name of a partition directory being created.
     const hasFiles = disk.list(from).length > 0
     if (hasFiles)
       disk.replaceFile(`${from}/${strayMetadataFileName}`, formatStrayMetadata(metadata))
@@ -229,6 +230,8 @@ export class StrayDirectories {
       sizeBytes += stray.sizeBytes ?? 0
       const ageMs = nowMs - expiringSinceMs(stray)
       const isOverLimit = isSpaceLow || sizeBytes > expiringBytesMax || index >= expiringCountMax
+      // An 'outdated' replica missed deletions by compaction, and was rebuilt from the leader's
+      // log.
       const canExpireEarly = stray.reason === 'outdated' || ageMs >= expiringAgeMinMs
       if (ageMs < expiringAgeMaxMs && !(isOverLimit && canExpireEarly)) continue
       this.#byPath.delete(stray.path)
