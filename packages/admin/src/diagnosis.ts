@@ -344,7 +344,7 @@ function topicSnapshots(
             replicas,
             isr,
             offlineReplicas,
-            blockers: blockers.get(`${partition} ${name}`) ?? [],
+            electionBlockers: blockers.get(`${partition} ${name}`) ?? [],
             isReportedUnderMinIsr: underMinIsrKeys.has(`${leader} ${partition} ${name}`),
           }),
         ),

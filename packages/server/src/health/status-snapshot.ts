@@ -103,7 +103,8 @@ function topicSnapshots(newest: NodeStatus, statuses: readonly NodeStatus[]): To
   const withBlockers = newest.partitions.map(each => {
     if (each.leader >= 0) return each
     const reports = blocked.get(partitionKey(each.topicId, each.partition)) ?? []
-    return { ...each, blockers: reports.flatMap(({ local }) => local?.electionBlocker ?? []) }
+    const electionBlockers = reports.flatMap(({ local }) => local?.electionBlocker ?? [])
+    return { ...each, electionBlockers }
   })
   return Array.from(
     Map.groupBy(withBlockers, ({ topic }) => topic),
