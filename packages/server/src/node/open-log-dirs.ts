@@ -22,8 +22,7 @@ export function openLogDirs(
 ): LogDirs {
   const onDisk = (directory: string, { guarded, space, hungDisk }: DiskStack) => ({
     path: directory,
-    // `room` tracks the free space of the directory's volume.
-    logs: { ...primaryOptions, directory, disk: guarded, room: space },
+    logs: { ...primaryOptions, directory, disk: guarded, diskCapacity: space },
     isHung: () => hungDisk.stall?.isHung === true,
   })
   const logDirs = new LogDirs({
