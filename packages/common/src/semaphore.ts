@@ -19,7 +19,7 @@ export class Semaphore {
     }
   }
 
-  /** Acquires a slot. Returns null if one was free, and otherwise a promise to wait on. */
+  /** Acquires a permit. Returns null if one was free, and otherwise a promise to wait on. */
   acquire(): Promise<void> | null {
     if (this.#availablePermits === 0) return new Promise(resolve => this.#newWaiters.push(resolve))
     this.#availablePermits--

@@ -58,7 +58,7 @@ export interface KafkaListenerOptions {
 /** How often connections are checked for timeouts. */
 const sweepIntervalMs = 1_000
 
-/** An optional port is only a default, and is skipped if it is in use. */
+/** A default port was not configured explicitly, so it is skipped if it is in use. */
 const isRequired = ({ isDefaultPort }: NamedAddress): boolean => isDefaultPort !== true
 
 /**

@@ -129,7 +129,7 @@ function lateLog(bench: Bench) {
   return logs.at(-1) as (typeof logs)[number]
 }
 
-test('new logs create their files in order, a few per event loop iteration, and then `unwritten` resolves', async () => {
+test('new logs create their files in order, a few per event loop iteration, and then `pendingWrite` resolves', async () => {
   const bench = new Bench()
   const logs = createMany(bench, 3 * newLogsPerIteration)
   for (const log of logs) log.appendAsLeader(batch(), 0)
@@ -216,7 +216,7 @@ test('a waiting log that is fully truncated starts at the given offset, and its 
   expect(reopened).toMatchObject({ logStartOffset: 9, logEndOffset: 9 })
 })
 
-test('a waiting log that cannot be created rejects `unwritten` and fails the directory', async () => {
+test('a waiting log that cannot be created rejects `pendingWrite` and fails the directory', async () => {
   const bench = new Bench()
   const log = lateLog(bench)
   const written = log.pendingWrite

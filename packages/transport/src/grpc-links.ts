@@ -51,7 +51,7 @@ const redialBackoffMaxMs = 200
  * another node id, or is still connected to a previous process of this node.
  */
 const rejectedBackoffMs = 500
-/** After this long without traffic, a peer is redialed slowly, and only if it is a member. */
+/** After this long without a send, a peer is redialed less often, and only if it is a member. */
 const activeWindowMs = 10_000
 const memberBackoffMs = 1_000
 /**

@@ -16,7 +16,7 @@ export interface KeyOutcome {
   readonly lastAcked: KeyedWrite
   /** The last write of the key that was found when the partition was read to its end. */
   readonly lastRead: KeyedWrite | undefined
-  /** True if the key must still have a record, either `last` or a later one. */
+  /** True if the key must still have a record, either `lastAcked` or a later one. */
   readonly mustExist: boolean
   /** The number of earlier acknowledged writes that compaction removed. */
   readonly compactedCount: number
@@ -113,8 +113,8 @@ export function* lostKeys(
 }
 
 /**
- * Returns true if the write is `last` or may follow it. If the offset of `last` is unknown, any
- * write may.
+ * Returns true if the write is `lastAcked` or may follow it. If the offset of `lastAcked` is
+ * unknown, any write may.
  */
 const isSameOrLater = (write: KeyedWrite, lastAcked: KeyedWrite): boolean =>
   lastAcked.offset === Infinity || write.offset >= lastAcked.offset

@@ -224,7 +224,7 @@ function stoppedClusterSummary(
       })),
     }
   }
-  // An active `away` condition means that the journal records the node as down.
+  // An active `nodeDown` condition means that the journal records the node as down.
   const stopped = new Set(activeConditions(history, 'nodeDown').map(({ node }) => node))
   const withoutShutdown = reportingNodes.filter(id => !stopped.has(id))
   const end =

@@ -41,7 +41,7 @@ export class ManualThreads implements Threads {
   /** Completes the pending job at this index. */
   finish(index = 0, elapsedMs = 0): void {
     const [finish] = this.#pending.splice(index, 1)
-    if (finish === undefined) throw new Error(`no job is held at ${index}`)
+    if (finish === undefined) throw new Error(`no job is pending at index ${index}`)
     finish(elapsedMs)
   }
 }

@@ -46,7 +46,7 @@ function needsResolution(
   )
 }
 
-/** Starts resolving the pattern if that is due. Returns true if a result is pending. */
+/** Starts resolving the pattern if necessary. Returns true if a result is pending. */
 export function refreshPattern(builder: DecisionBuilder, subscriber: Subscriber): boolean {
   const { context, group } = builder
   const { pattern } = subscriber

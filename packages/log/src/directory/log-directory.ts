@@ -476,7 +476,7 @@ export class LogDirectory {
     try {
       while (logs.length > 0)
         await Promise.all(logs.splice(0, concurrentClosesMax).map(log => log.close()))
-      // A released directory has not been flushed, so it needs recovery.
+      // The old directory of a moved log has not been flushed, so it needs recovery.
       if (this.failed === null && this.#movedOutLogs.size === 0) {
         this.checkpointRecoveryPoints()
         this.#inventory.replace({ brokerEpoch, isClosed: true }, [...inventoryEntries(this)])

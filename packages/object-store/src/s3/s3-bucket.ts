@@ -190,7 +190,7 @@ export class S3Bucket {
     // An incomplete listing must not pass for a complete one, or a restore would miss manifests.
     if (IsTruncated === undefined || (IsTruncated && (nextPage === '' || nextPage === page)))
       throw invalidResponse()
-    // Storage consoles create directories as empty objects whose keys end with a slash.
+    // Storage consoles create folders as empty objects whose keys end with a slash.
     const objects = Contents.map(({ Key = '' }) => Key).filter(key => !key.endsWith('/'))
     const keys = [...objects, ...CommonPrefixes.map(entry => entry.Prefix ?? '')]
     if (!keys.every(key => key.startsWith(Prefix))) throw invalidResponse()

@@ -2,8 +2,8 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostPort } from '@trimaran/common'
 import { NodeDisk } from '@trimaran/storage/node-disk'
-import type { LocationRecord } from '@trimaran/transport/relocation/copy-guard'
-import { addressStates } from '@trimaran/transport/relocation/messages'
+import type { LocationRecord } from '@trimaran/transport/copy-detection/copy-guard'
+import { addressStates } from '@trimaran/transport/copy-detection/messages'
 
 /**
  * The file that records the address at which the node last ran, so that a restored copy of its data

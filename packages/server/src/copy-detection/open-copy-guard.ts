@@ -13,9 +13,9 @@ import {
   RestoredCopyGuard,
   isSameAddress,
   type LocationRecord,
-} from '@trimaran/transport/relocation/copy-guard'
+} from '@trimaran/transport/copy-detection/copy-guard'
 import { readLocation, writeLocation } from './location-file.ts'
-import type { StartHistory, AddressState } from '@trimaran/transport/relocation/messages'
+import type { StartHistory, AddressState } from '@trimaran/transport/copy-detection/messages'
 
 /**
  * How many of the latest start IDs are kept. At 24 bytes each, they fit into the 4 KiB allowed for

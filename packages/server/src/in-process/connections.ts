@@ -109,8 +109,7 @@ function createExchange(
   closed: AbortSignal,
 ): Exchange {
   const { config, host, registryTopic = null } = context
-  // `ceiling` is an upper bound on the caller's permissions, and `isObserver` marks the console's
-  // background polling.
+  // `ceiling` is an upper bound on the caller's permissions.
   const { principal, address: remoteAddress, ceiling, isBackgroundPoller: isObserver } = caller
   const { node } = host
   const hasBeenUnfenced = node?.hasBeenAdmitted === true

@@ -232,7 +232,7 @@ export class Cluster implements AsyncDisposable {
     this.throwIfStopped()
     const nodes = this.#nodes.all
     const opened = await Promise.allSettled(nodes.map(handle => handle.open()))
-    // Wait for all members before throwing. One that finished opening after cleanup would leak its
+    // Wait for all nodes before throwing. One that finished opening after cleanup would leak its
     // ports.
     const failed = opened.find(each => each.status === 'rejected')
     if (failed !== undefined) throw failed.reason

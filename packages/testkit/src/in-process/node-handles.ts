@@ -64,10 +64,10 @@ export class NodeHandles {
 
   /** The active controller, or null. If several nodes claim the role, the newest epoch wins. */
   get controller(): NodeId | null {
-    const [nodeWithNewestMetadata] = this.all
+    const [highestEpochNode] = this.all
       .filter(({ node }) => node?.controller?.isActive === true)
       .toSorted((a, b) => epochOf(b) - epochOf(a))
-    return nodeWithNewestMetadata?.nodeId ?? null
+    return highestEpochNode?.nodeId ?? null
   }
 
   /** The node with the newest metadata. */

@@ -98,8 +98,7 @@ export async function initiateHandshake(
   const { result, scopes, scram } = await sendProofs(exchange, choice.version)
   if (result.authError !== '') throw new LinkAuthError(printable(result.authError))
   if (scopes.length === 0) throw rejection('it does not know the password or secret')
-  if (result.producerIdErrorResponse !== '')
-    throw new WrongPeerError(printable(result.producerIdErrorResponse))
+  if (result.identityError !== '') throw new WrongPeerError(printable(result.identityError))
   return { socket: connection, scopes, scram }
 }
 
@@ -158,10 +157,10 @@ export async function acceptHandshake(
       ? { ...emptyResult, authError: reject(problem ?? wrongKeyText(method, proofs)) }
       : {
           ...proved.result,
-          producerIdErrorResponse: printable(acceptor.rejectionReason(offer) ?? ''),
+          identityError: printable(acceptor.rejectionReason(offer) ?? ''),
         }
   await send(connection, encodeFrame(messages.result, result))
-  if (proved !== null && result.producerIdErrorResponse === '')
+  if (proved !== null && result.identityError === '')
     return { socket: connection, scopes: proved.scopes, scram: proved.scram }
   connection.resume().end()
   return null

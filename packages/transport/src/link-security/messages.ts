@@ -47,7 +47,7 @@ const result = {
    * The rejection reason if the proofs were valid, but the initiator belongs to another cluster or
    * dialed another node.
    */
-  producerIdErrorResponse: text(3),
+  identityError: text(3),
   otherMacs: list(4, { mac: bytes(1) }),
   /** A result with challenges is not final: the initiator responds with a second `proofs`. */
   challenges: list(5, scramChallenge),

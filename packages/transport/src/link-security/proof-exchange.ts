@@ -32,7 +32,7 @@ export const emptyResult: HandshakeResult = {
   challenges: [],
   scram: [],
   authError: '',
-  producerIdErrorResponse: '',
+  identityError: '',
 }
 
 const computeMac = ({ bytes }: SharedKey, signed: Buffer): Buffer =>
