@@ -97,6 +97,10 @@ const ofSecondQuorum: ReadonlySet<string> = new Set([
   'node withdrew from the quorum',
 ])
 
+/** Shutdown does not wait for a hung secondary disk, and takes its directory offline instead. */
+const isHungAtShutdown = (node: SimNode, error: unknown): boolean =>
+  node.isStopping && error instanceof ClusterError && error.message.endsWith(' is hung')
+
 /** S2 and S3: only a fault of its own disks explains an error about a directory or a move. */
 function isOfLogDir(
   node: SimNode,
@@ -107,6 +111,7 @@ function isOfLogDir(
   const hasFailed = (at: unknown): boolean => {
     const device = disks.secondaryAt(String(at))
     if ((device ?? disks).wasFull && gaveUpAtStop(node, err)) return true
+    if (device?.wasHung === true && isHungAtShutdown(node, err)) return true
     return device === undefined ? hasFailingDisk : device.state !== 'online'
   }
   if (disks.secondaries.length === 0) return false
