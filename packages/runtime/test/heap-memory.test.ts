@@ -72,7 +72,7 @@ test(
 /** Prints the number of full GCs while it receives a gigabyte over a link. */
 const receivingProcess = `
   import { constants, PerformanceObserver } from 'node:perf_hooks'
-  import { free } from '${import.meta.resolve('@trimaran/common')}'
+  import { freeBuffer } from '${import.meta.resolve('@trimaran/common')}'
   import { GrpcTransport } from '${new URL('../../transport/src/grpc-transport.ts', import.meta.url).href}'
   import { tuneHeapGrowth } from '${new URL('../src/heap-memory.ts', import.meta.url).href}'
   const transport = await GrpcTransport.load()
@@ -87,7 +87,7 @@ const receivingProcess = `
   const link = transport.dial('127.0.0.1', port)
   let left = 1024
   link.onMessage(message => {
-    free(message)
+    freeBuffer(message)
     if (--left > 0) return link.write([Buffer.of(1)])
     console.log(String(count))
     transport.close()

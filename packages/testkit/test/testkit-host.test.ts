@@ -148,9 +148,9 @@ test('the host rejects a connection without the secret', async () => {
 
 /** A test runner that starts a host with one cluster and then waits. */
 const runner = `
-  import { hostVariable, startHost } from '${import.meta.dirname}/../src/host-process.ts'
+  import { hostAddressVariable, startHost } from '${import.meta.dirname}/../src/host-process.ts'
   await startHost({ nodes: 1, clusters: 1 })
-  console.log(process.env[hostVariable])
+  console.log(process.env[hostAddressVariable])
   setInterval(() => {}, 1000)`
 
 test('with one shared cluster, tests take turns, and the host exits when the runner is killed', async () => {
