@@ -88,6 +88,13 @@ const project = (
 ): ComposeProject =>
   new ComposeProject(`trimaran-zookeeper-${name}`, { image, source: name, services }, port)
 
+/** Inspects a container, because a new engine omits the gateway from `docker network inspect`. */
+async function bridgeGateway(): Promise<string> {
+  const container = await docker('run', '-d', '--rm', '--entrypoint', 'sleep', image, '60')
+  const format = '{{.NetworkSettings.Networks.bridge.Gateway}}'
+  return docker('inspect', '-f', format, container).finally(() => docker('rm', '-f', container))
+}
+
 /** Writes a record, and returns what is read after `down` and `up`. */
 async function recordAfterRestart(afterDown: () => unknown): Promise<string | undefined> {
   const server = `${machine}:${firstPort}`
@@ -110,13 +117,7 @@ describe.skipIf(!hasDocker || !hasJava())('compose files with a real ZooKeeper',
   beforeAll(async () => {
     const build = ['build', '-q', '-f', 'deploy/Dockerfile', '-t', image, '.']
     await runOk('docker', build, { cwd: repositoryRoot, timeoutMs: buildTimeoutMs })
-    machine = await docker(
-      'network',
-      'inspect',
-      'bridge',
-      '-f',
-      '{{(index .IPAM.Config 0).Gateway}}',
-    )
+    machine = await bridgeGateway()
     zookeeper = await Zookeeper.install(machine, zookeeperPort)
   }, buildTimeoutMs)
   afterEach(async ({ task }) => {
