@@ -188,8 +188,10 @@ const steps = {
     const filler = new Running(tool, cli(flood, await fromOutside('admin')))
     try {
       await eventually(async () => {
-        for (const pod of ['kafka-0', 'kafka-1'])
-          expect(await kubectl(`logs ${pod}`)).toContain('disk is full, writes are rejected')
+        const logs = await Promise.all([0, 1, 2].map(id => kubectl(`logs kafka-${id}`)))
+        // Writes stop once any two volumes are full, so the third may never fill up.
+        const full = logs.filter(log => log.includes('disk is full, writes are rejected'))
+        expect(full.length).toBeGreaterThanOrEqual(2)
       })
     } finally {
       await filler.kill()
