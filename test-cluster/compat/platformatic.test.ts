@@ -258,3 +258,31 @@ test('a broker restarts in the middle, and neither the producer nor the group lo
   await cluster.whenHealed()
   expect(sent.filter(value => !read().has(value))).toEqual([])
 })
+
+// A known client issue in docs/reference/compatibility.md. Remove it there if this test fails.
+test(
+  'a consumer keeps a killed coordinator, and a new consumer takes over',
+  { timeout: 90_000 },
+  async () => {
+    const topic = 'stale-coordinator'
+    await cluster.createTopic(topic, 1)
+    await send(topic, ['kept'])
+    const stale = platformaticConsumer(cluster.brokers, 'stale')
+    open.push(stale)
+    const coordinatorId = await stale.findGroupCoordinator()
+    await cluster.one('kill', coordinatorId)
+    await until('the consumer has metadata without its coordinator', async () => {
+      const { brokers } = await stale.metadata({ topics: [topic], forceUpdate: true })
+      return !brokers.has(coordinatorId)
+    })
+    const offsets = stale.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] })
+    const error = await offsets.catch(error => error)
+    expect(error.errors.at(-1).message).toContain('not available in the current cluster metadata')
+    expect(stale.coordinatorId).toBe(coordinatorId)
+
+    const successor = await member('stale', topic)
+    await until('the new consumer has read the record', () => successor.values.includes('kept'))
+    await cluster.one('restart', coordinatorId)
+    await cluster.whenHealed()
+  },
+)
