@@ -259,9 +259,8 @@ test('a broker restarts in the middle, and neither the producer nor the group lo
   expect(sent.filter(value => !read().has(value))).toEqual([])
 })
 
-// A known client issue in docs/reference/compatibility.md. Remove it there if this test fails.
 test(
-  'a consumer keeps a killed coordinator, and a new consumer takes over',
+  'a consumer keeps a killed coordinator, but a new consumer finds its successor',
   { timeout: 90_000 },
   async () => {
     const topic = 'stale-coordinator'
@@ -275,13 +274,14 @@ test(
       const { brokers } = await stale.metadata({ topics: [topic], forceUpdate: true })
       return !brokers.has(coordinatorId)
     })
+    // A known client issue, listed in docs/reference/compatibility.md.
     const offsets = stale.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] })
     const error = await offsets.catch(error => error)
     expect(error.errors.at(-1).message).toContain('not available in the current cluster metadata')
     expect(stale.coordinatorId).toBe(coordinatorId)
 
-    const successor = await member('stale', topic)
-    await until('the new consumer has read the record', () => successor.values.includes('kept'))
+    const replacement = await member('stale', topic)
+    await until('the new consumer has read the record', () => replacement.values.includes('kept'))
     await cluster.one('restart', coordinatorId)
     await cluster.whenHealed()
   },
