@@ -111,7 +111,7 @@ function isOfLogDir(
   const hasFailed = (at: unknown): boolean => {
     const device = disks.secondaryAt(String(at))
     if ((device ?? disks).wasFull && gaveUpAtStop(node, err)) return true
-    if (device?.wasHung === true && isHungAtShutdown(node, err)) return true
+    if (device?.isHung === true && isHungAtShutdown(node, err)) return true
     return device === undefined ? hasFailingDisk : device.state !== 'online'
   }
   if (disks.secondaries.length === 0) return false
