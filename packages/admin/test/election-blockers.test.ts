@@ -12,7 +12,7 @@ test(
     await using cluster = await startCluster({ nodes: 3, logDirs: 2 })
     const client = new ClusterClient({ bootstrapServers: cluster.bootstrapServers })
     onTestFinished(() => client.close())
-    // Nodes place replicas independently, and at least one partition is in both failed directories.
+    // Empty nodes place replicas alike, so the two failed directories hold the same partitions.
     const records = Array.from({ length: 24 }, (_, partition) => ({ partition, value: 'a' }))
     await cluster.createTopic({ name: 'orders', partitions: 24, replicationFactor: 3, records })
     await cluster.stop(3)

@@ -23,7 +23,7 @@ test.for([
   ['grpc-stream', '', 2],
   ['', 'grpc-stream', 2],
   ['all', 'all', 0],
-])('large frames cross with %j and %j disabled', async ([first, second, takenOver]) => {
+])('large frames cross with %j and %j disabled', async ([first, second, rawStreamCount]) => {
   const useRawStream = vi.spyOn(CallStream.prototype, 'useRawStream')
   vi.stubEnv('TRIMARAN_DISABLE_PRIVATE_APIS', first)
   const a = await node(1, tls)
@@ -38,8 +38,8 @@ test.for([
   await Promise.all(arrived)
   for (const { frames } of [a, b]) expect(Buffer.compare(frames.at(-1), large)).toBe(0)
   // A slow machine may need a second dial.
-  expect(useRawStream.mock.calls.length).toBeGreaterThanOrEqual(takenOver)
-  expect(useRawStream.mock.calls.length === 0).toBe(takenOver === 0)
+  expect(useRawStream.mock.calls.length).toBeGreaterThanOrEqual(rawStreamCount)
+  expect(useRawStream.mock.calls.length === 0).toBe(rawStreamCount === 0)
 })
 
 test('no link comes up if grpc-js ignores the connector that runs the handshake', async () => {

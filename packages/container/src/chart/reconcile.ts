@@ -127,10 +127,10 @@ export async function reconcileAccess(
 ): Promise<void> {
   // Add DENY rules first and delete them last, so that access never exceeds what the old or new
   // values allow.
-  const isDenyRule = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
+  const denyRank = (acl: Acl): number => Number(acl.permissionType === aclPermissions.deny)
   const missing = without(managedResources(desired).acls, await describeAcls(client), aclKey)
-  const added = missing.toSorted((a, b) => isDenyRule(b) - isDenyRule(a))
-  const deleted = removed.acls.toSorted((a, b) => isDenyRule(a) - isDenyRule(b))
+  const added = missing.toSorted((a, b) => denyRank(b) - denyRank(a))
+  const deleted = removed.acls.toSorted((a, b) => denyRank(a) - denyRank(b))
   await sendInChunks(added, 'Added', part => createAcls(client, part))
   await sendInChunks(deleted, 'Deleted', part => deleteAcls(client, part))
   for (const [user, { quotas }] of Object.entries(desired.users))
