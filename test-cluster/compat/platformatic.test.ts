@@ -259,30 +259,30 @@ test('a broker restarts in the middle, and neither the producer nor the group lo
   expect(sent.filter(value => !read().has(value))).toEqual([])
 })
 
-test(
-  'a consumer keeps a killed coordinator, but a new consumer finds its successor',
+test.each(['kill', 'stop'] as const)(
+  'after a %s of its coordinator, a consumer that first refreshes its metadata finds the successor',
   { timeout: 90_000 },
-  async () => {
-    const topic = 'stale-coordinator'
-    await cluster.createTopic(topic, 1)
-    await send(topic, ['kept'])
-    const stale = platformaticConsumer(cluster.brokers, 'stale')
-    open.push(stale)
-    const coordinatorId = await stale.findGroupCoordinator()
-    await cluster.one('kill', coordinatorId)
-    await until('the consumer has metadata without its coordinator', async () => {
-      const { brokers } = await stale.metadata({ topics: [topic], forceUpdate: true })
-      return !brokers.has(coordinatorId)
-    })
-    // A known client issue, listed in docs/reference/compatibility.md.
-    const offsets = stale.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] })
-    const error = await offsets.catch(error => error)
-    expect(error.errors.at(-1).message).toContain('not available in the current cluster metadata')
-    expect(stale.coordinatorId).toBe(coordinatorId)
-
-    const replacement = await member('stale', topic)
-    await until('the new consumer has read the record', () => replacement.values.includes('kept'))
-    await cluster.one('restart', coordinatorId)
-    await cluster.whenHealed()
+  async action => {
+    const topic = `coordinator-${action}`
+    await cluster.createTopic(topic, 3)
+    // It does not join the group, because a failed heartbeat would trigger the lookup by itself.
+    const consumer = platformaticConsumer(cluster.brokers, topic)
+    open.push(consumer)
+    const coordinatorId = await consumer.findGroupCoordinator()
+    await cluster.one(action, coordinatorId)
+    try {
+      await until('the consumer has metadata from after the failover', async () => {
+        const { topics } = await consumer.metadata({ topics: [topic], forceUpdate: true })
+        return topics.get(topic).partitions[0].offlineReplicas.includes(coordinatorId)
+      })
+      await consumer.listCommittedOffsets({ topics: [{ topic, partitions: [0] }] })
+      expect(cluster.nodeIds.filter(id => id !== coordinatorId)).toContain(consumer.coordinatorId)
+      // An admin client queries every listed broker, so it must not see the stopped one.
+      const { brokers } = await admin.metadata({ topics: [], forceUpdate: true })
+      expect(brokers.has(coordinatorId)).toBe(false)
+    } finally {
+      await cluster.one('restart', coordinatorId)
+      await cluster.whenHealed()
+    }
   },
 )

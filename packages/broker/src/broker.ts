@@ -44,6 +44,7 @@ import { LogDirReporter } from './log-dir-reporter.ts'
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
 import { MetadataPropagation } from './propagation.ts'
+import { RecentlyFencedBrokers } from './recently-fenced.ts'
 import { directoriesOf, jbodOf } from './replication/log-dirs.ts'
 import { ReplicaManager } from './replication/replica-manager.ts'
 import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
@@ -115,6 +116,7 @@ export class Broker implements MetadataPublisher {
   readonly #stalls: StallDetector
   readonly #dispatcher: Dispatcher<BrokerServices>
   readonly #imageWaiters: ImageWaiters
+  readonly #recentlyFenced: RecentlyFencedBrokers
   #image: Image = emptyImage
   #stopped: Promise<void> | null = null
 
@@ -129,6 +131,7 @@ export class Broker implements MetadataPublisher {
     this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options, reporter), randomUuid(random))
     this.#replicas = createReplicaManager(options, this.metrics, this.#lifecycle)
     this.#imageWaiters = new ImageWaiters(clock, image)
+    this.#recentlyFenced = new RecentlyFencedBrokers(clock)
     const shared = {
       nodeId,
       config,
@@ -170,6 +173,7 @@ export class Broker implements MetadataPublisher {
       controller,
       leaderLease: options.lease ?? permanentLease,
       earlyBatches: new EarlyBatches(clock),
+      recentlyFenced: this.#recentlyFenced,
       propagation,
       topicCreator,
       metrics: this.metrics,
@@ -259,6 +263,7 @@ export class Broker implements MetadataPublisher {
   }
 
   onMetadata(delta: Delta, image: Image): void {
+    this.#recentlyFenced.onImage(this.#image, image)
     this.#image = image
     this.#replicas.onMetadata(delta, image)
     this.#groups.onMetadata(delta, image)

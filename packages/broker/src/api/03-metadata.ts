@@ -12,8 +12,9 @@
  *   LEADER_NOT_AVAILABLE before.
  * - On request, v8–10 return the authorized operations for the cluster, and v8+ for topics
  *   (KIP-430). v10+ returns topic ids, and v12+ can query by id (KIP-516).
- * - Endpoints belong to the connection's listener. Fenced brokers are omitted. The controller id is
- *   that of a live broker, which forwards the admin requests that clients send to it.
+ * - Endpoints belong to the connection's listener. Fenced brokers are omitted, except as described
+ *   in `recently-fenced.ts`. The controller id is that of a live broker, which forwards the admin
+ *   requests that clients send to it.
  * - Duplicate topics are returned once.
  * - A topic requires DESCRIBE. Otherwise it is omitted from the full list, and denied by name
  *   whether or not it exists. Automatic creation requires CREATE on the cluster or the topic.
@@ -27,7 +28,14 @@ import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/pro
 import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
-import { clusterMetadataTopic, clusterView, internalTopics, topicNameError } from '../topics.ts'
+import { needsRecentlyFenced } from '../recently-fenced.ts'
+import {
+  brokerEndpoint,
+  clusterMetadataTopic,
+  clusterView,
+  internalTopics,
+  topicNameError,
+} from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
@@ -115,9 +123,13 @@ function buildResponse(
   context: HandlerContext,
 ): Response {
   const { brokers, controllerId } = clusterView(context)
+  const fencedIds = needsRecentlyFenced(request, context) ? context.recentlyFenced.ids() : []
+  const fenced = fencedIds.flatMap(
+    id => brokerEndpoint(context.image(), id, context.connection.listenerName) ?? [],
+  )
   const withClusterOperations = request.includeClusterAuthorizedOperations
   return {
-    brokers,
+    brokers: [...brokers, ...fenced].sort((a, b) => a.nodeId - b.nodeId),
     clusterId: context.clusterId,
     controllerId,
     topics: topicResponses(request, errors, context),

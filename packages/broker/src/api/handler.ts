@@ -26,6 +26,7 @@ import type { BrokerMetrics } from '../metrics.ts'
 import type { ProducerIds } from '../producer-ids.ts'
 import type { MetadataPropagation } from '../propagation.ts'
 import type { RequestQuota } from '../quotas/client-quotas.ts'
+import type { RecentlyFencedBrokers } from '../recently-fenced.ts'
 import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { ShareLeader } from '../share/share-leader.ts'
 import type { ShareState } from '../share-state/share-state.ts'
@@ -84,6 +85,7 @@ export interface BrokerServices extends AdminServices {
   readonly consumerSessions: ConsumerSessions
   /** Preserves the order of batches that arrive just before this broker becomes the leader. */
   readonly earlyBatches: EarlyBatches
+  readonly recentlyFenced: RecentlyFencedBrokers
   readonly topicCreator: TopicAutoCreator
   readonly producerIds: ProducerIds
 }
