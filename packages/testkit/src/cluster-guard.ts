@@ -6,6 +6,7 @@ import { testEndedError } from './host-protocol.ts'
 const syncMethods: ReadonlySet<string> = new Set([
   'clock.nowMs',
   'connect',
+  'consoleLink',
   'controller',
   'coordinatorOf',
   'credentials',
@@ -16,6 +17,7 @@ const syncMethods: ReadonlySet<string> = new Set([
   'heal',
   'lagOf',
   'leaderOf',
+  'logDirs.paths',
   'membersOf',
   'node',
   'partition',
@@ -66,7 +68,7 @@ export class ClusterGuard {
         const method = `${prefix}${String(key)}`
         if (typeof member === 'function')
           return (...args: unknown[]) => this.#call(method, () => member.apply(owner, args))
-        if (['clock', 'events', 'until'].includes(method))
+        if (['clock', 'events', 'logDirs', 'until'].includes(method))
           return this.#createProxy(member as object, `${method}.`)
         if (this.#isRevoked && method !== 'clusterId') throw testEndedError(method)
         return member

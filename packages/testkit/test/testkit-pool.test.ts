@@ -70,7 +70,7 @@ test('with a maximum, the next test waits until a cluster is released', async ()
 test('a finished test cannot use its cluster once the next test has it', async () => {
   const lease = await pool.lease(options)
   const cluster = lease.begin(10_000)
-  const { clock, until, clusterId } = cluster
+  const { clock, until, logDirs, consoleLink, clusterId } = cluster
   await lease.end(false)
   const next = (await pool.lease(options)).begin(10_000)
   expect(next.clusterId).toBe(clusterId)
@@ -79,6 +79,9 @@ test('a finished test cannot use its cluster once the next test has it', async (
   )
   await expect(clock.advance(1)).rejects.toThrow('clock.advance: the test has ended')
   await expect(until.members('billing', 0)).rejects.toThrow('the test has ended')
+  await expect(logDirs.fail(1, 'a')).rejects.toThrow('logDirs.fail: the test has ended')
+  for (const call of [() => logDirs.paths(1), consoleLink])
+    expect(call).toThrow('the test has ended')
   for (const call of [() => cluster.pause(1), () => cluster.brokers, () => cluster.connect(Kafka)])
     expect(call).toThrow('the test has ended')
   expect(next.topicNames()).toEqual([])
