@@ -91,6 +91,17 @@ test('the performance tools print the formats that scripts parse', async () => {
   )
 })
 
+test.each([
+  ['many', '10', 'num-records must be a non-negative number, not "many".'],
+  ['3', '1k', 'record-size must be a non-negative number, not "1k".'],
+])('kafka-e2e-latency rejects %s records of %s bytes', async (count, size, message) => {
+  const args = [cluster.bootstrapServers, 'unmeasured', count, 'all', size]
+  const { code, stderr } = await startTrimaran(['script', 'kafka-e2e-latency', ...args]).ended
+  expect(stderr).toContain(message)
+  expect(code).toBe(1)
+  expect(cluster.topicNames()).not.toContain('unmeasured')
+})
+
 test('what is copied to another cluster keeps key, headers and time, and a graceful restart creates no duplicates', async () => {
   await using target = await startCluster({ nodes: 1 })
   const directory = mkdtempSync(join(tmpdir(), 'trimaran-mirror-'))

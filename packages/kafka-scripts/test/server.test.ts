@@ -72,6 +72,10 @@ describe('scripts for nodes', () => {
     expect(ids.stdout).toBe('[0, 1, 2]\n')
     await expect.poll(votersOf, { timeout: 10_000 }).toEqual(nodeIds)
 
+    expect(await script('kafka-server-stop.sh', '--process-role=brokr')).toMatchObject({
+      code: 1,
+      stdout: 'No kafka server to stop\n',
+    })
     expect(await script('kafka-server-stop.sh')).toMatchObject({ code: 0 })
     expect(await script('kafka-server-stop.sh')).toMatchObject({
       code: 1,

@@ -36,6 +36,8 @@ export const e2eLatency: Script = {
   },
   run: async options => {
     const args = parseArguments(options)
+    const count = parseCount('num-records', args['num-records'])
+    const size = parseCount('record-size', args['record-size'])
     const client = new ClusterClient(await scriptClusterAt(args['bootstrap-server'], args.settings))
     try {
       await waitForBroker(client)
@@ -44,13 +46,8 @@ export const e2eLatency: Script = {
       const settings = new Map([...args.settings, ['acks', args['producer-acks']]])
       const producer = new Producer(client, { topic, ...parseProducerOptions(settings) })
       await producer.open()
-      const counts = [args['num-records'], args['record-size']].map(Number)
       const stop = stopSignal()
-      const latencies = await measure(
-        { client, producer, topic, stop },
-        counts[0] ?? 0,
-        counts[1] ?? 0,
-      )
+      const latencies = await measure({ client, producer, topic, stop }, count, size)
       if (latencies.length > 0) printSummary(latencies)
       return stop.exitCode
     } finally {
@@ -93,6 +90,13 @@ function parseArguments(options: ScriptOptions): Arguments {
   }
   const file = options.value('command-config') ?? positionals[argumentNames.length]
   return { ...(found as Omit<Arguments, 'settings'>), settings: readCommandConfig(file) }
+}
+
+/** Accepts any notation of a number, such as `1e3`, as released versions do. */
+function parseCount(name: string, text: string): number {
+  const count = Number(text)
+  if (count >= 0) return count
+  throw new UsageError(`${name} must be a non-negative number, not "${text}".`)
 }
 
 /** Returns the latency of each record in milliseconds, in the order of the records. */

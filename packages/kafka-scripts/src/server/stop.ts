@@ -18,12 +18,15 @@ export const serverStop: Script = {
     'process-role': single('Only nodes with this role: broker or controller.'),
   },
   run: async options => {
-    const role = options.value('process-role')
+    const roles = options.value('process-role')?.split(',') ?? []
     const id = options.wholeNumber('node-id')
     const selected = runningNodes().filter(
       node =>
         (id === undefined || node.nodeId === id) &&
-        (role === undefined || (role === 'broker' ? node.isBroker : node.isController)),
+        roles.every(
+          role =>
+            (role === 'broker' && node.isBroker) || (role === 'controller' && node.isController),
+        ),
     )
     if (selected.length === 0) {
       process.stdout.write('No kafka server to stop\n')
