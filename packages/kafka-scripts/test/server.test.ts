@@ -76,6 +76,8 @@ describe('scripts for nodes', () => {
       code: 1,
       stdout: 'No kafka server to stop\n',
     })
+    const combined = '--process-role=broker,controller'
+    expect(await script('kafka-server-stop.sh', combined, '--node-id=2')).toMatchObject({ code: 0 })
     expect(await script('kafka-server-stop.sh')).toMatchObject({ code: 0 })
     expect(await script('kafka-server-stop.sh')).toMatchObject({
       code: 1,

@@ -15,7 +15,7 @@ export const serverStop: Script = {
   purpose: 'Stops the nodes that kafka-server-start started on this machine.',
   options: {
     'node-id': single('Only the node with this id.'),
-    'process-role': single('Only nodes with this role: broker or controller.'),
+    'process-role': single('Only nodes with these roles: broker, controller or broker,controller.'),
   },
   run: async options => {
     const roles = options.value('process-role')?.split(',') ?? []
