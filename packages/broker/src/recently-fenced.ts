@@ -17,22 +17,25 @@ import { isAlive } from './topics.ts'
  */
 const listedForMs = 9000
 const affectedSoftware = 'platformatic-kafka'
+/** The version that it uses. This excludes older clients that send no name, such as kafkajs. */
 const affectedVersionMin = 12
 
 /**
  * True if a Metadata request may come from an affected consumer. Other clients get only live
  * brokers, so that they never wait for a dead one.
- *
- * The client names its software only on its first connection, so unnamed connections count too.
- * Consumers request specific topics, unlike admin clients that are about to query every broker.
  */
-export const needsRecentlyFenced = (
+export function needsRecentlyFenced(
   { topics }: RequestOf<typeof apis.metadata>,
   { header, connection }: RequestOrigin,
-): boolean =>
-  header.apiVersion >= affectedVersionMin &&
-  (topics?.length ?? 0) > 0 &&
-  (connection.clientSoftware?.name ?? affectedSoftware) === affectedSoftware
+): boolean {
+  // The client names its software only on its first connection, so unnamed connections count too.
+  const name = connection.clientSoftware?.name
+  const mayBeAffected = name === undefined || name === affectedSoftware
+  // A subscribed consumer requests its topics. An admin client that is about to query every broker
+  // requests none.
+  const namesTopics = topics !== null && topics.length > 0
+  return mayBeAffected && namesTopics && header.apiVersion >= affectedVersionMin
+}
 
 /** Tracks when this node saw each broker become fenced. */
 export class RecentlyFencedBrokers {

@@ -48,14 +48,14 @@ test('@platformatic/kafka sees a fenced broker for nine seconds', async () => {
   expect(await listedIds()).toEqual([2, 3])
 })
 
-test('so does a connection that has not named its software', async () => {
+test('a connection that has not named its software sees a fenced broker', async () => {
   cluster.fence(1)
   expect(await listedIds({ software: null })).toEqual([1, 2, 3])
 })
 
 test.each([
   ['other software', { software: 'apache-kafka-java' }],
-  ['an older version, as from kafkajs', { software: null, version: 6 }],
+  ['an older version', { software: null, version: 11 }],
   ['no topics', { topics: [] }],
   ['all topics', { topics: null }],
 ])('a request with %s gets only the live brokers', async (_name, options) => {

@@ -60,6 +60,18 @@ describe('an open cluster', () => {
   })
 })
 
+test('a generated reassignment avoids a node that has just crashed', async () => {
+  await using cluster = await startCluster({ nodes: 3, console: true, logLevel: 'error' })
+  await cluster.createTopic({ name: 'orders', partitions: 3, replicationFactor: 3 })
+  const user = await logIn(cluster.consoleUrl, codeOf(cluster.consoleLink()))
+  await cluster.kill(3)
+  await expect
+    .poll(() => cluster.node(1).image.brokers.get(3).fenced, { timeout: 10_000 })
+    .toBe(true)
+  const preview = await user.preview('spread-topics', { topics: ['orders'], replicationFactor: 2 })
+  expect(preview.command).toContain('--brokers 1,2 ')
+})
+
 describe('a secured cluster', () => {
   const passwordOf = (user: string) => ({ user, password: secured.credentials(user).password })
 

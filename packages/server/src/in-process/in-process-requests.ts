@@ -13,8 +13,9 @@ import {
   totalLength,
   usesSasl,
 } from '@trimaran/common'
+import { productVersion } from '@trimaran/common/tool'
 import type { Image } from '@trimaran/metadata'
-import { apis } from '@trimaran/protocol'
+import { apis, trimaranSoftwareName } from '@trimaran/protocol'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { ClosableConnectionContext } from '@trimaran/listener/kafka-connection'
 import type { KafkaListener } from '@trimaran/listener/kafka-listener'
@@ -113,6 +114,9 @@ export class InProcessRequests {
       ceiling: permissionLimitOf(request),
       isObserver: isObserver || request.registryTopic !== null,
       isQuotaExempt: request.registryTopic !== null,
+      // Each request has its own context, so it cannot keep the name from ApiVersions. Without a
+      // name, Metadata would also list recently fenced brokers.
+      clientSoftware: { name: trimaranSoftwareName, version: productVersion },
     })
     const close = (): void => context.close()
     const timer = setTimeout(close, requestTimeoutMs).unref()
