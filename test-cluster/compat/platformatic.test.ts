@@ -1,3 +1,4 @@
+import { once } from 'node:events'
 import {
   ConfigResourceTypes,
   IncrementalAlterConfigOperationTypes,
@@ -258,6 +259,32 @@ test('a broker restarts in the middle, and neither the producer nor the group lo
   await cluster.whenHealed()
   expect(sent.filter(value => !read().has(value))).toEqual([])
 })
+
+// A known client issue, listed in docs/reference/compatibility.md.
+test.each([
+  { autocommit: true, resumesAt: 'value 10' },
+  { autocommit: false, resumesAt: 'value 1' },
+])(
+  'with autocommit $autocommit, a stream that fails after one record resumes at $resumesAt',
+  async ({ autocommit, resumesAt }) => {
+    const topic = `autocommit-${autocommit}`
+    await createTopic(topic)
+    await send(topic, valuesOf(10))
+    const consumer = platformaticConsumer(cluster.brokers, topic)
+    open.push({ close: () => consumer.close(true) })
+    const options = { topics: [topic], mode: 'committed', fallbackMode: 'earliest', autocommit }
+    const firstOf = async stream => (await stream[Symbol.asyncIterator]().next()).value
+    const failing = await consumer.consume({ ...options, maxWaitTime: 200 })
+    const committed = once(failing, 'autocommit')
+    await (await firstOf(failing)).commit()
+    await committed
+    failing.destroy()
+    await once(failing, 'close')
+    await send(topic, ['value 10'])
+    const next = await firstOf(await consumer.consume({ ...options, maxWaitTime: 200 }))
+    expect(next.value).toBe(resumesAt)
+  },
+)
 
 test.each(['kill', 'stop'] as const)(
   'after a %s of its coordinator, a consumer that first refreshes its metadata finds the successor',
