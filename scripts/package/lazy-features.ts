@@ -29,7 +29,9 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   ],
   'log-recovery': ['log/src/recovery/recovery.ts'],
   quarantine: ['log/src/quarantine/quarantined-tail.ts'],
-  'security-changes': ['controller/src/{acls,client-quotas,scram-credentials}.ts'],
+  'security-changes': [
+    'controller/src/{acls,client-quotas,delegation-tokens,scram-credentials}.ts',
+  ],
   'feature-updates': ['controller/src/features.ts'],
   'verified-batches': ['broker/src/transactions/verified-batches.ts'],
   salvage: ['log/src/recovery/salvage.ts'],

@@ -444,7 +444,10 @@ export class Controller {
     if (nowMs < term.nextTokenSweepMs) return
     const settings = new Settings(this.#config.staticBrokerConfig)
     term.nextTokenSweepMs = nowMs + settings.number('delegation.token.expiry.check.interval.ms')
-    this.#write(term, maintenanceTrigger, { records: sweepDelegationTokens(this.#cluster(term)) })
+    const cluster = this.#cluster(term)
+    // A cluster without tokens does not load their module.
+    if (cluster.image.delegationTokens.size > 0)
+      this.#write(term, maintenanceTrigger, { records: sweepDelegationTokens(cluster) })
   }
 
   #renewSession(term: Term, brokerId: BrokerId, epoch: number, metadataOffset?: Offset): void {

@@ -22,10 +22,10 @@ const decisions: { readonly [K in SecurityCall]: Decide<K> } = {
   deleteAcls: (cluster, request) => deleteAcls(cluster, request),
   alterClientQuotas: (cluster, request) => alterClientQuotas(cluster, request),
   alterScramCredentials: (cluster, request) => alterScramCredentials(cluster, request),
+  createDelegationToken: (cluster, request) => createDelegationToken(cluster, request),
+  renewDelegationToken: (cluster, request) => renewDelegationToken(cluster, request),
+  expireDelegationToken: (cluster, request) => expireDelegationToken(cluster, request),
   recordInitialSecurity,
-  createDelegationToken,
-  renewDelegationToken,
-  expireDelegationToken,
 }
 
 export const securityOperations = Object.keys(decisions) as readonly SecurityCall[]
