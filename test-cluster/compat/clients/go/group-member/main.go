@@ -7,6 +7,7 @@ import (
 	"context"
 	"encoding/json"
 	"log"
+	"net"
 	"os"
 	"os/signal"
 	"strings"
@@ -36,9 +37,29 @@ func saying(name string) func(context.Context, *kgo.Client, map[string][]int32) 
 	}
 }
 
+// bootstrapAddress stands for any running bootstrap server, like a load balancer. If a killed
+// broker were also a seed, a coordinator lookup could pick it twice in a row, and franz-go would
+// give up its partitions although the coordinator has not fenced it.
+const bootstrapAddress = "bootstrap.invalid:9092"
+
+func dial(ctx context.Context, network, address string) (connection net.Conn, err error) {
+	addresses := []string{address}
+	if address == bootstrapAddress {
+		addresses = strings.Split(os.Args[1], ",")
+	}
+	dialer := net.Dialer{Timeout: 10 * time.Second}
+	for _, each := range addresses {
+		if connection, err = dialer.DialContext(ctx, network, each); err == nil {
+			break
+		}
+	}
+	return connection, err
+}
+
 func connect(options ...kgo.Opt) *kgo.Client {
 	client, err := kgo.NewClient(append(options,
-		kgo.SeedBrokers(strings.Split(os.Args[1], ",")...),
+		kgo.SeedBrokers(bootstrapAddress),
+		kgo.Dialer(dial),
 		kgo.ConsumeTopics(os.Args[2]),
 		kgo.FetchMaxWait(200*time.Millisecond),
 		kgo.MetadataMinAge(100*time.Millisecond),
