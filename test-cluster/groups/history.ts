@@ -80,7 +80,7 @@ export function findViolations(events: readonly MemberEvent[]): string[] {
         const members = owners.get(partition) ?? new Set()
         if (name === 'partitions_assigned') owners.set(partition, members.add(member))
         else members.delete(member)
-        if (name === 'partitions_lost') faults.push(`${member} was fenced, and lost ${partition}`)
+        if (name === 'partitions_lost') faults.push(`${member} lost partition ${partition}`)
       }
     }
     for (const [partition, members] of owners)

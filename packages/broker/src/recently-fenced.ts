@@ -17,7 +17,7 @@ import { isAlive } from './topics.ts'
  */
 const listedForMs = 9000
 const affectedSoftware = 'platformatic-kafka'
-/** The version that it uses. This excludes older clients that send no name, such as kafkajs. */
+/** The client's Metadata version. It excludes older clients that send no name, such as kafkajs. */
 const affectedVersionMin = 12
 
 /**

@@ -39,7 +39,8 @@ func saying(name string) func(context.Context, *kgo.Client, map[string][]int32) 
 
 // bootstrapAddress stands for any running bootstrap server, like a load balancer. If a killed
 // broker were also a seed, a coordinator lookup could pick it twice in a row, and franz-go would
-// give up its partitions although the coordinator has not fenced it.
+// give up its partitions although the coordinator has not fenced it. That remains possible, but
+// is rare (see docs/reference/compatibility.md).
 const bootstrapAddress = "bootstrap.invalid:9092"
 
 func dial(ctx context.Context, network, address string) (connection net.Conn, err error) {
