@@ -202,6 +202,7 @@ export class Simulation {
         network: this.#network,
         nodes: new Map(this.#nodes.slice(0, this.#swarm.brokerCount).map(node => [node.id, node])),
         voterChanges: this.#voterChanges,
+        apiVersions: new Map(),
         history: this.#history,
         oracle: this.#oracle.clients,
         askedToAddVoter: nodeId => this.#oracle.quorum.addVoterRequested(nodeId),

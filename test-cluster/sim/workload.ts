@@ -125,6 +125,7 @@ export class Workload {
   }
 
   async #begin(): Promise<void> {
+    await this.#adminClient.negotiateVersions()
     // Configure the share group first, so that any leader that knows a topic also has these
     // configs.
     if (this.groups !== null) await this.groups.admin.configure()
@@ -199,7 +200,6 @@ export class Workload {
         isByTopicId: topic === churnTopic,
         acks,
         isIdempotent,
-        initVersionMax: this.#swarm.logDirs || this.#swarm.tiering ? 5 : Infinity,
         inFlightMax: this.#random.between(1, 5),
         pauseMinMs: 3,
         pauseMaxMs: this.#swarm.pauseMaxMs,

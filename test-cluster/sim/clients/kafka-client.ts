@@ -5,6 +5,7 @@ import {
   encodeRequest,
   errorCodes,
   responseReader,
+  trimaranSoftwareName,
   versionRange,
 } from '@trimaran/protocol'
 import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
@@ -32,11 +33,18 @@ export async function responseOrNull<T>(call: Promise<T>): Promise<T | null> {
   }
 }
 
+interface VersionRange {
+  readonly min: number
+  readonly max: number
+}
+
 export interface ClientWorld {
   readonly world: World
   readonly network: SimNetwork
   /** The brokers. */
   readonly nodes: ReadonlyMap<NodeId, SimNode>
+  /** The advertised versions by API key. All brokers run the same code, so clients share them. */
+  readonly apiVersions: Map<number, VersionRange>
   readonly history: History
   readonly oracle: ClientOracle
   /** Called before a request to add the node as a voter, since it may be one from then on. */
@@ -163,11 +171,44 @@ export class KafkaClient {
     })
   }
 
+  /** Requests ApiVersions until a broker responds. This must precede all other requests. */
+  async negotiateVersions(): Promise<void> {
+    const { apiVersions } = this.shared
+    // With this name, the response includes the private APIs.
+    const request = { clientSoftwareName: trimaranSoftwareName, clientSoftwareVersion: '1' }
+    while (apiVersions.size === 0) {
+      await this.sleep(50)
+      const response = await responseOrNull(this.call(this.anyNode(), apis.apiVersions, request))
+      const { apiKeys = [], privateApiKeys = [] } = response ?? {}
+      for (const { apiKey, minVersion, maxVersion } of [...apiKeys, ...privateApiKeys]) {
+        apiVersions.set(apiKey, { min: minVersion, max: maxVersion })
+      }
+    }
+    // Later requests must not be treated as those of Trimaran's own client.
+    this.close()
+  }
+
+  /** The versions that both the codec and the brokers support. */
+  #commonVersions({ key, name, versions }: Api): VersionRange {
+    const own = versionRange(versions as never)
+    if (key === apis.apiVersions.key) return own
+    const advertised = this.shared.apiVersions.get(key)
+    if (advertised === undefined) throw new Error(`brokers do not advertise ${name}`)
+    return { min: Math.max(own.min, advertised.min), max: Math.min(own.max, advertised.max) }
+  }
+
+  /** Brokers disconnect on an unsupported version, which a client would mistake for a fault. */
+  #checkVersion({ key, name }: Pick<Api, 'key' | 'name'>, version: number): void {
+    const advertised = this.shared.apiVersions.get(key)
+    if (advertised === undefined || (version >= advertised.min && version <= advertised.max)) return
+    this.shared.fail(new Error(`${this.name} sent ${name} v${version}, which is not advertised`))
+  }
+
   /** Each client uses one version per API: usually the latest, sometimes an older one. */
   version(definition: Api, min = 0): number {
     const known = this.#versions.get(definition.key)
     if (known !== undefined) return known
-    const range = versionRange(definition.versions as never)
+    const range = this.#commonVersions(definition)
     const lowest = Math.max(range.min, min)
     const version = this.random.chance(2, 3) ? range.max : this.random.between(lowest, range.max)
     this.#versions.set(definition.key, version)
@@ -181,6 +222,7 @@ export class KafkaClient {
     body: Encodable<Q>,
     { timeoutMs = this.requestTimeoutMs, version = this.version(definition as never) } = {},
   ): Promise<Decoded<R>> {
+    this.#checkVersion(definition, version)
     return new Promise((resolve, reject) => {
       const connection = this.#connection(nodeId)
       const correlationId = ++this.#correlation
@@ -214,6 +256,7 @@ export class KafkaClient {
     body: Encodable<Q>,
     version: number,
   ): void {
+    this.#checkVersion(definition, version)
     const header = { correlationId: ++this.#correlation, clientId: this.name }
     const frame = withoutSize(encodeRequest(definition, version, header, body))
     this.#connection(nodeId)?.port.send(frame)

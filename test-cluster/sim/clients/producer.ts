@@ -7,8 +7,6 @@ import type { Values } from './values.ts'
 export interface ProducerProfile {
   readonly topic: string
   readonly acks: -1 | 0 | 1
-  /** A producer that picks an InitProducerId version that brokers do not serve stays idle. */
-  readonly initVersionMax: number
   /** True if it sends sequence numbers and retries. Otherwise it sends every batch once. */
   readonly isIdempotent: boolean
   readonly inFlightMax: number
@@ -376,20 +374,11 @@ export class Producer {
   /** Returns false if the producer has no id yet. */
   async #init(): Promise<boolean> {
     const nodeId = this.#client.anyNode()
-    const version = Math.min(
-      this.#client.version(apis.initProducerId),
-      this.#profile.initVersionMax,
-    )
     try {
-      const response = await this.#client.call(
-        nodeId,
-        apis.initProducerId,
-        {
-          transactionalId: null,
-          transactionTimeoutMs: 60_000,
-        } as never,
-        { version },
-      )
+      const response = await this.#client.call(nodeId, apis.initProducerId, {
+        transactionalId: null,
+        transactionTimeoutMs: 60_000,
+      } as never)
       if (response.errorCode !== errorCodes.NONE) return false
       this.#producerId = response.producerId
       this.#producerEpoch = response.producerEpoch
