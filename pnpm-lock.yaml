@@ -257,6 +257,9 @@ importers:
       '@trimaran/protocol':
         specifier: workspace:*
         version: link:../protocol
+      '@trimaran/replication':
+        specifier: workspace:*
+        version: link:../replication
       '@trimaran/tiering':
         specifier: workspace:*
         version: link:../tiering
@@ -779,6 +782,31 @@ importers:
       '@trimaran/schema':
         specifier: workspace:*
         version: link:../schema
+    devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.10.2
+
+  packages/replication:
+    dependencies:
+      '@trimaran/common':
+        specifier: workspace:*
+        version: link:../common
+      '@trimaran/journal':
+        specifier: workspace:*
+        version: link:../journal
+      '@trimaran/log':
+        specifier: workspace:*
+        version: link:../log
+      '@trimaran/metadata':
+        specifier: workspace:*
+        version: link:../metadata
+      '@trimaran/protocol':
+        specifier: workspace:*
+        version: link:../protocol
+      '@trimaran/tiering':
+        specifier: workspace:*
+        version: link:../tiering
     devDependencies:
       fast-check:
         specifier: 'catalog:'

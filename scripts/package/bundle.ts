@@ -9,7 +9,7 @@ import { toEntryFileName, processEntries, publicEntries, root } from './entries.
 
 /** The code that users step through: the API, and the path of a request through a broker. */
 const mappedPackages =
-  /packages[\\/](broker|client|common|coordinator|listener|log|testkit)[\\/]src[\\/]/
+  /packages[\\/](broker|client|common|coordinator|listener|log|replication|testkit)[\\/]src[\\/]/
 
 /**
  * To limit the installed size, a chunk has a source map only if it contains code that users are

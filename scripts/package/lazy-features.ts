@@ -23,10 +23,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   transactions: ['coordinator/src/transaction/!(config|ports|requests).ts'],
   sasl: ['broker/src/sasl/!(index|encodings).ts'],
   'object-store-config': ['config/src/object-store-config.ts'],
-  compaction: [
-    'log/src/compaction/compaction.ts',
-    'broker/src/replication/maintenance/on-demand.ts',
-  ],
+  compaction: ['log/src/compaction/compaction.ts', 'replication/src/maintenance/on-demand.ts'],
   'log-recovery': ['log/src/recovery/recovery.ts'],
   quarantine: ['log/src/quarantine/quarantined-tail.ts'],
   'security-changes': [
@@ -39,17 +36,19 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   monitoring: [
     'server/src/http/{cluster-series,profile,jolokia/*}.ts',
     'broker/src/{beans,item-metrics,*-series}.ts',
+    'common/src/metrics/item-series.ts',
   ],
   jbod: [
     'server/src/node/{secondary-disk,open-log-dirs,log-dir-monitor}.ts',
-    'broker/src/{log-dir-reporter,replication/jbod,replication/stalled-dirs}.ts',
+    'broker/src/log-dir-reporter.ts',
+    'replication/src/{jbod,stalled-dirs}.ts',
   ],
-  tiering: ['broker/src/replication/tier/*.ts'],
+  tiering: ['{broker,replication}/src/tier/*.ts'],
   'in-process-requests': ['server/src/in-process/in-process-requests.ts'],
   'registry-policy': ['server/src/{exposure/registry,registry/policy}.ts'],
   health: ['server/src/health/health-metrics.ts'],
   inspection: ['server/src/node/node-facts.ts', 'broker/src/access/visible-events.ts'],
-  'log-dir-requests': ['broker/src/replication/log-dir-requests.ts'],
+  'log-dir-requests': ['replication/src/log-dir-requests.ts'],
   'log-dir-events': ['controller/src/events/log-dir-events.ts'],
   reassignments: ['controller/src/{reassignments,raft-voters}.ts'],
   'tier-controller': ['controller/src/tier{,-configs,-elections}.ts'],
@@ -62,7 +61,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
 
 /** The packages that run in a node. Tools import the features' modules directly. */
 const lazyImporter =
-  /packages[\\/](broker|config|controller|coordinator|listener|log|server|testkit|transport)[\\/]src/
+  /packages[\\/](broker|config|controller|coordinator|listener|log|replication|server|testkit|transport)[\\/]src/
 
 function findModules(globs: readonly string[]): string[] {
   const cwd = join(root, 'packages')

@@ -74,7 +74,7 @@ const sim = (...args: string[]) => ['node', 'test-cluster/sim/main.ts', ...args]
 const compat = (names: string): string => `test-cluster/compat/${names}`
 
 export const purePackages =
-  'packages/{common,protocol,raft,schema,security,log,metadata,controller,coordinator,journal,tiering,diagnostics,broker}/test/**/*'
+  'packages/{common,protocol,raft,schema,security,log,metadata,controller,coordinator,journal,tiering,diagnostics,replication,broker}/test/**/*'
 const cli = 'packages/{admin,cli,container,dump,kafka-scripts,perf,trimaran}/test/**/*'
 const morePackages =
   'packages/{chaos,console,kafka-import,object-store,registry,server,testkit,transport,zero-copy}/test/**/*'

@@ -1,17 +1,19 @@
 import { type Clock, type LogEvent, waitAtMost } from '@trimaran/common'
-import type { ChangeOrigin, Image, MutationQuotaClient } from '@trimaran/metadata'
-import { errorCodes } from '@trimaran/protocol'
-import type { ControllerChannel } from './channels.ts'
-import type { BrokerConfig, TopicToCreate } from './config.ts'
-import { forward } from './forward.ts'
-import { metadataWaitMs } from './image-waiters.ts'
-import type { MetadataPropagation } from './propagation.ts'
 import {
+  type ChangeOrigin,
+  type Image,
+  type MutationQuotaClient,
   consumerOffsetsTopic,
   internalTopics,
   shareGroupStateTopic,
   transactionStateTopic,
-} from './topics.ts'
+} from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import type { ControllerChannel } from '@trimaran/replication'
+import type { BrokerConfig, TopicToCreate } from './config.ts'
+import { forward } from './forward.ts'
+import { metadataWaitMs } from './image-waiters.ts'
+import type { MetadataPropagation } from './propagation.ts'
 
 /**
  * Limits concurrent creations, because clients can request any number of names of up to 249

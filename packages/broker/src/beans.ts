@@ -9,10 +9,10 @@ import {
   type Series,
   readMetricValue,
 } from '@trimaran/common/metrics'
+import type { PerItemGauge } from '@trimaran/common/metrics/item-series'
+import type { HostedPartition } from '@trimaran/replication'
 import type { Broker } from './broker.ts'
-import type { PerItemGauge } from './item-series.ts'
 import { leaderFamilies, leaderPartitions, logFamilies } from './partition-series.ts'
-import type { HostedPartition } from './replication/types.ts'
 
 export type BeanValue = number | string | { readonly [item: string]: number }
 

@@ -1,10 +1,9 @@
 import type { Clock } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import type { GroupCoordinator } from '@trimaran/coordinator'
+import type { StrayStatus, ReplicationStatus } from '@trimaran/replication'
 import type { ConsumerSessions } from './consumer-sessions.ts'
 import type { LifecycleState } from './lifecycle.ts'
-import type { StrayStatus } from './replication/strays.ts'
-import type { ReplicationStatus } from './replication/types.ts'
 import type { TransactionStatus } from './transactions/transactions.ts'
 
 /** The numeric values of Kafka's BrokerState. */

@@ -16,20 +16,26 @@ import type { ObjectStore } from '@trimaran/common/object-store'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
 import { emptyImage, type Delta, type Image, type MetadataPublisher } from '@trimaran/metadata'
+import {
+  type ControllerChannel,
+  type ReplicaFetchRequest,
+  type ReplicaFetchResponse,
+  type LeaderLease,
+  permanentLease,
+  directoriesOf,
+  jbodOf,
+  ReplicaManager,
+  type HostedPartition,
+  type ReplicationStatus,
+} from '@trimaran/replication'
+import { parseAuthorizerSettings } from './access/settings.ts'
 import type { CheckStores } from './api/tls-store-changes.ts'
 import type { ReadEvents } from './api/32000-describe-events.ts'
 import type { BrokerServices } from './api/handler.ts'
 import { handlers } from './api/table.ts'
 import { TopicAutoCreator } from './auto-create.ts'
 import { registerBrokerGauges } from './broker-gauges.ts'
-import {
-  awaitMetadataMaxMs,
-  type AwaitMetadataRequest,
-  type BrokerChannel,
-  type ControllerChannel,
-  type ReplicaFetchRequest,
-  type ReplicaFetchResponse,
-} from './channels.ts'
+import { awaitMetadataMaxMs, type AwaitMetadataRequest, type BrokerChannel } from './channels.ts'
 import type { BrokerConfig } from './config.ts'
 import { CloseConnection, type ConnectionContext } from './connection.ts'
 import { ConsumerSessions } from './consumer-sessions.ts'
@@ -38,16 +44,12 @@ import { EarlyBatches } from './early-batches.ts'
 import { Groups } from './groups.ts'
 import { ImageWaiters } from './image-waiters.ts'
 import type { Inspection } from './inspection.ts'
-import { type LeaderLease, permanentLease } from './leader-lease.ts'
 import { BrokerLifecycle, type LifecycleOptions, type LifecycleState } from './lifecycle.ts'
 import { LogDirReporter } from './log-dir-reporter.ts'
 import { BrokerMetrics } from './metrics.ts'
 import { ProducerIds } from './producer-ids.ts'
 import { MetadataPropagation } from './propagation.ts'
 import { RecentlyFencedBrokers } from './recently-fenced.ts'
-import { directoriesOf, jbodOf } from './replication/log-dirs.ts'
-import { ReplicaManager } from './replication/replica-manager.ts'
-import type { HostedPartition, ReplicationStatus } from './replication/types.ts'
 import { ShareLeader } from './share/share-leader.ts'
 import { ShareState } from './share-state/share-state.ts'
 import { isServedWithStaleMetadata } from './stale-metadata.ts'
@@ -372,7 +374,12 @@ function createReplicaManager(
     emit,
     metrics: metrics.replication,
     lease: options.lease,
-    tier: { clusterId: options.clusterId, store: ports.objectStore, properties: config.properties },
+    tier: {
+      clusterId: options.clusterId,
+      store: ports.objectStore,
+      properties: config.properties,
+      hasAuthorizer: parseAuthorizerSettings(config.properties) !== null,
+    },
     brokerEpoch: () => lifecycle.brokerEpoch,
     hungDisk: {
       isHung: () => options.hungDisk?.stall?.isHung === true,

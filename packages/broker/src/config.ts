@@ -5,9 +5,11 @@ import {
   rackAwareSelector,
   Settings,
   transactionVersionOf,
+  consumerOffsetsTopic,
+  shareGroupStateTopic,
+  transactionStateTopic,
 } from '@trimaran/metadata'
-import type { ReplicaConfig } from './replication/types.ts'
-import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from './topics.ts'
+import type { ReplicaConfig } from '@trimaran/replication'
 
 /** The parts of a node's identity that do not come from its properties. */
 export interface BrokerIdentity {

@@ -1,21 +1,7 @@
 import type { Principal, SecurityProtocol } from '@trimaran/common'
+import type { RecordMemory } from '@trimaran/replication'
 import type { SaslSession } from './sasl/session.ts'
 import type { PermissionCeiling } from './access/caller.ts'
-
-/** A connection's share of the node-wide memory budget for fetched records. */
-export interface RecordMemory {
-  /**
-   * Reserves memory before a read, and returns how many record bytes the response may have. The
-   * first batch is always read in full, so at least `batchBytes` are reserved. If no memory is
-   * available, returns 0 and calls `onAvailable` once the next call will succeed.
-   */
-  reserve(wantedBytes: number, batchBytes: number, onAvailable: () => void): number
-  /**
-   * Releases the reservation or cancels the wait. Only `sizeBytes`, the size of the records that
-   * were read, stay reserved until the listener has the response.
-   */
-  keep(sizeBytes: number): void
-}
 
 /** The listener's view of a client connection. Handlers may keep state by `id` until `onClose`. */
 export interface ConnectionContext {

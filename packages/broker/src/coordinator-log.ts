@@ -13,14 +13,14 @@ import {
   type TransactionGuard,
   type TransactionMarker,
 } from '@trimaran/protocol'
-import type { BrokerConfig } from './config.ts'
-import type { ReplicaManager } from './replication/replica-manager.ts'
 import type {
+  ReplicaManager,
   AppendResult,
   HostedPartition,
   PartitionName,
   Requester,
-} from './replication/types.ts'
+} from '@trimaran/replication'
+import type { BrokerConfig } from './config.ts'
 
 /** The requester of internal reads, which have no connection that could close. */
 const internalRequester: Requester = { closed: false, onClose: () => () => {} }

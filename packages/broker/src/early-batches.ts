@@ -1,6 +1,6 @@
 import type { Clock } from '@trimaran/common'
 import { type BatchHeader, errorCodes, ProtocolError, readBatchHeader } from '@trimaran/protocol'
-import type { AppendPartition, HostedPartition } from './replication/types.ts'
+import type { AppendPartition, HostedPartition } from '@trimaran/replication'
 import { topicNameError } from './topics.ts'
 import { FirstSequences } from './transactions/first-sequences.ts'
 

@@ -1,7 +1,7 @@
 import { ClusterError } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ControllerChannel } from './channels.ts'
+import type { ControllerChannel } from '@trimaran/replication'
 
 /** Upper bound on the timeout that a client can request. */
 const forwardMaxMs = 5 * 60_000

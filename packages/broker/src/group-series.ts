@@ -1,8 +1,8 @@
 /** Prometheus metrics for the offsets, lag and members of consumer groups. */
 import { consumerLag, type TopicId } from '@trimaran/common'
 import { labelText } from '@trimaran/common/metrics'
+import { type PerItemGauge, formatPerItemGauges } from '@trimaran/common/metrics/item-series'
 import type { GroupOffsets } from '@trimaran/coordinator'
-import { type PerItemGauge, formatPerItemGauges } from './item-series.ts'
 
 interface Position {
   readonly groupId: string

@@ -5,10 +5,14 @@ import {
   type TopicsView,
   buildTopicsView,
 } from '@trimaran/coordinator'
-import { type Delta, resolveGroupSettings, type Image } from '@trimaran/metadata'
+import {
+  type Delta,
+  resolveGroupSettings,
+  type Image,
+  consumerOffsetsTopic,
+} from '@trimaran/metadata'
 import { ReplicatedLog, type ReplicatedLogOptions } from './coordinator-log.ts'
 import type { Persister } from './share-state/persister.ts'
-import { consumerOffsetsTopic } from './topics.ts'
 
 export interface GroupsOptions extends ReplicatedLogOptions {
   readonly nodeId: BrokerId

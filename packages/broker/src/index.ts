@@ -7,25 +7,21 @@ export { partitionBeans, registryBeans, type Bean, type BeanValue } from './bean
 export { Broker } from './broker.ts'
 export * from './channels.ts'
 export { brokerConfig, type BrokerConfig } from './config.ts'
-export { CloseConnection, type ConnectionContext, type RecordMemory } from './connection.ts'
+export { CloseConnection, type ConnectionContext } from './connection.ts'
 export { ControllerEndpoint } from './controller-endpoint.ts'
 export { ImageWaiters } from './image-waiters.ts'
 export { itemMetricsText } from './item-metrics.ts'
-export type { LeaderLease } from './leader-lease.ts'
 export type { LifecycleState } from './lifecycle.ts'
-export { formatPerItemGauges, type PerItemGauge } from './item-series.ts'
 export * from './metrics.ts'
-export { spanSeconds } from './quotas/byte-rates.ts'
-export type { StrayStatus } from './replication/strays.ts'
-export type * from './replication/types.ts'
+export type * from '@trimaran/replication'
 export * from './sasl/index.ts'
 export {
   consumerOffsetsTopic,
   internalTopics,
   shareGroupStateTopic,
   transactionStateTopic,
-} from './topics.ts'
+} from '@trimaran/metadata'
 export { topicReplicaConfig } from './topic-configs.ts'
-export { ReplicaManager } from './replication/replica-manager.ts'
+export { ReplicaManager, spanSeconds } from '@trimaran/replication'
 export type { CheckStores } from './api/tls-store-changes.ts'
 export type { Inspection, NodeDetails, OpenConnection } from './inspection.ts'

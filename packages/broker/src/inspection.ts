@@ -1,9 +1,8 @@
 import type { TopicId } from '@trimaran/common'
 import type { ElectionBlocker } from '@trimaran/metadata'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'
+import type { TierReporter, HostedPartition } from '@trimaran/replication'
 import type { ConnectionContext } from './connection.ts'
-import type { TierReporter } from './replication/tier/status.ts'
-import type { HostedPartition } from './replication/types.ts'
 
 /**
  * The node's role, inter-node connections, disk usage and warnings, as DescribeNode returns them.

@@ -18,7 +18,7 @@ import type {
   LogDirState,
 } from '@trimaran/metadata'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
-import type { ControllerChannel } from './channels.ts'
+import type { ControllerChannel } from '@trimaran/replication'
 
 /**
  * The broker's side of cluster membership: registration, heartbeats, fencing and controlled

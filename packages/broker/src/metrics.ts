@@ -1,17 +1,20 @@
 import {
   bean,
-  countBounds,
   MetricsRegistry,
-  shortTimeBounds,
   sizeBounds,
   timeBounds,
-  type BucketBounds,
   type Counter,
   type Histogram,
   type MetricLabels,
   type MetricName,
 } from '@trimaran/common/metrics'
 import type { privateApis, ResponseOf } from '@trimaran/protocol'
+import {
+  fetchedBytes,
+  type ReplicationMetrics,
+  replicationMetrics,
+  requestBean,
+} from '@trimaran/replication'
 
 type Traffic = NonNullable<ResponseOf<typeof privateApis.describeNode>['traffic']>
 
@@ -34,24 +37,6 @@ export interface TopicMetrics {
   readonly fetchRequests: Counter
   readonly failedProduceRequests: Counter
   readonly failedFetchRequests: Counter
-}
-
-/** Replication traffic, in total over all partitions. */
-export interface ReplicationMetrics {
-  readonly batchBytes: Histogram
-  readonly batchRecords: Histogram
-  readonly appendTime: Histogram
-  /**
-   * The time from the leader's append until the high watermark has passed the batch. acks=all waits
-   * for it.
-   */
-  readonly replicationTime: Histogram
-  readonly followerFetchBytes: Histogram
-  readonly bytesOut: Counter
-  /** Bytes counted against the replication throttles. */
-  readonly throttledBytesOut: Counter
-  readonly throttledBytesIn: Counter
-  readonly storageErrors: Counter
 }
 
 export class BrokerMetrics {
@@ -166,16 +151,6 @@ export class BrokerMetrics {
   }
 }
 
-const requestBean = (name: string, help: string): MetricName =>
-  bean('kafka.network', 'RequestMetrics', name, help)
-
-const fetchedBytes = bean(
-  'kafka.server',
-  'FetchStats',
-  'FetchedBytes',
-  'Record bytes per fetch response, for consumers and followers',
-)
-
 const topicBean = (name: string, help: string): MetricName =>
   bean('kafka.server', 'BrokerTopicMetrics', name, help)
 
@@ -213,51 +188,5 @@ function topicMetrics(registry: MetricsRegistry, labels: MetricLabels): TopicMet
     fetchRequests: counter('fetchRequests'),
     failedProduceRequests: counter('failedProduceRequests'),
     failedFetchRequests: counter('failedFetchRequests'),
-  }
-}
-
-function replicationMetrics(registry: MetricsRegistry): ReplicationMetrics {
-  const appendHistogram = (name: string, help: string, bounds: BucketBounds): Histogram =>
-    registry.histogram(bean('kafka.log', 'LogAppendStats', name, help), bounds)
-  return {
-    batchBytes: appendHistogram('BatchBytes', 'Bytes of a batch appended as leader', sizeBounds),
-    batchRecords: appendHistogram(
-      'BatchRecords',
-      'Records of a batch appended as leader',
-      countBounds,
-    ),
-    appendTime: appendHistogram(
-      'AppendTimeMs',
-      'Time to append a batch to the log, ms',
-      shortTimeBounds,
-    ),
-    replicationTime: registry.histogram(
-      requestBean('RemoteTimeMs', 'Time from append until all in-sync replicas have the batch, ms'),
-      timeBounds,
-      { request: 'Produce' },
-    ),
-    throttledBytesOut: registry.counter(
-      bean('kafka.server', 'LeaderReplication', 'BytesPerSec', 'Bytes sent under a throttle'),
-    ),
-    throttledBytesIn: registry.counter(
-      bean('kafka.server', 'FollowerReplication', 'BytesPerSec', 'Bytes fetched under a throttle'),
-    ),
-    storageErrors: registry.counter(
-      bean(
-        'kafka.server',
-        'ReplicaManager',
-        'StorageErrorsPerSec',
-        'Reads and requests that failed with a storage error',
-      ),
-    ),
-    followerFetchBytes: registry.histogram(fetchedBytes, sizeBounds, { from: 'follower' }),
-    bytesOut: registry.counter(
-      bean(
-        'kafka.server',
-        'BrokerTopicMetrics',
-        'ReplicationBytesOutPerSec',
-        'Bytes of batches sent to followers',
-      ),
-    ),
   }
 }

@@ -1,6 +1,6 @@
 /** Per-partition metrics, for Prometheus and as JMX beans. */
-import { type PerItemGauge, formatPerItemGauges } from './item-series.ts'
-import type { HostedPartition } from './replication/types.ts'
+import { type PerItemGauge, formatPerItemGauges } from '@trimaran/common/metrics/item-series'
+import type { HostedPartition } from '@trimaran/replication'
 
 type PartitionFamily = PerItemGauge<HostedPartition>
 

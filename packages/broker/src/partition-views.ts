@@ -1,8 +1,13 @@
 import type { BrokerId, TopicId } from '@trimaran/common'
-import { type Image, isInOfflineLogDir, type PartitionImage } from '@trimaran/metadata'
+import {
+  type Image,
+  isInOfflineLogDir,
+  type PartitionImage,
+  internalTopics,
+} from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { operationsNotRequested } from './access/caller.ts'
-import { internalTopics, isAlive, brokerEndpoint } from './topics.ts'
+import { isAlive, brokerEndpoint } from './topics.ts'
 
 /** The partition fields common to Metadata and DescribeTopicPartitions responses. */
 export interface PartitionView {

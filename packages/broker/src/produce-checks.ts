@@ -3,7 +3,7 @@
  * are validated together in one job, which may run on a worker thread.
  */
 import type { JobPayload, TopicId } from '@trimaran/common'
-import type { TopicImage } from '@trimaran/metadata'
+import { type TopicImage, internalTopics } from '@trimaran/metadata'
 import {
   type apis,
   type BatchHeader,
@@ -17,10 +17,10 @@ import {
   type RequestOf,
   validateProduceBatch,
 } from '@trimaran/protocol'
+import type { AppendPartition } from '@trimaran/replication'
 import type { HandlerContext } from './api/handler.ts'
-import type { AppendPartition } from './replication/types.ts'
 import { topicConfig } from './topic-configs.ts'
-import { internalTopics, partitionOf } from './topics.ts'
+import { partitionOf } from './topics.ts'
 
 type Request = RequestOf<typeof apis.produce>
 type Partitions = Request['topicData'][number]['partitionData']

@@ -1,7 +1,7 @@
 import type { BrokerEpoch, BrokerId, ProducerId } from '@trimaran/common'
 import type { NextProducerId } from '@trimaran/coordinator'
 import { errorCodes } from '@trimaran/protocol'
-import type { ControllerChannel } from './channels.ts'
+import type { ControllerChannel } from '@trimaran/replication'
 import { forward } from './forward.ts'
 
 /** The next block is requested when this many ids remain, which is a tenth of a block. */

@@ -7,7 +7,8 @@ import {
   waitAtMost,
 } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
-import type { ControllerChannel, MetadataChannel } from './channels.ts'
+import type { ControllerChannel } from '@trimaran/replication'
+import type { MetadataChannel } from './channels.ts'
 import { forward } from './forward.ts'
 import { type ImageWaiters, metadataWaitMs } from './image-waiters.ts'
 

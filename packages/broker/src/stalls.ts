@@ -10,10 +10,12 @@ import type {
 import type { GroupCoordinator, GroupOffsets } from '@trimaran/coordinator'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { Image } from '@trimaran/metadata'
-import type { ReplicaManager } from './replication/replica-manager.ts'
-import { aboutReplica } from './replication/replica-events.ts'
-import { StepRunner } from './replication/step-runner.ts'
-import type { HostedPartition } from './replication/types.ts'
+import {
+  type ReplicaManager,
+  aboutReplica,
+  StepRunner,
+  type HostedPartition,
+} from '@trimaran/replication'
 
 export interface StallsOptions {
   readonly nodeId: BrokerId

@@ -7,9 +7,8 @@ import {
   Settings,
   type TopicConfig,
 } from '@trimaran/metadata'
+import { spanSeconds, type IoRates, type TopicReplicaConfig } from '@trimaran/replication'
 import type { BrokerConfig } from './config.ts'
-import { spanSeconds } from './quotas/byte-rates.ts'
-import type { IoRates, TopicReplicaConfig } from './replication/types.ts'
 
 /**
  * The effective config of a topic on this broker. It is cheap, because the metadata image caches
@@ -80,7 +79,7 @@ const sameAsTotal = -2
 /**
  * Returns the overrides for a topic with tiered storage. The log's own retention and compaction are
  * disabled, because they could delete segments that are not uploaded yet. The retention limits move
- * to `tiering`, and `replication/tier/` enforces them.
+ * to `tiering`, and `replication/src/tier/` enforces them.
  */
 function tieredConfig(topic: TopicConfig, log: LogConfig): Partial<TopicReplicaConfig> {
   const unlimited = { retentionMs: -1, retentionBytes: -1 }

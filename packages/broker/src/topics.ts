@@ -1,6 +1,4 @@
-/**
- * Internal topic names, topic name validation, and lookups of brokers and leaders in the metadata.
- */
+/** Topic name validation, and lookups of brokers and leaders in the metadata. */
 import type { BrokerId, TopicId } from '@trimaran/common'
 import {
   advertisedAddress,
@@ -8,18 +6,6 @@ import {
   type PartitionImage,
   type TopicImage,
 } from '@trimaran/metadata'
-
-export const consumerOffsetsTopic = '__consumer_offsets'
-export const transactionStateTopic = '__transaction_state'
-export const shareGroupStateTopic = '__share_group_state'
-/** The metadata log. Clients cannot read or write it, but DescribeQuorum uses its name. */
-export const clusterMetadataTopic = '__cluster_metadata'
-/** Clients may read these topics, but only brokers write them. */
-export const internalTopics: ReadonlySet<string> = new Set([
-  consumerOffsetsTopic,
-  transactionStateTopic,
-  shareGroupStateTopic,
-])
 
 const topicNameLengthMax = 249
 const topicNamePattern = /^[a-zA-Z0-9._-]+$/

@@ -1,6 +1,6 @@
 import { apis } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { watch } from './support/replica-cluster.ts'
+import { watch } from '../../replication/test/support/replica-cluster.ts'
 import { batchOf, TestCluster } from './support/test-cluster.ts'
 
 const batchBytes = batchOf(['a']).length

@@ -1,6 +1,6 @@
+import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, decodeBatch, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { consumerOffsetsTopic } from '../src/topics.ts'
 import { GroupClient, settles, topicOffsets } from './support/group-client.ts'
 import { TestCluster } from './support/test-cluster.ts'
 

@@ -1,10 +1,10 @@
+import { itemSeriesMax } from '@trimaran/common/metrics/item-series'
 import { expect, test } from 'vitest'
 import { readPrometheusText } from '@trimaran/common/testing/prometheus-text'
 import { groupMetricsText } from '../src/group-series.ts'
-import { itemSeriesMax } from '../src/item-series.ts'
 import { BrokerMetrics } from '../src/metrics.ts'
 import { partitionMetricsText } from '../src/partition-series.ts'
-import type { HostedPartition } from '../src/replication/types.ts'
+import type { HostedPartition } from '../../replication/src/types.ts'
 
 const hosted = (topicName: string, partition: number, isLeader = true): HostedPartition => ({
   topicId: topicName,

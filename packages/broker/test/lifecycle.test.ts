@@ -2,9 +2,9 @@ import { ClusterError, Prng, zeroUuid } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import type { ControllerChannel } from '../src/channels.ts'
+import type { ControllerChannel } from '../../replication/src/channels.ts'
 import { BrokerLifecycle, type LifecycleState } from '../src/lifecycle.ts'
-import { StandInController } from './support/stand-in-controller.ts'
+import { StandInController } from '../../replication/test/support/stand-in-controller.ts'
 
 const registration = {
   brokerId: 1,

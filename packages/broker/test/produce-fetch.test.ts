@@ -13,7 +13,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest'
 import { collectGarbage } from '../../common/test/collect-garbage.ts'
 import { CloseConnection } from '../src/index.ts'
 import { requestFrame, type TestClient, TestConnection } from './support/client.ts'
-import { deletionRecords } from './support/stand-in-controller.ts'
+import { deletionRecords } from '../../replication/test/support/stand-in-controller.ts'
 import { batchOf, flushMicrotasks, TestCluster } from './support/test-cluster.ts'
 
 let cluster: TestCluster

@@ -1,4 +1,5 @@
 import { zeroUuid } from '@trimaran/common'
+import { shareGroupStateTopic } from '@trimaran/metadata'
 import {
   aclOperations,
   aclPermissions,
@@ -9,7 +10,6 @@ import {
 } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { standardAuthorizer } from '../src/index.ts'
-import { shareGroupStateTopic } from '../src/topics.ts'
 import { GroupClient, settles } from './support/group-client.ts'
 import { batchOf, TestCluster } from './support/test-cluster.ts'
 

@@ -1,9 +1,9 @@
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { shareStateError } from '@trimaran/coordinator'
+import { shareGroupStateTopic } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { Persister } from '../src/share-state/persister.ts'
-import { shareGroupStateTopic } from '../src/topics.ts'
 
 const { NONE, COORDINATOR_NOT_AVAILABLE, UNKNOWN_TOPIC_OR_PARTITION } = errorCodes
 

@@ -1,5 +1,6 @@
 import { must, markOwned } from '@trimaran/common'
 import type { AddPartitionsRequest } from '@trimaran/coordinator'
+import { transactionStateTopic } from '@trimaran/metadata'
 import {
   apis,
   type BatchToEncode,
@@ -8,7 +9,6 @@ import {
   type TransactionMarker,
 } from '@trimaran/protocol'
 import { expect, onTestFinished, test } from 'vitest'
-import { transactionStateTopic } from '../src/topics.ts'
 import { firstSequenceCountMax, FirstSequences } from '../src/transactions/first-sequences.ts'
 import { requestFrame } from './support/client.ts'
 import { batchOf, flushMicrotasks, TestCluster } from './support/test-cluster.ts'

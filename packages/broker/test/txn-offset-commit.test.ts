@@ -1,7 +1,7 @@
 import { must, Prng } from '@trimaran/common'
+import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { consumerOffsetsTopic } from '../src/topics.ts'
 import { topicOffsets } from './support/group-client.ts'
 import { responseOf, producerOn, transactionCluster } from './support/transaction-cluster.ts'
 

@@ -17,6 +17,7 @@ export {
   partitionOf,
   targetReplicationFactor,
 } from './image.ts'
+export * from './internal-topics.ts'
 export * from './loader.ts'
 export * from './partition-states.ts'
 export { type MapKey, PersistentMap } from './persistent-map.ts'

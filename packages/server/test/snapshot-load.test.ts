@@ -8,7 +8,7 @@ import {
   encodeSnapshot,
 } from '@trimaran/metadata'
 import { apis, encodeRequest } from '@trimaran/protocol'
-import { findAllReplicas } from '../../broker/src/replication/replica-changes.ts'
+import { findAllReplicas } from '../../replication/src/replica-changes.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
 import { ClusterIndex } from '../../controller/src/cluster-index.ts'
 import { ClosableConnectionContext } from '../../listener/src/kafka-connection.ts'

@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
-const unreadable = at('broker/src/replication/repair/unreadable-replicas.ts')
-const damaged = at('broker/src/replication/repair/corrupt-replicas.ts')
+const unreadable = at('replication/src/repair/unreadable-replicas.ts')
+const damaged = at('replication/src/repair/corrupt-replicas.ts')
 const hungDisks = at('controller/src/hung-disks.ts')
 const readErrorTest = testIn('server/test/read-errors.test.ts')
 

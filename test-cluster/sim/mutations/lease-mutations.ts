@@ -1,6 +1,6 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
-const acks = at('broker/src/replication/leader/leader-acks.ts')
+const acks = at('replication/src/leader/leader-acks.ts')
 const leaseTest = testIn('server/test/leader-lease.test.ts')
 
 export const leaseMutations = {

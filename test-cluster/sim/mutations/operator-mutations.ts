@@ -6,9 +6,9 @@ const node = at('server/src/node.ts')
 const losses = at('log/src/directory/losses.ts')
 const directoryNames = at('log/src/directory/directory-names.ts')
 const sealedSegments = at('log/src/recovery/sealed-segments.ts')
-const missingRecords = at('broker/src/replication/repair/missing-records.ts')
+const missingRecords = at('replication/src/repair/missing-records.ts')
 const comparedCopies = at('controller/src/recovery-election.ts')
-const cuts = at('broker/src/replication/follower/log-truncator.ts')
+const cuts = at('replication/src/follower/log-truncator.ts')
 
 /** These mutations reproduce former Trimaran bugs that only operator actions trigger. */
 export const operatorMutations = {

@@ -18,8 +18,8 @@ export const quotaMutations = {
   producersWaitForThrottled: {
     row: null,
     rule: 'the high watermark waits for a throttled replica that is not in sync',
-    edits: [at('broker/src/replication/leader/leader-state.ts')('!replica.isThrottled &&', '')],
-    test: testIn('broker/test/replication/throttles.test.ts')(
+    edits: [at('replication/src/leader/leader-state.ts')('!replica.isThrottled &&', '')],
+    test: testIn('replication/test/throttles.test.ts')(
       'never delays a producer with acks=all, during or after the reassignment',
     ),
     isBeyondSeeds: true,

@@ -1,8 +1,8 @@
 import { at, type Edit, type Mutation } from './mutation.ts'
 
 const controller = at('controller/src/tier.ts')
-const localRetention = at('broker/src/replication/tier/local-retention.ts')
-const bootstrap = at('broker/src/replication/tier/replica-bootstrap.ts')
+const localRetention = at('replication/src/tier/local-retention.ts')
+const bootstrap = at('replication/src/tier/replica-bootstrap.ts')
 const upload = at('tiering/src/upload/segment-upload.ts')
 const retention = at('tiering/src/upload/remote-retention.ts')
 const sweep = at('tiering/src/cleanup/sweep.ts')

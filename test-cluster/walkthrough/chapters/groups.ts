@@ -111,7 +111,7 @@ export const groups: Chapter = {
     {
       id: 'groups-13',
       what: 'consumers ask, and wait for `fetch.min.bytes` or `fetch.max.wait.ms`',
-      proof: ['packages/broker/test/replication/reads.test.ts', 'a fetch waits for minBytes'],
+      proof: ['packages/replication/test/reads.test.ts', 'a fetch waits for minBytes'],
     },
     {
       id: 'groups-14',

@@ -1,6 +1,6 @@
 import type { Chapter } from '../row.ts'
 
-const leader = 'packages/broker/test/replication/leader.test.ts'
+const leader = 'packages/replication/test/leader.test.ts'
 const brokers = 'packages/controller/test/brokers.test.ts'
 const states = 'packages/metadata/test/states.test.ts'
 const cluster = 'packages/testkit/test/cluster.test.ts'

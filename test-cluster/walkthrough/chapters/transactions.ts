@@ -161,7 +161,7 @@ export const transactions: Chapter = {
         const read = `kafka-console-consumer.sh ${bootstrap} --topic acks --from-beginning`
         expect(await kafka.ok(`${read} --max-messages 3`)).toBe('0\n1\n-1\n')
       },
-      proof: ['packages/broker/test/replication/manager.test.ts', 'acks all is answered when'],
+      proof: ['packages/replication/test/manager.test.ts', 'acks all is answered when'],
     },
   ],
 }

@@ -25,13 +25,13 @@
 import { emptyBytes, type BrokerId } from '@trimaran/common'
 import { fetchedBytes } from '@trimaran/log'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import { selectReadReplica } from '../read-replica.ts'
 import type {
   FetchPartition,
   FetchRequest,
   FetchResult,
   HostedPartition,
-} from '../replication/types.ts'
+} from '@trimaran/replication'
+import { selectReadReplica } from '../read-replica.ts'
 import { topicConfig } from '../topic-configs.ts'
 import { LeaderHints, partitionOf } from '../topics.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'

@@ -23,19 +23,13 @@
  * should rebootstrap.
  */
 import { zeroUuid } from '@trimaran/common'
-import type { TopicImage } from '@trimaran/metadata'
+import { type TopicImage, clusterMetadataTopic, internalTopics } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations, operationsNotRequested } from '../access/caller.ts'
 import { failedTopic, PartitionViews, type PartitionView } from '../partition-views.ts'
 import { needsRecentlyFenced } from '../recently-fenced.ts'
-import {
-  brokerEndpoint,
-  clusterMetadataTopic,
-  clusterView,
-  internalTopics,
-  topicNameError,
-} from '../topics.ts'
+import { brokerEndpoint, clusterView, topicNameError } from '../topics.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler, type HandlerContext } from './handler.ts'
 

@@ -8,10 +8,9 @@
  * - Partitions of an unknown topic id get UNKNOWN_TOPIC_ID.
  */
 import type { FetchOffsetsResponse } from '@trimaran/coordinator'
-import type { Image } from '@trimaran/metadata'
+import { type Image, consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach, filterResponse, type AccessResult } from '../access/rules.ts'
-import { consumerOffsetsTopic } from '../topics.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 import { confirmMetadata, isResigning } from './stale-reads.ts'
 

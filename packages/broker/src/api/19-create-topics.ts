@@ -11,12 +11,16 @@
  * - When `controller_mutation_rate` is exceeded, v6+ rejects topics, and older versions are only
  *   throttled (KIP-599).
  */
-import { configSources, type ControllerRequests, describeTopicConfigs } from '@trimaran/metadata'
+import {
+  configSources,
+  type ControllerRequests,
+  describeTopicConfigs,
+  clusterMetadataTopic,
+} from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEach } from '../access/rules.ts'
 import { type Forwarded, splitByPartitionCount } from '../forward.ts'
 import { createPartForwarder } from './forward-change.ts'
-import { clusterMetadataTopic } from '../topics.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 import { logChange } from './audit-log.ts'

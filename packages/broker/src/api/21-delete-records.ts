@@ -7,10 +7,11 @@
  * Compact-only topics fail with POLICY_VIOLATION, because any record may be the only value of its
  * key.
  */
+import { internalTopics } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
 import { topicConfig } from '../topic-configs.ts'
-import { internalTopics, partitionOf } from '../topics.ts'
+import { partitionOf } from '../topics.ts'
 import { findDuplicates } from './duplicates.ts'
 import { handler, type HandlerContext } from './handler.ts'
 import { successfulResults, logChange } from './audit-log.ts'

@@ -9,9 +9,10 @@
  */
 import { must } from '@trimaran/common'
 import type { TransactionPartition } from '@trimaran/coordinator'
+import { consumerOffsetsTopic, internalTopics } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { respondWith, type AccessResult } from '../access/rules.ts'
-import { consumerOffsetsTopic, internalTopics, partitionOf } from '../topics.ts'
+import { partitionOf } from '../topics.ts'
 import { downgradeProducerFenced } from './producer-fenced.ts'
 import { handler, type AdminContext, type HandlerContext } from './handler.ts'
 

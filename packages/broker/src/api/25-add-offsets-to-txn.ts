@@ -7,8 +7,8 @@
  * because an unknown partition would get no marker.
  */
 import { must } from '@trimaran/common'
+import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
-import { consumerOffsetsTopic } from '../topics.ts'
 import { downgradeProducerFenced } from './producer-fenced.ts'
 import { buildChangeOrigin } from './forward-change.ts'
 import { handler } from './handler.ts'

@@ -11,9 +11,10 @@
  * - A negative producer id is INVALID_REQUEST. Markers for `__transaction_state` are
  *   INVALID_TOPIC_EXCEPTION.
  */
+import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import type { RequestOf, ResponseOf, TransactionMarker } from '@trimaran/protocol'
-import { partitionOf, transactionStateTopic } from '../topics.ts'
+import { partitionOf } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.writeTxnMarkers>

@@ -10,9 +10,9 @@
  * Requests from one connection are appended in order, even if one waits for verification.
  */
 import { coordinatorError } from '@trimaran/coordinator'
+import { consumerOffsetsTopic } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
 import { authorizeEachTopic } from '../access/rules.ts'
-import { consumerOffsetsTopic } from '../topics.ts'
 import { inConnectionOrder } from '../transactions/connection-order.ts'
 import type { VerificationResult } from '../transactions/verification.ts'
 import { handler, type HandlerContext } from './handler.ts'

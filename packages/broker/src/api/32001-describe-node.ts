@@ -9,10 +9,10 @@
 import { redactOverrideWarnings } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { errorCodes, privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import type { HostedPartition } from '@trimaran/replication'
 import { checkedByHandler } from '../access/rules.ts'
 import { isStallVisible } from '../access/visible-events.ts'
-import { visibleTierStatus } from '../replication/tier/status-access.ts'
-import type { HostedPartition } from '../replication/types.ts'
+import { visibleTierStatus } from '../tier/status-access.ts'
 import { handler, type AdminContext } from './handler.ts'
 
 type Request = RequestOf<typeof privateApis.describeNode>

@@ -6,8 +6,8 @@
  * (KIP-1066).
  */
 import { apis, errorCodes, type RequestOf } from '@trimaran/protocol'
+import type { LogDirDescription } from '@trimaran/replication'
 import { respondWith } from '../access/rules.ts'
-import type { LogDirDescription } from '../replication/types.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler } from './handler.ts'
 

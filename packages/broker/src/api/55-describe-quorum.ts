@@ -5,11 +5,10 @@
  *
  * Any partition other than `__cluster_metadata`-0 gets UNKNOWN_TOPIC_OR_PARTITION.
  */
-import type { QuorumReplica } from '@trimaran/metadata'
+import { type QuorumReplica, clusterMetadataTopic } from '@trimaran/metadata'
 import { apis, errorCodes, type ResponseOf } from '@trimaran/protocol'
 import { requireClusterAccess } from '../access/rules.ts'
 import { forward } from '../forward.ts'
-import { clusterMetadataTopic } from '../topics.ts'
 import { partitionsByTopic } from './duplicates.ts'
 import { handler, type AdminContext } from './handler.ts'
 

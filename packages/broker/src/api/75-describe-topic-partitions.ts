@@ -11,12 +11,17 @@
  * (eligible leader replicas) replaces it, and is then listed in `lastKnownElr`.
  */
 import { zeroUuid } from '@trimaran/common'
-import type { Image, PartitionImage, TopicImage } from '@trimaran/metadata'
+import {
+  type Image,
+  type PartitionImage,
+  type TopicImage,
+  internalTopics,
+} from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import { checkedByHandler } from '../access/rules.ts'
 import { authorizedOperations } from '../access/caller.ts'
 import { failedTopic, PartitionViews } from '../partition-views.ts'
-import { internalTopics, topicNameError } from '../topics.ts'
+import { topicNameError } from '../topics.ts'
 import { handler, type HandlerContext } from './handler.ts'
 
 type Request = RequestOf<typeof apis.describeTopicPartitions>

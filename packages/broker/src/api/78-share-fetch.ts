@@ -14,7 +14,7 @@
  */
 import { TopicPartitionMap } from '@trimaran/common'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import type { PartitionName } from '../replication/types.ts'
+import type { PartitionName } from '@trimaran/replication'
 import {
   type Delivery,
   deliveryWithoutRecords,

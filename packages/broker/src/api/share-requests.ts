@@ -1,7 +1,7 @@
 /** Helpers shared by ShareFetch and ShareAcknowledge. */
 import { TopicPartitionMap, type TopicId } from '@trimaran/common'
 import { type apis, errorCodes, type RequestOf } from '@trimaran/protocol'
-import type { CurrentLeader, PartitionName } from '../replication/types.ts'
+import type { CurrentLeader, PartitionName } from '@trimaran/replication'
 import { type AcknowledgementBatch, parseAcknowledgements } from '../share/acknowledgements.ts'
 import type { SessionRequest } from '../share/share-leader.ts'
 import { notLoadedResult, errorResult } from '../share/share-partition.ts'

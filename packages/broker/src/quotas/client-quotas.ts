@@ -7,9 +7,9 @@ import {
   Settings,
 } from '@trimaran/metadata'
 import { apis, type ResponseOf } from '@trimaran/protocol'
+import { computeMaxFetchBytes, spanSeconds } from '@trimaran/replication'
 import type { AdminServices, RequestHeader } from '../api/handler.ts'
 import type { ConnectionContext } from '../connection.ts'
-import { computeMaxFetchBytes, spanSeconds } from './byte-rates.ts'
 import { ClientBucket } from './client-bucket.ts'
 
 export type QuotaKind = 'produce' | 'fetch' | 'request'

@@ -1,5 +1,5 @@
 import { labelText } from '@trimaran/common/metrics'
-import { formatPerItemGauges } from '../item-series.ts'
+import { formatPerItemGauges } from '@trimaran/common/metrics/item-series'
 import type { ClientBucket } from './client-bucket.ts'
 import type { ClientQuotas, QuotaKind } from './client-quotas.ts'
 

@@ -16,14 +16,14 @@ import {
   type ShareStateOperation,
   type ShareStateResult,
 } from '@trimaran/coordinator'
-import type { Image } from '@trimaran/metadata'
+import { type Image, shareGroupStateTopic } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type {
   ReadShareStateRequest,
   ShareStateChannel,
   WriteShareStateRequest,
 } from '../channels.ts'
-import { partitionOf, shareGroupStateTopic } from '../topics.ts'
+import { partitionOf } from '../topics.ts'
 
 /** The bounds of the exponential retry backoff. */
 const initialBackoffMs = 2

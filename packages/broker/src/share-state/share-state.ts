@@ -7,7 +7,8 @@ import {
   type ShareProgress,
   type ShareStateOperation,
 } from '@trimaran/coordinator'
-import type { Delta } from '@trimaran/metadata'
+import { type Delta, consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/metadata'
+import { listOffsetTimestamps } from '@trimaran/replication'
 import type { TopicAutoCreator } from '../auto-create.ts'
 import type {
   LogComparison,
@@ -18,9 +19,8 @@ import type {
   ShareStateResponse,
 } from '../channels.ts'
 import { ReplicatedLog, type ReplicatedLogOptions } from '../coordinator-log.ts'
-import { listOffsetTimestamps } from '../replication/types.ts'
 import { createLogCheckpoint, truncationSince } from '../share/log-checkpoint.ts'
-import { consumerOffsetsTopic, partitionOf, shareGroupStateTopic } from '../topics.ts'
+import { partitionOf } from '../topics.ts'
 import { PeerCalls } from '../transactions/peer-calls.ts'
 import { Persister } from './persister.ts'
 

@@ -1,7 +1,7 @@
 import type { Clock, LogEvent, EmitEvent, TimerQueue } from '@trimaran/common'
 import type { ShareGroupSettings } from '@trimaran/metadata'
+import type { ReplicaManager } from '@trimaran/replication'
 import type { ShareStateChannel } from '../channels.ts'
-import type { ReplicaManager } from '../replication/replica-manager.ts'
 import type { PoisonEvents } from './poison-events.ts'
 import type { ShareMetrics } from './share-metrics.ts'
 

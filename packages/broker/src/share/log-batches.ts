@@ -1,8 +1,7 @@
 /** Parses the batch headers of a share fetch read. Records are not decoded. */
 import { concatBytes, emptyBytes, freeBuffer, lendView } from '@trimaran/common'
 import { forEachBatch } from '@trimaran/protocol'
-import { copyIfSparse } from '../replication/consumer/consumer-reads.ts'
-import type { FetchResult } from '../replication/types.ts'
+import { copyIfSparse, type FetchResult } from '@trimaran/replication'
 import type { AcquiredRange, LogBatch } from './selection.ts'
 
 export interface ReadBatch extends LogBatch {

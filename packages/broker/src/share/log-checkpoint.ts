@@ -6,7 +6,7 @@
  */
 import type { Offset } from '@trimaran/common'
 import type { LogCheckpoint, LogTruncation } from '@trimaran/coordinator'
-import type { HostedPartition } from '../replication/types.ts'
+import type { HostedPartition } from '@trimaran/replication'
 
 /**
  * Leader epochs per checkpoint. Each takes 13 bytes in a state record. If a truncation removes all

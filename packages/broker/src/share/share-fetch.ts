@@ -1,7 +1,12 @@
 import { emptyBytes, freeBuffer, type Timer } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import { memoryWaitMinMs } from '../replication/consumer/fetch-memory.ts'
-import type { FetchPartition, FetchResult, Isolation, Requester } from '../replication/types.ts'
+import {
+  memoryWaitMinMs,
+  type FetchPartition,
+  type FetchResult,
+  type Isolation,
+  type Requester,
+} from '@trimaran/replication'
 import type { ShareContext } from './context.ts'
 import { parseBatches, type ReadBatch, extractAcquiredBatches } from './log-batches.ts'
 import type { AcquiredRange } from './selection.ts'

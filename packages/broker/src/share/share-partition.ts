@@ -11,7 +11,7 @@ import {
   type HostedPartition,
   type ListOffsetRequest,
   listOffsetTimestamps,
-} from '../replication/types.ts'
+} from '@trimaran/replication'
 import { type Acknowledgement, acknowledgeTypes } from './acknowledgements.ts'
 import type { ShareContext } from './context.ts'
 import { createLogCheckpoint, truncationSince } from './log-checkpoint.ts'

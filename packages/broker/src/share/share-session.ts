@@ -1,5 +1,5 @@
 import { TopicPartitionMap, must } from '@trimaran/common'
-import type { PartitionName, Requester } from '../replication/types.ts'
+import type { PartitionName, Requester } from '@trimaran/replication'
 import type { ShareContext } from './context.ts'
 import { type Delivery, ShareFetch, type ShareFetchLimits } from './share-fetch.ts'
 import type { SharePartition } from './share-partition.ts'

@@ -1,6 +1,6 @@
 import type { Clock } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
-import type { PartitionName } from '../replication/types.ts'
+import type { PartitionName } from '@trimaran/replication'
 
 /** Beyond this count the oldest entry is evicted. 20,000 × ~200 B = 4 MB. */
 export const firstSequenceCountMax = 20_000

@@ -1,4 +1,4 @@
-import type { ReplicaManager } from '../replication/replica-manager.ts'
+import type { ReplicaManager } from '@trimaran/replication'
 
 /** Kafka's margin beyond the maximum transaction timeout before a transaction counts as late. */
 const lateMarginMs = 5 * 60_000

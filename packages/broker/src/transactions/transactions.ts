@@ -7,8 +7,14 @@ import type {
   TransactionCounts,
   TransactionPartition,
 } from '@trimaran/coordinator'
-import { brokerConfigLayers, type Image } from '@trimaran/metadata'
+import {
+  brokerConfigLayers,
+  type Image,
+  consumerOffsetsTopic,
+  transactionStateTopic,
+} from '@trimaran/metadata'
 import { errorCodes, type MarkerResult } from '@trimaran/protocol'
+import type { ReplicaManager } from '@trimaran/replication'
 import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
@@ -21,8 +27,7 @@ import type { BrokerConfig } from '../config.ts'
 import { producerIdExpirationMs } from '../topic-configs.ts'
 import { ReplicatedLog } from '../coordinator-log.ts'
 import type { ImageWaiters } from '../image-waiters.ts'
-import type { ReplicaManager } from '../replication/replica-manager.ts'
-import { consumerOffsetsTopic, partitionOf, transactionStateTopic } from '../topics.ts'
+import { partitionOf } from '../topics.ts'
 import { MarkerReceiver } from './marker-receiver.ts'
 import { RetryingMarkerSender } from './marker-sender.ts'
 import { type OpenTransactions, collectOpenTransactions } from './open-transactions.ts'

@@ -12,8 +12,8 @@ import { type Clock, type LogEvent, noEpoch, type TopicId } from '@trimaran/comm
 import type { AddPartitionsResponse } from '@trimaran/coordinator'
 import { findDuplicate } from '@trimaran/log'
 import { type BatchHeader, errorCodes, errorInfo, type TransactionGuard } from '@trimaran/protocol'
+import type { HostedPartition, PartitionName } from '@trimaran/replication'
 import type { AddOrVerifyRequest } from '../channels.ts'
-import type { HostedPartition, PartitionName } from '../replication/types.ts'
 import { FirstSequences } from './first-sequences.ts'
 
 export interface VerificationOptions {

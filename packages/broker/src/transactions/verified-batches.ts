@@ -1,5 +1,5 @@
 import { errorCodes } from '@trimaran/protocol'
-import type { AppendPartition } from '../replication/types.ts'
+import type { AppendPartition } from '@trimaran/replication'
 import type { VerificationResult, Verification } from './verification.ts'
 
 /**

@@ -1,4 +1,4 @@
-import { emptyImage } from '@trimaran/metadata'
+import { emptyImage, consumerOffsetsTopic, shareGroupStateTopic } from '@trimaran/metadata'
 import {
   apis,
   shareSnapshotRecord,
@@ -8,7 +8,6 @@ import {
 import { describe, expect, test, vi } from 'vitest'
 import { shareGroupLag } from '../../../testkit/src/in-process/lag.ts'
 import { acknowledgeTypes } from '../../src/share/acknowledgements.ts'
-import { consumerOffsetsTopic, shareGroupStateTopic } from '../../src/topics.ts'
 import { groupId, shareCluster } from '../support/share-cluster.ts'
 
 const { accept } = acknowledgeTypes

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
+import { shareGroupStateTopic } from '@trimaran/metadata'
 import { apis, forEachBatch } from '@trimaran/protocol'
 import { expect, onTestFinished } from 'vitest'
-import { shareGroupStateTopic } from '../../src/topics.ts'
 import { batchOf, TestCluster } from './test-cluster.ts'
 
 export const groupId = 'workers'

@@ -18,7 +18,7 @@ import { encodeBatch, errorCodes } from '@trimaran/protocol'
 import { Broker, type BrokerChannel, brokerConfig } from '../../src/index.ts'
 import { topicReplicaConfig } from '../../src/topic-configs.ts'
 import { TestClient, TestConnection } from './client.ts'
-import { StandInController } from './stand-in-controller.ts'
+import { StandInController } from '../../../replication/test/support/stand-in-controller.ts'
 import { createHashing } from '../../../runtime/src/hashing.ts'
 
 const directoryIdOf = (id: BrokerId): string => `directory${String(id).padStart(12, '0')}A`

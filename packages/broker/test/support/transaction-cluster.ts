@@ -1,7 +1,7 @@
 import { must } from '@trimaran/common'
+import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, onTestFinished } from 'vitest'
-import { transactionStateTopic } from '../../src/topics.ts'
 import { batchOf, TestCluster } from './test-cluster.ts'
 
 /**

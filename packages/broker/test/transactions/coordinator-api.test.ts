@@ -1,6 +1,6 @@
+import { consumerOffsetsTopic, transactionStateTopic } from '@trimaran/metadata'
 import { type Api, apis, errorCodes, type OutgoingRequestOf } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { consumerOffsetsTopic, transactionStateTopic } from '../../src/topics.ts'
 import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 
 const { NONE, PRODUCER_FENCED, INVALID_PRODUCER_EPOCH } = errorCodes

@@ -1,6 +1,6 @@
+import { transactionStateTopic } from '@trimaran/metadata'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
-import { transactionStateTopic } from '../../src/topics.ts'
 import { TestCluster } from '../support/test-cluster.ts'
 import { responseOf, producerOn, transactionCluster } from '../support/transaction-cluster.ts'
 

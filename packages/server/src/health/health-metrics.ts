@@ -3,7 +3,7 @@
  * queries no peer: each node evaluates its copy of the metadata, its own storage and its own event
  * journal. To get the state of the cluster, take the maximum of each series over all nodes.
  */
-import { formatPerItemGauges } from '@trimaran/broker'
+import { formatPerItemGauges } from '@trimaran/common/metrics/item-series'
 import type { NodeId } from '@trimaran/common'
 import { collectFindings, ruleNames, deriveHealthStatus } from '@trimaran/diagnostics/findings'
 import { listUnchecked } from '@trimaran/diagnostics/findings/unchecked'

@@ -1,4 +1,4 @@
-import { type PerItemGauge, formatPerItemGauges } from '@trimaran/broker'
+import { type PerItemGauge, formatPerItemGauges } from '@trimaran/common/metrics/item-series'
 import { labelText } from '@trimaran/common/metrics'
 import type { BrokerImage, Image, TopicImage } from '@trimaran/metadata'
 

@@ -1,0 +1,55 @@
+import { ObjectStoreError } from '@trimaran/common/object-store'
+import { errorCodes, type privateApis, type RequestOf, type ResponseOf } from '@trimaran/protocol'
+import { isOperationalError } from '@trimaran/tiering/operational-error'
+import { forkTier, planTakeover, takeOverTiers } from '@trimaran/tiering/ownership/takeover'
+import { activeTier } from '@trimaran/tiering/ownership/tier-updates'
+import { logChange } from '../api/audit-log.ts'
+import type { HandlerContext } from '../api/handler.ts'
+
+type Response = ResponseOf<typeof privateApis.alterTier>
+type Result = Partial<Response> & Pick<Response, 'errorCode'>
+
+const invalid = (errorMessage: string): Result => ({
+  errorCode: errorCodes.INVALID_REQUEST,
+  errorMessage,
+})
+
+/**
+ * Serves AlterTier, which resolves a conflict between two clusters that use the same tier (a
+ * cluster's key prefix in the bucket). `fork` makes this cluster write under a new prefix, and
+ * `takeOver` makes it the owner of the existing data. Without `expectedTierId`, the request is a
+ * dry run.
+ */
+export async function handleAlterTier(
+  { operation, expectedTierId }: RequestOf<typeof privateApis.alterTier>,
+  handlerContext: HandlerContext,
+): Promise<Result> {
+  if (operation !== 'fork' && operation !== 'takeOver')
+    return invalid('The operation must be fork or takeOver.')
+  const context = handlerContext.replicas.tiering?.context
+  if (context === undefined)
+    return invalid(`Tiered storage is disabled on broker ${handlerContext.nodeId}.`)
+  try {
+    let targets: Response['targets'] = []
+    if (expectedTierId === null) {
+      if (operation === 'takeOver') targets = await planTakeover(context)
+    } else if (operation === 'fork') {
+      const newTierId = await forkTier(context, expectedTierId)
+      logChange(handlerContext, 'tier forked', [expectedTierId], { newTierId })
+    } else {
+      targets = await takeOverTiers(context, expectedTierId)
+      logChange(
+        handlerContext,
+        'tiers taken over',
+        targets.map(({ tierId }) => tierId),
+      )
+    }
+    if (expectedTierId !== null) await handlerContext.propagation.waitForAllBrokers()
+    const { location } = context.store
+    return { errorCode: errorCodes.NONE, location, tierId: activeTier(context).id, targets }
+  } catch (error) {
+    if (!isOperationalError(error)) throw error
+    const code = error instanceof ObjectStoreError ? 'KAFKA_STORAGE_ERROR' : 'UNKNOWN_SERVER_ERROR'
+    return { errorCode: errorCodes[code], errorMessage: (error as Error).message }
+  }
+}

@@ -1,0 +1,124 @@
+import type {
+  BrokerEpoch,
+  BrokerId,
+  DiskState,
+  LeaderEpoch,
+  Offset,
+  PartitionEpoch,
+  TopicId,
+} from '@trimaran/common'
+import type { ControllerRequests } from '@trimaran/metadata'
+
+/** Sends requests to the active controller, and rediscovers it after a failover. */
+export interface ControllerChannel {
+  /**
+   * Resolves with the controller's response. Rejects with ClusterError NOT_CONTROLLER,
+   * RPC_UNAVAILABLE or RPC_TIMEOUT if none arrives within `timeoutMs`, in which case the outcome is
+   * unknown.
+   */
+  request<K extends keyof ControllerRequests>(
+    kind: K,
+    request: ControllerRequests[K]['request'],
+    timeoutMs?: number,
+  ): Promise<ControllerRequests[K]['response']>
+}
+
+/** Followers fetch from a leader broker: many partitions in one request, long-polled. */
+export interface ReplicaFetchChannel {
+  /**
+   * Rejects with ClusterError RPC_UNAVAILABLE as soon as the link breaks, or RPC_TIMEOUT if the
+   * response is lost or stalls.
+   */
+  fetch(leader: BrokerId, request: ReplicaFetchRequest): Promise<ReplicaFetchResponse>
+  /** Returns true while a large response from this leader is being received. */
+  isResponseArriving?(leader: BrokerId): boolean
+}
+
+/**
+ * Incremental, like KIP-227: lists only the partitions that changed since the session's previous
+ * request.
+ */
+export interface ReplicaFetchRequest {
+  readonly replicaId: BrokerId
+  readonly brokerEpoch: BrokerEpoch
+  /** Chosen by the follower. A new id starts an empty session. */
+  readonly sessionId: number
+  /** Epoch 0 starts the session, followed by 1, 2, … An unexpected epoch gets `sessionUnknown`. */
+  readonly sessionEpoch: number
+  readonly maxWaitMs: number
+  readonly minBytes: number
+  readonly maxBytes: number
+  readonly partitions: readonly ReplicaFetchPartition[]
+  readonly forgotten: readonly { readonly topicId: TopicId; readonly partition: number }[]
+  /**
+   * The state of the follower's disk. Earlier releases do not send it, in which case the disk is
+   * assumed to have free space.
+   */
+  readonly diskState: DiskState
+  /** The follower's log directories that are fuller than `diskState`, if it has several. */
+  readonly fullLogDirs: readonly { readonly index: number; readonly state: DiskState }[]
+}
+export interface ReplicaFetchPartition {
+  readonly topicId: TopicId
+  readonly partition: number
+  readonly currentLeaderEpoch: LeaderEpoch
+  /**
+   * The partition epoch that the follower knows. It lets the leader recognize a fetch sent before
+   * the follower left the ISR, which must not add the follower back.
+   */
+  readonly partitionEpoch: PartitionEpoch
+  /** The follower's log end offset: everything below is replicated to it. */
+  readonly fetchOffset: Offset
+  readonly lastFetchedEpoch: LeaderEpoch
+  readonly logStartOffset: Offset
+  /** How many offsets below `logStartOffset` the follower serves from tiered storage. */
+  readonly remoteOffsetCount: number
+  /**
+   * True if the follower's oldest segment files were deleted manually, rather than by retention.
+   */
+  readonly hasMissingPrefix: boolean
+  /** The position of the replica's directory in the follower's `log.dirs`. */
+  readonly logDirIndex: number
+  readonly maxBytes: number
+}
+export interface ReplicaFetchResponse {
+  readonly sessionUnknown: boolean
+  /**
+   * A partition is listed only with records, an error, a divergence, or a new high watermark or log
+   * start.
+   */
+  readonly partitions: readonly ReplicaFetchResult[]
+}
+export interface ReplicaFetchResult {
+  readonly topicId: TopicId
+  readonly partition: number
+  /**
+   * A Kafka error code: 0, NOT_LEADER_OR_FOLLOWER, FENCED_LEADER_EPOCH, UNKNOWN_LEADER_EPOCH,
+   * OFFSET_OUT_OF_RANGE, …
+   */
+  readonly errorCode: number
+  readonly leaderEpoch: LeaderEpoch
+  readonly highWatermark: Offset
+  readonly logStartOffset: Offset
+  /**
+   * If the leader's oldest segment files were deleted manually, this is the offset at which its log
+   * started before. The offsets from here to its actual log start offset are its "missing prefix".
+   *
+   * With a divergence or OFFSET_OUT_OF_RANGE, this field is set whenever there is a missing prefix.
+   * Any other result puts that earlier offset in `logStartOffset`, so that followers of any release
+   * keep their copies of those records, and sets this field only if the follower has some of them.
+   */
+  readonly missingFromOffset: Offset | null
+  /**
+   * The leader's largest epoch not above the follower's last epoch, and its end offset, to which
+   * the follower truncates.
+   */
+  readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
+  /**
+   * The leader won an unclean election after the follower's last record, so it may be missing
+   * committed records.
+   */
+  readonly wasElectedUncleanly: boolean
+  /** Complete batches, in their on-disk format. */
+  readonly records: Uint8Array
+}

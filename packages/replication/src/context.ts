@@ -1,0 +1,68 @@
+import type {
+  BrokerEpoch,
+  BrokerId,
+  Clock,
+  ClusterError,
+  LogEvent,
+  Random,
+  TimerQueue,
+  EmitEvent,
+} from '@trimaran/common'
+import type { BrokerLogs, LogDirs } from '@trimaran/log'
+import type { ControllerChannel } from './channels.ts'
+import type { LeaderLease } from './leader-lease.ts'
+import type { ReplicationMetrics } from './metrics.ts'
+import type { ReplicationThrottle, ThrottleSide } from './replication-throttle.ts'
+import type { ImminentFetches } from './imminent-fetches.ts'
+import type { FullDisks } from './full-disks.ts'
+import type { PartitionEventLogger } from './partition-event-logger.ts'
+import type { PartitionTable } from './partition-table.ts'
+import type { Partition } from './partition.ts'
+import type { StalledDirs } from './stalled-dirs.ts'
+import type { StorageErrors } from './storage-errors.ts'
+import type { Tiering } from './tier/tiering.ts'
+import type { HungDiskEffects, ReplicaConfig } from './types.ts'
+
+/** Shared by all replication components of one broker. */
+export interface ReplicationContext {
+  readonly brokerId: BrokerId
+  readonly clock: Clock
+  readonly random: Random
+  readonly timers: TimerQueue
+  /** The replicas on this broker. */
+  readonly table: PartitionTable
+  /** Tracks which of the local and follower disks are full. */
+  readonly fullDisks: FullDisks
+  /** The offset ranges that logs lack because their oldest segment files were deleted manually. */
+  readonly missingPrefixes: BrokerLogs['missingPrefixes']
+  /** The log directories. This and `stalledDirs` are null if the broker has only one. */
+  readonly jbod: LogDirs | null
+  readonly stalledDirs: StalledDirs | null
+  /** Null while neither this broker nor the cluster uses tiered storage. */
+  tiering: Tiering | null
+  readonly storageErrors: StorageErrors
+  /** Reports whether disk I/O has stopped completing. */
+  readonly hungDisk: HungDiskEffects | undefined
+  /** The leaders to which this broker is about to send a replica fetch. */
+  readonly imminentFetches: ImminentFetches
+  readonly throttles: Readonly<Record<ThrottleSide, ReplicationThrottle>>
+  readonly config: ReplicaConfig
+  readonly logEvent: LogEvent
+  /** Records a cluster event in the node's journal. */
+  readonly emit: EmitEvent
+  readonly metrics: ReplicationMetrics
+  readonly partitionLogger: PartitionEventLogger
+  readonly controller: ControllerChannel
+  /** Confirms with the metadata quorum that this broker has not been replaced as a leader. */
+  readonly lease: LeaderLease
+  readonly brokerEpoch: () => BrokerEpoch
+  /** Stops serving a partition whose log has failed. Other partitions are unaffected. */
+  readonly takeOffline: (partition: Partition, error: ClusterError) => void
+  /** True if a read of the replica's records has failed repeatedly. */
+  readonly isUnreadable: (partition: Partition) => boolean
+  /**
+   * Rebuilds a diverged follower whose log is too corrupt to truncate. Returns false if it was
+   * rebuilt too recently.
+   */
+  readonly rebuildDiverged: (partition: Partition, error: ClusterError) => boolean
+}

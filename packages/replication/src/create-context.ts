@@ -1,0 +1,66 @@
+/** Creates the state and services that a broker's replication components share. */
+import { TimerQueue } from '@trimaran/common'
+import { MetricsRegistry } from '@trimaran/common/metrics'
+import { permanentLease } from './leader-lease.ts'
+import { replicationMetrics } from './metrics.ts'
+import { ReplicationThrottle } from './replication-throttle.ts'
+import type { ReplicationContext } from './context.ts'
+import { FullDisks } from './full-disks.ts'
+import { directoriesOf, jbodOf } from './log-dirs.ts'
+import { PartitionEventLogger } from './partition-event-logger.ts'
+import { StalledDirs } from './stalled-dirs.ts'
+import { StorageErrors } from './storage-errors.ts'
+import { type TierHooks, Tiering } from './tier/tiering.ts'
+import type { ReplicaManagerOptions } from './types.ts'
+
+type ManagerParts = 'table' | 'imminentFetches' | 'takeOffline' | 'isUnreadable' | 'rebuildDiverged'
+
+export function createContext(
+  options: ReplicaManagerOptions,
+  parts: Pick<ReplicationContext, ManagerParts>,
+): ReplicationContext {
+  const { brokerId, clock, random, config, logEvent, logs } = options
+  const metrics = options.metrics ?? replicationMetrics(new MetricsRegistry())
+  const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
+  const reporting = { emit: options.emit, table: parts.table, metrics }
+  const storageErrors = new StorageErrors({ ...base, ...reporting })
+  const jbod = jbodOf(logs)
+  return {
+    ...base,
+    random,
+    missingPrefixes: logs.missingPrefixes,
+    ...reporting,
+    storageErrors,
+    hungDisk: options.hungDisk,
+    fullDisks: new FullDisks(brokerId, directoriesOf(logs), storageErrors),
+    jbod,
+    tiering: null,
+    stalledDirs: jbod && new StalledDirs(clock, jbod),
+    throttles: {
+      leader: new ReplicationThrottle(base, 'leader', metrics.throttledBytesOut),
+      follower: new ReplicationThrottle(base, 'follower', metrics.throttledBytesIn),
+    },
+    config,
+    partitionLogger: new PartitionEventLogger(clock, logEvent),
+    controller: options.controller,
+    lease: options.lease ?? permanentLease,
+    brokerEpoch: options.brokerEpoch,
+    ...parts,
+  }
+}
+
+/**
+ * Starts tiered storage if this broker has an object store, or if the cluster uses tiered storage.
+ * In the latter case even a broker without a store needs it, to take the uploaded records of its
+ * partitions into account.
+ */
+export function startTieringIfUsed(
+  context: ReplicationContext,
+  { tier }: ReplicaManagerOptions,
+  hooks: TierHooks,
+): void {
+  if (context.tiering !== null || tier === undefined) return
+  if (tier.store === undefined && context.table.image.tier === null) return
+  context.tiering = new Tiering(context, tier, hooks)
+  context.tiering.start()
+}

@@ -1,0 +1,542 @@
+import {
+  backoffMs,
+  type BrokerId,
+  TopicPartitionMap,
+  ClusterError,
+  freeBuffer,
+  partitionKey,
+  type Timer,
+} from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type {
+  ReplicaFetchChannel,
+  ReplicaFetchPartition,
+  ReplicaFetchResponse,
+  ReplicaFetchResult,
+} from '../channels.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { Flusher } from '../flusher.ts'
+import type { Partition } from '../partition.ts'
+import type { PartitionName } from '../types.ts'
+import type { FetchPosition, FollowerState } from './follower-state.ts'
+
+interface ReplicaFetcherOptions {
+  readonly leader: BrokerId
+  readonly peers: ReplicaFetchChannel
+  readonly flusher: Flusher
+  /** Appends to or truncates the partition's log according to the response. */
+  readonly apply: (
+    partition: Partition,
+    follower: FollowerState,
+    requested: FetchPosition,
+    result: ReplicaFetchResult,
+  ) => ApplyResult
+  /**
+   * Handles a response for an outdated position, in which only the high watermark is still valid.
+   */
+  readonly applyStale: (
+    partition: Partition,
+    follower: FollowerState,
+    result: ReplicaFetchResult,
+  ) => void
+}
+
+/**
+ * What the fetcher does with a partition after a response.
+ *
+ * - 'again': include the partition in the next fetch.
+ * - 'idle': the log has not changed, so the leader's cached position is still valid.
+ * - 'flushing': include the partition only after `resume`.
+ * - 'backOff': fetch the partition again after a backoff.
+ * - 'stop': the log has failed, so stop fetching it.
+ */
+export type ApplyResult = 'again' | 'idle' | 'flushing' | 'backOff' | 'stop'
+
+interface FollowedPartition {
+  readonly partition: Partition
+  readonly follower: FollowerState
+  /**
+   * The position last sent to the leader, against which responses are checked. Null before the
+   * session's first fetch.
+   */
+  requested: FetchPosition | null
+  /**
+   * The session epoch of the last fetch that included the partition. Responses to earlier fetches
+   * are stale.
+   */
+  requestedInEpoch: number
+  failures: number
+  backoffTimer: Timer | null
+  /** Bytes of the last response that may not be written yet. */
+  pendingWriteBytes: number
+  /** Set if those bytes count against this log directory instead of the whole fetcher. */
+  slowDirectory: string | null
+  /** The last fetch reported that this throttled replica has caught up. */
+  hasCaughtUp: boolean
+}
+
+/**
+ * The first backoff is short, to recover quickly from a leader change. It doubles up to
+ * replica.fetch.backoff.ms.
+ */
+const initialBackoffMs = 20
+const hungDiskRetryMs = 1_000
+/**
+ * How long the next fetch waits for the previous response's records to be written. A healthy disk
+ * needs much less, so one fetch acknowledges all of them. With a slow disk, the other partitions
+ * continue after this time.
+ */
+const writeWaitMaxMs = 20
+/**
+ * Disk writes up to this size count as quick: they take less time than waking the writer thread.
+ */
+const quickWriteBytesMax = 32 * 1024
+/**
+ * Fetching from a leader pauses while more than this many of its bytes are waiting to be written.
+ */
+export const pendingWriteBytesMax = 16 * 1024 * 1024
+/** The session epoch is an int32 on the wire. */
+const sessionEpochMax = 2 ** 31 - 1
+const noPartitions: ReadonlySet<FollowedPartition> = new Set()
+
+/**
+ * Fetches all partitions that this broker follows from one leader, in one incremental session. The
+ * next fetch is sent as soon as a response is applied. A newly added partition does not wait for
+ * the long poll: a second fetch supersedes the waiting one, which the leader then completes. At
+ * most two fetches are in flight.
+ */
+export class ReplicaFetcher {
+  readonly #context: ReplicationContext
+  readonly #options: ReplicaFetcherOptions
+  readonly #followed = new TopicPartitionMap<FollowedPartition>()
+  readonly #changed = new Set<FollowedPartition>()
+  readonly #forgotten = new Map<string, PartitionName>()
+  /** Partitions still writing the last response's records, which they must not acknowledge yet. */
+  readonly #beingWritten = new Set<FollowedPartition>()
+  #writeTimer: Timer | null = null
+  #pendingWriteBytes = 0
+  /** The bytes of slow writes by log directory, if the broker has several. */
+  readonly #slowWriteBytes = new Map<string, number>()
+  /** Partitions that are fetched again once their directory has written some of those bytes. */
+  readonly #postponed = new Set<FollowedPartition>()
+  #sessionId = 0
+  /** The session epoch of the next request. */
+  #sessionEpoch = 0
+  #inFlight = 0
+  /** The latest fetch got an empty response, or was sent with the long wait that follows one. */
+  #isIdle = false
+  /** The last response had outdated records, which the leader sends again in the next one. */
+  #expectsResend = false
+  #failures = 0
+  #backoffTimer: Timer | null = null
+  #isStopped = false
+
+  constructor(context: ReplicationContext, options: ReplicaFetcherOptions) {
+    this.#context = context
+    this.#options = options
+    this.#newSession()
+  }
+
+  get size(): number {
+    return this.#followed.size
+  }
+
+  /** Starts fetching the partition, or restarts it with its new leader epoch. */
+  add(partition: Partition, follower: FollowerState): void {
+    this.#detach(partition)
+    const followed: FollowedPartition = {
+      partition,
+      follower,
+      requested: null,
+      requestedInEpoch: 0,
+      failures: 0,
+      backoffTimer: null,
+      pendingWriteBytes: 0,
+      slowDirectory: null,
+      hasCaughtUp: false,
+    }
+    this.#followed.set(partition.topicId, partition.partition, followed)
+    this.#changed.add(followed)
+    this.#forgotten.delete(partitionKey(partition.topicId, partition.partition))
+    // New metadata may mean that the leader is back, so cancel the backoff.
+    if (this.#backoffTimer) this.#context.timers.cancel(this.#backoffTimer)
+    this.#backoffTimer = null
+  }
+
+  remove(partition: Partition): void {
+    const followed = this.#detach(partition)
+    if (!followed?.requested) return
+    const { topicId, partition: index } = partition
+    this.#forgotten.set(partitionKey(topicId, index), { topicId, partition: index })
+  }
+
+  /** Includes the partition in the next fetch after a write, an fsync or a metadata change. */
+  resume(partition: Partition): void {
+    const followed = this.#find(partition)
+    if (!followed) return
+    this.#markWritten(followed)
+    if (followed.backoffTimer) return
+    this.#changed.add(followed)
+    if (this.#beingWritten.delete(followed)) this.#sendWhenWritten()
+    else this.send()
+  }
+
+  #markWritten(followed: FollowedPartition): void {
+    if (followed.slowDirectory === null) this.#pendingWriteBytes -= followed.pendingWriteBytes
+    else this.#addSlowWriteBytes(followed.slowDirectory, -followed.pendingWriteBytes)
+    followed.pendingWriteBytes = 0
+    followed.slowDirectory = null
+  }
+
+  /**
+   * Counts the partition's pending writes against its log directory instead of the whole fetcher,
+   * so that a slow directory does not pause fetching for the others.
+   */
+  #markSlow(followed: FollowedPartition): void {
+    if (this.#context.jbod === null || followed.slowDirectory !== null) return
+    followed.slowDirectory = followed.partition.log.logDirectory
+    this.#pendingWriteBytes -= followed.pendingWriteBytes
+    this.#addSlowWriteBytes(followed.slowDirectory, followed.pendingWriteBytes)
+  }
+
+  #addSlowWriteBytes(directory: string, sizeBytes: number): void {
+    const total = (this.#slowWriteBytes.get(directory) ?? 0) + sizeBytes
+    if (total === 0) this.#slowWriteBytes.delete(directory)
+    else this.#slowWriteBytes.set(directory, total)
+    if (sizeBytes >= 0) return
+    for (const followed of this.#postponed) this.#changed.add(followed)
+    this.#postponed.clear()
+  }
+
+  /**
+   * Postpones the partition if its directory has used up its share of the limit on pending writes.
+   */
+  #waitsForDirectory(followed: FollowedPartition): boolean {
+    const { jbod, config } = this.#context
+    if (jbod === null) return false
+    const shareBytes = (config.pendingWriteBytesMax ?? pendingWriteBytesMax) / jbod.dirs.length
+    if ((this.#slowWriteBytes.get(followed.partition.log.logDirectory) ?? 0) <= shareBytes)
+      return false
+    this.#changed.delete(followed)
+    this.#postponed.add(followed)
+    return true
+  }
+
+  /**
+   * Sends the next fetch once all records of the last response are written, so that one fetch
+   * acknowledges them all.
+   */
+  #sendWhenWritten(): void {
+    const { timers, clock, imminentFetches } = this.#context
+    if (this.#beingWritten.size > 0) {
+      this.#writeTimer ??= timers.scheduleAt(clock.monotonicMs() + writeWaitMaxMs, () => {
+        this.#writeTimer = null
+        for (const followed of this.#beingWritten) this.#markSlow(followed)
+        this.#beingWritten.clear()
+        this.#sendWhenWritten()
+      })
+      return
+    }
+    if (this.#writeTimer) timers.cancel(this.#writeTimer)
+    this.#writeTimer = null
+    this.send()
+    imminentFetches.remove(this.#options.leader)
+  }
+
+  /**
+   * Returns whether the next fetch is waiting only for small writes, about as fast as a system
+   * call.
+   */
+  #isFetchImminent(): boolean {
+    if (this.#beingWritten.size === 0 || this.#pendingWriteBytes > quickWriteBytesMax) return false
+    for (const { partition } of this.#beingWritten) if (partition.fsyncsBeforeAck) return false
+    return true
+  }
+
+  stop(): void {
+    this.#isStopped = true
+    this.#context.imminentFetches.remove(this.#options.leader)
+    if (this.#writeTimer) this.#context.timers.cancel(this.#writeTimer)
+    if (this.#backoffTimer) this.#context.timers.cancel(this.#backoffTimer)
+    for (const { partition } of this.#followed.values()) this.#detach(partition)
+  }
+
+  /**
+   * Sends the next fetch if none is in flight, or if there are updates that should supersede the
+   * one that is waiting at the leader.
+   */
+  send(): void {
+    if (
+      this.#isStopped ||
+      this.#backoffTimer ||
+      this.#pendingWriteBytes > (this.#context.config.pendingWriteBytesMax ?? pendingWriteBytesMax)
+    )
+      return
+    const { brokerId, brokerEpoch, config, fullDisks } = this.#context
+    // The leader must be notified of a full disk before it accepts records that this replica cannot
+    // store.
+    const hasUpdates = this.#changed.size > 0 || (this.#isIdle && fullDisks.isAnyLocalFull)
+    if (this.#inFlight > 1 || (this.#inFlight === 1 && !hasUpdates)) return
+    if (this.#followed.size === 0 && (this.#forgotten.size === 0 || this.#inFlight > 0)) return
+    const { peers, leader } = this.#options
+    const expectsRecords =
+      this.#inFlight === 1 && (this.#expectsResend || peers.isResponseArriving?.(leader))
+    const deferred = expectsRecords ? this.#partitionsAwaitingRecords() : noPartitions
+    if (deferred.size > 0 && deferred.size === this.#changed.size) return
+    if (this.#sessionEpoch > sessionEpochMax) this.#resetSession()
+    this.#isIdle &&= !hasUpdates
+    const waitMs = (this.#isIdle && config.replicaFetchIdleWaitMs) || config.replicaFetchWaitMaxMs
+    const sessionId = this.#sessionId
+    const sessionEpoch = this.#sessionEpoch++
+    const partitions = this.#takeChangedPartitions(sessionEpoch, deferred)
+    const request = {
+      replicaId: brokerId,
+      brokerEpoch: brokerEpoch(),
+      sessionId,
+      sessionEpoch,
+      // With no partitions left, the fetch only removes partitions from the session.
+      maxWaitMs: this.#followed.size === 0 ? 0 : waitMs,
+      minBytes: config.replicaFetchMinBytes,
+      maxBytes: config.replicaFetchResponseMaxBytes,
+      partitions,
+      forgotten: [...this.#forgotten.values()],
+      diskState: fullDisks.localState,
+      fullLogDirs: fullDisks.fullLogDirs,
+    }
+    this.#forgotten.clear()
+    this.#inFlight++
+    peers.fetch(leader, request).then(
+      response => {
+        if (sessionId === this.#sessionId) this.#onResponse(response, sessionEpoch)
+      },
+      (error: unknown) => {
+        if (!(error instanceof ClusterError)) throw error
+        if (sessionId === this.#sessionId) this.#onFailure({ err: error })
+      },
+    )
+  }
+
+  /**
+   * Returns the changed partitions whose records may be in the response being received. Including
+   * them now would make that response stale, and the leader would send the same records again.
+   */
+  #partitionsAwaitingRecords(): ReadonlySet<FollowedPartition> {
+    const isAtRequestedOffset = ({ requested, partition }: FollowedPartition): boolean =>
+      requested?.fetchOffset === partition.log.logEndOffset
+    return new Set([...this.#changed].filter(isAtRequestedOffset))
+  }
+
+  #takeChangedPartitions(
+    sessionEpoch: number,
+    deferred: ReadonlySet<FollowedPartition>,
+  ): ReplicaFetchPartition[] {
+    const listed: ReplicaFetchPartition[] = []
+    for (const followed of this.#changed) {
+      if (deferred.has(followed)) continue
+      const { partition, follower } = followed
+      // Only durable records may be acknowledged, even if a previous process wrote them. The
+      // flusher resumes the partition.
+      if (!partition.isFullyDurable) {
+        this.#options.flusher.request(partition)
+        continue
+      }
+      if (this.#mustStayOutOfIsr(partition)) {
+        this.#retryAfter(hungDiskRetryMs, followed)
+        continue
+      }
+      if (this.#waitsForDirectory(followed)) continue
+      const maxBytes = this.#throttledMaxBytes(followed)
+      if (maxBytes === null) continue
+      const requested = follower.nextFetch(partition.log)
+      followed.requested = requested
+      followed.requestedInEpoch = sessionEpoch
+      listed.push({
+        topicId: partition.topicId,
+        partition: partition.partition,
+        ...requested,
+        partitionEpoch: partition.image.partitionEpoch,
+        logStartOffset: partition.log.logStartOffset,
+        remoteOffsetCount: partition.log.logStartOffset - partition.logStartOffset,
+        // A missing prefix means that the log's oldest segment files were deleted manually.
+        hasMissingPrefix: this.#context.missingPrefixes.get(partition.log) !== null,
+        logDirIndex: this.#context.jbod?.dirOf(partition.topicId, partition.partition)?.index ?? 0,
+        // A replica with a full disk would drop the records, but still needs the leader's log start
+        // offset.
+        maxBytes: follower.isDiskFull ? 1 : maxBytes,
+      })
+    }
+    this.#changed.clear()
+    for (const followed of deferred) this.#changed.add(followed)
+    return listed
+  }
+
+  /**
+   * True if this replica must not fetch because its disk is hung. A fetch would add it back to the
+   * ISR, where it would stall the next write.
+   */
+  #mustStayOutOfIsr({ image: { isr }, effectiveMinIsr }: Partition): boolean {
+    const { hungDisk, brokerId } = this.#context
+    return hungDisk?.isHung() === true && !isr.includes(brokerId) && isr.length >= effectiveMinIsr
+  }
+
+  /**
+   * Returns null while the partition is throttled. The leader sends nothing more until a fetch
+   * includes it again.
+   */
+  #throttledMaxBytes(followed: FollowedPartition): number | null {
+    const { brokerId, config, throttles } = this.#context
+    const { partition, follower } = followed
+    const maxBytes = config.replicaFetchMaxBytes
+    if (!throttles.follower.appliesTo(partition)) return maxBytes
+    const hadCaughtUp = followed.hasCaughtUp
+    followed.hasCaughtUp = follower.matchesLeaderLog === true && follower.lag === 0
+    if (followed.hasCaughtUp || partition.image.isr.includes(brokerId)) return maxBytes
+    // The replica was caught up, so the leader's high watermark waits for it. Send one minimal
+    // fetch without throttling, so that the leader sees that it has fallen behind again.
+    if (hadCaughtUp) return 1
+    const wake = (): boolean => {
+      if (this.#isStopped || this.#find(partition) !== followed) return false
+      if (!followed.backoffTimer) this.#changed.add(followed)
+      this.send()
+      return true
+    }
+    const lagging = { partition, lag: follower.lag, maxBytes, wake }
+    return throttles.follower.acquire(followed, lagging) || null
+  }
+
+  #onResponse(response: ReplicaFetchResponse, sessionEpoch: number): void {
+    this.#inFlight--
+    if (this.#isStopped) return
+    if (response.sessionUnknown) {
+      this.#onFailure({ reason: 'session unknown' })
+      return
+    }
+    this.#failures = 0
+    this.#expectsResend = false
+    this.#isIdle = response.partitions.length === 0 && sessionEpoch === this.#sessionEpoch - 1
+    for (const result of response.partitions) this.#apply(result, sessionEpoch)
+    // The log has either copied or discarded the records.
+    for (const { records } of response.partitions) freeBuffer(records)
+    if (this.#isFetchImminent()) this.#context.imminentFetches.add(this.#options.leader)
+    this.#sendWhenWritten()
+  }
+
+  #apply(result: ReplicaFetchResult, sessionEpoch: number): void {
+    const followed = this.#followed.get(result.topicId, result.partition)
+    if (!followed?.requested || followed.backoffTimer) return
+    const { partition, follower, requested } = followed
+    // A later fetch included the partition, so this response is for an outdated position.
+    if (followed.requestedInEpoch > sessionEpoch) {
+      this.#expectsResend ||= result.records.length > 0
+      this.#options.applyStale(partition, follower, result)
+      return
+    }
+    if (partition.config.throttledReplicas !== undefined)
+      this.#context.throttles.follower.recordUsage(followed, result.records.length)
+    if (result.records.length > 0 && this.#waitsForDirectory(followed)) return
+    const applied = this.#options.apply(partition, follower, requested, result)
+    switch (applied) {
+      case 'again':
+        followed.failures = 0
+        this.#changed.add(followed)
+        return
+      case 'idle':
+        followed.failures = 0
+        return
+      case 'flushing':
+        followed.failures = 0
+        this.#markWritten(followed)
+        followed.pendingWriteBytes = result.records.length
+        this.#pendingWriteBytes += result.records.length
+        if (this.#slowWriteBytes.has(partition.log.logDirectory)) this.#markSlow(followed)
+        else this.#beingWritten.add(followed)
+        return
+      case 'backOff':
+        this.#backOffFrom(followed, result.errorCode)
+        return
+      case 'stop':
+        this.#detach(partition)
+        return
+    }
+  }
+
+  #backOffFrom(followed: FollowedPartition, errorCode: number): void {
+    const { logEvent } = this.#context
+    const { partition } = followed
+    logEvent('debug', 'replica fetch of a partition failed', {
+      topic: partition.topicName,
+      partition: partition.partition,
+      leader: this.#options.leader,
+      errorCode: errorCode === errorCodes.NONE ? undefined : errorCode,
+    })
+    this.#retryAfter(this.#delayMs(followed.failures++), followed)
+  }
+
+  #retryAfter(delayMs: number, followed: FollowedPartition): void {
+    const { timers, clock } = this.#context
+    if (followed.backoffTimer) timers.cancel(followed.backoffTimer)
+    followed.backoffTimer = timers.scheduleAt(clock.monotonicMs() + delayMs, () => {
+      followed.backoffTimer = null
+      this.#changed.add(followed)
+      this.send()
+    })
+  }
+
+  /**
+   * The link or the session was lost, and with it the leader's cached positions, so start a new
+   * session with all partitions.
+   */
+  #onFailure(fields: Record<string, unknown>): void {
+    const { timers, clock, logEvent } = this.#context
+    if (this.#isStopped) return
+    logEvent('debug', 'replica fetch failed', { leader: this.#options.leader, ...fields })
+    this.#resetSession()
+    if (this.#backoffTimer) timers.cancel(this.#backoffTimer)
+    this.#backoffTimer = timers.scheduleAt(
+      clock.monotonicMs() + this.#delayMs(this.#failures++),
+      () => {
+        this.#backoffTimer = null
+        this.send()
+      },
+    )
+  }
+
+  #delayMs(failures: number): number {
+    const maxMs = this.#context.config.replicaFetchBackoffMs
+    const delayMs = backoffMs(initialBackoffMs, failures, maxMs)
+    return delayMs + this.#context.random.between(0, Math.ceil(delayMs / 4))
+  }
+
+  #resetSession(): void {
+    this.#newSession()
+    for (const followed of this.#followed.values()) {
+      followed.requested = null
+      if (!followed.backoffTimer) this.#changed.add(followed)
+    }
+    this.#forgotten.clear()
+  }
+
+  #newSession(): void {
+    this.#sessionId = this.#context.random.between(1, sessionEpochMax)
+    this.#sessionEpoch = 0
+    this.#inFlight = 0
+    this.#expectsResend = false
+    this.#isIdle = false
+  }
+
+  #detach(partition: Partition): FollowedPartition | undefined {
+    const followed = this.#find(partition)
+    if (!followed) return undefined
+    if (followed.backoffTimer) this.#context.timers.cancel(followed.backoffTimer)
+    this.#followed.delete(partition.topicId, partition.partition)
+    this.#changed.delete(followed)
+    this.#postponed.delete(followed)
+    this.#beingWritten.delete(followed)
+    this.#markWritten(followed)
+    return followed
+  }
+
+  #find({ topicId, partition }: Partition): FollowedPartition | undefined {
+    return this.#followed.get(topicId, partition)
+  }
+}

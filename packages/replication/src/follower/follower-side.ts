@@ -1,0 +1,371 @@
+import { type BrokerId, ClusterError, EndOfIterationTask } from '@trimaran/common'
+import { ReadError } from '@trimaran/log'
+import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
+import type { ReplicaFetchChannel, ReplicaFetchResult } from '../channels.ts'
+import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
+import type { ReplicationContext } from '../context.ts'
+import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
+import { truncationOffset } from '../epoch-ends.ts'
+import type { Flusher } from '../flusher.ts'
+import { isInIsrOrElr } from '../isr.ts'
+import type { Partition } from '../partition.ts'
+import { type ApplyResult, ReplicaFetcher } from './fetcher.ts'
+import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
+import { type TruncationRequest, LogTruncator } from './log-truncator.ts'
+import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
+
+/**
+ * Runs the partitions that this broker follows. It keeps one fetcher per leader and applies the
+ * responses to the logs.
+ *
+ * A log has a "missing prefix" if its oldest segment files were deleted manually, rather than by
+ * retention. Other replicas keep their copies of those records (repair/deleted-prefixes.ts).
+ */
+export class FollowerSide {
+  readonly #context: ReplicationContext
+  readonly #peers: ReplicaFetchChannel
+  readonly #fetchPurgatory: FetchPurgatory
+  readonly #flusher: Flusher
+  readonly #truncator: LogTruncator
+  readonly #fetchers = new Map<BrokerId, ReplicaFetcher>()
+
+  constructor(
+    context: ReplicationContext,
+    fetchPurgatory: FetchPurgatory,
+    flusher: Flusher,
+    peers: ReplicaFetchChannel,
+  ) {
+    this.#context = context
+    this.#fetchPurgatory = fetchPurgatory
+    this.#flusher = flusher
+    this.#peers = peers
+    this.#truncator = new LogTruncator(context, partition => this.refetch(partition))
+    const notifyLeaders = new EndOfIterationTask(context.clock, () => this.send())
+    context.fullDisks.onLocalChange(() => notifyLeaders.request())
+  }
+
+  /**
+   * Follows the leader in `partition.image`. The caller must call `send` after the last partition.
+   */
+  follow(partition: Partition): void {
+    this.unfollow(partition)
+    const { leader, leaderEpoch } = partition.image
+    const follower = new FollowerState(leader, leaderEpoch)
+    follower.isProbing =
+      this.#context.missingPrefixes.get(partition.log) !== null &&
+      isCompactedOrInternal(partition) &&
+      !partition.hasLostPrefixSinceStartup &&
+      !isInIsrOrElr(partition.image, this.#context.brokerId)
+    partition.following = follower
+    this.#fetcher(leader).add(partition, follower)
+  }
+
+  unfollow(partition: Partition): void {
+    const { following } = partition
+    if (!following) return
+    partition.following = null
+    this.#truncator.cancel(partition)
+    this.#fetchers.get(following.leader)?.remove(partition)
+  }
+
+  /** Fetches all changed partitions immediately, without waiting for pending long polls. */
+  send(): void {
+    for (const [leader, fetcher] of this.#fetchers) {
+      fetcher.send()
+      const isRegistered = this.#context.table.image.brokers.has(leader)
+      if (fetcher.size > 0 || isRegistered) continue
+      fetcher.stop()
+      this.#fetchers.delete(leader)
+    }
+  }
+
+  /** Records of a followed log have been written or synced. */
+  onWrittenOrSynced(partition: Partition, hadPendingWrite: boolean): void {
+    if (hadPendingWrite || partition.fsyncsBeforeAck) this.refetch(partition)
+  }
+
+  /** Includes the partition in the next fetch even though its log has not grown. */
+  refetch(partition: Partition): void {
+    const { following } = partition
+    if (following) this.#fetchers.get(following.leader)?.resume(partition)
+  }
+
+  stop(): void {
+    for (const fetcher of this.#fetchers.values()) fetcher.stop()
+    this.#fetchers.clear()
+    this.#truncator.stop()
+  }
+
+  #fetcher(leader: BrokerId): ReplicaFetcher {
+    const existing = this.#fetchers.get(leader)
+    if (existing) return existing
+    const fetcher = new ReplicaFetcher(this.#context, {
+      leader,
+      peers: this.#peers,
+      flusher: this.#flusher,
+      apply: (partition, follower, requested, result) =>
+        this.#apply(partition, follower, requested, result),
+      applyStale: (partition, follower, result) => this.#applyStale(partition, follower, result),
+    })
+    this.#fetchers.set(leader, fetcher)
+    return fetcher
+  }
+
+  #apply(
+    partition: Partition,
+    follower: FollowerState,
+    requested: FetchPosition,
+    result: ReplicaFetchResult,
+  ): ApplyResult {
+    const action = follower.decide(requested, result, partition.log)
+    if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
+    follower.leaderMissingFromOffset = result.missingFromOffset
+    if (action.kind === 'append')
+      partition.mayHaveLastCopyOfPrefix = result.missingFromOffset !== null
+    try {
+      if (follower.isProbing) return this.#restorePrefix(partition, follower, result)
+      return this.#perform(partition, follower, action)
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      if (error instanceof ReadError) {
+        this.#truncator.cancel(partition)
+        if (!this.#context.isUnreadable(partition)) return 'backOff'
+      } else if (error.code !== 'CORRUPT') {
+        this.#context.takeOffline(partition, error)
+        return 'stop'
+      }
+      // Truncation reads only the local log, so a retry would fail again and the replica would
+      // never catch up.
+      if (action.kind === 'truncate') {
+        const lostFrom = Math.max(action.toOffset, action.leaderLogStartOffset)
+        partition.hasUntruncatedLoss = lostFrom < partition.highWatermark
+        if (this.#context.rebuildDiverged(partition, error)) return 'stop'
+        this.#log('warn', 'cannot truncate corrupt log', partition, { err: error })
+        return 'backOff'
+      }
+      // The records were corrupted on the leader's disk or in transit. Only this partition backs
+      // off (KIP-461).
+      this.#log('warn', 'corrupt records from the leader', partition, { err: error })
+      return 'backOff'
+    }
+  }
+
+  /**
+   * Handles the response to a probe, which is a fetch that only asks for the leader's log start
+   * offset. This log belongs to a compacted or internal topic and its oldest segments were deleted
+   * manually, so it lacks records that are still current. It is emptied and replicated again if the
+   * leader's log starts earlier and has everything that is committed here.
+   */
+  #restorePrefix(
+    partition: Partition,
+    follower: FollowerState,
+    result: ReplicaFetchResult,
+  ): ApplyResult {
+    const { diverging, errorCode, leaderEpoch, logStartOffset } = result
+    const isProbeResponse = diverging !== null || errorCode === errorCodes.OFFSET_OUT_OF_RANGE
+    if (!isProbeResponse || leaderEpoch !== follower.leaderEpoch) return 'backOff'
+    const leaderHasCommitted =
+      partition.sizeBytes === 0 ||
+      (diverging !== null && truncationOffset(diverging, partition.log) >= partition.highWatermark)
+    if (leaderHasCommitted && logStartOffset < partition.logStartOffset) {
+      const truncation = { offset: logStartOffset, leaderLogStartOffset: logStartOffset }
+      const applied = this.#truncate(partition, follower, { kind: 'rebuild', ...truncation })
+      if (applied !== 'again') return applied
+    }
+    follower.isProbing = false
+    return 'again'
+  }
+
+  #perform(partition: Partition, follower: FollowerState, action: FollowerAction): ApplyResult {
+    switch (action.kind) {
+      case 'discard':
+        return 'again'
+      case 'error':
+        return 'backOff'
+      case 'truncate':
+        return this.#truncate(partition, follower, {
+          kind: 'truncate',
+          offset: action.toOffset,
+          leaderLogStartOffset: action.leaderLogStartOffset,
+        })
+      case 'restart':
+        return this.#truncate(partition, follower, {
+          kind: 'restart',
+          offset: action.atOffset,
+          leaderLogStartOffset: action.atOffset,
+        })
+      case 'bootstrap': {
+        follower.matchesLeaderLog = false
+        const restart = this.#context.tiering?.bootstrap.planRestart(
+          partition,
+          action.leaderLocalStartOffset,
+        )
+        return restart ? this.#truncate(partition, follower, restart) : 'backOff'
+      }
+      case 'append':
+        return this.#append(partition, follower, action)
+    }
+  }
+
+  #truncate(
+    partition: Partition,
+    follower: FollowerState,
+    truncation: TruncationRequest,
+  ): ApplyResult {
+    follower.matchesLeaderLog = false
+    // Records that the leader is missing only because files were deleted are quarantined, not
+    // dropped.
+    const leaderLogStartOffset = follower.leaderMissingFromOffset ?? truncation.leaderLogStartOffset
+    const outcome = this.#truncator.truncate(partition, follower, {
+      ...truncation,
+      leaderLogStartOffset,
+    })
+    if (outcome !== 'done') return outcome
+    // If the leader's oldest segments were deleted manually, record the same offsets as missing
+    // from the emptied log. Otherwise, on becoming leader, this replica would make the others
+    // delete their copies of those records.
+    if (truncation.kind !== 'truncate' && truncation.offset === truncation.leaderLogStartOffset)
+      this.#context.missingPrefixes.setIntentionallyDeletedBelow(
+        partition.log,
+        leaderLogStartOffset,
+      )
+    partition.clampHighWatermark()
+    this.#fetchPurgatory.wake(partition)
+    return 'again'
+  }
+
+  #append(
+    partition: Partition,
+    follower: FollowerState,
+    action: FollowerAction & { readonly kind: 'append' },
+  ): ApplyResult {
+    const { log } = partition
+    const { records, leaderLogStartOffset } = action
+    follower.matchesLeaderLog = true
+    follower.isDiskFull =
+      records.length > 0 && !this.#context.fullDisks.mayReplicate(partition, records)
+    if (records.length > 0 && !follower.isDiskFull) {
+      // Records that start below the log end offset are duplicates from a fetch at an earlier
+      // position. An empty log is the exception, because it may start inside a batch.
+      if (log.sizeBytes > 0 && batchBaseOffset(records, 0) < log.logEndOffset) return 'again'
+      const missed = this.#missedDeletion(partition, follower, records)
+      if (missed !== null)
+        return this.#rebuildLog(partition, follower, { leaderLogStartOffset, missed })
+      log.appendAsFollower(records)
+    } else if (records.length === 0) {
+      // A leader responds without records only if the follower has them all.
+      partition.mayHaveLostRecords = false
+    }
+    this.#truncator.cancel(partition)
+    this.#raiseHighWatermark(partition, follower, action.highWatermark)
+    const startOffset = Math.min(leaderLogStartOffset, partition.highWatermark)
+    shrinkMissingPrefix(this.#context, partition, startOffset)
+    const logStartAdvances = startOffset > log.logStartOffset
+    if (logStartAdvances) {
+      // The last stable offset also advances if the log now starts inside an open transaction.
+      if (partition.lastStableOffset < startOffset) this.#fetchPurgatory.wake(partition)
+      log.incrementLogStartOffset(startOffset)
+      partition.assertOffsetOrder()
+    }
+    if (follower.isDiskFull) return 'backOff'
+    if (records.length === 0) return logStartAdvances ? 'again' : 'idle'
+    if (!partition.needsFlushBeforeAck) return 'again'
+    this.#flusher.request(partition)
+    return 'flushing'
+  }
+
+  /**
+   * Describes what compaction may have removed between the log end and the end of `records`, or
+   * returns null.
+   */
+  #missedDeletion(
+    partition: Partition,
+    follower: FollowerState,
+    records: Uint8Array,
+  ): string | null {
+    if (this.#mayMissMarker(partition, follower, records))
+      return 'the marker of a transaction that is open here'
+    const { log } = partition
+    if (log.sizeBytes === 0) partition.mayHaveLostRecords = false
+    if (!partition.mayHaveLostRecords) return null
+    const mayMiss = mayMissTombstone(log, records, this.#context.clock.wallMs())
+    return mayMiss ? 'the tombstone of a key that is stored here' : null
+  }
+
+  /**
+   * True if the leader may have compacted away the marker of a transaction that is still open in
+   * this log. Transactions replicated from the current leader need no check, because it retains a
+   * marker longer than the records of its transaction.
+   */
+  #mayMissMarker({ log }: Partition, follower: FollowerState, records: Uint8Array): boolean {
+    follower.markersUnverifiedBelow ??= log.logEndOffset
+    if (follower.markersUnverifiedBelow === 0) return false
+    const open = oldOpenTransactions(
+      log,
+      follower.markersUnverifiedBelow,
+      this.#context.clock.wallMs(),
+    )
+    if (open.size > 0) return hasGapBeforeMarkers(records, log.logEndOffset, open)
+    follower.markersUnverifiedBelow = 0
+    return false
+  }
+
+  /**
+   * The leader has compacted records that this replica is missing, so the replica is out of sync
+   * and can safely be emptied.
+   */
+  #rebuildLog(
+    partition: Partition,
+    follower: FollowerState,
+    { leaderLogStartOffset, missed }: { leaderLogStartOffset: number; missed: string },
+  ): ApplyResult {
+    const offset = Math.max(partition.logStartOffset, leaderLogStartOffset)
+    const applied = this.#truncate(partition, follower, {
+      kind: 'rebuild',
+      offset,
+      leaderLogStartOffset,
+    })
+    if (applied !== 'again') return applied
+    this.#log('warn', 'follower is rebuilding its log', partition, {
+      reason: `compaction may have removed ${missed}`,
+    })
+    return applied
+  }
+
+  /**
+   * Takes the high watermark from a response to an outdated fetch position. That is safe: a
+   * response without a divergence shows that the logs matched up to that position, which stays true
+   * within a leader epoch.
+   */
+  #applyStale(partition: Partition, follower: FollowerState, result: ReplicaFetchResult): void {
+    if (result.errorCode !== errorCodes.NONE || result.diverging) return
+    if (result.leaderEpoch === follower.leaderEpoch)
+      this.#raiseHighWatermark(partition, follower, result.highWatermark)
+  }
+
+  #raiseHighWatermark(
+    partition: Partition,
+    follower: FollowerState,
+    leaderHighWatermark: number,
+  ): void {
+    const { highWatermark, logEndOffset } = partition
+    follower.lag = Math.max(0, leaderHighWatermark - logEndOffset)
+    const raised = follower.highWatermark(highWatermark, leaderHighWatermark, logEndOffset)
+    if (partition.raiseHighWatermark(raised)) this.#fetchPurgatory.wake(partition)
+  }
+
+  #log(
+    level: 'info' | 'warn',
+    message: string,
+    partition: Partition,
+    fields: Readonly<Record<string, unknown>>,
+  ): void {
+    this.#context.logEvent(level, message, {
+      topic: partition.topicName,
+      partition: partition.partition,
+      leader: partition.leader,
+      leaderEpoch: partition.leaderEpoch,
+      ...fields,
+    })
+  }
+}

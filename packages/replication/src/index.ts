@@ -1,0 +1,18 @@
+export { computeMaxFetchBytes, spanSeconds } from './byte-rates.ts'
+export type * from './channels.ts'
+export { copyIfSparse } from './consumer/consumer-reads.ts'
+export { memoryWaitMinMs } from './consumer/fetch-memory.ts'
+export { permanentLease, type LeaderLease } from './leader-lease.ts'
+export { directoriesOf, jbodOf } from './log-dirs.ts'
+export {
+  fetchedBytes,
+  replicationMetrics,
+  requestBean,
+  type ReplicationMetrics,
+} from './metrics.ts'
+export { aboutReplica } from './replica-events.ts'
+export { ReplicaManager } from './replica-manager.ts'
+export { StepRunner } from './step-runner.ts'
+export type { StrayStatus } from './strays.ts'
+export type { TierReporter } from './tier/status.ts'
+export * from './types.ts'

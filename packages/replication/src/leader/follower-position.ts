@@ -1,0 +1,157 @@
+import type {
+  BrokerEpoch,
+  BrokerId,
+  LeaderEpoch,
+  Offset,
+  PartitionEpoch,
+  Timer,
+  TopicId,
+} from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type {
+  ReplicaFetchPartition,
+  ReplicaFetchRequest,
+  ReplicaFetchResponse,
+  ReplicaFetchResult,
+} from '../channels.ts'
+import type { FileFetch } from '../file-fetch.ts'
+
+/** A leader keeps one session for each broker that fetches from it. */
+export interface FetchSession {
+  readonly replicaId: BrokerId
+  readonly sessionId: number
+  brokerEpoch: BrokerEpoch
+  /** The session epoch of the last fetch. */
+  epoch: number
+  readonly positions: Set<FollowerPosition>
+  /** Positions that may have changed. Only these are read for the next response. */
+  queue: FollowerPosition[]
+  /**
+   * Positions whose follower has newer metadata. They are read again with new metadata, or at the
+   * deadline.
+   */
+  readonly awaitingMetadata: Set<FollowerPosition>
+  /** The positions whose `fileRead` is set. */
+  readonly activeFileReads: Set<FollowerPosition>
+  /** Positions waiting for a slot in `activeFileReads`, in FIFO order. */
+  readonly awaitingRead: Set<FollowerPosition>
+  delayedFetch: DelayedReplicaFetch | null
+}
+
+/** A delayed replica fetch: one that waits at the leader for new data or for its deadline. */
+export interface DelayedReplicaFetch {
+  readonly request: ReplicaFetchRequest
+  readonly read: ReadPosition
+  readonly respond: (response: ReplicaFetchResponse) => void
+  readonly deadlineTimer: Timer
+  /** Runs while a high watermark update waits to piggyback on records. */
+  lingerTimer: Timer | null
+}
+
+export interface ResponseLimits {
+  readonly maxBytes: number
+  /** True while the response is empty, in which case one batch of any size is allowed. */
+  readonly minOneBatch: boolean
+  /** True if the fetch cannot wait any longer. */
+  readonly isDeadline: boolean
+}
+
+/**
+ * The result for the follower, or the reason why there is none:
+ *
+ * - 'awaitsMetadata': the follower has newer metadata than this broker.
+ * - 'awaitsRead': too many file reads are in progress.
+ * - 'responseFull': the next batch does not fit into this response.
+ */
+export type PositionResponse =
+  | ReplicaFetchResult
+  | 'nothingNew'
+  | 'awaitsMetadata'
+  | 'awaitsRead'
+  | 'responseFull'
+export type ReadPosition = (position: FollowerPosition, limits: ResponseLimits) => PositionResponse
+
+/**
+ * One follower's position in one partition. A fetch lists the partition only if the position has
+ * changed.
+ */
+export class FollowerPosition {
+  readonly session: FetchSession
+  readonly topicId: TopicId
+  readonly partition: number
+  currentLeaderEpoch: LeaderEpoch
+  partitionEpoch: PartitionEpoch
+  fetchOffset: Offset
+  lastFetchedEpoch: LeaderEpoch
+  logStartOffset: Offset
+  /** How many offsets below `logStartOffset` the follower serves from tiered storage. */
+  remoteOffsetCount: number
+  /** True if the follower's oldest segment files were deleted manually. */
+  hasMissingPrefix: boolean
+  logDirIndex: number
+  maxBytes: number
+  /** The last high watermark sent to the follower, or −1 if it must be sent again. */
+  sentHighWatermark: Offset = -1
+  sentLogStartOffset: Offset = -1
+  /**
+   * Records, a divergence or an error were sent. Nothing more is sent until a fetch lists the
+   * partition again.
+   */
+  awaitsNextFetch = false
+  isQueued = false
+  /**
+   * True once the position is counted as replication progress, which requires this broker to be the
+   * leader.
+   */
+  isProgressRecorded = false
+  /** Set while records at the fetch offset are being read from disk or waiting to be sent. */
+  fileRead: FileFetch | null = null
+
+  constructor(session: FetchSession, requested: ReplicaFetchPartition, topicId: TopicId) {
+    this.session = session
+    this.topicId = topicId
+    this.partition = requested.partition
+    this.currentLeaderEpoch = requested.currentLeaderEpoch
+    this.partitionEpoch = requested.partitionEpoch
+    this.fetchOffset = requested.fetchOffset
+    this.lastFetchedEpoch = requested.lastFetchedEpoch
+    this.logStartOffset = requested.logStartOffset
+    this.remoteOffsetCount = requested.remoteOffsetCount
+    this.hasMissingPrefix = requested.hasMissingPrefix
+    this.logDirIndex = requested.logDirIndex
+    this.maxBytes = requested.maxBytes
+  }
+
+  /** Applies the position from a later fetch. */
+  update(requested: ReplicaFetchPartition): void {
+    // In a new leader epoch the follower may have truncated its log, and lowered its high watermark
+    // with it.
+    if (requested.currentLeaderEpoch !== this.currentLeaderEpoch) this.sentHighWatermark = -1
+    if (requested.fetchOffset !== this.fetchOffset) this.dropFileRead()
+    this.currentLeaderEpoch = requested.currentLeaderEpoch
+    this.partitionEpoch = requested.partitionEpoch
+    this.fetchOffset = requested.fetchOffset
+    this.lastFetchedEpoch = requested.lastFetchedEpoch
+    this.logStartOffset = requested.logStartOffset
+    this.remoteOffsetCount = requested.remoteOffsetCount
+    this.hasMissingPrefix = requested.hasMissingPrefix
+    this.logDirIndex = requested.logDirIndex
+    this.maxBytes = requested.maxBytes
+    this.awaitsNextFetch = false
+    this.isProgressRecorded = false
+  }
+
+  dropFileRead(): void {
+    if (this.fileRead === null) return
+    this.fileRead = null
+    this.session.activeFileReads.delete(this)
+  }
+
+  markSent(result: ReplicaFetchResult): void {
+    const continuesLog = result.errorCode === errorCodes.NONE && !result.diverging
+    this.sentHighWatermark = continuesLog ? result.highWatermark : -1
+    this.dropFileRead()
+    this.sentLogStartOffset = result.logStartOffset
+    this.awaitsNextFetch = result.records.length > 0 || !continuesLog
+  }
+}

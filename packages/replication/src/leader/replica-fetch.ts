@@ -1,0 +1,321 @@
+import { ClusterError, emptyBytes, type LeaderEpoch, noEpoch } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicaFetchRequest, ReplicaFetchResponse, ReplicaFetchResult } from '../channels.ts'
+import { isThrottledReplica } from '../replication-throttle.ts'
+import type { ReplicationContext } from '../context.ts'
+import { findDivergingEpoch } from '../epoch-ends.ts'
+import { FileFetch } from '../file-fetch.ts'
+import { leaderEpochError } from '../partition-table.ts'
+import type { Partition } from '../partition.ts'
+import { tryCompleteDeleteRecords } from './delete-records.ts'
+import { activeFileReadsMax, responseBytesMax, type FetchSessions } from './fetch-sessions.ts'
+import type {
+  FollowerPosition,
+  PositionResponse,
+  ReadPosition,
+  ResponseLimits,
+} from './follower-position.ts'
+import type { LeaderSide } from './leader-side.ts'
+
+/**
+ * Serves follower fetches. A fetch acknowledges the records below its offsets, which may advance
+ * high watermarks (`#recordProgress`), and requests the records that follow (`#read`).
+ * `FetchSessions` caches the followers' positions between fetches and decides when to respond.
+ */
+export class ReplicaFetches {
+  readonly #context: ReplicationContext
+  readonly #leaderSide: LeaderSide
+  readonly #sessions: FetchSessions
+
+  constructor(context: ReplicationContext, leaderSide: LeaderSide) {
+    this.#context = context
+    this.#leaderSide = leaderSide
+    this.#sessions = leaderSide.sessions
+  }
+
+  /** Errors are returned in the response, so the promise never rejects. */
+  fetch(request: ReplicaFetchRequest): Promise<ReplicaFetchResponse> {
+    const session = this.#sessions.open(request)
+    if (!session) return Promise.resolve({ sessionUnknown: true, partitions: [] })
+    this.#context.fullDisks.onFetch(request)
+    for (const requested of request.partitions) {
+      const partition = this.#context.table.get(requested.topicId, requested.partition)
+      const position = this.#sessions.updatePosition(session, requested, partition)
+      if (partition) this.#recordProgress(partition, position)
+    }
+    return this.#sessions.delayFetch(session, request, this.#read)
+  }
+
+  /**
+   * Counts the records below the position as replicated, provided that the two logs agree up to
+   * there.
+   */
+  #recordProgress(partition: Partition, position: FollowerPosition): void {
+    const leader = partition.leading
+    if (!leader || position.currentLeaderEpoch !== leader.leaderEpoch) return
+    if (findDivergence(partition, position)) return
+    const { clock, table, throttles } = this.#context
+    const { session, partitionEpoch, fetchOffset, logStartOffset } = position
+    const isThrottled =
+      partition.config.throttledReplicas !== undefined &&
+      isBehind(partition, position) &&
+      (throttles.leader.appliesTo(partition) ||
+        isThrottledReplica(partition, 'follower', session.replicaId))
+    const fetch = {
+      brokerEpoch: session.brokerEpoch,
+      partitionEpoch,
+      fetchOffset,
+      logStartOffset,
+      remoteOffsetCount: position.remoteOffsetCount,
+      hasMissingPrefix: position.hasMissingPrefix,
+      isThrottled,
+    }
+    position.isProgressRecorded = leader.onFollowerFetch(
+      session.replicaId,
+      fetch,
+      clock.monotonicMs(),
+    )
+    this.#leaderSide.applyDecisions(partition)
+    tryCompleteDeleteRecords(partition, table.image)
+  }
+
+  readonly #read: ReadPosition = (position, responseLimits) => {
+    const { table } = this.#context
+    const partition = table.get(position.topicId, position.partition)
+    if (!partition) {
+      if (!responseLimits.isDeadline) return 'awaitsMetadata'
+      const errorCode = this.#context.storageErrors.codeForNotHosted(
+        position.topicId,
+        position.partition,
+      )
+      return buildResult(position, null, { errorCode })
+    }
+    const errorCode = partition.failure
+      ? this.#context.storageErrors.codeForOffline(partition)
+      : validatePosition(partition, position)
+    if (errorCode === errorCodes.UNKNOWN_LEADER_EPOCH && !responseLimits.isDeadline)
+      return 'awaitsMetadata'
+    if (errorCode !== errorCodes.NONE) return buildResult(position, partition, { errorCode })
+    // The follower may have sent the position before this broker became the leader.
+    if (!position.isProgressRecorded) this.#recordProgress(partition, position)
+    const diverging = findDivergence(partition, position)
+    if (!diverging) return this.#readRecords(partition, position, responseLimits)
+    const missingFromOffset = this.#context.missingPrefixes.get(partition.log)?.fromOffset ?? null
+    const fields =
+      diverging === 'outOfRange'
+        ? {
+            errorCode: outOfRangeError(partition, position),
+            logStartOffset: partition.log.logStartOffset,
+          }
+        : { diverging }
+    return buildResult(position, partition, { ...fields, missingFromOffset })
+  }
+
+  #readRecords(
+    partition: Partition,
+    position: FollowerPosition,
+    responseLimits: ResponseLimits,
+  ): PositionResponse {
+    const { log } = partition
+    let records = emptyBytes
+    if (position.fetchOffset < log.logEndOffset) {
+      const throttle = this.#context.throttles.leader
+      const isThrottled = throttle.appliesTo(partition) && isBehind(partition, position)
+      const maxBytes = isThrottled ? this.#acquireThrottle(partition, position) : position.maxBytes
+      if (isThrottled && maxBytes === 0) return 'nothingNew'
+      const isInMemory = log.isInMemory(position.fetchOffset, 'replica')
+      const fileRead = isInMemory ? null : this.#readFromFile(log, position, maxBytes)
+      if (typeof fileRead === 'string') return fileRead
+      const limits = {
+        maxBytes: Math.min(maxBytes, responseLimits.maxBytes),
+        endOffset: log.logEndOffset,
+        minOneBatch: responseLimits.minOneBatch,
+      }
+      try {
+        records = fileRead?.take(limits).records ?? log.read(position.fetchOffset, limits)
+      } catch (error) {
+        if (!(error instanceof ClusterError)) throw error
+        return buildResult(position, partition, {
+          errorCode: this.#context.storageErrors.codeForReadError(partition, error),
+        })
+      }
+      // Discard an empty read, so that it does not mask records appended later.
+      if (fileRead?.sizeBytes === 0) position.dropFileRead()
+      if (records.length === 0) return 'responseFull'
+      if (isThrottled) throttle.recordUsage(position, records.length)
+    }
+    // Followers delete everything below the log start offset that they are sent. If this log's
+    // oldest segments were deleted manually, they may have the last copy, so send the offset at
+    // which the log started before.
+    const missingPrefix = this.#context.missingPrefixes.get(log)
+    const logStartOffset = missingPrefix?.fromOffset ?? partition.logStartOffset
+    const hasChanged =
+      records.length > 0 ||
+      position.sentHighWatermark !== partition.highWatermark ||
+      position.sentLogStartOffset !== logStartOffset
+    if (!hasChanged) return 'nothingNew'
+    const followerHasMore =
+      missingPrefix !== null &&
+      Math.max(logStartOffset, position.logStartOffset) < log.logStartOffset
+    const missingFromOffset = followerHasMore ? logStartOffset : null
+    return buildResult(position, partition, { records, logStartOffset, missingFromOffset })
+  }
+
+  #acquireThrottle(partition: Partition, position: FollowerPosition): number {
+    return this.#context.throttles.leader.acquire(position, {
+      partition,
+      lag: partition.logEndOffset - position.fetchOffset,
+      maxBytes: Math.min(position.maxBytes, responseBytesMax),
+      wake: () => {
+        const isStillNeeded = position.session.positions.has(position) && partition.leading !== null
+        if (isStillNeeded) this.#sessions.wake([position])
+        return isStillNeeded
+      },
+    })
+  }
+
+  /** Returns the completed file read, or the reason why there are no records yet. */
+  #readFromFile(
+    log: PartitionLog,
+    position: FollowerPosition,
+    maxBytes: number,
+  ): FileFetch | 'nothingNew' | 'awaitsRead' {
+    const { fileRead: existingRead, session } = position
+    if (existingRead !== null && !existingRead.isLoaded) return 'nothingNew'
+    if (existingRead !== null && existingRead.isValidFor(log)) return existingRead
+    position.dropFileRead()
+    const { stalledDirs } = this.#context
+    if (stalledDirs?.hasStalledRead(log) === true) {
+      stalledDirs.onResume(log, position, () => this.#sessions.wake([position]))
+      return 'nothingNew'
+    }
+    if (session.activeFileReads.size >= activeFileReadsMax) return 'awaitsRead'
+    const fileRead = new FileFetch(log, position.fetchOffset, {
+      maxBytes: Math.min(maxBytes, responseBytesMax),
+      endOffset: log.logEndOffset,
+      minOneBatch: true,
+      reader: 'replica',
+    })
+    position.fileRead = fileRead
+    session.activeFileReads.add(position)
+    void stalledDirs?.awaitRead(log, fileRead.loaded).then(isLoaded => {
+      if (isLoaded || position.fileRead !== fileRead) return
+      // Give the slot to a partition in another directory.
+      session.activeFileReads.delete(position)
+      this.#sessions.wake([position])
+    })
+    void fileRead.loaded.then(() => {
+      if (position.fileRead === fileRead) this.#sessions.wake([position])
+    })
+    return 'nothingNew'
+  }
+}
+
+/**
+ * Only lagging replicas are throttled. One that has reached the last high watermark sent to it is
+ * about to join the ISR, and producers wait for it. The follower applies the same rule.
+ */
+function isBehind(partition: Partition, position: FollowerPosition): boolean {
+  const { fetchOffset, sentHighWatermark, session } = position
+  const knownHighWatermark = sentHighWatermark < 0 ? partition.highWatermark : sentHighWatermark
+  return (
+    fetchOffset < knownHighWatermark &&
+    partition.leading?.isInMaximalIsr(session.replicaId) === false
+  )
+}
+
+/**
+ * Returns the error for a fetch offset that is out of range. While a leadership transfer is
+ * pending, an out-of-sync follower gets a retriable error instead of having to reset its log,
+ * because the next leader may have the records that it needs.
+ */
+function outOfRangeError(
+  { servingMode, isr, remote, log }: Partition,
+  { session }: FollowerPosition,
+): number {
+  const { logStartOffset } = log
+  if (remote !== null && remote.startOffset < logStartOffset && logStartOffset <= remote.endOffset)
+    return errorCodes.OFFSET_MOVED_TO_TIERED_STORAGE
+  const mayWait = servingMode !== 'full' && !isr.includes(session.replicaId)
+  return mayWait ? errorCodes.OFFSET_NOT_AVAILABLE : errorCodes.OFFSET_OUT_OF_RANGE
+}
+
+function validatePosition(partition: Partition, position: FollowerPosition): number {
+  const epochError = leaderEpochError(partition, position.currentLeaderEpoch)
+  if (epochError !== errorCodes.NONE) return epochError
+  if (!partition.leading) return errorCodes.NOT_LEADER_OR_FOLLOWER
+  // A follower that is not among the replicas was assigned by newer metadata, or was removed.
+  const isReplica = partition.replicas.includes(position.session.replicaId)
+  return isReplica ? errorCodes.NONE : errorCodes.UNKNOWN_LEADER_EPOCH
+}
+
+/**
+ * Returns where the follower's log diverges from this one, or null if they agree up to its fetch
+ * offset.
+ */
+function findDivergence(
+  partition: Partition,
+  position: FollowerPosition,
+): ReplicaFetchResult['diverging'] | 'outOfRange' {
+  const { log } = partition
+  if (position.fetchOffset < log.logStartOffset) return 'outOfRange'
+  const diverging = findDivergingEpoch(position.fetchOffset, position.lastFetchedEpoch, partition)
+  if (diverging === 'unknown') return 'outOfRange'
+  if (diverging) return diverging
+  if (isUnverifiable(partition, position)) return 'outOfRange'
+  return position.fetchOffset > log.logEndOffset ? 'outOfRange' : null
+}
+
+/**
+ * True if the follower's log ends exactly where this one starts, in an epoch that this log no
+ * longer has. Nothing then proves that its records were committed, so the follower must reset its
+ * log. If it only deleted them, it would keep their producer state, and a transaction among them
+ * could stay open forever.
+ */
+function isUnverifiable(partition: Partition, position: FollowerPosition): boolean {
+  const { log, leading } = partition
+  const { fetchOffset, session } = position
+  return (
+    fetchOffset === log.logStartOffset &&
+    position.logStartOffset < fetchOffset &&
+    position.lastFetchedEpoch !== expectedLastFetchedEpoch(partition) &&
+    leading?.trustsLogOf(session.replicaId, session.brokerEpoch) === false
+  )
+}
+
+/**
+ * Returns the leader epoch of the record just before the log start offset. It is known only if that
+ * record is in tiered storage or its segment was deleted manually. Otherwise returns the epoch of
+ * the first record.
+ */
+function expectedLastFetchedEpoch(partition: Partition): LeaderEpoch {
+  const { log } = partition
+  const previous = partition.leaderEpochAt(log.logStartOffset - 1)
+  return previous === noEpoch ? log.leaderEpochAt(log.logStartOffset) : previous
+}
+
+/** `partition` is null if this broker does not host it. */
+function buildResult(
+  position: FollowerPosition,
+  partition: Partition | null,
+  fields: Partial<
+    Pick<
+      ReplicaFetchResult,
+      'errorCode' | 'diverging' | 'records' | 'logStartOffset' | 'missingFromOffset'
+    >
+  >,
+): ReplicaFetchResult {
+  return {
+    topicId: position.topicId,
+    partition: position.partition,
+    errorCode: fields.errorCode ?? errorCodes.NONE,
+    leaderEpoch: partition?.leaderEpoch ?? -1,
+    highWatermark: partition?.highWatermark ?? -1,
+    logStartOffset: fields.logStartOffset ?? partition?.logStartOffset ?? -1,
+    missingFromOffset: fields.missingFromOffset ?? null,
+    diverging: fields.diverging ?? null,
+    wasElectedUncleanly: (partition?.uncleanEpoch ?? -1) > position.lastFetchedEpoch,
+    records: fields.records ?? emptyBytes,
+  }
+}

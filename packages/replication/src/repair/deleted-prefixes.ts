@@ -1,0 +1,228 @@
+/**
+ * Handles logs whose oldest segment files were deleted manually, for example to free disk space.
+ * The offsets that such a log lacks are its "missing prefix". Unlike with retention, other replicas
+ * keep their copies of those records.
+ */
+import type { BrokerId, Offset } from '@trimaran/common'
+import type { MissingPrefix } from '@trimaran/log'
+import { internalTopics } from '@trimaran/metadata'
+import { errorCodes } from '@trimaran/protocol'
+import type { ReplicationContext } from '../context.ts'
+import type { LeaderState, ReplicaProgress } from '../leader/leader-state.ts'
+import type { Partition } from '../partition.ts'
+import { aboutReplica } from '../replica-events.ts'
+import { type NextRequest, RequestLoop } from '../request-loop.ts'
+
+const timeoutMs = 5_000
+/**
+ * A leadership transfer names the next leader (the successor). Controllers of earlier releases
+ * ignore that, so two replicas could pass leadership back and forth without serving. If the
+ * controller elects a different replica, this broker attempts no transfer for this long.
+ */
+const transferBackoffMs = 60_000
+/** A successor that the controller has rejected for its hung disk is skipped for this long. */
+const hungSuccessorBackoffMs = 10_000
+const partitionsPerRequestMax = 500
+
+/** True if old segments hold the current values of keys, or the state of a coordinator. */
+export const isCompactedOrInternal = ({ log, topicName }: Partition): boolean =>
+  log.config.cleanupCompact || internalTopics.has(topicName)
+
+/**
+ * Records that retention or DeleteRecords has deleted everything below `offset`, so those offsets
+ * no longer count as missing. Returns true if the missing prefix has shrunk.
+ */
+export function shrinkMissingPrefix(
+  { missingPrefixes }: ReplicationContext,
+  { log }: Partition,
+  offset: Offset,
+): boolean {
+  const prefix = missingPrefixes.get(log)
+  if (prefix === null || offset <= prefix.fromOffset) return false
+  missingPrefixes.setIntentionallyDeletedBelow(log, offset)
+  return true
+}
+
+export function reportMissingPrefix(context: ReplicationContext, partition: Partition): void {
+  const prefix = context.missingPrefixes.get(partition.log)
+  if (prefix === null) return
+  const { directory, logStartOffset } = partition.log
+  context.emit({
+    kind: 'replica.damaged',
+    about: aboutReplica(context.brokerId, partition),
+    facts: { reason: 'missingStart', code: null },
+    details: { directory, fromOffset: prefix.fromOffset, logStartOffset },
+  })
+}
+
+/**
+ * Returns the health warning about missing prefixes. It names no topic, because its reader may not
+ * be authorized to describe the topic.
+ */
+export function missingPrefixWarnings(
+  brokerId: BrokerId,
+  prefixes: ReplicationContext['missingPrefixes'],
+): string[] {
+  const { length } = [...prefixes.all()]
+  if (length === 0) return []
+  return [
+    `Node ${brokerId} lacks the oldest records of ${length} of its replicas, because segment ` +
+      "files were deleted. The node's log output lists the partitions. Other replicas keep their " +
+      'copies. To delete the records on all replicas, run kafka-delete-records up to the logged ' +
+      "logStartOffset. To replicate them again, stop the node and move the partition's directory " +
+      'out of the data directory while another replica leads.',
+  ]
+}
+
+/**
+ * Handles leaders whose oldest segments were deleted manually. Such a replica stays in the ISR,
+ * because replicating the records again would refill the disk that the operator just freed. But it
+ * must not hide records from consumers, so it transfers leadership to an in-sync replica whose log
+ * starts earlier. Followers report their log start offsets with every fetch.
+ */
+export class DeletedPrefixes {
+  readonly #context: ReplicationContext
+  readonly #wakeFollowers: (partition: Partition) => void
+  readonly #onServing = new Map<Partition, () => void>()
+  /** The end offset that the successor must reach, so that no acks=1 record is truncated. */
+  readonly #transfers = new Map<Partition, Offset>()
+  readonly #loop: RequestLoop
+  readonly #skippedUntilMs = new Map<BrokerId, number>()
+  #backoffUntilMs = -Infinity
+
+  constructor(context: ReplicationContext, wakeFollowers: (partition: Partition) => void) {
+    this.#context = context
+    this.#wakeFollowers = wakeFollowers
+    this.#loop = new RequestLoop(context.clock, () => this.#send())
+  }
+
+  onElected(partition: Partition): void {
+    if (this.#context.missingPrefixes.get(partition.log) !== null) partition.servingMode = 'standby'
+  }
+
+  /**
+   * Calls `onServing` once this leader serves clients. A coordinator must not load its state from
+   * the log while a replica with a more complete one may still take over.
+   */
+  whenServing(partition: Partition, onServing: () => void): void {
+    if (partition.servingMode === 'standby') this.#onServing.set(partition, onServing)
+    else onServing()
+  }
+
+  onResigned(partition: Partition): void {
+    partition.servingMode = 'full'
+    this.#onServing.delete(partition)
+    this.#transfers.delete(partition)
+  }
+
+  /** Called after every change of the ISR or of a follower's position. */
+  transferIfNeeded(partition: Partition, leading: LeaderState): void {
+    const prefix = this.#context.missingPrefixes.get(partition.log)
+    if (prefix === null) return this.#serve(partition)
+    const best = this.#chooseSuccessor(partition, leading)
+    if (best === undefined) {
+      const isMissingOnAllReplicas = leading.followerProgress.every(
+        replica => replica.logStartOffset >= prefix.toOffset,
+      )
+      if (isMissingOnAllReplicas) this.#acceptLoss(partition, prefix)
+      return this.#serve(partition)
+    }
+    if (best.logStartOffset < 0) return
+    if (partition.servingMode === 'full') partition.servingMode = 'draining'
+    if (!this.#transfers.has(partition)) this.#transfers.set(partition, partition.logEndOffset)
+    this.#loop.schedule()
+  }
+
+  stop(): void {
+    this.#loop.stop()
+  }
+
+  /**
+   * Returns the usable in-sync follower whose log starts earliest, if it starts before this one. A
+   * follower that has not fetched yet has start offset −1, so it sorts first and is waited for.
+   */
+  #chooseSuccessor(partition: Partition, leading: LeaderState): ReplicaProgress | undefined {
+    const nowMs = this.#context.clock.monotonicMs()
+    if (nowMs < this.#backoffUntilMs) return undefined
+    return leading.followerProgress
+      .filter(
+        ({ brokerId, logStartOffset }) =>
+          logStartOffset < partition.log.logStartOffset &&
+          leading.isrState.isr.has(brokerId) &&
+          nowMs >= (this.#skippedUntilMs.get(brokerId) ?? -Infinity) &&
+          !this.#context.fullDisks.isFull(brokerId, partition),
+      )
+      .sort((a, b) => a.logStartOffset - b.logStartOffset)[0]
+  }
+
+  #serve(partition: Partition): void {
+    if (partition.servingMode === 'full') return
+    const onServing = this.#onServing.get(partition)
+    this.onResigned(partition)
+    onServing?.()
+  }
+
+  #acceptLoss(partition: Partition, { fromOffset, toOffset }: MissingPrefix): void {
+    shrinkMissingPrefix(this.#context, partition, toOffset)
+    this.#context.emit({
+      kind: 'replica.salvaged',
+      about: aboutReplica(this.#context.brokerId, partition),
+      facts: { reason: 'missing' },
+      cost: { lostRecords: toOffset - fromOffset },
+      details: { directory: partition.log.directory, fromOffset, logStartOffset: toOffset },
+    })
+    this.#wakeFollowers(partition)
+  }
+
+  #send(): Promise<NextRequest> | null {
+    const { brokerId, brokerEpoch, controller } = this.#context
+    const partitions = [...this.#transfers]
+      .flatMap(([partition, endOffset]) => this.#transferRequest(partition, endOffset) ?? [])
+      .slice(0, partitionsPerRequestMax)
+    if (partitions.length === 0) {
+      this.#loop.resetBackoff()
+      return null
+    }
+    // The request is repeated until the metadata ends this leadership.
+    return controller
+      .request('alterPartition', { brokerId, brokerEpoch: brokerEpoch(), partitions }, timeoutMs)
+      .then(response => {
+        const isIgnored = response.partitions.some(
+          ({ errorCode, leader }, index) =>
+            errorCode === errorCodes.NONE && leader !== partitions[index]?.successor,
+        )
+        if (isIgnored) this.#backoffUntilMs = this.#context.clock.monotonicMs() + transferBackoffMs
+        const rejected = partitions.filter(
+          (_, index) => response.partitions[index]?.errorCode === errorCodes.REPLICA_NOT_AVAILABLE,
+        )
+        if (rejected.length > 0) this.#skipSuccessors(rejected.map(each => each.successor))
+        return 'afterBackoff'
+      })
+  }
+
+  #skipSuccessors(brokerIds: readonly BrokerId[]): void {
+    const untilMs = this.#context.clock.monotonicMs() + hungSuccessorBackoffMs
+    for (const id of brokerIds) this.#skippedUntilMs.set(id, untilMs)
+    for (const partition of this.#transfers.keys())
+      if (partition.leading) this.transferIfNeeded(partition, partition.leading)
+  }
+
+  #transferRequest(partition: Partition, endOffset: Offset) {
+    const { leading } = partition
+    if (leading?.isrState.kind !== 'committed') return null
+    const successor = this.#chooseSuccessor(partition, leading)
+    if (successor === undefined || successor.logEndOffset < endOffset) return null
+    return {
+      topicId: partition.topicId,
+      partition: partition.partition,
+      leaderEpoch: leading.leaderEpoch,
+      partitionEpoch: leading.partitionEpoch,
+      newIsr: [...leading.isrState.isr]
+        .filter(id => id !== this.#context.brokerId)
+        .map(id => ({ brokerId: id, brokerEpoch: -1 })),
+      recovering: false,
+      successor: successor.brokerId,
+      shrinkReason: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
+    }
+  }
+}

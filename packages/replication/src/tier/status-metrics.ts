@@ -1,0 +1,72 @@
+/** Prometheus gauges for tiered storage. */
+import { type PerItemGauge, formatPerItemGauges } from '@trimaran/common/metrics/item-series'
+import type { TieredReplicaStatus, TierStatus } from '@trimaran/common/tier-status'
+import type { Partition } from '../partition.ts'
+
+export interface LeaderStatus extends TieredReplicaStatus {
+  readonly partition: Partition
+  readonly lagBytes: number
+  readonly lagSegments: number
+}
+
+type BrokerStatus = TierStatus & { readonly cachedBytes: number }
+type TopicLeaders = readonly [topic: string, leaders: readonly LeaderStatus[]]
+
+const total =
+  (key: Exclude<keyof LeaderStatus, 'partition'>) =>
+  ([, leaders]: TopicLeaders): number =>
+    leaders.reduce((sum, each) => sum + each[key], 0)
+
+const topicFamilies: readonly PerItemGauge<TopicLeaders>[] = [
+  {
+    name: 'kafka_server_brokertopicmetrics_remotelogsizebytes',
+    help: 'Bytes in tiered storage',
+    value: total('remoteBytes'),
+  },
+  {
+    name: 'kafka_server_brokertopicmetrics_remotelogmetadatacount',
+    help: 'Segments in tiered storage',
+    value: total('remoteSegments'),
+  },
+  {
+    name: 'kafka_server_brokertopicmetrics_remotecopylagbytes',
+    help: 'Bytes of sealed segments that are not uploaded yet',
+    value: total('lagBytes'),
+  },
+  {
+    name: 'kafka_server_brokertopicmetrics_remotecopylagsegments',
+    help: 'Sealed segments that are not uploaded yet',
+    value: total('lagSegments'),
+  },
+  {
+    name: 'trimaran_tier_pending_bytes',
+    help: 'Bytes that are not uploaded yet, including those of active segments',
+    value: total('pendingBytes'),
+  },
+]
+
+const brokerFamilies: readonly PerItemGauge<BrokerStatus>[] = [
+  {
+    name: 'trimaran_tier_recovery_point_age_seconds',
+    help: 'Age of the oldest change that this broker has yet to upload or back up',
+    value: each => Math.max(each.pendingAgeMs, each.backupAgeMs) / 1000,
+  },
+  {
+    name: 'trimaran_tier_recovery_point_target_seconds',
+    help: 'The configured recovery point objective (remote.log.recovery.point.ms)',
+    value: each => each.recoveryPointTargetMs / 1000,
+  },
+  {
+    name: 'trimaran_tier_cache_bytes',
+    help: 'Memory that holds downloaded objects',
+    value: each => each.cachedBytes,
+  },
+]
+
+export function tierGaugesText(broker: BrokerStatus, leaders: readonly LeaderStatus[]): string {
+  const topics = [...Map.groupBy(leaders, ({ partition }) => partition.topicName)]
+  return (
+    formatPerItemGauges(brokerFamilies, [broker], () => '') +
+    formatPerItemGauges(topicFamilies, topics, ([topic]) => `topic="${topic}"`)
+  )
+}

@@ -1,0 +1,78 @@
+import { defaultLogConfig } from '@trimaran/log/testing'
+import { encodeBatch, readBatchHeader } from '@trimaran/protocol'
+import { expect, test } from 'vitest'
+import { compactAndLead } from './support/compacted-leader.ts'
+import { Cluster, replicaConfig, topicId } from './support/replica-cluster.ts'
+
+const dayMs = 86_400_000
+const rebuildMessage = 'follower is rebuilding its log'
+
+function keyed(key: string, value: string | null, timestampMs: number): Uint8Array {
+  const bytes = value === null ? null : Buffer.from(value)
+  return encodeBatch({ records: [{ key: Buffer.from(key), value: bytes, timestampMs }] })
+}
+
+/**
+ * All brokers start with the key `deleted` on their disks, which was written `ageMs` ago. Broker 3
+ * misses its tombstone, as after a restore from a backup, and returns when the leader has compacted
+ * both away.
+ */
+async function returnAfterCompaction(
+  options: { ageMs: number; wasInSyncBefore: boolean },
+  beforeElection?: (cluster: Cluster) => void,
+) {
+  const cluster = new Cluster(replicaConfig({ deleteRetentionMs: dayMs }))
+  const nowMs = cluster.clock.wallMs()
+  for (const node of cluster.nodes) node.brokerEpoch = cluster.controller.register(node.id)
+  for (const { logs } of cluster.nodes) {
+    const log = logs.create({
+      topicId,
+      topicName: 'orders',
+      partition: 0,
+      config: defaultLogConfig,
+    })
+    log.appendAsLeader(keyed('deleted', 'value', nowMs - options.ageMs), 0)
+  }
+  cluster.node(3).isCutOff = !options.wasInSyncBefore
+  cluster.controller.createTopic(topicId, 'orders', [[1, 2, 3]])
+  await cluster.clock.run(10)
+  await cluster.cutOff(3)
+  cluster.controller.fence(3)
+  const batches = [keyed('deleted', null, nowMs), keyed('kept', 'value', nowMs)]
+  const writes = batches.map(batch => async () => {
+    expect(await cluster.appendWithin(100, 1, { batch, header: readBatchHeader(batch, 0) })).toBe(0)
+  })
+  await compactAndLead(cluster, writes, () => beforeElection?.(cluster))
+  expect(cluster.log(3).logEndOffset).toBe(cluster.log(2).logEndOffset)
+  return cluster
+}
+
+test('a follower drops a deleted key whose tombstone its leader has compacted away', async () => {
+  const cluster = await returnAfterCompaction({ ageMs: 2 * dayMs, wasInSyncBefore: false })
+  const log = cluster.log(3)
+  const records = log.read(0, { maxBytes: 1e6, endOffset: log.logEndOffset, minOneBatch: true })
+  expect(Buffer.from(records).includes('deleted')).toBe(false)
+  expect(cluster.node(3).phrases.filter(phrase => phrase === rebuildMessage)).toHaveLength(1)
+})
+
+test.each([0, 1])('the last copy of a prefix does not expire (high watermark %i)', async offset => {
+  const options = { ageMs: 2 * dayMs, wasInSyncBefore: false }
+  const cluster = await returnAfterCompaction(options, each => {
+    each.replica(3).raiseHighWatermark(offset)
+    for (const id of [1, 2]) {
+      each.log(id).incrementLogStartOffset(1)
+      each.node(id).logs.missingPrefixes.setIntentionallyDeletedBelow(each.log(id), 0)
+    }
+  })
+  const { phrases, logs } = cluster.node(3)
+  expect(phrases).toContain(rebuildMessage)
+  expect([...logs.strayDirectories()]).toMatchObject([{ reason: 'cut', firstOffset: 0 }])
+})
+
+test.each([
+  ['is younger than delete.retention.ms', { ageMs: dayMs / 2, wasInSyncBefore: false }],
+  ['has been in sync since its start', { ageMs: 2 * dayMs, wasInSyncBefore: true }],
+])('a follower keeps a log that %s', async (_, options) => {
+  const cluster = await returnAfterCompaction(options)
+  expect(cluster.node(3).phrases).not.toContain(rebuildMessage)
+})
