@@ -73,8 +73,9 @@ export class TransactionWorkload {
           instanceId: null,
           hasPatterns: false,
         }
-        const copier = new ConsumerMember(client, groups, { ...memberSpec, processor })
-        return { run: () => copier.run(() => shared.isDraining) }
+        // The constructor selects API versions, which are not negotiated yet.
+        const create = () => new ConsumerMember(client, groups, { ...memberSpec, processor })
+        return { run: () => create().run(() => shared.isDraining) }
       })
     }
     if (profile.hangs) {
