@@ -55,7 +55,7 @@ export function batchEndsIn(disk: Files, folder: string, from: number): Set<stri
 }
 
 /** The cluster cannot rely on an operator's backup. */
-const isOperatorCopy = (folder: string): boolean => folder.includes('backup')
+export const isOperatorCopy = (folder: string): boolean => folder.includes('backup')
 
 /**
  * The batches present on a set of disks. Includes quarantined directories but not those pending

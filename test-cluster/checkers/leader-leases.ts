@@ -9,23 +9,36 @@ interface AcknowledgedBatch {
   readonly values: readonly number[]
 }
 
+/** A response can be in transit for this long, across a network partition or a process pause. */
+const transitMaxMs = 5_000
+
 /** Checks that fast failure detection preserves the guarantees of Kafka's session timeout. */
 export class LeaderLeases {
   readonly #isFastDetectionEnabled: boolean
-  readonly #withoutQuorum = new Set<NodeId>()
+  readonly #nowMs: () => number
+  /** Until when each node has served without a lease; Infinity while it does. */
+  readonly #waivedUntilMs = new Map<NodeId, number>()
   readonly #acknowledged: AcknowledgedBatch[] = []
 
-  constructor(properties: ReadonlyMap<string, string>) {
+  constructor(properties: ReadonlyMap<string, string>, nowMs: () => number) {
+    this.#nowMs = nowMs
     this.#isFastDetectionEnabled = !properties.has('broker.session.timeout.ms')
   }
 
   logged(nodeId: NodeId, phrase: string): void {
-    if (phrase === 'serving without a leader lease') this.#withoutQuorum.add(nodeId)
+    if (phrase === 'serving without a leader lease') this.#waivedUntilMs.set(nodeId, Infinity)
+    if (phrase === 'leader lease is required again') this.endWaiver(nodeId)
+  }
+
+  /** The node has reached a controller again, or has stopped. */
+  endWaiver(nodeId: NodeId): void {
+    if (this.#waivedUntilMs.get(nodeId) === Infinity) this.#waivedUntilMs.set(nodeId, this.#nowMs())
   }
 
   /** As in Kafka, a replaced leader may serve stale reads once a whole session has timed out. */
   mayServeStale(nodeId: NodeId): boolean {
-    return !this.#isFastDetectionEnabled || this.#withoutQuorum.has(nodeId)
+    const waivedUntilMs = this.#waivedUntilMs.get(nodeId) ?? -Infinity
+    return !this.#isFastDetectionEnabled || this.#nowMs() <= waivedUntilMs + transitMaxMs
   }
 
   acknowledged(batch: AcknowledgedBatch): void {

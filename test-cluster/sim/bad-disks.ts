@@ -1,5 +1,6 @@
 import type { Prng } from '@trimaran/common'
 import type { IoKind } from './device.ts'
+import { replicaNameOf } from './disk.ts'
 import type { SimNode } from './node-host.ts'
 import type { Rot, RotOptions } from './rot.ts'
 
@@ -50,7 +51,7 @@ export class BadDisks {
     const names = logs.list(directory).filter(() => random.chance(3, 4))
     trace(`reads on ${victim.id} fail with ${code} in ${directory}: ${names.join(' ')}`)
     for (const name of names) logs.failReads(`${directory}/${name}`, code)
-    victim.disks.hadReadErrors = true
+    victim.disks.replicaFaults.readErrors.add(replicaNameOf(directory))
     if (code === 'EMFILE' || random.chance(1, 4))
       after(random.between(100, 4_000), () => logs.endReadErrors(code))
     return true
@@ -86,6 +87,7 @@ export class BadDisks {
   }
 
   endReadErrors(): void {
-    for (const { disks } of this.#options.nodes) disks.logs.endReadErrors()
+    for (const { logs } of this.#options.nodes.flatMap(({ disks }) => disks.all))
+      logs.endReadErrors()
   }
 }

@@ -1,4 +1,4 @@
-import type { Prng } from '@trimaran/common'
+import { must, type Prng } from '@trimaran/common'
 import { type CrashMode, type DiskOperation, SimDisk } from '@trimaran/log/testing'
 import type { Owner, World } from './world.ts'
 
@@ -37,8 +37,13 @@ export class Device {
   readonly observers = new Set<(operation: DiskOperation, path: string) => void>()
   /** This is called before every operation. An error code makes the operation fail. */
   fails: SimDisk['fault'] = noFault
+  /** `path` is where the disk was mounted at the time. */
+  backup: { readonly logs: SimDisk; readonly path: string } | null = null
   wasHung = false
   wasFull = false
+  hasEverLostPower = false
+  /** True if a checkpoint, which covers all logs of the directory, has ever been corrupted. */
+  hadCorruptCheckpoint = false
   /** Pending completions for each kind of I/O that is hung. */
   readonly #held = new Map<IoKind, (() => void)[]>()
   readonly #inProcess: (run: () => void) => void
@@ -99,8 +104,27 @@ export class Device {
     else held.push(complete)
   }
 
+  backUp(): void {
+    this.backup = { logs: this.logs.clone(), path: this.path }
+  }
+
+  /** Replaces the contents of a stopped node's disk with the backup. */
+  restore(): void {
+    const { logs, path } = must(this.backup, 'a backup exists')
+    this.logs.restore(logs)
+    if (path !== this.path) this.mountAt(this.path, path)
+  }
+
+  /** Changes the mount point of a stopped node's disk. */
+  mountAt(path: string, from = this.path): void {
+    this.logs.rename(from, path)
+    this.logs.syncDirectory('')
+    this.path = path
+  }
+
   crash(mode: CrashMode): void {
     this.#held.clear()
+    if (mode !== 'process') this.hasEverLostPower = true
     this.logs.crash(mode)
   }
 }

@@ -20,9 +20,14 @@ export class NodeDisks extends Device {
   readonly quorum: SimulatedStore
   readonly secondaries: SecondaryDevice[] = []
   readonly all: Device[] = [this]
-  hadReadErrors = false
-  /** True if one of several disks has been replaced or restored. */
-  hasLostDirectory = false
+  /** The faults injected into each replica, by `replicaNameOf`. A move carries them along. */
+  readonly replicaFaults = {
+    corruption: new Set<string>(),
+    readErrors: new Set<string>(),
+    operator: new Set<string>(),
+    /** The replica was on one of several disks, which was then replaced or restored. */
+    lostDisk: new Set<string>(),
+  }
   readonly #watch: StoreWatch
   readonly #options: DeviceOptions
 
@@ -67,8 +72,12 @@ export class NodeDisks extends Device {
     return this.secondaries.find(each => `${path}/`.startsWith(`${each.path}/`))
   }
 
+  deviceAt(path: string): Device {
+    return this.secondaryAt(path) ?? this
+  }
+
   diskAt(path: string): SimDisk {
-    return (this.secondaryAt(path) ?? this).logs
+    return this.deviceAt(path).logs
   }
 
   /** Runs work that may block on any of the disks. */
@@ -104,17 +113,38 @@ export class NodeDisks extends Device {
     return this.folders.find(path => names.includes(nameOf(path))) ?? null
   }
 
-  /**
-   * Wipes the primary disk. Without its placement file, a node rejects two folders of one partition
-   * and does not know a missing directory, so in those cases the other disks are wiped too.
-   */
+  /** Call this before a disk is replaced or restored. */
+  noteLossOf({ logs, path, renamedFolders }: Device): void {
+    if (this.secondaries.length === 0) return
+    const folders = [...logs.list(path).map(name => `${path}/${name}`), ...renamedFolders]
+    for (const folder of folders) this.replicaFaults.lostDisk.add(replicaNameOf(folder))
+  }
+
+  /** Wipes the primary disk. */
   wipe(): void {
+    for (const device of this.all) this.noteLossOf(device)
     this.logs.wipe()
-    this.hasLostDirectory = this.secondaries.length > 0
-    const names = this.folders.map(nameOf).filter(name => /-\d+$/.test(name))
+    this.#discardAmbiguousDisks()
+    for (const device of this.secondaries) device.backup = null
+  }
+
+  /** A secondary disk that is newer than the backup keeps its contents. */
+  restoreLogs(extent: 'all' | 'primary'): void {
+    for (const device of this.all) this.noteLossOf(device)
+    for (const device of extent === 'all' ? this.all : [this]) if (device.backup) device.restore()
+    this.#discardAmbiguousDisks()
+  }
+
+  /**
+   * Without a current placement file, a node rejects two folders of one partition and does not know
+   * a missing directory, so in those cases the operator wipes the secondary disks.
+   */
+  #discardAmbiguousDisks(): void {
+    const names = this.folders
+      .filter(path => /-(\d+|alias)$/.test(path))
+      .map(path => nameOf(path).replace(/\..*/, ''))
     if (new Set(names).size < names.length || this.secondaries.some(each => !each.isMounted))
       for (const device of this.secondaries) device.format()
-    for (const device of this.secondaries) device.backup = null
   }
 
   override crash(mode: CrashMode): void {
@@ -123,5 +153,12 @@ export class NodeDisks extends Device {
     for (const device of this.secondaries) device.crash(mode)
   }
 }
+
+/**
+ * Returns `topic-partition` for a path in or of a partition directory. It is in lower case, because
+ * topics that differ only in case compete for one directory name on some disks.
+ */
+export const replicaNameOf = (path: string): string =>
+  (path.split('/')[1] ?? '').replace(/\..*/, '').toLowerCase()
 
 const nameOf = (path: string): string => path.slice(path.indexOf('/') + 1)

@@ -1,6 +1,9 @@
-import { basename } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { Violation } from '../checkers/violation.ts'
+import type { Device } from './device.ts'
+import { replicaNameOf } from './disk.ts'
+import { type Fields, subjectOf } from './error-subject.ts'
+import { SecondaryDevice } from './log-dirs/secondary-device.ts'
 import type { SimNode } from './node-host.ts'
 import type { Oracle } from './oracle.ts'
 import { fieldsText } from './trace.ts'
@@ -10,27 +13,20 @@ import { gaveUpAtStop } from './volumes.ts'
 const afterPowerLoss: ReadonlySet<string> = new Set(['log damaged', 'partition offline'])
 
 /** A disk that was not mounted after a power loss shows its corruption on a later start. */
-const mayHaveLostWrites = ({ lostWrites, disks }: SimNode, directory: unknown): boolean =>
-  lostWrites ||
-  disks.secondaries.some(
-    each => each.isRecoveringFromPowerLoss && String(directory).startsWith(`${each.path}/`),
-  )
-
-/** After a power loss, a directory removal may be durable while its inventory update is not. */
-const isSelfRemoval = (node: SimNode, phrase: string, directory: unknown): boolean =>
-  phrase === 'directory of a replica is missing' &&
-  node.lostWrites &&
-  node.disks.all.some(({ renamedFolders }) => renamedFolders.has(String(directory)))
+const mayHaveLostWrites = ({ lostWrites }: SimNode, device: Device): boolean =>
+  (lostWrites && device.hasEverLostPower) ||
+  (device instanceof SecondaryDevice && device.isRecoveringFromPowerLoss)
 
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
+  'log directory is offline',
+  'replica move failed',
   'disk is full, its reserve is used up',
   'not enough disk space to quarantine records',
   'partition offline',
   'checkpoint failed',
   'group coordinator cannot load its partition',
   'transaction coordinator cannot load its partition',
-  'node halts',
 ])
 
 /** Errors that nodes may log after injected corruption. */
@@ -66,7 +62,7 @@ const ofPrefix: ReadonlySet<string> = new Set([
 const isQuarantinedBelow = (
   erasedTo: number,
   phrase: string,
-  { keptIn, endOffset }: Readonly<Record<string, unknown>>,
+  { keptIn, endOffset }: Fields,
 ): boolean =>
   phrase === 'committed records are lost' &&
   typeof keptIn === 'string' &&
@@ -79,7 +75,11 @@ const ofSmallVolume: ReadonlySet<string> = new Set([
   'not enough disk space to salvage a log',
 ])
 
-const ofReadErrors: ReadonlySet<string> = new Set(['replica is unreadable', 'replica damaged'])
+const ofReadErrors: ReadonlySet<string> = new Set([
+  'replica is unreadable',
+  'replica damaged',
+  'replica move failed',
+])
 
 /** No injected fault explains an ownership conflict or a missing object. */
 const ofStoreFaults: ReadonlySet<unknown> = new Set([
@@ -98,42 +98,45 @@ const ofSecondQuorum: ReadonlySet<string> = new Set([
 ])
 
 /** Shutdown does not wait for a hung secondary disk, and takes its directory offline instead. */
-const isHungAtShutdown = (node: SimNode, error: unknown): boolean =>
-  node.isStopping && error instanceof ClusterError && error.message.endsWith(' is hung')
+const isHungAtShutdown = (node: SimNode, device: Device, error: unknown): boolean =>
+  node.isStopping &&
+  device.isHung &&
+  error instanceof ClusterError &&
+  (error.cause as { code?: string } | undefined)?.code === 'ETIMEDOUT'
 
-/** S2 and S3: only a fault of its own disks explains an error about a directory or a move. */
-function isOfLogDir(
-  node: SimNode,
-  phrase: string,
-  { path, from, to, err }: Readonly<Record<string, unknown>>,
-): boolean {
-  const { disks, hasFailingDisk } = node
-  const hasFailed = (at: unknown): boolean => {
-    const device = disks.secondaryAt(String(at))
-    if ((device ?? disks).wasFull && gaveUpAtStop(node, err)) return true
-    if (device?.isHung === true && isHungAtShutdown(node, err)) return true
-    return device === undefined ? hasFailingDisk : device.state !== 'online'
-  }
-  if (disks.secondaries.length === 0) return false
-  switch (phrase) {
-    case 'log directory failed':
-    case 'log directory is offline':
-      return hasFailed(path)
-    // The other directory of an interrupted move still lists the replica of the lost disk.
-    case 'directory of a replica is missing':
-      return disks.hasLostDirectory
-    case 'replica move failed': {
-      const { wasFull } = disks.secondaryAt(String(to)) ?? disks
-      const isFull = wasFull && err instanceof ClusterError && err.code === 'DISK_FULL'
-      return hasFailed(from) || hasFailed(to) || isFull || disks.hadReadErrors
-    }
-    default:
-      return (
-        phrase !== 'node halts' &&
-        ofFailingDisk.has(phrase) &&
-        disks.secondaries.some(each => hasFailed(each.path))
-      )
-  }
+function hasFailed(node: SimNode, device: Device, error: unknown): boolean {
+  if (gaveUpAtStop(node, error, device)) return true
+  if (!(device instanceof SecondaryDevice)) return node.hasFailingDisk
+  return device.state !== 'online' || isHungAtShutdown(node, device, error)
+}
+
+/** S2 and S3: a fault explains errors only about the disk that has it. */
+function isOfDisk(node: SimNode, device: Device, phrase: string, { err }: Fields): boolean {
+  const isOutOfSpace = err instanceof ClusterError && err.code === 'DISK_FULL'
+  return (
+    (ofFailingDisk.has(phrase) && hasFailed(node, device, err)) ||
+    (afterPowerLoss.has(phrase) && mayHaveLostWrites(node, device)) ||
+    (ofSmallVolume.has(phrase) && device.wasFull) ||
+    (phrase === 'replica move failed' && device.wasFull && isOutOfSpace) ||
+    (phrase === 'disk is hung' && device.wasHung) ||
+    (ofRot.has(phrase) && device.hadCorruptCheckpoint)
+  )
+}
+
+function isOfReplica(node: SimNode, replica: string, phrase: string): boolean {
+  const { corruption, readErrors, operator, lostDisk } = node.disks.replicaFaults
+  // After a power loss, a directory removal may be durable while its inventory update is not.
+  const wasRemovedByNode = (device: Device): boolean =>
+    mayHaveLostWrites(node, device) &&
+    [...device.renamedFolders].map(replicaNameOf).includes(replica)
+  return (
+    (ofRot.has(phrase) && corruption.has(replica)) ||
+    (ofReadErrors.has(phrase) && readErrors.has(replica)) ||
+    (ofHarm.has(phrase) && operator.has(replica)) ||
+    // The other directory of an interrupted move still lists the replica of a lost disk.
+    (phrase === 'directory of a replica is missing' &&
+      (lostDisk.has(replica) || node.disks.all.some(wasRemovedByNode)))
+  )
 }
 
 /** Distinguishes logged errors that an injected fault explains from those that fail the seed. */
@@ -150,34 +153,27 @@ export class ExpectedErrors {
   judge(
     node: SimNode,
     phrase: string,
-    fields: Readonly<Record<string, unknown>>,
+    fields: Fields,
     { isBeyondBudget, histories }: Oracle,
   ): Error | null {
-    const { directory, topic, partition, err } = fields
-    const name = `${String(topic)}-${String(partition)}`
+    const { err } = fields
+    const { replica, devices } = subjectOf(node.disks, phrase, fields)
     // A node logs the corruption on every start until it can quarantine the log.
-    const log = `${node.id} ${typeof directory === 'string' ? basename(directory) : name}`
-    const erasedTo = this.#prefixErased.get(name) ?? -1
-    if (node.wasHarmed && phrase === missingPrefix)
-      this.#prefixErased.set(name, Math.max(erasedTo, Number(fields['logStartOffset'])))
+    const log = `${node.id} ${replica}`
+    const erasedTo = this.#prefixErased.get(replica) ?? -1
+    if (phrase === missingPrefix && node.disks.replicaFaults.operator.has(replica))
+      this.#prefixErased.set(replica, Math.max(erasedTo, Number(fields['logStartOffset'])))
     const isExpected =
-      ((mayHaveLostWrites(node, directory) || this.#damaged.has(log)) &&
-        afterPowerLoss.has(phrase)) ||
-      isSelfRemoval(node, phrase, directory) ||
+      devices.some(device => isOfDisk(node, device, phrase, fields)) ||
+      isOfReplica(node, replica, phrase) ||
+      (this.#damaged.has(log) && afterPowerLoss.has(phrase)) ||
       (fields['fromOffset'] !== undefined &&
-        this.#prefixErased.has(name) &&
+        this.#prefixErased.has(replica) &&
         ofPrefix.has(phrase)) ||
       isQuarantinedBelow(erasedTo, phrase, fields) ||
-      (node.hadSmallVolume && ofSmallVolume.has(phrase)) ||
-      (phrase === 'node halts' && gaveUpAtStop(node, err)) ||
-      isOfLogDir(node, phrase, fields) ||
-      (node.disks.all.some(({ wasHung }) => wasHung) && phrase === 'disk is hung') ||
-      (node.disks.hadReadErrors && ofReadErrors.has(phrase)) ||
+      (phrase === 'node halts' && hasFailed(node, node.disks, err)) ||
       (phrase === 'tiered storage keeps failing' && ofStoreFaults.has(fields['reason'])) ||
-      (node.hasRot && ofRot.has(phrase)) ||
-      (node.wasHarmed && ofHarm.has(phrase)) ||
-      (histories.hasSecond && ofSecondQuorum.has(phrase)) ||
-      (node.hasFailingDisk && ofFailingDisk.has(phrase))
+      (histories.hasSecond && ofSecondQuorum.has(phrase))
     if (isExpected && phrase === 'log damaged') this.#damaged.add(log)
     if (isExpected) return null
     // The product reports failures of its environment as a ClusterError. Any other error is a bug.

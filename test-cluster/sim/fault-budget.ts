@@ -71,7 +71,9 @@ export class FaultBudget {
    */
   mayHarm(victim: SimNode): boolean {
     const mayHaveLost = (node: SimNode): boolean =>
-      node.hasFailingDisk || (node.diedUncleanly && (node.lostWrites || node.isWiped))
+      node.hasFailingDisk ||
+      node.disks.hasOfflineDirectory ||
+      (node.diedUncleanly && (node.lostWrites || node.isWiped))
     if (this.#nodes.some(node => node !== victim && mayHaveLost(node))) return false
     return this.#rot.leavesGoodCopies(victim.id)
   }

@@ -429,7 +429,7 @@ export class Nemesis {
     if (!this.#budget.mayLoseLogs(victim)) return false
     this.#trace(`restore ${victim.id}`)
     victim.crash('lose-all')
-    victim.restore()
+    victim.restore(this.#random.fork(1).pick(['all', 'primary'] as const))
     this.#startLater(victim)
     return true
   }

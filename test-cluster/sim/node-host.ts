@@ -1,6 +1,6 @@
 import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
-import type { CrashMode, SimDisk } from '@trimaran/log/testing'
+import type { CrashMode } from '@trimaran/log/testing'
 import type { DurableState } from '@trimaran/raft'
 import { type FetchReservation, ResponseBudget } from '@trimaran/listener/response-budget'
 import { Journal } from '@trimaran/server/journal/journal'
@@ -9,7 +9,7 @@ import { newHistoryId } from '@trimaran/server/node/raft-config'
 import { recoverQuorum, readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
 import { toQuorumWrites } from '../checkers/quorum.ts'
 import { noFault } from './device.ts'
-import type { NodeDisks } from './disk.ts'
+import { type NodeDisks, replicaNameOf } from './disk.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
 import { type SmallBudgets, WatchedReservation } from './small-budgets.ts'
@@ -85,12 +85,6 @@ export class SimNode {
    * lost.
    */
   hasFailingDisk = false
-  /** True if its volume has ever been low on space. */
-  hadSmallVolume = false
-  /** True if its files have ever been corrupted. */
-  hasRot = false
-  /** True if an operator has ever changed its files or its store. */
-  wasHarmed = false
   /** True while it belongs to a second quorum, during which clients cannot connect to it. */
   isForeign = false
   /** The configured voters. A change takes effect on the next start. */
@@ -103,7 +97,6 @@ export class SimNode {
   #directoryId: string
   #properties: ReadonlyMap<string, string>
   readonly #clock: SimClock
-  #backup: SimDisk | null = null
   #storeBackup: DurableState | null = null
   /**
    * The voter's directory ID when it last stopped, or null if its store has been replaced since.
@@ -156,6 +149,10 @@ export class SimNode {
     return (
       this.isUp && !this.diedUncleanly && !this.hasFailingDisk && !this.disks.hasOfflineDirectory
     )
+  }
+
+  get hasRot(): boolean {
+    return this.disks.replicaFaults.corruption.size > 0
   }
 
   get isPaused(): boolean {
@@ -306,7 +303,7 @@ export class SimNode {
   loseDisk(): void {
     this.#losesLogs()
     this.disks.wipe()
-    this.#backup = null
+    this.disks.backup = null
     this.loseStore()
     this.#renewDirectory()
   }
@@ -333,7 +330,6 @@ export class SimNode {
     const { quorum } = this.disks
     quorum.wipe()
     for (const write of state === null ? [] : toQuorumWrites(state)) quorum.durable.apply(write)
-    this.wasHarmed = true
     this.isForeign = false
     this.#lastVoterId = null
     this.#watch.storeReplaced(this)
@@ -352,10 +348,10 @@ export class SimNode {
     durable.apply(recoverQuorum(readSurvivingMetadata(durable.load()), { voter, name }))
   }
 
-  /** Modifies a stopped node's log files. */
-  harm(change: () => void): void {
+  /** Modifies the partition directory at `path` of a stopped node. */
+  harm(path: string, change: () => void): void {
     this.#losesLogs()
-    this.wasHarmed = true
+    this.disks.replicaFaults.operator.add(replicaNameOf(path))
     this.disks.fails = noFault
     change()
   }
@@ -380,25 +376,21 @@ export class SimNode {
   }
 
   get hasBackup(): boolean {
-    return this.#backup !== null
-  }
-
-  get backupOfLogs(): SimDisk | null {
-    return this.#backup
+    return this.disks.backup !== null
   }
 
   /** Backs up the logs and quorum store, whether or not the node is running. */
   backUp(): void {
-    this.#backup = this.disks.logs.clone()
+    for (const device of this.disks.all) device.backUp()
     this.#storeBackup = this.disks.quorum.durable.load()
   }
 
   /**
    * Restores a stopped node's logs from the backup. Later writes are lost without a trace on disk.
    */
-  restore(): void {
+  restore(extent: 'all' | 'primary'): void {
     this.isWiped = true
-    this.disks.logs.restore(must(this.#backup, 'a backup exists'))
+    this.disks.restoreLogs(extent)
   }
 
   get wallMs(): number {

@@ -77,7 +77,8 @@ export class Oracle {
     this.#properties = properties
     this.#compacts = compacts
     this.logs = new ReplicatedLogs(parseRecordNumber, compacts)
-    this.clients = new ClientResponseChecker(this.logs, new LeaderLeases(properties), () => ({
+    const leases = new LeaderLeases(properties, () => world.nowMs)
+    this.clients = new ClientResponseChecker(this.logs, leases, () => ({
       image: this.#isReplaced ? emptyImage : this.metadata.latest,
       nodes: this.#views,
     }))
@@ -181,6 +182,7 @@ export class Oracle {
 
   stopped(node: SimNode): void {
     this.#views.delete(node.id)
+    this.clients.leases.endWaiver(node.id)
     this.quorum.stopped(node.id)
   }
 

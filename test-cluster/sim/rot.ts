@@ -1,6 +1,7 @@
 import type { NodeId, Prng, TopicId } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
 import { batchSizeBytes } from '@trimaran/protocol'
+import { replicaNameOf } from './disk.ts'
 import type { SimNode } from './node-host.ts'
 
 export interface RotOptions {
@@ -85,7 +86,8 @@ export class Rot {
     if (bit === null) return false
     if (kind === 'segment') this.#noteRecords(victim, path)
     victim.disks.diskAt(path).flipBit(path, bit)
-    victim.hasRot = true
+    if (kind === 'checkpoint') victim.disks.deviceAt(path).hadCorruptCheckpoint = true
+    else victim.disks.replicaFaults.corruption.add(replicaNameOf(path))
     this.#options.trace(`rot on ${victim.id}: bit ${bit} of ${path}`)
     this.#options.mark(`rot: ${kind}`)
     return true
@@ -94,12 +96,12 @@ export class Rot {
   /**
    * Records that an operator corrupts this replica. Returns false if too few would remain intact.
    */
-  damages(victim: SimNode, topicId: TopicId, { partition, replicas }: PartitionImage): boolean {
-    if (replicas.length < replicasMin || this.#badCopies.has(toPartitionKey(topicId, partition)))
-      return false
-    this.#badCopies.set(toPartitionKey(topicId, partition), victim.id)
-    this.#options.rotten(victim.id, topicId, partition)
-    victim.hasRot = true
+  damages(victim: SimNode, path: string, topicId: TopicId, image: PartitionImage): boolean {
+    const key = toPartitionKey(topicId, image.partition)
+    if (image.replicas.length < replicasMin || this.#badCopies.has(key)) return false
+    this.#badCopies.set(key, victim.id)
+    this.#options.rotten(victim.id, topicId, image.partition)
+    victim.disks.replicaFaults.corruption.add(replicaNameOf(path))
     return true
   }
 

@@ -51,7 +51,6 @@ function leaveFree(
   const { logs } = device
   if (logs.capacityBytes !== Infinity || logs.usedBytes > capacityBytes / 2) return false
   trace(`${device.path} of ${node.id} has ${freeBytes} bytes free`)
-  node.hadSmallVolume = true
   device.wasFull = true
   logs.capacityBytes = capacityBytes
   logs.externallyUsedBytes = capacityBytes - logs.usedBytes - freeBytes
@@ -76,8 +75,5 @@ export function freeBallast({ disks }: SimNode): void {
  * True if the node halted during shutdown because its final writes did not fit, despite the
  * ballast.
  */
-export const gaveUpAtStop = (node: SimNode, error: unknown): boolean =>
-  node.isStopping &&
-  node.hadSmallVolume &&
-  error instanceof ClusterError &&
-  error.code === 'DISK_FULL'
+export const gaveUpAtStop = (node: SimNode, error: unknown, device: Device = node.disks): boolean =>
+  node.isStopping && device.wasFull && error instanceof ClusterError && error.code === 'DISK_FULL'

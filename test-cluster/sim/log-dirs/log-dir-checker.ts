@@ -4,7 +4,7 @@ import { parsePlacementFile, type StoredPlacement } from '@trimaran/log/placemen
 import { type Image, partitionOf } from '@trimaran/metadata'
 import type { NodeView, ReplicaView } from '../../checkers/cluster-view.ts'
 import type { Mirror } from '../../checkers/committed-log.ts'
-import { batchEndsIn } from '../../checkers/last-copies.ts'
+import { batchEndsIn, isOperatorCopy } from '../../checkers/last-copies.ts'
 import { violated } from '../../checkers/violation.ts'
 import type { Device } from '../device.ts'
 import type { SimNode } from '../node-host.ts'
@@ -103,8 +103,9 @@ export class LogDirChecker {
     const image = this.#oracle.metadata.latest
     const { isr = [], elr = [], lastKnownElr = [] } = partitionOf(image, topicId, partition) ?? {}
     if (![...isr, ...elr].includes(view.id) || lastKnownElr.includes(view.id)) return
-    const folder = `${device.path}/${log.name}`
     const { logs } = device
+    const alias = `${device.path}/${log.name}.${topicId}-alias`
+    const folder = logs.exists(alias) ? alias : `${device.path}/${log.name}`
     const content = (path: string): Uint8Array =>
       logs.content(path, replica.fsyncsBeforeAck ? 'durable' : 'cache')
     const ends = batchEndsIn({ list: path => logs.list(path), content }, folder, from)
@@ -179,9 +180,12 @@ export class LogDirChecker {
       const replicas = [...(this.#oracle.views.get(node.id)?.replicas() ?? [])]
       const paused = replicas.find(({ log }) => log.fileState?.segments.isMoving)
       if (paused) return `node ${node.id} does not compact ${paused.log.directory}`
-      const unused = node.disks.folders.find(
-        path => /-(\d+|future)$/.test(path) && replicas.every(({ log }) => log.directory !== path),
-      )
+      const unused = node.disks.folders
+        .filter(path => !isOperatorCopy(path))
+        .find(
+          path =>
+            /-(\d+|future)$/.test(path) && replicas.every(({ log }) => log.directory !== path),
+        )
       if (unused !== undefined) return `node ${node.id} has the unused folder ${unused}`
     }
     return null

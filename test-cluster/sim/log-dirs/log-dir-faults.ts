@@ -72,7 +72,7 @@ export class LogDirFaults {
   /** Returns false if the fault is not allowed now. */
   strike(kind: FaultKind, victim: SimNode, random: Prng): boolean {
     if (kind === 'strike-moving') return this.#strikeMoving(random)
-    if (!victim.isUp || victim.isStopping) return false
+    if (!victim.isUp || victim.isStopping || !victim.spec.roles.broker) return false
     if (kind === 'remount')
       return this.#restart(victim, random, () => this.#remount(victim, random))
     const { secondaries } = victim.disks
@@ -147,7 +147,7 @@ export class LogDirFaults {
   #remount(victim: SimNode, random: Prng): void {
     const { disks } = victim
     const [first, second] = disks.secondaries
-    for (const each of disks.secondaries) each.backup = { logs: each.logs.clone(), path: each.path }
+    for (const each of disks.secondaries) each.backUp()
     if (first !== undefined && random.chance(2, 3) && this.#options.budget.mayKill(victim)) {
       const device = random.pick(disks.secondaries)
       device.isMounted = false
@@ -174,13 +174,12 @@ export class LogDirFaults {
       return this.#note(victim, device, 'lost its page cache')
     }
     victim.isWiped = true
-    victim.disks.hasLostDirectory = true
+    victim.disks.noteLossOf(device)
     if (backup === null || random.chance(1, 3)) {
       device.format()
       return this.#note(victim, device, 'replaced')
     }
-    device.logs.restore(backup.logs)
-    device.mountAt(device.path, backup.path)
+    device.restore()
     this.#note(victim, device, 'restored')
   }
 

@@ -1,5 +1,5 @@
 import { ClusterError, emptyBytes, type Prng, type Uuid, uuidFromBytes } from '@trimaran/common'
-import type { CrashMode, SimDisk } from '@trimaran/log/testing'
+import type { CrashMode } from '@trimaran/log/testing'
 import type { ClusterNodeOptions } from '@trimaran/server/node'
 import { Device, type DeviceOptions, noFault } from '../device.ts'
 
@@ -10,7 +10,6 @@ export class SecondaryDevice extends Device {
   isMounted = true
   /** The state in the node's current or last process. A failing disk has returned no error yet. */
   state: 'online' | 'failing' | 'failed' | 'missing' = 'online'
-  backup: { readonly logs: SimDisk; readonly path: string } | null = null
   /** True if the node's current or last process is the first to open it since it lost power. */
   isRecoveringFromPowerLoss = false
   #hasLostPower = false
@@ -34,13 +33,6 @@ export class SecondaryDevice extends Device {
     this.logs.wipe()
     this.logs.makeDirectory(this.path)
     this.logs.writeBack()
-  }
-
-  /** Changes the mount point of a stopped node's disk. */
-  mountAt(path: string, from = this.path): void {
-    this.logs.rename(from, path)
-    this.logs.syncDirectory('')
-    this.path = path
   }
 
   /** Returns what `openSecondaryLogDirs` gives a starting node. */

@@ -21,6 +21,7 @@ import {
   harmed,
   harmKinds,
   isHidden,
+  readBackup,
   readFolder,
   recordedEnd,
   writeFolder,
@@ -35,7 +36,6 @@ const bootstrapWaitMs = 5_000
 const rejoinMaxMs = 6_000
 const askEveryMs = 400
 const folderName = `${witnessTopic}-0`
-const path = `logs/${folderName}`
 
 const recordsEnds = (file: string): boolean =>
   file.endsWith('-checkpoint') || file === '.trimaran_logs'
@@ -46,12 +46,16 @@ function isHeldBy(nodes: readonly SimNode[], log: CommittedLog): (batch: StoredB
   return batch => batch.lastOffset < log.tieredEnd || held.every(copy => copy.has(log, batch))
 }
 
+/** A replica that has not received a record yet has no directory. */
+const pathOn = ({ disks }: SimNode): string =>
+  disks.folders.find(path => path.endsWith(`/${folderName}`)) ?? `${disks.path}/${folderName}`
+
 function lose(voter: SimNode, loss: 'disks' | 'stores' | 'backups'): void {
   voter.crash(loss === 'stores' ? 'process' : 'lose-all')
   if (loss === 'disks') voter.loseDisk()
   else if (loss === 'stores') voter.loseStore()
   else {
-    voter.restore()
+    voter.restore('all')
     voter.restoreStore()
   }
 }
@@ -166,19 +170,20 @@ export class Disaster {
   #harm(victim: SimNode): void {
     const random = this.#random
     this.#takeDown(victim)
-    const disk = victim.disks.logs
+    const path = pathOn(victim)
+    const disk = victim.disks.diskAt(path)
     const kind = random.pick([
       ...harmKinds,
       'segment zeroed in part',
       'segment zeroed in part',
     ] as const)
-    const backup = readFolder(victim.backupOfLogs, path)
+    const backup = readBackup(victim.disks, path)
     const folder = readFolder(disk, path)
     const after = harmed(kind, { folder, backup, random })
-    const recorded = recordedEnd(disk, this.#log.topicId, 0)
+    const recorded = recordedEnd(victim.disks.deviceAt(path), this.#log.topicId, 0)
     this.#isLossUndetectable = isHidden(kind, { folder, after, recorded })
     this.#stage.trace(`harm-files ${victim.id}: ${path}: ${kind}`)
-    this.#strike(() => victim.harm(() => writeFolder(disk, path, after)), this.#replicas)
+    this.#strike(() => victim.harm(path, () => writeFolder(disk, path, after)), this.#replicas)
     // A sole replica must keep serving every intact batch, including those after the corruption.
     if (this.#replicas.length === 1)
       this.#intact = this.#log.batches.filter(isHeldBy(this.#replicas, this.#log))
@@ -197,16 +202,18 @@ export class Disaster {
     this.#stage.runFor(this.#random.pick([0, 600]))
     for (const node of others) this.#takeDown(node)
     victim.crash('process')
-    const [disk, backup] = [victim.disks.logs, must(victim.backupOfLogs, 'there is a backup')]
+    const path = pathOn(victim)
+    const device = victim.disks.deviceAt(path)
+    const [disk, backup] = [device.logs, must(device.backup, 'there is a backup').logs]
     const putBack = (): void => {
-      for (const name of disk.list('logs').filter(recordsEnds)) {
-        const file = `logs/${name}`
+      for (const name of disk.list(device.path).filter(recordsEnds)) {
+        const file = `${device.path}/${name}`
         if (backup.exists(file)) disk.writeFileAtomic(file, backup.content(file))
         else disk.removeFile(file)
       }
       writeFolder(disk, path, readFolder(backup, path))
     }
-    this.#strike(() => victim.harm(putBack), this.#replicas)
+    this.#strike(() => victim.harm(path, putBack), this.#replicas)
     for (const node of this.#leaderFirst()) node.start()
     this.#observe(4_000)
   }
@@ -221,12 +228,13 @@ export class Disaster {
     this.#write()
     this.#settle()
     for (const node of shuffled(this.#replicas, random)) this.#takeDown(node)
-    const folderOf = ({ disks }: SimNode) => readFolder(disks.logs, path)
+    const folderOf = (node: SimNode) => readFolder(node.disks.diskAt(pathOn(node)), pathOn(node))
     const erase = (): void => {
       for (const node of this.#replicas.filter(() => random.chance(3, 4))) {
         const folder = folderOf(node)
         const after = harmed('oldest segments removed', { folder, backup: folder, random })
-        node.harm(() => writeFolder(node.disks.logs, path, after))
+        const path = pathOn(node)
+        node.harm(path, () => writeFolder(node.disks.diskAt(path), path, after))
       }
     }
     this.#strike(erase, this.#replicas)

@@ -1,8 +1,11 @@
 /** Corruption and loss of partition files on a stopped node. */
+import { basename } from 'node:path'
 import type { Offset, Prng, TopicId } from '@trimaran/common'
 import { parseInventory, parseSegmentFileName } from '@trimaran/log/formats'
 import type { SimDisk } from '@trimaran/log/testing'
 import { intactBatches } from '../../checkers/last-copies.ts'
+import type { Device } from '../device.ts'
+import type { NodeDisks } from '../disk.ts'
 
 /** The files of a partition directory, by name. */
 export type Folder = ReadonlyMap<string, Uint8Array>
@@ -94,8 +97,16 @@ export const harmKinds = Object.keys(harms) as readonly HarmKind[]
 
 export const harmed = (kind: HarmKind, before: Before): Folder => harms[kind](before)
 
-export function readFolder(disk: SimDisk | null, path: string): Folder {
-  return new Map(disk?.list(path).map(name => [name, disk.content(`${path}/${name}`)]))
+export function readFolder(disk: SimDisk, path: string): Folder {
+  return new Map(disk.list(path).map(name => [name, disk.content(`${path}/${name}`)]))
+}
+
+/** Returns the contents that the partition directory at `path` has in the backup of any disk. */
+export function readBackup({ all }: NodeDisks, path: string): Folder {
+  const folders = all.flatMap(({ backup }) =>
+    backup === null ? [] : [readFolder(backup.logs, `${backup.path}/${basename(path)}`)],
+  )
+  return folders.find(({ size }) => size > 0) ?? new Map()
 }
 
 /** Writes without simulating a reboot, so a killed node gets no hint that its files changed. */
@@ -120,9 +131,9 @@ function findLogEnd(folder: Folder): { readonly offset: Offset; readonly isTorn:
   return { offset, isTorn: wholeBytes < content.length }
 }
 
-/** Returns the partition's end offset according to the node's inventory. */
-export function recordedEnd(disk: SimDisk, topicId: TopicId, partition: number): Offset {
-  const path = 'logs/.trimaran_logs'
+/** Returns the partition's end offset according to the disk's inventory. */
+export function recordedEnd(device: Device, topicId: TopicId, partition: number): Offset {
+  const [disk, path] = [device.logs, `${device.path}/.trimaran_logs`]
   const logs = disk.exists(path) ? [...parseInventory(disk.content(path)).logs.values()] : []
   return logs.find(log => log.topicId === topicId && log.partition === partition)?.endOffset ?? 0
 }

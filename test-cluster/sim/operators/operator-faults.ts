@@ -1,6 +1,9 @@
+import { basename } from 'node:path'
 import type { Prng } from '@trimaran/common'
 import type { PartitionImage, TopicImage } from '@trimaran/metadata'
+import { isOperatorCopy } from '../../checkers/last-copies.ts'
 import { noFault } from '../device.ts'
+import type { NodeDisks } from '../disk.ts'
 import { agreedVoters, type FaultBudget } from '../fault-budget.ts'
 import type { SimNode } from '../node-host.ts'
 import type { Rot, RotOptions } from '../rot.ts'
@@ -13,6 +16,7 @@ import {
   type HarmKind,
   harmKinds,
   isHidden,
+  readBackup,
   readFolder,
   recordedEnd,
   recordedQuorumEnd,
@@ -39,6 +43,11 @@ const deeds: readonly OperatorAction[] = [
 const secondBackupMs = 1_500
 /** Some kinds of corruption do not apply to a node's files or exceed the budget, so try several. */
 const harmTriesMax = 3
+
+const partitionFolders = (disks: NodeDisks): string[] =>
+  disks.folders.filter(
+    path => /-\d+$/.test(path) && disks.diskAt(path).exists(`${path}/partition.metadata`),
+  )
 
 /** Injects operator actions on stopped nodes, within the `FaultBudget`. */
 export class OperatorFaults {
@@ -138,6 +147,7 @@ export class OperatorFaults {
     const { isOver, mark } = this.#options
     if (isOver() || victim.isUp || victim.hasFailingDisk || victim.isForeign) return false
     if (action === 'harm-files' && random.chance(1, 3)) this.#copyFolder(victim, random)
+    if (victim.disks.secondaries.length > 0 && random.chance(1, 3)) this.#moveFolder(victim, random)
     const isDone =
       action === 'harm-files' ? this.#harmFiles(victim, random) : this.#harmStore(action, victim)
     if (isDone) mark(`${action}: after ${isClean ? 'a clean stop' : 'a kill'}`)
@@ -146,17 +156,39 @@ export class OperatorFaults {
   }
 
   /** Copying a directory loses nothing, so it needs no budget and excuses no error. */
-  #copyFolder({ id, disks, hadSmallVolume }: SimNode, random: Prng): void {
-    const names = disks.logs
-      .list('logs')
-      .filter(name => /-\d+$/.test(name) && disks.logs.exists(`logs/${name}/partition.metadata`))
-    if (names.length === 0 || hadSmallVolume) return
-    const name = random.pick(names)
+  #copyFolder({ id, disks }: SimNode, random: Prng): void {
+    const paths = partitionFolders(disks)
+    if (paths.length === 0 || disks.all.some(({ wasFull }) => wasFull)) return
+    const path = random.pick(paths)
+    const name = basename(path)
     const copy = random.pick([`0-backup-${name}`, `zz-backup-${name}`, `${name}.backup`])
-    this.#options.trace(`harm-files ${id}: ${name} is copied to ${copy}`)
+    const target = random.pick(disks.all)
+    this.#options.trace(`harm-files ${id}: ${path} is copied to ${target.path}/${copy}`)
     disks.fails = noFault
-    writeFolder(disks.logs, `logs/${copy}`, readFolder(disks.logs, `logs/${name}`))
+    writeFolder(target.logs, `${target.path}/${copy}`, readFolder(disks.diskAt(path), path))
     this.#options.mark('harm-files: folder copied')
+  }
+
+  /**
+   * Moves a partition directory to another disk by hand. The replica returns as if shut down
+   * uncleanly, so this has the budget of a kill. It excuses no error.
+   */
+  #moveFolder(victim: SimNode, random: Prng): void {
+    const { budget, trace, mark } = this.#options
+    const { id, disks } = victim
+    const paths = partitionFolders(disks).filter(path => !isOperatorCopy(path))
+    if (paths.length === 0 || disks.hasOfflineDirectory || !budget.mayKill(victim)) return
+    const path = random.pick(paths)
+    const source = disks.deviceAt(path)
+    const target = random.pick(disks.all.filter(device => device !== source))
+    const to = `${target.path}/${basename(path)}`
+    if (target.wasFull || target.logs.exists(to)) return
+    trace(`harm-files ${id}: ${path} is moved to ${to}`)
+    victim.diedUncleanly = true
+    disks.fails = noFault
+    writeFolder(target.logs, to, readFolder(source.logs, path))
+    writeFolder(source.logs, path, new Map())
+    mark('harm-files: folder moved to another disk')
   }
 
   #harmStore(action: OperatorAction, victim: SimNode): boolean {
@@ -221,20 +253,21 @@ export class OperatorFaults {
   ): boolean {
     const { kind, topic, partition, random } = harm
     const { rot, trace } = this.#options
-    const disk = victim.disks.logs
     const path = victim.disks.folderOf(topic, partition.partition)
     if (path === null) return false
+    const disk = victim.disks.diskAt(path)
     const folder = readFolder(disk, path)
-    const after = harmed(kind, { folder, backup: readFolder(victim.backupOfLogs, path), random })
-    const recorded = recordedEnd(disk, topic.id, partition.partition)
+    const after = harmed(kind, { folder, backup: readBackup(victim.disks, path), random })
+    const recorded = recordedEnd(victim.disks.deviceAt(path), topic.id, partition.partition)
     if (after === folder || isHidden(kind, { folder, after, recorded })) return false
-    if (kind === 'segment zeroed in part' && !rot.damages(victim, topic.id, partition)) return false
+    if (kind === 'segment zeroed in part' && !rot.damages(victim, path, topic.id, partition))
+      return false
     const [start = 0] = listBaseOffsets(after)
     const losesPrefix = kind !== 'folder from a backup' && start > (listBaseOffsets(folder)[0] ?? 0)
     if (losesPrefix && !this.#options.erasePrefix(victim.id, topic.id, partition.partition, start))
       return false
     trace(`harm-files ${victim.id}: ${path}: ${kind}`)
-    victim.harm(() => writeFolder(disk, path, after))
+    victim.harm(path, () => writeFolder(disk, path, after))
     return true
   }
 

@@ -32,6 +32,7 @@ export function restoreCluster(
   oracle.replaceCluster()
   for (const node of nodes) node.crash('lose-all')
   for (const node of nodes) node.loseDisk()
+  for (const device of nodes.flatMap(({ disks }) => disks.secondaries)) device.format()
   // Requests of the lost cluster may still be in flight.
   stage.runFor(100)
   store.bucket.objects.clear()

@@ -176,7 +176,7 @@ export class QuorumLease implements LeaderLease {
     try {
       const view = await this.#options.requestView(voter)
       round.views.set(voter, view)
-      if (view.leaderId >= 0) this.#retriesWithoutController = 0
+      if (view.leaderId >= 0) this.#onControllerReached()
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       // After any other error, the next round retries.
@@ -192,11 +192,17 @@ export class QuorumLease implements LeaderLease {
     if (round === undefined) return
     this.#rounds = this.#rounds.slice(this.#rounds.indexOf(round) + 1)
     this.#confirmedMs = round.sentMs
-    this.#retriesWithoutController = 0
+    this.#onControllerReached()
     this.#cancelRetry?.()
     this.#cancelRetry = null
     this.#renewIfRequested()
     this.#notify()
+  }
+
+  #onControllerReached(): void {
+    if (this.#retriesWithoutController >= retriesUntilQuorumLoss)
+      this.#options.logEvent('info', 'leader lease is required again')
+    this.#retriesWithoutController = 0
   }
 
   #notify(): void {

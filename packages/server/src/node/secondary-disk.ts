@@ -68,7 +68,11 @@ export class SecondaryDisk {
     const { clock } = this.#ports
     const { isHung = false, waitMs = 0 } = this.stack.hungDisk.stall ?? {}
     if (isHung || waitMs >= shutdownStallMaxMs)
-      this.fail(new ClusterError('DISK_FAILED', `${this.#directory.path} is hung`))
+      this.fail(
+        new ClusterError('DISK_FAILED', `${this.#directory.path} is hung`, {
+          cause: { code: 'ETIMEDOUT' },
+        }),
+      )
     else clock.wakeAt(clock.monotonicMs() + probeIntervalMs, () => this.failIfStalled())
   }
 
