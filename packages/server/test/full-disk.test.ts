@@ -263,3 +263,19 @@ test('compaction aborts before it fills the disk, and completes when there is fr
   await nodes.run(2000)
   expect(phrases()).toContain('log compacted')
 })
+
+test('writes are not reported as resumed while a second full disk blocks them', async () => {
+  await cluster(3)
+  await produce()
+  const resumed = () => nodes.logged.filter(each => each.phrase === 'writes are accepted again')
+  for (const nodeId of [1, 2, 3]) await leaveFree(nodeId, reserveBytes * 0.9)
+  await nodes.run(3000)
+  expect((await produce()).errorMessage).toMatch(/^The disk of node 1 is full/)
+  diskOf(1).externallyUsedBytes = 0
+  await nodes.run(4000)
+  expect((await produce()).errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  expect(resumed()).toEqual([])
+  for (const nodeId of [2, 3]) diskOf(nodeId).externallyUsedBytes = 0
+  await nodes.run(4000)
+  expect(resumed()).not.toEqual([])
+})

@@ -111,13 +111,12 @@ export class RejectedWrites {
   #resumeReason(partition: Partition, { fullNode }: RejectionPeriod): ResumeReason | null {
     const { fullDisks, brokerId } = this.#context
     if (!partition.leading) return 'leaderMoved'
-    if (fullNode === null) {
-      const isIsrRestored = partition.image.isr.length >= partition.effectiveMinIsr
-      return isIsrRestored && partition.leading.hasEnoughReplicas ? 'enoughInSync' : null
-    }
-    const isNeeded = fullNode === brokerId || partition.isr.includes(fullNode)
-    if (!isNeeded) return 'enoughInSync'
-    return fullDisks.isFull(fullNode, partition) ? null : 'diskFreed'
+    // Another cause may still block writes after the original one has ended.
+    const { image, effectiveMinIsr, leading, isr } = partition
+    if (image.isr.length < effectiveMinIsr || !leading.hasEnoughReplicas) return null
+    const needed = [brokerId, ...isr]
+    if (needed.some(id => fullDisks.isFull(id, partition))) return null
+    return fullNode !== null && needed.includes(fullNode) ? 'diskFreed' : 'enoughInSync'
   }
 
   #eventSubject({ topicName: name }: RejectionPeriod, partitions: readonly Partition[]) {
