@@ -1,19 +1,13 @@
 /** Measures a move between log directories, and produce latency while another directory hangs. */
-import { existsSync, mkdtempSync, realpathSync, rmSync, symlinkSync } from 'node:fs'
-import { tmpdir } from 'node:os'
+import { existsSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { assert } from '@trimaran/common'
 import { apis } from '@trimaran/protocol'
 import { runProduce } from 'trimaran/perf'
-import { buildDiskFaults } from '../differential/disk-faults.ts'
-import { allocatePorts } from '../support/ports.ts'
 import { runOk } from '../support/run.ts'
-import { buildPackage, root } from './builds.ts'
 import { createTopic, describeTopic, poll, withConnection } from './client.ts'
-import { TrimaranCluster } from './cluster.ts'
+import type { TrimaranCluster } from './cluster.ts'
+import { logDirsOf, withDiskFaults } from './disk-fault-cluster.ts'
 import { peakMegabytes, resetPeakMemory, residentMegabytes } from './processes.ts'
-import { formatConditions } from './report.ts'
-import { readConditions } from './results.ts'
 
 const moveRatioMin = 0.5
 const latencyRatioMax = 2
@@ -119,37 +113,13 @@ async function measureHang(
 }
 
 /** Returns the exit code, which is 1 if a target is missed. */
-export async function runDisks(): Promise<number> {
-  const conditions = formatConditions(readConditions())
-  const parent = realpathSync(mkdtempSync(join(tmpdir(), 'trimaran-bench-')))
-  const env = {
-    ...process.env,
-    LD_PRELOAD: await buildDiskFaults(parent),
-    FAULT_HUNG: join(parent, 'hung'),
-    FAULT_UNREADABLE: join(parent, 'unreadable'),
-    FAULT_TRIGGERED: join(parent, 'triggered'),
-  }
-  const main = join(await buildPackage(root), 'bin/trimaran')
-  const port = await allocatePorts()
-  const cluster = new TrimaranCluster({ main, parent, env, port, logDirCount: 2 })
-  try {
-    await cluster.launch()
-    const { results } = await withConnection([cluster.address(1)], broker =>
-      broker.request(apis.describeLogDirs, { topics: [] }),
-    )
-    const logDirs = results.map(({ logDir }) => logDir) as [string, string]
+export const runDisks = (): Promise<number> =>
+  withDiskFaults(2, async (cluster, hang) => {
+    const logDirs = (await logDirsOf(cluster, 1)) as [string, string]
     const moves = [
       await measureMove(cluster, logDirs, 200),
       await measureMove(cluster, logDirs, 2000),
     ]
-    const latency = await measureHang(cluster, logDirs, () =>
-      symlinkSync(logDirs[1], env.FAULT_HUNG),
-    )
-    assert(existsSync(env.FAULT_TRIGGERED), 'no write to the second directory has hung')
-    print(conditions)
+    const latency = await measureHang(cluster, logDirs, () => hang(logDirs[1]))
     return Math.min(...moves) >= moveRatioMin && latency <= latencyRatioMax ? 0 : 1
-  } finally {
-    await cluster.stop()
-    rmSync(parent, { recursive: true, force: true, maxRetries: 5 })
-  }
-}
+  })

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { root } from './builds.ts'
 import { type Options, parseOptions, usage, UsageError } from './options.ts'
 import { runDisks } from './disks.ts'
+import { runHungFollower } from './hung-follower.ts'
 import { runRatios } from './ratios/main.ts'
 import { runRegistry } from './registry.ts'
 import { checkTargets, publish, textReport } from './report.ts'
@@ -68,7 +69,11 @@ async function measure(options: Options): Promise<Results> {
 }
 
 async function main(args: string[]): Promise<void> {
-  for (const [flag, run] of Object.entries({ '--disks': runDisks, '--registry': runRegistry })) {
+  for (const [flag, run] of Object.entries({
+    '--disks': runDisks,
+    '--hung-follower': runHungFollower,
+    '--registry': runRegistry,
+  })) {
     if (!args.includes(flag)) continue
     if (args.length > 1) throw new UsageError(`${flag} cannot be combined with other options.`)
     process.exitCode = await run()

@@ -25,6 +25,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --pages              Publish the saved results in docs/reference/benchmarks.md and README.md.
   --readme             Run with --kafka, and then publish.
   --disks              Run the benchmark of multiple log directories instead.
+  --hung-follower      Measure acks=1 latency while a follower's disk hangs instead.
   --registry           Run the benchmark of the schema registry instead.
   --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
   --ratios             Run the scalability benchmark instead; see --ratios --help.

@@ -1,21 +1,9 @@
-import type { BrokerId, Offset } from '@trimaran/common'
+import type { Offset } from '@trimaran/common'
 import type { ReplicationContext } from '../context.ts'
 import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
+import { FollowerLags, stallMs } from './follower-lags.ts'
 import type { LeaderState } from './leader-state.ts'
-
-/**
- * A follower is lagging if it has not reached the log end offset of the previous check, so lag is
- * detected after 200 to 400 ms.
- */
-const lagCheckIntervalMs = 200
-
-interface Lag {
-  /** The leader's log end at the previous check. */
-  targetOffset: Offset
-  /** When each lagging follower was first found to lag. */
-  readonly sinceMs: Map<BrokerId, number>
-}
 
 /**
  * Decides when a produce with acks=1 is acknowledged. With fast failure detection, the controller
@@ -32,13 +20,14 @@ interface Lag {
  */
 export class LeaderAcks {
   readonly #context: ReplicationContext
-  readonly #lags = new WeakMap<LeaderState, Lag>()
+  readonly #lags: FollowerLags
   /** The partitions on which a produce has waited since the previous check. */
   readonly #active = new Set<Partition>()
   #isCheckScheduled = false
 
   constructor(context: ReplicationContext) {
     this.#context = context
+    this.#lags = new FollowerLags(context.clock)
     context.lease.onRenewal(() => {
       for (const partition of this.#active) this.advance(partition)
     })
@@ -48,18 +37,22 @@ export class LeaderAcks {
     return hasOtherCandidates(partition) && this.#context.lease.isRequired
   }
 
+  /** Registers an appended acks=1 batch, and returns true if it can be acknowledged at once. */
+  onAppend(partition: Partition, leader: LeaderState, endOffset: Offset): boolean {
+    if (this.appliesTo(partition)) this.#lags.track(partition, leader, endOffset)
+    return this.#safeEndOffset(partition, leader) >= endOffset
+  }
+
   /** Returns the offset below which acks=1 records may be acknowledged. */
-  safeEndOffset(partition: Partition, leader: LeaderState): Offset {
-    const lag = this.#lags.get(leader)
+  #safeEndOffset(partition: Partition, leader: LeaderState): Offset {
     let endOffset = partition.durableEndOffset
     if (!this.appliesTo(partition)) return endOffset
     let hasFollowers = false
     for (const { brokerId, logEndOffset } of leader.followerProgress) {
       if (!leader.isInMaximalIsr(brokerId)) continue
       hasFollowers = true
-      if (lag && logEndOffset >= lag.targetOffset) lag.sinceMs.delete(brokerId)
-      const sinceMs = lag?.sinceMs.get(brokerId)
-      if (sinceMs !== undefined && this.#isConfirmed(partition, sinceMs)) continue
+      const sinceMs = this.#lags.laggingSinceMs(leader, brokerId)
+      if (sinceMs !== null && this.#isConfirmed(partition, sinceMs)) continue
       endOffset = Math.min(endOffset, logEndOffset)
     }
     return hasFollowers || this.#isConfirmed(partition) ? endOffset : partition.highWatermark
@@ -76,8 +69,10 @@ export class LeaderAcks {
 
   advance(partition: Partition): void {
     const { waiters, leading } = partition
-    if (leading && waiters?.awaitsReplication)
-      waiters.acknowledgeReplicated(this.safeEndOffset(partition, leading))
+    if (!leading) return
+    this.#lags.onProgress(partition, leading)
+    if (waiters?.awaitsReplication)
+      waiters.acknowledgeReplicated(this.#safeEndOffset(partition, leading))
   }
 
   /**
@@ -95,26 +90,15 @@ export class LeaderAcks {
     if (this.#isCheckScheduled || this.#active.size === 0) return
     this.#isCheckScheduled = true
     const { clock, timers } = this.#context
-    timers.scheduleAt(clock.monotonicMs() + lagCheckIntervalMs, () => {
+    timers.scheduleAt(clock.monotonicMs() + stallMs, () => {
       this.#isCheckScheduled = false
       for (const partition of this.#active) {
-        if (partition.leading) this.#checkLag(partition.leading, clock.monotonicMs())
+        if (partition.leading) this.#lags.detectStalls(partition.leading)
         this.advance(partition)
         if (!partition.waiters?.awaitsReplication) this.#active.delete(partition)
       }
       this.#scheduleCheck()
     })
-  }
-
-  #checkLag(leader: LeaderState, nowMs: number): void {
-    const lag = this.#lags.get(leader) ?? { targetOffset: -1, sinceMs: new Map() }
-    this.#lags.set(leader, lag)
-    for (const { brokerId, logEndOffset } of leader.followerProgress) {
-      const isLagging = leader.isInMaximalIsr(brokerId) && logEndOffset < lag.targetOffset
-      if (!isLagging) lag.sinceMs.delete(brokerId)
-      else if (!lag.sinceMs.has(brokerId)) lag.sinceMs.set(brokerId, nowMs)
-    }
-    lag.targetOffset = leader.logEndOffset
   }
 }
 

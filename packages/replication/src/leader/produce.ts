@@ -68,7 +68,7 @@ export class Produces {
         const { acks } = this.#leaderSide
         awaitsLeaderAcks ||= acks.appliesTo(partition)
         const endOffset = result.lastOffset + 1
-        if (acks.safeEndOffset(partition, partition.leading) >= endOffset)
+        if (acks.onAppend(partition, partition.leading, endOffset))
           recordAcknowledged(partition, result)
         else acks.delayUntilSafe(partition, endOffset, produce.waitFor(index, partition))
       } else {
