@@ -75,6 +75,8 @@ export interface LogDirectoryOptions {
   readonly zeroCopy?: ZeroCopyPort | undefined
   readonly logEvent: LogEvent
   readonly configFor: (topicName: string) => LogConfig
+  /** Returns a topic's name according to the node's other log directories. */
+  readonly knownTopicName?: (topicId: TopicId) => string | undefined
   /** Reports the free space of the volume. If omitted, space is unlimited. */
   readonly diskCapacity?: DiskCapacity
   readonly openFileCountMax?: number

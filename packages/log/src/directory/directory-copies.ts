@@ -7,7 +7,7 @@ import { ClusterError, type TopicId } from '@trimaran/common'
 import { LogFiles } from '../recovery/log-files.ts'
 import { parseStrayName } from '../quarantine/stray-metadata.ts'
 import { encodeText, decodeText } from './checkpoints.ts'
-import type { LogContext } from './context.ts'
+import type { LogContext, LogDirectoryOptions } from './context.ts'
 import * as names from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
 import type { InventoryEntry } from './inventory-file.ts'
@@ -23,7 +23,11 @@ interface PartitionDirectory {
 /**
  * Restores the names of renamed partition directories, and returns the entries that are not copies.
  */
-export function entriesWithoutCopies(context: LogContext, previous: PreviousRun): string[] {
+export function entriesWithoutCopies(
+  context: LogContext,
+  previous: PreviousRun,
+  knownTopicName: LogDirectoryOptions['knownTopicName'],
+): string[] {
   const { disk, directory } = context
   repairMisidentifiedDirectories(context, previous)
   const listed = Map.groupBy(previous.inventoryEntries(), log => log.topicId)
@@ -46,7 +50,7 @@ export function entriesWithoutCopies(context: LogContext, previous: PreviousRun)
       topicDirectories,
       listed.get(topicId) ?? [],
     )
-    for (const candidate of topic.resolve(knownCopies)) {
+    for (const candidate of topic.resolve(knownCopies, () => knownTopicName?.(topicId))) {
       const { name } = candidate
       copies.set(name, copiesFileLine(candidate))
       context.logEvent('warn', 'copy of a partition folder ignored', {
@@ -119,7 +123,10 @@ class TopicDirectories {
   }
 
   /** Restores the names of renamed directories, and returns the directories that are copies. */
-  resolve(knownCopies: ReadonlySet<string>): PartitionDirectory[] {
+  resolve(
+    knownCopies: ReadonlySet<string>,
+    knownName: () => string | undefined,
+  ): PartitionDirectory[] {
     const missing = new Map(this.#inventoryEntries.map(log => [standardName(log), log]))
     const originals: PartitionDirectory[] = []
     const unlisted = new Set<PartitionDirectory>()
@@ -130,7 +137,7 @@ class TopicDirectories {
     }
     if (unlisted.size === 0) return []
     const topicNames = new Set<string | null>(this.#inventoryEntries.map(log => log.topicName))
-    if (topicNames.size === 0) topicNames.add(this.#likeliestTopicName(knownCopies))
+    if (topicNames.size === 0) topicNames.add(this.#likeliestTopicName(knownCopies, knownName()))
     for (const log of missing.values()) this.#restoreName(log, unlisted)
     // An unlisted partition of the right topic may have been moved here from another node. It is a
     // copy only if its records match those of a listed partition.
@@ -147,14 +154,18 @@ class TopicDirectories {
 
   /**
    * Guesses the real topic name if the inventory does not list the topic. Prefers a name that is in
-   * the checkpoints, then the longest log, then the shortest name.
+   * the checkpoints, then the name in another log directory, the longest log and the shortest name.
    */
-  #likeliestTopicName(knownCopies: ReadonlySet<string>): string | null {
+  #likeliestTopicName(
+    knownCopies: ReadonlySet<string>,
+    knownName: string | undefined,
+  ): string | null {
     const all = this.#candidates
       .filter(candidate => !knownCopies.has(copiesFileLine(candidate)))
       .flatMap(candidate => (candidate.parsedName ? { ...candidate.parsedName, candidate } : []))
-    if (all.every(each => each.topicName === all[0]?.topicName)) return all[0]?.topicName ?? null
     const checkpointed = all.filter(each => this.#previous.isCheckpointed(each))
+    if (checkpointed.length === 0 && knownName !== undefined) return knownName
+    if (all.every(each => each.topicName === all[0]?.topicName)) return all[0]?.topicName ?? null
     const ranked = (checkpointed.length > 0 ? checkpointed : all)
       .map(each => ({ ...each, endOffset: this.#files(each.candidate).endOffset() }))
       .sort((a, b) => b.endOffset - a.endOffset || a.topicName.length - b.topicName.length)

@@ -142,7 +142,7 @@ export class LogDirectory {
     createDirectoryDurably(disk, directory)
     const previous = new PreviousRun(disk, directory, this.#checkpoints)
     this.wasCleanShutdown = previous.wasCleanShutdown
-    for (const name of entriesWithoutCopies(this.#context, previous))
+    for (const name of entriesWithoutCopies(this.#context, previous, options.knownTopicName))
       this.#openDirectoryEntry(name, previous, options)
     for (const log of previous.missingLogs()) this.#recordLoss(log, null, previous)
     const changed = [...this.missingPrefixes.unreported(), ...previous.replacedLogs]

@@ -14,6 +14,7 @@ import { hasSpaceForMove, LogMoves } from './log-moves.ts'
 import { parsePlacementFile } from './placement-file.ts'
 import { type Placement, Placements } from './placements.ts'
 import { reconcile } from './reconcile.ts'
+import { shareTopicNames } from './topic-names.ts'
 
 /** Bounds the remembered destinations of replicas that have not arrived, at about 150 B each. */
 const preferredDirsMax = 100_000
@@ -61,7 +62,7 @@ export class LogDirs implements BrokerLogs {
     const stored = disk.exists(path)
       ? parsePlacementFile(disk.readFile(path), primary.id, path)
       : null
-    this.dirs = [primary, ...secondaries].map((each, index) => {
+    this.dirs = shareTopicNames([primary, ...secondaries]).map((each, index) => {
       const hasFailed = stored?.directories.find(({ id }) => id === each.id)?.hasFailed === true
       return new LogDir(each, index, hasFailed)
     })
