@@ -27,7 +27,7 @@ export {
 } from './fetching.ts'
 export { deletedSuffix, isMarkerPath, placementFileName } from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
-export type { ZeroCopyPort } from './segment/region-finder.ts'
+export type { VerificationRange, ZeroCopyPort } from './segment/region-finder.ts'
 export type { ReadLimits } from './segment/segment.ts'
 export type { CompactionPass } from './compaction/compaction.ts'
 export type { TruncationOptions, QuarantinedTail } from './quarantine/quarantined-tail.ts'

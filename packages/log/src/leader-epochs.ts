@@ -84,11 +84,7 @@ export class LeaderEpochs {
 
   /** Returns the epoch of the record at `offset`, or −1 if it is unknown. */
   epochAt(offset: Offset): LeaderEpoch {
-    for (let index = this.#starts.length - 1; index >= 0; index--) {
-      const start = this.#starts[index] as EpochStart
-      if (start.startOffset <= offset) return start.epoch
-    }
-    return noEpoch
+    return epochAt(this.#starts, offset)
   }
 
   #floor(epoch: LeaderEpoch): number {
@@ -139,4 +135,16 @@ export class LeaderEpochs {
     if (starts.length !== this.#starts.length) this.#isDirty = true
     this.#starts = starts
   }
+}
+
+/** Returns the epoch of the record at `offset`, or −1 if it is before the first entry. */
+export function epochAt(starts: readonly EpochStart[], offset: Offset): LeaderEpoch {
+  let low = -1
+  let high = starts.length - 1
+  while (low < high) {
+    const middle = (low + high + 1) >>> 1
+    if ((starts[middle] as EpochStart).startOffset <= offset) low = middle
+    else high = middle - 1
+  }
+  return low < 0 ? noEpoch : (starts[low] as EpochStart).epoch
 }

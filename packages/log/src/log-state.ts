@@ -103,6 +103,7 @@ export function newLogState(context: LogContext, log: PartitionLogView): LogStat
 
 export function createLogState(content: LogContent, durability: Durability): LogState {
   const { segments, epochs, logEndOffset } = content
+  segments.epochs = epochs
   // List every field, so that new and recovered logs have the same hidden class in V8.
   return {
     context: segments.context,

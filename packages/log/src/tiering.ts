@@ -1,7 +1,6 @@
 /** The operations on a local log that only tiered storage needs. */
 import { ClusterError, must, type Offset } from '@trimaran/common'
-import { batchBaseOffset, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
-import { offsetAfter, readFetch } from './fetching.ts'
+import { readFetch } from './fetching.ts'
 import type { EpochStart } from './leader-epochs.ts'
 import { failDirectoryOnError, type LogState } from './log-state.ts'
 import type { PartitionLog } from './partition-log.ts'
@@ -10,8 +9,6 @@ import { ProducerStates } from './producers/producer-state.ts'
 import { writeDurableSnapshot } from './producers/snapshots.ts'
 import { countDeletableSegments, removeOldest, type RetentionLimits } from './retention.ts'
 import { abortedInMarkerOrder } from './segment/aborted-lookup.ts'
-import { corruptionError } from './segment/batch-scan.ts'
-import type { ReadTask } from './segment/reading.ts'
 import type { AbortedTransaction } from './segment/transaction-index.ts'
 
 const stateOf = (log: PartitionLog): LogState => must(log.fileState, 'the log has no segments')
@@ -66,9 +63,7 @@ export const isStableBelow = (log: PartitionLog, offset: Offset, highWatermark: 
   (stateOf(log).producers.firstUnstableOffset(highWatermark) ?? offset) >= offset
 
 /**
- * Reads the first batches of [from, to). Resolves with null if they have been removed. A batch's
- * checksum does not cover its base offset, so the offsets are verified here: a wrong one would hide
- * records in the object store, and the other replicas would then delete their intact copies.
+ * Reads the first batches of [from, to). Resolves with null if they have been removed.
  * @throws ClusterError CORRUPT, after reporting it so that another replica takes over
  */
 export async function readForUpload(
@@ -83,53 +78,8 @@ export async function readForUpload(
   return state.segments.readAsync(function* () {
     if (log.version !== version || from < log.logStartOffset || to > log.logEndOffset) return null
     const { records } = yield* readFetch(state, from, limits)
-    if (from < log.logStartOffset) return null
-    // Contiguous batches confirm each other's offsets. A single batch does not, because it may be
-    // an earlier batch with a corrupt base offset.
-    const hasSeveralBatches = records.length > 0 && records.length > batchSizeBytes(records, 0)
-    if (hasSeveralBatches && isContiguous(records, from)) return records
-    try {
-      yield* verifyOffsets(state, from, records.length === 0 ? to : offsetAfter(records, from))
-    } catch (error) {
-      if (error instanceof ClusterError && error.code === 'CORRUPT')
-        state.context.events.corruptionDetected(log, error)
-      throw error
-    }
     return from < log.logStartOffset ? null : records
   })
-}
-
-/** True if each batch starts at the offset after its predecessor. */
-function isContiguous(batches: Uint8Array, from: Offset): boolean {
-  let nextOffset = from
-  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position)) {
-    if (batchBaseOffset(batches, position) !== nextOffset) return false
-    nextOffset = readBatchHeader(batches, position).lastOffset + 1
-  }
-  return true
-}
-
-/**
- * Distinguishes the gaps that compaction left in [from, to) from a wrong base offset, which
- * overlaps a neighboring batch or the next segment. The scan rejects offsets that do not ascend.
- */
-function* verifyOffsets(state: LogState, from: Offset, to: Offset): ReadTask<void> {
-  const { segments } = state
-  for (const segment of segments.from(from)) {
-    if (segment.baseOffset >= to) return
-    // Scan two batches beyond `to`. The first may belong in the range and have a corrupt offset,
-    // which shows only when the second is out of order.
-    let beyondCount = 0
-    const start = yield* segment.positionOf(Math.max(from - 1, segment.baseOffset))
-    yield* segment.scan({ from: start }, ({ header: { lastOffset }, position }) => {
-      if (
-        lastOffset >=
-        segments.endOffset(segments.floorIndex(segment.baseOffset), state.logEndOffset)
-      )
-        throw corruptionError(segment.file.path, 'offset beyond the end of the segment', position)
-      return lastOffset < to || ++beyondCount < 2
-    })
-  }
 }
 
 /** Returns the aborted transactions that overlap [from, to), ascending by first offset. */

@@ -44,9 +44,6 @@ function readOn(bench: Bench, from: Offset, maxBytes: number): Offset {
   return -1
 }
 
-/** The checksum covers neither the base offset nor the leader epoch. */
-const isChecked = (byte: number): boolean => (byte >= 8 && byte < 12) || byte >= 16
-
 test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async number => {
   const bench = await filled()
   const segmentBase = number - (number % 3)
@@ -55,7 +52,6 @@ test.each([0, 1, 2, 7, 8])('any flipped bit in batch %i fails the read', async n
   const damagedAt = number * recordsPerBatch
   const unnoticed: string[] = []
   for (let byte = 0; byte < sizeBytes; byte++) {
-    if (!isChecked(byte)) continue
     for (let bit = 0; bit < 8; bit++) {
       const turned = ((number - segmentBase) * sizeBytes + byte) * 8 + bit
       bench.disk.flipBit(path, turned)

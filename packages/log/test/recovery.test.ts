@@ -139,10 +139,11 @@ test('a decreasing epoch inside the log is corruption', () => {
   const bench = new Bench()
   bench.append({ valueBytes: 32 }, 3)
   bench.append({ valueBytes: 32 }, 3)
+  bench.append({ valueBytes: 32 }, 3)
   // The checksum does not cover the epoch.
-  bench.disk.corruptFile(bench.path(), content => content.with(115, 2))
+  bench.disk.corruptFile(bench.path(), content => content.with(215, 2))
   bench.kill('process')
-  expect(bench.log.logEndOffset).toBe(1)
+  expect(bench.log.logEndOffset).toBe(2)
   expect(bench.log.recovery?.problem).toBe('leader epoch decreased')
 })
 

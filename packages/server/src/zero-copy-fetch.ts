@@ -2,7 +2,7 @@ import { type DescriptorRange, type LogEvent, must } from '@trimaran/common'
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import { canUsePrivateApi } from '@trimaran/common/private-apis'
 import type { SendRegions } from '@trimaran/listener/kafka-connection'
-import type { ZeroCopyPort } from '@trimaran/log'
+import type { VerificationRange, ZeroCopyPort } from '@trimaran/log'
 import type { Settings } from '@trimaran/metadata'
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import type { RangeVerifier, ResponseSender, SystemCalls } from '@trimaran/zero-copy'
@@ -48,7 +48,7 @@ export class ZeroCopyFetch implements ZeroCopyPort {
     return this.#calls?.readCached(range) ?? null
   }
 
-  async verify(range: DescriptorRange, logDirectory: string): Promise<boolean> {
+  async verify(range: VerificationRange, logDirectory: string): Promise<boolean> {
     if (!this.#verifiers.has(logDirectory) && this.#verifiers.size >= this.#threadCountMax)
       return false
     const verifier = this.#verifiers.get(logDirectory) ?? this.#createVerifier?.()

@@ -1,4 +1,5 @@
-import { type DescriptorRange, type LogEvent, siblingModuleUrl } from '@trimaran/common'
+import { type LogEvent, siblingModuleUrl } from '@trimaran/common'
+import type { VerificationRange } from '@trimaran/log'
 import { JobThread, type Task } from '@trimaran/runtime/threads/job-thread'
 import { verifyRange } from './verify-job.ts'
 
@@ -20,7 +21,7 @@ export class RangeVerifier {
   }
 
   /** Resolves with false if the range is corrupt or unreadable, or if the thread has failed. */
-  verify(range: DescriptorRange): Promise<boolean> {
+  verify(range: VerificationRange): Promise<boolean> {
     return new Promise((resolve, reject) => {
       const thread = this.#isClosed ? null : (this.#thread ??= this.#start())
       if (thread === null) return resolve(false)

@@ -1,18 +1,19 @@
 import { readSync } from 'node:fs'
-import type { DescriptorRange, Job } from '@trimaran/common'
+import type { Job } from '@trimaran/common'
+import type { VerificationRange } from '@trimaran/log'
 import { areBatchesValid } from '@trimaran/log/batch-scan'
 
 /** Reused for every read, because a scan needs only its latest chunk. */
 let buffer = new Uint8Array()
 
-/** Verifies the checksums in a file range. It blocks on the disk, so only a worker runs it. */
-export const verifyRange: Job<DescriptorRange, boolean> = {
+/** Verifies the batches in a file range. It blocks on the disk, so only a worker runs it. */
+export const verifyRange: Job<VerificationRange, boolean> = {
   name: 'verifyRange',
-  run({ data: { fd, position, lengthBytes } }) {
+  run({ data: { fd, batches } }) {
     const read = (from: number, count: number): Uint8Array => {
       if (buffer.length < count) buffer = new Uint8Array(count)
       return buffer.subarray(0, readSync(fd, buffer, 0, count, from))
     }
-    return { data: areBatchesValid({ read }, position, position + lengthBytes), bytes: [] }
+    return { data: areBatchesValid({ read }, batches), bytes: [] }
   },
 }

@@ -1,9 +1,8 @@
 import { type Offset, type ProducerId, totalLength } from '@trimaran/common'
-import { type BatchHeader, readBatchHeader, verifyBatchCrc } from '@trimaran/protocol'
+import { type BatchHeader, readBatchHeader } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import type { SnapshotContent } from '../producers/snapshots.ts'
-import { corruptionError } from '../segment/batch-scan.ts'
 import type { IndexEntries } from '../segment/index-entries.ts'
 import {
   type DiskRead,
@@ -13,7 +12,8 @@ import {
   type ReadTask,
   resume,
 } from '../segment/reading.ts'
-import { relativeOffsetMax, type Segment } from '../segment/segment.ts'
+import { relativeOffsetMax } from '../segment/offset-index.ts'
+import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
 import { readAbortedEntry, appendAbortedEntry } from '../segment/transaction-index.ts'
 import {
@@ -157,6 +157,8 @@ export class Compaction implements CompactionPass {
   readonly #work: BatchJobRunner
   readonly #steps: Steps<void>
   #removedMarkerCount = 0
+  /** The end offset of the previous step. Each segment is read sequentially from its start. */
+  #readEndOffset: Offset = 0
 
   constructor(state: LogState, limits: CompactionLimits, { count, dirtyFrom }: CompactionPlan) {
     this.#state = state
@@ -255,7 +257,14 @@ export class Compaction implements CompactionPass {
   }
 
   *#read(segment: Segment, position: number): ReturnType<typeof readStep> {
-    const step = yield* readStep(segment, position)
+    // The index confirms the offsets next to gaps, so reload it if it was evicted.
+    yield* this.#state.segments.readIndexes(segment)
+    const step = yield* readStep(
+      segment,
+      position,
+      position === 0 ? segment.baseOffset : this.#readEndOffset,
+    )
+    this.#readEndOffset = (step.batches.at(-1)?.header.lastOffset ?? -1) + 1
     this.processedBytes += step.endPosition - position
     return step
   }
@@ -532,21 +541,20 @@ function isMostlyDirty(sources: readonly Segment[], dirtyFrom: Offset): boolean 
   return dirtyBytes >= 2 * cleanBytes
 }
 
-/** Reads the batches that begin within `stepBytesMax` from `position`. */
+/**
+ * Reads and verifies about `stepBytesMax` of batches. A rewritten batch gets a new checksum and
+ * index entry, which would hide existing corruption permanently.
+ */
 function* readStep(
   segment: Segment,
   position: number,
+  minOffset: Offset,
 ): ReadTask<{ readonly batches: readonly BatchWithHeader[]; readonly endPosition: number }> {
   const batches: BatchWithHeader[] = []
   let endPosition = position
-  yield* segment.scan({ from: position, wantsBytes: () => true }, batch => {
-    const bytes = batch.bytes()
-    // A rewritten batch gets a new checksum, which would hide existing corruption permanently.
-    if (!verifyBatchCrc(bytes, 0, bytes.length)) {
-      throw corruptionError(segment.file.path, 'checksum mismatch', batch.position)
-    }
-    batches.push({ header: batch.header, bytes })
-    endPosition += bytes.length
+  yield* segment.scan({ from: position, minOffset }, batch => {
+    batches.push({ header: batch.header, bytes: batch.bytes() })
+    endPosition += batch.header.sizeBytes
     return endPosition - position < stepBytesMax
   })
   return { batches, endPosition }

@@ -1,10 +1,12 @@
 import { noEpoch, type Offset } from '@trimaran/common'
 import { type BatchHeader, crc32c } from '@trimaran/protocol'
-import { parseEpochs } from '../directory/checkpoints.ts'
+import { formatEpochs, parseEpochs } from '../directory/checkpoints.ts'
 import { epochsFileName } from '../directory/file-names.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
-import { readSync } from '../segment/reading.ts'
+import { scanBatches } from '../segment/batch-scan.ts'
+import { floorPosition } from '../segment/offset-index.ts'
+import { readSync, readWholeFile } from '../segment/reading.ts'
 import type { Segments } from '../segment/segments.ts'
 
 interface EpochRange {
@@ -22,29 +24,31 @@ interface EpochRange {
 }
 
 /**
- * Loads the leader epoch checkpoint if it matches the checksum saved at clean shutdown or agrees
- * with the batches. Otherwise rebuilds the epochs from the batches.
+ * Loads the leader epoch checkpoint if it matches the checksum saved at a roll or clean shutdown,
+ * or agrees with the batches. Otherwise rebuilds the epochs from the batches.
  */
 export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs {
   const { disk } = segments.context
   const path = `${segments.directory}/${epochsFileName}`
-  if (!disk.exists(path)) return rebuildEpochs(segments, range.from)
-  const bytes = disk.readFile(path)
-  const starts = parseEpochs(bytes)
+  const bytes = readSync(readWholeFile(disk, path))
+  const starts = bytes && parseEpochs(bytes)
   if (starts === null) return rebuildEpochs(segments, range.from)
   const epochs = new LeaderEpochs(starts, false)
   // The file was written after a deletion whose log start offset checkpoint was lost, so it lacks
   // the epochs of the records that reappeared.
   if (lacksEarlyEpochs(epochs, segments, range.logStartOffset))
     return rebuildEpochs(segments, range.from)
-  if (range.shutdownSnapshotOffset !== null) {
-    const snapshot = readSync(readSnapshot(disk, segments.directory, range.shutdownSnapshotOffset))
-    const expectedCrc = snapshot?.epochsCrc ?? null
-    if (expectedCrc === crc32c(bytes)) return epochs
-    // The file may be corrupt, so keep only the entries that the batches can confirm.
-    if (expectedCrc !== null) epochs.truncateFromStart(segments.first.baseOffset)
-  }
-  return agreeWithBatches(epochs, segments, range.from)
+  const { shutdownSnapshotOffset } = range
+  const endOffset = shutdownSnapshotOffset ?? segments.at(range.from).baseOffset
+  const expectedCrc = readSync(readSnapshot(disk, segments.directory, endOffset))?.epochsCrc ?? null
+  const covered =
+    shutdownSnapshotOffset === null ? starts.filter(each => each.startOffset < endOffset) : starts
+  if (expectedCrc === crc32c(formatEpochs(covered))) return epochs
+  // Retention outdates the checksum of a roll, but not that of a shutdown. The file may then be
+  // corrupt, so keep only the entries that the batches can confirm.
+  if (expectedCrc !== null && endOffset > segments.active.baseOffset)
+    epochs.truncateFromStart(segments.first.baseOffset)
+  return agreeWithBatches(epochs, segments, endOffset)
     ? epochs
     : rebuildEpochs(segments, range.from)
 }
@@ -60,43 +64,51 @@ function lacksEarlyEpochs(
 ): boolean {
   const first = epochs.starts[0]?.startOffset ?? 0
   if (first <= logStartOffset) return false
-  const header = headerAt(segments, logStartOffset)
-  return header !== null && header.baseOffset < first
+  return headersAround(segments, logStartOffset).some(
+    header => header.lastOffset >= logStartOffset && header.baseOffset < first,
+  )
 }
 
 /**
- * Compares the file with the first batch of each epoch and of each segment. If compaction has
- * removed the first batch of an epoch, the next batch must have the epoch that the file gives for
- * its offset.
+ * Compares the file with the batches on both sides of each epoch boundary, and with the last batch
+ * below `endOffset`. Epochs never decrease, so the batches between these agree too. Reads depend on
+ * that, because they report a batch that contradicts the epoch cache as corrupt.
  */
-function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, from: number): boolean {
-  const endOffset = segments.all[from]?.baseOffset ?? Infinity
-  const head = epochs.starts[0]
-  for (const start of epochs.starts) {
-    if (start.startOffset >= endOffset) break
-    const header = headerAt(segments, start.startOffset)
-    // The epoch starts in a deleted segment, or has no records yet.
-    if (header === null) continue
-    const isCompacted = header.baseOffset > start.startOffset
-    const epoch = isCompacted ? epochs.epochAt(header.baseOffset) : start.epoch
-    if (header.partitionLeaderEpoch !== epoch) return false
+function agreeWithBatches(epochs: LeaderEpochs, segments: Segments, endOffset: Offset): boolean {
+  const firstOffset = epochs.starts[0]?.startOffset ?? 0
+  const agrees = ({ baseOffset, lastOffset, partitionLeaderEpoch: epoch }: BatchHeader): boolean =>
+    epoch === noEpoch ||
+    lastOffset < firstOffset ||
     // Only the first epoch may start inside a batch, because it starts at the log start offset.
-    if (start !== head && header.baseOffset < start.startOffset) return false
-  }
-  for (const segment of segments.all.slice(0, from)) {
-    if (head !== undefined && segment.baseOffset < head.startOffset) continue
-    const first = readSync(segment.headerAt(0))
-    if (first === null || first.partitionLeaderEpoch === noEpoch) continue
-    if (first.partitionLeaderEpoch !== epochs.epochAt(first.baseOffset)) return false
-  }
-  return true
+    (epoch === epochs.epochAt(Math.max(baseOffset, firstOffset)) &&
+      epoch === epochs.epochAt(lastOffset))
+  const offsets = epochs.starts.flatMap(({ startOffset }) => [startOffset - 1, startOffset])
+  return [segments.first.baseOffset, ...offsets, endOffset - 1].every(
+    offset => offset >= endOffset || headersAround(segments, offset).every(agrees),
+  )
 }
 
-function headerAt(segments: Segments, offset: Offset): BatchHeader | null {
-  const segmentIndex = segments.floorIndex(offset)
-  if (segmentIndex < 0) return null
-  const segment = segments.at(segmentIndex)
-  return readSync(segment.headerAt(readSync(segment.positionOf(offset))))
+/**
+ * Returns the header of the first batch that reaches `offset`, and the one before. The scan stops
+ * at an invalid header, which recovery or a later read reports.
+ */
+function headersAround(segments: Segments, offset: Offset): BatchHeader[] {
+  const segment = segments.all[segments.floorIndex(offset)]
+  if (segment === undefined) return []
+  const { baseOffset, sizeBytes, file } = segment
+  const from =
+    offset === baseOffset
+      ? 0
+      : floorPosition(segments.indexesOf(segment).offsets, baseOffset, offset)
+  const bounds = segments.boundsOf(segment)
+  const range = { from, to: sizeBytes, minOffset: baseOffset, bounds, verify: false }
+  let headers: BatchHeader[] = []
+  const scan = scanBatches(file, range, ({ header }) => {
+    headers = [...headers.slice(-1), header]
+    return header.lastOffset < offset
+  })
+  readSync(scan)
+  return headers
 }
 
 /**
@@ -109,8 +121,11 @@ function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
   let nextOffset: Offset | null = null
   for (let segmentIndex = 0; segmentIndex < count; segmentIndex++) {
     const next = segments.all[segmentIndex + 1]
-    const endEpoch = next === undefined ? null : readSync(next.headerAt(0))?.partitionLeaderEpoch
-    const scan = segments.at(segmentIndex).scan({ from: 0 }, ({ header }) => {
+    const endEpoch = next && headersAround(segments, next.baseOffset)[0]?.partitionLeaderEpoch
+    const segment = segments.at(segmentIndex)
+    const scan = segment.scan({ from: 0, readsHeadersOnly: true }, ({ header, position }) => {
+      if (endEpoch !== undefined && endEpoch >= 0 && header.partitionLeaderEpoch > endEpoch)
+        throw segment.reportCorruption('leader epoch above that of the next segment', position)
       if (header.partitionLeaderEpoch > epochs.latestEpoch) {
         epochs.assign(header.partitionLeaderEpoch, nextOffset ?? header.baseOffset)
       }

@@ -1,4 +1,4 @@
-import { assert, ClusterError, emptyBytes, type Offset } from '@trimaran/common'
+import { assert, ClusterError, emptyBytes, type LeaderEpoch, type Offset } from '@trimaran/common'
 import {
   BATCH_OVERHEAD,
   type BatchHeader,
@@ -8,6 +8,7 @@ import {
   readBatchHeader,
   verifyBatchCrc,
 } from '@trimaran/protocol/records'
+import { type BoundedRange, HeaderValidator, type SegmentBounds } from './header-validator.ts'
 import { type ReadableFile, readBytes, type ReadTask, readSync } from './reading.ts'
 
 /**
@@ -45,8 +46,14 @@ export interface ScanRange {
   readonly to: number
   /** A batch with a lower offset is invalid. */
   readonly minOffset: Offset
+  /** The leader epoch of the batch before `from`, if it is known. */
+  readonly minEpoch?: LeaderEpoch
+  /** Without bounds, headers are validated only against their neighbors in the range. */
+  readonly bounds?: SegmentBounds
   /** Verify the checksum of every batch before visiting it. */
   readonly verify: boolean
+  /** Start with a small read even if `verify` is set. */
+  readonly mayEndEarly?: boolean
   /** Tried before each read. The result need only stay valid until the scan reads again. */
   readonly readCached?: (position: number, lengthBytes: number) => Uint8Array | null
   /** Selects the batches for which the visitor calls `bytes`. */
@@ -60,10 +67,12 @@ export function* scanBatches(
   visit: (batch: ScannedBatch) => boolean,
 ): ReadTask<ScanResult> {
   let position = range.from
-  let nextOffset = range.minOffset
+  const { minOffset, to } = range
+  const bounds = range.bounds ?? { baseOffset: minOffset, endOffset: Infinity, sizeBytes: to }
+  const validator = new HeaderValidator(bounds, minOffset, range.minEpoch)
   let chunk = emptyBytes
   let chunkStart = position
-  let chunkBytes = range.verify ? chunkBytesMax : firstChunkBytes
+  let chunkBytes = range.verify && !range.mayEndEarly ? chunkBytesMax : firstChunkBytes
   function* load(minBytes: number): ReadTask<void> {
     const lengthBytes = Math.min(Math.max(minBytes, chunkBytes), range.to - position)
     chunk =
@@ -71,14 +80,23 @@ export function* scanBatches(
     chunkStart = position
     chunkBytes = Math.min(chunkBytes * 4, chunkBytesMax)
   }
+  function* peek(at: number): ReadTask<BatchHeader | null> {
+    if (chunkStart + chunk.length - at >= BATCH_OVERHEAD)
+      return plausibleHeaderOrNull(chunk, at - chunkStart)
+    // The read may reuse the chunk's buffer.
+    chunk = emptyBytes
+    const cached = range.readCached?.(at, BATCH_OVERHEAD)
+    return plausibleHeaderOrNull(cached ?? (yield* readBytes(file, at, BATCH_OVERHEAD)), 0)
+  }
   while (position < range.to) {
     if (range.to - position < BATCH_OVERHEAD)
       return { position, problem: 'incomplete batch header' }
     if (chunkStart + chunk.length - position < BATCH_OVERHEAD) yield* load(BATCH_OVERHEAD)
-    const expected = { nextOffset, remainingBytes: range.to - position }
+    const expected = { nextOffset: minOffset, remainingBytes: range.to - position }
     const header = readPlausibleHeader(chunk, position - chunkStart, expected)
     if (typeof header === 'string') return { position, problem: header }
     const { sizeBytes } = header
+    const next = validator.needsNext(header, position) ? yield* peek(position + sizeBytes) : null
     const needsBytes = range.verify || header.isControl || range.wantsBytes?.(header) === true
     if (needsBytes && chunkStart + chunk.length - position < sizeBytes) yield* load(sizeBytes)
     if (!needsBytes && sizeBytes >= skippedBytesMin) chunkBytes = firstChunkBytes
@@ -86,6 +104,8 @@ export function* scanBatches(
     const chunkPosition = position - chunkStart
     if (range.verify && !verifyBatchCrc(currentChunk, chunkPosition, sizeBytes))
       return { position, problem: 'checksum mismatch' }
+    const problem = validator.validate(header, position, next)
+    if (problem !== null) return { position, problem }
     const batchPosition = position
     const bytes = (): Uint8Array => {
       assert(needsBytes, 'bytes() requires wantsBytes to select the batch')
@@ -99,7 +119,6 @@ export function* scanBatches(
       return currentChunk.subarray(chunkPosition, chunkPosition + sizeBytes)
     }
     if (!visit({ header, position, bytes })) return { position, problem: null }
-    nextOffset = header.lastOffset + 1
     position += sizeBytes
   }
   return { position, problem: null }
@@ -124,6 +143,12 @@ export function readPlausibleHeader(
   if (header.lastOffsetDelta < 0) return 'negative offset delta'
   if (!Number.isSafeInteger(header.lastOffset)) return 'invalid offset'
   return header
+}
+
+/** Parses the header that follows a batch, for `HeaderValidator.validate`. */
+export function plausibleHeaderOrNull(bytes: Uint8Array, at: number): BatchHeader | null {
+  const header = readPlausibleHeader(bytes, at, { nextOffset: 0, remainingBytes: Infinity })
+  return typeof header === 'string' ? null : header
 }
 
 /**
@@ -166,13 +191,9 @@ export function positionOfBatchAfter(
   return readSync(findBatchAfter(blockingFile(file), range))
 }
 
-/** Returns whether the range consists of complete batches with valid checksums. It blocks. */
-export function areBatchesValid(
-  file: Pick<ReadableFile, 'read'>,
-  from: number,
-  to: number,
-): boolean {
-  const range = { from, to, minOffset: 0, verify: true }
+/** Returns whether the range consists of complete, valid batches. It blocks. */
+export function areBatchesValid(file: Pick<ReadableFile, 'read'>, bounded: BoundedRange): boolean {
+  const range = { ...bounded, minOffset: bounded.bounds.baseOffset, verify: true }
   return readSync(scanBatches(blockingFile(file), range, () => true)).problem === null
 }
 

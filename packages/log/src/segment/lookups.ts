@@ -17,15 +17,15 @@ export function* findTimestamp(
   segments: Segments,
   query: { readonly timestampMs: number; readonly from: Offset },
 ): ReadTask<RecordPosition | null> {
-  const wantsBytes = (header: BatchHeader): boolean =>
+  const mayMatch = (header: BatchHeader): boolean =>
     header.maxTimestampMs >= query.timestampMs && header.lastOffset >= query.from
   for (const segment of segments.from(query.from)) {
     if (segment.isEmpty || (yield* segments.largestTimestampMs(segment)) < query.timestampMs)
       continue
     const from = yield* segment.positionBefore(query.timestampMs)
     let found: RecordPosition | null = null
-    yield* segment.scan({ from, wantsBytes }, batch => {
-      if (wantsBytes(batch.header)) found = findRecordInBatch(batch, query)
+    yield* segment.scan({ from }, batch => {
+      if (mayMatch(batch.header)) found = findRecordInBatch(batch, query)
       return found === null
     })
     if (found !== null) return found
@@ -55,8 +55,7 @@ function* largestTimestampFrom(segment: Segment, from: Offset): ReadTask<number>
   const isRetained = header !== null && header.baseOffset >= from && header.recordCount > 0
   let largestMs = isRetained ? header.maxTimestampMs : -1
   if (largestMs >= 0) return largestMs
-  const wantsBytes = ({ baseOffset }: BatchHeader): boolean => baseOffset < from
-  yield* segment.scan({ from: yield* segment.positionOf(from), wantsBytes }, batch => {
+  yield* segment.scan({ from: yield* segment.positionOf(from) }, batch => {
     largestMs = Math.max(largestMs, largestTimestampIn(batch, from))
     return true
   })

@@ -7,6 +7,7 @@ import type { IndexEntries } from './index-entries.ts'
  * both int32.
  */
 export const offsetEntryBytes = 8
+export const relativeOffsetMax = 2 ** 31 - 1
 
 /**
  * Returns the position of the newest indexed batch that ends at or before `offset`, or else the
@@ -42,12 +43,16 @@ export function lastEntryWithin(
 
 /**
  * `relativeLastOffset` is the last offset of the batch at `position`, as Kafka's readers expect.
+ * Does nothing if the batch is already indexed, or if a huge gap puts its offset out of range.
  */
 export function appendOffsetEntry(
   index: IndexEntries,
   relativeLastOffset: number,
   position: number,
 ): void {
+  const lastPosition =
+    index.count > 0 ? int32At(index.bytes, index.count * offsetEntryBytes - 4) : -1
+  if (position === lastPosition || relativeLastOffset > relativeOffsetMax) return
   const entryPosition = index.push()
   setInt32(index.bytes, entryPosition, relativeLastOffset)
   setInt32(index.bytes, entryPosition + 4, position)

@@ -1,12 +1,18 @@
 import type { Clock, DescriptorRange, Offset } from '@trimaran/common'
 import type { BatchHeader } from '@trimaran/protocol'
 import { scanBatches } from './batch-scan.ts'
+import type { BoundedRange } from './header-validator.ts'
 import { floorPosition, lastEntryWithin } from './offset-index.ts'
 import { yieldDiskCall, type ReadTask } from './reading.ts'
 import { regionBytesMin, SegmentRegion } from './segment-region.ts'
 import { SegmentVerifier } from './segment-verifier.ts'
 import type { ReadLimits, Segment } from './segment.ts'
 import type { Segments } from './segments.ts'
+
+/** `batches` covers the range, and may start up to one index interval earlier. */
+export interface VerificationRange extends DescriptorRange {
+  readonly batches: BoundedRange
+}
 
 /** What the log needs in order to serve fetches as file regions, which are sent with `sendfile`. */
 export interface ZeroCopyPort {
@@ -20,7 +26,7 @@ export interface ZeroCopyPort {
    * Verifies the batches in a range off the event loop. Resolves with false if they are corrupt or
    * cannot be verified. The normal read path then finds and reports the cause.
    */
-  verify(range: DescriptorRange, logDirectory: string): Promise<boolean>
+  verify(range: VerificationRange, logDirectory: string): Promise<boolean>
 }
 
 /** Each sequential reader of a segment needs one cursor to avoid a header read per fetch. */
@@ -56,7 +62,7 @@ export class RegionFinder {
     this.#segments = segments
     this.#port = port
     this.#clock = clock
-    this.#verifier = new SegmentVerifier(segment, segments.context, port)
+    this.#verifier = new SegmentVerifier(segment, segments, port)
   }
 
   /** Batches are validated before they are appended, so new bytes count as verified. */
@@ -119,9 +125,6 @@ export class RegionFinder {
       batch => isExcluded(batch) || endPositionOf(batch) === sizeBytes,
     )
     if (last === null) return null
-    // No checksum covers a base offset, and a scan cannot check the order of its first batch.
-    if (last.position === entry?.position && last.header.lastOffset !== entry.lastOffset)
-      return null
     if (!isExcluded(last)) return { position: sizeBytes, nextOffset: last.header.lastOffset + 1 }
     const next = { ...last, createdMs: this.#clock.monotonicMs() }
     this.#cursors = [next, ...this.#cursors.filter(each => each !== first)].slice(0, cursorsMax)
@@ -137,7 +140,8 @@ export class RegionFinder {
       const fd = file.descriptorIfOpen(position + lengthBytes)
       return fd === null ? null : this.#port.readCached({ fd, position, lengthBytes })
     }
-    const range = { from, to: sizeBytes, minOffset: baseOffset, verify: false, readCached }
+    const bounds = this.#segments.boundsOf(this.#segment)
+    const range = { from, to: sizeBytes, minOffset: baseOffset, bounds, verify: false, readCached }
     yield* scanBatches(file, range, batch => {
       if (matches(batch)) found = { position: batch.position, header: batch.header }
       return found === null

@@ -73,6 +73,10 @@ export function writeIndexes(disk: ServingDisk, indexes: SegmentIndexes): void {
   indexes.aborted.write(disk)
 }
 
+export function isDirty(indexes: SegmentIndexes): boolean {
+  return indexes.offsets.isDirty || indexes.times.isDirty || indexes.aborted.isDirty
+}
+
 export function indexBytes(indexes: SegmentIndexes): number {
   const { offsets, times, aborted } = indexes
   return offsets.capacityBytes + times.capacityBytes + aborted.capacityBytes

@@ -1,4 +1,5 @@
 import { ClusterError } from '@trimaran/common'
+import { boundedRange } from './header-validator.ts'
 import type { IndexEntries } from './index-entries.ts'
 import { lastEntryWithin } from './offset-index.ts'
 import { yieldDiskCall, type ReadTask } from './reading.ts'
@@ -20,9 +21,10 @@ interface ByteRange {
 
 const overlaps = (a: ByteRange, b: ByteRange): boolean => a.from < b.to && b.from < a.to
 
-/** Verifies the checksums of a segment's batches before they are sent as file regions. */
+/** Verifies a segment's batches before they are sent as file regions. */
 export class SegmentVerifier {
   readonly #segment: Segment
+  readonly #segments: Segments
   readonly #context: Segments['context']
   readonly #port: ZeroCopyPort
   readonly #verified: VerifiedRanges
@@ -30,9 +32,10 @@ export class SegmentVerifier {
   /** The last failed readahead. Repeating it could block on a bad sector again. */
   #failed: ByteRange | null = null
 
-  constructor(segment: Segment, context: Segments['context'], port: ZeroCopyPort) {
+  constructor(segment: Segment, segments: Segments, port: ZeroCopyPort) {
     this.#segment = segment
-    this.#context = context
+    this.#segments = segments
+    this.#context = segments.context
     this.#port = port
     this.#verified = new VerifiedRanges(port.verifyIntervalMs)
   }
@@ -102,13 +105,16 @@ export class SegmentVerifier {
 
   #verifyAsync({ from: start, to }: ByteRange): Promise<boolean> {
     const { file } = this.#segment
+    // The index is loaded now, but may be evicted during the wait.
+    const bounds = this.#segments.boundsOf(this.#segment)
     return this.#context.verifications.run(async () => {
       // Another consumer may have verified the range while this one was waiting.
       const from = this.#firstUnverified(start)
       if (from >= to) return true
       if (file.isClosed) return false
+      const batches = boundedRange(bounds, from, to)
       const isValid = await file.withDescriptor(from, to - from, range =>
-        this.#port.verify(range, this.#context.directory),
+        this.#port.verify({ ...range, batches }, this.#context.directory),
       )
       if (isValid === true) this.markVerified(from, to)
       return isValid === true

@@ -1,25 +1,19 @@
-import { emptyBytes, type Offset } from '@trimaran/common'
-import {
-  BATCH_OVERHEAD,
-  batchBaseOffset,
-  type BatchHeader,
-  batchSizeBytes,
-  int32At,
-  int64At,
-  MAGIC,
-  MAGIC_OFFSET,
-  verifyBatchCrc,
-} from '@trimaran/protocol'
+import { ClusterError, type Offset } from '@trimaran/common'
+import { type BatchHeader, int32At, int64At } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
+import { BatchReader, type ReadLimits, type ReadPosition } from './batch-reader.ts'
 import { corruptionError, scanBatches, type ScannedBatch } from './batch-scan.ts'
 import type { PooledFile } from './file-pool.ts'
+import type { SegmentBounds } from './header-validator.ts'
+import type { IndexEntries } from './index-entries.ts'
 import {
   appendOffsetEntry,
   floorPosition,
   offsetEntryBytes,
+  relativeOffsetMax,
   truncateOffsetIndex,
 } from './offset-index.ts'
-import { readBytes, type ReadTask, readSync } from './reading.ts'
+import { type ReadTask, readSync } from './reading.ts'
 import type { RegionFinder } from './region-finder.ts'
 import type { SegmentIndexes, SegmentSummary } from './segment-indexes.ts'
 import {
@@ -30,32 +24,27 @@ import {
 } from './time-index.ts'
 import { truncateAborted } from './transaction-index.ts'
 
-/** Relative offsets are int32. */
-export const relativeOffsetMax = 2 ** 31 - 1
 /**
  * Number of cached positions where readers stopped. They let sequential readers skip the index
  * lookup.
  */
 const readHintsMax = 4
-const lastOffsetDeltaAt = 23
 /**
- * Extra bytes read beyond `maxBytes`, to cover the index interval before the offset and a batch
- * header.
+ * Batches next to an offset gap are indexed until the index has this many entries: 2 MiB, as much
+ * as the regular entries of a full segment.
  */
-const headerSlackBytes = 8 * 1024
+const gapEntriesMax = 256 * 1024
 
-interface ReadHint {
-  readonly offset: Offset
-  readonly position: number
-}
-const noHints: readonly ReadHint[] = []
+const noHints: readonly ReadPosition[] = []
 
-export interface ReadLimits {
-  readonly maxBytes: number
-  /** Only batches that end before this offset are returned. */
-  readonly endOffset: Offset
-  /** The first batch is returned even if it is larger than `maxBytes`. */
-  readonly minOneBatch: boolean
+export type { ReadLimits }
+
+interface SegmentScan {
+  readonly from: number
+  /** The end offset of the batch before `from`, if the scan continues an earlier one. */
+  readonly minOffset?: Offset
+  /** Skips the checksums, so that corrupt records in one batch do not fail the scan. */
+  readonly readsHeadersOnly?: boolean
 }
 
 /** The log's segment list, which loads, rebuilds and writes indexes. */
@@ -66,6 +55,8 @@ export interface SegmentOwner {
   indexesOf(segment: Segment): SegmentIndexes
   readIndexes(segment: Segment): ReadTask<SegmentIndexes>
   finalizeIndexes(segment: Segment): SegmentSummary
+  boundsOf(segment: Segment): SegmentBounds
+  reportCorruption(error: ClusterError): ClusterError
 }
 
 /** The state of a segment after truncation at `position`. */
@@ -87,6 +78,9 @@ export class Segment {
   /** Bytes of the file that the indexes cover. */
   #indexedBytes = 0
   #bytesSinceIndexEntry = 0
+  /** The last batch passed to `indexBatch`. The position is −1 if there is none. */
+  #lastBatchPosition = -1
+  #lastBatchOffset: Offset = -1
   /** Largest timestamp and the last offset of its batch; −1 if no batch has a timestamp. */
   maxTimestampMs = -1
   offsetOfMaxTimestamp: Offset = -1
@@ -122,7 +116,7 @@ export class Segment {
   /** The state of zero-copy fetches, created on first use. */
   regionFinder: RegionFinder | null = null
   #hasMetadata = true
-  #hints: readonly ReadHint[] = noHints
+  #hints: readonly ReadPosition[] = noHints
 
   constructor(baseOffset: Offset, file: PooledFile, owner: SegmentOwner, openedAtWallMs: number) {
     this.baseOffset = baseOffset
@@ -188,6 +182,7 @@ export class Segment {
     const { offsets } = this.#owner.indexesOf(this)
     if (this.#indexedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs
     updateMaxTimestamp(this, header)
+    this.#indexGap(header, offsets)
     if (this.#bytesSinceIndexEntry > indexIntervalBytes) {
       appendOffsetEntry(offsets, header.lastOffset - this.baseOffset, this.#indexedBytes)
       this.indexMaxTimestamp()
@@ -196,6 +191,24 @@ export class Segment {
     this.summary = null
     this.#indexedBytes += header.sizeBytes
     this.#bytesSinceIndexEntry += header.sizeBytes
+  }
+
+  /**
+   * Indexes the batches on both sides of an offset gap. A corrupt base offset could move either one
+   * into the gap without overlapping a neighbor, which only the index can reveal.
+   */
+  #indexGap({ baseOffset, lastOffset }: BatchHeader, offsets: IndexEntries): void {
+    const hasPrevious = this.#lastBatchPosition >= 0
+    const followsGap = hasPrevious
+      ? baseOffset > this.#lastBatchOffset + 1
+      : this.#indexedBytes === 0 && baseOffset > this.baseOffset
+    if (followsGap && offsets.count < gapEntriesMax) {
+      if (hasPrevious)
+        appendOffsetEntry(offsets, this.#lastBatchOffset - this.baseOffset, this.#lastBatchPosition)
+      appendOffsetEntry(offsets, lastOffset - this.baseOffset, this.#indexedBytes)
+    }
+    this.#lastBatchPosition = this.#indexedBytes
+    this.#lastBatchOffset = lastOffset
   }
 
   /**
@@ -213,6 +226,7 @@ export class Segment {
   resetMetadata(): void {
     this.#hasMetadata = true
     this.#indexedBytes = 0
+    this.#lastBatchPosition = -1
     this.#bytesSinceIndexEntry = 0
     this.maxTimestampMs = -1
     this.offsetOfMaxTimestamp = -1
@@ -257,54 +271,21 @@ export class Segment {
    * empty if the limits allow no batch, and null if the segment ends before `offset`.
    */
   *read(offset: Offset, limits: ReadLimits): ReadTask<Uint8Array | null> {
-    const range = yield* this.#firstRange(offset, limits.maxBytes)
-    const sizeBytes = this.sizeBytes
-    let { start } = range
-    if (start >= sizeBytes) return null
-    let chunk = yield* readBytes(this.file, start, range.lengthBytes)
-    let at = 0
-    let skippedAt = -1
-    // Skips the batches before the one that holds `offset`.
-    for (;;) {
-      if (start + at >= sizeBytes) {
-        if (skippedAt >= 0) yield* this.#verifyAt(skippedAt)
-        return null
-      }
-      if (chunk.length - at < BATCH_OVERHEAD) {
-        start += at
-        at = 0
-        chunk = yield* readBytes(
-          this.file,
-          start,
-          Math.min(Math.max(limits.maxBytes, headerSlackBytes), sizeBytes - start),
-        )
-      }
-      this.#checkHeader(chunk, at, start)
-      if (lastOffsetAt(chunk, at) >= offset) break
-      skippedAt = start + at
-      at += batchSizeBytes(chunk, at)
-    }
-    // `offset` is in a gap. Either compaction left it, or the skipped batch is corrupt and its last
-    // offset is wrong.
-    if (skippedAt >= 0 && batchBaseOffset(chunk, at) > offset) yield* this.#verifyAt(skippedAt)
-    return yield* this.#sliceBatches(chunk, { at, start }, limits)
+    const start = this.#hintFor(offset) ?? (yield* this.#indexedStart(offset))
+    const reader = new BatchReader(this, this.#owner.boundsOf(this), start)
+    const batches = yield* reader.read(offset, limits)
+    if (reader.end !== null) this.#hints = [reader.end, ...this.#hints.slice(0, readHintsMax - 1)]
+    return batches
   }
 
-  /**
-   * Returns the byte range for the first read at `offset`. It is almost always the only read
-   * needed.
-   */
-  *#firstRange(
-    offset: Offset,
-    maxBytes: number,
-  ): ReadTask<{ readonly start: number; readonly lengthBytes: number }> {
-    let start = this.#hintFor(offset)
-    let slackBytes = 0
-    if (start < 0) {
-      start = floorPosition((yield* this.#owner.readIndexes(this)).offsets, this.baseOffset, offset)
-      slackBytes = headerSlackBytes
-    }
-    return { start, lengthBytes: Math.min(maxBytes + slackBytes, this.sizeBytes - start) }
+  *#indexedStart(offset: Offset): ReadTask<ReadPosition> {
+    const { offsets } = yield* this.#owner.readIndexes(this)
+    return { offset: this.baseOffset, position: floorPosition(offsets, this.baseOffset, offset) }
+  }
+
+  /** Returns the error for the caller to throw. */
+  reportCorruption(problem: string, position: number): ClusterError {
+    return this.#owner.reportCorruption(corruptionError(this.file.path, problem, position))
   }
 
   /**
@@ -312,94 +293,12 @@ export class Segment {
    */
   estimatePosition(offset: Offset): number {
     const hinted = this.#hintFor(offset)
-    if (hinted >= 0) return hinted
+    if (hinted !== undefined) return hinted.position
     return this.indexes === null ? 0 : floorPosition(this.indexes.offsets, this.baseOffset, offset)
   }
 
-  *#sliceBatches(
-    chunk: Uint8Array,
-    location: { readonly at: number; readonly start: number },
-    limits: ReadLimits,
-  ): ReadTask<Uint8Array> {
-    const { at, start } = location
-    if (lastOffsetAt(chunk, at) >= limits.endOffset) {
-      // `endOffset` normally falls between batches, so this is rare and may indicate a corrupt
-      // header.
-      yield* this.#verifyAt(start + at)
-      return emptyBytes
-    }
-    const firstBytes = batchSizeBytes(chunk, at)
-    if (firstBytes > limits.maxBytes || firstBytes > chunk.length - at) {
-      if (firstBytes > limits.maxBytes && !limits.minOneBatch) return emptyBytes
-      if (firstBytes > this.sizeBytes - start - at) {
-        throw corruptionError(this.file.path, 'incomplete batch', start + at)
-      }
-      const batch = yield* readBytes(this.file, start + at, firstBytes)
-      this.#verify(batch, 0, start + at)
-      this.#addHint(lastOffsetAt(batch, 0) + 1, start + at + firstBytes)
-      return batch
-    }
-    const end = Math.min(chunk.length, at + limits.maxBytes)
-    let sliceEnd = at
-    let nextOffset = 0
-    while (end - sliceEnd >= BATCH_OVERHEAD) {
-      this.#checkHeader(chunk, sliceEnd, start)
-      const lastOffset = lastOffsetAt(chunk, sliceEnd)
-      const batchBytes = batchSizeBytes(chunk, sliceEnd)
-      if (lastOffset >= limits.endOffset || batchBytes > end - sliceEnd) break
-      // Return the valid batches before a corrupt one. The next read starts at the corrupt batch
-      // and reports it.
-      if (sliceEnd > at && !verifyBatchCrc(chunk, sliceEnd, batchBytes)) break
-      if (sliceEnd === at) this.#verify(chunk, at, start + at)
-      nextOffset = lastOffset + 1
-      sliceEnd += batchBytes
-    }
-    this.#addHint(nextOffset, start + sliceEnd)
-    return chunk.subarray(at, sliceEnd)
-  }
-
-  /** Guards against bit rot: `read` never returns a batch with an invalid checksum. */
-  #verify(chunk: Uint8Array, at: number, position: number): void {
-    if (verifyBatchCrc(chunk, at, batchSizeBytes(chunk, at))) return
-    throw corruptionError(this.file.path, 'checksum mismatch', position)
-  }
-
-  /**
-   * Verifies the checksum of a batch of which only the header was read, before trusting that
-   * header.
-   */
-  *#verifyAt(position: number): ReadTask<void> {
-    const header = yield* readBytes(this.file, position, BATCH_OVERHEAD)
-    this.#checkHeader(header, 0, position)
-    const batchBytes = batchSizeBytes(header, 0)
-    if (batchBytes > this.sizeBytes - position) {
-      throw corruptionError(this.file.path, 'incomplete batch', position)
-    }
-    this.#verify(yield* readBytes(this.file, position, batchBytes), 0, position)
-  }
-
-  /**
-   * Throws unless there is a plausible header at `at`, because the caller relies on its length and
-   * offsets.
-   */
-  #checkHeader(chunk: Uint8Array, at: number, start: number): void {
-    if (
-      chunk.length - at < BATCH_OVERHEAD ||
-      chunk[at + MAGIC_OFFSET] !== MAGIC ||
-      batchSizeBytes(chunk, at) < BATCH_OVERHEAD ||
-      batchBaseOffset(chunk, at) < this.baseOffset
-    ) {
-      throw corruptionError(this.file.path, 'invalid batch header', start + at)
-    }
-  }
-
-  #hintFor(offset: Offset): number {
-    for (const hint of this.#hints) if (hint.offset === offset) return hint.position
-    return -1
-  }
-
-  #addHint(offset: Offset, position: number): void {
-    this.#hints = [{ offset, position }, ...this.#hints.slice(0, readHintsMax - 1)]
+  #hintFor(offset: Offset): ReadPosition | undefined {
+    return this.#hints.find(hint => hint.offset === offset)
   }
 
   /**
@@ -429,18 +328,24 @@ export class Segment {
   }
 
   /**
-   * Reads headers, without checksums, until `visit` returns false. Returns the position where it
-   * stopped.
+   * Visits batches until `visit` returns false. Returns the position where it stopped.
+   * @throws ClusterError CORRUPT, after reporting it
    */
   *scan(
-    range: { readonly from: number; readonly wantsBytes?: (header: BatchHeader) => boolean },
+    { from, minOffset = this.baseOffset, readsHeadersOnly = false }: SegmentScan,
     visit: (batch: ScannedBatch) => boolean,
   ): ReadTask<number> {
-    const scanRange = { ...range, to: this.sizeBytes, minOffset: this.baseOffset, verify: false }
-    const result = yield* scanBatches(this.file, scanRange, visit)
-    if (result.problem !== null)
-      throw corruptionError(this.file.path, result.problem, result.position)
-    return result.position
+    const bounds = this.#owner.boundsOf(this)
+    const verify = !readsHeadersOnly
+    const range = { from, to: bounds.sizeBytes, minOffset, bounds, verify, mayEndEarly: true }
+    try {
+      const { problem, position } = yield* scanBatches(this.file, range, visit)
+      if (problem !== null) throw corruptionError(this.file.path, problem, position)
+      return position
+    } catch (error) {
+      const isCorruption = error instanceof ClusterError && error.code === 'CORRUPT'
+      throw isCorruption ? this.#owner.reportCorruption(error) : error
+    }
   }
 
   /**
@@ -490,6 +395,7 @@ export class Segment {
     indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset))
     truncateAborted(indexes.aborted, endOffset)
     this.#indexedBytes = position
+    this.#lastBatchPosition = -1
     this.regionFinder = null
     this.#hints = noHints
     this.maxTimestampMs = maxTimestampMs
@@ -506,10 +412,6 @@ function updateMaxTimestamp(
   if (recordCount === 0 || maxTimestampMs <= largest.maxTimestampMs) return
   largest.maxTimestampMs = maxTimestampMs
   largest.offsetOfMaxTimestamp = lastOffset
-}
-
-function lastOffsetAt(bytes: Uint8Array, at: number): Offset {
-  return batchBaseOffset(bytes, at) + int32At(bytes, at + lastOffsetDeltaAt)
 }
 
 function indexedPositionBefore(indexes: SegmentIndexes, position: number): number {

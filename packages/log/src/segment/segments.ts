@@ -7,6 +7,7 @@ import {
   segmentFilePath,
   swapSuffix,
 } from '../directory/file-names.ts'
+import type { LeaderEpochs } from '../leader-epochs.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned, replayProducers } from '../producers/replay.ts'
 import {
@@ -17,12 +18,14 @@ import {
   writeSnapshot,
 } from '../producers/snapshots.ts'
 import { PooledFile } from './file-pool.ts'
+import type { SegmentBounds } from './header-validator.ts'
 import type { ReadError } from './read-error.ts'
 import { yieldDiskCall, type ReadTask, readAsync, readSync } from './reading.ts'
 import {
   contentCrc,
   emptyIndexes,
   indexBytes,
+  isDirty,
   loadIndexes,
   type SegmentIndexes,
   type SegmentSummary,
@@ -50,6 +53,8 @@ export class Segments implements SegmentOwner {
   readonly log: PartitionLogView
   /** True while the log is being copied to another log directory. */
   isMoving = false
+  /** Null during recovery and salvage, which have yet to establish the epochs and the log end. */
+  epochs: LeaderEpochs | null = null
   #startMarker: StartMarker | null = null
   #list: Segment[] = []
   #isOnDisk = true
@@ -215,6 +220,15 @@ export class Segments implements SegmentOwner {
     return this.#list[index + 1]?.baseOffset ?? logEndOffset
   }
 
+  /** Returns what the segment's current batches are validated against. */
+  boundsOf(segment: Segment): SegmentBounds {
+    const { baseOffset, sizeBytes, indexes } = segment
+    const epochs = this.epochs?.starts
+    const endOffset =
+      this.#after(segment)?.baseOffset ?? (epochs ? this.log.logEndOffset : Infinity)
+    return { baseOffset, endOffset, sizeBytes, epochs, offsetIndex: indexes?.offsets.content }
+  }
+
   producersAt(offset: Offset): ReadTask<ProducerStates> {
     return replayProducers(this.context.disk, this.directory, this.#list.slice(), offset)
   }
@@ -293,10 +307,8 @@ export class Segments implements SegmentOwner {
     const snapshot = yield* readSnapshot(this.context.disk, this.directory, next.baseOffset)
     const summary = snapshot?.summary ?? null
     if (summary !== null && summary.baseOffset !== segment.baseOffset && !segment.file.isClosed) {
-      throw new ClusterError(
-        'CORRUPT',
-        `${this.directory}: the segment at ${summary.baseOffset}, before ${next.baseOffset}, is missing`,
-      )
+      const problem = `the segment at ${summary.baseOffset}, before ${next.baseOffset}, is missing`
+      throw this.reportCorruption(new ClusterError('CORRUPT', `${this.directory}: ${problem}`))
     }
     return summary
   }
@@ -314,7 +326,7 @@ export class Segments implements SegmentOwner {
     scanned.isDetached = true
     const indexes = this.resetIndexes(scanned)
     let endOffset = segment.baseOffset
-    yield* segment.scan({ from: 0 }, batch => {
+    yield* segment.scan({ from: 0, readsHeadersOnly: true }, batch => {
       scanned.indexBatch(batch.header, intervalBytes)
       applyScanned(states, batch, indexes)
       endOffset = batch.header.lastOffset + 1
@@ -531,31 +543,29 @@ export class Segments implements SegmentOwner {
     segment.file.close()
   }
 
-  /** See PartitionLog.read. Reports corruption, because the client gets only an error code. */
+  /** See PartitionLog.read. */
   *read(offset: Offset, limits: ReadLimits): ReadTask<Uint8Array> {
-    try {
-      for (const segment of this.from(offset)) {
-        const bytes = yield* segment.read(offset, limits)
-        if (bytes !== null) return bytes
-      }
-      return emptyBytes
-    } catch (error) {
-      if (error instanceof ClusterError && error.code === 'CORRUPT') this.#reportCorruption(error)
-      throw error
+    for (const segment of this.from(offset)) {
+      const bytes = yield* segment.read(offset, limits)
+      if (bytes !== null) return bytes
     }
+    return emptyBytes
   }
 
-  #reportCorruption(err: ClusterError): void {
+  /** Starts the repair of an open log, and logs the cause. Returns the error. */
+  reportCorruption(err: ClusterError): ClusterError {
+    if (this.epochs === null) return err
     for (const segment of this.#list) segment.regionFinder = null
     this.context.events.corruptionDetected(this.log, err)
     const nowMs = this.context.clock.monotonicMs()
-    if (nowMs - this.#corruptionReportedMs < corruptionReportIntervalMs) return
+    if (nowMs - this.#corruptionReportedMs < corruptionReportIntervalMs) return err
     this.#corruptionReportedMs = nowMs
     this.context.logEvent('error', 'corrupt records cannot be served', {
       directory: this.directory,
       err,
       hint: 'once another replica is in sync, it becomes the leader and this replica is rebuilt from it. If there is none, `trimaran elect --type unclean` drops the corrupt records',
     })
+    return err
   }
 
   /** Closes the files. The caller replaces them with their copies in the other log directory. */
@@ -576,8 +586,4 @@ export class Segments implements SegmentOwner {
       segment.file.close()
     }
   }
-}
-
-function isDirty(indexes: SegmentIndexes): boolean {
-  return indexes.offsets.isDirty || indexes.times.isDirty || indexes.aborted.isDirty
 }
