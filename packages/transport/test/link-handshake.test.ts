@@ -149,6 +149,61 @@ test('a dial that is redirected to its own node, or to a third, opens no link', 
   expect([...a.seen, ...third.seen].filter(event => event.startsWith('reachable'))).toEqual([])
 })
 
+/** Returns node 3's result for an offer to node 2, and the MACs that the manual specifies. */
+async function rejectedOffer(version) {
+  const socket = open((await node(3, secret)).port)
+  const claim = { clusterId: 'cluster-a', nodeId: 1, toNodeId: 2 }
+  const methods = ['inter-broker secret']
+  const offer = encodeFrame(messages.offer, { ...claim, nonce: Buffer.alloc(32), methods, version })
+  socket.write(Buffer.concat([preface, offer]))
+  const choice = (await readMessage(socket, messages.choice)).frame
+  const macOf = secretMac(offer, choice)
+  const proofs = [{ user: '', mac: macOf('dialling') }]
+  socket.write(encodeFrame(messages.proofs, { proofs, scram: [] }))
+  const { mac, identityError } = (await readMessage(socket, messages.result)).message
+  expect(identityError).toBe('node 1 dialed node 2, but reached node 3')
+  return { mac: Buffer.from(mac), identityError, macOf }
+}
+
+const secretMac =
+  (offer, choice) =>
+  (label, reason = '') =>
+    createHmac(
+      'sha256',
+      pbkdf2Sync(secret['node.link.secret'], 'trimaran link ', 4096, 32, 'sha256'),
+    )
+      .update(Buffer.concat([Buffer.from(`${label}\0`), offer, choice, Buffer.from(reason)]))
+      .digest()
+
+test('the MAC of a rejection covers its reason, unless the initiator is too old to verify that', async () => {
+  const current = await rejectedOffer(2)
+  expect(current.mac).toEqual(current.macOf('rejecting', current.identityError))
+  const released = await rejectedOffer(0)
+  expect(released.mac).toEqual(released.macOf('accepting'))
+})
+
+test.for([
+  [2, ['rejecting', 'wrong node'], 'wrong node', /wrong node/],
+  [2, ['rejecting', 'wrong node'], '', /does not know the password/],
+  [2, ['rejecting', 'wrong node'], 'cluster id x', /does not know the password/],
+  [2, ['accepting'], 'cluster id x', /does not know the password/],
+  [1, ['accepting'], 'wrong node', /wrong node/],
+])(
+  'an acceptor of version %i that signs %j and reports "%s" yields %s',
+  async ([version, signed, identityError, outcome]) => {
+    const port = await listen(async socket => {
+      const offer = await offerOf(socket)
+      const fields = { nonce: Buffer.alloc(32), method: offer.methods[0], authError: '', version }
+      const choice = encodeFrame(messages.choice, fields)
+      socket.write(choice)
+      await readMessage(socket, messages.proofs)
+      const mac = secretMac(encodeFrame(messages.offer, offer), choice)(...signed)
+      socket.write(encodeFrame(messages.result, { ...emptyResult, mac, identityError }))
+    })
+    expect(await dial(await node(1, secret), { nodeId: 2, port })).toMatch(outcome)
+  },
+)
+
 test('an offer from which TLS was stripped in transit is rejected', async () => {
   const both = { ...secret, ...stores('node') }
   const b = await node(2, both)
@@ -192,6 +247,7 @@ test('a peer that presents no certificate is rejected', async () => {
     clusterId: 'cluster-a',
     nodeId: 1,
     toNodeId: 2,
+    version: 2,
   }
   socket.write(Buffer.concat([preface, encodeFrame(messages.offer, offer)]))
   await readMessage(socket, messages.choice)
@@ -239,6 +295,7 @@ test('any garbage after the preface closes the connection, and the node keeps ru
       clusterId: '',
       nodeId: 1,
       toNodeId: 2,
+      version: 2,
     }),
   )
   await fc.assert(
@@ -263,6 +320,7 @@ test('stalled unauthenticated connections are evicted for a node, and do not flo
       clusterId: '',
       nodeId,
       toNodeId: 2,
+      version: 2,
     })
   await Promise.all(
     Array.from({ length: 30 }, (_, id) =>

@@ -73,6 +73,7 @@ export async function initiateHandshake(
     ...claim,
     nonce: randomBytes(nonceBytes),
     methods: methods.map(({ name }) => name),
+    version: handshakeVersion,
   })
   socket.write(Buffer.concat([Buffer.from(securedPreface), offer]))
   const { message: choice, frame } = await readMessage(socket, messages.choice)
@@ -94,8 +95,9 @@ export async function initiateHandshake(
   const problem = method.requiresTrustedPeer ? certificateProblem(method, secured, host) : null
   if (problem !== null) throw rejection(problem)
   const connection = secured ?? socket
-  const exchange = { connection, method, image, transcript: buildTranscript(offer, frame, secured) }
-  const { result, scopes, scram } = await sendProofs(exchange, choice.version)
+  const transcript = buildTranscript(offer, frame, secured)
+  const exchange = { connection, method, image, transcript, peerVersion: choice.version }
+  const { result, scopes, scram } = await sendProofs(exchange)
   if (result.authError !== '') throw new LinkAuthError(printable(result.authError))
   if (scopes.length === 0) throw rejection('it does not know the password or secret')
   if (result.identityError !== '') throw new WrongPeerError(printable(result.identityError))
@@ -148,17 +150,17 @@ export async function acceptHandshake(
     method,
     image,
     transcript: buildTranscript(frame, choice, secured),
+    peerVersion: offer.version,
   }
   const { message: proofs } = await readMessage(connection, messages.proofs)
   const problem = initiatorCertificateProblem(method, secured)
-  const proved = problem === null ? await verifyProofs(exchange, proofs, offer.clusterId) : null
+  const checkIdentity = (): string => printable(acceptor.rejectionReason(offer) ?? '')
+  const proved =
+    problem === null ? await verifyProofs(exchange, proofs, offer.clusterId, checkIdentity) : null
   const result =
     proved === null
       ? { ...emptyResult, authError: reject(problem ?? wrongKeyText(method, proofs)) }
-      : {
-          ...proved.result,
-          identityError: printable(acceptor.rejectionReason(offer) ?? ''),
-        }
+      : proved.result
   await send(connection, encodeFrame(messages.result, result))
   if (proved !== null && result.identityError === '')
     return { socket: connection, scopes: proved.scopes, scram: proved.scram }

@@ -15,6 +15,8 @@ import { noBytes } from './transcript.ts'
 export interface HandshakeContext extends ScramContext {
   readonly connection: Socket
   readonly method: LinkAuthMethod
+  /** The peer's handshake version. The transcript covers it, so it cannot be lowered in transit. */
+  readonly peerVersion: number
 }
 
 /**
@@ -79,17 +81,27 @@ function keysForVersion0({ localKeys, scopes }: LinkAuthMethod): readonly Shared
   return key === undefined ? localKeys : [{ ...key, scopes }]
 }
 
+/**
+ * Returns the context for the acceptor's proofs. Those of a rejection must not be valid for an
+ * acceptance, or any node's rejection could be relayed without its reason, to pose as the node
+ * that was dialed.
+ */
+function contextForResult(exchange: HandshakeContext, identityError: string): HandshakeContext {
+  if (identityError === '' || exchange.peerVersion < 2) return exchange
+  const acceptor = Buffer.concat([exchange.transcript.rejection, Buffer.from(identityError)])
+  return { ...exchange, transcript: { ...exchange.transcript, acceptor } }
+}
+
 /** The side of the node that connected: sends its proofs, and verifies those in the response. */
 export async function sendProofs(
   exchange: HandshakeContext,
-  acceptorVersion: number,
 ): Promise<ProofResult & { readonly result: HandshakeResult }> {
   const { connection, method, transcript } = exchange
   const request = async (message: Proofs): Promise<HandshakeResult> => {
     await send(connection, encodeFrame(messages.proofs, message))
     return (await readMessage(connection, messages.result)).message
   }
-  const localKeys = acceptorVersion === 0 ? keysForVersion0(method) : method.localKeys
+  const localKeys = exchange.peerVersion === 0 ? keysForVersion0(method) : method.localKeys
   const first = await request({
     proofs: localKeys.map(key => ({ user: key.user, mac: computeMac(key, transcript.initiator) })),
     scram: method.scram.map(({ listener, user }) => ({
@@ -107,24 +119,27 @@ export async function sendProofs(
     challenged.map(({ scramUser, challenge }) => scramUser.respond(challenge, exchange)),
   )
   const result = responses.length === 0 ? first : await request({ proofs: [], scram: responses })
+  const signed = contextForResult(exchange, result.identityError)
   const scram: ScramResult[] = []
   for (const { scramUser, challenge } of challenged) {
     const presented = entryFor(result.scram, scramUser.listener)
     if (presented !== undefined)
-      scram.push(await scramUser.verifyAcceptor(presented, challenge, exchange))
+      scram.push(await scramUser.verifyAcceptor(presented, challenge, signed))
   }
-  const keys = provedKeys(localKeys, [result, ...result.otherMacs], transcript.acceptor)
+  const keys = provedKeys(localKeys, [result, ...result.otherMacs], signed.transcript.acceptor)
   return { ...grantedScopes(method, keys, scram), result }
 }
 
 /**
  * The acceptor's side. Returns null if the peer has proved nothing. Such a peer gets no proof from
- * this node, and so nothing for an offline dictionary attack.
+ * this node, and so nothing for an offline dictionary attack. `checkIdentity` is called only for an
+ * authenticated peer, and returns the result's `identityError`.
  */
 export async function verifyProofs(
   exchange: HandshakeContext,
   first: Proofs,
   clusterId: string,
+  checkIdentity: () => string,
 ): Promise<(ProofResult & { readonly result: HandshakeResult }) | null> {
   const { connection, method, transcript } = exchange
   const keys = provedKeys(method.keys, first.proofs, transcript.initiator)
@@ -153,13 +168,15 @@ export async function verifyProofs(
   })
   const proved = grantedScopes(method, keys, checked)
   if (proved.scopes.length === 0) return null
+  const identityError = checkIdentity()
+  const signed = contextForResult(exchange, identityError)
   const scram = await Promise.all(
     checked.map(({ scramUser, user, scopes }) =>
-      scramUser.confirm(scopes.length > 0 ? user : null, exchange),
+      scramUser.confirm(scopes.length > 0 ? user : null, signed),
     ),
   )
   const [firstMac, ...otherMacs] = keys
     .filter((key, index) => keys.findIndex(({ bytes }) => bytes.equals(key.bytes)) === index)
-    .map(key => ({ mac: computeMac(key, transcript.acceptor) }))
-  return { ...proved, result: { ...emptyResult, ...firstMac, otherMacs, scram } }
+    .map(key => ({ mac: computeMac(key, signed.transcript.acceptor) }))
+  return { ...proved, result: { ...emptyResult, ...firstMac, otherMacs, scram, identityError } }
 }

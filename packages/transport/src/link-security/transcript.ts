@@ -9,6 +9,8 @@ export const noBytes = Buffer.alloc(0)
 export interface Transcript {
   readonly initiator: Buffer
   readonly acceptor: Buffer
+  /** Followed by the reason, this replaces `acceptor` in a result with an `identityError`. */
+  readonly rejection: Buffer
 }
 
 /** The labels are part of the protocol, and must not change. */
@@ -16,5 +18,9 @@ export function buildTranscript(offer: Buffer, choice: Buffer, tls: TLSSocket | 
   const binding = tls?.exportKeyingMaterial(32, 'EXPERIMENTAL trimaran link', noBytes) ?? noBytes
   const signedBy = (label: string): Buffer =>
     Buffer.concat([Buffer.from(`${label}\0`), offer, choice, binding])
-  return { initiator: signedBy('dialling'), acceptor: signedBy('accepting') }
+  return {
+    initiator: signedBy('dialling'),
+    acceptor: signedBy('accepting'),
+    rejection: signedBy('rejecting'),
+  }
 }
