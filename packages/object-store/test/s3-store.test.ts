@@ -57,7 +57,10 @@ beforeAll(async () => {
   store = open()
   await putAll(store, ['a'])
 })
-afterEach(() => void Object.assign(mock, { faults: [], requests: [], trailers: 'verified' }))
+afterEach(
+  () =>
+    void Object.assign(mock, { faults: [], requests: [], trailers: 'verified', readIfMatch: null }),
+)
 afterAll(async () => {
   await Promise.all(opened.map(each => each.close()))
   mock.close()
@@ -169,6 +172,30 @@ test.each([
 test('the connection of a rejected conditional PUT is not reused', async () => {
   for (let count = 0; count < 3; count++) await store.putIf('a', bytesOf('b'), null)
   expect(new Set(mock.requests.map(({ socket }) => socket)).size).toBe(3)
+})
+
+test.each([
+  ['enforces', etag => etag, [true, false], 'second'],
+  ['ignores', etag => (etag.startsWith('"') ? etag : undefined), [false, false], 'first'],
+  ['rejects', () => 'no version', [false, false], 'first'],
+])(
+  'a store that rejects a quoted If-Match and %s an unquoted one',
+  async (name, readIfMatch, results, content) => {
+    mock.readIfMatch = readIfMatch
+    const bucket = new S3Bucket(configOf({ prefix: `${name}/` }))
+    const execute = call => bucket.execute({ key: 'a', ...call }, new AbortController().signal)
+    const write = (text, version) => execute({ kind: 'putIf', bytes: bytesOf(text), version })
+    await write('first', null)
+    const { version } = await execute({ kind: 'get' })
+    expect([await write('second', version), await write('third', version)]).toEqual(results)
+    expect(textOf(await execute({ kind: 'get' }))).toBe(content)
+    expect((await mock.bucket.list(`${name}/`)).keys).toEqual([`${name}/a`])
+  },
+)
+
+test('an ordinary conflict is not retried without quotes', async () => {
+  expect(await store.putIf('a', bytesOf('b'), '"outdated"')).toBe(false)
+  expect(mock.requests.map(({ method }) => method)).toEqual(['GET', 'PUT'])
 })
 
 test('a conditional PUT whose response is lost fails instead of reporting a conflict', async () => {

@@ -99,6 +99,14 @@ describe('the lease', () => {
     expect(world.keys('/owner')).toEqual([])
   })
 
+  test('rejects a store on which If-Match never succeeds', async () => {
+    const world = new World()
+    const putIf = world.bucket.putIf.bind(world.bucket)
+    world.bucket.putIf = async (key, bytes, version) => version === null && putIf(key, bytes, null)
+    await expect(verify(await world.startCluster())).rejects.toThrow('rejects a valid If-Match')
+    expect(world.keys('/owner')).toEqual([])
+  })
+
   test('is claimed although the store resets connections during the probe', async () => {
     const world = new World()
     const cluster = await world.createCluster()

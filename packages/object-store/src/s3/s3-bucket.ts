@@ -44,6 +44,8 @@ const credentialsReloadIntervalMs = 1000
 const invalidResponse = (): S3Failure =>
   new S3Failure('unavailable', `the response is not valid S3; ${endpointHint}`, 'ifIdempotent')
 
+const unquote = (etag: string): string => etag.replaceAll('"', '')
+
 function clientConfig(config: S3StoreConfig): S3ClientConfig & { readonly ignoreCache: boolean } {
   const agent = { keepAlive: true, timeout: idleTimeoutMs }
   const discard = (): void => {}
@@ -80,6 +82,8 @@ export class S3Bucket {
   #reloadAtMs = 0
   #isBucketConfirmed = false
   #verifiesCrc: Promise<boolean> | null = null
+  /** Null until the store has rejected a quoted If-Match that was current. */
+  #needsUnquotedEtag: boolean | null = null
 
   constructor(config: S3StoreConfig) {
     this.#config = config
@@ -135,9 +139,43 @@ export class S3Bucket {
     signal: AbortSignal,
   ): Promise<boolean> {
     if (!this.#isBucketConfirmed) await this.#confirmBucket(signal)
+    if (version === null) return this.#writeIf(key, bytes, { IfNoneMatch: '*' }, signal)
     // MinIO accepts If-Match for an object that does not exist.
-    if (version !== null && (await this.#get(key, signal)) === null) return false
-    const condition = version === null ? { IfNoneMatch: '*' } : { IfMatch: version }
+    const before = await this.#get(key, signal)
+    if (before === null) return false
+    if (this.#needsUnquotedEtag !== true) {
+      if (await this.#writeIf(key, bytes, { IfMatch: version }, signal)) return true
+      if (before.version !== version || (await this.#get(key, signal))?.version !== version)
+        return false
+      this.#needsUnquotedEtag ??= await this.#probeUnquotedEtag(signal)
+      if (!this.#needsUnquotedEtag) return false
+    }
+    return this.#writeIf(key, bytes, { IfMatch: unquote(version) }, signal)
+  }
+
+  /**
+   * Some Ceph gateways return quoted ETags, but match only unquoted ones. Those are invalid in
+   * HTTP, so another store might ignore the condition. They are therefore used only if a current
+   * one succeeds and an outdated one fails.
+   */
+  async #probeUnquotedEtag(signal: AbortSignal): Promise<boolean> {
+    const key = `etag-probe-${randomUUID()}`
+    await this.#write(putWithMd5(this.#address(key), randomBytes(16)), signal)
+    const stored = await this.#get(key, signal)
+    if (stored === null) throw invalidResponse()
+    const overwrite = (): Promise<boolean> =>
+      this.#writeIf(key, randomBytes(16), { IfMatch: unquote(stored.version) }, signal)
+    const isEnforced = (await overwrite()) && !(await overwrite())
+    await this.#deleteProbe(key, signal)
+    return isEnforced
+  }
+
+  async #writeIf(
+    key: string,
+    bytes: Payload,
+    condition: Pick<PutObjectCommandInput, 'IfMatch' | 'IfNoneMatch'>,
+    signal: AbortSignal,
+  ): Promise<boolean> {
     try {
       await this.#write(putWithMd5({ ...this.#address(key), ...condition }, bytes), signal)
       return true
@@ -250,12 +288,16 @@ export class S3Bucket {
       (await upload(~crc32c(bytes))) === 'mismatch' &&
       (await upload(crc32c(bytes))) === 'stored' &&
       bytes.equals((await this.#get(key, signal))?.bytes ?? new Uint8Array())
+    await this.#deleteProbe(key, signal)
+    return isVerified
+  }
+
+  async #deleteProbe(key: string, signal: AbortSignal): Promise<void> {
     await this.#delete(key, signal).catch((error: unknown) => {
       // Uploads must work without the permission to delete. Garbage collection of the bucket
       // reports the missing permission.
       if (classifyFailure(error, this.#config).reason !== 'denied') throw error
     })
-    return isVerified
   }
 }
 

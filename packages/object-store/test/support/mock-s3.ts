@@ -33,6 +33,8 @@ function decodeFrames(body) {
   }
 }
 
+const unquote = etag => etag.replaceAll('"', '')
+
 /** An S3 server on a loopback port, with small pages and injectable faults. */
 export class MockS3 {
   bucket = new MemoryObjectStore()
@@ -41,6 +43,8 @@ export class MockS3 {
   faults = []
   /** `verified`, `ignored`, `stored` as part of the content, or `rejected`. */
   trailers = 'verified'
+  /** Maps If-Match to the version that the store compares, or to undefined to ignore it. */
+  readIfMatch = null
   endpoint = ''
   #server
 
@@ -69,7 +73,7 @@ export class MockS3 {
     if (method === 'DELETE') return response.writeHead(204).end(await this.bucket.delete(key))
     const object = await this.bucket.get(key)
     if (object === null) return sendError(response, 404, 'NoSuchKey')
-    return response.setHeader('etag', object.version).end(object.bytes)
+    return response.setHeader('etag', `"${object.version}"`).end(object.bytes)
   }
 
   async #put(key, headers, body, response) {
@@ -82,7 +86,8 @@ export class MockS3 {
       : 'content-md5' in headers &&
         headers['content-md5'] !== createHash('md5').update(bytes).digest('base64')
     if (isCorrupt) return sendError(response, 400, 'BadDigest')
-    const version = headers['if-none-match'] === '*' ? null : headers['if-match']
+    const ifMatch = headers['if-match'] && (this.readIfMatch ?? unquote)(headers['if-match'])
+    const version = headers['if-none-match'] === '*' ? null : ifMatch
     if (version === undefined) await this.bucket.put(key, [bytes])
     else if (!(await this.bucket.putIf(key, bytes, version)))
       return sendError(response, 412, 'PreconditionFailed')

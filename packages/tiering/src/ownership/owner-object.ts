@@ -68,7 +68,8 @@ export async function readOwner(store: ObjectStore, tierId: string): Promise<Sto
 
 /**
  * Throws unless the store enforces conditional PUTs. Some S3-compatible stores ignore the
- * conditions, which would let two clusters both renew the lease.
+ * conditions, which would let two clusters both renew the lease. Others always reject them, so
+ * that no cluster could.
  */
 export async function probeConditionalWrites(context: TierContext, tierId: string): Promise<void> {
   const { store, random } = context
@@ -82,16 +83,20 @@ export async function probeConditionalWrites(context: TierContext, tierId: strin
       return writeOnce(version)
     })
 
-  // Only writes that must fail are checked, because another broker may be probing too.
+  const unsupported = (problem: string): ObjectStoreError =>
+    new ObjectStoreError(
+      'misconfigured',
+      `The object store at ${store.location} ${problem}. Tiered storage ` +
+        'needs If-Match and If-None-Match on PUT. Upgrade the store, or use another one.',
+    )
+
   await write(null)
   const object = await store.get(key)
   if (object !== null) {
-    await write(object.version)
+    // The write may also lose to another broker's probe, but the version has then changed.
+    if (!(await write(object.version)) && (await store.get(key))?.version === object.version)
+      throw unsupported('rejects a valid If-Match')
     if (!(await write(object.version)) && !(await write(null))) return
   }
-  throw new ObjectStoreError(
-    'misconfigured',
-    `The object store at ${store.location} does not enforce conditional writes. Tiered storage ` +
-      'needs If-Match and If-None-Match on PUT. Upgrade the store, or use another one.',
-  )
+  throw unsupported('does not enforce conditional writes')
 }
