@@ -31,7 +31,7 @@ import {
   resolveTargets,
 } from './targets.ts'
 import type { LogDirAssignment, Targets } from './targets.ts'
-import type { Translator } from './translator.ts'
+import { type Translator, unfinishedMigration } from './translator.ts'
 
 export type ImportConfig = Targets &
   Pick<
@@ -72,7 +72,11 @@ export async function planImport(
   const log = readKafkaLog(source.metadataLogPath)
   const { writes, checkpoint, translator } = convertLog(log, source.clusterId, config)
   const { image } = translator
-  const issues = [...translator.issues, ...checkVoters(log, config)]
+  const issues = [
+    ...translator.issues,
+    ...checkMigration(source, image),
+    ...checkVoters(log, config),
+  ]
   if (isRunning)
     issues.unshift(importError(`Kafka is running on ${log.directory}. Stop all its nodes first.`))
   const partitionDirectories = findPartitionDirectories(source, issues)
@@ -133,6 +137,15 @@ function requireSameNode(
       `${metadataLogPath} belongs to cluster ${clusterId}, but the configured cluster ID is ${config.clusterId}. Change or remove that setting.`,
     )
   }
+}
+
+/**
+ * A broker in ZooKeeper mode has a metadata log once the migration is enabled. If that log includes
+ * the broker's registration, it also has the migration state, which the translator checks.
+ */
+function checkMigration({ nodeId, directories }: KafkaNodeFiles, image: Image): ImportIssue[] {
+  const usedZookeeper = directories.some(each => each.wasFormattedForZookeeper)
+  return usedZookeeper && !image.brokers.has(nodeId) ? [unfinishedMigration] : []
 }
 
 /**

@@ -33,9 +33,8 @@ const importedHistoryId = (clusterId: string): string =>
  */
 const offsetShift = 1
 
-/** Kafka writes a snapshot in hash order, but our partitions must be created in ascending order. */
-const snapshotRank = (record: KafkaRecord): number =>
-  record.kind === 'TopicRecord' ? -1 : record.kind === 'PartitionRecord' ? record.partitionId : 0
+/** Topics come first, because other records refer to them. */
+const snapshotRank = (record: KafkaRecord): number => (record.kind === 'TopicRecord' ? 0 : 1)
 
 type QuorumSettings = Pick<ServerConfig, 'roles' | 'voters' | 'properties'>
 

@@ -17,6 +17,8 @@ export interface SourceDirectory {
   readonly clusterId: string
   readonly nodeId: NodeId
   readonly directoryId: Uuid | undefined
+  /** Kafka never upgrades meta.properties, so this stays true after a migration to KRaft. */
+  readonly wasFormattedForZookeeper: boolean
 }
 
 export interface KafkaNodeFiles extends Pick<SourceDirectory, 'clusterId' | 'nodeId'> {
@@ -51,6 +53,7 @@ export function openSource(paths: readonly string[]): KafkaNodeFiles {
     .map(({ path }) => join(path, metadataLogDirectoryName))
     .filter(path => statOf(path) !== undefined)
   if (metadataLogPath === undefined) {
+    if (first.wasFormattedForZookeeper) throw zookeeperModeError(first.path)
     throw new CliError(
       `There is no ${metadataLogDirectoryName} in ${[...distinct].join(' or ')}. List all log.dirs and the metadata.log.dir of a Kafka node that has run in KRaft mode.`,
     )
@@ -72,16 +75,20 @@ function identifyDirectory(path: string): SourceDirectory {
     )
   }
   const stored = parseProperties(content.toString())
-  if (stored.get('version') !== '1' && stored.has('broker.id')) {
-    throw new CliError(
-      `${path} belongs to a broker that keeps its metadata in ZooKeeper. Migrate the cluster to KRaft first, or copy its topics with MirrorMaker 2.`,
-    )
-  }
-  const [clusterId, nodeId = ''] = [stored.get('cluster.id'), stored.get('node.id')]
+  const wasFormattedForZookeeper = stored.get('version') !== '1' && stored.has('broker.id')
+  const idKey = wasFormattedForZookeeper ? 'broker.id' : 'node.id'
+  const [clusterId, nodeId = ''] = [stored.get('cluster.id'), stored.get(idKey)]
+  if (clusterId === undefined && wasFormattedForZookeeper) throw zookeeperModeError(path)
   if (clusterId === undefined || !/^\d+$/.test(nodeId))
-    throw new CliError(`${file} is corrupt: it needs a cluster.id and a node.id. Restore them.`)
-  return { path, clusterId, nodeId: Number(nodeId), directoryId: stored.get('directory.id') }
+    throw new CliError(`${file} is corrupt: it needs a cluster.id and a ${idKey}. Restore them.`)
+  const directoryId = stored.get('directory.id')
+  return { path, clusterId, nodeId: Number(nodeId), directoryId, wasFormattedForZookeeper }
 }
+
+const zookeeperModeError = (path: string): CliError =>
+  new CliError(
+    `${path} belongs to a broker that keeps its metadata in ZooKeeper. Migrate the cluster to KRaft first, or copy its topics with MirrorMaker 2. If it is already migrated, list all its log.dirs and its metadata.log.dir.`,
+  )
 
 /** An idle Kafka controller appends a record every 500 ms (`metadata.max.idle.interval.ms`). */
 const idleAppendWaitMs = 1200

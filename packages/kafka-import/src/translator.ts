@@ -1,4 +1,4 @@
-import { type BrokerId, type HostPort, must, noLeader, unreachable } from '@trimaran/common'
+import { assert, type BrokerId, type HostPort, must, noLeader, unreachable } from '@trimaran/common'
 import type { TopicId, Uuid } from '@trimaran/common'
 import type { KafkaRecord, KafkaRecordOf } from '@trimaran/dump/messages/metadata-messages'
 import { partitionDirectoryName } from '@trimaran/log/directory/file-names'
@@ -24,7 +24,7 @@ const securityProtocols = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as 
 /** Kafka's ZkMigrationState NONE and POST_MIGRATION. */
 const statesWithoutZookeeper = [0, 3]
 
-const unfinishedMigration = importError(
+export const unfinishedMigration = importError(
   'The metadata is still being migrated from ZooKeeper. Finalize the migration to KRaft first.',
 )
 
@@ -40,6 +40,8 @@ export class Translator {
   readonly #describeNode: DescribeNode
   readonly #delta = new Delta(emptyImage)
   readonly #partitions = new Map<TopicId, KafkaPartition[]>()
+  /** Partitions that wait for a lower-numbered one, by topic ID and partition. */
+  readonly #deferredPartitions = new Map<TopicId, Map<number, KafkaPartition>>()
   /** By resource and key, so that a later record can resolve an issue. */
   readonly #issues = new Map<string, Map<string, ImportIssue>>()
   /**
@@ -63,7 +65,12 @@ export class Translator {
   }
 
   get issues(): ImportIssue[] {
-    return [...this.#issues.values()].flatMap(byKey => [...byKey.values()])
+    const gaps = Array.from(this.#deferredPartitions.keys(), id =>
+      importError(
+        `Kafka's metadata has no partition ${this.#partitionsOf(id).length} of topic ${this.image.topicsById.get(id)?.name}, but has later ones. In Kafka, copy the topic and delete it.`,
+      ),
+    )
+    return [...this.#issues.values()].flatMap(byKey => [...byKey.values()]).concat(gaps)
   }
 
   /** Kafka's own partition states, by directory name. Those in `image` have a reduced ISR. */
@@ -114,7 +121,7 @@ export class Translator {
       case 'RemoveTopicRecord':
         return this.#removeTopic(record.topicId)
       case 'PartitionRecord':
-        return this.#createPartition(record)
+        return this.#createPartitionInOrder(record)
       case 'PartitionChangeRecord':
         return this.#changePartition(record.topicId, record.partitionId, record)
       case 'ClearElrRecord':
@@ -210,11 +217,29 @@ export class Translator {
         this.#emit({ kind: 'replicaDeletion', ...deletion, state })
     }
     this.#partitions.delete(topicId)
+    this.#deferredPartitions.delete(topicId)
     this.#issues.delete(`topic:${topic.name}`)
   }
 
   #partitionsOf(topicId: TopicId): KafkaPartition[] {
     return must(this.#partitions.get(topicId), `topic ${topicId} does not exist`)
+  }
+
+  /**
+   * Snapshots and the migration from ZooKeeper list partitions in hash order, but ours must be
+   * created in ascending order.
+   */
+  #createPartitionInOrder(record: KafkaPartition): void {
+    const { topicId, partitionId } = record
+    const created = this.#partitionsOf(topicId)
+    assert(partitionId >= created.length, `topic ${topicId} has partition ${partitionId} twice`)
+    const deferred = this.#deferredPartitions.get(topicId) ?? new Map<number, KafkaPartition>()
+    this.#deferredPartitions.set(topicId, deferred.set(partitionId, record))
+    for (let next = deferred.get(created.length); next; next = deferred.get(created.length)) {
+      deferred.delete(next.partitionId)
+      this.#createPartition(next)
+    }
+    if (deferred.size === 0) this.#deferredPartitions.delete(topicId)
   }
 
   #createPartition(record: KafkaPartition): void {

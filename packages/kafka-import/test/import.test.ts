@@ -380,3 +380,27 @@ test('the default data directory is not a target', async () => {
   const options = { override: [], dryRun: true }
   await expect(importNode(createNode().sources, options)).rejects.toThrow('-o log.dirs=')
 })
+
+test('a broker that was migrated from ZooKeeper keeps its meta.properties of version 0', async () => {
+  const { a, b, metadata, plan } = createNode()
+  for (const path of [a, b, metadata]) {
+    const ids = `broker.id=1\ncluster.id=${kafka.clusterId}\ndirectory.id=${kafka.idOf(path)}\n`
+    writeFiles(path, { 'meta.properties': `version=0\n${ids}` })
+  }
+  expect(await plan()).toMatchObject({ errors: [], warnings: [] })
+  // A broker in ZooKeeper mode creates a metadata log as soon as the migration is enabled.
+  kafka.writeMetadataLog(metadata, [])
+  expect((await plan()).errors).toEqual([expect.stringContaining('Finalize the migration')])
+})
+
+test('partitions may be logged in any order, but none may be missing', async () => {
+  const partitions = (...ids: number[]) =>
+    ids.map(partitionId => kafka.topic('orders', [2], { partitionId, leaderEpoch: partitionId })[1])
+  const { errors, image } = await createNode(partitions(3, 1, 4, 2)).plan()
+  expect(errors).toEqual([])
+  const epochs = image.topicsByName.get('orders').partitions.map(each => each.leaderEpoch)
+  expect(epochs.slice(1)).toEqual([1, 2, 3, 4])
+  expect((await createNode(partitions(3, 1)).plan()).errors).toEqual([
+    expect.stringContaining('no partition 2 of topic orders'),
+  ])
+})
