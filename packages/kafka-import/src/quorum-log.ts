@@ -36,7 +36,7 @@ const offsetShift = 1
 /** Topics come first, because other records refer to them. */
 const snapshotRank = (record: KafkaRecord): number => (record.kind === 'TopicRecord' ? 0 : 1)
 
-type QuorumSettings = Pick<ServerConfig, 'roles' | 'voters' | 'properties'>
+type QuorumSettings = Pick<ServerConfig, 'nodeId' | 'roles' | 'voters' | 'properties'>
 
 export interface ConvertedLog {
   readonly writes: readonly QuorumWrite[]
@@ -69,7 +69,8 @@ export function convertLog(log: KafkaLog, clusterId: string, config: QuorumSetti
     else entries.push({ epoch, kind: 'voters', payload: encodeVoterSet(voters) })
   }
   const history = importedHistoryId(clusterId)
-  const vote = { epoch: 0, votedFor: null, led: false, history }
+  const configuredDirectoryId = importedDirectoryId(clusterId, config.nodeId)
+  const vote = { epoch: 0, votedFor: null, led: false, history, configuredDirectoryId }
   // A broker-only node may not know the voters. It fetches the metadata from them instead.
   if (!config.roles.controller)
     return { writes: [{ vote }], checkpoint: { history, epoch: 0, committedOffset: 0 }, translator }

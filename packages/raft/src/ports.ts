@@ -22,6 +22,8 @@ export interface DurableVote {
   readonly history?: HistoryName
   /** The voter's directory ID, if it has replaced the configured one. */
   readonly directoryId?: Uuid
+  /** Otherwise the configured ID at the time of this write. Earlier releases omit it. */
+  readonly configuredDirectoryId?: Uuid
 }
 
 /**

@@ -20,6 +20,7 @@ import {
   snapshotIncarnationId,
   noVoters,
   VoterHistory,
+  directoryIdAtStartup,
 } from './voters.ts'
 
 /** Why a node has withdrawn from the quorum: it takes no part in it until it is restarted. */
@@ -158,7 +159,7 @@ export class Quorum {
     this.durableEndOffset = this.log.endOffset
     this.#durableEpoch = this.epoch
     this.#lastReported = { epoch: this.epoch, leaderId: null }
-    this.directoryId = durable.vote.directoryId ?? config.directoryId
+    this.directoryId = directoryIdAtStartup(config, durable.vote, this.voters.current)
     // A format 1 store does not record what is committed, so its entries are assumed to be, which
     // preserves them.
     const isUnnamed = durable.snapshot !== null || this.log.proposedHistory === legacyHistoryId
@@ -176,7 +177,7 @@ export class Quorum {
     return this.#isListedIn(this.voters.current)
   }
 
-  /** True if the node has replaced its configured directory id after losing data. */
+  /** True if the voter's id is not the configured one, because either was replaced. */
   get hasRenewedDirectoryId(): boolean {
     return this.directoryId !== this.config.directoryId
   }
@@ -466,7 +467,7 @@ export class Quorum {
       votedFor,
       led,
       ...(history !== null && { history }),
-      ...(this.hasRenewedDirectoryId && { directoryId }),
+      ...(this.hasRenewedDirectoryId ? { directoryId } : { configuredDirectoryId: directoryId }),
     })
   }
 

@@ -1,4 +1,5 @@
 import { ClusterError, type NodeId, type Offset, type Uuid, type Voter } from '@trimaran/common'
+import type { DurableVote, RaftConfig } from './ports.ts'
 import type { HistoryName } from './history-id.ts'
 import type { VoterSet } from './messages.ts'
 
@@ -155,4 +156,24 @@ function decodeJson(bytes: Uint8Array): unknown {
   } catch (cause) {
     throw new ClusterError('CORRUPT', 'a control entry of the metadata log is not JSON', { cause })
   }
+}
+
+/**
+ * Returns the voter's identity. The configured ID is that of the first log directory, which can be
+ * replaced while the store survives on another disk. The checkpoint that would reveal an outdated
+ * store is then lost, so the node normally takes the new ID, and votes again once it has caught up.
+ * That needs a leader. If the other voters cannot elect one, it keeps its previous ID: every
+ * majority then includes all voters, so none of their committed entries can be overwritten.
+ */
+export function directoryIdAtStartup(
+  config: RaftConfig,
+  { directoryId, configuredDirectoryId: previousId }: DurableVote,
+  voters: readonly Voter[],
+): Uuid {
+  if (directoryId !== undefined) return directoryId
+  const listedId = voters.find(({ nodeId }) => nodeId === config.nodeId)?.directoryId
+  const isInEveryMajority = voters.length <= 2
+  return isInEveryMajority && previousId !== undefined && previousId === listedId
+    ? previousId
+    : config.directoryId
 }

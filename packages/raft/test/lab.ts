@@ -175,8 +175,13 @@ export class Lab {
 
   /** The node loses its disk and comes back under its old id with an empty one. */
   wipe(nodeId: NodeId): void {
-    this.crash(nodeId)
     this.node(nodeId).disk = new DurableLog()
+    this.replaceDataDirectory(nodeId)
+  }
+
+  /** The node restarts with a new configured directory id, but keeps its store. */
+  replaceDataDirectory(nodeId: NodeId): void {
+    this.crash(nodeId)
     this.#directories.set(nodeId, `new-directory-${nodeId}`)
     this.restart(nodeId)
   }

@@ -327,3 +327,37 @@ test('a node whose configuration names other voters takes them from the log', ()
   lab.run(100)
   expect(voterIds(lab, 4)).toEqual([1, 2, 3, 4])
 })
+
+test.each([[[1]], [[1, 2]]])(
+  'the voters %j keep their quorum after a data directory is replaced',
+  voters => {
+    const lab = new Lab({ voters })
+    lab.run(500)
+    for (let start = 0; start < 2; start++) {
+      lab.replaceDataDirectory(1)
+      lab.run(3 * fetchTimeoutMs)
+      expect(lab.leaders()).toHaveLength(1)
+      expect(lab.state(1).directoryId).toBe('directory-1')
+    }
+  },
+)
+
+test('one of three voters must catch up before it votes with a replaced data directory', () => {
+  const lab = cluster()
+  lab.replaceDataDirectory(2)
+  expect(lab.state(2).isVoter).toBe(false)
+  lab.run(3 * fetchTimeoutMs)
+  expect(directories(lab, 1)).toEqual(['directory-1', 'new-directory-2', 'directory-3'])
+})
+
+test('a wiped voter does not regain its identity from the log that it fetches', () => {
+  const lab = new Lab({ voters: [1, 2] })
+  lab.run(500)
+  lab.wipe(2)
+  lab.passes = () => lab.state(2).highWatermark === 0
+  lab.run(fetchTimeoutMs)
+  lab.crash(2)
+  lab.restart(2)
+  expect(directories(lab, 2)).toEqual(['directory-1', 'directory-2'])
+  expect(lab.state(2).isVoter).toBe(false)
+})

@@ -157,7 +157,7 @@ export function recoverQuorum(
   // them.
   const endOffset = survivingMetadata.endOffset + 1
   return {
-    vote: { epoch, votedFor: null, led: false, history },
+    vote: { epoch, votedFor: null, led: false, history, configuredDirectoryId: voter.directoryId },
     truncateTo: endOffset,
     snapshot: {
       id: { endOffset, epoch },
