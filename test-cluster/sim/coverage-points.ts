@@ -266,7 +266,9 @@ export const requiredCoveragePoints: readonly string[] = [
     'lost its page cache',
     'replaced',
     'restored',
+    'removed',
   ]),
+  ...each('fail-startup', ['primary disk fails', 'secondary disk fails', 'secondary disk hangs']),
   ...each('strike-moving', ['copy', 'switch-over', 'commit']),
   ...each('configured', ['cordoned.log.dirs', 'replica.alter.log.dirs.io.max.bytes.per.second']),
   ...each('alterReplicaLogDirs', ['KAFKA_STORAGE_ERROR', 'INVALID_REPLICA_ASSIGNMENT']),
@@ -311,6 +313,7 @@ export const requiredCoveragePoints: readonly string[] = [
   'retention: open transaction cut',
   'admin: hanging transaction aborted',
   'harm-files: folder copied',
+  'harm-files: folder moved to another disk',
   ...harmKinds.map(kind => `harm-files: ${kind}`),
   ...['harm-files', 'remove-quorum', 'restore-quorum'].flatMap(action => [
     `${action}: after a clean stop`,

@@ -28,6 +28,7 @@ export class NodeDisks extends Device {
     /** The replica was on one of several disks, which was then replaced or restored. */
     lostDisk: new Set<string>(),
   }
+  #lastNumber = 1
   readonly #watch: StoreWatch
   readonly #options: DeviceOptions
 
@@ -51,12 +52,18 @@ export class NodeDisks extends Device {
 
   /** The node uses the disk from its next start. */
   addSecondary(): SecondaryDevice {
-    const number = this.all.length + 1
+    const number = ++this.#lastNumber
     const random = this.#options.random.fork(10 + number)
     const device = new SecondaryDevice({ ...this.#options, random }, `disk${number}`)
     this.secondaries.push(device)
     this.all.push(device)
     return device
+  }
+
+  /** Takes a disk out of a stopped node's `log.dirs`, and declares it replaced. */
+  removeSecondary(device: SecondaryDevice): void {
+    this.secondaries.splice(this.secondaries.indexOf(device), 1)
+    this.all.splice(this.all.indexOf(device), 1)
   }
 
   get hasOfflineDirectory(): boolean {

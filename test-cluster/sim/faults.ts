@@ -10,6 +10,7 @@ import type { SimNode } from './node-host.ts'
 import { OperatorFaults } from './operators/operator-faults.ts'
 import { derivedKinds, type FileKind, Rot, type RotOptions } from './rot.ts'
 import type { Decision } from './plan.ts'
+import { StartupFaults } from './startup-faults.ts'
 import {
   drawOtherSettings,
   type FaultKind,
@@ -87,6 +88,7 @@ export class Nemesis {
   readonly #rot: Rot
   readonly #budget: FaultBudget
   readonly #logDirs: LogDirFaults
+  readonly #startupFaults: StartupFaults
   readonly #storeFaults: StoreFaults | undefined
   readonly #operators: OperatorFaults
   /** The crash mode for each node that is being killed during compaction. */
@@ -116,6 +118,7 @@ export class Nemesis {
       },
     }
     this.#logDirs = new LogDirFaults(context)
+    this.#startupFaults = new StartupFaults(context, this.#logDirs)
     this.#storeFaults = options.store && new StoreFaults(options.store, context)
     this.counts = Object.fromEntries(faultKinds.map(kind => [kind, 0])) as never
   }
@@ -196,6 +199,8 @@ export class Nemesis {
         return this.badDisks.hang(victim, this.#random)
       case 'fail-reads':
         return this.badDisks.failReads(victim, this.#random)
+      case 'fail-startup':
+        return this.#startupFaults.strike(victim, this.#random)
       case 'shrink-volume':
         return shrinkVolume({ victim, nodes, trace, random: this.#random, after: this.#after })
       case 'crowd-volume':

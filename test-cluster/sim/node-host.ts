@@ -89,6 +89,8 @@ export class SimNode {
   isForeign = false
   /** The configured voters. A change takes effect on the next start. */
   voters: readonly NodeId[]
+  /** Called once, just before the next process opens its logs. */
+  beforeNextStart: (() => void) | null = null
   readonly clients = new Set<{ serverDied(isNoticed: boolean): void }>()
   readonly #world: World
   readonly #network: SimNetwork
@@ -176,6 +178,9 @@ export class SimNode {
     const properties = this.#properties
     const { budgets, threads } = this.spec
     this.#responses = budgets === undefined ? null : new ResponseBudget(budgets.responseBytes)
+    const secondaryLogDirs = this.#openSecondaries()
+    this.beforeNextStart?.()
+    this.beforeNextStart = null
     try {
       this.node = new ClusterNode({
         config: {
@@ -203,7 +208,7 @@ export class SimNode {
         random: this.#random.fork(this.owner.incarnation),
         threads: threads && simThreads(this.#world, this.owner, this.#random.fork(0), threads),
         disk: this.disks.logs,
-        secondaryLogDirs: this.#openSecondaries(),
+        secondaryLogDirs,
         objectStore: this.spec.objectStore?.connect(this.owner),
         replicasPerTurn: 2,
         snapshotLoadSlices: this.spec.snapshotLoadSlices,
@@ -219,12 +224,18 @@ export class SimNode {
         onFatal: error => this.#watch.halted(this, error),
       })
     } catch (error) {
-      // No injected fault may prevent a node from starting.
-      this.#watch.failed(error)
-      return
+      return this.#onStartupError(error)
     }
     this.#watch.started(this)
     this.node.start()
+  }
+
+  /** Only a failure of its primary disk may prevent a node from starting. It then tries again. */
+  #onStartupError(error: unknown): void {
+    if (!this.hasFailingDisk || !(error instanceof ClusterError)) return this.#watch.failed(error)
+    this.diedUncleanly = true
+    this.#end('process', 'dead')
+    this.#world.after(1, this.#world.outside, () => this.start())
   }
 
   #openSecondaries(): ClusterNodeOptions['secondaryLogDirs'] {

@@ -87,7 +87,7 @@ const faultGroups = {
   ],
   storageFaults: ['reconfigure', 'wipe', 'rot', 'rot-records', 'restore'],
   compactionFaults: ['kill-compacting'],
-  badDiskFaults: ['hang-disk', 'fail-reads'],
+  badDiskFaults: ['hang-disk', 'fail-reads', 'fail-startup'],
   quorumFaults: ['lose-disk'],
   volumeFaults: ['shrink-volume', 'crowd-volume'],
   transactionFaults: ['strike-deciding'],

@@ -58,7 +58,9 @@ export class ReplicaMover {
     const response = await responseOrNull(
       this.#client.call(this.#nodeId, apis.alterReplicaLogDirs, { dirs }),
     )
-    if (response === null) return
+    const devices = this.#client.shared.nodes.get(this.#nodeId)?.disks.all ?? []
+    const wasRemoved = devices.every(device => device.path !== path)
+    if (response === null || wasRemoved) return
     const errorCode = response.results[0]?.partitions[0]?.errorCode
     if (errorCode === undefined || errorCode === errorCodes.LOG_DIR_NOT_FOUND)
       return violated('S3', `node ${this.#nodeId} does not accept ${path}, which it described`)

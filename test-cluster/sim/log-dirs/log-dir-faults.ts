@@ -9,7 +9,7 @@ import { fillSecondaryVolume } from '../volumes.ts'
 import { logDirsMax } from './profile.ts'
 import type { SecondaryDevice } from './secondary-device.ts'
 
-interface Options extends RotOptions {
+export interface LogDirFaultOptions extends RotOptions {
   readonly swarm: Swarm
   readonly budget: FaultBudget
   /** See `NemesisOptions`. */
@@ -45,6 +45,7 @@ const movingFaults: readonly FaultKind[] = [
   'hang-log-dir',
   'hang-log-dir',
   'fill-log-dir',
+  'fail-startup',
   'remount',
   'lose-log-dir',
 ]
@@ -58,10 +59,10 @@ const stepOperationsMax = 16
 
 /** Injects the faults of secondary log directories, and aims all kinds of faults at moves. */
 export class LogDirFaults {
-  readonly #options: Options
+  readonly #options: LogDirFaultOptions
   readonly #stalled = new Set<Device>()
 
-  constructor(options: Options) {
+  constructor(options: LogDirFaultOptions) {
     this.#options = options
   }
 
@@ -84,7 +85,7 @@ export class LogDirFaults {
     }
     if (device.state !== 'online') return false
     if (kind === 'fail-log-dir') return this.#fail(victim, device, random)
-    if (kind === 'hang-log-dir') return this.#hang(victim, device, random)
+    if (kind === 'hang-log-dir') return this.hang(victim, device, random)
     return fillSecondaryVolume(device, { ...this.#options, victim, random })
   }
 
@@ -112,11 +113,11 @@ export class LogDirFaults {
       // Otherwise the data of a failed fsync would be lost later, outside the fault budget.
       device.logs.writeBack()
     })
-    this.#repairLater(victim, device, random)
+    this.repairLater(victim, device, random)
     return true
   }
 
-  #hang(victim: SimNode, device: Device, random: Prng): boolean {
+  hang(victim: SimNode, device: Device, random: Prng): boolean {
     if (device.isHung) return false
     // The probe keeps succeeding while only reads hang, so their detection takes three timeouts.
     const kinds = random.pick(this.#isPermanent ? hangs.slice(0, -1) : hangs)
@@ -127,7 +128,7 @@ export class LogDirFaults {
     return true
   }
 
-  #repairLater(victim: SimNode, device: SecondaryDevice, random: Prng): void {
+  repairLater(victim: SimNode, device: SecondaryDevice, random: Prng): void {
     if (this.#isPermanent) return
     this.#options.after(random.between(200, 1_500), () => {
       device.isMounted = true
@@ -152,7 +153,7 @@ export class LogDirFaults {
       const device = random.pick(disks.secondaries)
       device.isMounted = false
       this.#note(victim, device, 'missing')
-      this.#repairLater(victim, device, random)
+      this.repairLater(victim, device, random)
     } else if (first !== undefined && second !== undefined) {
       const { path } = first
       first.mountAt(second.path)
@@ -164,7 +165,7 @@ export class LogDirFaults {
   /** Loses some or all of the data on a stopped node's disk. */
   #lose(victim: SimNode, device: SecondaryDevice, random: Prng): void {
     const { budget, isOver } = this.#options
-    if (isOver() || !budget.mayLoseLogs(victim)) return
+    if (isOver() || !budget.mayLoseLogs(victim) || !victim.disks.all.includes(device)) return
     const { backup } = device
     victim.diedUncleanly = true
     device.isMounted = true
@@ -175,6 +176,10 @@ export class LogDirFaults {
     }
     victim.isWiped = true
     victim.disks.noteLossOf(device)
+    if (victim.disks.secondaries.length > 1 && random.chance(1, 4)) {
+      victim.disks.removeSecondary(device)
+      return this.#note(victim, device, 'removed')
+    }
     if (backup === null || random.chance(1, 3)) {
       device.format()
       return this.#note(victim, device, 'replaced')
