@@ -69,7 +69,7 @@ test('the tables cover every exported async API', () => {
       ...Object.keys(clusterCalls).map(name => `Cluster.${name}`),
       'startCluster',
       // A halted node models a dead process and settles nothing. The simulator tests these.
-      ...['diskSettled', 'handle', 'relay', 'shutdown', 'whenImage'].map(
+      ...['diskSettled', 'handle', 'relay', 'serve', 'shutdown', 'whenImage'].map(
         name => `ClusterNode.${name}`,
       ),
     ]),

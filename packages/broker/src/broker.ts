@@ -11,6 +11,7 @@ import {
   type Random,
   type EmitEvent,
   type Threads,
+  type ResponsePart,
 } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { type GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
@@ -282,7 +283,10 @@ export class Broker implements MetadataPublisher {
    * `frame` is a request without its size prefix. Resolves with the size-prefixed response, or null
    * if there is none. Rejects with CloseConnection if the connection must be closed.
    */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+  handle(
+    connection: ConnectionContext,
+    frame: Uint8Array,
+  ): Promise<readonly ResponsePart[] | null> {
     if (this.#lifecycle.isMetadataStale && !isServedWithStaleMetadata(frame))
       return Promise.reject(new CloseConnection('the disk is hung and the metadata is stale'))
     return this.#dispatcher.handle(connection, frame)

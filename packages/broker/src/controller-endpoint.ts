@@ -1,4 +1,4 @@
-import type { BrokerId, Clock, Hashing, LogEvent } from '@trimaran/common'
+import type { BrokerId, Clock, Hashing, LogEvent, ResponsePart } from '@trimaran/common'
 import type { Image } from '@trimaran/metadata'
 import { apis } from '@trimaran/protocol'
 import type { ControllerChannel } from '@trimaran/replication'
@@ -74,7 +74,10 @@ export class ControllerEndpoint {
   }
 
   /** Has the same contract as `Broker.handle`. */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+  handle(
+    connection: ConnectionContext,
+    frame: Uint8Array,
+  ): Promise<readonly ResponsePart[] | null> {
     const apiKey = ((frame[0] ?? 0) << 8) | (frame[1] ?? 0)
     const readsMetadata =
       apiKeysThatReadMetadata.has(apiKey) || connection.sasl?.readsMetadata === true

@@ -168,7 +168,7 @@ export class ReplicatedLog implements OffsetsLog {
     )
     // A stalled read is empty. Report it as a failure, because a loading coordinator would mistake
     // it for the end of the log.
-    return result?.errorCode === errorCodes.NONE && !result.isStalled ? result.records : null
+    return result?.errorCode === errorCodes.NONE && !result.waitsFor ? result.records : null
   }
 
   async deleteBefore(partition: number, leaderEpoch: LeaderEpoch, offset: Offset): Promise<void> {

@@ -6,7 +6,7 @@
  * Everything up to the handler's first `await` runs synchronously, so a connection's requests take
  * effect in order without waiting for earlier responses.
  */
-import { AssertionError } from '@trimaran/common'
+import { AssertionError, type ResponsePart } from '@trimaran/common'
 import {
   ProtocolError,
   Reader,
@@ -73,7 +73,10 @@ export class Dispatcher<S extends AdminServices> {
    * if there is none. Rejects with CloseConnection if the connection must be closed, or
    * AssertionError if an invariant is violated.
    */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+  handle(
+    connection: ConnectionContext,
+    frame: Uint8Array,
+  ): Promise<readonly ResponsePart[] | null> {
     const startMs = this.#services.clock.monotonicMs()
     try {
       if (connection.sasl?.awaitsRawMessage === true) {
@@ -92,7 +95,7 @@ export class Dispatcher<S extends AdminServices> {
       const requestBytes = frame.length
       const outcome = authorizeAndHandle(entry.handler, request, context)
       quota?.chargeRequest(requestBytes, startMs)
-      const finish = (body: unknown): readonly Uint8Array[] | null => {
+      const finish = (body: unknown): readonly ResponsePart[] | null => {
         const response = body === null ? null : encode(entry.handler.api, header, body, quota)
         this.#recordMetrics(
           entry,
@@ -137,7 +140,7 @@ export class Dispatcher<S extends AdminServices> {
    * KIP-511: an unsupported ApiVersions version gets a v0 response that lists only ApiVersions
    * itself. Given the full table, franz-go would not retry and would never discover the features.
    */
-  #unsupportedVersionResponse(correlationId: number): readonly Uint8Array[] {
+  #unsupportedVersionResponse(correlationId: number): readonly ResponsePart[] {
     return encodeResponse(apis.apiVersions, 0, correlationId, {
       errorCode: errorCodes.UNSUPPORTED_VERSION,
       apiKeys: this.#advertised.filter(({ apiKey }) => apiKey === apis.apiVersions.key),
@@ -147,7 +150,7 @@ export class Dispatcher<S extends AdminServices> {
   #recordMetrics(
     { handler, metrics }: Entry<S>,
     requestBytes: number,
-    response: readonly Uint8Array[] | null,
+    response: readonly ResponsePart[] | null,
     body: unknown,
     elapsedMs: number,
   ): void {
@@ -174,7 +177,7 @@ export class Dispatcher<S extends AdminServices> {
 }
 
 type Parsed<S> =
-  | { readonly kind: 'responded'; readonly response: readonly Uint8Array[] }
+  | { readonly kind: 'responded'; readonly response: readonly ResponsePart[] }
   | {
       readonly kind: 'request'
       readonly entry: Entry<S>
@@ -206,7 +209,7 @@ const encode = (
   header: RequestHeader,
   body: unknown,
   quota: RequestQuota | null,
-): readonly Uint8Array[] =>
+): readonly ResponsePart[] =>
   quota === null
     ? encodeResponse(api, header.apiVersion, header.correlationId, body as Record<string, never>)
     : quota.respond(body, throttled => encode(api, header, throttled, null))

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { apis, errorCodes, errorInfo, type ResponseOf } from '@trimaran/protocol'
+import { apis, errorCodes, errorInfo, type IncomingResponseOf } from '@trimaran/protocol'
 import { decodeFetchedRecords, type FetchedRecord } from './fetched-records.ts'
 import type { ClusterClient, TopicMetadata } from './cluster-client.ts'
 import { withErrorDetails } from './error-details.ts'
@@ -23,7 +23,7 @@ export interface Position {
   highWatermark: number
 }
 
-type TopicResponses = ResponseOf<typeof apis.fetch>['responses']
+type TopicResponses = IncomingResponseOf<typeof apis.fetch>['responses']
 
 /** The `listOffsets` timestamp for the log start offset. */
 export const earliest = -2

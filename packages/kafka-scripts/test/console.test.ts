@@ -127,7 +127,7 @@ describe('kafka-console-producer and kafka-console-consumer', () => {
 
   test('a topic that does not exist yet is waited for, and read from its first record', async () => {
     const topic = ['--bootstrap-server', cluster.bootstrapServers, '--include', 'later.*']
-    const requests = vi.spyOn(cluster.node(1), 'handle')
+    const requests = vi.spyOn(cluster.node(1), 'serve')
     const named = ['--consumer-property', 'client.id=waiting-consumer']
     const waiting = startTrimaran(['script', 'kafka-console-consumer', ...topic, ...named])
     // A topic that exists at the consumer's first search is read from its end, so wait until the

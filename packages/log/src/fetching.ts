@@ -2,7 +2,7 @@
  * Reads the batches for a fetch request from a log. Generators yield their disk reads, so that they
  * can run blocking or asynchronously.
  */
-import { emptyBytes, type Offset, type ProducerId } from '@trimaran/common'
+import { emptyBytes, type Offset, type ProducerId, isBytes } from '@trimaran/common'
 import {
   batchBaseOffset,
   batchSizeBytes,
@@ -22,15 +22,19 @@ export interface FetchLimits extends ReadLimits {
    * needs the aborted transactions.
    */
   readonly reader: 'replica' | 'readUncommitted' | 'readCommitted'
-  /** Allows returning a large result as a `region`: a file range that is sent with zero-copy. */
-  readonly allowsRegion?: boolean
 }
 
-export interface Fetched {
-  /** Complete batches. This may be a shared view, so do not modify it. */
-  readonly records: Uint8Array
-  /** If set, the batches are in this range of a segment file, and `records` is empty. */
-  readonly region?: SegmentRegion | undefined
+export interface RegionFetchLimits extends FetchLimits {
+  /** Allows returning a large result as a file region, for zero-copy transfer. */
+  readonly allowsRegion: boolean
+}
+
+/** Complete batches, in memory or in a range of a segment file. */
+export type FetchedRecords = Uint8Array | SegmentRegion
+
+export interface Fetched<Records extends FetchedRecords = Uint8Array> {
+  /** Bytes may be a shared view, so do not modify them. */
+  readonly records: Records
   /**
    * The aborted transactions that overlap these batches. Null unless the reader is read_committed.
    */
@@ -41,9 +45,6 @@ export const emptyFetchResult = ({ reader }: Pick<FetchLimits, 'reader'>): Fetch
   records: emptyBytes,
   abortedTransactions: reader === 'readCommitted' ? [] : null,
 })
-
-export const fetchedBytes = ({ records, region }: Pick<Fetched, 'records' | 'region'>): number =>
-  (region ?? records).length
 
 /** Returns true if `readFetch` needs no disk read. */
 export function isInMemory(
@@ -63,20 +64,27 @@ export function isInMemory(
   return true
 }
 
+/** Like `readFetch`, but returns a file region if the result is large enough for one. */
+export function* readRegionFetch(
+  state: LogState,
+  offset: Offset,
+  limits: FetchLimits,
+): ReadTask<Fetched<FetchedRecords>> {
+  const region = yield* findRegion(state, offset, limits)
+  if (region === null) return yield* readFetch(state, offset, limits)
+  const abortedTransactions =
+    limits.reader === 'readCommitted'
+      ? yield* findAbortedTransactions(state.segments, offset, region.nextOffset)
+      : null
+  return { records: region, abortedTransactions }
+}
+
 export function* readFetch(
   state: LogState,
   offset: Offset,
   limits: FetchLimits,
 ): ReadTask<Fetched> {
   const { segments } = state
-  const region = limits.allowsRegion === true ? yield* findRegion(state, offset, limits) : null
-  if (region !== null) {
-    const isReadCommitted = limits.reader === 'readCommitted'
-    const aborted = isReadCommitted
-      ? yield* findAbortedTransactions(segments, offset, region.nextOffset)
-      : null
-    return { records: emptyBytes, region, abortedTransactions: aborted }
-  }
   let records = state.tailCache?.read(offset, limits) ?? (yield* segments.read(offset, limits))
   if (limits.reader === 'replica') return { records, abortedTransactions: null }
   // Some clients, such as kafkajs, resume after the last record they received, so batches without
@@ -120,7 +128,9 @@ function lastTransactionalOffset(batches: Uint8Array): Offset {
  * Returns the end offset of batches that compaction has emptied. Returns null if any has records or
  * there are no batches.
  */
-export function endOffsetIfAllEmpty(batches: Uint8Array): Offset | null {
+export function endOffsetIfAllEmpty(batches: FetchedRecords): Offset | null {
+  // The first batch of a region always has records.
+  if (!isBytes(batches)) return null
   let endOffset: Offset | null = null
   for (let position = 0; position < batches.length;) {
     const { recordCount, sizeBytes, lastOffset } = readBatchHeader(batches, position)
@@ -132,7 +142,8 @@ export function endOffsetIfAllEmpty(batches: Uint8Array): Offset | null {
 }
 
 /** Returns the next fetch offset after these batches, which were read from `offset`. */
-export function offsetAfter(batches: Uint8Array, offset: Offset): Offset {
+export function offsetAfter(batches: FetchedRecords, offset: Offset): Offset {
+  if (!isBytes(batches)) return batches.nextOffset
   let last = -1
   for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position))
     last = position

@@ -20,7 +20,7 @@ export {
   batchesWithin,
   endOffsetIfAllEmpty,
   offsetAfter,
-  fetchedBytes,
+  type FetchedRecords,
   type Fetched,
   type FetchLimits,
   emptyFetchResult,

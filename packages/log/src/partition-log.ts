@@ -21,6 +21,9 @@ import {
   isInMemory,
   emptyFetchResult,
   readFetch,
+  type FetchedRecords,
+  readRegionFetch,
+  type RegionFetchLimits,
 } from './fetching.ts'
 import { type FollowerBatch, readFollowerBatches, groupIntoWrites } from './follower-batches.ts'
 import {
@@ -294,13 +297,16 @@ export class PartitionLog {
    * Like `fetch`, without blocking. The result is valid only if `version` has not changed since the
    * call.
    */
-  async fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched> {
+  fetchAsync(offset: Offset, limits: RegionFetchLimits): Promise<Fetched<FetchedRecords>>
+  fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched>
+  async fetchAsync(offset: Offset, limits: FetchLimits): Promise<Fetched<FetchedRecords>> {
+    const read = 'allowsRegion' in limits && limits.allowsRegion ? readRegionFetch : readFetch
     const state = this.#state
     if (state.segments === null) return emptyFetchResult(limits)
     const { version } = this
     return state.segments.readAsync(function* () {
       const isAvailable = offset >= state.logStartOffset && state.segments.version === version
-      return isAvailable ? yield* readFetch(state, offset, limits) : emptyFetchResult(limits)
+      return isAvailable ? yield* read(state, offset, limits) : emptyFetchResult(limits)
     })
   }
 

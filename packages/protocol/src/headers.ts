@@ -4,6 +4,7 @@
  * versions. ApiVersions always uses response header v0, because the client does not yet know which
  * versions the server supports (KIP-511). The client id always has an int16 length.
  */
+import { requireBytes, type ResponsePart } from '@trimaran/common'
 import { apiByKey, apis } from './apis/index.ts'
 import { codecsOf } from './compile.ts'
 import { ProtocolError } from './errors.ts'
@@ -56,7 +57,7 @@ export function encodeRequest<Q extends Struct, R extends Struct>(
   writer.nullableString(header.clientId)
   if (isFlexible(definition, version)) writer.uvarint(0)
   codecsOf(definition).request(version).encode(writer, body)
-  return writer.finishFrame()
+  return requireBytes(writer.finishFrame())
 }
 
 /**
@@ -68,7 +69,7 @@ export function encodeResponse<Q extends Struct, R extends Struct>(
   version: number,
   correlationId: number,
   body: Encodable<R>,
-): readonly Uint8Array[] {
+): readonly ResponsePart[] {
   const writer = new Writer()
   writer.int32(0)
   writer.int32(correlationId)

@@ -6,7 +6,7 @@
  * when encoding. Encoders may therefore omit `since` and `tagged` fields. In a version where a
  * field is not nullable, null is encoded as the empty value.
  */
-import { type Uuid, emptyBytes, zeroUuid } from '@trimaran/common'
+import { type Uuid, emptyBytes, zeroUuid, type ResponsePart } from '@trimaran/common'
 
 /** `3` is exactly that version, `3+` includes all later ones, and `3-5` is an inclusive range. */
 export type VersionSpec = `${number}` | `${number}+` | `${number}-${number}`
@@ -101,6 +101,8 @@ export const records: Field<Uint8Array | null, Uint8Array | null, false> = {
   wire: 'records',
   facts: { nullable: '0+', fallback: null },
 }
+/** Like `records`, but the encoder also accepts a file region, for zero-copy transfer. */
+export const recordsOrRegion: Field<Uint8Array | null, ResponsePart | null, false> = records
 
 export const array = <In, Out, O extends boolean>(
   element: Field<In, Out, O>,

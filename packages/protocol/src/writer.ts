@@ -1,4 +1,4 @@
-import { assert } from '@trimaran/common'
+import { assert, isBytes, requireBytes, type ResponsePart } from '@trimaran/common'
 import { setInt16, setInt32, setInt64 } from './big-endian.ts'
 
 /**
@@ -30,7 +30,7 @@ const varlongMax = 2 ** 52 - 1
  * chunks are sent.
  */
 export class Writer {
-  #chunks: Uint8Array[] = []
+  #chunks: ResponsePart[] = []
   #chunksBytes = 0
   #buffer: Buffer
   /** `#buffer[#start, #position)` is written and not yet in `#chunks`. */
@@ -151,22 +151,22 @@ export class Writer {
     else this.compactString(value)
   }
 
-  bytes(value: Uint8Array): void {
+  bytes(value: ResponsePart): void {
     this.int32(value.length)
     this.raw(value)
   }
 
-  nullableBytes(value: Uint8Array | null): void {
+  nullableBytes(value: ResponsePart | null): void {
     if (value === null) this.int32(-1)
     else this.bytes(value)
   }
 
-  compactBytes(value: Uint8Array): void {
+  compactBytes(value: ResponsePart): void {
     this.uvarint(value.length + 1)
     this.raw(value)
   }
 
-  compactNullableBytes(value: Uint8Array | null): void {
+  compactNullableBytes(value: ResponsePart | null): void {
     if (value === null) this.uvarint(0)
     else this.compactBytes(value)
   }
@@ -181,8 +181,8 @@ export class Writer {
   }
 
   /** Writes the bytes without a length prefix. */
-  raw(value: Uint8Array): void {
-    if (value.length >= passThroughBytesMin) {
+  raw(value: ResponsePart): void {
+    if (value.length >= passThroughBytesMin || !isBytes(value)) {
       this.#flush()
       this.#chunks.push(value)
       this.#chunksBytes += value.length
@@ -205,16 +205,18 @@ export class Writer {
   /** Returns the written chunks in order. The writer must not be used afterwards. */
   finish(): readonly Uint8Array[] {
     this.#flush()
-    return this.#chunks
+    return requireBytes(this.#chunks)
   }
 
   /**
    * Like `finish`, but fills in the frame size. The caller must have written an int32 placeholder
-   * first.
+   * first. Only a frame may contain file regions.
    */
-  finishFrame(): readonly Uint8Array[] {
+  finishFrame(): readonly ResponsePart[] {
     this.#flush()
-    setInt32(this.#chunks[0]!, 0, this.#chunksBytes - 4)
+    const first = this.#chunks[0]
+    assert(first !== undefined && isBytes(first), 'a frame must start with its size')
+    setInt32(first, 0, this.#chunksBytes - 4)
     return this.#chunks
   }
 

@@ -1,8 +1,8 @@
-import { ClusterError, must } from '@trimaran/common'
+import { ClusterError, must, isBytes, assert } from '@trimaran/common'
 import {
   batchesWithin,
   type Fetched,
-  fetchedBytes,
+  type FetchedRecords,
   type FetchLimits,
   emptyFetchResult,
   type PartitionLog,
@@ -18,13 +18,13 @@ export class FileFetch {
   readonly #log: PartitionLog
   readonly #version: number
   readonly #limits: FetchLimits
-  #outcome: Fetched | ClusterError | null = null
+  #outcome: Fetched<FetchedRecords> | ClusterError | null = null
 
-  constructor(log: PartitionLog, offset: number, limits: FetchLimits) {
+  constructor(log: PartitionLog, offset: number, limits: FetchLimits, allowsRegion = false) {
     this.#log = log
     this.#version = log.version
     this.#limits = limits
-    this.loaded = log.fetchAsync(offset, limits).then(
+    this.loaded = log.fetchAsync(offset, { ...limits, allowsRegion }).then(
       fetched => {
         this.#outcome = fetched
       },
@@ -50,15 +50,15 @@ export class FileFetch {
 
   get sizeBytes(): number {
     const outcome = this.#outcome
-    return outcome === null || outcome instanceof ClusterError ? 0 : fetchedBytes(outcome)
+    return outcome === null || outcome instanceof ClusterError ? 0 : outcome.records.length
   }
 
   /** Returns false if the log was truncated, compacted or replaced since the read started. */
   isValidFor(log: PartitionLog): boolean {
     const outcome = this.#outcome
-    // A zero-copy result (`region`) refers to a segment file, which retention can delete without
-    // changing the log's version.
-    if (!(outcome instanceof ClusterError) && outcome?.region?.isValid === false) return false
+    const records = outcome instanceof ClusterError ? undefined : outcome?.records
+    // Retention can delete the segment of a file region without changing the log's version.
+    if (records !== undefined && !isBytes(records) && !records.isValid) return false
     return log === this.#log && log.version === this.#version
   }
 
@@ -67,19 +67,26 @@ export class FileFetch {
    *
    * @throws ClusterError if the read failed
    */
-  take(available: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched {
+  take(available: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Fetched<FetchedRecords> {
     const outcome = this.#outcome
     if (outcome instanceof ClusterError) throw outcome
     const fetched = must(outcome, 'cannot take records before they are loaded')
-    if (fetched.region !== undefined) {
+    if (!isBytes(fetched.records)) {
       // The first partition of a response was read with a limit no larger than this one, so its
       // file region needs no trimming.
       const region = available.minOneBatch
-        ? fetched.region
-        : fetched.region.prefix(available.maxBytes)
-      return region === null ? emptyFetchResult(this.#limits) : { ...fetched, region }
+        ? fetched.records
+        : fetched.records.prefix(available.maxBytes)
+      return region === null ? emptyFetchResult(this.#limits) : { ...fetched, records: region }
     }
     const records = batchesWithin(fetched.records, available)
     return records.length === 0 ? emptyFetchResult(this.#limits) : { ...fetched, records }
+  }
+
+  /** Like `take`, for a read that did not allow a file region. */
+  takeBytes(available: Pick<ReadLimits, 'maxBytes' | 'minOneBatch'>): Uint8Array {
+    const { records } = this.take(available)
+    assert(isBytes(records), 'a read returned an unexpected file region')
+    return records
   }
 }

@@ -12,7 +12,7 @@ import type {
 } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type {
-  Fetched,
+  FetchedRecords,
   EpochStart,
   LogConfig,
   LogDirectory,
@@ -266,10 +266,12 @@ export interface FetchRequest {
    * first batch.
    */
   readonly batchBytesMax?: number
-  /** If true, a result may have a `region` instead of `records`. */
-  readonly allowsRegions?: boolean
   /** The partitions are served in this order until maxBytes is used up. */
   readonly partitions: readonly FetchPartition[]
+}
+export interface RegionFetchRequest extends FetchRequest {
+  /** If true, large results are file regions, for zero-copy transfer. */
+  readonly allowsRegions: boolean
 }
 export interface FetchPartition extends PartitionName {
   readonly fetchOffset: Offset
@@ -280,7 +282,7 @@ export interface FetchPartition extends PartitionName {
   readonly maxBytes: number
 }
 /** One result per partition of the request, in request order. */
-export interface FetchResult {
+export interface FetchResult<Records extends FetchedRecords = FetchedRecords> {
   readonly errorCode: number
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
@@ -293,19 +295,14 @@ export interface FetchResult {
    * Complete batches, possibly a view of the log's bytes, so never modify them. The first may start
    * before fetchOffset.
    */
-  readonly records: Uint8Array
-  /**
-   * If set, the batches are in this range of a segment file, for zero-copy transfer, and `records`
-   * is empty.
-   */
-  readonly region?: Fetched['region']
+  readonly records: Records
   readonly diverging: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | null
   readonly currentLeader?: CurrentLeader
   /**
-   * The result is empty because a disk or tiered storage is slow, although the log may have more
-   * records.
+   * Set if the log has more records that cannot be read yet: their `download` from tiered storage
+   * is pending, the `objectStore` has failed to return them, or their `disk` does not respond.
    */
-  readonly isStalled?: true
+  readonly waitsFor?: 'download' | 'objectStore' | 'disk'
 }
 
 /** A connection's share of the node-wide memory budget for fetched records. */

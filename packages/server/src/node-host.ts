@@ -158,8 +158,8 @@ export class NodeHost {
     const sasl = await openSasl(options)
     // Requests that arrive before the node is built wait for it, in order.
     const handle: HandlesRequests['handle'] = (connection, frame) =>
-      node?.handle(connection, frame) ??
-      started.promise.then(built => built.handle(connection, frame))
+      node?.serve(connection, frame) ??
+      started.promise.then(built => built.serve(connection, frame))
     const requests = { handle }
     const { faults } = options
     const listenerName = config.sharedListenerName

@@ -9,6 +9,8 @@ import {
   type EmitEvent,
   type Threads,
   type TopicId,
+  requireBytes,
+  type ResponsePart,
 } from '@trimaran/common'
 import {
   Broker,
@@ -264,11 +266,16 @@ export class ClusterNode {
     this.#quorumProblems.start()
   }
 
+  /** Handles a client request frame (without the size prefix). */
+  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+    return this.serve(connection, frame).then(response => response && requireBytes(response))
+  }
+
   /**
-   * Handles a client request frame (without the size prefix). Not `async`, because that would
+   * Like `handle`, for a connection that may accept file regions. Not `async`, because that would
    * retain the frame until the response.
    */
-  handle(connection: ConnectionContext, frame: Uint8Array): Promise<readonly Uint8Array[] | null> {
+  serve(connection: ConnectionContext, frame: Uint8Array): Promise<readonly ResponsePart[] | null> {
     const isForController = connection.listenerName === this.#options.config.controllerListenerName
     const handler = isForController ? this.#endpoint : this.broker
     if (this.#failStop.isHalted || handler === null)
@@ -277,7 +284,7 @@ export class ClusterNode {
       return Promise.reject(new CloseConnection('the node has withdrawn from the quorum'))
     const isStarting = !isForController && !this.#startGate.isOpen
     const gate = isStarting ? this.#startGate : this.#snapshotLoader.gate
-    if (gate !== null) return gate.delay(connection, () => this.handle(connection, frame))
+    if (gate !== null) return gate.delay(connection, () => this.serve(connection, frame))
     return handler.handle(connection, frame).then(response => {
       // Whatever halted the node may also have made the response wrong.
       if (this.#failStop.isHalted) throw new CloseConnection('the node is stopping')

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Prng, readRegions, withOpenRegions } from '@trimaran/common'
+import { Prng, readRegions, withOpenRegions, emptyBytes, isBytes } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig } from '@trimaran/log/testing'
@@ -81,16 +81,22 @@ export function openLog(overrides = {}, port = {}) {
       await disk.settled()
     },
     fetch: (offset, limits = {}) =>
-      log.fetchAsync(offset, {
-        maxBytes: 64 * MiB,
-        endOffset: log.logEndOffset,
-        minOneBatch: true,
-        reader: 'readUncommitted',
-        allowsRegion: true,
-        ...limits,
-      }),
+      log
+        .fetchAsync(offset, {
+          maxBytes: 64 * MiB,
+          endOffset: log.logEndOffset,
+          minOneBatch: true,
+          reader: 'readUncommitted',
+          allowsRegion: true,
+          ...limits,
+        })
+        .then(separateRegion),
   }
 }
+
+/** Lets a test assert which of the two forms the records have. */
+const separateRegion = fetched =>
+  isBytes(fetched.records) ? fetched : { ...fetched, records: emptyBytes, region: fetched.records }
 
 export const readParts = async parts => Buffer.concat(await withOpenRegions(parts, readRegions))
 

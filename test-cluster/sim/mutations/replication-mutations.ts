@@ -12,6 +12,7 @@ const deleteRecords = at('replication/src/leader/delete-records.ts')
 const isrChanges = at('replication/src/leader/isr-changes.ts')
 const table = at('replication/src/partition-table.ts')
 const reads = at('replication/src/consumer/consumer-reads.ts')
+const fetchSource = at('replication/src/consumer/fetch-source.ts')
 const lookups = at('replication/src/consumer/list-offsets.ts')
 const manager = at('replication/src/replica-manager.ts')
 const flusher = at('replication/src/flusher.ts')
@@ -203,7 +204,7 @@ export const replicationMutations = {
     row: 'B12',
     rule: 'consumers read to the end of the log (KAFKA-9196)',
     edits: [
-      reads(
+      fetchSource(
         'partition.lastStableOffset : partition.highWatermark',
         'partition.lastStableOffset : partition.logEndOffset',
       ),

@@ -10,7 +10,7 @@ const offsets = at('coordinator/src/group/offsets.ts')
 const sender = at('broker/src/transactions/marker-sender.ts')
 const transactions = at('broker/src/transactions/transactions.ts')
 const verification = at('broker/src/transactions/verification.ts')
-const reads = at('replication/src/consumer/consumer-reads.ts')
+const reads = at('replication/src/consumer/fetch-source.ts')
 const producers = at('log/src/producers/producer-state.ts')
 
 const completionTest = testIn('coordinator/test/transaction/completion.test.ts')

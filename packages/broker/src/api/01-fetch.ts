@@ -23,11 +23,10 @@
  * Limitation: a debugging consumer (replica id −2) can read only up to the high watermark.
  */
 import { emptyBytes, type BrokerId } from '@trimaran/common'
-import { fetchedBytes } from '@trimaran/log'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
 import type {
   FetchPartition,
-  FetchRequest,
+  RegionFetchRequest,
   FetchResult,
   HostedPartition,
 } from '@trimaran/replication'
@@ -115,7 +114,7 @@ export const fetch = handler({
       responseMaxBytes,
       quotaBytes,
     )
-    const fetchRequest: FetchRequest = {
+    const fetchRequest: RegionFetchRequest = {
       maxWaitMs: plan.hasRedirect ? 0 : Math.min(Math.max(request.maxWaitMs, 0), waitMaxMs),
       minBytes: Math.min(Math.max(request.minBytes, 0), maxBytes),
       maxBytes,
@@ -265,7 +264,7 @@ function buildResponse(
 ): Response {
   const hints = new LeaderHints(context.image(), context.connection.listenerName)
   let sizeBytes = 0
-  for (const result of results) sizeBytes += fetchedBytes(result)
+  for (const result of results) sizeBytes += result.records.length
   context.metrics.consumerFetchBytes.record(sizeBytes)
   const responses = plan.topics.map(({ request, plannedPartitions }) => ({
     topic: request.topic,
@@ -354,9 +353,7 @@ function readResponse(
     logStartOffset: result.logStartOffset,
     abortedTransactions: isUnknownOrDenied(result.errorCode) ? [] : result.abortedTransactions,
     preferredReadReplica: -1,
-    // A region is a range of a segment file, for zero-copy transfer. It can stand in for the bytes,
-    // because the encoder, quotas and metrics use only its length.
-    records: (result.region ?? result.records) as Uint8Array,
+    records: result.records,
   }
   if (result.diverging !== null) return { ...partition, divergingEpoch: result.diverging }
   const hasLeaderChanged =

@@ -17,7 +17,7 @@ export interface ReadBatch extends LogBatch {
 export function parseBatches({
   records,
   abortedTransactions,
-}: Pick<FetchResult, 'records' | 'abortedTransactions'>): ReadBatch[] {
+}: Pick<FetchResult<Uint8Array>, 'records' | 'abortedTransactions'>): ReadBatch[] {
   const batches: ReadBatch[] = []
   const abortedProducerIds = new Set<number>()
   let next = 0

@@ -216,14 +216,15 @@ export class ShareFetch implements Waiter {
    * Acquires the records that were read, unless the fetch must wait for more. Returns the record
    * bytes added to the response.
    */
-  #acquire(reads: readonly Read[], results: readonly FetchResult[]): number {
+  #acquire(reads: readonly Read[], results: readonly FetchResult<Uint8Array>[]): number {
     const { maxRecords, isStrict, batchSize } = this.#limits
     const allBatches = results.map(parseBatches)
     let remainingCount =
       !this.#isAbandoned && this.#isEnough(reads, results, allBatches) ? maxRecords : 0
     let responseBytes = 0
     for (const [index, { partition, range }] of reads.entries()) {
-      const { errorCode, records, isStalled = false } = results[index] as FetchResult
+      const { errorCode, records, waitsFor } = results[index] as FetchResult<Uint8Array>
+      const isStalled = waitsFor !== undefined
       const batches = allBatches[index] as ReadBatch[]
       this.#triedRanges.set(partition, { ...range, isStalled })
       // An object store error waits for the deadline, because consumers retry without backoff.
@@ -265,7 +266,7 @@ export class ShareFetch implements Waiter {
    */
   #isEnough(
     reads: readonly Read[],
-    results: readonly FetchResult[],
+    results: readonly FetchResult<Uint8Array>[],
     allBatches: readonly (readonly ReadBatch[])[],
   ): boolean {
     let sizeBytes = 0

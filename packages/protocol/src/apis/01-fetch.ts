@@ -6,7 +6,7 @@ import {
   int64,
   int8,
   nullable,
-  records,
+  recordsOrRegion,
   saturatedInt64,
   since,
   string,
@@ -192,7 +192,7 @@ export const fetch = api({
             /**
              * The first batch may start before the requested offset, and the last may be partial.
              */
-            records,
+            records: recordsOrRegion,
           }),
         ),
       }),

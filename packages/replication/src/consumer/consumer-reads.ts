@@ -6,22 +6,16 @@ import {
   noEpoch,
   type Offset,
   type TopicId,
+  isBytes,
+  must,
 } from '@trimaran/common'
-import {
-  endOffsetIfAllEmpty,
-  type Fetched,
-  fetchedBytes,
-  type FetchLimits,
-  emptyFetchResult,
-  offsetAfter,
-  type PartitionLog,
-} from '@trimaran/log'
+import { endOffsetIfAllEmpty, type FetchLimits, emptyFetchResult, offsetAfter } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
 import { clampToLogStart, findConsumerDivergence } from '../epoch-ends.ts'
-import { leaderEpochError } from '../partition-table.ts'
+import { leaderEpochError, type PartitionTable } from '../partition-table.ts'
 import type { DelayedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
+import type { StorageErrors } from '../storage-errors.ts'
 import type {
   FetchPartition,
   FetchRequest,
@@ -32,6 +26,8 @@ import type {
   OffsetForLeaderEpochResult,
   ProducersResult,
   Requester,
+  HungDiskEffects,
+  RegionFetchRequest,
 } from '../types.ts'
 import { type AttemptResult, FetchPurgatory } from './fetch-purgatory.ts'
 import {
@@ -40,8 +36,35 @@ import {
   releaseUnusedMemory,
   memoryWaitMinMs,
 } from './fetch-memory.ts'
-import { FileFetches, type DiskRead, type LoadedReads } from './file-fetches.ts'
-import { listOffset, listOffsetError, searchTimestamp } from './list-offsets.ts'
+import {
+  FileFetches,
+  type DiskRead,
+  type LoadedReads,
+  type FileFetchContext,
+} from './file-fetches.ts'
+import {
+  listOffset,
+  listOffsetError,
+  searchTimestamp,
+  type RemoteTimeLookups,
+} from './list-offsets.ts'
+import {
+  type FetchSources,
+  localOffset,
+  locate,
+  type SourceResult,
+  visibleEndOffset,
+} from './fetch-source.ts'
+
+interface ConsumerReadContext extends FileFetchContext, FetchSources {
+  readonly table: PartitionTable
+  readonly storageErrors: Pick<
+    StorageErrors,
+    'codeForReadError' | 'codeForNotHosted' | 'codeForOffline'
+  >
+  readonly hungDisk: HungDiskEffects | undefined
+  readonly tiering: (FetchSources['tiering'] & { readonly lookups: RemoteTimeLookups }) | null
+}
 
 const nothingLoaded: LoadedReads = new Map()
 const noop = (): void => {}
@@ -59,11 +82,11 @@ interface Attempt extends FittedRequest {
  * stable offset.
  */
 export class ConsumerReads {
-  readonly #context: ReplicationContext
+  readonly #context: ConsumerReadContext
   readonly purgatory: FetchPurgatory
   readonly #files: FileFetches
 
-  constructor(context: ReplicationContext) {
+  constructor(context: ConsumerReadContext) {
     this.#context = context
     this.#files = new FileFetches(context, request => this.#findDiskReads(request))
     this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
@@ -94,6 +117,8 @@ export class ConsumerReads {
    * Waits for `minBytes` or an error, until `maxWaitMs` passes or the connection closes. Never
    * rejects.
    */
+  fetch(request: RegionFetchRequest, requester: Requester): Promise<readonly FetchResult[]>
+  fetch(request: FetchRequest, requester: Requester): Promise<readonly FetchResult<Uint8Array>[]>
   fetch(original: FetchRequest, requester: Requester): Promise<readonly FetchResult[]> {
     const needsFiles = this.#findDiskReads(original).length > 0
     const fitted = reserveFetchMemory(original, requester, noop)
@@ -139,14 +164,12 @@ export class ConsumerReads {
     for (const part of request.partitions) {
       const { partition } = this.#find(part)
       if (!partition || !mayServe(partition, request)) continue
-      const { log } = partition
-      const offset =
-        this.#context.tiering?.fetches.skipGap(partition, part.fetchOffset) ?? part.fetchOffset
-      const endOffset = visibleEndOffset(partition, request)
-      if (offset < log.logStartOffset || offset >= endOffset) continue
-      if (this.#context.stalledDirs?.hasStalledRead(log) === true) continue
-      if (!log.isInMemory(offset, request.isolation))
-        diskReads.push({ part, log, offset, endOffset })
+      const { fetchOffset } = part
+      if (fetchOffset < partition.logStartOffset) continue
+      if (locate(this.#context, partition, fetchOffset, request.isolation) !== 'disk') continue
+      const offset = localOffset(partition, fetchOffset)
+      const endOffset = visibleEndOffset(partition, request.isolation)
+      diskReads.push({ part, log: partition.log, offset, endOffset })
     }
     return diskReads
   }
@@ -155,6 +178,7 @@ export class ConsumerReads {
    * Serves a fetch synchronously, blocking on the disk if needed. Remote records are returned only
    * by a later call, once they are downloaded. For the test kit only.
    */
+  peek(request: FetchRequest): readonly FetchResult<Uint8Array>[]
   peek(request: FetchRequest): readonly FetchResult[] {
     return this.#attempt({ request, hasCapacity: true, files: 'wait' }, true) ?? []
   }
@@ -247,17 +271,17 @@ export class ConsumerReads {
         sizeBytes === 0 && attempt.hasCapacity,
       )
       results.push(result)
-      sizeBytes += fetchedBytes(result)
+      sizeBytes += result.records.length
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
       // loop.
-      if (endOffsetIfAllEmpty(result.records) === null) usefulBytes += fetchedBytes(result)
+      if (endOffsetIfAllEmpty(result.records) === null) usefulBytes += result.records.length
       // An object store error waits for the deadline, because some clients retry without backoff.
-      if ((result.errorCode !== errorCodes.NONE && !result.isStalled) || result.diverging)
+      if ((result.errorCode !== errorCodes.NONE && !result.waitsFor) || result.diverging)
         isUrgent = true
     }
     // Records from tiered storage do not wait for `minBytes`, because they could be evicted from
     // the cache meanwhile.
-    if (this.#context.tiering?.fetches.afterAttempt(request, results) === true) isUrgent = true
+    if (this.#context.tiering?.fetches.prefetch(request, results) === true) isUrgent = true
     // An empty request has nothing to wait for.
     if (isUrgent || usefulBytes >= request.minBytes || request.partitions.length === 0)
       return results
@@ -280,10 +304,10 @@ export class ConsumerReads {
       // Records that arrived during the read are not a backlog: they wake the fetch, which then
       // reads them.
       const loaded = files === 'wait' ? undefined : files.get(part)
-      const endOffset = loaded?.endOffset ?? visibleEndOffset(result, request)
-      const nextOffset = result.region?.nextOffset ?? offsetAfter(result.records, part.fetchOffset)
+      const endOffset = loaded?.endOffset ?? visibleEndOffset(result, request.isolation)
+      const nextOffset = offsetAfter(result.records, part.fetchOffset)
       const hasMore = nextOffset < endOffset
-      availableBytes += Math.max(fetchedBytes(result), hasMore ? part.maxBytes : 0)
+      availableBytes += Math.max(result.records.length, hasMore ? part.maxBytes : 0)
       allHaveMore &&= hasMore
     }
     return allHaveMore || availableBytes >= request.minBytes
@@ -318,29 +342,42 @@ export class ConsumerReads {
       return this.#failed(part, errorCodes.OFFSET_NOT_AVAILABLE)
     }
     if (diverging === 'unknown') return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
-    if (diverging) return { ...emptyResult(partition), diverging }
+    if (diverging) return { ...toResult(partition, noRecords), diverging }
     if (fetchOffset > log.logEndOffset) return this.#failed(part, errorCodes.OFFSET_OUT_OF_RANGE)
     const limits = {
       maxBytes: Math.max(Math.min(part.maxBytes, remainingBytes), 0),
-      endOffset: visibleEndOffset(partition, request),
+      endOffset: visibleEndOffset(partition, request.isolation),
       minOneBatch: isFirst,
       reader: request.isolation,
     }
-    const remote = this.#context.tiering?.fetches.read(partition, fetchOffset, limits)
-    if (remote) return { ...emptyResult(partition), ...remote }
     try {
-      const { records, region, abortedTransactions } = fetchFrom(log, part, limits, files)
-      if (region !== undefined) return { ...emptyResult(partition), abortedTransactions, region }
-      const { stalledDirs } = this.#context
-      if (records.length === 0 && stalledDirs?.hasStalledRead(log) === true) {
-        stalledDirs.onResume(log, partition, () => this.purgatory.wake(partition))
-        return { ...emptyResult(partition), abortedTransactions, isStalled: true }
-      }
-      return { ...emptyResult(partition), abortedTransactions, records: copyIfSparse(records) }
+      return toResult(partition, this.#readFromSource(partition, part, limits, files))
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       return this.#failed(part, this.#context.storageErrors.codeForReadError(partition, error))
     }
+  }
+
+  #readFromSource(
+    partition: Partition,
+    part: FetchPartition,
+    limits: FetchLimits & { readonly reader: FetchRequest['isolation'] },
+    files: Attempt['files'],
+  ): SourceResult {
+    const { tiering, stalledDirs } = this.#context
+    const { log } = partition
+    const source = locate(this.#context, partition, part.fetchOffset, limits.reader)
+    if (source === 'remote')
+      return must(tiering, 'tiering is off').fetches.read(partition, part.fetchOffset, limits)
+    if (!limits.minOneBatch && limits.maxBytes === 0) return emptyFetchResult(limits)
+    if (source === 'memory' || files === 'wait')
+      return log.fetch(localOffset(partition, part.fetchOffset), limits)
+    const loaded = files.get(part)
+    if (loaded?.isValidFor(log) === true) return loaded.take(limits)
+    // Records that were not loaded for this response are left for the next fetch.
+    if (source === 'disk') return emptyFetchResult(limits)
+    stalledDirs?.onResume(log, partition, () => this.purgatory.wake(partition))
+    return { ...emptyFetchResult(limits), waitsFor: 'disk' }
   }
 
   #find(part: {
@@ -403,29 +440,6 @@ export class ConsumerReads {
 const mayServe = ({ leading, following }: Partition, { allowFollower }: FetchRequest): boolean =>
   leading !== null || (following !== null && allowFollower)
 
-const visibleEndOffset = (
-  partition: Pick<Partition, 'lastStableOffset' | 'highWatermark'>,
-  { isolation }: FetchRequest,
-): Offset => (isolation === 'readCommitted' ? partition.lastStableOffset : partition.highWatermark)
-
-/** Records that are neither in memory nor loaded are left for the next fetch. */
-function fetchFrom(
-  log: PartitionLog,
-  part: FetchPartition,
-  limits: FetchLimits,
-  files: Attempt['files'],
-): Fetched {
-  // The fetch offset is below the local log start offset only if tiered storage has no records in
-  // between.
-  const fetchOffset = Math.max(part.fetchOffset, log.logStartOffset)
-  const hasCapacity = limits.minOneBatch || limits.maxBytes > 0
-  if (fetchOffset >= limits.endOffset || !hasCapacity) return emptyFetchResult(limits)
-  if (files === 'wait' || log.isInMemory(fetchOffset, limits.reader))
-    return log.fetch(fetchOffset, limits)
-  const loaded = files.get(part)
-  return loaded?.isValidFor(log) === true ? loaded.take(limits) : emptyFetchResult(limits)
-}
-
 const noOffset: Offset = -1
 
 /**
@@ -441,12 +455,18 @@ export function copyIfSparse(view: Uint8Array): Uint8Array {
   return copy
 }
 
-const emptyResult = (partition: Partition): FetchResult => ({
-  errorCode: errorCodes.NONE,
-  highWatermark: partition.highWatermark,
-  lastStableOffset: partition.lastStableOffset,
-  logStartOffset: partition.logStartOffset,
-  abortedTransactions: null,
-  records: emptyBytes,
-  diverging: null,
-})
+const noRecords: SourceResult = { records: emptyBytes, abortedTransactions: null }
+
+function toResult(partition: Partition, read: SourceResult): FetchResult {
+  const { errorCode = errorCodes.NONE, records, abortedTransactions, waitsFor } = read
+  const result = {
+    errorCode,
+    highWatermark: partition.highWatermark,
+    lastStableOffset: partition.lastStableOffset,
+    logStartOffset: partition.logStartOffset,
+    abortedTransactions,
+    records: isBytes(records) ? copyIfSparse(records) : records,
+    diverging: null,
+  }
+  return waitsFor === undefined ? result : { ...result, waitsFor }
+}

@@ -3,7 +3,6 @@
  * its turn to read from disk, so long polls cost nothing, and fetches that wake together are served
  * only as memory allows.
  */
-import { fetchedBytes } from '@trimaran/log'
 import type { FetchRequest, FetchResult, Requester } from '../types.ts'
 
 /**
@@ -52,6 +51,6 @@ export function releaseUnusedMemory(
   let sizeBytes = 0
   // File regions (zero-copy results) count too, because they are read into memory if the consumer
   // is slow.
-  if (results !== null) for (const result of results) sizeBytes += fetchedBytes(result)
+  if (results !== null) for (const result of results) sizeBytes += result.records.length
   recordRoom.keep(sizeBytes)
 }

@@ -1,7 +1,7 @@
-import { type Offset, Semaphore } from '@trimaran/common'
+import { type Offset, Semaphore, type Clock, type TimerQueue } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
-import type { ReplicationContext } from '../context.ts'
 import { FileFetch } from '../file-fetch.ts'
+import type { StalledDirs } from '../stalled-dirs.ts'
 import type { FetchPartition, FetchRequest, Requester } from '../types.ts'
 import { ColdReadThrottle } from './cold-read-throttle.ts'
 import type { FittedRequest } from './fetch-memory.ts'
@@ -39,17 +39,24 @@ interface PendingFetch {
   readonly requester: Requester
 }
 
+export interface FileFetchContext {
+  readonly clock: Clock
+  readonly timers: TimerQueue
+  readonly metrics: { readonly batchBytes: { readonly sum: number } }
+  readonly stalledDirs: StalledDirs | null
+}
+
 export type LoadedReads = ReadonlyMap<FetchPartition, FileFetch>
 
 /** Reads from disk for consumer fetches, up to the size limits of their responses. */
 export class FileFetches {
   readonly #findDiskReads: (request: FetchRequest) => DiskRead[]
-  readonly #context: ReplicationContext
+  readonly #context: FileFetchContext
   readonly #coldSlots = new Semaphore(coldFetchesMax)
   readonly #coldReadThrottle: ColdReadThrottle
 
   /** `findDiskReads` lists the partitions to read from disk, in request order. */
-  constructor(context: ReplicationContext, findDiskReads: (request: FetchRequest) => DiskRead[]) {
+  constructor(context: FileFetchContext, findDiskReads: (request: FetchRequest) => DiskRead[]) {
     const { clock, timers, metrics } = context
     this.#context = context
     this.#findDiskReads = findDiskReads
@@ -111,9 +118,9 @@ async function loadPartitions(
   remainingReads: DiskRead[],
   { request, requester }: PendingFetch,
   loaded: Map<FetchPartition, FileFetch>,
-  stalledDirs: ReplicationContext['stalledDirs'],
+  stalledDirs: FileFetchContext['stalledDirs'],
 ): Promise<'enough' | 'done'> {
-  const allowsRegion = request.allowsRegions === true
+  const allowsRegion = 'allowsRegions' in request && request.allowsRegions === true
   let sizeBytes = 0
   let hasFailure = false
   while (
@@ -131,8 +138,8 @@ async function loadPartitions(
     const waits: Promise<unknown>[] = []
     const fetches = concurrentReads.map(({ part, log, offset, endOffset }) => {
       const maxBytes = Math.max(0, Math.min(part.maxBytes, remainingBytes))
-      const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation, allowsRegion }
-      const fetch = new FileFetch(log, offset, limits)
+      const limits = { maxBytes, endOffset, minOneBatch, reader: request.isolation }
+      const fetch = new FileFetch(log, offset, limits, allowsRegion)
       loaded.set(part, fetch)
       waits.push(stalledDirs?.awaitRead(log, fetch.loaded) ?? fetch.loaded)
       return fetch

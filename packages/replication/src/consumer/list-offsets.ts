@@ -3,6 +3,15 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from '../partition.ts'
 import { type ListOffsetRequest, type ListOffsetResult, listOffsetTimestamps } from '../types.ts'
 
+export interface RemoteTimeLookups {
+  /** Searches tiered storage and the local log. */
+  search(
+    partition: Partition,
+    target: number | 'largest',
+    deadlineMs?: number,
+  ): Promise<RecordPosition | null | { readonly errorCode: number }>
+}
+
 /** The timestamp that asks for the first offset that is not uploaded yet (KIP-1023). */
 const earliestPendingUpload = -6
 

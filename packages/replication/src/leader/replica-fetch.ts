@@ -133,7 +133,7 @@ export class ReplicaFetches {
         minOneBatch: responseLimits.minOneBatch,
       }
       try {
-        records = fileRead?.take(limits).records ?? log.read(position.fetchOffset, limits)
+        records = fileRead?.takeBytes(limits) ?? log.read(position.fetchOffset, limits)
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error
         return buildResult(position, partition, {

@@ -1,5 +1,5 @@
-import { emptyBytes, markOwned, type Offset } from '@trimaran/common'
-import { batchesWithin, type Fetched, type FetchLimits, emptyFetchResult } from '@trimaran/log'
+import { emptyBytes, markOwned, type Offset, must } from '@trimaran/common'
+import { batchesWithin, type FetchLimits, emptyFetchResult } from '@trimaran/log'
 import type { RemoteLog } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
@@ -9,20 +9,19 @@ import type {
   RemoteSource,
 } from '@trimaran/tiering/read/remote-reader'
 import { type ConsumerReads, copyIfSparse } from '../consumer/consumer-reads.ts'
+import type { RemoteRecords, SourceResult } from '../consumer/fetch-source.ts'
 import type { PartitionTable } from '../partition-table.ts'
 import type { Partition } from '../partition.ts'
 import type { FetchPartition, FetchRequest, FetchResult } from '../types.ts'
-
-type RemoteResult = Fetched & Partial<Pick<FetchResult, 'errorCode' | 'isStalled'>>
 
 /**
  * Serves consumer fetches from tiered storage, for offsets below the local log start offset.
  *
  * A delayed fetch is attempted repeatedly until it completes. Each attempt returns only what is
- * already in the download cache (`read`), and then starts the missing downloads (`afterAttempt`). A
+ * already in the download cache (`read`), and then starts the missing downloads (`prefetch`). A
  * completed download wakes the fetch for its next attempt.
  */
-export class RemoteFetches {
+export class RemoteFetches implements RemoteRecords {
   readonly #context: TierContext
   readonly #table: PartitionTable
   readonly #reader: RemoteReader
@@ -54,57 +53,38 @@ export class RemoteFetches {
    * If all partitions of the fetch are read from tiered storage, raises its wait to
    * `remote.fetch.max.wait.ms`. Any other fetch is unchanged, so that local reads are not delayed.
    */
-  extendWait(request: FetchRequest): FetchRequest {
+  extendWait<Request extends FetchRequest>(request: Request): Request {
     if (request.partitions.some(requested => this.#requestedRemotePosition(requested) === null))
       return request
     const maxWaitMs = Math.max(request.maxWaitMs, this.#context.config().fetchWaitMaxMs)
     return { ...request, maxWaitMs, minBytes: 1 }
   }
 
-  /**
-   * If tiered storage is known to have no records between `fetchOffset` and the local log start
-   * offset, returns the local log start offset. Otherwise returns `fetchOffset`.
-   */
-  skipGap(partition: Partition, fetchOffset: Offset): Offset {
+  isRemote(partition: Partition, fetchOffset: Offset, endOffset: Offset): boolean {
     const position = this.#remotePosition(partition, fetchOffset)
-    if (position === null) return fetchOffset
-    const { localStartOffset } = position
-    return this.#reader.gapEndOffset(position) >= localStartOffset ? localStartOffset : fetchOffset
+    if (position === null) return false
+    return position.localStartOffset >= endOffset || !this.#reader.isGap(position)
   }
 
-  /** Reads from the download cache. Returns null if the next records are in the local log. */
-  read(partition: Partition, fetchOffset: Offset, limits: FetchLimits): RemoteResult | null {
-    const position = this.#remotePosition(partition, fetchOffset)
-    if (position === null) return null
-    const wasGapKnown = this.#reader.gapEndOffset(position) >= position.localStartOffset
+  read(partition: Partition, fetchOffset: Offset, limits: FetchLimits): SourceResult {
+    const position = must(this.#remotePosition(partition, fetchOffset), 'the offset is not remote')
     const read = this.#reader.read(position, limits)
     if (read.kind === 'records') {
       const { fetched } = read
       const records = copyIfSparse(fetched.records)
       return records === fetched.records ? fetched : { ...fetched, records: markOwned(records) }
     }
-    if (read.kind === 'pending') return { ...emptyFetchResult(limits), isStalled: true }
+    if (read.kind === 'pending') return { ...emptyFetchResult(limits), waitsFor: 'download' }
     // If the uploaded records end below the local log start offset, the offsets in between are
     // unavailable. They are skipped only once an uploaded segment shows that they have no records.
     if (read.kind === 'failed' || read.offset < position.localStartOffset)
       return unavailable(partition)
     // No local records are visible either. Return an empty batch, which advances the consumer to
     // the end of the log.
-    if (position.localStartOffset >= limits.endOffset)
-      return { ...emptyFetchResult(limits), records: batchesWithin(read.emptyBatch, limits) }
-    if (wasGapKnown) return null
-    // The next records are local, but that was unknown when this attempt chose its disk reads. Wake
-    // the fetch for another attempt.
-    const { clock } = this.#context
-    clock.wakeAt(clock.monotonicMs(), () => this.#wakeReaders(partition))
-    return { ...emptyFetchResult(limits), isStalled: true }
+    return { ...emptyFetchResult(limits), records: batchesWithin(read.emptyBatch, limits) }
   }
 
-  /**
-   * Called after each attempt to complete a fetch. Starts the downloads for its remote partitions,
-   * and returns true if the results include records from tiered storage.
-   */
-  afterAttempt({ partitions }: FetchRequest, results: readonly FetchResult[]): boolean {
+  prefetch({ partitions }: FetchRequest, results: readonly FetchResult[]): boolean {
     const positions = []
     for (const [index, requested] of partitions.entries()) {
       const { errorCode, diverging, records } = results[index] as FetchResult
@@ -132,7 +112,7 @@ export class RemoteFetches {
       { ...limits, isolation: 'readUncommitted', allowFollower: false, partitions },
       { closed: false, onClose: () => () => {} },
     )
-    return result?.errorCode === errorCodes.NONE && !result.isStalled ? result.records : null
+    return result?.errorCode === errorCodes.NONE && !result.waitsFor ? result.records : null
   }
 
   #requestedRemotePosition({
@@ -165,9 +145,9 @@ export class RemoteFetches {
  * The result if tiered storage cannot serve an offset. Clients retry both of these error codes,
  * whereas CORRUPT_MESSAGE would make the Java consumer throw.
  */
-const unavailable = ({ leading }: Partition): RemoteResult => ({
+const unavailable = ({ leading }: Partition): SourceResult => ({
   errorCode: leading ? errorCodes.KAFKA_STORAGE_ERROR : errorCodes.OFFSET_NOT_AVAILABLE,
   records: emptyBytes,
   abortedTransactions: null,
-  isStalled: true,
+  waitsFor: 'objectStore',
 })

@@ -105,6 +105,13 @@ export class RemoteReader {
     return { kind: 'records', fetched }
   }
 
+  /** True if the cache shows that there are no records from the fetch offset to the local log. */
+  isGap(position: RemotePosition): boolean {
+    const { source, fetchOffset, localStartOffset } = position
+    const found = this.#seek(position, this.#cursors.cursorFor(source, fetchOffset))
+    return found.kind === 'exhausted' && found.offset >= localStartOffset
+  }
+
   /** Returns the offset up to which earlier reads at the fetch offset have found no records. */
   gapEndOffset({ source, fetchOffset }: RemotePosition): Offset {
     return this.#cursors.cursorFor(source, fetchOffset).offset
