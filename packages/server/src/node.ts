@@ -45,23 +45,21 @@ import { QuorumProblemReporter } from './node/quorum-problem-reporter.ts'
 import { buildRaftConfig } from './node/raft-config.ts'
 import { ReplicatedEvents } from './node/replicated-events.ts'
 import { PeerMonitor } from './node/peer-monitor.ts'
+import { type PeerServices, servePeerRequest } from './node/peer-requests.ts'
 import { SnapshotLoader } from './node/snapshot-loader.ts'
 import { RequestGate } from './node/request-gate.ts'
 import { OverrideMonitor } from './overrides/override-monitor.ts'
 import { createHashing } from '@trimaran/runtime/hashing'
 import type { Wait } from './readiness/unmet-conditions.ts'
 import { lockdownWarnings } from './recovery/recovery-lockdown.ts'
-import { brokerRpcHandlers, PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
-import { checkSender } from '@trimaran/transport/rpc/check-sender'
+import { PeerBrokerChannel } from '@trimaran/transport/rpc/broker-channel'
 import {
   type ClientRequest,
   type ClientResponse,
   relayTo,
-  serveRelayed,
 } from '@trimaran/transport/rpc/client-request'
 import { PeerControllerChannel } from '@trimaran/transport/rpc/controller-channel'
-import { decodeEnvelope, encodeEnvelope, isBrokerCall } from '@trimaran/transport/rpc/envelope'
-import type { PeerRequestKind, PeerRequests } from '@trimaran/transport/rpc/envelope'
+import { decodeEnvelope, encodeEnvelope } from '@trimaran/transport/rpc/envelope'
 import type { UnreachablePeer } from '@trimaran/transport/rpc/peer-links'
 import { PeerRpc } from '@trimaran/transport/rpc/peer-rpc'
 
@@ -455,7 +453,7 @@ export class ClusterNode {
       send: (to, frame, lane) => !this.#failStop.isHalted && links.send(to, frame, lane),
       transfer: (peer, lane, direction) => links.transfer?.(peer, lane, direction) ?? null,
       socketTimeoutMs: settings.number('replica.socket.timeout.ms'),
-      serve: (from, call, request) => this.#serve(from, call, request),
+      serve: (from, call, request) => servePeerRequest(this.#peerServices, from, call, request),
       history: () => this.raft.history,
     })
   }
@@ -467,7 +465,10 @@ export class ClusterNode {
       nodeId,
       rpc: this.#rpc,
       local: roles.controller
-        ? { request: (kind, request) => this.#serve(nodeId, kind, request as never) }
+        ? {
+            request: (kind, request) =>
+              servePeerRequest(this.#peerServices, nodeId, kind, request as never),
+          }
         : null,
     })
   }
@@ -579,28 +580,13 @@ export class ClusterNode {
     this.#rpc.onPeerReachable(nodeId)
   }
 
-  async #serve<K extends PeerRequestKind>(
-    from: NodeId,
-    call: K,
-    request: PeerRequests[K]['request'],
-  ): Promise<PeerRequests[K]['response']> {
-    try {
-      checkSender(from, request)
-      const kind: PeerRequestKind = call
-      if (kind === 'clientRequest') return await serveRelayed(from, request as never, this.#options)
-      if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal)
-        return this.#peerMonitor.lease.localView()
-      if (!isBrokerCall(kind)) {
-        const controller = await this.#activation.whenActive()
-        return await controller.request(kind, request as never)
-      }
-      if (this.broker === null) {
-        throw new ClusterError('RPC_INVALID', `node ${this.#options.config.nodeId} is not a broker`)
-      }
-      return await brokerRpcHandlers[kind](this.broker, request as never)
-    } catch (error) {
-      if (!(error instanceof ClusterError)) this.#failStop.fail(error)
-      throw error
+  get #peerServices(): PeerServices {
+    return {
+      options: this.#options,
+      broker: this.broker,
+      activation: this.#activation,
+      peerMonitor: this.#peerMonitor,
+      failStop: this.#failStop,
     }
   }
 }

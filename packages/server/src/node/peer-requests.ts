@@ -1,0 +1,48 @@
+import type { Broker } from '@trimaran/broker'
+import { ClusterError, type NodeId } from '@trimaran/common'
+import { brokerRpcHandlers } from '@trimaran/transport/rpc/broker-channel'
+import { checkSender } from '@trimaran/transport/rpc/check-sender'
+import {
+  isBrokerCall,
+  type PeerRequestKind,
+  type PeerRequests,
+} from '@trimaran/transport/rpc/envelope'
+import { serveRelayed } from '@trimaran/transport/rpc/client-request'
+import type { ControllerActivation } from './controller-activation.ts'
+import type { ClusterNodeOptions } from './node-options.ts'
+import type { PeerMonitor } from './peer-monitor.ts'
+
+export interface PeerServices {
+  readonly options: ClusterNodeOptions
+  readonly broker: Broker | null
+  readonly activation: ControllerActivation
+  readonly peerMonitor: PeerMonitor
+  readonly failStop: { fail(error: unknown): void }
+}
+
+/** Routes an inter-node request to the component that serves it. */
+export async function servePeerRequest<K extends PeerRequestKind>(
+  { options, broker, activation, peerMonitor, failStop }: PeerServices,
+  from: NodeId,
+  call: K,
+  request: PeerRequests[K]['request'],
+): Promise<PeerRequests[K]['response']> {
+  try {
+    checkSender(from, request)
+    const kind: PeerRequestKind = call
+    if (kind === 'clientRequest') return await serveRelayed(from, request as never, options)
+    if (kind === 'describeQuorum' && 'isLocal' in request && request.isLocal)
+      return peerMonitor.lease.localView()
+    if (!isBrokerCall(kind)) {
+      const controller = await activation.whenActive()
+      return await controller.request(kind, request as never)
+    }
+    if (broker === null) {
+      throw new ClusterError('RPC_INVALID', `node ${options.config.nodeId} is not a broker`)
+    }
+    return await brokerRpcHandlers[kind](broker, request as never)
+  } catch (error) {
+    if (!(error instanceof ClusterError)) failStop.fail(error)
+    throw error
+  }
+}
