@@ -16,9 +16,17 @@ export function buildProcessOptions(bug: BugName | null): {
   execArgv: string[]
   env: NodeJS.ProcessEnv
 } {
-  // V8 would drop the compiled code that a few seeds did not need, and compile it again and again.
-  // Most objects of a seed die young, so a large young generation saves collections.
-  const execArgv = ['--no-flush-bytecode', '--single-threaded-gc', '--min-semi-space-size=32']
+  const execArgv = [
+    // V8 would drop the bytecode that a few seeds did not need, and recompile it repeatedly.
+    '--no-flush-bytecode',
+    // The profile is flat, so few functions repay the cost of the top-tier compiler.
+    '--invocation-count-for-turbofan=60000',
+    // Pauses do not matter in virtual time, and rare, uninterrupted collections use the least CPU.
+    '--single-threaded-gc',
+    '--no-incremental-marking',
+    '--min-semi-space-size=32',
+    '--initial-old-space-size=512',
+  ]
   // The cache saves the next process from stripping the types of every source and compiling it.
   const env = { NODE_COMPILE_CACHE: `${tmpdir()}/trimaran-sim`, ...process.env }
   if (bug === null) return { execArgv, env }
