@@ -12,12 +12,17 @@ import { requestFaults } from './tiering/object-store.ts'
  */
 export class CoveragePoints {
   readonly counts: Record<string, number> = {}
+  /** The base offset of the last segment that each replica's current cleaner pass has written. */
+  readonly #compactedOffsets = new Map<string, number>()
 
   hit(name: string): void {
     this.counts[name] = (this.counts[name] ?? 0) + 1
   }
 
-  logged(phrase: string, fields: Readonly<Record<string, unknown>>): void {
+  logged(nodeId: number, phrase: string, fields: Readonly<Record<string, unknown>>): void {
+    const replica = (): string => `${nodeId}/${String(fields['directory'])}`
+    if (phrase === 'segment compacted') this.#compacted(replica(), Number(fields['baseOffset']))
+    if (phrase === 'log compacted') this.#compactedOffsets.delete(replica())
     const mark = transactionMarks.get(phrase)
     if (mark !== undefined) this.hit(mark)
     const names = namesByPhrase.get(phrase)
@@ -27,6 +32,12 @@ export class CoveragePoints {
       const value = fields[field]
       if (typeof value === 'string' || typeof value === 'boolean') this.hit(`${phrase}: ${value}`)
     }
+  }
+
+  #compacted(replica: string, baseOffset: number): void {
+    if (baseOffset > (this.#compactedOffsets.get(replica) ?? Infinity))
+      this.hit('compaction: several segments in one pass')
+    this.#compactedOffsets.set(replica, baseOffset)
   }
 
   sent(message: Message): void {
@@ -229,6 +240,7 @@ export const requiredCoveragePoints: readonly string[] = [
   'retention: batches deleted',
   'log compacted',
   'compaction: segments replaced',
+  'compaction: several segments in one pass',
   'compaction: tombstones expired',
   'compaction: policy changed meanwhile',
   'compaction: offsets loaded from what is left',

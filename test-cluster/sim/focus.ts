@@ -270,11 +270,11 @@ export const isFocusName = (name: string): name is FocusName => Object.hasOwn(fo
 
 /**
  * One seed in 16 gets the focus `pauses`, because overlapping faults may lose acks=1 records. One
- * in 10 of the others gets `logDirs`.
+ * in 16 of the others gets `logDirs`.
  */
 export function drawFocus(streams: Streams): FocusName | undefined {
   if (streams.pauses.chance(1, 16)) return 'pauses'
-  return streams.logDirShare.chance(1, 10) ? 'logDirs' : undefined
+  return streams.logDirShare.chance(1, 16) ? 'logDirs' : undefined
 }
 
 export const focused = (swarm: Swarm, name: FocusName | undefined): Swarm =>

@@ -23,6 +23,7 @@ export interface NodeSpec {
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
+  readonly segmentBytesMax?: number | undefined
   readonly budgets?: SmallBudgets | undefined
   readonly snapshotLoadSlices?: ClusterNodeOptions['snapshotLoadSlices']
   readonly threads?: ThreadProfile | undefined
@@ -212,6 +213,7 @@ export class SimNode {
         objectStore: this.spec.objectStore?.connect(this.owner),
         replicasPerTurn: 2,
         snapshotLoadSlices: this.spec.snapshotLoadSlices,
+        segmentBytesMax: this.spec.segmentBytesMax,
         birthsPerTurn: 1,
         warmLogBytes: 2048,
         indexBytesMax: 1024,

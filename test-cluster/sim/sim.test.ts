@@ -36,7 +36,8 @@ async function unmet(
 }
 
 test('clusters satisfy every invariant under faults and recover afterward', slow, async () => {
-  expect(await unmet({}, { ackedRecords: 500, faults: 10 })).toEqual([])
+  const wanted = { ackedRecords: 500, faults: 10, 'compaction: several segments in one pass': 1 }
+  expect(await unmet({}, wanted)).toEqual([])
 })
 
 test.for(focusNames.filter(name => name !== 'access' && name !== 'groups'))(

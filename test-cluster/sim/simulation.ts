@@ -381,6 +381,7 @@ export class Simulation {
         objectStore: this.#store,
         snapshotLoadSlices: this.#swarm.snapshotLoadSlices,
         wallSkewMs: random.between(0, wallSkewMaxMs),
+        segmentBytesMax: this.#swarm.compaction?.segmentBytesMax,
         turnUs: this.#swarm.compaction?.turnUs ?? 0,
       },
       world,
@@ -430,7 +431,7 @@ export class Simulation {
     fields: Readonly<Record<string, unknown>>,
   ): void {
     this.#world.note(phrase.length)
-    this.#marks.logged(phrase, fields)
+    this.#marks.logged(node.id, phrase, fields)
     this.#oracle.clients.leases.logged(node.id, phrase)
     this.#oracle.groups?.logged(node.id, phrase, fields)
     if (phrase === 'segment compacted') {

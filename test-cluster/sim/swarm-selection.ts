@@ -1,7 +1,8 @@
 /** Selects the optional features of a seed, and applies the run's focus and trims. */
+import type { Prng } from '@trimaran/common'
 import { drawFocus, focused, type FocusName } from './focus.ts'
 import { withGroups } from './group-profile.ts'
-import { withLogDirs } from './log-dirs/profile.ts'
+import { withLogDirs, withLogDirStress } from './log-dirs/profile.ts'
 import { withOperators } from './operators/profile.ts'
 import { withSmallBudgets } from './small-budgets.ts'
 import {
@@ -30,54 +31,44 @@ export function drawSlicedLoads(swarm: Swarm, { snapshotLoads: random }: Streams
   return random.chance(1, 2) ? { ...swarm, snapshotLoadSlices } : swarm
 }
 
-/** Unless a focus is requested, one seed in eight has tiered storage. */
-export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
-  const { focus, trims = [] } = options
-  const isFocus = focus === 'tiering'
-  const isTiered = isFocus || (focus === undefined && streams.tiering.chance(1, 8))
-  const swarm = isFocus ? selectForTiering(streams, options) : selectFeatures(streams, options)
-  return trimmed(
-    isTiered && !swarm.keepsAcksOne ? withTiering(swarm, streams.tiering) : swarm,
-    trims,
-  )
-}
-
-/** Tiering affects every feature that reads or repairs a log, so its focus includes them. */
-function selectForTiering(streams: Streams, options: SwarmOptions): Swarm {
-  const random = streams.tiering
-  const base = selectFeatures(streams, { ...options, groups: false, operators: false })
-  let swarm = withTieringStress(base, random)
-  const [hasGroups, hasOperators] = [random.chance(1, 8), random.chance(1, 4)]
-  if (options.groups ?? hasGroups) swarm = withGroups(swarm, streams.groups, false)
-  if (random.chance(1, 8)) swarm = withSmallBudgets(swarm, streams.budgets)
-  if (options.operators ?? hasOperators) return withOperators(swarm, streams.operators, true)
-  return random.chance(1, 8) ? withLogDirs(swarm, streams.logDirs) : swarm
-}
-
 /**
- * Half of the seeds have operator actions and a quarter the newer group types, unless an option or
- * focus overrides that.
+ * Draws each feature from its own stream, so that every combination occurs. Tiering and log
+ * directories affect all code that reads or repairs a log, so their focuses keep the other features
+ * at half the usual rate. Any other focus has only its own feature.
  */
-function selectFeatures(streams: Streams, options: SwarmOptions): Swarm {
-  const { nodes, transactions, operators } = options
-  const focus = options.focus ?? (operators ? undefined : drawFocus(streams))
-  const onLoop = focused(drawSwarm(streams, nodes, transactions), focus)
-  const hasThreads = focus === undefined && streams.threads.chance(1, 3)
-  const timed = hasThreads ? withThreads(onLoop, streams.threads) : onLoop
-  const plain =
-    focus === undefined && streams.timeouts.chance(1, 4) ? withoutTimeouts(timed) : timed
-  const areGroupsDrawn = streams.groups.chance(1, 4)
-  const hasGroups = options.groups ?? (focus === undefined ? areGroupsDrawn : focus === 'groups')
-  const drawn = hasGroups ? withGroups(plain, streams.groups, focus === 'groups') : plain
-  const isSmall = focus === undefined && streams.budgets.chance(1, 5)
-  const budgeted = isSmall ? withSmallBudgets(drawn, streams.budgets) : drawn
-  const swarm = drawSlicedLoads(budgeted, streams)
-  // Operator actions modify the files of only one directory.
-  if (focus === 'logDirs') return withLogDirs(swarm, streams.logDirs)
-  const isDrawn = streams.operators.chance(1, 2)
-  const isFocus = focus === 'operators'
-  const hasOperators = operators ?? (focus === undefined ? isDrawn : isFocus)
-  if (hasOperators) return withOperators(swarm, streams.operators, isFocus)
-  const isNarrow = focus === undefined && streams.bandwidth.chance(1, 8)
-  return isNarrow ? withNarrowLinks(swarm) : swarm
+function drawFeatures(streams: Streams, options: SwarmOptions, focus: FocusName | undefined) {
+  const isStorageFocus = focus === 'tiering' || focus === 'logDirs'
+  const draw = (random: Prng, oneIn: number): boolean =>
+    random.chance(1, isStorageFocus ? 2 * oneIn : oneIn) && (isStorageFocus || focus === undefined)
+  // These are drawn even if an option overrides them, so that the rest of the stream is the same.
+  const groups = draw(streams.groups, 4) || focus === 'groups'
+  const operators = draw(streams.operators, 2) || focus === 'operators'
+  return {
+    groups: options.groups ?? groups,
+    operators: options.operators ?? operators,
+    logDirs: draw(streams.logDirs, 5) || focus === 'logDirs',
+    tiering: draw(streams.tiering, 7) || focus === 'tiering',
+    threads: draw(streams.threads, 3),
+    smallBudgets: draw(streams.budgets, 5),
+    // A focus depends on short timeouts and fast links.
+    adaptiveTimeouts: draw(streams.timeouts, 4) && focus === undefined,
+    narrowLinks: draw(streams.bandwidth, 16) && focus === undefined,
+  }
+}
+
+export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
+  const focus = options.focus ?? (options.operators ? undefined : drawFocus(streams))
+  const has = drawFeatures(streams, options, focus)
+  let swarm = focused(drawSwarm(streams, options.nodes, options.transactions), focus)
+  if (focus === 'tiering') swarm = withTieringStress(swarm, streams.tiering)
+  if (has.threads) swarm = withThreads(swarm, streams.threads)
+  if (has.adaptiveTimeouts) swarm = withoutTimeouts(swarm)
+  if (has.groups) swarm = withGroups(swarm, streams.groups, focus === 'groups')
+  if (has.smallBudgets) swarm = withSmallBudgets(swarm, streams.budgets)
+  if (focus === 'logDirs') swarm = withLogDirStress(swarm, streams.logDirs, has.operators)
+  else if (has.logDirs) swarm = withLogDirs(swarm, streams.logDirs)
+  if (has.operators) swarm = withOperators(swarm, streams.operators, focus !== undefined)
+  if (has.narrowLinks) swarm = withNarrowLinks(swarm)
+  if (has.tiering) swarm = withTiering(swarm, streams.tiering)
+  return trimmed(drawSlicedLoads(swarm, streams), options.trims ?? [])
 }

@@ -193,6 +193,8 @@ type Topic = Swarm['topics'][number]
 
 export interface CompactionProfile {
   readonly keys: KeyProfile
+  /** A limit so low that the cleaner cannot merge a whole log into one segment. */
+  readonly segmentBytesMax?: number | undefined
   /** An administrator keeps changing the topics' cleanup.policy. */
   readonly changesPolicies: boolean
   /**
@@ -466,6 +468,7 @@ function withCompaction(swarm: Swarm, random: Prng): Swarm {
       keys: { keyCount: random.pick([2, 8, 40]), tombstoneOneIn: random.pick([3, 12]) },
       changesPolicies: random.chance(1, 2),
       turnUs: random.pick([1, 100, 1_000]),
+      segmentBytesMax: random.pick([undefined, undefined, undefined, 2_000, 6_000]),
     },
   }
 }

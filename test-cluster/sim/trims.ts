@@ -66,6 +66,10 @@ const trims = {
     ...swarm,
     compaction: swarm.compaction && { ...swarm.compaction, changesPolicies: false },
   }),
+  smallSegments: swarm => ({
+    ...swarm,
+    compaction: swarm.compaction && { ...swarm.compaction, segmentBytesMax: undefined },
+  }),
   longTurns: swarm => ({
     ...swarm,
     compaction: swarm.compaction && { ...swarm.compaction, turnUs: 1 },

@@ -1,5 +1,5 @@
 import type { Prng } from '@trimaran/common'
-import { calmNetwork, type FaultKind, type FaultSeries, type Swarm } from '../swarm.ts'
+import { calmNetwork, type FaultKind, type FaultSeries, type Swarm, withFaults } from '../swarm.ts'
 
 export interface LogDirProfile {
   /** The initial number of log directories of each node. */
@@ -20,14 +20,25 @@ const series = (
   gapMaxMs: number,
 ): FaultSeries => ({ stream, kinds, gapMinMs: 100, gapMaxMs })
 
-/** Gives nodes up to three disks. Moves and disk faults take the CPU time of some clients. */
+const drawCounts = ({ brokerCount }: Swarm, random: Prng): number[] =>
+  Array.from({ length: brokerCount }, (_, at) => random.pick(at === 0 ? [2, 3] : [1, 2, 3, 3]))
+
+/** Gives brokers up to three disks, and adds occasional moves and disk faults to the seed. */
 export function withLogDirs(swarm: Swarm, random: Prng): Swarm {
   const logDirs = {
-    counts: Array.from({ length: swarm.nodeCount }, (_, at) =>
-      random.pick(at === 0 ? [2, 3] : [1, 2, 3, 3]),
-    ),
+    counts: drawCounts(swarm, random),
+    pauseMaxMs: random.pick([400, 1_000]),
+    checksIsolation: false,
+  }
+  return withFaults({ ...swarm, logDirs }, 'logDirFaults', [300, 3_000])
+}
+
+/** Makes moves and disk faults frequent. They take the CPU time of some clients. */
+export function withLogDirStress(swarm: Swarm, random: Prng, hasOperators: boolean): Swarm {
+  const logDirs = {
+    counts: drawCounts(swarm, random),
     pauseMaxMs: random.pick([80, 250]),
-    checksIsolation: random.chance(1, 8),
+    checksIsolation: random.chance(1, 6) && !hasOperators,
   }
   const light: Swarm = {
     ...swarm,

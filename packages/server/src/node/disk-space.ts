@@ -46,6 +46,8 @@ export interface DiskSpaceOptions {
   readonly reserveBytes: number
   /** A file that reserves disk space, and is shrunk when the volume is full. */
   readonly ballast?: Ballast | undefined
+  /** Overrides the limit that is derived from the volume size. */
+  readonly segmentBytesMax?: number | undefined
 }
 
 /**
@@ -120,7 +122,7 @@ export class DiskSpace implements DiskCapacity {
   }
 
   get segmentBytesMax(): number {
-    return (this.#size?.totalBytes ?? Infinity) / segmentsPerVolume
+    return this.#options.segmentBytesMax ?? (this.#size?.totalBytes ?? Infinity) / segmentsPerVolume
   }
 
   get rejectionMessage(): string {

@@ -60,6 +60,7 @@ export function createDiskStack(
     reserveBytes: settings.number('disk.reserve.bytes'),
     // A file that reserves space for when another program fills the volume.
     ballast: (secondary ?? nodeOptions).ballast,
+    segmentBytesMax: nodeOptions.segmentBytesMax,
     volume: () => serving.volume(),
   })
   const hungDisk = new HungDiskDetector({

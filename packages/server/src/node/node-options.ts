@@ -132,6 +132,8 @@ export interface ClusterNodeOptions {
    * How many bytes at the end of a log are assumed to be in the page cache. Simulations set it low.
    */
   readonly warmLogBytes?: number
+  /** Lets simulations roll and compact segments below the 1 MiB minimum of `segment.bytes`. */
+  readonly segmentBytesMax?: number | undefined
   /** The memory budget for segment indexes. Simulations set it low. */
   readonly indexBytesMax?: number
   /** Overrides the budgets derived from the properties. Simulations set them low. */
