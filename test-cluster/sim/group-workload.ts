@@ -147,6 +147,8 @@ export class GroupWorkload {
 
   async #administer(): Promise<void> {
     const client = this.#client('group operator')
+    // Members need no such expectation, because G6, G7 and Q5 require more of them.
+    this.#shared.progress.expect('admin request', 'group admin')
     const { resets, workers, sessionTimeoutMs } = this.scene.profile
     while (!this.#shared.isDraining) {
       await client.sleep(client.random.between(200, 1_500))

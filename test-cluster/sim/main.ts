@@ -14,7 +14,8 @@ import { parseOptions, type RunOptions } from './options.ts'
 import { exitCodes, failureText, summaryText, Tally } from './report.ts'
 import { runSeed } from './run-seed.ts'
 import { parseScenario, shrink } from './shrink.ts'
-import type { Failure, Outcome, SimulationOptions } from './simulation.ts'
+import type { Failure } from './failure.ts'
+import type { Outcome, SimulationOptions } from './simulation.ts'
 import { SimulatorProcess } from './simulator-process.ts'
 
 const regressionsUrl = new URL('regressions/', import.meta.url)

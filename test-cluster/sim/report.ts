@@ -1,7 +1,8 @@
 import type { BugName } from './mutations/mutations.ts'
 import { requiredCoveragePoints } from './coverage-points.ts'
 import type { RunOptions } from './options.ts'
-import type { Failure, FailureKind, Outcome } from './simulation.ts'
+import type { Failure, FailureKind } from './failure.ts'
+import type { Outcome } from './simulation.ts'
 
 export const exitCodes: Readonly<Record<FailureKind, number>> = {
   crash: 127,

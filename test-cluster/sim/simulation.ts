@@ -1,11 +1,11 @@
-import { AssertionError, ClusterError } from '@trimaran/common'
+import { ClusterError } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
-import { Violation as QuorumViolation } from '@trimaran/raft/testing'
 import { History } from 'trimaran/history'
 import { checkHistory } from '../checkers/history-checks.ts'
-import { Violation } from '../checkers/violation.ts'
+import { ClientProgress } from './client-progress.ts'
 import { NodeDisks } from './disk.ts'
 import { ExpectedErrors } from './expected-errors.ts'
+import { type Failure, LivenessError, toFailure } from './failure.ts'
 import { Nemesis } from './faults.ts'
 import type { FocusName } from './focus.ts'
 import { livenessProblem, watchReaders } from './liveness.ts'
@@ -58,14 +58,6 @@ export interface SimulationOptions {
   readonly trace?: 'keep' | 'print'
 }
 
-export type FailureKind = 'crash' | 'liveness' | 'correctness'
-
-export interface Failure {
-  readonly kind: FailureKind
-  readonly message: string
-  readonly stack: string
-}
-
 export interface Outcome {
   readonly seed: number
   readonly failure: Failure | null
@@ -101,10 +93,6 @@ const keepAliveEveryUs = 500_000
 const eventsPerSecondMax = 100_000
 
 const diskFailures: ReadonlySet<string> = new Set(['DISK_FAILED', 'DISK_FULL'])
-
-class LivenessError extends Error {
-  override readonly name = 'LivenessError'
-}
 
 /** Runs one seed, from the first start of its nodes to the last check. */
 export class Simulation {
@@ -206,6 +194,10 @@ export class Simulation {
         history: this.#history,
         oracle: this.#oracle.clients,
         askedToAddVoter: nodeId => this.#oracle.quorum.addVoterRequested(nodeId),
+        progress: new ClientProgress(
+          this.#history,
+          (...id) => this.#oracle.logs.log(...id)?.values ?? [],
+        ),
         marks: this.#marks,
         isDraining: false,
         pauseFactor: 1,
@@ -271,14 +263,7 @@ export class Simulation {
     this.#runUntil('P25: failover', recoveryMaxMs, () => !missingFailover(), missingFailover)
     logDirs?.setFaultsActive(false)
     this.#nemesis.repairDisks()
-    const picture = (): string | null =>
-      livenessProblem(this.#nodes, this.#oracle.metadata.latest, this.#workload)
-    const healedAtMs = this.#world.nowMs
-    const isRecovered = (): boolean => {
-      this.#workload.ease(this.#world.nowMs - healedAtMs)
-      return picture() === null
-    }
-    this.#runUntil('recovery', recoveryMaxMs, isRecovered, picture)
+    this.#recover()
     const endOf = (topicId: string, partition: number): number =>
       this.#oracle.logs.log(topicId, partition)?.end ?? 0
     const stuck = watchReaders(this.#workload, endOf)
@@ -304,6 +289,22 @@ export class Simulation {
     if (!operators?.disaster) return
     this.#note(0, '== disaster')
     new Disaster(stage, this.#workload.newWitness(), this.#streams.disaster).run(operators.disaster)
+  }
+
+  /** P16 and W1: the cluster recovers, and clients that faults have blocked so far succeed. */
+  #recover(): void {
+    const healedAtMs = this.#world.nowMs
+    const unhealthy = () =>
+      livenessProblem(this.#nodes, this.#oracle.metadata.latest, this.#workload)
+    const waitFor = (phase: string, problem: () => string | null): void => {
+      const isDone = (): boolean => {
+        this.#workload.ease(this.#world.nowMs - healedAtMs)
+        return problem() === null
+      }
+      this.#runUntil(phase, recoveryMaxMs, isDone, problem)
+    }
+    waitFor('recovery', unhealthy)
+    waitFor('W1: client progress', () => this.#workload.progressProblem() ?? unhealthy())
   }
 
   #stage(): Stage {
@@ -539,7 +540,7 @@ export class Simulation {
     const { producers, consumers, members, admin } = this.#workload
     return {
       seed: this.#options.seed,
-      failure: this.#failure === null ? null : describe(this.#failure),
+      failure: this.#failure === null ? null : toFailure(this.#failure),
       simulatedMs: this.#world.nowMs,
       cpuMs,
       events: this.#world.events,
@@ -574,13 +575,4 @@ export class Simulation {
       trace: this.#trace?.last ?? [],
     }
   }
-}
-
-function describe(error: unknown): Failure {
-  const stack = error instanceof Error ? (error.stack ?? '') : ''
-  const message = error instanceof Error ? error.message : String(error)
-  if (error instanceof LivenessError) return { kind: 'liveness', message, stack }
-  const isCheck = error instanceof Violation || error instanceof QuorumViolation
-  if (isCheck || error instanceof AssertionError) return { kind: 'correctness', message, stack }
-  return { kind: 'crash', message, stack }
 }

@@ -86,6 +86,7 @@ export class TransactionWorkload {
           new Consumer(client, copiesTopic, { maxWaitMs: 300, maxBytes: 500, fromFollowers: true }),
       )
     }
+    expectProgress(shared, profile)
   }
 
   /**
@@ -95,4 +96,18 @@ export class TransactionWorkload {
   async fetchOffsets(): Promise<void> {
     for (const writer of this.#writers) await writer.fetchOffset()
   }
+}
+
+function expectProgress({ progress }: ClientWorld, profile: TransactionProfile): void {
+  for (let at = 0; at < profile.writers; at++) {
+    // Two writers with the same transactional ID fence each other, so either may starve.
+    const rivals = at === 0 && profile.hasRival ? ['rival'] : []
+    progress.expect('transaction', `writer-${at}`, ...rivals)
+  }
+  const copiers = Array.from({ length: profile.copiers }, (_, at) => `copier-${at}`)
+  progress.expect('transaction', ...copiers)
+  if (profile.replays) progress.expect('replay', 'replayer')
+  if (!profile.hangs) return
+  progress.expect('admin request', 'stray')
+  progress.expect('fetch', 'reader of copies')
 }

@@ -1,6 +1,7 @@
 import type { Prng } from '@trimaran/common'
 import { shareStateTopic } from '../checkers/groups/records.ts'
 import { offsetsTopic, stateTopic } from '../checkers/transactions/records.ts'
+import type { Operation } from './client-progress.ts'
 import { Admin, churnTopic } from './clients/admin.ts'
 import { Consumer } from './clients/consumer.ts'
 import { GiantProducer } from './clients/giant-producer.ts'
@@ -115,6 +116,10 @@ export class Workload {
     this.#shared.pauseFactor = Math.min(pauseFactorMax, 2 ** Math.floor(sinceHealMs / easeEveryMs))
   }
 
+  progressProblem(): string | null {
+    return this.#shared.progress.problem()
+  }
+
   /** Stops starting new operations and lets those in progress finish. */
   drain(): void {
     this.#shared.isDraining = true
@@ -160,7 +165,7 @@ export class Workload {
         },
       )
       this.consumers.push(consumer)
-      this.#spawn(`consumer-${at}`, consumer.run())
+      this.#start(`consumer-${at}`, 'fetch', consumer.run())
     }
     for (let at = 0; at < this.#swarm.members; at++) {
       const member = new GroupMember(this.#client(`member-${at}`), {
@@ -173,19 +178,22 @@ export class Workload {
       this.members.push(member)
       this.#spawn(`member-${at}`, member.run())
     }
+    this.#shared.progress.expect('offset commit', ...this.members.map((_, at) => `member-${at}`))
     this.groups?.start()
-    if (this.#swarm.hasAdmin) this.#spawn('admin', this.#administer())
-    if (this.#swarm.hasReassignments) this.#spawn('reassigner', this.#reassign())
-    if (this.#swarm.deletesRecords) this.#spawn('deleter', this.#deleteRecords())
-    if (this.#swarm.compaction?.changesPolicies) this.#spawn('policies', this.#changePolicies())
-    if (this.#swarm.giantBytes > 0) this.#spawn('giant producer', this.#produceGiants())
+    if (this.#swarm.hasAdmin) this.#start('admin', 'admin request', this.#administer())
+    if (this.#swarm.hasReassignments) this.#start('reassigner', 'admin request', this.#reassign())
+    if (this.#swarm.deletesRecords) this.#start('deleter', 'admin request', this.#deleteRecords())
+    if (this.#swarm.compaction?.changesPolicies)
+      this.#start('policies', 'admin request', this.#changePolicies())
+    // On narrow links, these batches time out before they are replicated.
+    if (this.#swarm.giantBytes > 0) this.#start('giant', 'stored write', this.#produceGiants())
     if (this.#swarm.logDirs) this.#moveReplicas(this.#swarm.logDirs.pauseMaxMs)
     if (this.#swarm.tiering) this.#startTieringClients()
     if (this.#swarm.registries)
       this.#spawn('registries', this.#runRegistries(this.#swarm.registries))
     // Two uncoordinated operators change the voters.
     for (let at = 0; at < (this.#swarm.hasVoterChanges ? 2 : 0); at++) {
-      this.#spawn(`voters-${at}`, this.#changeVoters(at))
+      this.#start(`voters-${at}`, 'admin request', this.#changeVoters(at))
     }
   }
 
@@ -211,7 +219,11 @@ export class Workload {
       this.#values,
     )
     this.producers.push(producer)
-    this.#spawn(`producer-${at}`, producer.run())
+    this.#start(
+      `producer-${at}`,
+      acks === 0 ? 'stored write' : 'acknowledged write',
+      producer.run(),
+    )
   }
 
   async #administer(): Promise<void> {
@@ -285,24 +297,29 @@ export class Workload {
   #moveReplicas(pauseMaxMs: number): void {
     for (const id of this.#shared.nodes.keys()) {
       const client = this.#client(`mover-${id}`, streams.movers + id)
-      this.#spawn(client.name, new ReplicaMover(client, id).run(pauseMaxMs))
+      this.#start(client.name, 'admin request', new ReplicaMover(client, id).run(pauseMaxMs))
     }
   }
 
   #startTieringClients(): void {
-    this.#spawn('history', readHistory(this.#client('history', streams.history), this.topics))
+    this.#start(
+      'history',
+      'fetch',
+      readHistory(this.#client('history', streams.history), this.topics),
+    )
     if (this.#swarm.tiering?.changesConfigs !== true) return
     const client = this.#client('tiering', streams.tiering)
-    this.#spawn(client.name, changeTiering(client, this.admin, this.topics))
+    this.#start(client.name, 'admin request', changeTiering(client, this.admin, this.topics))
   }
 
   #runRegistries(count: number): Promise<void> {
     const clients = Array.from({ length: count }, (_, at) => this.#client(`registry-${at}`))
+    for (const { name } of clients) this.#shared.progress.expect('registration', name)
     return new SchemaRegistries(clients).run()
   }
 
   #deleteRecords(): Promise<void> {
-    const client = new KafkaClient(this.#shared, 'deleter', this.#random.fork(92))
+    const client = this.#client('deleter', streams.deleter)
     return new RecordDeleter(client, this.topics).run()
   }
 
@@ -377,6 +394,12 @@ export class Workload {
   }
 
   #nextStream = 1
+
+  /** Runs a client that must complete this operation at least once (W1). */
+  #start(name: string, operation: Operation, task: Promise<void>): void {
+    this.#shared.progress.expect(operation, name)
+    this.#spawn(name, task)
+  }
 
   #spawn(name: string, task: Promise<void>): void {
     this.#running.add(name)

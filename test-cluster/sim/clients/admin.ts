@@ -32,6 +32,11 @@ export class Admin {
     this.#client = client
   }
 
+  #count(name: keyof Admin['counts'], client = this.#client): void {
+    this.counts[name]++
+    client.completed('admin request')
+  }
+
   /** Retries until the topic exists. */
   async create({ name, partitionCount, replicationFactor, configs }: TopicSpec): Promise<void> {
     for (;;) {
@@ -49,7 +54,7 @@ export class Admin {
           { timeoutMs: 3_000 },
         )
         const errorCode = response.topics[0]?.errorCode
-        if (errorCode === errorCodes.NONE) this.counts.created++
+        if (errorCode === errorCodes.NONE) this.#count('created')
         if (errorCode === errorCodes.NONE || errorCode === errorCodes.TOPIC_ALREADY_EXISTS) return
       } catch (error) {
         if (!(error instanceof NoResponse)) throw error
@@ -79,7 +84,7 @@ export class Admin {
         timeoutMs: 2_000,
       }),
     )
-    if (response?.responses[0]?.errorCode === errorCodes.NONE) this.counts.deleted++
+    if (response?.responses[0]?.errorCode === errorCodes.NONE) this.#count('deleted')
   }
 
   async addPartition(name: string): Promise<void> {
@@ -94,7 +99,7 @@ export class Admin {
         validateOnly: false,
       }),
     )
-    if (response?.results[0]?.errorCode === errorCodes.NONE) this.counts.partitionsAdded++
+    if (response?.results[0]?.errorCode === errorCodes.NONE) this.#count('partitionsAdded')
   }
 
   async electPreferred(): Promise<void> {
@@ -105,7 +110,7 @@ export class Admin {
         timeoutMs: 2_000,
       }),
     )
-    if (response?.errorCode === errorCodes.NONE) this.counts.elections++
+    if (response?.errorCode === errorCodes.NONE) this.#count('elections')
   }
 
   async setRetention(name: string): Promise<void> {
@@ -125,7 +130,7 @@ export class Admin {
         validateOnly: false,
       }),
     )
-    if (response?.responses[0]?.errorCode === errorCodes.NONE) this.counts.configs++
+    if (response?.responses[0]?.errorCode === errorCodes.NONE) this.#count('configs', client)
   }
 
   /** Cancels the ongoing reassignment if `replicas` is null. */
@@ -142,8 +147,8 @@ export class Admin {
       }),
     )
     if (response?.responses[0]?.partitions[0]?.errorCode !== errorCodes.NONE) return
-    if (replicas === null) this.counts.reassignmentsCancelled++
-    else this.counts.reassigned++
+    if (replicas === null) this.#count('reassignmentsCancelled', client)
+    else this.#count('reassigned', client)
   }
 
   /** Removes the node from the voters if it is one, else adds it. */
@@ -176,7 +181,7 @@ export class Admin {
       client.call(client.anyNode(), apis.removeRaftVoter, request),
     )
     voterChanges.ended(isClear(response))
-    if (response?.errorCode === errorCodes.NONE) this.counts.votersRemoved++
+    if (response?.errorCode === errorCodes.NONE) this.#count('votersRemoved', client)
   }
 
   async #addVoter(client: KafkaClient, voterId: number, voterDirectoryId: string): Promise<void> {
@@ -194,7 +199,7 @@ export class Admin {
       }),
     )
     voterChanges.ended(isClear(response))
-    if (response?.errorCode === errorCodes.NONE) this.counts.votersAdded++
+    if (response?.errorCode === errorCodes.NONE) this.#count('votersAdded', client)
   }
 }
 

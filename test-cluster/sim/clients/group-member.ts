@@ -352,6 +352,7 @@ export class GroupMember {
         if (commit === undefined) continue
         commit.status = errorCode === errorCodes.NONE ? 'acked' : 'unknown'
         if (errorCode === errorCodes.NONE) {
+          this.#client.completed('offset commit')
           this.commits++
           this.#committed.set(String(partitionIndex), commit.offset)
         } else this.#failed(errorCode)

@@ -12,6 +12,7 @@ import type { Api, Decoded, Encodable, Struct } from '@trimaran/protocol'
 import type { History } from 'trimaran/history'
 import type { LookupResult } from '../../checkers/tiering/offset-lookups.ts'
 import { ClientPort, clientPlace } from '../client-network.ts'
+import type { ClientProgress, Operation } from '../client-progress.ts'
 import type { CoveragePoints } from '../coverage-points.ts'
 import type { SimNetwork } from '../network.ts'
 import type { SimNode } from '../node-host.ts'
@@ -50,6 +51,7 @@ export interface ClientWorld {
   /** Called before a request to add the node as a voter, since it may be one from then on. */
   askedToAddVoter(nodeId: NodeId): void
   readonly voterChanges: VoterChanges
+  readonly progress: ClientProgress
   readonly marks: CoveragePoints
   /** True once the fault phase has ended. */
   isHealed?: boolean
@@ -162,6 +164,10 @@ export class KafkaClient {
   /** The timestamp for new records. */
   get wallMs(): number {
     return 1_700_000_000_000 + Math.floor(this.shared.world.nowMs)
+  }
+
+  completed(operation: Operation): void {
+    this.shared.progress.completed(operation, this.name)
   }
 
   sleep(ms: number): Promise<void> {

@@ -163,6 +163,8 @@ export class Producer {
         this.#version(),
       )
       this.#end(batch, 'unknown', -1)
+      // No response reports a leader change, so the metadata would stay stale forever.
+      if (this.#client.random.chance(1, 8)) void this.#client.refresh([this.#profile.topic])
       return
     }
     void this.#attempt(address, batch).then(outcome => {
@@ -357,6 +359,7 @@ export class Producer {
       this.unknown++
       return
     }
+    this.#client.completed('acknowledged write')
     this.acked.batches++
     this.acked.records += values.length
     if (baseOffset < 0) return

@@ -171,12 +171,13 @@ export class Reader {
               `${client.name} read ${name(position)} at ${position.offset}, below the log start offset ${result.logStartOffset}`,
             )
           } else if (result.records !== null && result.records.length > 0) {
+            client.completed('fetch')
             this.#askLast(position)
             const filter =
               isolationLevel === 1 ? new AbortedFilter(result.abortedTransactions ?? []) : null
             hasRecords =
               this.#take(position, result.records, { ...result, invokedAt, filter }) || hasRecords
-          }
+          } else if (position.offset === result.highWatermark) client.completed('fetch')
         }
       }
       if (isStale) await this.#moveOn(positions)

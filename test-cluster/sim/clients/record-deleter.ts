@@ -69,7 +69,10 @@ export class RecordDeleter {
     deletion.status = toDeletionStatus(response?.errorCode)
     if (response === null) return
     shared.marks.countResponse('deleteRecords', response.errorCode)
+    // All topics may be compacted, in which case a rejection is the only correct result.
+    if (response.errorCode === errorCodes.POLICY_VIOLATION) this.#client.completed('admin request')
     if (response.errorCode !== errorCodes.NONE) return
+    this.#client.completed('admin request')
     deletion.lowWatermark = response.lowWatermark
     shared.marks.hit('deleteRecords: done')
   }

@@ -19,10 +19,16 @@ export class ReplicaMover {
 
   async run(pauseMaxMs: number): Promise<void> {
     const { random, shared } = this.#client
-    while (!shared.isHealed) {
-      await this.#client.sleep(random.between(1, pauseMaxMs * shared.nodes.size))
+    while (!shared.isHealed || shared.progress.isPending(this.#client.name)) {
+      await this.#client.sleep(
+        random.between(1, shared.isHealed ? 200 : pauseMaxMs * shared.nodes.size),
+      )
       const { paths, replicas } = await this.#describe()
-      if (paths.length < 2 || replicas.length === 0) continue
+      if (paths.length < 2 || replicas.length === 0) {
+        // With nothing to move, describing the directories is all that this client can do.
+        if (paths.length > 0) this.#client.completed('admin request')
+        continue
+      }
       if (random.chance(1, 10))
         await this.#configure(throttleKey, random.pick(['20000', '100000', null]))
       if (random.chance(1, 12))
@@ -64,6 +70,7 @@ export class ReplicaMover {
     const errorCode = response.results[0]?.partitions[0]?.errorCode
     if (errorCode === undefined || errorCode === errorCodes.LOG_DIR_NOT_FOUND)
       return violated('S3', `node ${this.#nodeId} does not accept ${path}, which it described`)
+    if (errorCode === errorCodes.NONE) this.#client.completed('admin request')
     this.#client.shared.marks.countResponse('alterReplicaLogDirs', errorCode)
   }
 

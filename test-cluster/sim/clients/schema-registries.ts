@@ -65,7 +65,10 @@ export class SchemaRegistries {
       if (id !== null) await this.#call(store, 'GET', `/schemas/ids/${id}`)
       const isRetained = random.chance(1, 2)
       const subject = `${isRetained ? 'retained' : 'temporary'}-${random.between(1, 3)}`
-      if (await this.#register(store, subject, isRetained)) shared.marks.hit('schema registered')
+      if (await this.#register(store, subject, isRetained)) {
+        shared.marks.hit('schema registered')
+        client.completed('registration')
+      }
       if (!isRetained) {
         const path = `/subjects/${subject}${random.pick(['', '/versions/latest'])}`
         await this.#call(store, 'DELETE', path)

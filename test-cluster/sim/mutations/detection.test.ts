@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import type { Failure } from '../simulation.ts'
+import type { Failure } from '../failure.ts'
 import { seedBudget, judge, type TestFailure, type Trials } from './detection.ts'
 import type { Mutation } from './mutation.ts'
 

@@ -1,5 +1,5 @@
 /** The rules for deciding whether a mutation is detected. Seed and test runners are injected. */
-import type { Failure } from '../simulation.ts'
+import type { Failure } from '../failure.ts'
 import type { Mutation, ScriptedTest } from './mutation.ts'
 
 /** Runs a seed or test with or without the mutation. Returns the failure, or null. */

@@ -1,7 +1,7 @@
 /** Implements `--mutations`: runs each mutation in its own process and prints the score. */
 import type { RunOptions } from '../options.ts'
 import type { SeedSettings } from '../report.ts'
-import type { Failure } from '../simulation.ts'
+import type { Failure } from '../failure.ts'
 import { SimulatorProcess } from '../simulator-process.ts'
 import { seedBudget, judge, type Trials } from './detection.ts'
 import { mutatedSources } from './mutation.ts'

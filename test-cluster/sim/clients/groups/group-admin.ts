@@ -59,6 +59,12 @@ export class GroupAdmin {
           : await client.call(nodeId, apis.consumerGroupDescribe, body)
       const result = groups[0] ?? violated('G9', `node ${nodeId} does not describe ${groupId}`)
       if (result.errorCode === errorCodes.NONE) check(result)
+      // A group that is classic or was deleted is correctly reported as not found.
+      if (
+        result.errorCode === errorCodes.NONE ||
+        result.errorCode === errorCodes.GROUP_ID_NOT_FOUND
+      )
+        client.completed('admin request')
       return result
     })
   }

@@ -38,6 +38,7 @@ export class HangingTransactions {
       await client.sleep(random.between(0, 800))
       const identity = await this.#find(target, producerId, offset)
       await this.#untilDone(target, abort(target, identity, coordinatorEpoch))
+      client.completed('admin request')
       shared.marks.hit('admin: hanging transaction aborted')
       // The partition must reject these stale markers. V2 and T9 detect one that reaches the log.
       await client.sleep(random.between(0, 800))

@@ -68,6 +68,8 @@ export class TransactionalProducer {
   #needsEpoch = true
   /** True once the coordinator has confirmed a partition of this transaction. */
   #hasAdded = false
+  /** True once a batch or offset of this transaction is acknowledged. */
+  #hasWritten = false
 
   constructor(
     client: KafkaClient,
@@ -91,6 +93,7 @@ export class TransactionalProducer {
     if (this.isFenced || this.#identity === null) return false
     this.#intent = { identity: this.#identity, version: this.#version, isCommit: false }
     this.#hasAdded = false
+    this.#hasWritten = false
     return true
   }
 
@@ -162,6 +165,7 @@ export class TransactionalProducer {
     const { errorCode } = await group.ask(this.#watched('TxnOffsetCommit', request))
     if (errorCode === errorCodes.ILLEGAL_GENERATION)
       this.#client.shared.marks.hit('offsets: old generation refused')
+    this.#hasWritten ||= errorCode === errorCodes.NONE
     return errorCode === errorCodes.NONE
   }
 
@@ -179,6 +183,7 @@ export class TransactionalProducer {
       },
     )
     if (response.errorCode !== errorCodes.NONE) return false
+    if (isCommit && this.#hasWritten) this.#client.completed('transaction')
     if (this.#version === 2) this.#nextIdentity = response
     return true
   }
@@ -241,6 +246,7 @@ export class TransactionalProducer {
       const result = response?.results[at]
       if (result?.errorCode !== errorCodes.NONE) continue
       left.delete(batch)
+      this.#hasWritten = true
       // A request by topic name may have reached a recreated topic with a different ID.
       if (batch.topic !== churnTopic)
         client.shared.oracle.acked({ ...batch, baseOffset: result.baseOffset, acks: -1 })
@@ -316,6 +322,7 @@ export class TransactionalProducer {
       return
     const response = await responseOrNull(request(replayer, nodeId))
     if (response === null) return
+    replayer.completed('replay')
     shared.marks.countResponse('txn', response.errorCode)
     if (api === 'EndTxn' && isFence(response.errorCode)) shared.marks.hit('txn: EndTxn too late')
   }
