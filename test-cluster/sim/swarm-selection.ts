@@ -56,6 +56,17 @@ function drawFeatures(streams: Streams, options: SwarmOptions, focus: FocusName 
   }
 }
 
+/**
+ * These features multiply the cost of a batch. Producers slow down where they meet, so that such
+ * seeds do not dominate the CPU time of a run.
+ */
+function limitLoad(swarm: Swarm): Swarm {
+  const { logDirs, tiering, groups, compaction, producers, plainProducers } = swarm
+  const costly = [logDirs, tiering, groups, compaction, compaction?.segmentBytesMax].filter(Boolean)
+  const pauseMaxMs = (producers + plainProducers) * (20 + 30 * costly.length)
+  return { ...swarm, pauseMaxMs: Math.max(swarm.pauseMaxMs, pauseMaxMs) }
+}
+
 export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   const focus = options.focus ?? (options.operators ? undefined : drawFocus(streams))
   const has = drawFeatures(streams, options, focus)
@@ -70,5 +81,6 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   if (has.operators) swarm = withOperators(swarm, streams.operators, focus !== undefined)
   if (has.narrowLinks) swarm = withNarrowLinks(swarm)
   if (has.tiering) swarm = withTiering(swarm, streams.tiering)
+  if (focus === undefined) swarm = limitLoad(swarm)
   return trimmed(drawSlicedLoads(swarm, streams), options.trims ?? [])
 }

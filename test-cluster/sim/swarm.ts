@@ -468,7 +468,7 @@ function withCompaction(swarm: Swarm, random: Prng): Swarm {
       keys: { keyCount: random.pick([2, 8, 40]), tombstoneOneIn: random.pick([3, 12]) },
       changesPolicies: random.chance(1, 2),
       turnUs: random.pick([1, 100, 1_000]),
-      segmentBytesMax: random.pick([undefined, undefined, undefined, 2_000, 6_000]),
+      segmentBytesMax: random.pick([undefined, undefined, undefined, 1_000, 3_000]),
     },
   }
 }
