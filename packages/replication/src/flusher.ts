@@ -29,6 +29,8 @@ export class Flusher {
     // segment file after a log reset.
     void (isWriteEnough ? pendingWrite : Promise.all([pendingWrite, log.flush()])).then(
       () => {
+        // After a move, `restart` has taken over, and `isFlushing` describes the new directory.
+        if (log.logDirectory !== logDirectory) return
         partition.isFlushing = false
         // The log was deleted meanwhile, so its recovery point will never reach its end.
         if (log.isClosed) return

@@ -95,3 +95,21 @@ test('a log that is deleted while it is flushed is not flushed again, ever (B71)
   expect({ flushes, durables }).toEqual({ flushes: 1, durables: 0 })
   expect(partition.isFlushing).toBe(false)
 })
+
+test('a write that completes in the former log directory does not end the current wait', async () => {
+  const [former, current] = [Promise.withResolvers(), Promise.withResolvers()]
+  const log = { logDirectory: 'a', pendingWrite: former.promise }
+  const partition = { log, needsFlushBeforeAck: true }
+  let writtenCount = 0
+  const flusher = new Flusher({ onWrittenOrSynced: () => writtenCount++, onFailure: () => {} })
+  flusher.request(partition)
+  Object.assign(log, { logDirectory: 'b', pendingWrite: current.promise })
+  flusher.restart(partition)
+  former.resolve()
+  await former.promise
+  expect(writtenCount).toBe(0)
+  log.pendingWrite = null
+  current.resolve()
+  await current.promise
+  expect(writtenCount).toBe(1)
+})
