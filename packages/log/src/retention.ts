@@ -61,7 +61,10 @@ function* isExpired(
 }
 
 export function removeOldest(state: LogState, count: number): void {
+  const hasDeletedRecords = state.logStartOffset > state.segments.first.baseOffset
   state.compactionPass++
   state.segments.removeOldest(count, state.log.config.fileDeleteDelayMs)
+  // The start offset may never be checkpointed now, so only the file names preserve it.
+  if (hasDeletedRecords) state.context.disk.queueDirectorySync(state.segments.directory)
   state.sizeBytes = state.segments.sizeBytes
 }

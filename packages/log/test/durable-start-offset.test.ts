@@ -46,3 +46,13 @@ test('deleted records stay deleted if power fails after their segment is removed
   bench.kill('lose-all')
   expect(offsetRange(bench)).toEqual([5, 10])
 })
+
+test('deleted records stay deleted if their segment is removed before any checkpoint', async () => {
+  const bench = tenBatches()
+  await bench.restart()
+  bench.log.incrementLogStartOffset(5)
+  expect(bench.log.enforceRetention(10, 0)).toBe(1)
+  bench.directory.checkpointRecoveryPoints()
+  bench.kill('lose-all')
+  expect(offsetRange(bench)).toEqual([5, 10])
+})
