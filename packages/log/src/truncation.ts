@@ -89,6 +89,10 @@ export function truncateAt(state: LogState, offset: Offset, quarantine?: Quarant
       state.log.config.fileDeleteDelayMs,
       quarantine,
     )
+    const { file, existedAtStartup } = plan.segment
+    // A socket may still refer to pages that were sent before the log was reopened.
+    if (existedAtStartup && quarantine?.wasCommitted && state.context.zeroCopy !== undefined)
+      file.markSent(file.sizeBytes)
     plan.segment.applyTruncation(plan.segmentTruncation)
     state.producers = plan.producers ?? state.producers
     truncateDerivedState(state, plan.endOffset)

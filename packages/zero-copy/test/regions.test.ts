@@ -84,18 +84,18 @@ test.each([
 })
 
 test('bytes are verified once per window, even while the segment keeps growing', async () => {
-  const { fill, fetch, clock, verified } = openLog()
+  const { log, fill, fetch, clock, verified } = openLog()
   await fill(4)
-  const { region } = await fetch(0)
+  const { sizeBytes } = log
   for (let step = 0; step < 10; step++) {
-    await fetch(0, { endOffset: 4 })
+    expect((await fetch(step + 1)).region).toBeDefined()
     await fill(1)
     clock.advance(windowMs / 10)
   }
   expect(verified).toEqual([])
   await fetch(0, { endOffset: 4 })
   await fetch(0, { endOffset: 4 })
-  expect(verified).toEqual([region.length])
+  expect(verified).toEqual([sizeBytes])
 })
 
 /** Returns a log of 100 batches that all need verification, and a consumer of 4 per fetch. */
@@ -271,4 +271,22 @@ test('if the thread fails, that is logged once and fetches use the normal path',
   for (const offset of [0, 1])
     expect(headersIn((await fetch(offset)).records)).toHaveLength(10 - offset)
   expect(phrases).toEqual(['checksum thread failed, copying older records instead'])
+})
+
+test('a repeated fetch is verified again within the window, but not once per consumer', async () => {
+  const { fill, fetch, clock, path, verified } = openLog()
+  await fill(10)
+  for (let second = 0; second < 4; second++, clock.advance(1000))
+    for (let group = 0; group < 20; group++) expect((await fetch(0)).region).toBeDefined()
+  expect(verified).toHaveLength(1)
+  flipBit(path, KiB)
+  await expect(fetch(0)).rejects.toMatchObject({ code: 'CORRUPT' })
+})
+
+test.each([5, 7, 15])('no region contains a batch with a corrupt header byte %i', async byte => {
+  const { fill, fetch, log, path } = openLog({}, { verifyIntervalMs: 0 })
+  await fill(10)
+  flipBit(path, log.sizeBytes / 2 + byte)
+  expect(headersIn((await fetch(0)).records)).toHaveLength(5)
+  await expect(fetch(5)).rejects.toMatchObject({ code: 'CORRUPT' })
 })

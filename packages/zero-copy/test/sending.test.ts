@@ -170,6 +170,22 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     },
   )
 
+  test('truncation preserves an unread response from before the log was reopened', async () => {
+    const { log, directory, disk, fill, fetch } = openLog()
+    await fill(4)
+    const response = await respond([(await fetch(0)).region], { timeoutMs: 5000 })
+    await response.done
+    await directory.salvage(log.topicId, 0, 0)
+    const reopened = directory.log(log.topicId, 0)
+    await reopened.prepareTruncation(1)
+    const options = { toOffset: 1, leaderLogStartOffset: 0, highWatermark: 4, reason: 'cut' }
+    const quarantine = reopened.quarantineTail(options)
+    await quarantine.done
+    reopened.truncateTo(1, quarantine)
+    await disk.settled()
+    expect(await response.isIntact()).toBe(true)
+  })
+
   test('truncating only unsent records copies nothing', async () => {
     const { log, fill, fetch, disk, path } = openLog()
     await fill(6)

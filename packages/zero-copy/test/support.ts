@@ -65,6 +65,7 @@ export function openLog(overrides = {}, port = {}) {
   let appendCount = 0
   return {
     log,
+    directory,
     disk,
     space,
     clock,

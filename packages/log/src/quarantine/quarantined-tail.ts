@@ -151,7 +151,10 @@ export class QuarantinedTail {
     )
     this.#status = 'finished'
     this.#context.strayDirectories.add(this.path, this.metadata)
-    return { directory: this.path, fromOffset: this.#renamedFrom }
+    // After a restart the high watermark may be too low, so an unclean election counts too.
+    const wasCommitted =
+      this.metadata.reason !== 'tail' || this.#options.reason === 'uncleanElection'
+    return { directory: this.path, fromOffset: this.#renamedFrom, wasCommitted }
   }
 
   get #isLogUnchanged(): boolean {

@@ -91,6 +91,7 @@ export class RegionFinder {
     if (end === null || end.position - position < regionBytesMin) return null
     // Start at `from`, because a corrupt header could have made the search skip a batch.
     const fetched = { from, to: end.position }
+    this.#verifier.onFetch({ from: position, to: end.position })
     if (!(yield* this.#verifier.verify(fetched))) return null
     if (cursor !== undefined)
       this.#verifier.readAhead(fetched, this.#clock.monotonicMs() - cursor.createdMs, offsets)

@@ -13,6 +13,13 @@ const readaheadFetches = 4
 const readaheadBytesMax = 8 * 1024 * 1024
 /** Bounds the delay of a fetch whose verification is queued behind readaheads. */
 const pendingReadaheadsMax = 6
+/** The number of recent fetches among which a repeated one is recognized. */
+const recentFetchesMax = 16
+/**
+ * Several consumer groups also repeat each other's fetches, so repeats cause at most one extra
+ * verification of a segment per interval.
+ */
+const repeatIntervalMs = 2000
 
 interface ByteRange {
   readonly from: number
@@ -31,6 +38,9 @@ export class SegmentVerifier {
   #readahead: (ByteRange & { readonly done: Promise<void> }) | null = null
   /** The last failed readahead. Repeating it could block on a bad sector again. */
   #failed: ByteRange | null = null
+  /** When each recent start position was first fetched, least recently fetched first. */
+  readonly #recentFetches = new Map<number, number>()
+  #repeatVerifiedMs = -Infinity
 
   constructor(segment: Segment, segments: Segments, port: ZeroCopyPort) {
     this.#segment = segment
@@ -42,6 +52,22 @@ export class SegmentVerifier {
 
   markVerified(from: number, to: number): void {
     this.#verified.add(from, to, this.#context.clock.monotonicMs())
+  }
+
+  /**
+   * Expires the verification of a range that is fetched again, because the consumer may have
+   * rejected its checksum. It would otherwise be stuck until the window ends.
+   */
+  onFetch({ from, to }: ByteRange): void {
+    const nowMs = this.#context.clock.monotonicMs()
+    const recent = this.#recentFetches
+    const firstMs = recent.get(from) ?? nowMs
+    recent.delete(from)
+    recent.set(from, firstMs)
+    if (recent.size > recentFetchesMax) recent.delete(recent.keys().next().value as number)
+    if (nowMs - Math.max(firstMs, this.#repeatVerifiedMs) < repeatIntervalMs) return
+    this.#repeatVerifiedMs = nowMs
+    this.#verified.remove(from, to)
   }
 
   /** Returns false if the range is corrupt or cannot be verified. */

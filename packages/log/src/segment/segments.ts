@@ -41,6 +41,8 @@ const corruptionReportIntervalMs = 60_000
 export interface QuarantineTarget {
   readonly directory: string
   readonly fromOffset: Offset
+  /** True if consumers may have fetched the truncated records. */
+  readonly wasCommitted?: boolean
 }
 
 /**

@@ -36,6 +36,16 @@ export class VerifiedRanges {
     if (ranges.push({ from, to, verifiedMs: nowMs }) > rangesMax) ranges.shift()
   }
 
+  remove(from: number, to: number): void {
+    const remaining = this.#ranges
+      .flatMap(range => [
+        { ...range, to: Math.min(range.to, from) },
+        { ...range, from: Math.max(range.from, to) },
+      ])
+      .filter(range => range.from < range.to)
+    this.#ranges.splice(0, Infinity, ...remaining.slice(-rangesMax))
+  }
+
   /** Returns the first position at or after `from` that is not verified. */
   firstUnverified(from: number, nowMs: number): number {
     this.#expire(nowMs)
