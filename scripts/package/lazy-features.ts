@@ -24,7 +24,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   sasl: ['broker/src/sasl/!(index|encodings).ts'],
   'object-store-config': ['config/src/object-store-config.ts'],
   compaction: ['log/src/compaction/compaction.ts', 'replication/src/maintenance/on-demand.ts'],
-  'log-recovery': ['log/src/recovery/recovery.ts'],
+  'log-recovery': ['log/src/recovery/recovery.ts', 'log/src/recovery/unreadable-log.ts'],
   quarantine: ['log/src/quarantine/quarantined-tail.ts'],
   'security-changes': [
     'controller/src/{acls,client-quotas,delegation-tokens,scram-credentials}.ts',

@@ -1,6 +1,5 @@
 import { ClusterError, type Offset } from '@trimaran/common'
-import { crc32c } from '@trimaran/protocol'
-import { formatEpochs } from './directory/checkpoints.ts'
+import { epochsChecksum } from './directory/checkpoints.ts'
 import type { LogContext, PartitionLogView } from './directory/context.ts'
 import { type Durability, Flusher } from './flusher.ts'
 import { LeaderEpochs } from './leader-epochs.ts'
@@ -181,6 +180,6 @@ export function writeIndexesAndSnapshot({
   const bases = new Set(segments.all.map(segment => segment.baseOffset))
   removeSnapshots(disk, directory, offset => !bases.has(offset) && offset !== logEndOffset)
   // The flush in `close` has written the leader epoch checkpoint.
-  const epochsCrc = crc32c(formatEpochs(epochs.starts))
+  const epochsCrc = epochsChecksum(epochs.starts)
   writeSnapshot(disk, { directory, offset: logEndOffset }, producers, { summary, epochsCrc })
 }

@@ -14,6 +14,7 @@ import {
   planCompaction,
 } from './compaction/compaction.ts'
 import type { LogConfig } from './config.ts'
+import { epochsChecksum } from './directory/checkpoints.ts'
 import type { LogContext, PartitionLogView, LogDescriptor } from './directory/context.ts'
 import {
   type Fetched,
@@ -532,7 +533,8 @@ export class PartitionLog {
     failDirectoryOnError(state, () => {
       const summary = state.segments.finalizeIndexes(state.segments.active)
       const target = { directory: this.directory, offset: state.logEndOffset }
-      writeSnapshot(this.#context.disk, target, state.producers, { summary, epochsCrc: null })
+      const epochsCrc = epochsChecksum(state.epochs.starts)
+      writeSnapshot(this.#context.disk, target, state.producers, { summary, epochsCrc })
       const next = state.segments.create(state.logEndOffset)
       next.stableOffsetAtStart = state.producers.firstOpenOffset() ?? state.logEndOffset
       state.flusher.markDirectoryDirty()

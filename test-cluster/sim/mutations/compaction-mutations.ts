@@ -12,8 +12,12 @@ export const compactionMutations = {
     rule: 'compaction gaps are treated as corruption when a log is opened with a different cleanup policy',
     edits: [
       recovery(
-        'if (epoch >= 0 && epoch < epochs.latestEpoch) {',
-        'if ((epoch >= 0 && epoch < epochs.latestEpoch) || (!config.cleanupCompact && header.baseOffset > nextOffset)) {',
+        '    // As in rebuildEpochs,',
+        '    if (!config.cleanupCompact && header.baseOffset > nextOffset) return false\n    // As in rebuildEpochs,',
+      ),
+      recovery(
+        'return { ...scan, nextOffset }',
+        "return { ...scan, nextOffset, problem: scan.problem ?? (scan.position < segment.sizeBytes ? 'offset gap' : null) }",
       ),
     ],
   },

@@ -50,7 +50,7 @@ export const operatorMutations = {
     rule: 'a partition’s only replica stays offline permanently after a page is zeroed',
     edits: [
       missingRecords(
-        'return isAlone && (image.recovering || !readableState.gaps.needsUncleanElection)',
+        'return isAlone && gaps !== null && (image.recovering || !gaps.needsUncleanElection)',
         'return false',
       ),
     ],

@@ -1,4 +1,5 @@
 import type { Offset } from '@trimaran/common'
+import { crc32c } from '@trimaran/protocol'
 import type { EpochStart } from '../leader-epochs.ts'
 
 /**
@@ -112,3 +113,7 @@ export function parseCleanShutdown(bytes: Uint8Array): ProcessMarker | null {
     return null
   }
 }
+
+/** The leader epoch checkpoint has no checksum of its own, so producer snapshots store this one. */
+export const epochsChecksum = (starts: readonly EpochStart[]): number =>
+  crc32c(formatEpochs(starts))

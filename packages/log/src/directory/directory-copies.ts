@@ -8,6 +8,7 @@ import { LogFiles } from '../recovery/log-files.ts'
 import { parseStrayName } from '../quarantine/stray-metadata.ts'
 import { encodeText, decodeText } from './checkpoints.ts'
 import type { LogContext, LogDirectoryOptions } from './context.ts'
+import { readPartitionMetadata } from './directory-entries.ts'
 import * as names from './file-names.ts'
 import type { PreviousRun } from './previous-run.ts'
 import type { InventoryEntry } from './inventory-file.ts'
@@ -33,7 +34,7 @@ export function entriesWithoutCopies(
   const listed = Map.groupBy(previous.inventoryEntries(), log => log.topicId)
   const candidates = disk
     .list(directory)
-    .flatMap(name => readPartitionDirectory(context, name) ?? [])
+    .flatMap(name => readPartitionDirectory(context, name, previous) ?? [])
   // Copies found earlier are listed in a file. After the topic is removed from this node, nothing
   // else shows that a remaining directory is a copy.
   const copiesPath = `${directory}/${names.copiesFileName}`
@@ -72,6 +73,7 @@ const copiesFileLine = ({ topicId, name }: PartitionDirectory): string => `${top
 function readPartitionDirectory(
   { disk, directory, logEvent }: LogContext,
   name: string,
+  previous: PreviousRun,
 ): PartitionDirectory | null {
   if (names.isMarkedForDeletion(name) || parseStrayName(name) !== null) return null
   if (names.parseFutureDirectoryName(name) !== null) return null
@@ -79,8 +81,7 @@ function readPartitionDirectory(
   const path = `${directory}/${name}/${names.metadataFileName}`
   let text: string
   try {
-    if (!disk.exists(path)) return null
-    text = decodeText(disk.readFile(path))
+    text = readPartitionMetadata(disk, path, parsed !== null && previous.topicIdOf(parsed) !== null)
   } catch (error) {
     // A foreign directory, such as lost+found, must not keep the node from starting.
     if (parsed !== null || !(error instanceof ClusterError)) throw error

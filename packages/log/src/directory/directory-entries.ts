@@ -5,6 +5,8 @@
  */
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
+import { isSingleBit } from '../segment/header-validator.ts'
+import { systemCodeOf } from '../segment/read-error.ts'
 import { encodeText, decodeText } from './checkpoints.ts'
 import type { LogContext, LogIdentity, LogDescriptor } from './context.ts'
 import * as names from './file-names.ts'
@@ -22,8 +24,8 @@ export interface FoundLog {
 
 /**
  * Identifies the log in an entry of the data directory. Returns null if the entry is not a
- * partition directory. If a non-empty log has lost its `partition.metadata`, the file is recreated
- * from the inventory.
+ * partition directory. If a non-empty log's `partition.metadata` is missing, corrupt or unreadable,
+ * it is recreated from the inventory.
  */
 export function identifyLogDirectory(
   context: LogContext,
@@ -35,16 +37,17 @@ export function identifyLogDirectory(
   if (parsed === null) return null
   const directory = `${context.directory}/${name}`
   const path = `${directory}/${names.metadataFileName}`
-  const text = disk.exists(path) ? decodeText(disk.readFile(path)) : ''
+  const text = readPartitionMetadata(disk, path, previous.topicIdOf(parsed) !== null)
   const isAlias = names.isAliasDirectoryName(name)
   const topicName = (isAlias ? names.topicNameInMetadata(text) : null) ?? parsed.topicName
   const log = { topicName, partition: parsed.partition, isAlias }
   const matchesDirectory = (topicId: TopicId | null): topicId is TopicId =>
     topicId !== null && (!isAlias || names.aliasDirectoryName({ ...log, topicId }) === name)
   const stored = names.parsePartitionMetadata(text)
-  if (matchesDirectory(stored)) return { ...log, topicId: stored }
-  if (isFile(disk, directory)) return null
   const topicId = previous.topicIdOf(log)
+  if (matchesDirectory(stored) && !differsInOneBit(stored, topicId))
+    return { ...log, topicId: stored }
+  if (isFile(disk, directory)) return null
   if (!matchesDirectory(topicId) || !hasRecords(disk, directory)) return { ...log, topicId: null }
   disk.replaceFile(
     path,
@@ -52,6 +55,30 @@ export function identifyLogDirectory(
   )
   context.logEvent('warn', 'missing topic id restored', { path, topicId })
   return { ...log, topicId }
+}
+
+/** Returns '' if the file is missing, or is unreadable while the inventory can replace it. */
+export function readPartitionMetadata(
+  disk: ServingDisk,
+  path: string,
+  isInInventory: boolean,
+): string {
+  if (!disk.exists(path)) return ''
+  try {
+    return decodeText(disk.readFile(path))
+  } catch (error) {
+    if (isInInventory && error instanceof ClusterError && systemCodeOf(error) === 'EIO') return ''
+    throw error
+  }
+}
+
+/**
+ * Topic ids are random, so two that differ in one bit are the same id. The inventory's is the right
+ * one, because `partition.metadata` has no checksum.
+ */
+function differsInOneBit(stored: TopicId, listed: TopicId | null): boolean {
+  const bitsOf = (id: TopicId): bigint => BigInt(`0x${Buffer.from(id).toString('hex')}`)
+  return listed !== null && listed !== stored && isSingleBit(bitsOf(stored) ^ bitsOf(listed))
 }
 
 function hasRecords(disk: ServingDisk, directory: string): boolean {

@@ -23,6 +23,8 @@ import {
 } from '../recovery/recovery.ts'
 import { Salvage } from '../recovery/salvage.ts'
 import { CorruptLogError } from '../recovery/readable-log-state.ts'
+import { describeUnreadableLog } from '../recovery/unreadable-log.ts'
+import { isUnreadable } from '../segment/read-error.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
@@ -299,13 +301,13 @@ export class LogDirectory {
   /**
    * Repairs a corrupt log by dropping its corrupt records. If the log is open, it is closed first.
    * It is listed in `corruptLogs()` until the salvage completes. Resolves to false if the log is
-   * quarantined or the directory is closed in the meantime, or if the log is already being
-   * salvaged.
+   * quarantined or the directory is closed in the meantime, or if the log is unreadable or
+   * already being salvaged.
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
     const corrupt = this.corruptLog(topicId, partition) ?? this.#closeCorruptLog(topicId, partition)
-    if (corrupt === undefined || this.#salvages.has(corrupt)) return false
+    if (!corrupt?.readableState.gaps || this.#salvages.has(corrupt)) return false
     const salvage = new Salvage(this.#context, corrupt, corrupt.readableState, leaderEpoch)
     this.#salvages.set(corrupt, salvage)
     try {
@@ -516,8 +518,14 @@ export class LogDirectory {
     const recorded = previous.markFound(log)
     if (previous.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
     const closed = { context: this.#context, log, directory: path }
-    const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
-    this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
+    try {
+      const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
+      this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
+    } catch (error) {
+      if (!isUnreadable(error)) throw error
+      const unreadable = describeUnreadableLog(closed, recorded, error)
+      this.#corruptLogs.set(partitionKey(topicId, partition), unreadable)
+    }
   }
 
   #openLog(

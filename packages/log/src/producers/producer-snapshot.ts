@@ -32,7 +32,7 @@ import {
  *   int64)
  * - completed transaction count int32 × (first offset int64, marker offset int64)
  * - flags int8: 1 if the summary (size, largest timestamp and index checksums) of the segment that
- *   ends here follows, 2 if the CRC-32C of the leader epoch checkpoint at a clean shutdown follows
+ *   ends here follows, 2 if the CRC-32C of the leader epoch checkpoint follows
  *
  * The extension lets a restarted broker deduplicate all five batches and verify the indexes and the
  * leader epoch checkpoint.
@@ -53,7 +53,7 @@ export interface ProducerSnapshot {
   readonly unreplicated: readonly { readonly firstOffset: Offset; readonly lastOffset: Offset }[]
   /** Null if no segment ends here, or if Kafka wrote the file. */
   readonly summary: SegmentSummary | null
-  /** CRC-32C of `leader-epoch-checkpoint`. Set only by a clean shutdown. */
+  /** CRC-32C of `leader-epoch-checkpoint`. Set by a roll or a clean shutdown. */
   readonly epochsCrc: number | null
 }
 

@@ -1,6 +1,6 @@
 import { noEpoch, type Offset } from '@trimaran/common'
-import { type BatchHeader, crc32c } from '@trimaran/protocol'
-import { formatEpochs, parseEpochs } from '../directory/checkpoints.ts'
+import type { BatchHeader } from '@trimaran/protocol'
+import { epochsChecksum, parseEpochs } from '../directory/checkpoints.ts'
 import { epochsFileName } from '../directory/file-names.ts'
 import { LeaderEpochs } from '../leader-epochs.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
@@ -43,7 +43,7 @@ export function loadEpochs(segments: Segments, range: EpochRange): LeaderEpochs 
   const expectedCrc = readSync(readSnapshot(disk, segments.directory, endOffset))?.epochsCrc ?? null
   const covered =
     shutdownSnapshotOffset === null ? starts.filter(each => each.startOffset < endOffset) : starts
-  if (expectedCrc === crc32c(formatEpochs(covered))) return epochs
+  if (expectedCrc === epochsChecksum(covered)) return epochs
   // Retention outdates the checksum of a roll, but not that of a shutdown. The file may then be
   // corrupt, so keep only the entries that the batches can confirm.
   if (expectedCrc !== null && endOffset > segments.active.baseOffset)

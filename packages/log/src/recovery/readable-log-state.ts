@@ -7,6 +7,7 @@ import {
   isShortenedByCompaction,
   hasMatchingSummary,
 } from './sealed-segments.ts'
+import { readStoredBounds } from './stored-bounds.ts'
 import { scanValidBatches } from './valid-batches.ts'
 
 /** The offsets missing from a corrupt log, below its end offset. */
@@ -33,7 +34,8 @@ export interface ReadableLogState {
   /** End offset of the last valid batch. */
   readonly logEndOffset: Offset
   readonly latestEpoch: LeaderEpoch
-  readonly gaps: Gaps
+  /** Null after a read error, which leaves the content of the log unknown. */
+  readonly gaps: Gaps | null
   readonly files: readonly SegmentFile[]
 }
 
@@ -76,15 +78,16 @@ export function scanReadableState(
   let needsUncleanElection = false
   let latestEpoch = noEpoch
   let logEndOffset = logStartOffset
-  for (const [segmentIndex, { file, baseOffset }] of segments.all.entries()) {
+  for (const [segmentIndex, segment] of segments.all.entries()) {
     const endOffset = segments.endOffset(segmentIndex, Infinity)
     if (
       endOffset <= logStartOffset ||
       (segmentIndex < firstScannedIndex && hasMatchingSummary(segments, segmentIndex))
     )
       continue
-    const bounds = { baseOffset, endOffset, minEpoch: latestEpoch, maxEpoch: Infinity }
-    const valid = readSync(scanValidBatches(file, bounds))
+    const stored = readSync(readStoredBounds(segments, segment, checkpoints.previousEndOffset))
+    const bounds = { ...stored, minEpoch: latestEpoch, maxEpoch: Infinity }
+    const valid = readSync(scanValidBatches(segment.file, bounds))
     const gaps = valid.corruptRanges.map(
       ({ offset, nextOffset }) => [offset, nextOffset ?? offset] as const,
     )

@@ -4,7 +4,7 @@
  * and index checksums, stored in the producer snapshot at its end offset. Quarantined bytes are
  * moved to a `…-stray` directory.
  */
-import { ClusterError, type ServingDisk, type Offset } from '@trimaran/common'
+import { ClusterError, noEpoch, type ServingDisk, type Offset } from '@trimaran/common'
 import type { LogConfig } from '../config.ts'
 import type { LogContext, PartitionLogView } from '../directory/context.ts'
 import {
@@ -30,6 +30,7 @@ import { readSync } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments, type QuarantineTarget } from '../segment/segments.ts'
 import { quarantineRanges } from './quarantine-ranges.ts'
+import { LogFiles } from './log-files.ts'
 import { loadEpochs } from './epoch-recovery.ts'
 import {
   checkFirstSegment,
@@ -39,6 +40,7 @@ import {
   markIfUpgraded,
 } from './sealed-segments.ts'
 import { CorruptLogError, scanReadableState } from './readable-log-state.ts'
+import { readStoredBounds } from './stored-bounds.ts'
 import { syncInterruptedTruncation, withTruncationMarker } from './truncation-marker.ts'
 
 /** What the checkpoints and the inventory record about one log. Missing offsets are 0. */
@@ -92,7 +94,8 @@ export function computePreviousEndOffset(
  * point onward is verified, and a torn tail is truncated.
  * @throws CorruptLogError if segments are missing or durable or replicated data is corrupt, because
  * truncating there would lose acknowledged records
- * @throws ClusterError DISK_FAILED if the disk fails
+ * @throws ReadError if a segment cannot be read
+ * @throws ClusterError DISK_FAILED if a write fails
  */
 export function openLogState(
   context: LogContext,
@@ -231,13 +234,20 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
   if (base === undefined) return
   const file = disk.open(`${directory}/${name}`)
   let nextOffset = base
-  const range = { from: 0, to: file.sizeBytes, minOffset: base, verify: false }
+  // A corrupt offset must not make the swap remove later segments. The last one is never a source.
+  const endOffset =
+    new LogFiles(disk, directory).baseOffsets.findLast(each => each > base) ?? Infinity
+  const bounds = { baseOffset: base, endOffset, sizeBytes: file.sizeBytes }
+  const range = { from: 0, to: file.sizeBytes, minOffset: base, bounds, verify: true }
   const scan = scanBatches(file, range, ({ header }) => {
     nextOffset = header.lastOffset + 1
     return true
   })
-  readSync(scan)
-  file.close()
+  try {
+    readSync(scan)
+  } finally {
+    file.close()
+  }
   for (const other of disk.list(directory)) {
     const parsed = parseSegmentFileName(other)
     if (parsed === null || parsed.baseOffset < base || parsed.baseOffset >= nextOffset) continue
@@ -332,7 +342,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
       const snapshot = readSync(segments.snapshotContentAt(segment.baseOffset, producers))
       segments.writeSummary(segments.at(segmentIndex - 1), snapshot)
     }
-    const scan = recoverSegment(segments, segment, { producers, epochs, config: options.config })
+    const scan = recoverSegment(segments, segment, { producers, epochs }, options)
     scannedBytes += segment.sizeBytes
     nextOffset = scan.nextOffset
     if (scan.problem !== null) {
@@ -386,23 +396,29 @@ function recoverSegment(
   into: {
     readonly producers: ProducerStates
     readonly epochs: LeaderEpochs
-    readonly config: LogConfig
   },
+  { config, previousEndOffset }: OpenLogOptions,
 ): { readonly position: number; readonly nextOffset: Offset; readonly problem: string | null } {
-  const { producers, epochs, config } = into
+  const { producers, epochs } = into
+  // `describeOffsetGap` reports an overlap with the next segment, which must not be truncated.
+  const stored = readSync(readStoredBounds(segments, segment, previousEndOffset))
+  const bounds = { ...stored, endOffset: Infinity }
+  // The epochs of deleted segments cannot be verified, so they must not invalidate the log.
+  const minEpoch = segment === segments.first ? noEpoch : epochs.latestEpoch
   const indexes = segments.resetIndexes(segment)
   let nextOffset = segment.baseOffset
-  let epochDecreased = false
-  const range = { from: 0, to: segment.sizeBytes, minOffset: segment.baseOffset, verify: true }
+  const range = {
+    from: 0,
+    to: segment.sizeBytes,
+    minOffset: nextOffset,
+    minEpoch,
+    bounds,
+    verify: true,
+  }
   const scanning = scanBatches(segment.file, range, batch => {
     const { header } = batch
     const epoch = header.partitionLeaderEpoch
-    // The epochs of deleted segments cannot be verified, so they must not invalidate the log.
     if (nextOffset === segments.first.baseOffset && epoch < epochs.latestEpoch) epochs.clear()
-    if (epoch >= 0 && epoch < epochs.latestEpoch) {
-      epochDecreased = true
-      return false
-    }
     // As in rebuildEpochs, a gap belongs to the epoch after it.
     if (epoch >= 0) epochs.assign(epoch, nextOffset)
     segment.indexBatch(header, config.indexIntervalBytes)
@@ -411,8 +427,7 @@ function recoverSegment(
     return true
   })
   const scan = readSync(scanning)
-  const problem = epochDecreased ? 'leader epoch decreased' : scan.problem
-  return { position: scan.position, nextOffset, problem }
+  return { ...scan, nextOffset }
 }
 
 /**

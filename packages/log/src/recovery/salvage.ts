@@ -14,6 +14,7 @@ import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
 import { copyRange, quarantineRanges } from './quarantine-ranges.ts'
 import type { ReadableLogState, SegmentFile } from './readable-log-state.ts'
+import { readStoredBounds } from './stored-bounds.ts'
 import { type CorruptRange, scanValidBatches } from './valid-batches.ts'
 
 /** Maximum number of lost offset ranges that a salvage logs. */
@@ -133,7 +134,14 @@ export class Salvage {
     const scanned = new Segment(baseOffset, file, segments, source.openedAtWallMs)
     scanned.isDetached = true
     const indexes = segments.resetIndexes(scanned)
-    const bounds = { baseOffset, endOffset, minEpoch: epochs.latestEpoch, maxEpoch: this.#maxEpoch }
+    const { logEndOffset } = this.#readableState
+    const stored = yield* readStoredBounds(segments, source, logEndOffset)
+    const bounds = {
+      ...stored,
+      endOffset: Math.min(endOffset, logEndOffset),
+      minEpoch: epochs.latestEpoch,
+      maxEpoch: this.#maxEpoch,
+    }
     const { corruptRanges } = yield* scanValidBatches(file, bounds, batch => {
       const { header } = batch
       if (header.partitionLeaderEpoch >= 0)

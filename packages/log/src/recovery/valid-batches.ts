@@ -5,6 +5,7 @@ import {
   type ScannedBatch,
   type ScanRange,
 } from '../segment/batch-scan.ts'
+import type { SegmentBounds } from '../segment/header-validator.ts'
 import type { ReadableFile, ReadTask } from '../segment/reading.ts'
 
 /** A byte range of a segment file that is not a valid batch. */
@@ -17,13 +18,8 @@ export interface CorruptRange {
   readonly nextOffset: Offset | null
 }
 
-/**
- * The checksum covers neither the offset nor the leader epoch of a batch, so a batch is valid only
- * within these bounds.
- */
-export interface BatchBounds {
-  readonly baseOffset: Offset
-  readonly endOffset: Offset
+/** A batch is valid only within these bounds; see header-validator.ts. */
+export interface BatchBounds extends Omit<SegmentBounds, 'sizeBytes'> {
   readonly minEpoch: LeaderEpoch
   readonly maxEpoch: LeaderEpoch
 }
@@ -46,8 +42,7 @@ export function* scanValidBatches(
   let validEnd = 0
   const acceptBatch = (batch: ScannedBatch): boolean => {
     const { baseOffset, lastOffset, partitionLeaderEpoch: epoch, sizeBytes } = batch.header
-    const isInEpochs = epoch < 0 || (epoch >= latestEpoch && epoch <= bounds.maxEpoch)
-    if (!isInEpochs || lastOffset >= bounds.endOffset) return false
+    if (epoch > bounds.maxEpoch) return false
     if (batch.position > validEnd)
       corruptRanges.push({
         from: validEnd,
@@ -62,7 +57,14 @@ export function* scanValidBatches(
     return true
   }
   for (let from: number | null = 0; from !== null && from < to;) {
-    const range: ScanRange = { from, to, minOffset: nextOffset, verify: true }
+    const range: ScanRange = {
+      from,
+      to,
+      minOffset: nextOffset,
+      minEpoch: latestEpoch,
+      bounds: { ...bounds, sizeBytes: to },
+      verify: true,
+    }
     const { position } = yield* scanBatches(file, range, acceptBatch)
     from = yield* findBatchAfter(file, { from: position, to, minOffset: nextOffset })
   }

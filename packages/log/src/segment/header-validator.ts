@@ -17,6 +17,8 @@ export interface SegmentBounds {
   readonly epochs?: readonly EpochStart[] | undefined
   /** Entries of an offset index that has passed its own checksum. */
   readonly offsetIndex?: Uint8Array | undefined
+  /** In recovery, the last log end offset that was recorded. The log may have grown since. */
+  readonly recordedEndOffset?: Offset
 }
 
 const indexEntryBytes = 8
@@ -63,10 +65,24 @@ export class HeaderValidator {
     if (lastOffset >= this.#bounds.endOffset) return 'offset beyond the end of the segment'
     const indexed = this.#indexedLastOffset(position)
     if (indexed !== null) return indexed === lastOffset ? null : 'offset differs from the index'
+    if (this.#missesRecordedEnd(header, position)) return 'offset beyond the recorded log end'
     if (next === null || next.baseOffset > lastOffset) return null
     // If no offset would make this batch fit between its neighbors, the next one is at fault.
     const fits = this.#nextOffset + lastOffsetDelta < next.baseOffset
     return fits ? 'offset overlaps the next batch' : null
+  }
+
+  /**
+   * The last batch of a recovered log has neither a successor nor an upper bound. A gap before it
+   * is corruption if clearing one bit closes the gap and makes the log end where it was recorded.
+   */
+  #missesRecordedEnd(header: BatchHeader, position: number): boolean {
+    const { recordedEndOffset, sizeBytes } = this.#bounds
+    const endOffset = this.#nextOffset + header.lastOffsetDelta + 1
+    // An end offset of 1 is recorded before the first write, whatever its offsets are.
+    if (endOffset !== recordedEndOffset || endOffset === 1 || header.recordCount === 0) return false
+    if (position + header.sizeBytes < sizeBytes) return false
+    return isSingleBit(BigInt(header.baseOffset) ^ BigInt(this.#nextOffset))
   }
 
   #epochProblem(header: BatchHeader, next: BatchHeader | null): string | null {
@@ -107,6 +123,8 @@ export class HeaderValidator {
     return isIndexed ? baseOffset + int32At(index, at) : null
   }
 }
+
+export const isSingleBit = (value: bigint): boolean => value > 0n && (value & (value - 1n)) === 0n
 
 /** Returns the byte position of the first entry for a batch at or after `position`. */
 function firstEntryFrom(index: Uint8Array, position: number): number {

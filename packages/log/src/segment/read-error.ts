@@ -9,7 +9,7 @@ const resourceErrors = new Set(['EMFILE', 'ENFILE', 'ENOMEM', 'ENOBUFS', 'EAGAIN
 export type FileContent = 'records' | 'derived'
 
 /**
- * A failed read of an open log. Unlike a failed write it leaves the stored state known, so it
+ * A failed read of a log's file. Unlike a failed write it leaves the stored state known, so it
  * affects one replica instead of the log directory.
  */
 export class ReadError extends ClusterError {
@@ -44,3 +44,7 @@ export class ReadError extends ClusterError {
 
 export const systemCodeOf = (error: ClusterError): string =>
   (error.cause as { readonly code?: string } | undefined)?.code ?? error.code
+
+/** True for a read error that the file caused, and not a lack of resources. */
+export const isUnreadable = (error: unknown): error is ReadError =>
+  error instanceof ReadError && error.unreadable !== null

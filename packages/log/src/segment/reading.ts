@@ -1,5 +1,5 @@
 import { ClusterError, type ServingDisk } from '@trimaran/common'
-import { type FileContent, ReadError } from './read-error.ts'
+import { type FileContent, isUnreadable, ReadError } from './read-error.ts'
 
 /** A disk operation in blocking and asynchronous form. */
 export interface DiskRead<T = unknown> {
@@ -66,7 +66,7 @@ export function* readWholeFile(disk: ServingDisk, path: string): ReadTask<Uint8A
       runAsync: () => disk.readFileAsync(path),
     })
   } catch (error) {
-    if (error instanceof ReadError && error.unreadable !== null) return null
+    if (isUnreadable(error)) return null
     throw error
   }
 }
@@ -80,9 +80,18 @@ export type ReadOutcome<T = unknown> = { readonly value: T } | { readonly error:
 export function tryReadSync(read: DiskRead): ReadOutcome {
   try {
     return { value: read.runSync() }
-  } catch (error) {
-    return { error }
+  } catch (failure) {
+    return { error: toReadError(read, failure) ?? failure }
   }
+}
+
+const isInLog = (read: DiskRead): boolean => read.file?.isClosed !== true
+
+/** Returns null unless the disk failed this very read. */
+function toReadError(read: DiskRead, failure: unknown): ReadError | null {
+  const isDiskFailure = failure instanceof ClusterError && failure.code === 'DISK_FAILED'
+  if (!isDiskFailure || read.content === undefined) return null
+  return new ReadError(failure, read.content, async () => isInLog(read) && read.runAsync())
 }
 
 export interface ReadOwner {
@@ -98,12 +107,9 @@ export async function tryReadAsync<T>(
   try {
     return { value: await read.runAsync() }
   } catch (failure) {
-    const isDiskFailure = failure instanceof ClusterError && failure.code === 'DISK_FAILED'
-    if (!isDiskFailure || read.content === undefined) return { error: failure }
-    const isInLog = (): boolean => read.file?.isClosed !== true
-    const error = new ReadError(failure, read.content, async () => isInLog() && read.runAsync())
-    if (isInLog()) owner.onReadError(error)
-    return { error }
+    const error = toReadError(read, failure)
+    if (error !== null && isInLog(read)) owner.onReadError(error)
+    return { error: error ?? failure }
   }
 }
 

@@ -95,7 +95,8 @@ export class MissingRecords {
   /** Returns true if the controller elected this replica despite the reported corruption. */
   maySalvage({ readableState }: CorruptLog, image: PartitionImage): boolean {
     const isAlone = image.leader === this.#context.brokerId && image.isr.length === 1
-    return isAlone && (image.recovering || !readableState.gaps.needsUncleanElection)
+    const { gaps } = readableState
+    return isAlone && gaps !== null && (image.recovering || !gaps.needsUncleanElection)
   }
 
   /** Discards a log's corrupt records. `onReopened` is called once the log is open again. */
@@ -182,7 +183,7 @@ function describeCorruptLog({
     sizeBytes: files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
     logStartOffset,
     logEndOffset,
-    missingCount: Math.max(1, gaps.offsetCount + log.previousEndOffset - logEndOffset),
+    missingCount: Math.max(1, (gaps?.offsetCount ?? 0) + log.previousEndOffset - logEndOffset),
     isCorrupt: true,
   }
 }

@@ -1,0 +1,27 @@
+import type { Offset } from '@trimaran/common'
+import { readSnapshot } from '../producers/snapshots.ts'
+import type { SegmentBounds } from '../segment/header-validator.ts'
+import type { ReadTask } from '../segment/reading.ts'
+import { loadIndexes } from '../segment/segment-indexes.ts'
+import type { Segment } from '../segment/segment.ts'
+import type { Segments } from '../segment/segments.ts'
+
+/**
+ * Returns the bounds for a scan that replaces a segment's indexes. They include the stored offset
+ * index if it is intact, because a new one would confirm a corrupt offset.
+ */
+export function* readStoredBounds(
+  segments: Segments,
+  segment: Segment,
+  recordedEndOffset: Offset,
+): ReadTask<SegmentBounds> {
+  const { baseOffset, sizeBytes } = segment
+  const { context, directory } = segments
+  const { endOffset } = segments.boundsOf(segment)
+  const bounds = { baseOffset, endOffset, sizeBytes }
+  if (segment === segments.active) return { ...bounds, recordedEndOffset }
+  const summary = (yield* readSnapshot(context.disk, directory, endOffset))?.summary
+  if (summary?.baseOffset !== baseOffset || summary.sizeBytes !== sizeBytes) return bounds
+  const indexes = yield* loadIndexes(context.disk, directory, summary)
+  return { ...bounds, offsetIndex: indexes?.offsets.content }
+}

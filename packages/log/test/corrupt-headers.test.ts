@@ -1,0 +1,124 @@
+/** Bit flips in the fields and files that no checksum covers. */
+import { ClusterError } from '@trimaran/common'
+import { expect, test } from 'vitest'
+import { batch, Bench, errorWith, headersIn, topicId } from './support.ts'
+
+const layouts = {
+  contiguous: [0, 2, 4, 6, 8, 10, 12, 14, 16],
+  compacted: [3, 9, 11, 20, 22, 40, 42, 70, 72],
+}
+const batchBytes = batch({ count: 2 }).length
+/** The low bits and a few high bits of the base offset, and of the leader epoch. */
+const offsetBits = [0, 7, 24, 40, 56, 57, 58, 59, 60, 61]
+const epochBits = [96, 103, 120, 121, 122]
+
+/** Three segments of three batches. The leader epoch rises with every second batch. */
+function filled(offsets: readonly number[]) {
+  const bench = new Bench()
+  const paths = offsets.map((baseOffset, at) => {
+    if (at % 3 === 0) bench.log.roll()
+    const timestampMs = 1000 * (at + 1)
+    bench.log.appendAsFollower(batch({ count: 2, baseOffset, leaderEpoch: at >> 1, timestampMs }))
+    return bench.log.fileState.segments.active.file.path
+  })
+  const flip = (at: number, bit: number) =>
+    bench.disk.flipBit(paths[at], (at % 3) * batchBytes * 8 + bit)
+  return { bench, flip }
+}
+
+/** Returns the base offsets that a consumer gets, followed by the code of any error. */
+function consume(bench: Bench, maxBytes: number): (number | string)[] {
+  const seen = []
+  try {
+    for (let offset = 0; offset < bench.log.logEndOffset;) {
+      const headers = headersIn(bench.read(offset, { maxBytes, minOneBatch: true }))
+      seen.push(...headers.map(header => header.baseOffset))
+      offset = headers.at(-1).lastOffset + 1
+    }
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error
+    seen.push(error.code)
+  }
+  return seen
+}
+
+test.each(Object.entries(layouts))(
+  'every reader of a %s log reports a flip',
+  async (_, offsets) => {
+    const { bench, flip } = filled(offsets)
+    await bench.restart()
+    let reportCount = 0
+    bench.directory.onCorruption(() => reportCount++)
+    for (const at of offsets.keys()) {
+      for (let bit = 0; bit < 17 * 8; bit++) {
+        flip(at, bit)
+        reportCount = 0
+        for (const maxBytes of [1, 10_000])
+          expect(consume(bench, maxBytes), `bit ${bit}`).toEqual([
+            ...offsets.slice(0, at),
+            'CORRUPT',
+          ])
+        expect(() => bench.log.offsetForTimestamp(1000 * (at + 1))).toThrow(errorWith('CORRUPT'))
+        expect(() => bench.log.truncateTo(offsets[at])).toThrow(errorWith('CORRUPT'))
+        expect(reportCount).toBe(4)
+        flip(at, bit)
+      }
+    }
+    expect(consume(bench, 1)).toEqual(offsets)
+  },
+)
+
+test.each([...offsetBits, ...epochBits])('compaction does not copy a flip in bit %i', bit => {
+  const { bench, flip } = filled(layouts.compacted)
+  const errors = []
+  bench.directory.onCorruption((_topicId, _partition, error) => errors.push(error.code))
+  flip(4, bit)
+  const pass = bench.log.startCompaction(74, 0, true, { ...bench.config, cleanupCompact: true })
+  expect(() => {
+    while (pass.step());
+  }).toThrow(errorWith('CORRUPT'))
+  expect(errors).toEqual(['CORRUPT'])
+})
+
+test.each([
+  ['contiguous', 'open', 9],
+  ['contiguous', 'recovered', 9],
+  ['compacted', 'open', 6],
+  ['compacted', 'recovered', 6],
+])('a %s log that is %s loses only the batch with a wrong offset', async (layout, mode, count) => {
+  const offsets = layouts[layout]
+  for (let at = 0; at < count; at++) {
+    for (const bit of offsetBits) {
+      const { bench, flip } = filled(offsets)
+      bench.checkpointHighWatermark(bench.log.logEndOffset)
+      await bench.clock.run(200)
+      flip(at, bit)
+      if (mode === 'recovered') bench.kill('process')
+      await bench.directory.salvage(topicId, 0, 4)
+      const kept = headersIn(bench.readAll()).filter(header => header.recordCount > 0)
+      const keptOffsets = kept.map(header => header.baseOffset)
+      expect(keptOffsets, `batch ${at}, bit ${bit}`).toEqual(offsets.toSpliced(at, 1))
+    }
+  }
+})
+
+test.each(['leader-epoch-checkpoint', 'partition.metadata'])(
+  'no flip in %s changes the log',
+  async name => {
+    const offsets = layouts.contiguous
+    for (const isClean of [true, false]) {
+      for (let bit = 0, bitCount = 1; bit < bitCount; bit++) {
+        const { bench } = filled(offsets)
+        await bench.restart()
+        if (isClean) await bench.directory.close({ brokerEpoch: 7 })
+        const path = `${bench.logDirectory}/${name}`
+        bitCount = bench.disk.content(path).length * 8
+        bench.disk.flipBit(path, bit)
+        bench.kill('process')
+        expect(consume(bench, 10_000), `bit ${bit}`).toEqual(offsets)
+        const epochs = offsets.map(offset => bench.log.leaderEpochAt(offset))
+        expect(epochs, `bit ${bit}`).toEqual(offsets.map((_, at) => at >> 1))
+      }
+    }
+  },
+)

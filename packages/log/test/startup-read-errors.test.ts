@@ -1,0 +1,52 @@
+import { ClusterError } from '@trimaran/common'
+import { expect, test } from 'vitest'
+import { batch, type Bench, errorWith, tenBatches, topicId } from './support.ts'
+
+const otherId = 'otherAAAAAAAAAAAAAAAAA'
+
+/** Fails the reads of the log's files, starting with read number `from`. */
+function failReads(bench: Bench, from: number, code = 'EIO'): () => boolean {
+  let count = 0
+  bench.disk.fault = (operation, path) => {
+    if (operation.startsWith('read') && path.startsWith(bench.logDirectory) && count++ >= from)
+      throw new ClusterError('DISK_FAILED', `read ${path}: ${code}`, { cause: { code } })
+    return null
+  }
+  return () => count > from
+}
+
+test.each([true, false])(
+  'a read error at any point of startup affects one log and loses nothing (clean shutdown: %s)',
+  async isClean => {
+    let offlineCount = 0
+    for (let from = 0, hasFailed = () => true; hasFailed(); from++) {
+      const bench = tenBatches()
+      const other = { topicId: otherId, topicName: 'other', partition: 0, config: bench.config }
+      bench.directory.create(other).appendAsLeader(batch(), 0)
+      const records = bench.readAll()
+      await bench.clock.run(200)
+      if (isClean) await bench.directory.close({ brokerEpoch: 7 })
+      bench.disk.crash('process')
+      hasFailed = failReads(bench, from)
+      bench.open()
+      expect(bench.directory.log(otherId, 0).appendAsLeader(batch(), 0).baseOffset).toBe(1)
+      for (const { error, readableState } of bench.directory.corruptLogs()) {
+        offlineCount++
+        expect([error.systemCode, readableState.gaps]).toEqual(['EIO', null])
+        expect(await bench.directory.salvage(topicId, 0, 1)).toBe(false)
+      }
+      bench.disk.fault = () => null
+      await bench.restart()
+      expect(bench.readAll()).toEqual(records)
+      expect([...bench.directory.losses(), ...bench.directory.strayDirectories()]).toEqual([])
+    }
+    expect(offlineCount).toBeGreaterThan(2)
+  },
+)
+
+test('a lack of descriptors is not blamed on a log', () => {
+  const bench = tenBatches()
+  bench.disk.crash('process')
+  failReads(bench, 2, 'EMFILE')
+  expect(() => bench.open()).toThrow(errorWith('DISK_FAILED'))
+})
