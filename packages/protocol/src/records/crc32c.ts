@@ -32,6 +32,11 @@ export function crc32c(bytes: Uint8Array, start: number = 0, end: number = bytes
   return crc32cByTable(bytes, start, end)
 }
 
+/** Returns the CRC-32C of the bytes that gave `crc`, followed by `bytes`. */
+export function extendCrc32c(crc: number, bytes: Uint8Array): number {
+  return nativeCrc32c(bytes, crc) >>> 0
+}
+
 /**
  * Computes the CRC-32C without native code. Exported for the test that compares both
  * implementations.
