@@ -32,6 +32,8 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'feature-updates': ['controller/src/features.ts'],
   'verified-batches': ['broker/src/transactions/verified-batches.ts'],
   salvage: ['log/src/recovery/salvage.ts'],
+  'log-check': ['log/src/scrub/check-log.ts'],
+  scrub: ['replication/src/scrub/{pass,verifier}.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [
     'server/src/http/{cluster-series,profile,jolokia/*}.ts',

@@ -229,6 +229,7 @@ function nodeSnapshots(
       warnings: securityError === undefined ? (nodeFacts?.warnings ?? []) : [securityError.message],
       replicaProblems: nodeFacts?.replicaProblems ?? [],
       logDirs: nodeFacts?.logDirs ?? [],
+      scrub: nodeFacts?.scrub ?? null,
       tier: nodeFacts?.tier ?? null,
       unreachable: nodeFacts?.unreachable ?? [],
     }

@@ -26,6 +26,7 @@ import {
   directoriesOf,
   jbodOf,
   ReplicaManager,
+  Scrubber,
   type HostedPartition,
   type ReplicationStatus,
 } from '@trimaran/replication'
@@ -111,6 +112,7 @@ export class Broker implements MetadataPublisher {
   readonly transactions: Transactions
   readonly shareState: ShareState
   readonly shares: ShareLeader
+  readonly scrubber: Scrubber
   readonly #options: BrokerOptions
   readonly #lifecycle: BrokerLifecycle
   readonly #logDirReporter: LogDirReporter | null
@@ -133,6 +135,7 @@ export class Broker implements MetadataPublisher {
     const reporter = (this.#logDirReporter = this.#createLogDirReporter())
     this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options, reporter), randomUuid(random))
     this.#replicas = createReplicaManager(options, this.metrics, this.#lifecycle)
+    this.scrubber = this.#createScrubber()
     this.#imageWaiters = new ImageWaiters(clock, image)
     this.#recentlyFenced = new RecentlyFencedBrokers(clock)
     const shared = {
@@ -166,6 +169,7 @@ export class Broker implements MetadataPublisher {
       checkStores: ports.checkStores,
       inspection: ports.inspection,
       stalls: this.#stalls,
+      scrubber: this.scrubber,
       groups,
       shareGroups: new ShareGroups(groups, clock),
       shareState: this.shareState,
@@ -190,6 +194,14 @@ export class Broker implements MetadataPublisher {
       groups: () => this.#groups.coordinator.status(),
       transactions: () => this.transactions.status(),
     })
+  }
+
+  #createScrubber(): Scrubber {
+    const { config, ports, logs, hungDisk, areReadsStalled } = this.#options
+    const isStalled = (path: string): boolean =>
+      hungDisk?.stall?.isHung === true || areReadsStalled?.(path) === true
+    const options = { ...ports, config: config.scrub, logs, isStalled, replicas: this.#replicas }
+    return new Scrubber(options, this.metrics.registry)
   }
 
   #createLogDirReporter(): LogDirReporter | null {
@@ -257,6 +269,7 @@ export class Broker implements MetadataPublisher {
   start(): void {
     this.#lifecycle.start()
     this.#stalls.start()
+    this.scrubber.start()
     this.#logDirReporter?.start()
   }
 
@@ -344,6 +357,7 @@ export class Broker implements MetadataPublisher {
   async #stop(): Promise<void> {
     this.#lifecycle.stop()
     this.#stalls.stop()
+    this.scrubber.stop()
     this.#logDirReporter?.stop()
     this.#imageWaiters.stop()
     this.transactions.stop()

@@ -9,7 +9,7 @@ import {
   shareGroupStateTopic,
   transactionStateTopic,
 } from '@trimaran/metadata'
-import type { ReplicaConfig } from '@trimaran/replication'
+import type { ReplicaConfig, ScrubConfig } from '@trimaran/replication'
 
 /** The parts of a node's identity that do not come from its properties. */
 export interface BrokerIdentity {
@@ -76,6 +76,7 @@ export interface BrokerConfig extends BrokerIdentity {
    */
   readonly minReplicationFactors: ReadonlyMap<string, number>
   readonly replication: Omit<ReplicaConfig, 'topic'>
+  readonly scrub: ScrubConfig
   readonly groups: Omit<
     GroupConfig,
     'offsetsPartitionCount' | 'topicIdOf' | 'topics' | 'settingsOf' | 'submitShareState'
@@ -129,6 +130,12 @@ export function brokerConfig(
     shareGroupStateTopic: shareTopic(settings),
     minReplicationFactors: minReplicationFactors(explicitProperties, settings),
     replication: { ...replicationConfig(settings), ...budgets },
+    scrub: {
+      isEnabled: settings.boolean('log.scrub.enable'),
+      initialDelayMs: settings.number('log.scrub.initial.delay.ms'),
+      intervalMs: settings.number('log.scrub.interval.ms'),
+      bytesPerSecond: settings.number('log.scrub.io.max.bytes.per.second'),
+    },
     groups: groupConfig(settings),
     transactions: transactionConfig(settings),
     shareState: shareStateConfig(settings),

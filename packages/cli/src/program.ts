@@ -22,6 +22,7 @@ import { tier } from './program/tier.ts'
 import { topics } from './program/topics.ts'
 import { transactions } from './program/transactions.ts'
 import type { CommandDefinition } from './program/define-command.ts'
+import { verify } from './program/verify.ts'
 import { why } from './program/why.ts'
 import { firstCommand, moveCommandFirst } from './program/argument-order.ts'
 import { bootstrapServerEnvVar, resolveBrokerConnection } from './program/cluster-selection.ts'
@@ -57,6 +58,7 @@ const commands: readonly CommandDefinition[] = [
   tier,
   rebalance,
   reassign,
+  verify,
   strays,
   restore,
   importCommand,

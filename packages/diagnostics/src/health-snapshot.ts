@@ -54,6 +54,12 @@ export interface NodeSnapshot {
   readonly logDirs?: readonly LogDirSnapshot[]
   /** Null or absent if tiered storage is disabled, or the node has not described it. */
   readonly tier?: TierStatus | null
+  /** Null or absent if the node has not described its scrubber. The age is −1 before a pass. */
+  readonly scrub?: {
+    readonly isEnabled: boolean
+    readonly isRunning: boolean
+    readonly lastPassAgeMs: number
+  } | null
   /** The age of the oldest write that its disk has not finished. */
   readonly diskWaitMs: number
   /** The node's own messages, as in `/status`, or the TLS or SASL error that prevented a query. */

@@ -3,7 +3,7 @@ import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, it } from 'vitest'
 import { ReadError } from '../src/index.ts'
 import { checkLog, type CheckOptions } from '../src/scrub/check-log.ts'
-import { Bench, errorWith, marker, tenBatches } from './support.ts'
+import { Bench, errorWith, headersIn, marker, tenBatches } from './support.ts'
 
 const check = async (bench: Bench, options: CheckOptions = {}) =>
   must(await checkLog(bench.log, { repairsDerivedFiles: true, ...options }), 'the log is open')
@@ -74,6 +74,22 @@ describe('checking records', () => {
           expect(Buffer.compare(bench.read(offset, limits), expected[offset]!)).toBe(0)
         }
       }
+  })
+
+  it('visits each batch once if it is ended early and continued', async () => {
+    const bench = await transactionalLog()
+    const visited: number[] = []
+    let calls = 0
+    for (let fromOffset = 0; fromOffset < 33; calls++) {
+      const options = { fromOffset, chunkBytes: 50, shouldEnd: () => true }
+      const result = await check(bench, {
+        ...options,
+        onBatch: each => visited.push(each.baseOffset),
+      })
+      fromOffset = result.endOffset
+    }
+    expect(visited).toEqual(headersIn(bench.readAll()).map(each => each.baseOffset))
+    expect(calls).toBe(18)
   })
 
   it('finds a shortened file', async () => {

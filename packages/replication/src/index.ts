@@ -12,6 +12,8 @@ export {
 } from './metrics.ts'
 export { aboutReplica } from './replica-events.ts'
 export { ReplicaManager } from './replica-manager.ts'
+export type { ScrubConfig } from './scrub/ports.ts'
+export { Scrubber } from './scrub/scrubber.ts'
 export { StepRunner } from './step-runner.ts'
 export type { StrayStatus } from './strays.ts'
 export type { TierReporter } from './tier/status.ts'

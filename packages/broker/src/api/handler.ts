@@ -10,7 +10,12 @@ import type {
 import type { GroupCoordinator, ShareGroups } from '@trimaran/coordinator'
 import type { Image } from '@trimaran/metadata'
 import type { Api, RequestOf, ResponseOf } from '@trimaran/protocol'
-import type { ControllerChannel, LeaderLease, ReplicaManager } from '@trimaran/replication'
+import type {
+  ControllerChannel,
+  LeaderLease,
+  ReplicaManager,
+  Scrubber,
+} from '@trimaran/replication'
 import type { Caller } from '../access/caller.ts'
 import type { Access, AccessResult } from '../access/rules.ts'
 import type { TopicAutoCreator } from '../auto-create.ts'
@@ -70,6 +75,7 @@ export interface BrokerServices extends AdminServices {
   /** Returns −1 until the broker has registered. */
   brokerEpoch(): BrokerEpoch
   readonly replicas: ReplicaManager
+  readonly scrubber: Scrubber
   /** Confirms with the metadata quorum that this broker has not been replaced as a leader. */
   readonly leaderLease: LeaderLease
   readonly groups: GroupCoordinator

@@ -77,6 +77,7 @@ import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
 import { alterTier } from './32002-alter-tier.ts'
 import { restoreCluster } from './32003-restore-cluster.ts'
+import { verifyReplica } from './32004-verify-replica.ts'
 import { withFeatureGate } from './feature-gate.ts'
 import type { AdminContext, Handler, RequestOrigin } from './handler.ts'
 
@@ -160,6 +161,7 @@ const brokerHandlers: readonly Handler[] = [
   describeTopicPartitions,
   alterTier,
   restoreCluster,
+  verifyReplica,
 ]
 
 export const handlers: readonly Handler[] = brokerHandlers.map(withFeatureGate)

@@ -20,6 +20,7 @@ import {
   type Subject,
 } from '@trimaran/diagnostics/incidents'
 import { incidentLines, treeLines } from '@trimaran/diagnostics/incident-text'
+import { scrubStatuses, scrubSummary } from '@trimaran/diagnostics/scrub-summary'
 import { activeConditions } from '@trimaran/diagnostics/cluster-state'
 import {
   sortedUnique,
@@ -117,6 +118,7 @@ const jsonDocument = (
   tellers: sortedUnique(reportingNodes),
   silent: unresponsive,
   isCut: isTruncated,
+  scrub: scrubStatuses(snapshot),
 })
 
 function parseSubject(
@@ -198,6 +200,7 @@ function formatDiagnosis(
       ? paragraph(noEventsText, 'faint')
       : causeTrees,
     remedyLines([...verdict.remedies, ...(stoppedSummary?.remedies ?? [])]),
+    paragraph(scrubSummary(snapshot) ?? '', 'faint'),
     footnotes(report, query, omittedCount).flatMap(note => paragraph(note, 'faint')),
   )
 }

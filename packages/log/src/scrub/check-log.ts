@@ -28,8 +28,6 @@ export interface CheckOptions extends ScanOptions {
   readonly toOffset?: Offset
   /** The default is true. */
   readonly includesActiveSegment?: boolean
-  /** Ends the check with the segment that contains `fromOffset`. */
-  readonly isSingleSegment?: boolean
   /** Whether bad records are reported to the log directory's listener. The default is true. */
   readonly reportsCorruption?: boolean
   /** Also checks the indexes, snapshots and metadata files, and rebuilds the bad ones. */
@@ -71,7 +69,7 @@ class LogChecker {
   readonly #state: LogState
   readonly #options: CheckOptions
   readonly #fromOffset: Offset
-  readonly #toOffset: Offset
+  #toOffset: Offset
   /** The files that belong to no sealed segment are checked with the start of the log. */
   readonly #includesLogFiles: boolean
   #offset: Offset
@@ -85,11 +83,9 @@ class LogChecker {
     this.#state = state
     this.#options = options
     this.#offset = this.#fromOffset = Math.max(options.fromOffset ?? 0, logStartOffset)
-    const first = Math.max(0, segments.floorIndex(this.#offset))
     this.#toOffset = Math.min(
       options.toOffset ?? Infinity,
       options.includesActiveSegment === false ? segments.active.baseOffset : logEndOffset,
-      options.isSingleSegment === true ? segments.endOffset(first, logEndOffset) : Infinity,
     )
     this.#includesLogFiles = this.#fromOffset === logStartOffset
   }
@@ -104,6 +100,8 @@ class LogChecker {
       this.#offset = Math.max(this.#offset, state.logStartOffset)
       if (this.#offset < Math.min(this.#toOffset, state.logEndOffset)) {
         if (!(await this.#checkNextSegment())) return null
+        if (this.#options.shouldEnd?.() === true)
+          this.#toOffset = Math.min(this.#toOffset, this.#offset)
       } else if (needsLogFiles && this.#failed.length === 0) {
         needsLogFiles = false
         const derived = await this.#findBadFiles(state.segments.active, true)
@@ -125,8 +123,9 @@ class LogChecker {
     const check = new SegmentCheck(this.#state, this.#offset, this.#toOffset, this.#options)
     const { segment, badRanges } = check
     const isSealed = segment !== this.#state.segments.active
+    const isAtStart = this.#offset <= Math.max(segment.baseOffset, this.#state.logStartOffset)
     // This comes first, because loading a bad index for the scan would rebuild it unreported.
-    const derived = isSealed ? await this.#findBadFiles(segment, false) : null
+    const derived = isSealed && isAtStart ? await this.#findBadFiles(segment, false) : null
     await check.run()
     if (check.isCanceled) return false
     this.#offset = check.offset

@@ -32,6 +32,8 @@ export interface BadRange {
 export interface ScanOptions {
   /** Awaited after each read, with its size. If it resolves with false, the check is canceled. */
   readonly pace?: (sizeBytes: number) => boolean | Promise<boolean>
+  /** Once this returns true, the check ends early, after at least one batch. */
+  readonly shouldEnd?: () => boolean
   readonly chunkBytes?: number
   /** The number of concurrent reads. The default is one. */
   readonly readsMax?: number
@@ -59,7 +61,7 @@ export class SegmentCheck {
   readonly #file: PooledFile
   readonly #truncationCount: number
   readonly #sizeBytes: number
-  readonly #toOffset: Offset
+  #toOffset: Offset
   readonly #options: ScanOptions
   #fault: { readonly error: ClusterError; readonly position: number } | null = null
 
@@ -125,7 +127,7 @@ export class SegmentCheck {
   }
 
   async #scan(index: IndexEntries): Promise<void> {
-    const { chunkBytes = defaultChunkBytes, readsMax = 1, pace } = this.#options
+    const { chunkBytes = defaultChunkBytes, readsMax = 1, pace, shouldEnd } = this.#options
     const to = this.#sizeBytes
     const { baseOffset } = this.#segment
     const from = this.offset > baseOffset ? floorPosition(index, baseOffset, this.offset) : 0
@@ -164,6 +166,7 @@ export class SegmentCheck {
       this.isCanceled = pace !== undefined && !(await pace(length))
       if (!wantsMore || this.isCanceled) return
       if (length < chunkBytes) break
+      if (shouldEnd?.() === true) this.#toOffset = Math.min(this.#toOffset, this.offset + 1)
     }
     if (!this.isOutdated) stream.end()
   }

@@ -39,6 +39,10 @@ internal.topics.replicas.min | int | -1 | R | >=-1 | If positive, an internal to
 journal.stalled.after.ms | long | 120000 | R | >=100 | Time after which the journal reports a group that commits no progress, or a transaction that stays open.
 log.format | string | json | R |  | Format of the node's application log: json (one line per event) or text.
 log.level | string | info | R |  | Minimum level of the node's application log, or silent.
+log.scrub.enable | boolean | true | R |  | Whether the broker checks its logs for corruption in the background.
+log.scrub.initial.delay.ms | long | 600000 | R | >=0 | Time after startup before the scrubber starts or resumes a pass.
+log.scrub.interval.ms | long | 604800000 | R | >=100 | Time between the starts of two scrub passes.
+log.scrub.io.max.bytes.per.second | long | 8388608 | R | >=1024 | Read rate of the scrubber in each log directory.
 memory.limit.bytes | long | -1 | R | >=-1 | Memory limit of the process, from which buffer sizes are derived; -1 uses the container's limit, and 0 is unlimited.
 node.advertised.listener | string | null | R |  | The host:port advertised to other nodes. By default it is derived from the voters or node.listener.
 node.id.offset | int | 0 | R | >=0 | Added to node.ordinal to compute the node ID.

@@ -158,6 +158,13 @@ const node = struct({
   logDirs: tagged(5, '0+', array(logDir)),
   /** Null while tiered storage is disabled. */
   tier: tagged(6, '0+', nullable(tier), null),
+  /** Null without the broker role. See `ScrubStatus` in `replication/src/scrub/scrubber.ts`. */
+  scrub: tagged(
+    20,
+    '0+',
+    nullable(struct({ isEnabled: boolean, isRunning: boolean, lastPassAgeMs: int64 })),
+    null,
+  ),
 })
 
 const replica = struct({

@@ -11,8 +11,15 @@ import { describeEvents } from './32000-describe-events.ts'
 import { describeNode } from './32001-describe-node.ts'
 import { alterTier } from './32002-alter-tier.ts'
 import { restoreCluster } from './32003-restore-cluster.ts'
+import { verifyReplica } from './32004-verify-replica.ts'
 
-export const privateApis = { describeEvents, describeNode, alterTier, restoreCluster } as const
+export const privateApis = {
+  describeEvents,
+  describeNode,
+  alterTier,
+  restoreCluster,
+  verifyReplica,
+} as const
 
 const privateKeyMin = 32_000
 

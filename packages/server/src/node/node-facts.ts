@@ -41,6 +41,7 @@ export function nodeFacts(sources: FactSources): NodeDetails {
     quorumRecoveredAtMs: parseRecoveryTime(sources.raft.status.history),
     reportsReplicaProblems: true,
     replicaProblems: collectReplicaProblems(sources),
+    scrub: broker?.scrubber.status() ?? null,
     logDirs: sources.logDirs?.describe() ?? [],
   }
 }

@@ -48,6 +48,7 @@ export function nodeConfig(
       'share.coordinator.state.topic.min.isr': options.nodes >= 3 ? '2' : '1',
       'default.replication.factor': replicas,
       'group.initial.rebalance.delay.ms': '0',
+      ...(inMemory && { 'log.scrub.enable': 'false' }),
       // Consumer and share group members receive changes with their next heartbeat, which defaults
       // to every 5 s in Kafka.
       'group.consumer.heartbeat.interval.ms': '200',

@@ -1,0 +1,98 @@
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { leaderClient, start } from '../../testkit/test/support/clusters.ts'
+import { scratchDirectory } from './support/fixtures.ts'
+import { command } from './support/in-process-cli.ts'
+
+const scratch = scratchDirectory()
+const polling = { timeout: 30_000, interval: 200 }
+
+async function filledCluster(name: string, config = {}) {
+  const directory = join(scratch, name)
+  const cluster = await start({
+    inMemory: false,
+    directory,
+    config: { 'log.segment.bytes': 1048576, ...config },
+  })
+  await cluster.createTopic({ name: 'orders', partitions: 2, replicationFactor: 3 })
+  const client = leaderClient(cluster, 'orders', 0)
+  for (let count = 0; count < 25; count++) await client.produce('orders', 0, 'x'.repeat(60_000))
+  const follower = cluster.leaderOf('orders', 0) === 3 ? 2 : 3
+  const pathOf = (kind: string) =>
+    join(directory, `node-${follower}`, 'orders-0', `${'0'.repeat(20)}.${kind}`)
+  const flip = (kind: string, position: number): void => {
+    const bytes = readFileSync(pathOf(kind))
+    bytes[position]! ^= 1
+    writeFileSync(pathOf(kind), bytes, { flag: 'r+' })
+  }
+  const run = (line: string) => command(`${line} -b ${cluster.bootstrapServers}`)
+  return { cluster, follower, pathOf, flip, run }
+}
+
+test('verify finds corruption on a follower, and succeeds once it is repaired', async () => {
+  const { follower, flip, run } = await filledCluster('corrupt')
+  flip('index', 6)
+  const repaired = await run('verify orders')
+  expect(repaired.stdout).toContain('.index was corrupt or missing, and has been repaired')
+  expect(repaired.code).toBe(4)
+  expect((await run('why')).stdout).toContain('Last full scrub: none yet')
+  expect(await run('verify')).toMatchObject({
+    code: 0,
+    stdout: expect.stringContaining('No corruption'),
+  })
+  expect((await run('why')).stdout).toMatch(/Last full scrub: \d+ s ago on nodes 1, 2 and 3\./)
+
+  flip('log', 200_000)
+  const found = await run('verify --json')
+  expect(found.code).toBe(4)
+  expect(
+    JSON.parse(found.stdout).partitions[0].replicas.filter(each => each.badRanges.length > 0),
+  ).toMatchObject([{ nodeId: follower, badRanges: [{ fromOffset: 3, toOffset: 4 }] }])
+  await expect.poll(async () => (await run('verify')).code, polling).toBe(0)
+})
+
+test('verify fails for an unknown topic and for a node that is down', async () => {
+  const { cluster, follower, run } = await filledCluster('down')
+  expect(await run('verify order')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('does not exist'),
+  })
+  await cluster.kill(follower)
+  const { code, stdout } = await run('verify')
+  expect(stdout).toContain(`Not verified on node ${follower}: orders-0, orders-1 (the node did not`)
+  expect(code).toBe(1)
+})
+
+test('verify needs ALTER on the cluster, and does not vouch for hidden topics', async () => {
+  const config = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  }
+  const { run } = await filledCluster('acls', config)
+  const restrict = (resource: string) => run(`acls allow admin all ${resource}`)
+  await run('topics create secret')
+  expect(await restrict('--topic secret')).toMatchObject({ code: 0 })
+  const hidden = await run('verify')
+  expect(hidden).toMatchObject({ code: 1, stdout: expect.stringContaining('may not describe') })
+  expect(hidden.stdout).not.toContain('secret')
+  expect((await run('verify secret')).code).toBe(1)
+  expect((await run('verify orders')).code).toBe(0)
+  await restrict('--cluster')
+  expect(await run('verify orders')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('ALTER'),
+  })
+})
+
+test('the scrubber repairs a replica that no consumer reads', async () => {
+  const config = { 'log.scrub.initial.delay.ms': 0, 'log.scrub.interval.ms': 500 }
+  const { pathOf, flip, run } = await filledCluster('background', config)
+  const intact = readFileSync(pathOf('log')).subarray(0, 300_000)
+  flip('log', 200_000)
+  await expect
+    .poll(() => intact.equals(readFileSync(pathOf('log')).subarray(0, 300_000)), polling)
+    .toBe(true)
+  const { scrub } = JSON.parse((await run('why --json')).stdout)
+  expect(scrub.map(each => each.isEnabled && each.lastPassAgeMs >= 0)).toEqual([true, true, true])
+})

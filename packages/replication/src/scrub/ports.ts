@@ -1,0 +1,49 @@
+import type { Clock, LogEvent, Offset, TopicId } from '@trimaran/common'
+import type { LogDirectory, LogDirs } from '@trimaran/log'
+import type { HostedPartition, PartitionName } from '../types.ts'
+
+export interface ScrubConfig {
+  readonly isEnabled: boolean
+  readonly initialDelayMs: number
+  readonly intervalMs: number
+  /** The limit for each log directory. */
+  readonly bytesPerSecond: number
+}
+
+export interface ScrubOptions {
+  readonly config: ScrubConfig
+  readonly clock: Clock
+  readonly logEvent: LogEvent
+  readonly logs: LogDirectory | LogDirs
+  readonly isStalled: (logDirectory: string) => boolean
+  readonly replicas: {
+    partition(
+      topicId: TopicId,
+      partition: number,
+    ): Pick<HostedPartition, 'isr' | 'highWatermark'> | undefined
+    incompleteReplicas(): readonly PartitionName[]
+  }
+}
+
+/** What background passes and `trimaran verify` share. */
+export interface ScrubContext extends ScrubOptions {
+  readonly totals: { bytes: number; badRanges: number; badFiles: number }
+  readonly directories: ScrubbedDirectory[]
+  isStopped: boolean
+}
+
+export interface ScrubbedDirectory {
+  readonly logs: LogDirectory
+  readonly checkpoint: ScrubCheckpoint
+}
+
+/** A log directory's progress, which is stored as JSON. Times are Unix times, or −1 for never. */
+export interface ScrubCheckpoint {
+  /** When the latest background pass started. */
+  startedAtMs: number
+  /** When the last full pass or full `trimaran verify` ended. */
+  completedAtMs: number
+  /** The partition key of the log at which an unfinished pass continues. Null between passes. */
+  logKey: string | null
+  offset: Offset
+}
