@@ -50,6 +50,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'registry-policy': ['server/src/{exposure/registry,registry/policy}.ts'],
   health: ['server/src/health/health-metrics.ts'],
   inspection: ['server/src/node/node-facts.ts', 'broker/src/access/visible-events.ts'],
+  'request-stalls': ['replication/src/stalls/*.ts'],
   'log-dir-requests': ['replication/src/log-dir-requests.ts'],
   'log-dir-events': ['controller/src/events/log-dir-events.ts'],
   reassignments: ['controller/src/{reassignments,raft-voters}.ts'],

@@ -58,6 +58,7 @@ import { isServedWithStaleMetadata } from './stale-metadata.ts'
 import { StallDetector } from './stalls.ts'
 import { cleanerBackoffMs, ioRates, topicReplicaConfig } from './topic-configs.ts'
 import { Transactions } from './transactions/transactions.ts'
+import { RequestStalls } from './request-stalls.ts'
 
 export interface BrokerOptions {
   readonly nodeId: BrokerId
@@ -113,6 +114,7 @@ export class Broker implements MetadataPublisher {
   readonly shareState: ShareState
   readonly shares: ShareLeader
   readonly scrubber: Scrubber
+  readonly requestStalls: RequestStalls
   readonly #options: BrokerOptions
   readonly #lifecycle: BrokerLifecycle
   readonly #logDirReporter: LogDirReporter | null
@@ -159,7 +161,8 @@ export class Broker implements MetadataPublisher {
     this.#groups = new Groups({ ...shared, persister })
     const groups = this.#groups.coordinator
     this.transactions = new Transactions({ ...shared, groups, peers })
-    this.#stalls = new StallDetector({ ...shared, groups })
+    const requestStalls = (this.requestStalls = new RequestStalls(shared))
+    this.#stalls = new StallDetector({ ...shared, groups, onCheck: () => requestStalls.check() })
     const services: BrokerServices = {
       ...shared,
       clusterId,
@@ -170,6 +173,7 @@ export class Broker implements MetadataPublisher {
       inspection: ports.inspection,
       stalls: this.#stalls,
       scrubber: this.scrubber,
+      requestStalls,
       groups,
       shareGroups: new ShareGroups(groups, clock),
       shareState: this.shareState,

@@ -59,6 +59,8 @@ export interface BrokerConfig extends BrokerIdentity {
   readonly maxRequestPartitionSizeLimit: number
   /** A group without progress, or an open transaction, is reported as stalled after this time. */
   readonly stalledAfterMs: number
+  /** Fetch or produce requests that keep failing are reported as stalled after this time. */
+  readonly requestStalledAfterMs: number
   readonly heartbeatIntervalMs: number
   /**
    * The longer heartbeat interval of a healthy broker with nothing to report, if the controller
@@ -121,6 +123,7 @@ export function brokerConfig(
       .list('group.coordinator.rebalance.protocols')
       .includes('consumer'),
     stalledAfterMs: settings.number('journal.stalled.after.ms'),
+    requestStalledAfterMs: settings.number('request.stalled.after.ms'),
     requestTimeoutMs: settings.number('request.timeout.ms'),
     maxRequestPartitionSizeLimit: settings.number('max.request.partition.size.limit'),
     ...heartbeatIntervals(settings),

@@ -25,6 +25,8 @@ export interface StallsOptions {
   readonly image: () => Image
   readonly replicas: Pick<ReplicaManager, 'partition' | 'partitions'>
   readonly groups: Pick<GroupCoordinator, 'committed'>
+  /** Called at the start of each periodic check. */
+  readonly onCheck?: () => void
 }
 
 interface ObservedOffset {
@@ -80,6 +82,7 @@ export class StallDetector {
     this.#cancel = clock.wakeAt(
       clock.monotonicMs() + config.stalledAfterMs / checksPerTimeout,
       () => {
+        this.#options.onCheck?.()
         if (this.#stepRunner.isIdle) this.#stepRunner.run(this.#check())
         this.start()
       },

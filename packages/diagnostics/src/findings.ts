@@ -17,6 +17,7 @@ import {
   nodeWarnings,
   writesRejected,
 } from './findings/service.ts'
+import { fetchStalled, produceStalled } from './findings/stalled-requests.ts'
 import { tierConflict, tierFailing, tierLag, tierUnavailable } from './findings/tier.ts'
 import type { Remedies } from './remedies.ts'
 import type { ClusterState } from './cluster-state.ts'
@@ -36,6 +37,9 @@ const rules: Readonly<Record<HealthRuleName, HealthRule>> = {
   diskFull,
   tierUnavailable,
   tierConflict,
+  // These symptoms follow the outages that can explain them.
+  fetchStalled,
+  produceStalled,
   hanging: hangingTransactions,
   stuck: stalledGroups,
   tierFailing,

@@ -86,12 +86,16 @@ export interface ReplicaProblem {
   /**
    * `corrupt`: the log is corrupt, unreadable or incomplete. `quarantined`: a stray directory has
    * committed records that the partition lacks. `restored`: an operator has restored such a
-   * directory. `logDirFull`: the replica is in a full directory of a node that has several. The
-   * rules ignore kinds that a later release adds.
+   * directory. `logDirFull`: the replica is in a full directory of a node that has several.
+   * `fetchStalled` and `produceStalled`: such requests keep failing, for any reason.
+   * The rules ignore kinds that a later release adds.
    */
   readonly kind: string
-  /** When the directory was quarantined; −1 if that is unknown or does not apply. */
+  /** When the directory was quarantined or the stall began; otherwise −1. */
   readonly timeMs: number
+  /** The fetch offset and last error of a stall, as in the broker's `StalledPartition`. */
+  readonly offset?: number
+  readonly error?: string
 }
 
 export interface TopicSnapshot {

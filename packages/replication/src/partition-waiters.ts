@@ -15,6 +15,7 @@ export interface DelayedFetch {
   /** The waiters of each requested partition. */
   readonly partitionWaiters: readonly PartitionWaiters[]
   readonly respond: (results: readonly FetchResult[]) => void
+  readonly deadlineMs: number
   timer: Timer | null
   unsubscribe: () => void
   /** The fetch must be completed with whatever data is available. */

@@ -27,7 +27,7 @@
 import { freeBuffer, type TopicId } from '@trimaran/common'
 import type { TopicImage } from '@trimaran/metadata'
 import { apis, errorCodes, type RequestOf, type ResponseOf } from '@trimaran/protocol'
-import type { Acks, AppendPartition, AppendResult } from '@trimaran/replication'
+import type { Acks, AppendPartition, AppendResult, PartitionName } from '@trimaran/replication'
 import { checkTopicId, authorizeEach, type AccessResult } from '../access/rules.ts'
 import { CloseConnection } from '../connection.ts'
 import { type BatchOutcome, checkProduce, type TopicCheck } from '../produce-checks.ts'
@@ -119,9 +119,13 @@ function appendWhenChecked(
   checking: Promise<readonly TopicCheck[]>,
   context: HandlerContext,
 ): Promise<Response | null> {
+  const pending = context.requestStalls.beginProduce(request.acks, () =>
+    requestedPartitions(request, context),
+  )
+  const onChecked = (): void => context.requestStalls.endProduce(pending, null)
   // A failure is handled when this request reaches the head of the queue. Until then it must not
   // count as an unhandled rejection.
-  checking.catch(() => {})
+  checking.then(onChecked, onChecked)
   return inConnectionOrder(context.connection, () =>
     checking.then(checks => verifyAndAppend(request, checks, context)),
   )
@@ -161,7 +165,26 @@ function append(
   // The log retains the records that it still needs, so free the request while waiting for acks.
   freeRecords(request)
   const finish = request.acks === 0 ? closeOnError : buildResponse
-  return acknowledged.then(results => finish(topics, results, context))
+  const pending = context.requestStalls.beginProduce(request.acks, () => appendedPartitions(topics))
+  return acknowledged.then(results => {
+    context.requestStalls.endProduce(pending, results)
+    return finish(topics, results, context)
+  })
+}
+
+const requestedPartitions = ({ topicData }: Request, context: HandlerContext): PartitionName[] =>
+  topicData.flatMap(({ name, topicId, partitionData }) => {
+    const id = context.image().topicsByName.get(name)?.id ?? topicId
+    return partitionData.map(({ index }) => ({ topicId: id, partition: index }))
+  })
+
+function appendedPartitions(topics: readonly CheckedTopic[]): PartitionName[] {
+  const names: PartitionName[] = []
+  for (const { partitions } of topics) {
+    for (const { topic, index, outcome } of partitions)
+      if (topic && typeof outcome === 'number') names.push({ topicId: topic.id, partition: index })
+  }
+  return names
 }
 
 function freeRecords({ topicData }: Request): void {

@@ -37,6 +37,7 @@ import type { Transactions } from '../transactions/transactions.ts'
 import type { Verification } from '../transactions/verification.ts'
 import type { ReadEvents } from './32000-describe-events.ts'
 import type { CheckStores } from './tls-store-changes.ts'
+import type { RequestStalls } from '../request-stalls.ts'
 
 /**
  * The services that admin request handlers need. Every node provides them, with or without the
@@ -86,6 +87,7 @@ export interface BrokerServices extends AdminServices {
   readonly transactions: Transactions
   /** Verifies transactional writes with the transaction coordinator (KIP-890). */
   readonly verification: Verification
+  readonly requestStalls: RequestStalls
   readonly consumerSessions: ConsumerSessions
   /** Preserves the order of batches that arrive just before this broker becomes the leader. */
   readonly earlyBatches: EarlyBatches

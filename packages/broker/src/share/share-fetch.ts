@@ -280,7 +280,11 @@ export class ShareFetch implements Waiter {
   #finish(): void {
     this.#phase = 'responded'
     if (this.#timer !== null) this.#context.timers.cancel(this.#timer)
-    for (const partition of this.#partitions) partition.waiters.delete(this)
+    const { stalls } = this.#context.replicas.reads
+    for (const partition of this.#partitions) {
+      partition.waiters.delete(this)
+      stalls.onShareFetch(partition.key, partition.lacksState && !this.#deliveries.has(partition))
+    }
     this.#result.resolve(this.#deliveries)
   }
 }

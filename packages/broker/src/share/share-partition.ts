@@ -125,6 +125,13 @@ export class SharePartition {
     )
   }
 
+  /** True if there may be records to deliver, but the state cannot be loaded or stored. */
+  get lacksState(): boolean {
+    const active = this.#leadership?.active
+    if (active) return active.writer.isFailing && active.window.nextOffset < this.visibleEnd
+    return (this.#leaderReplica?.logStartOffset ?? 0) < this.visibleEnd
+  }
+
   get isReady(): boolean {
     const active = this.#leadership?.active
     if (!active || this.isBeingRead || active.writer.isFailing) return false

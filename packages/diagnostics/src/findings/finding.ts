@@ -28,6 +28,8 @@ export type HealthRuleName =
   | 'diskFull'
   | 'tierUnavailable'
   | 'tierConflict'
+  | 'fetchStalled'
+  | 'produceStalled'
   | 'hanging'
   | 'stuck'
   | 'tierFailing'

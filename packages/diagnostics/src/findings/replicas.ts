@@ -15,7 +15,7 @@ type NodeProblem = ReplicaProblem & { readonly node: NodeId }
 
 export const collectReplicaProblems = (
   { snapshot }: ClusterState,
-  kind: 'corrupt' | 'quarantined' | 'restored',
+  kind: 'corrupt' | 'quarantined' | 'restored' | 'fetchStalled' | 'produceStalled',
 ): NodeProblem[] =>
   (snapshot?.nodes ?? []).flatMap(({ id, replicaProblems }) =>
     replicaProblems.filter(each => each.kind === kind).map(each => ({ ...each, node: id })),

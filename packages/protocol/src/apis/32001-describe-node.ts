@@ -146,7 +146,16 @@ const node = struct({
   replicaProblems: tagged(
     1,
     '0+',
-    array(struct({ topic: string, partition: int32, kind: string, timeMs: int64 })),
+    array(
+      struct({
+        topic: string,
+        partition: int32,
+        kind: string,
+        timeMs: int64,
+        offset: tagged(0, '0+', int64, -1),
+        error: tagged(1, '0+', string),
+      }),
+    ),
   ),
   /** True if the response omits topics that the caller may not describe. */
   hasHiddenTopics: tagged(2, '0+', boolean),

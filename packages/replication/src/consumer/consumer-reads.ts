@@ -15,6 +15,8 @@ import { clampToLogStart, findConsumerDivergence } from '../epoch-ends.ts'
 import { leaderEpochError, type PartitionTable } from '../partition-table.ts'
 import type { DelayedFetch, PartitionWaiters } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
+import type { RequestStall } from '../stalls/failure-streaks.ts'
+import { FetchStalls } from '../stalls/fetch-stalls.ts'
 import type { StorageErrors } from '../storage-errors.ts'
 import type {
   FetchPartition,
@@ -57,6 +59,7 @@ import {
 } from './fetch-source.ts'
 
 interface ConsumerReadContext extends FileFetchContext, FetchSources {
+  readonly brokerId: BrokerId
   readonly table: PartitionTable
   readonly storageErrors: Pick<
     StorageErrors,
@@ -85,11 +88,25 @@ export class ConsumerReads {
   readonly #context: ConsumerReadContext
   readonly purgatory: FetchPurgatory
   readonly #files: FileFetches
+  #stalls: FetchStalls | null = null
 
   constructor(context: ConsumerReadContext) {
     this.#context = context
     this.#files = new FileFetches(context, request => this.#findDiskReads(request))
     this.purgatory = new FetchPurgatory(context.clock, context.timers, fetch => this.#retry(fetch))
+  }
+
+  /** Created on first use, so that a broker whose fetches succeed does not load its code. */
+  get stalls(): FetchStalls {
+    return (this.#stalls ??= new FetchStalls(this.#context))
+  }
+
+  /** Lists the fetches that have returned no records for `thresholdMs`, although there are some. */
+  listStalls(thresholdMs: number): Iterable<RequestStall> {
+    if (this.#stalls === null && this.purgatory.size === 0) return []
+    const blockedSinceMs = (fetch: DelayedFetch): number =>
+      this.#files.lastProgressMs(fetch) ?? fetch.deadlineMs
+    return this.stalls.list(thresholdMs, this.purgatory.delayedFetches, blockedSinceMs)
   }
 
   #retry(fetch: DelayedFetch): AttemptResult | Promise<AttemptResult> {
@@ -271,6 +288,9 @@ export class ConsumerReads {
         sizeBytes === 0 && attempt.hasCapacity,
       )
       results.push(result)
+      if (result.records.length > 0) this.#stalls?.onRecords(part)
+      else if (mayBeStalled(part, request, result, sizeBytes === 0))
+        this.stalls.onNoRecords(part, request.isolation, result)
       sizeBytes += result.records.length
       // Batches emptied by compaction must not wake a consumer, which would fetch them in a busy
       // loop.
@@ -353,7 +373,11 @@ export class ConsumerReads {
     try {
       return toResult(partition, this.#readFromSource(partition, part, limits, files))
     } catch (error) {
-      if (!(error instanceof ClusterError)) throw error
+      if (!(error instanceof ClusterError)) {
+        const outcome = { errorCode: errorCodes.UNKNOWN_SERVER_ERROR }
+        this.stalls.onNoRecords(part, request.isolation, outcome)
+        throw error
+      }
       return this.#failed(part, this.#context.storageErrors.codeForReadError(partition, error))
     }
   }
@@ -439,6 +463,21 @@ export class ConsumerReads {
 
 const mayServe = ({ leading, following }: Partition, { allowFollower }: FetchRequest): boolean =>
   leading !== null || (following !== null && allowFollower)
+
+/**
+ * Rules out the usual reasons for an empty result: the consumer is at the end of the log, or the
+ * next batch does not fit. The first partition of a response gets a batch of any size, and clients
+ * and fetch sessions rotate their partitions.
+ */
+function mayBeStalled(
+  part: FetchPartition,
+  { isolation }: FetchRequest,
+  result: FetchResult,
+  isFirst: boolean,
+): boolean {
+  if (result.errorCode !== errorCodes.NONE || result.waitsFor !== undefined) return true
+  return isFirst && !result.diverging && part.fetchOffset < visibleEndOffset(result, isolation)
+}
 
 const noOffset: Offset = -1
 

@@ -30,6 +30,10 @@ export class FetchPurgatory {
     this.#endOfIteration = new EndOfIterationTask(clock, () => this.#tryWoken())
   }
 
+  get delayedFetches(): Iterable<DelayedFetch> {
+    return this.#delayedFetches
+  }
+
   get size(): number {
     return this.#delayedFetches.size
   }
@@ -49,6 +53,7 @@ export class FetchPurgatory {
         requester,
         partitionWaiters,
         respond,
+        deadlineMs: this.#clock.monotonicMs() + request.maxWaitMs,
         timer: null,
         unsubscribe: () => {},
         mustComplete: request.maxWaitMs <= 0,
@@ -56,8 +61,7 @@ export class FetchPurgatory {
       }
       this.#delayedFetches.add(fetch)
       for (const waiters of partitionWaiters) waiters.addFetch(fetch)
-      const deadlineMs = this.#clock.monotonicMs() + request.maxWaitMs
-      fetch.timer = this.#timers.scheduleAt(deadlineMs, () => this.#expire(fetch))
+      fetch.timer = this.#timers.scheduleAt(fetch.deadlineMs, () => this.#expire(fetch))
       fetch.unsubscribe = requester.onClose(() => this.#expire(fetch))
       if (attemptImmediately) this.#tryComplete(fetch)
     })

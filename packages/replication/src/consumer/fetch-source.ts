@@ -17,6 +17,8 @@ export type SourceResult = Fetched<FetchResult['records']> &
 
 /** Reads from tiered storage. No method waits for the object store. */
 export interface RemoteRecords {
+  /** When a remote read last made progress or waited for its quota. */
+  readonly lastProgressMs: number
   /** False if the next visible records are known to be in the local log. */
   isRemote(partition: Partition, fetchOffset: Offset, endOffset: Offset): boolean
   /** Returns only records that are already downloaded. */

@@ -54,6 +54,12 @@ export class FileFetches {
   readonly #context: FileFetchContext
   readonly #coldSlots = new Semaphore(coldFetchesMax)
   readonly #coldReadThrottle: ColdReadThrottle
+  readonly #loads = new Map<
+    PendingFetch,
+    { readonly sinceMs: number; readonly isQueued: boolean }
+  >()
+  /** When a queued fetch last started to read. */
+  #dequeuedMs = -Infinity
 
   /** `findDiskReads` lists the partitions to read from disk, in request order. */
   constructor(context: FileFetchContext, findDiskReads: (request: FetchRequest) => DiskRead[]) {
@@ -76,21 +82,32 @@ export class FileFetches {
     let coldBytes = 0
     for (const { part, log, offset } of diskReads)
       if (log.isCold(offset)) coldBytes += Math.max(part.maxBytes, 1)
-    if (coldBytes === 0) return this.#load(pending.requester, reserveMemory(), respond)
+    if (coldBytes === 0) return this.#load(pending, reserveMemory(), respond)
+    const { clock } = this.#context
+    this.#loads.set(pending, { sinceMs: clock.monotonicMs(), isQueued: true })
     return this.#coldSlots.run(async () => {
       const fitted = reserveMemory()
       if (fitted.hasCapacity) {
         await this.#coldReadThrottle.acquire(Math.min(coldBytes, fitted.request.maxBytes))
       }
-      return this.#load(pending.requester, fitted, respond)
+      this.#dequeuedMs = clock.monotonicMs()
+      return this.#load(pending, fitted, respond)
     })
   }
 
+  /** Returns when the load of a fetch, or the queue ahead of it, last made progress. */
+  lastProgressMs(pending: PendingFetch): number | undefined {
+    const load = this.#loads.get(pending)
+    return load?.isQueued === true ? Math.max(load.sinceMs, this.#dequeuedMs) : load?.sinceMs
+  }
+
   async #load<T>(
-    requester: Requester,
+    original: PendingFetch,
     fitted: FittedRequest,
     respond: (fitted: FittedRequest, loaded: LoadedReads) => T,
   ): Promise<T> {
+    const { requester } = original
+    this.#loads.set(original, { sinceMs: this.#context.clock.monotonicMs(), isQueued: false })
     const pending = { request: fitted.request, requester }
     const loaded = new Map<FetchPartition, FileFetch>()
     const { stalledDirs } = this.#context
@@ -106,6 +123,7 @@ export class FileFetches {
       if (hasRecords || unloaded.length === 0) break
       if ((await loadPartitions(unloaded, pending, loaded, stalledDirs)) === 'enough') break
     }
+    this.#loads.delete(original)
     return respond(fitted, loaded)
   }
 }

@@ -60,6 +60,10 @@ export class RemoteFetches implements RemoteRecords {
     return { ...request, maxWaitMs, minBytes: 1 }
   }
 
+  get lastProgressMs(): number {
+    return this.#reader.lastProgressMs
+  }
+
   isRemote(partition: Partition, fetchOffset: Offset, endOffset: Offset): boolean {
     const position = this.#remotePosition(partition, fetchOffset)
     if (position === null) return false
@@ -74,7 +78,8 @@ export class RemoteFetches implements RemoteRecords {
       const records = copyIfSparse(fetched.records)
       return records === fetched.records ? fetched : { ...fetched, records: markOwned(records) }
     }
-    if (read.kind === 'pending') return { ...emptyFetchResult(limits), waitsFor: 'download' }
+    if (read.kind === 'pending')
+      return { ...emptyFetchResult(limits), waitsFor: read.isRetry ? 'objectStore' : 'download' }
     // If the uploaded records end below the local log start offset, the offsets in between are
     // unavailable. They are skipped only once an uploaded segment shows that they have no records.
     if (read.kind === 'failed' || read.offset < position.localStartOffset)

@@ -76,7 +76,9 @@ function nodeSnapshot(
     diskWaitMs: status?.diskWaitMs ?? 0,
     warnings: status?.warnings ?? [],
     unreachable: status?.unreachable ?? [],
-    replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? [], inFullDirs ?? []),
+    replicaProblems: replicaProblems(corrupt ?? [], status?.strays ?? [], inFullDirs ?? []).concat(
+      status?.stalledPartitions ?? [],
+    ),
     logDirs: status?.logDirs ?? [],
     // The status of tiered storage.
     tier: status?.tier ?? null,

@@ -18,6 +18,7 @@ import type {
   LifecycleState,
   ReplicationStatus,
   StrayStatus,
+  StalledPartition,
 } from '@trimaran/broker'
 import type { ControllerRequests, ElectionBlocker, Image, QuorumReplica } from '@trimaran/metadata'
 import { isInOfflineLogDir } from '@trimaran/metadata'
@@ -87,6 +88,8 @@ export interface NodeStatus {
   readonly partitions: readonly PartitionStatus[]
   /** The quarantined logs (`…-stray` directories) in this node's data directory. */
   readonly strays: readonly StrayStatus[]
+  /** The partitions on which fetch or produce requests keep failing. Older nodes omit it. */
+  readonly stalledPartitions?: readonly StalledPartition[]
 }
 
 export type { StrayStatus }
@@ -217,6 +220,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
       })),
     partitions,
     strays: broker?.replicas.strays() ?? [],
+    stalledPartitions: broker?.requestStalls.list() ?? [],
   }
 }
 

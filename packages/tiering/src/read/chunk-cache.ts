@@ -119,7 +119,7 @@ export class ChunkCache {
 
   /** True if a download would start now, and leave at most `fraction` of the cache in use. */
   canPrefetch(sizeBytes: number, fraction: number): boolean {
-    if (this.#queue.length > 0 || !this.#downloads.hasIdleSlot || this.#isThrottled()) return false
+    if (this.#queue.length > 0 || !this.#downloads.hasIdleSlot || this.isThrottled()) return false
     const nowMs = this.#context.clock.monotonicMs()
     let neededBytes = this.#sizeBytes + this.#chargeFor(sizeBytes)
     for (const cached of this.#chunks.values())
@@ -160,7 +160,7 @@ export class ChunkCache {
     for (let next; (next = this.#queue[0]);) {
       const { sizeBytes } = next.location.entry
       const chargedBytes = this.#chargeFor(sizeBytes)
-      if (this.#isThrottled() || !this.#evictFor(chargedBytes)) return this.#scheduleQueueCheck()
+      if (this.isThrottled() || !this.#evictFor(chargedBytes)) return this.#scheduleQueueCheck()
       this.#queue.shift()
       this.#quota?.take(sizeBytes, this.#context.clock.monotonicMs())
       this.#sizeBytes += chargedBytes
@@ -189,7 +189,7 @@ export class ChunkCache {
     }
   }
 
-  #isThrottled(): boolean {
+  isThrottled(): boolean {
     const rate = this.#context.config().fetchBytesPerSecond
     const nowMs = this.#context.clock.monotonicMs()
     if (rate >= Number.MAX_SAFE_INTEGER) this.#quota = null

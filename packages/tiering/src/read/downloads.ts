@@ -48,6 +48,7 @@ const problemKey = ({ topicName, log }: RemoteSource): string => `${topicName}/$
  * store that is slower than a fetch's wait still makes progress.
  */
 export class Downloads {
+  lastSuccessMs = -Infinity
   readonly #context: ReadContext
   readonly #downloads = new Map<string, Download>()
   readonly #problems = new BoundedMap<ReadFailure>(() => allProblemsBytesMax)
@@ -73,6 +74,12 @@ export class Downloads {
     if (download === undefined) return null
     if (wake !== undefined) download.waiters.add(wake)
     return download.error ?? 'pending'
+  }
+
+  /** True if the partition's last request failed, for a reason that may apply to this object. */
+  hasFailed(key: string, source: RemoteSource): boolean {
+    const problem = this.#problems.get(problemKey(source))
+    return problem !== undefined && (problem.key === key || !isMissingOrCorrupt(problem.error))
   }
 
   /** Runs `work` in the background, unless it is running, has just failed or the queue is full. */
@@ -103,6 +110,7 @@ export class Downloads {
     })
     try {
       const result = await send()
+      this.lastSuccessMs = this.#context.clock.monotonicMs()
       this.#reportSuccess(key, source)
       return result
     } catch (error) {

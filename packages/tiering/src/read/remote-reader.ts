@@ -42,8 +42,8 @@ interface Exhausted {
 export type RemoteRead =
   /** The records are a view of a cached chunk, and stay valid until the caller frees them. */
   | { readonly kind: 'records'; readonly fetched: Fetched }
-  /** An object is not downloaded yet, possibly because of a transient failure. */
-  | { readonly kind: 'pending' }
+  /** An object is not downloaded yet, with `isRetry` because of a failure. */
+  | { readonly kind: 'pending'; readonly isRetry: boolean }
   | { readonly kind: 'failed'; readonly error: ObjectStoreError }
   | Exhausted
 
@@ -70,6 +70,7 @@ export class RemoteReader {
   readonly #catalog: Catalog
   readonly #chunks: ChunkCache
   readonly #cursors: Cursors
+  #lastHitMs = -Infinity
 
   constructor(context: ReadContext) {
     this.#context = context
@@ -84,6 +85,15 @@ export class RemoteReader {
     return this.#chunks.sizeBytes
   }
 
+  /**
+   * When a read last made progress or waited for the download quota. Cache hits count, because
+   * downloads wait for the memory of chunks that are still being consumed.
+   */
+  get lastProgressMs(): number {
+    if (this.#chunks.isThrottled()) return this.#context.clock.monotonicMs()
+    return Math.max(this.#downloads.lastSuccessMs, this.#lastHitMs)
+  }
+
   /** Returns batches of one cached chunk. It starts no download. */
   read(position: RemotePosition, limits: FetchLimits): RemoteRead {
     const { source, fetchOffset } = position
@@ -93,9 +103,11 @@ export class RemoteReader {
     if (found.kind === 'miss') {
       const error = this.#downloads.watch(found.target.key, source)
       const hasFailed = error instanceof ObjectStoreError && !isTransientError(error)
-      return hasFailed ? { kind: 'failed', error } : { kind: 'pending' }
+      if (hasFailed) return { kind: 'failed', error }
+      return { kind: 'pending', isRetry: this.#downloads.hasFailed(found.target.key, source) }
     }
     const { chunk, at, target } = found
+    this.#lastHitMs = cursor.usedMs
     const { fetched, nextOffset } = takeBatches(chunk, at, limits)
     const sizeBytes = fetched.records.length
     if (sizeBytes > 0) this.#cursors.save(source, { ...cursor, nextOffset, sizeBytes })
