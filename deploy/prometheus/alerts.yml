@@ -78,6 +78,20 @@ groups:
           severity: critical
         annotations:
           summary: Another cluster uses the same tier in the object store.
+      - alert: TrimaranFetchesStalled
+        expr: max by (job, namespace) (trimaran_health_condition{rule="fetchStalled"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Fetches below the high watermark keep returning no records.
+      - alert: TrimaranWritesStalled
+        expr: max by (job, namespace) (trimaran_health_condition{rule="produceStalled"}) == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Produce requests keep timing out or failing.
       - alert: TrimaranTransactionHanging
         expr: max by (job, namespace) (trimaran_health_condition{rule="hanging"}) == 1
         for: 5m
@@ -156,3 +170,15 @@ groups:
           severity: critical
         annotations:
           summary: Prometheus cannot scrape {{ $labels.instance }}.
+      # Service discovery removes the targets of deleted pods, so they have no `up` series.
+      - alert: TrimaranMetricsAbsent
+        expr: >-
+          group by (job, namespace) (last_over_time(trimaran_health_status{status="healthy"}[7d]))
+          unless on (job, namespace) trimaran_health_status
+          or group(absent_over_time(trimaran_health_status{status="healthy"}[7d]))
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: No node of the cluster reports metrics, so its other alerts cannot fire.
+          description: If the cluster was removed on purpose, silence this alert for seven days.

@@ -21,7 +21,7 @@ test('each rule has an alert, and each alert uses a series that a node exports',
   const metrics = await (await fetch(`${await httpOf(await start({ nodes: 1 }))}/metrics`)).text()
   const series = metrics.match(/^\w\S+/gm)
   const known = new Set([...series, ...series.map(each => each.split('{')[0])])
-  const expressions = read('deploy/prometheus/alerts.yml').match(/(?<=expr: ).*/g)
+  const expressions = read('deploy/prometheus/alerts.yml').match(/(?<=expr: ).*(\n {10}.*)*/g)
   const selectors = expressions.flatMap(each => each.match(/trimaran_\w+(\{.*?\})?/g) ?? each)
   expect(selectors.filter(each => !known.has(each))).toEqual([])
   const withoutSelector = ruleNames.filter(

@@ -90,6 +90,17 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     expect(warningsOf(await render({}, ...sets.split(' ')))).toEqual([])
   })
 
+  test('alerts on absent metrics if the cluster supports alerting rules', async () => {
+    const metrics = { serviceMonitor: { enabled: true } }
+    const supported = ['--api-versions', 'monitoring.coreos.com/v1/PrometheusRule']
+    expect(await render({ metrics }, ...supported)).toContain(
+      'expr: absent(trimaran_health_status{job="kafka-pods", namespace="shop"})',
+    )
+    expect(await render({ metrics })).not.toContain('PrometheusRule')
+    metrics.serviceMonitor.alertIfAbsent = false
+    expect(await render({ metrics }, ...supported)).not.toContain('PrometheusRule')
+  })
+
   test('trusts no loopback request, and scrapes over TLS if the HTTP port has it', async () => {
     const metrics = { serviceMonitor: { enabled: true } }
     const usual = await render({ metrics })

@@ -157,6 +157,9 @@ metrics:
   serviceMonitor:
     # Create a ServiceMonitor for the Prometheus Operator.
     enabled: false
+    # Also create a PrometheusRule, with the same labels, that fires while no node reports metrics.
+    # It is omitted if the cluster lacks that resource type.
+    alertIfAbsent: true
     interval: 30s
     labels: {}
 

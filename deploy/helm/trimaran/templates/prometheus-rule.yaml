@@ -1,0 +1,25 @@
+{{- $monitor := .Values.metrics.serviceMonitor }}
+{{- /* Some collectors install the ServiceMonitor resource type without PrometheusRule. */}}
+{{- $isSupported := .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule" }}
+{{- if and $monitor.enabled $monitor.alertIfAbsent $isSupported }}
+{{- $name := include "trimaran.name" . }}
+apiVersion: monitoring.coreos.com/v1
+kind: PrometheusRule
+metadata:
+  {{- include "trimaran.metadata" (list . $name) | nindent 2 }}
+    {{- with $monitor.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  groups:
+    - name: trimaran-release
+      rules:
+        # The rule names this release, so it needs no earlier samples and never expires.
+        - alert: TrimaranReleaseMetricsAbsent
+          expr: absent(trimaran_health_status{job="{{ $name }}-pods", namespace="{{ .Release.Namespace }}"})
+          for: 5m
+          labels:
+            severity: critical
+          annotations:
+            summary: No node of the release reports metrics, so its other alerts cannot fire.
+{{- end }}
