@@ -19,8 +19,9 @@ export class BadDisks extends Nodes {
   readonly #hung = new Map()
   #settings = {}
 
-  static async start(nodeCount = 3, settings = {}, configs = {}) {
+  static async start(nodeCount = 3, settings = {}, configs = {}, objectStore = undefined) {
     const nodes = new BadDisks()
+    nodes.objectStore = objectStore
     nodes.ids = [1, 2, 3].slice(0, nodeCount)
     nodes.#settings = {
       'replica.lag.time.max.ms': String(timeoutMs),

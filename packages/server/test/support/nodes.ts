@@ -67,6 +67,7 @@ export class Nodes {
       random: this.random.fork(this.random.between(0, 1e6)),
       disk,
       secondaryLogDirs,
+      objectStore: this.objectStore,
       snapshotLoadSlices: this.snapshotLoadSlices,
       durable: store.load(),
       store: {
