@@ -190,7 +190,11 @@ export class Broker implements MetadataPublisher {
       metrics: this.metrics,
     }
     this.#dispatcher = new Dispatcher(services, handlers)
-    registerBrokerGauges(this.metrics.registry, clock, {
+    this.#registerGauges(services)
+  }
+
+  #registerGauges(services: BrokerServices): void {
+    registerBrokerGauges(this.metrics.registry, services.clock, {
       state: () => this.#lifecycle.state,
       replication: () => this.#replicas.status(),
       strays: () => this.#replicas.strays(),
