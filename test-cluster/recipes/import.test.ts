@@ -1,4 +1,4 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import * as kafka from '../../packages/kafka-import/test/support/kafka-node.ts'
@@ -56,4 +56,72 @@ test.runIf(hasKcat)(
     expect(consumed.stdout).toBe('a\nb\nc\n')
   },
   90_000,
+)
+
+test.runIf(hasKcat)(
+  "brokers keep their minimum ISR under a dedicated controller, and the import's advice on corruption works",
+  async () => {
+    const port = await allocatePorts()
+    const cluster = new ChildCluster({
+      port,
+      nodes: 3,
+      settings: {
+        'cluster.id': kafka.clusterId,
+        'controller.quorum.voters': `3@127.0.0.1:${port + 13}`,
+      },
+      settingsOf: id => ({
+        'process.roles': id === 3 ? 'controller' : 'broker',
+        'min.insync.replicas': id === 3 ? '1' : '2',
+        listeners:
+          id === 3 ? `CONTROLLER://127.0.0.1:${port + 13}` : `PLAINTEXT://127.0.0.1:${port + id}`,
+        'node.listener': `127.0.0.1:${port + 10 + id}`,
+      }),
+    })
+    onTestFinished(() => cluster.down())
+    const values = [
+      kafka.broker(1),
+      kafka.broker(2),
+      ...kafka.topic('orders', [1, 2]),
+      ...kafka.topic('single'),
+    ]
+    for (const node of cluster.nodes) {
+      const source = join(node.directory, 'kafka')
+      kafka.formatDirectory(source, node.nodeId)
+      kafka.writeMetadataLog(source, [{ epoch: 1, values }], [3])
+      kafka.writeFiles(source, {
+        'recovery-point-offset-checkpoint': '0\n2\norders 0 3\nsingle 0 3\n',
+      })
+      const command = [cliMain, 'import', source, '-c', node.writeConfig()]
+      if (node.nodeId === 2) kafka.writePartition(source, 'orders', ['a', 'b', 'c'])
+      if (node.nodeId === 1) {
+        for (const topic of ['orders', 'single']) {
+          kafka.writePartition(source, topic, ['a', 'b', 'c'])
+          const segment = join(source, `${topic}-0`, kafka.firstSegment)
+          writeFileSync(segment, readFileSync(segment).fill('corrupt', 30, 37))
+        }
+        expect(await run(process.execPath, command)).toMatchObject({
+          code: 1,
+          stderr: expect.stringMatching(/orders-0 .* rebuilt.*single-0 .* offline/s),
+        })
+        command.push('--skip-verification')
+      }
+      await runOk(process.execPath, command)
+    }
+
+    for (const node of cluster.nodes) node.start()
+    const bootstrap = ['-b', `127.0.0.1:${port + 1}`]
+    const listing = async () => (await run('kcat', ['-L', ...bootstrap])).stdout
+    const consume = async (topic: string) =>
+      (await runOk('kcat', ['-C', '-e', '-q', '-t', topic, ...bootstrap])).stdout
+    await expect.poll(listing, { timeout: 40_000, interval: 300 }).toMatch(/isrs: \d,\d/)
+    expect(await consume('orders')).toBe('a\nb\nc\n')
+    const elect = 'elect --type unclean --topic single --partition 0'.split(' ')
+    await runOk(process.execPath, [cliMain, ...elect, ...bootstrap])
+    expect(await consume('single')).toBe('b\nc\n')
+
+    await cluster.node(2).stop()
+    const produce = ['-P', '-t', 'orders', '-X', 'retries=0', ...bootstrap]
+    expect((await run('kcat', produce, { input: 'd' })).stderr).toContain('in-sync replicas')
+  },
+  120_000,
 )

@@ -6,6 +6,12 @@ import { parseCleanShutdown } from '@trimaran/log/directory/checkpoints'
 import { cleanShutdownFileName } from '@trimaran/log/directory/file-names'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import type { QuorumCheckpoint, QuorumWrite } from '@trimaran/raft'
+import {
+  checkMinIsr,
+  describeSettingChange,
+  findSettingChanges,
+  type SettingChange,
+} from './durability-settings.ts'
 import { type ImportIssue, importError, importWarning } from './issues.ts'
 import { type KafkaLog, latestVoters, readKafkaLog } from './kafka-log.ts'
 import {
@@ -15,6 +21,7 @@ import {
 } from './partition-directories.ts'
 import { completeReplicas } from './partition-state.ts'
 import { convertLog } from './quorum-log.ts'
+import { verifySegments } from './segment-checks.ts'
 import { checkSegmentGaps } from './segment-gaps.ts'
 import {
   fingerprintOf,
@@ -39,6 +46,14 @@ export type ImportConfig = Targets &
     'nodeId' | 'roles' | 'voters' | 'clusterId' | 'isClusterIdGiven' | 'properties' | 'links'
   >
 
+interface PlanOptions {
+  /** The static configuration that Kafka ran with. By default it is that of the new node. */
+  readonly kafkaProperties?: ReadonlyMap<string, string>
+  /** Verification reads every segment, so by default it is skipped after another error. */
+  readonly verification?: 'always' | 'unlessFailed' | 'never'
+  readonly onProgress?: (verifiedBytes: number, totalBytes: number) => void
+}
+
 export interface ImportPlan {
   readonly source: KafkaNodeFiles
   /** Taken before the source was read, to detect a change during the import. */
@@ -53,6 +68,9 @@ export interface ImportPlan {
   readonly quorumCheckpoint: QuorumCheckpoint
   /** Kafka's clean shutdown marker, or null if the node may have lost records. */
   readonly cleanShutdownMarker: Uint8Array | null
+  /** Each of these also has a warning. */
+  readonly settingChanges: readonly SettingChange[]
+  readonly areSegmentsVerified: boolean
   /** The reasons why the plan cannot be executed. */
   readonly errors: readonly string[]
   readonly warnings: readonly string[]
@@ -62,6 +80,7 @@ export interface ImportPlan {
 export async function planImport(
   paths: readonly string[],
   config: ImportConfig,
+  { kafkaProperties, verification = 'unlessFailed', onProgress = () => {} }: PlanOptions = {},
 ): Promise<ImportPlan> {
   const source = openSource(paths)
   requireSameNode(source, config)
@@ -83,27 +102,27 @@ export async function planImport(
   const used = [...partitionDirectories.values()].filter(({ isUnused }) => !isUnused)
   if (!config.roles.broker && used[0] !== undefined)
     issues.push(importError(`${used[0].path} has records. Add broker to process.roles.`))
-  const placements = assignPartitionsToLogDirs(
-    used,
-    measureVolumes(targets.logDirs, leftovers),
-    issues,
-  )
+  const volumes = measureVolumes(targets.logDirs, leftovers)
+  const placements = assignPartitionsToLogDirs(used, volumes, issues)
   const unlisted = checkDirectories(source, translator)
   const missing =
     unlisted.length > 0 ? unlisted : checkReplicas(source, translator, partitionDirectories)
   const marker = readCleanShutdownMarker(source, partitionDirectories)
   if (marker === null && config.roles.broker && !isRunning) issues.push(uncleanShutdown)
-  const all = issues.concat(
+  const settingChanges = findSettingChanges(image, kafkaProperties ?? config.properties, config)
+  const found = issues.concat(
     missing,
-    checkSegments(image, config, used),
+    settingChanges.map(describeSettingChange),
+    checkMinIsr(image, config),
+    checkMissingSegments(image, config, used),
     checkLeaderCandidates(translator),
     checkElections(image, config),
     checkAuthorizer(image, config),
     checkGroups(translator, used),
   )
-  const messages = (level: ImportIssue['level']): string[] => [
-    ...new Set(all.filter(each => each.level === level).map(({ message }) => message)),
-  ]
+  const hasFailed = found.some(({ level }) => level === 'error')
+  const verifies = verification === 'unlessFailed' ? !hasFailed : verification === 'always'
+  const all = found.concat(verifies ? verifySegments(used, translator, config, onProgress) : [])
   return {
     source,
     fingerprint,
@@ -114,10 +133,16 @@ export async function planImport(
     quorumWrites: writes,
     quorumCheckpoint: checkpoint,
     cleanShutdownMarker: missing.length === 0 ? marker : null,
-    errors: messages('error'),
-    warnings: messages('warning'),
+    settingChanges,
+    areSegmentsVerified: verifies,
+    errors: messagesOf(all, 'error'),
+    warnings: messagesOf(all, 'warning'),
   }
 }
+
+const messagesOf = (issues: readonly ImportIssue[], level: ImportIssue['level']): string[] => [
+  ...new Set(issues.filter(each => each.level === level).map(({ message }) => message)),
+]
 
 const uncleanShutdown = importWarning(
   'Kafka did not shut down cleanly on this node. The partitions that it led stay offline until all their in-sync replicas have started.',
@@ -212,7 +237,7 @@ function checkReplicas(
   })
 }
 
-function checkSegments(
+function checkMissingSegments(
   image: Image,
   { properties }: ImportConfig,
   partitionDirectories: readonly PartitionDirectory[],

@@ -44,7 +44,7 @@ function readEndOffset(directory: string, baseOffset: Offset): Offset | null {
   }
 }
 
-/** Returns the end offset, or null for corruption, which the node handles on its first start. */
+/** Returns the end offset, or null for corruption, which segment-checks.ts reports. */
 function scanHeaders(file: ReadOnlyFile, start: number, baseOffset: Offset): Offset | null {
   let nextOffset = baseOffset
   for (let position = start; position < file.sizeBytes;) {

@@ -1,9 +1,12 @@
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount, parseOverrides, UsageError } from '@trimaran/common/tool'
+import { readEnvironment } from '@trimaran/config/environment'
 import { splitList } from '@trimaran/config/listeners'
+import { parseProperties } from '@trimaran/config/properties-file'
+import type { ServerConfig } from '@trimaran/config/server-config'
 import { formatApproximateDuration, formatSize } from '@trimaran/diagnostics/format'
 import { executeImport, type ImportPlan, planImport } from '@trimaran/kafka-import'
-import { loadNodeConfig } from '@trimaran/server/run-node'
+import { loadNodeConfig, readConfigFile } from '@trimaran/server/run-node'
 import { bold, printJson, printLine, printNotice, printWarning } from '@trimaran/terminal/output'
 import { formatCountAndNames } from './name-lists.ts'
 import { ProgressLine } from './progress-line.ts'
@@ -11,6 +14,8 @@ import { ProgressLine } from './progress-line.ts'
 interface ImportOptions {
   readonly config?: string
   readonly override: readonly string[]
+  readonly kafkaConfig?: string
+  readonly skipVerification?: boolean
   readonly dryRun?: boolean
   readonly json?: boolean
 }
@@ -35,9 +40,17 @@ export async function importNode(directories: string[], options: ImportOptions):
   if (!['log.dirs', 'log.dir'].some(key => config.properties.has(key)))
     throw new UsageError('Name the target directories with --config or -o log.dirs=DIRECTORY.')
   const paths = directories.flatMap(list => splitList(list))
-  const plan = await planImport(paths, config)
+  const kafkaProperties = readKafkaProperties(options, config)
+  const verification = options.skipVerification
+    ? 'never'
+    : options.dryRun
+      ? 'always'
+      : 'unlessFailed'
+  const plan = await withProgress('Verifying', onProgress =>
+    planImport(paths, config, { kafkaProperties, verification, onProgress }),
+  )
   const summary = summarize(plan)
-  if (options.json !== true) printLine(summaryText(summary))
+  if (options.json !== true) printLine(summaryText(summary, options))
   for (const message of plan.warnings) printWarning(printable(message))
   const isDone = options.dryRun !== true && plan.errors.length === 0
   if (isDone) await executeWithProgress(plan)
@@ -55,26 +68,56 @@ export async function importNode(directories: string[], options: ImportOptions):
   )
 }
 
-async function executeWithProgress(plan: ImportPlan): Promise<void> {
-  const totalBytes = plan.placements.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
+/**
+ * Returns Kafka's static configuration. Without `--kafka-config`, it is assumed to be the new node's
+ * without the overrides. Config providers are not run, because Kafka's may be Java classes.
+ */
+function readKafkaProperties(options: ImportOptions, config: ServerConfig): Map<string, string> {
+  const read = (path: string | undefined): Map<string, string> =>
+    parseProperties(path === undefined ? '' : readConfigFile(path))
+  const shared = new Map([...read(options.config), ...readEnvironment(process.env).properties])
+  const kafka = options.kafkaConfig === undefined ? shared : read(options.kafkaConfig)
+  const overrides = new Map(parseOverrides(options.override))
+  return new Map(
+    Array.from(kafka, ([key, text]) => {
+      const isUnchanged = text === (overrides.get(key) ?? shared.get(key))
+      return [key, (isUnchanged ? config.properties.get(key) : null) ?? text]
+    }),
+  )
+}
+
+const redrawIntervalMs = 100
+
+function withProgress<T>(
+  activity: string,
+  run: (show: (doneBytes: number, totalBytes: number) => void) => Promise<T>,
+): Promise<T> {
   const line = new ProgressLine()
   const startMs = performance.now()
-  const show = (copiedBytes: number): void => {
-    const leftMs = ((totalBytes - copiedBytes) * (performance.now() - startMs)) / copiedBytes
+  let shownMs = -Infinity
+  return run((doneBytes, totalBytes) => {
+    if (performance.now() - shownMs < redrawIntervalMs) return
+    shownMs = performance.now()
+    const leftMs = ((totalBytes - doneBytes) * (shownMs - startMs)) / doneBytes
     // The small files finish first, and say nothing about the throughput.
     const estimate =
-      copiedBytes > totalBytes / 100 ? ` · about ${formatApproximateDuration(leftMs)} left` : ''
-    line.update(`${formatSize(copiedBytes)} of ${formatSize(totalBytes)}${estimate}`)
-  }
+      doneBytes > totalBytes / 100 ? ` · about ${formatApproximateDuration(leftMs)} left` : ''
+    line.update(`${activity}: ${formatSize(doneBytes)} of ${formatSize(totalBytes)}${estimate}`)
+  }).finally(() => line.clear())
+}
+
+async function executeWithProgress(plan: ImportPlan): Promise<void> {
+  const totalBytes = plan.placements.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0)
   try {
-    await executeImport(plan, show).finally(() => line.clear())
+    await withProgress('Copying', show => executeImport(plan, bytes => show(bytes, totalBytes)))
   } catch (error) {
     printNotice('The import has not finished. Fix the following error, and run the command again.')
     throw error
   }
 }
 
-function summarize({ source, image, placements, targets, errors, warnings }: ImportPlan) {
+function summarize(plan: ImportPlan) {
+  const { source, image, placements, targets, errors, warnings } = plan
   return {
     clusterId: source.clusterId,
     nodeId: source.nodeId,
@@ -89,12 +132,19 @@ function summarize({ source, image, placements, targets, errors, warnings }: Imp
       sizeBytes,
     })),
     metadataDirectory: targets.metadataDirectory,
+    areSegmentsVerified: plan.areSegmentsVerified,
+    settingChanges: plan.settingChanges,
     errors,
     warnings,
   }
 }
 
-function summaryText(summary: ReturnType<typeof summarize>): string {
+function summaryText(summary: ReturnType<typeof summarize>, options: ImportOptions): string {
+  const changedKeys = summary.settingChanges.map(({ key }) => key)
+  const baseline =
+    options.kafkaConfig === undefined
+      ? 'if Kafka used the same configuration; otherwise pass --kafka-config'
+      : `compared with ${printable(options.kafkaConfig)}`
   const metadata = [
     formatCountAndNames(summary.topics, 'topic'),
     formatCountAndNames(summary.users, 'user'),
@@ -109,5 +159,7 @@ function summaryText(summary: ReturnType<typeof summarize>): string {
       ({ path, partitions, sizeBytes }) =>
         `Records:  ${formatSize(sizeBytes)} in ${formatCount(partitions.length, 'partition')}, to ${printable(path)}`,
     ),
+    `Segments: ${summary.areSegmentsVerified ? 'checked' : 'not checked'} for corruption`,
+    `Settings: ${formatCountAndNames(changedKeys, 'durability change')}, ${baseline}`,
   ].join('\n')
 }

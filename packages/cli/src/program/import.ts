@@ -8,12 +8,14 @@ export const importCommand = defineCommand('import', {
   options: {
     '-c, --config <file>': 'the server.properties that the node will start with',
     '-o, --override <key=value>': repeatable('override a setting from the file'),
+    '--kafka-config <file>': "Kafka's server.properties, to report changed durability settings",
+    '--skip-verification': 'do not check the segments for corruption',
     '--dry-run': 'run all checks and show what would be imported, without writing anything',
     '--json': 'print the result as JSON',
   },
   examples: [
     'trimaran import /var/lib/kafka -c server.properties -o log.dirs=/var/lib/trimaran --dry-run',
-    'trimaran import /disk1/kafka,/disk2/kafka -c trimaran.properties',
+    'trimaran import /disk1/kafka,/disk2/kafka -c trimaran.properties --kafka-config server.properties',
   ],
   load: async () => (await import('../commands/import.ts')).importNode,
 })
