@@ -159,6 +159,8 @@ export class GroupMember {
     const members = joined.members.map(({ memberId }) => memberId).toSorted()
     if (this.#profile.isConvertible && misbehaves(this.#client, 15))
       await this.#client.sleep(lateSyncMs)
+    const assignments = isLeader ? await this.#assign(members) : []
+    if (assignments === null) return
     const synced = await this.#ask(
       apis.syncGroup,
       {
@@ -168,7 +170,7 @@ export class GroupMember {
         groupInstanceId: this.#profile.instanceId ?? null,
         protocolType: 'consumer',
         protocolName: 'range',
-        assignments: isLeader ? await this.#assign(members) : [],
+        assignments,
       },
       sessionTimeoutMs + 2_000,
     )
@@ -176,10 +178,12 @@ export class GroupMember {
     await this.#begin(synced.assignment)
   }
 
+  /** Returns null without metadata, because an empty assignment would leave the group idle. */
   async #assign(members: readonly string[]) {
     const { topic } = this.#profile
     await this.#client.refresh([topic])
-    const partitions = this.#client.topics.get(topic)?.partitions ?? []
+    const partitions = this.#client.topics.get(topic)?.partitions
+    if (partitions === undefined) return null
     this.plan = { generation: this.#generation, partitionCount: partitions.length }
     return members.map((memberId, at) => ({
       memberId,
