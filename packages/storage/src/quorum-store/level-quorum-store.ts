@@ -1,5 +1,5 @@
 import { join } from 'node:path'
-import { mkdirSync } from 'node:fs'
+import { existsSync, mkdirSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Level } from 'level'
 import { assert, ClusterError, type LogEvent, type Offset } from '@trimaran/common'
@@ -83,6 +83,8 @@ export class LevelQuorumStore implements QuorumStore {
     const Level = await loadLevel()
     const markerPath = join(directory, 'last-durable')
     mkdirSync(directory, { recursive: true })
+    if (existsSync(join(directory, 'replacing')))
+      (await import('./store-replacement.ts')).finishReplacement(directory, String(Date.now()))
     const durableSequence = DurableMarker.read(markerPath)
     const db: Database = new Level(join(directory, 'level'), { valueEncoding: 'buffer' })
     await openDatabase(db)

@@ -14,6 +14,9 @@ import { syncDirectoryAt } from '../sync-directory.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
 import { emptyStoredState } from './quorum-log-codec.ts'
 import { readQuorum } from './quorum-reader.ts'
+import { finishReplacement } from './store-replacement.ts'
+
+export { quorumStoreFileNames } from './store-replacement.ts'
 
 /** A partition directory on the node from which the quorum is recovered. */
 export interface StoredPartition {
@@ -39,8 +42,10 @@ export async function readStore(directory: string): Promise<ReadableStoreContent
   let logStartOffset: Offset = 0
   const entries: Entry[] = []
   let problem: string | null = null
+  const staged = join(directory, 'replacing', 'new')
+  const source = fs.existsSync(join(staged, 'level')) ? staged : directory
   try {
-    for await (const item of readQuorum(directory)) {
+    for await (const item of readQuorum(source)) {
       if (item.kind === 'state') ({ vote } = item.state)
       else if (item.kind === 'snapshot') {
         snapshot = { id: item.id, voters: item.voters, state: item.records }
@@ -74,9 +79,6 @@ export function storedPartitions(dataDirectory: string): StoredPartition[] {
   })
 }
 
-/** The entries of a metadata directory: the LevelDB database and its `DurableMarker`. */
-export const quorumStoreFileNames = ['level', 'last-durable']
-
 /**
  * Replaces the store with one that contains only this write, and moves the old one to a
  * subdirectory. Returns that directory, or null if there was no store. The directory itself stays,
@@ -93,25 +95,23 @@ export async function replaceStore(
   fs.rmSync(stagingDirectory, { recursive: true, force: true })
   const written = Promise.withResolvers<void>()
   const store = await LevelQuorumStore.open({
-    directory: stagingDirectory,
+    directory: join(stagingDirectory, 'new'),
     onFailure: written.reject,
   })
   store.write(write, written.resolve)
   await written.promise.finally(() => store.close())
-  const backup = join(directory, `before-${suffix}`)
-  const present = quorumStoreFileNames.filter(name => fs.existsSync(join(directory, name)))
-  if (present.length > 0) fs.mkdirSync(backup)
-  for (const name of present) fs.renameSync(join(directory, name), join(backup, name))
-  for (const name of quorumStoreFileNames)
-    fs.renameSync(join(stagingDirectory, name), join(directory, name))
-  fs.rmdirSync(stagingDirectory)
+  syncDirectoryAt(join(stagingDirectory, 'new'))
+  syncDirectoryAt(stagingDirectory)
+  // This rename commits the replacement.
+  fs.renameSync(stagingDirectory, join(directory, 'replacing'))
   syncDirectoryAt(directory)
-  return present.length > 0 ? backup : null
+  return finishReplacement(directory, suffix)
 }
 
 /** LevelDB's lock shows whether a node is running. A corrupt store cannot be in use. */
 async function requireUnused(directory: string): Promise<void> {
-  if (!fs.existsSync(join(directory, 'level', 'CURRENT'))) return
+  // Opening also finishes an interrupted replacement.
+  if (!['level/CURRENT', 'replacing'].some(name => fs.existsSync(join(directory, name)))) return
   try {
     await (await LevelQuorumStore.open({ directory, onFailure: () => {} })).close()
   } catch (error) {
