@@ -22,6 +22,11 @@ export const originalReplicas = ({
   addingReplicas,
 }: ReplicaAssignment): readonly BrokerId[] => without(replicas, addingReplicas)
 
+export const targetReplicas = ({
+  replicas,
+  removingReplicas,
+}: ReplicaAssignment): readonly BrokerId[] => without(replicas, removingReplicas)
+
 /**
  * Returns the intermediate assignment for a reassignment to `target`. No replica is removed until
  * the target is in sync, because any current replica may be the only complete one, even one that an
@@ -46,7 +51,7 @@ export function completedAssignment(
   isr: readonly BrokerId[],
 ): ReplicaAssignment | null {
   if (!isReassigning(assignment)) return null
-  const target = without(assignment.replicas, assignment.removingReplicas)
+  const target = targetReplicas(assignment)
   if (!target.every(id => isr.includes(id))) return null
   return { replicas: target, addingReplicas: [], removingReplicas: [] }
 }

@@ -7,6 +7,7 @@ import {
   type MetadataRecord,
   type TopicImage,
 } from '@trimaran/metadata'
+import { targetReplicas } from './replica-assignment.ts'
 import {
   type Cluster,
   type Decision,
@@ -211,7 +212,8 @@ function planNewPartitions(
         : `The topic ${topic.name} currently has ${current} partition(s); ${request.count} would not be an increase.`
     return { outcome: failure('INVALID_PARTITIONS', message) }
   }
-  const replicationFactor = topic.partitions[0]?.replicas.length ?? 1
+  const existing = topic.partitions.map(targetReplicas)
+  const replicationFactor = existing[0]?.length ?? 1
   const { assignments } = request
   if (assignments !== null) {
     if (assignments.length !== additional) {
@@ -232,7 +234,6 @@ function planNewPartitions(
     return { outcome: success, assignments }
   }
   if (additional > recordsPerOperationMax) return { outcome: tooManyRecords }
-  const existing = topic.partitions.map(partition => partition.replicas)
   return planOnBrokers(cluster, { partitionCount: additional, replicationFactor, existing })
 }
 

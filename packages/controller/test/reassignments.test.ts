@@ -246,3 +246,11 @@ test('a removed replica passes through the deletion states', async () => {
     'deletionSuccessful nonExistent',
   ])
 })
+
+test('a partition that is added during a reassignment gets the target replication factor', async () => {
+  const cluster = await orders()
+  await cluster.reassign('orders', [1, 4, 5])
+  const topics = [{ name: 'orders', count: 2, assignments: null }]
+  await cluster.ask('createPartitions', { validateOnly: false, topics })
+  expect(cluster.partition('orders', 1).replicas).toHaveLength(3)
+})
