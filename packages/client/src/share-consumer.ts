@@ -285,6 +285,7 @@ export class ShareConsumer {
         for (const record of records) this.#origins.set(record, [session, topicPartition])
         this.#fetched = this.#fetched.concat(records)
       }
+      if (fetched.errors.length > 0) throw fetched.errors[0]
       if (!fetched.needsMetadataRefresh) return
     } catch (error) {
       if (!(error instanceof ConnectionError)) throw error

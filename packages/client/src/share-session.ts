@@ -1,4 +1,4 @@
-import { apis, errorCodes, errorInfo } from '@trimaran/protocol'
+import { apis, errorCodes, errorInfo, type IncomingResponseOf } from '@trimaran/protocol'
 import type { KafkaConnection } from './connection.ts'
 import { ClientError, ConnectionError } from './errors.ts'
 import { decodeFetchedRecords } from './fetched-records.ts'
@@ -38,6 +38,10 @@ export interface AcknowledgeFailure {
   readonly partition: number
   readonly reason: string
 }
+
+type FetchedPartition = IncomingResponseOf<
+  typeof apis.shareFetch
+>['responses'][number]['partitions'][number]
 
 interface Member {
   readonly groupId: string
@@ -85,7 +89,8 @@ export class ShareSession {
 
   /**
    * Acquires records, grouped by partition. `needsMetadataRefresh` is true if a partition returned
-   * a transient error, for example because its leader has changed.
+   * a transient error, for example because its leader has changed. `errors` has the permanent
+   * failures, which must not discard the records that were acquired from other partitions.
    * @throws ConnectionError if the session is closed
    */
   async fetch(
@@ -95,6 +100,7 @@ export class ShareSession {
   ): Promise<{
     acquired: Map<ResolvedPartition, AcquiredRecord[]>
     needsMetadataRefresh: boolean
+    errors: unknown[]
   }> {
     const requested = new Map(partitions.map(each => [partitionKey(each), each]))
     const forgotten = this.#partitions.filter(each => !requested.has(partitionKey(each)))
@@ -126,34 +132,38 @@ export class ShareSession {
     const fetched = {
       acquired: new Map<ResolvedPartition, AcquiredRecord[]>(),
       needsMetadataRefresh: false,
+      errors: [] as unknown[],
     }
     for (const { topicId, partitions: partitionResponses } of responses) {
-      for (const { partitionIndex, errorCode, errorMessage, ...data } of partitionResponses) {
+      for (const { partitionIndex, ...data } of partitionResponses) {
         const topicPartition = requested.get(partitionKey({ topicId, partition: partitionIndex }))
         if (topicPartition === undefined) continue
-        if (errorCode !== errorCodes.NONE && !isTransient(errorCode))
-          throw new ClientError(
-            `${toPartitionName(topicPartition)}: ${formatKafkaError(errorCode, errorMessage, topicPartition)}`,
-          )
-        fetched.needsMetadataRefresh ||= errorCode !== errorCodes.NONE
-        if (data.records === null || data.acquiredRecords.length === 0) continue
-        const sent = decodeFetchedRecords(
-          data.records,
-          0,
-          null,
-          toPartitionName(topicPartition),
-        ).records
-        const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
-        for (const gap of gaps)
-          this.acknowledge(topicPartition, { ...gap, type: acknowledgeTypes.gap })
-        const { topic, partition } = topicPartition
-        fetched.acquired.set(
-          topicPartition,
-          records.map(record => ({ ...record, topic, partition, requestedAtMs, lockMs })),
-        )
+        fetched.needsMetadataRefresh ||= data.errorCode !== errorCodes.NONE
+        try {
+          const records = this.#decode(topicPartition, data, { requestedAtMs, lockMs })
+          if (records.length > 0) fetched.acquired.set(topicPartition, records)
+        } catch (error) {
+          fetched.errors.push(error)
+        }
       }
     }
     return fetched
+  }
+
+  #decode(
+    topicPartition: ResolvedPartition,
+    { errorCode, errorMessage, ...data }: Omit<FetchedPartition, 'partitionIndex'>,
+    lock: Pick<AcquiredRecord, 'requestedAtMs' | 'lockMs'>,
+  ): AcquiredRecord[] {
+    const name = toPartitionName(topicPartition)
+    if (errorCode !== errorCodes.NONE && !isTransient(errorCode))
+      throw new ClientError(`${name}: ${formatKafkaError(errorCode, errorMessage, topicPartition)}`)
+    if (data.records === null || data.acquiredRecords.length === 0) return []
+    const sent = decodeFetchedRecords(data.records, 0, null, name).records
+    const { records, gaps } = selectAcquired(sent, data.acquiredRecords)
+    for (const gap of gaps) this.acknowledge(topicPartition, { ...gap, type: acknowledgeTypes.gap })
+    const { topic, partition } = topicPartition
+    return records.map(record => ({ ...record, topic, partition, ...lock }))
   }
 
   acknowledge(topicPartition: ResolvedPartition, acknowledgement: Acknowledgement): void {
