@@ -52,6 +52,11 @@ export interface ConnectionContext {
   onClose(listener: () => void): () => void
   /** The client's software name and version, from ApiVersions v3 and later (KIP-511). */
   clientSoftware?: { readonly name: string; readonly version: string }
+  /**
+   * Set as soon as a request fails in a way that closes the connection. Its promise rejects only
+   * later, when the listener would already have dispatched the requests that arrived with it.
+   */
+  hasFailed?: boolean
   /** The client id of the last request. */
   clientId?: string | null
   /**

@@ -109,6 +109,7 @@ export class Dispatcher<S extends AdminServices> {
       if (!(outcome instanceof Promise)) return Promise.resolve(finish(outcome))
       return outcome.then(finish).catch((error: unknown) => this.#reject(error))
     } catch (error) {
+      connection.hasFailed = true
       return Promise.resolve().then(() => this.#reject(error))
     }
   }

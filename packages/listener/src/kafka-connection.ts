@@ -252,6 +252,7 @@ export class KafkaConnection {
         !this.#backpressure.mayHandle(apiKey, this.#slots)
       if (isBlocked) this.#waitingSinceMs ??= this.#lastActiveMs
       else this.#handle(frame)
+      if (this.context.hasFailed) return this.finish()
     }
     if (this.#closing) return
     if (!isBlocked && this.#inputEndedMs !== null) this.finish()
@@ -517,6 +518,7 @@ export class ClosableConnectionContext implements ConnectionContext {
   requestSinceMs = 0
   clientId: string | null = null
   mutedForMs: (() => number) | undefined = undefined
+  hasFailed = false
   /** The connection's memory reservation for fetched records. */
   recordRoom: RecordMemory | undefined = undefined
   sasl: SaslSession | undefined = undefined
