@@ -72,6 +72,19 @@ export class Admin {
     return this.waits.withTimeout(Promise.all(waits), description)
   }
 
+  /** Waits until the node's current process is unfenced. */
+  async awaitRejoined(node: ClusterNode, nodeId: number): Promise<void> {
+    const isUnfenced = ({ brokers }: Image): boolean => {
+      // The replayed metadata also shows the previous process as unfenced.
+      const registration = brokers.get(nodeId)
+      return registration?.fenced === false && registration.epoch === node.broker?.brokerEpoch
+    }
+    await this.waits.withTimeout(
+      this.nodes.get(nodeId).abortOnStop(node.whenImage(isUnfenced)),
+      () => `node ${nodeId} did not rejoin the cluster (${this.nodes.describeDownNodes()})`,
+    )
+  }
+
   /** The nodes whose links with the controller work in both directions. */
   get connectedNodes(): readonly ClusterNode[] {
     return this.nodes.connectedTo(this.nodes.controller ?? 0)

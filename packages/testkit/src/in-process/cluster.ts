@@ -277,12 +277,7 @@ export class Cluster implements AsyncDisposable {
     if (handle.registry !== null) await this.#registry.open(this.#logEvent)
     if (this.#linkFaults.blockedLinks.some(({ from, to }) => from === nodeId || to === nodeId))
       return
-    await this.#waits.withTimeout(
-      handle.abortOnStop(
-        this.node(nodeId).whenImage(image => image.brokers.get(nodeId)?.fenced === false),
-      ),
-      () => `node ${nodeId} did not rejoin the cluster (${this.#nodes.describeDownNodes()})`,
-    )
+    await this.#admin.awaitRejoined(this.node(nodeId), nodeId)
   }
 
   /**
