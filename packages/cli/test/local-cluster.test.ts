@@ -2,6 +2,8 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { readSurvivingMetadata } from '@trimaran/server/recovery/recover-quorum'
+import { readStore } from '@trimaran/storage/quorum-store/recovery-files'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { startTrimaran, type Outcome } from './support/local-cli.ts'
 
@@ -129,3 +131,22 @@ test('an existing cluster keeps its size and ports, with a warning', async () =>
     new RegExp(`--nodes has no effect.* 1 node starting at port ${port}.*\n.*--port has no effect`),
   )
 })
+
+test('`cluster down` leaves a grown cluster with at least two in-sync replicas', async () => {
+  const trimaran = async (words: string) => {
+    const outcome = await startTrimaran([...words.split(' '), '--dir', directory]).ended
+    expect(outcome).toMatchObject({ code: 0 })
+  }
+  await up()
+  for (const id of [2, 3]) {
+    await trimaran('cluster add')
+    await trimaran(`quorum add --id ${id}`)
+  }
+  await trimaran('topics create orders --replica-assignment 1:2:3,2:3:1,3:1:2')
+  await trimaran('cluster down')
+  for (const id of [1, 2, 3]) {
+    const { durable } = await readStore(join(directory, `node-${id}/data/quorum`))
+    const { partitions } = readSurvivingMetadata(durable).image.topicsByName.get('orders')
+    for (const { isr } of partitions) expect(isr.length).toBeGreaterThanOrEqual(2)
+  }
+}, 120_000)

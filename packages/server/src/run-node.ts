@@ -62,6 +62,8 @@ export interface RunNodeOptions {
   /** What started this node, so that the console suggests the right commands. */
   readonly startedBy?: ConsoleNode['startedBy']
   readonly onStarted?: (node: StartedNode) => void
+  /** Called at shutdown. If it returns true, the node does not transfer its leaderships. */
+  readonly isClusterStopping?: () => boolean
 }
 
 /** What other processes on this machine need to find a node. */
@@ -113,7 +115,10 @@ export function loadNodeConfig(options: RunNodeOptions): ServerConfig {
 /** Like `runNode`, for a caller that has already loaded the configuration. */
 export async function runConfiguredNode(
   config: ServerConfig,
-  options: Pick<RunNodeOptions, 'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy'>,
+  options: Pick<
+    RunNodeOptions,
+    'logFile' | 'outputFile' | 'onHttp' | 'onStarted' | 'startedBy' | 'isClusterStopping'
+  >,
 ): Promise<void> {
   enlargeThreadPool(config.logDirs.length)
   useChunkArchive()
@@ -237,7 +242,10 @@ function dieOnUnhandledErrors(
   return die
 }
 
-interface OpenOptions extends Pick<RunNodeOptions, 'onHttp' | 'onStarted' | 'startedBy'> {
+interface OpenOptions extends Pick<
+  RunNodeOptions,
+  'onHttp' | 'onStarted' | 'startedBy' | 'isClusterStopping'
+> {
   readonly die: (error: unknown) => never
   readonly fatalErrors: FatalErrorRecorder
   readonly stored: StoredDiscoveryState | null
@@ -313,7 +321,7 @@ async function open(
   })
   return async () => {
     await stopRecoveryRequests()
-    await host?.shutdown()
+    await host?.shutdown({ handOver: options.isClusterStopping?.() !== true })
   }
 }
 

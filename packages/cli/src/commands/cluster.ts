@@ -6,7 +6,7 @@ import { formatCount, CliError, parseOverrides, UsageError } from '@trimaran/com
 import { printable } from '@trimaran/common/printable'
 import { withUserEdits } from '@trimaran/local-cluster/processes/node-config'
 import { fetchStatus, isInternalTopicName } from '@trimaran/local-cluster/processes/node-status'
-import { stopNodes } from '@trimaran/local-cluster/processes/processes'
+import { stopCluster } from '@trimaran/local-cluster/processes/processes'
 import {
   withRegistry,
   type RegistryOptions,
@@ -333,10 +333,7 @@ function stopOnSignal(directory: string): Promise<void> {
         return
       }
       printLine('\nStopping…')
-      stopNodes(
-        directory,
-        requireState(directory).nodes.map(node => node.id),
-      ).then(killed => {
+      stopCluster(directory, requireState(directory)).then(killed => {
         clearInterval(keepAliveTimer)
         releaseForeground(directory)
         printLine(
@@ -363,7 +360,7 @@ export async function down(
   const running = state.nodes.filter(node => readPid(dir, node.id) !== null).map(node => node.id)
   // Release the terminal that started the nodes first, so that it does not report stopping them.
   releaseForeground(dir)
-  const killed = await stopNodes(dir, running)
+  const killed = await stopCluster(dir, state)
   const wiped = options.wipe ? await (await import('./cluster-wipe.ts')).wipe(dir, state) : null
   if (options.json === true)
     printJson({ stopped: running, killed, wiped: wiped !== null, deleted: wiped?.deleted })

@@ -2,6 +2,7 @@
  * The entry point of each node process in a local cluster. It is equivalent to
  * `start --config FILE`, but starts faster because it does not load the CLI parser.
  */
+import { existsSync } from 'node:fs'
 import module, { type ResolveFnOutput } from 'node:module'
 import { dirname, join } from 'node:path'
 
@@ -33,6 +34,8 @@ await runNode({
   overrides: JSON.parse(process.argv[3] ?? '{}') as Record<string, string>,
   environment: process.env,
   startedBy: 'cluster up',
+  // `stopCluster` creates this file.
+  isClusterStopping: () => existsSync(join(dirname(process.argv[2] ?? ''), '.cluster-stopping')),
   outputFile: join(dirname(process.argv[2] ?? ''), 'node.log'),
 }).catch((error: unknown) => {
   process.stderr.write(`error: ${error instanceof Error ? error.message : String(error)}\n`)

@@ -3,7 +3,7 @@
  * `trimaran cluster up`.
  */
 import { spawn } from 'node:child_process'
-import { closeSync, existsSync, openSync } from 'node:fs'
+import { closeSync, existsSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -74,6 +74,7 @@ function joinArguments(directory: string, { nodes }: LocalClusterState, id: numb
  */
 export function spawnNode(directory: string, state: LocalClusterState, id: number): number {
   const directoryOfNode = nodeDirectory(directory, id)
+  rmSync(stoppingFile(directory, id), { force: true })
   const log = openSync(logFile(directory, id), 'a')
   try {
     const child = spawn(
@@ -151,6 +152,42 @@ export async function stopNodes(
     if (pid !== null) sendSignal(pid, 'SIGKILL')
   }
   return timedOut
+}
+
+/** Read by node-process.ts. */
+const stoppingFile = (directory: string, id: number): string =>
+  join(nodeDirectory(directory, id), '.cluster-stopping')
+
+/**
+ * Stops all nodes, and returns the IDs of those that had to be killed.
+ *
+ * A cluster that started with fewer than three nodes has min.insync.replicas=1, and therefore no
+ * ELR. Controlled shutdowns would shrink each ISR to one replica, and if that disk were lost, no
+ * other could be elected. Its nodes skip them instead. The initial voters stop first, so that they
+ * cannot fence the others.
+ */
+export async function stopCluster(
+  directory: string,
+  { nodes }: LocalClusterState,
+): Promise<readonly number[]> {
+  const ids = nodes.map(({ id }) => id)
+  const initial = nodes.filter(({ joined }) => joined !== true).map(({ id }) => id)
+  if (ids.length === 1 || initial.length >= 3) return stopNodes(directory, ids)
+  try {
+    for (const id of ids)
+      if (readPid(directory, id) !== null) writeFileSync(stoppingFile(directory, id), '')
+  } catch (error) {
+    // A full disk must not prevent the shutdown, which is then a controlled one.
+    if ((error as NodeJS.ErrnoException).code !== 'ENOSPC') throw error
+  }
+  const killed = await stopNodes(directory, initial)
+  return [
+    ...killed,
+    ...(await stopNodes(
+      directory,
+      ids.filter(id => !initial.includes(id)),
+    )),
+  ]
 }
 
 export function sendSignal(pid: number, name: NodeJS.Signals): void {
