@@ -10,8 +10,7 @@ groups:
         annotations:
           summary: Acknowledged records were lost in the last hour.
           description: >-
-            This alert can keep firing for the rest of that hour after "trimaran strays restore".
-            "trimaran why" shows whether the records are restored.
+            "trimaran why" shows the cause, and whether the records can be restored.
       - alert: TrimaranNoQuorum
         expr: max by (job, namespace) (trimaran_health_condition{rule="noQuorum"}) == 1
         for: 1m

@@ -85,9 +85,12 @@ test('records that were not known to be committed are restored after an unclean 
   const strays = (await cluster.statuses()).flatMap(status => status.strays)
   expect(strays).toMatchObject([{ reason: 'tail' }])
   expect((await why()).rule).toBe('recordsLost')
+  expect(await frontEnds.metrics()).toContain('{rule="recordsLost"} 1')
   const restore = ['strays', 'restore', '--all', '--yes', ...frontEnds.words]
   expect(await command(restore)).toMatchObject({ code: 0 })
   expect(await command(['why', '--check', ...frontEnds.words])).toMatchObject({ code: 0 })
+  const healthyNodes = async () => (await frontEnds.metrics()).match(/status="healthy"} 1/g)
+  await expect.poll(healthyNodes, pollOptions).toHaveLength(3)
 })
 
 test('the oldest segments are deleted after a clean shutdown of the cluster', async () => {

@@ -1,6 +1,6 @@
 /**
  * The health rules as Prometheus series. A finding is a problem that a rule has detected. A scrape
- * queries no peer: each node evaluates its copy of the metadata, its own storage and its own event
+ * waits for no peer: each node evaluates its copy of the metadata, its own storage and its event
  * journal. To get the state of the cluster, take the maximum of each series over all nodes.
  */
 import { formatPerItemGauges } from '@trimaran/common/metrics/item-series'
@@ -14,13 +14,14 @@ import {
 } from '@trimaran/diagnostics/health-snapshot'
 import { Remedies } from '@trimaran/diagnostics/remedies'
 import { EventHistory } from '@trimaran/diagnostics/event-history'
-import { stateFromSnapshot } from '@trimaran/diagnostics/cluster-state'
+import { type ClusterState, stateFromSnapshot } from '@trimaran/diagnostics/cluster-state'
 import { sortedUnique } from '@trimaran/diagnostics/format'
 import { effectiveTopicConfig } from '@trimaran/metadata'
 import type { Journal } from '../journal/journal.ts'
 import type { ClusterNode } from '../node.ts'
 import type { StatusSources } from '../node/node-status.ts'
 import { isHealthEvent } from './health-events.ts'
+import { PeerStrays } from './peer-strays.ts'
 import { parseRecoveryTime } from './recovery-time.ts'
 import { collectReplicaProblems } from './replica-problems.ts'
 
@@ -36,7 +37,9 @@ export function healthMetricsText(node: ClusterNode): string {
     cachedEventHistory(node.journal, sources.nowMs),
     healthSnapshot(sources),
   )
-  const findings = collectFindings(clusterState, new Remedies(clusterState, {}))
+  const findings = collectFindings(clusterState, new Remedies(clusterState, {})).filter(
+    ({ rule }) => rule !== 'recordsLost' || reportsLoss(node, sources, clusterState),
+  )
   const current = deriveHealthStatus(
     findings,
     node.raft.status.hasCaughtUp && listUnchecked(clusterState).length === 0,
@@ -55,6 +58,25 @@ export function healthMetricsText(node: ClusterNode): string {
     formatPerItemGauges([status], ['healthy', 'unhealthy', 'unknown'], each => `status="${each}"`) +
     formatPerItemGauges([condition], exportedRules, each => `rule="${each}"`)
   )
+}
+
+const peerStrays = new WeakMap<ClusterNode, PeerStrays>()
+
+/** Evaluates the rules again with the strays of all brokers, as `trimaran why` does. */
+function reportsLoss(node: ClusterNode, { config }: StatusSources, local: ClusterState): boolean {
+  // A dedicated controller may not query the brokers, which report the same losses.
+  if (node.broker === null) return [...node.image.brokers.values()].every(({ fenced }) => fenced)
+  const peers = peerStrays.get(node) ?? new PeerStrays(node)
+  peerStrays.set(node, peers)
+  void peers.refresh(config.nodeId)
+  const snapshot = local.snapshot && {
+    ...local.snapshot,
+    nodes: local.snapshot.nodes.map(each =>
+      each.id === config.nodeId ? each : { ...each, replicaProblems: peers.of(each.id) },
+    ),
+  }
+  const state = { ...local, snapshot }
+  return collectFindings(state, new Remedies(state, {})).some(({ rule }) => rule === 'recordsLost')
 }
 
 const historyCache = new WeakMap<Journal, EventHistory>()
