@@ -323,6 +323,13 @@ function topicSnapshots(
       .flatMap(({ name, electionBlockers }) => electionBlockers.map(each => ({ ...each, name }))),
     ({ name, partition }) => `${partition} ${name}`,
   )
+  const adding = new Map(
+    [...nodes.values()]
+      .flatMap(each => each?.topics ?? [])
+      .flatMap(({ name, addingReplicas }) =>
+        addingReplicas.map(each => [`${each.partition} ${name}`, each.nodes] as const),
+      ),
+  )
   return topics.map(({ name: nullableName, partitions }) => {
     const name = nullableName ?? ''
     const minInSync = minIsrByTopic.get(name) ?? null
@@ -345,6 +352,7 @@ function topicSnapshots(
             replicas,
             isr,
             offlineReplicas,
+            addingReplicas: adding.get(`${partition} ${name}`) ?? [],
             electionBlockers: blockers.get(`${partition} ${name}`) ?? [],
             isReportedUnderMinIsr: underMinIsrKeys.has(`${leader} ${partition} ${name}`),
           }),

@@ -77,6 +77,7 @@ function append(topics: NodeTopic[], next: NodeTopic): void {
     minInSyncReplicas: Math.max(last.minInSyncReplicas, next.minInSyncReplicas),
     underMinIsr: [...last.underMinIsr, ...next.underMinIsr],
     electionBlockers: [...last.electionBlockers, ...next.electionBlockers],
+    addingReplicas: [...last.addingReplicas, ...next.addingReplicas],
     sizeBytes: sum('sizeBytes'),
     leaderBytes: sum('leaderBytes'),
     leaderRecords: sum('leaderRecords'),

@@ -49,6 +49,9 @@ export const partitionsWhere = (
       : [{ name: topic.name, partitions: toPartitionRanges(numbers) }]
   })
 
+export const isGainingReplicas = ({ addingReplicas = [] }: PartitionSnapshot): boolean =>
+  addingReplicas.length > 0
+
 /** Nodes of all releases put this prefix before the reason when they reject a peer's connection. */
 const rejectionPattern = /(?:^|; )refused: (.+)/s
 
@@ -109,7 +112,8 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
     .map(({ id }) => id)
   const outOfSyncReplicas = ({ replicas, isr }: PartitionSnapshot): NodeId[] =>
     replicas.filter(id => !isr.includes(id))
-  // The new replicas of a reassignment are expected to be out of sync.
+  // The new replicas of a reassignment are expected to be out of sync. Earlier releases do not
+  // report them, so only the journal shows their reassignments.
   const reassigning = history.conditions.partitionsIn(activeConditions(history, 'reassigning'))
   const reassigningByTopic = new Map(
     reassigning.map(({ name, partitions = [] }) => [name, partitions]),
@@ -120,10 +124,14 @@ export function stateFromSnapshot(history: EventHistory, snapshot: HealthSnapsho
     const isReassigning = reassigningByTopic
       .get(name)
       ?.some(([from, to]) => from <= each.partition && each.partition <= to)
-    const ids =
-      isReassigning === true
-        ? outOfSyncReplicas(each).filter(id => downNodes.includes(id))
-        : outOfSyncReplicas(each)
+    const newReplicas = isGainingReplicas(each)
+      ? each.addingReplicas
+      : isReassigning
+        ? each.replicas
+        : []
+    const ids = outOfSyncReplicas(each).filter(
+      id => downNodes.includes(id) || !newReplicas?.includes(id),
+    )
     for (const id of ids) outOfSyncNodes.add(id)
     return ids.length > 0
   })

@@ -2,7 +2,12 @@
  * The cluster's event history: the events of all nodes, deduplicated and linked to their causes.
  */
 import type { ClusterEvent, EventId, NodeId } from '@trimaran/common'
-import { detectNodeOutages, affectedNodeOf, type HistoryEvent } from './node-outages.ts'
+import {
+  detectNodeOutages,
+  affectedNodeOf,
+  withoutRemovedPeers,
+  type HistoryEvent,
+} from './node-outages.ts'
 import { CauseInference } from './causes.ts'
 import { Conditions } from './conditions.ts'
 import { diskOf } from './disk-names.ts'
@@ -30,7 +35,7 @@ export class EventHistory {
     reported: Iterable<ClusterEvent>,
     { paused = [], nowMs, untilMs = Infinity }: EventHistoryOptions = {},
   ) {
-    const ordered = mergeJournals(reported)
+    const ordered = withoutRemovedPeers(mergeJournals(reported))
     const { outages, outageByEvent, ...outageDetection } = detectNodeOutages(
       ordered,
       paused,

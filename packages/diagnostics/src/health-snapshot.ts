@@ -111,6 +111,8 @@ export interface PartitionSnapshot {
   readonly leader: NodeId
   readonly replicas: readonly NodeId[]
   readonly isr: readonly NodeId[]
+  /** The replicas that a reassignment is adding. */
+  readonly addingReplicas?: readonly NodeId[]
   /** The replicas in an offline log directory. It may include those of fenced nodes. */
   readonly offlineReplicas?: readonly NodeId[]
   /** The leader's own report, for callers that are not authorized to read `minInSync`. */

@@ -139,6 +139,19 @@ function downNodeOf(event: ClusterEvent): NodeId | null {
   }
 }
 
+/** Peers keep dialing a decommissioned node for a while, which is no evidence of an outage. */
+export function withoutRemovedPeers(events: readonly ClusterEvent[]): ClusterEvent[] {
+  const unregistered = new Set<NodeId>()
+  let voters: readonly NodeId[] = []
+  return events.filter(event => {
+    const node = affectedNodeOf(event)
+    if (event.kind === 'quorum.voters') ({ voters } = event.facts)
+    if (event.kind === 'broker.unregistered') unregistered.add(node)
+    if (event.kind === 'broker.registered') unregistered.delete(node)
+    return !isPeerEvent(event) || !unregistered.has(node) || voters.includes(node)
+  })
+}
+
 const recoveryKinds = new Set([
   'node.started',
   'peer.back',

@@ -1,6 +1,7 @@
 /** Suggested fixes, with commands that match how the cluster was started. */
 import type { NodeId } from '@trimaran/common'
 import { printableShellQuote } from '@trimaran/common/printable'
+import { pluralize } from './format.ts'
 import { diskName, diskOf, type NodeDisk, type OfflineLogDir } from './disk-names.ts'
 import type { HistoryEvent } from './event-history.ts'
 import { findLinkRejection, activeConditions, type ClusterState } from './cluster-state.ts'
@@ -22,6 +23,9 @@ export interface RemedyContext {
   /** The arguments that select the cluster in a client command, such as `-b` and an address. */
   readonly connectionArgs?: readonly string[] | undefined
 }
+
+/** One config change can cover thousands of topics. */
+const revertCommandsMax = 10
 
 const formatCommand = (words: readonly (string | number)[]): string =>
   words.map(word => printableShellQuote(String(word))).join(' ')
@@ -185,15 +189,26 @@ export class Remedies {
       .filter(({ isSecret, from }) => !isSecret && from?.endsWith('…') !== true)
       .flatMap(({ key, from }) => (from === null ? ['--delete', key] : ['--set', `${key}=${from}`]))
     const { topics, group } = event.about
-    const name = { topic: topics?.[0]?.name, group, broker: `${node}`, cluster: 'default' }[
-      resource
-    ]
-    if (words.length === 0 || name === undefined) return []
-    const command = this.clientCommand(
-      `configs alter ${resource === 'cluster' ? 'broker' : resource}`,
-      name,
-      ...words,
-    )
-    return [{ text: 'If the change was unintended, revert it.', command }]
+    const names = {
+      topic: (topics ?? []).map(({ name }) => name),
+      group: group === undefined ? [] : [group],
+      broker: [`${node}`],
+      cluster: ['default'],
+    }[resource]
+    if (words.length === 0) return []
+    const subcommand = `configs alter ${resource === 'cluster' ? 'broker' : resource}`
+    const commands = names.map(name => this.clientCommand(subcommand, name, ...words))
+    const rest = names.length - revertCommandsMax
+    const text = `If the change was unintended, revert it${rest > 0 ? `, also on ${pluralize(rest, 'more topic')}` : ''}.`
+    const command = commands.slice(0, revertCommandsMax).join(' && ')
+    return names.length === 0 ? [] : [{ text, command }]
+  }
+
+  /** The last resort when a majority of the voters is down. */
+  forLostQuorum(): Remedy {
+    return {
+      text: 'Only if a majority of the voters is permanently lost, rebuild the quorum from a surviving node with "trimaran quorum recover". That can lose data.',
+      command: null,
+    }
   }
 }

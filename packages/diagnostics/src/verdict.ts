@@ -9,13 +9,14 @@ import { metadataOffsetOf } from '@trimaran/journal/file-format'
 import { collectFindings, deriveHealthStatus, type HealthStatus } from './findings.ts'
 import {
   rackRiskText,
+  singleCopyRiskText,
   failureRiskText,
   type Finding,
   type HealthRuleName,
 } from './findings/finding.ts'
 import { offlineLogDirsText } from './findings/offline-log-dirs.ts'
 import { diskOf, includesDisk } from './disk-names.ts'
-import { listUnchecked } from './findings/unchecked.ts'
+import { listPossibleLosses, listUnchecked } from './findings/unchecked.ts'
 import type { HealthSnapshot } from './health-snapshot.ts'
 import { buildStep, mergeEvents, type IncidentStep } from './incidents.ts'
 import { Remedies, type Remedy, type RemedyContext } from './remedies.ts'
@@ -27,8 +28,10 @@ import {
   stateFromSnapshot,
   type ClusterState,
   findLinkRejection,
+  isGainingReplicas,
+  partitionsWhere,
 } from './cluster-state.ts'
-import { toClause, pluralize, partitionCount, displayName } from './format.ts'
+import { toClause, pluralize, partitionCount, partitionsWithVerb, displayName } from './format.ts'
 
 export type { Remedy, RemedyContext } from './remedies.ts'
 
@@ -188,7 +191,10 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
     label: finding.label,
     sentence: finding.sentence,
     why: explainWithLogDirs(finding, symptoms, cluster),
-    safe: isViewCurrent ? dataSafetyText(cluster, finding, chain) : null,
+    safe:
+      isViewCurrent && !others.some(({ rule }) => lossRules.has(rule))
+        ? dataSafetyText(cluster, finding, chain)
+        : null,
     risk:
       [
         finding.note ?? [],
@@ -246,6 +252,7 @@ function withoutFindings(
   const risks = [
     count === 1 ? 'The cluster has only one node, so it cannot tolerate a failure.' : risk,
     rackRiskText(cluster),
+    singleCopyRiskText(cluster),
   ]
   const total = (snapshot?.topics ?? []).reduce((sum, { partitions }) => sum + partitions.length, 0)
   return {
@@ -259,7 +266,7 @@ function withoutFindings(
     why:
       total === 0
         ? null
-        : `${pluralize(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.`,
+        : `${pluralize(total, 'partition')} ${total === 1 ? 'has a leader' : 'have leaders'}, and no replica has fallen behind.${reassignmentText(cluster)}`,
     safe: null,
     risk: snapshot === null ? null : risks.filter(each => each !== null).join(' ') || null,
     atMs: nowMs,
@@ -269,6 +276,12 @@ function withoutFindings(
     remedies: [],
     others: [],
   }
+}
+
+function reassignmentText({ snapshot }: ClusterState): string {
+  const moving = snapshot ? partitionsWhere(snapshot, isGainingReplicas) : []
+  if (moving.length === 0) return ''
+  return ` ${partitionsWithVerb(moving, 'is', 'are')} being reassigned, and the new replicas catch up at the rate that any replication throttle allows.`
 }
 
 /** The last step summarizes all symptoms with the same kind and cause. */
@@ -406,6 +419,9 @@ const repeatsFinding = ({ rule }: Finding, root: HistoryEvent, symptom: HistoryE
     : root === symptom &&
       !['node.away', 'config.changed', 'transaction.hanging', 'replica.damaged'].includes(root.kind)
 
+/** These findings show a loss or its possibility, even if it predates the incident. */
+const lossRules: ReadonlySet<HealthRuleName> = new Set(['recordsLost', 'quarantined', 'corrupt'])
+
 /** The rules for which an operator may suspect data loss. */
 const rulesWithSafetyNote: ReadonlySet<HealthRuleName> = new Set([
   'writesRefused',
@@ -421,16 +437,18 @@ const rulesWithSafetyNote: ReadonlySet<HealthRuleName> = new Set([
  * the whole incident.
  */
 function dataSafetyText(
-  { history, snapshot, downNodes, offline, lacksQuorum }: ClusterState,
+  cluster: ClusterState,
   finding: Finding,
   chain: readonly IncidentStep[],
 ): string | null {
+  const { history, snapshot, downNodes, offline, lacksQuorum } = cluster
   const [root] = chain
   if (
     root === undefined ||
     !rulesWithSafetyNote.has(finding.rule) ||
     lacksQuorum ||
-    partitionCount(offline) > 0
+    partitionCount(offline) > 0 ||
+    listPossibleLosses(cluster).length > 0
   )
     return null
   // Only a fencing shows what happened to a node's partitions.

@@ -121,7 +121,7 @@ function describeTopicPage(
 }
 
 function describeTopic(
-  { id, name }: TopicImage,
+  { id, name, partitions }: TopicImage,
   from: number,
   to: number,
   request: Request,
@@ -154,6 +154,10 @@ function describeTopic(
     remoteBytes: tier?.remoteBytes({ id, name }, from, to) ?? -1,
     traffic: metrics.trafficOf(name, request.includeRates),
     electionBlockers,
+    addingReplicas: leaders.flatMap(({ partition }) => {
+      const nodes = partitions[partition]?.addingReplicas ?? []
+      return nodes.length > 0 ? { partition, nodes } : []
+    }),
     replicas: request.includeReplicas
       ? hosted.map(each => ({
           ...describeReplica(each, totalBytes([each])),

@@ -68,6 +68,9 @@ function describeAclChange(
   }
 }
 
+/** A broker passes its own values of these to the controller when it creates a topic. */
+const autoCreationKeys = new Set(['num.partitions', 'default.replication.factor'])
+
 export const changeDescribers: Describers<
   KindsOf<'topic' | 'config' | 'feature' | 'reassign' | 'acl' | 'user' | 'quota' | 'token'>
 > = {
@@ -87,7 +90,7 @@ export const changeDescribers: Describers<
     loss: 'All records.',
   }),
   'config.overridden': ({ facts }) => ({
-    sentence: `The configured ${displayName(facts.key)}=${displayName(facts.configured)} has no effect`,
+    sentence: `The configured ${displayName(facts.key)}=${displayName(facts.configured)} ${autoCreationKeys.has(facts.key) ? 'applies only to topics that this node creates on first use' : 'has no effect'}`,
     detail: `the effective value is ${displayName(facts.effective)}, from ${facts.source}`,
     severity: 'warn',
     rule: `To fix it: ${displayName(facts.remedy, Infinity)}`,

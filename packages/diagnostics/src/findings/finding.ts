@@ -12,7 +12,7 @@ import { isAtMinIsr } from '../partition-health.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { HistoryEvent } from '../event-history.ts'
 import { activeConditions, partitionsWhere, type ClusterState } from '../cluster-state.ts'
-import { capitalizeFirst, formatNodeList, partitionsWithVerb } from '../format.ts'
+import { capitalizeFirst, formatNodeList, isInternalTopic, partitionsWithVerb } from '../format.ts'
 
 export type HealthRuleName =
   | 'cutOff'
@@ -146,4 +146,19 @@ export function rackRiskText({ snapshot }: ClusterState): string | null {
   return singleRack.length === 0
     ? null
     : `${partitionsWithVerb(singleRack, 'has', 'have')} all replicas in one rack.`
+}
+
+/**
+ * Names the partitions that have enough replicas for min.insync.replicas=2, but use 1. Their ISR
+ * can shrink to one replica with no other eligible to lead, even in a clean shutdown of all nodes.
+ */
+export function singleCopyRiskText({ snapshot }: ClusterState): string | null {
+  if (snapshot === null) return null
+  const exposed = partitionsWhere(
+    snapshot,
+    ({ isr }, { name, minInSync }) => minInSync === 1 && isr.length >= 3 && !isInternalTopic(name),
+  )
+  return exposed.length === 0
+    ? null
+    : `${partitionsWithVerb(exposed, 'has', 'have')} min.insync.replicas=1, so after a restart or outage, one lost disk can lose records or block the leader election. Raise it to 2.`
 }

@@ -116,7 +116,10 @@ export const noQuorum: HealthRule = (cluster, remedies) => {
               command: null,
             },
           ]
-        : downVoters.flatMap(node => remedies.forDownNode(node)),
+        : [
+            ...downVoters.flatMap(node => remedies.forDownNode(node)),
+            ...(liveVoterCount * 2 > voters.length ? [] : [remedies.forLostQuorum()]),
+          ],
   }
 }
 

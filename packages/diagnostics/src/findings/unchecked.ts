@@ -31,14 +31,21 @@ const texts: Record<NonNullable<ReturnType<typeof uncheckedReason>>, (names: str
 export function listUnchecked(cluster: ClusterState): string[] {
   const { snapshot } = cluster
   if (snapshot === null) return ['the current state (only journal files were read)']
-  const { quorumRecoveredAtMs, nowMs } = snapshot
-  const isJustRecovered =
-    quorumRecoveredAtMs >= 0 && nowMs - quorumRecoveredAtMs < dataLossReportWindowMs
   return [
     ...[...Map.groupBy(snapshot.nodes, uncheckedReason)].flatMap(([reason, same]) =>
       reason === null ? [] : [texts[reason](formatNodeList(same.map(({ id }) => id)))],
     ),
     ...(snapshot.quorum === null ? ['the controller quorum'] : []),
+    ...listPossibleLosses(cluster),
+  ]
+}
+
+/** Lists the recent events after which a loss can be neither confirmed nor ruled out. */
+export function listPossibleLosses(cluster: ClusterState): string[] {
+  const recoveredAtMs = cluster.snapshot?.quorumRecoveredAtMs ?? -1
+  const isJustRecovered =
+    recoveredAtMs >= 0 && cluster.nowMs - recoveredAtMs < dataLossReportWindowMs
+  return [
     ...unverifiedRecoveries(cluster),
     ...unverifiedTruncations(cluster),
     ...(isJustRecovered

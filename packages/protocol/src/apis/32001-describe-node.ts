@@ -231,6 +231,8 @@ const topic = struct({
   ),
   /** The size in tiered storage, also of partitions on other nodes. −1 if it is not tiered. */
   remoteBytes: tagged(21, '0+', int64, -1),
+  /** The replicas that reassignments are adding to the partitions led by this node. */
+  addingReplicas: tagged(22, '0+', array(struct({ partition: int32, nodes: array(int32) }))),
 })
 
 /** Connections, grouped by the first five fields. */

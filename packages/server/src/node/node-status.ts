@@ -113,6 +113,8 @@ export interface PartitionStatus {
    * with an empty disk.
    */
   readonly recovering: boolean
+  /** The replicas that a reassignment is adding. Absent if there are none. */
+  readonly addingReplicas?: readonly BrokerId[]
   /** The replicas in an offline log directory. Absent if there are none. */
   readonly offlineReplicas?: readonly BrokerId[]
   /** The directory of this node's replica, if the node has several. */
@@ -287,6 +289,7 @@ function partitionStatuses({ image, broker, logDirs }: StatusSources): readonly 
         elr: state.elr ?? [],
         lastKnownElr: state.lastKnownElr ?? [],
         recovering: state.recovering,
+        ...(state.addingReplicas.length > 0 && { addingReplicas: state.addingReplicas }),
         ...(offlineReplicas.length > 0 && { offlineReplicas }),
         ...(logDir !== undefined && { logDir }),
         local: local && electionBlocker ? { ...local, electionBlocker } : local,

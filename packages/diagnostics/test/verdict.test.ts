@@ -1,0 +1,64 @@
+import { expect, test } from 'vitest'
+import { evaluateRunningCluster } from '../src/verdict.ts'
+import { fencing, hour, journal, of, second, titles, viewOf } from './support/events.ts'
+
+test('the verdict does not rule out a loss if there is earlier evidence of one', () => {
+  const event = journal()
+  const facts = { from: [], to: [1], reason: 'unfenced', rule: 'compared' }
+  const election = event('m', hour / 4, 'partition.leader', of('orders'), facts)
+  const outage = fencing(event, 2, hour / 2)
+  const view = viewOf({ down: [2] })
+  expect(evaluateRunningCluster(view, outage).safe).not.toBeNull()
+  expect(evaluateRunningCluster(view, [election, ...outage]).safe).toBeNull()
+  expect(evaluateRunningCluster({ ...view, quorumRecoveredAtMs: 1 }, outage).safe).toBeNull()
+  const rejecting = viewOf({ down: [2], isr: [1] })
+  expect(evaluateRunningCluster(rejecting, outage).safe).not.toBeNull()
+  rejecting.nodes[0].replicaProblems = [{ topic: 'orders', partition: 0, kind: 'quarantined' }]
+  expect(evaluateRunningCluster(rejecting, outage).safe).toBeNull()
+})
+
+test('the verdict warns of three replicas with min.insync.replicas=1', () => {
+  const view = viewOf()
+  expect(evaluateRunningCluster(view, []).risk).toBeNull()
+  view.topics[0].minInSync = 1
+  expect(evaluateRunningCluster(view, []).risk).toMatch(/^orders-0 has min.insync.replicas=1/)
+})
+
+test('the verdict excuses only the new replicas of a reassignment, even without its event', () => {
+  const verdict = isr => evaluateRunningCluster(viewOf({ isr, addingReplicas: [3] }), [])
+  expect(verdict([1, 2]).status).toBe('healthy')
+  expect(verdict([1, 2]).why).toContain('orders-0 is being reassigned')
+  expect(verdict([1, 3]).rule).toBe('fragile')
+})
+
+test('the verdict offers quorum recovery last, and only without a majority', () => {
+  const last = silent =>
+    evaluateRunningCluster(viewOf({ silent, hasLeader: false }), []).remedies.at(-1)
+  expect(last([2, 3]).text).toContain('quorum recover')
+  expect(last([2]).text).not.toContain('quorum recover')
+})
+
+test('the verdict reverts a config change on every topic', () => {
+  const event = journal()
+  const outage = fencing(event, 2, 0)
+  const changes = [{ key: 'min.insync.replicas', from: '1', to: '2', isSecret: false }]
+  const about = { topics: [{ name: 'audit' }, { name: 'orders' }] }
+  const change = event('m', second, 'config.changed', about, { resource: 'topic', changes })
+  const { remedies } = evaluateRunningCluster(viewOf({ isr: [1] }), [...outage, change])
+  expect(remedies[0].command).toMatch(/topic audit --set .* && .*topic orders --set/)
+})
+
+test('a decommissioned node is not reported as crashed', () => {
+  const event = journal()
+  const events = [
+    event('m', 0, 'broker.stopping', 4),
+    event('m', second, 'broker.unregistered', 4),
+    event(1, 6 * second, 'peer.unreachable', 4, { reason: 'ECONNREFUSED' }),
+  ]
+  expect(titles(events)).toEqual(['Node 4 was shut down'])
+})
+
+test("a broker's num.partitions is not said to have no effect", () => {
+  const facts = { key: 'num.partitions', configured: '3', effective: '1', source: '', remedy: '' }
+  expect(titles([journal()(1, 0, 'config.overridden', 1, facts)])[0]).toContain('on first use')
+})
