@@ -14,7 +14,7 @@ export interface HighWatermarkEntry extends CheckpointEntry {
 
 type Lifecycle = 'wasCleanShutdown' | 'beginIncarnation' | 'invalidateIncarnationMarker' | 'close'
 type Access = 'log' | 'logs' | 'create' | 'delete' | 'checkpointRecoveryPoints' | 'reclaimSpace'
-type Corruption = 'corruptLog' | 'corruptLogs' | 'onCorruption' | 'salvage'
+type Corruption = 'corruptLog' | 'corruptLogs' | 'closeCorruptLog' | 'onCorruption' | 'salvage'
 type Strays = 'quarantine' | 'strayDirectories'
 type Losses = 'losses' | 'lossOf' | 'acceptLoss' | 'resumeAfterLoss' | 'lostPartitions'
 type Completeness = 'previousBrokerEpoch' | 'isKnownEmpty' | 'trackFirstWrites'

@@ -21,6 +21,8 @@ const noStarts: EpochStart[] = []
  * their last epoch is also kept, but cannot be rebuilt.
  */
 export class LeaderEpochs {
+  /** An epoch that recovery found only in the last batch, where no successor confirms it. */
+  unconfirmedEpoch: LeaderEpoch = noEpoch
   #starts: EpochStart[]
   #isDirty: boolean
 

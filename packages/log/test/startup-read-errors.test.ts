@@ -50,3 +50,15 @@ test('a lack of descriptors is not blamed on a log', () => {
   failReads(bench, 2, 'EMFILE')
   expect(() => bench.open()).toThrow(errorWith('DISK_FAILED'))
 })
+
+test('a read error during a salvage drops nothing and does not fail the directory', async () => {
+  const bench = tenBatches()
+  const records = bench.readAll()
+  await bench.restart()
+  failReads(bench, 0)
+  expect(await bench.directory.salvage(topicId, 0, 1)).toBe(false)
+  expect(bench.directory.failed).toBeNull()
+  bench.disk.fault = () => null
+  await bench.restart()
+  expect(bench.readAll()).toEqual(records)
+})

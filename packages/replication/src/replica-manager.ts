@@ -22,6 +22,7 @@ import { missingPrefixWarnings } from './repair/deleted-prefixes.ts'
 import { LeaderlessReplicas } from './repair/leaderless-replicas.ts'
 import { IsrRemovals } from './repair/isr-removals.ts'
 import { MissingRecords } from './repair/missing-records.ts'
+import { checkRecoveredEpoch } from './repair/recovered-epoch.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
 import { ImminentFetches } from './imminent-fetches.ts'
@@ -380,6 +381,7 @@ export class ReplicaManager {
     if (this.#stopIfDirectoryOffline(topicId, image.partition)) return null
     const existing = this.#table.get(topicId, image.partition)
     if (existing) return existing
+    checkRecoveredEpoch(this.#options.logs, topicId, image)
     if (this.#mustStayOffline(topicId, topicName, image)) return null
     const { logs } = this.#options
     const config = this.#context.config.topic(this.#table.image, topicName)

@@ -306,7 +306,7 @@ export class LogDirectory {
    * @throws ClusterError DISK_FULL or DISK_FAILED
    */
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
-    const corrupt = this.corruptLog(topicId, partition) ?? this.#closeCorruptLog(topicId, partition)
+    const corrupt = this.corruptLog(topicId, partition) ?? this.closeCorruptLog(topicId, partition)
     if (!corrupt?.readableState.gaps || this.#salvages.has(corrupt)) return false
     const salvage = new Salvage(this.#context, corrupt, corrupt.readableState, leaderEpoch)
     this.#salvages.set(corrupt, salvage)
@@ -324,11 +324,12 @@ export class LogDirectory {
     }
   }
 
-  #closeCorruptLog(topicId: TopicId, partition: number): CorruptLog | undefined {
+  /** Moves an open log to `corruptLogs()`. */
+  closeCorruptLog(topicId: TopicId, partition: number, err?: ClusterError): CorruptLog | undefined {
     const log = this.log(topicId, partition)
     const segments = log && this.#context.segmentsByLog.get(log)
     if (log === undefined || segments?.isOnDisk !== true) return undefined
-    const corrupt = describeForSalvage(log, segments, this.lossOf(log))
+    const corrupt = describeForSalvage(log, segments, this.lossOf(log), err)
     this.#logs.delete(topicId, partition)
     log.abandon()
     this.missingPrefixes.forget(log)

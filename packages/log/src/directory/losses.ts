@@ -82,6 +82,7 @@ export function describeForSalvage(
   log: PartitionLog,
   segments: Segments,
   loss?: DataLoss,
+  error = new ClusterError('CORRUPT', `${log.directory} is being salvaged`),
 ): CorruptLog {
   const { topicId, partition } = log
   const { topicName, config, directory, logStartOffset, logEndOffset, latestEpoch } = log
@@ -94,7 +95,7 @@ export function describeForSalvage(
     partition,
     config,
     directory,
-    error: new ClusterError('CORRUPT', `${directory} is being salvaged`),
+    error,
     previousEndOffset,
     readableState,
   }

@@ -295,6 +295,10 @@ export class LogDirs implements BrokerLogs {
     )
   }
 
+  closeCorruptLog(topicId: TopicId, partition: number, err?: ClusterError): CorruptLog | undefined {
+    return this.dirOf(topicId, partition)?.logs?.closeCorruptLog(topicId, partition, err)
+  }
+
   async salvage(topicId: TopicId, partition: number, leaderEpoch: LeaderEpoch): Promise<boolean> {
     return this.dirOf(topicId, partition)?.logs?.salvage(topicId, partition, leaderEpoch) ?? false
   }

@@ -419,6 +419,7 @@ function recoverSegment(
     const { header } = batch
     const epoch = header.partitionLeaderEpoch
     if (nextOffset === segments.first.baseOffset && epoch < epochs.latestEpoch) epochs.clear()
+    epochs.unconfirmedEpoch = epoch > epochs.latestEpoch ? epoch : noEpoch
     // As in rebuildEpochs, a gap belongs to the epoch after it.
     if (epoch >= 0) epochs.assign(epoch, nextOffset)
     segment.indexBatch(header, config.indexIntervalBytes)

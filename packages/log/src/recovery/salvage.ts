@@ -1,4 +1,4 @@
-import { type LeaderEpoch, must, type Offset } from '@trimaran/common'
+import { ClusterError, type LeaderEpoch, must, type Offset } from '@trimaran/common'
 import { readBatchHeader } from '@trimaran/protocol'
 import { emptyPaddingBatch } from '../compaction/compaction-filter.ts'
 import type { LogContext, PartitionLogView, LogDescriptor } from '../directory/context.ts'
@@ -9,6 +9,7 @@ import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
 import { removeSnapshots, writeSnapshot } from '../producers/snapshots.ts'
 import { openTruncatedTo } from '../segment/file-pool.ts'
+import { isUnreadable } from '../segment/read-error.ts'
 import { yieldDiskCall, type ReadTask } from '../segment/reading.ts'
 import { Segment } from '../segment/segment.ts'
 import { Segments } from '../segment/segments.ts'
@@ -68,11 +69,18 @@ export class Salvage {
 
   /**
    * Resolves to a function that opens the repaired log without further reads.
-   * @throws ClusterError STOPPING if it was canceled, DISK_FULL or DISK_FAILED
+   * @throws ClusterError STOPPING if it was canceled or a read failed, DISK_FULL or DISK_FAILED
    */
   async run(): Promise<(log: PartitionLogView) => LogState> {
     try {
       return await this.#segments.readAsync(() => this.#salvage())
+    } catch (err) {
+      if (!isUnreadable(err)) throw err
+      // The records may become readable again, and the directory's other logs are not affected.
+      const { context, directory } = this.#segments
+      const hint = 'the salvage has stopped. Make the file readable and restart the node'
+      context.logEvent('error', 'log cannot be read', { directory, err, hint })
+      throw new ClusterError('STOPPING', err.message, { cause: err })
     } finally {
       this.#segments.close()
     }
