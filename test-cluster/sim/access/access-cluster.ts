@@ -98,6 +98,7 @@ export class AccessCluster {
       Swarm,
       'nodeCount' | 'network' | 'disk' | 'properties' | 'snapshotLoadSlices'
     >
+    readonly budgets?: Swarm['budgets']
     readonly settings: AuthorizerSettings
     readonly log: (
       nodeId: NodeId,
@@ -141,6 +142,7 @@ export class AccessCluster {
           roles,
           voters: ids.slice(0, 3),
           properties,
+          budgets: options.budgets,
           foundingDelayMs: 0,
           wallSkewMs: 0,
           turnUs: 0,
