@@ -6,6 +6,7 @@ import { root } from './builds.ts'
 import { type Options, parseOptions, usage, UsageError } from './options.ts'
 import { runDisks } from './disks.ts'
 import { runHungFollower } from './hung-follower.ts'
+import { runScrub } from './scrub.ts'
 import { runRatios } from './ratios/main.ts'
 import { runRegistry } from './registry.ts'
 import { checkTargets, publish, textReport } from './report.ts'
@@ -73,6 +74,7 @@ async function main(args: string[]): Promise<void> {
     '--disks': runDisks,
     '--hung-follower': runHungFollower,
     '--registry': runRegistry,
+    '--scrub': runScrub,
   })) {
     if (!args.includes(flag)) continue
     if (args.length > 1) throw new UsageError(`${flag} cannot be combined with other options.`)

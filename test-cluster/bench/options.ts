@@ -27,6 +27,7 @@ export const usage = `Builds the package and benchmarks it over the Kafka protoc
   --disks              Run the benchmark of multiple log directories instead.
   --hung-follower      Measure acks=1 latency while a follower's disk hangs instead.
   --registry           Run the benchmark of the schema registry instead.
+  --scrub              Run the benchmark of the scrubber and trimaran verify instead.
   --tiering            Run the benchmark of tiered storage instead; see --tiering --help.
   --ratios             Run the scalability benchmark instead; see --ratios --help.
 
