@@ -389,7 +389,7 @@ export const stages: readonly Stage[] = [
   {
     tier: 'extended',
     name: 'import',
-    about: 'trimaran import of real Kafka 4.3 and 3.9 clusters',
+    about: 'trimaran import of real Kafka 4.3 and 3.9 clusters, and the return to Kafka',
     files: ['test-cluster/import/*'],
     workers: 1,
   },

@@ -84,6 +84,7 @@ test.runIf(hasKcat)(
       ...kafka.topic('orders', [1, 2]),
       ...kafka.topic('single'),
     ]
+    let verified
     for (const node of cluster.nodes) {
       const source = join(node.directory, 'kafka')
       kafka.formatDirectory(source, node.nodeId)
@@ -99,14 +100,15 @@ test.runIf(hasKcat)(
           const segment = join(source, `${topic}-0`, kafka.firstSegment)
           writeFileSync(segment, readFileSync(segment).fill('corrupt', 30, 37))
         }
-        expect(await run(process.execPath, command)).toMatchObject({
-          code: 1,
-          stderr: expect.stringMatching(/orders-0 .* rebuilt.*single-0 .* offline/s),
-        })
+        verified = await run(process.execPath, command)
         command.push('--skip-verification')
       }
       await runOk(process.execPath, command)
     }
+    expect(verified).toMatchObject({
+      code: 1,
+      stderr: expect.stringMatching(/orders-0 .* rebuilt.*single-0 .* offline/s),
+    })
 
     for (const node of cluster.nodes) node.start()
     const bootstrap = ['-b', `127.0.0.1:${port + 1}`]

@@ -89,7 +89,7 @@ describe('segment verification', () => {
 
   test('reports progress, and tolerates a segment that Kafka deletes meanwhile', async () => {
     const { segment, plan } = createNode()
-    const onProgress = vi.fn(() => fs.rmSync(segment(3), { force: true }))
+    const onProgress = vi.fn<() => void>(() => fs.rmSync(segment(3), { force: true }))
     const { errors, placements } = await plan({}, { onProgress })
     expect(errors).toEqual([])
     expect(onProgress).toHaveBeenLastCalledWith(placements[0].sizeBytes, placements[0].sizeBytes)

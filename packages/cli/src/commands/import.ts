@@ -69,8 +69,8 @@ export async function importNode(directories: string[], options: ImportOptions):
 }
 
 /**
- * Returns Kafka's static configuration. Without `--kafka-config`, it is assumed to be the new node's
- * without the overrides. Config providers are not run, because Kafka's may be Java classes.
+ * Returns Kafka's static configuration. Without `--kafka-config`, it is assumed to be the new
+ * node's without the overrides. Config providers are not run, because Kafka's may be Java classes.
  */
 function readKafkaProperties(options: ImportOptions, config: ServerConfig): Map<string, string> {
   const read = (path: string | undefined): Map<string, string> =>
