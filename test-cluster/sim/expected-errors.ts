@@ -20,6 +20,7 @@ const mayHaveLostWrites = ({ lostWrites }: SimNode, device: Device): boolean =>
 const ofFailingDisk: ReadonlySet<string> = new Set([
   'log directory failed',
   'log directory is offline',
+  'log cannot be read',
   'replica move failed',
   'disk is full, its reserve is used up',
   'not enough disk space to quarantine records',
