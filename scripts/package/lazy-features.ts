@@ -34,6 +34,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   salvage: ['log/src/recovery/salvage.ts'],
   'log-check': ['log/src/scrub/check-log.ts'],
   scrub: ['replication/src/scrub/{pass,verifier}.ts'],
+  'replica-health': ['replication/src/repair/{health-machine,decision-table}.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [
     'server/src/http/{cluster-series,profile,jolokia/*}.ts',

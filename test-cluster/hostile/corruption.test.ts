@@ -216,9 +216,14 @@ test('bit flips on a running leader reach no consumer or follower, and other rep
   client.destroy()
   expect(wrong).toEqual([])
   // The leader reports the corruption until failover, and then refetches the log as a follower.
-  expect(errors).toContain(errorCodes.CORRUPT_MESSAGE)
-  const { NONE, CORRUPT_MESSAGE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE } = errorCodes
-  const allowed: number[] = [NONE, CORRUPT_MESSAGE, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE]
+  expect(errors).toContain(errorCodes.KAFKA_STORAGE_ERROR)
+  const { NONE, KAFKA_STORAGE_ERROR, NOT_LEADER_OR_FOLLOWER, OFFSET_NOT_AVAILABLE } = errorCodes
+  const allowed: number[] = [
+    NONE,
+    KAFKA_STORAGE_ERROR,
+    NOT_LEADER_OR_FOLLOWER,
+    OFFSET_NOT_AVAILABLE,
+  ]
   expect([...errors].filter(code => !allowed.includes(code))).toEqual([])
   await until(
     'the leader logs the damage',

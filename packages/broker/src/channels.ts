@@ -9,7 +9,7 @@ import type {
   StateBatch,
 } from '@trimaran/coordinator'
 import type { MarkerResult, TransactionMarker } from '@trimaran/protocol'
-import type { ReplicaFetchChannel } from '@trimaran/replication'
+import type { CopyCheckChannel, ReplicaFetchChannel } from '@trimaran/replication'
 
 /**
  * RPCs between transaction coordinators and partition leaders. Both are safe to retry. They reject
@@ -40,7 +40,12 @@ export const awaitMetadataMaxMs = 10_000
 
 /** All broker-to-broker RPCs. */
 export interface BrokerChannel
-  extends ReplicaFetchChannel, TransactionChannel, MetadataChannel, SharePeerChannel {}
+  extends
+    ReplicaFetchChannel,
+    CopyCheckChannel,
+    TransactionChannel,
+    MetadataChannel,
+    SharePeerChannel {}
 
 /** A leader sends this before it appends a transaction's first batch to a partition (KIP-890). */
 export type AddOrVerifyRequest = Required<Omit<AddPartitionsRequest, 'connection'>>

@@ -36,11 +36,9 @@ function isLedByCorruptReplica(
   partition: PartitionImage,
 ): boolean {
   const { leader, isr, elr = [] } = partition
-  if (leader === noLeader || isr.length > 1 || elr.some(isAliveIn(cluster))) return false
-  return (
-    cluster.replicaReports.reportedLog(cluster.image, topicId, partition, leader)?.isCorrupt ===
-    true
-  )
+  if (leader === noLeader || elr.some(isAliveIn(cluster))) return false
+  const report = cluster.replicaReports.reportedLog(cluster.image, topicId, partition, leader)
+  return report?.isCorrupt === true && (isr.length === 1 || report.hasNoIntactCopy)
 }
 
 function* partitionsNeedingElection(
@@ -68,6 +66,7 @@ function elect(
       topicId,
       partition: partition.partition,
       leader: partition.leader,
+      ...(partition.isr.length > 1 && { isr: [partition.leader] }),
       recovering: true,
       elr: [],
       lastKnownElr: [],

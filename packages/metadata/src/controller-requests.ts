@@ -121,6 +121,8 @@ const replicaReport = {
    * replaced. Null from 0.3.0 and earlier, which do not report this.
    */
   hasLostSyncedRecords: nullable(bool(13)),
+  /** A corrupt leader has found that no in-sync replica has an intact copy of some records. */
+  hasNoIntactCopy: bool(14),
 }
 export type ReplicaReport = MessageOf<typeof replicaReport>
 
@@ -143,7 +145,7 @@ export type QuorumReplica = MessageOf<typeof quorumReplica>
 
 export interface ControllerCall {
   /**
-   * The call's ID on the wire. 14, 19 to 21 and 40 to 42 are taken by broker-to-broker calls (see
+   * The call's ID on the wire. 14, 19 to 21 and 40 to 43 are taken by broker-to-broker calls (see
    * transport/src/rpc/envelope.ts).
    */
   readonly number: number

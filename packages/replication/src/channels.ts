@@ -77,6 +77,8 @@ export interface ReplicaFetchPartition {
    * True if the follower's oldest segment files were deleted manually, rather than by retention.
    */
   readonly hasMissingPrefix: boolean
+  /** True if the follower cannot read some of its records, so consumers must not be sent to it. */
+  readonly isDamaged: boolean
   /** The position of the replica's directory in the follower's `log.dirs`. */
   readonly logDirIndex: number
   readonly maxBytes: number
@@ -121,4 +123,29 @@ export interface ReplicaFetchResult {
   readonly wasElectedUncleanly: boolean
   /** Complete batches, in their on-disk format. */
   readonly records: Uint8Array
+}
+
+/** Before a damaged replica gives up its log, it asks the other replicas to verify theirs. */
+export interface CopyCheckChannel {
+  /** Rejects with a ClusterError if the link breaks or the call times out. */
+  checkCopy(broker: BrokerId, request: CheckCopyRequest): Promise<CheckCopyResponse>
+}
+export interface CheckCopyRequest {
+  readonly replicaId: BrokerId
+  readonly topicId: TopicId
+  readonly partition: number
+  /** A new ID starts a check. The request is repeated with the same ID while that is pending. */
+  readonly checkId: number
+}
+export interface CheckCopyResponse {
+  readonly status: 'unavailable' | 'pending' | 'done'
+  /**
+   * The offsets that are corrupt, unreadable or in manually deleted segments, in ascending order.
+   */
+  readonly badRanges: readonly OffsetRange[]
+}
+export interface OffsetRange {
+  readonly fromOffset: Offset
+  /** Exclusive. */
+  readonly toOffset: Offset
 }

@@ -58,11 +58,10 @@ export interface ReplicationContext {
   readonly brokerEpoch: () => BrokerEpoch
   /** Stops serving a partition whose log has failed. Other partitions are unaffected. */
   readonly takeOffline: (partition: Partition, error: ClusterError) => void
-  /** True if a read of the replica's records has failed repeatedly. */
-  readonly isUnreadable: (partition: Partition) => boolean
-  /**
-   * Rebuilds a diverged follower whose log is too corrupt to truncate. Returns false if it was
-   * rebuilt too recently.
-   */
-  readonly rebuildDiverged: (partition: Partition, error: ClusterError) => boolean
+  /** Reports that a follower cannot read the records that it must truncate. */
+  readonly onTruncationError: (
+    partition: Partition,
+    error: ClusterError,
+    losesCommitted: boolean,
+  ) => void
 }

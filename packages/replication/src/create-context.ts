@@ -13,7 +13,7 @@ import { StorageErrors } from './storage-errors.ts'
 import { type TierHooks, Tiering } from './tier/tiering.ts'
 import type { ReplicaManagerOptions } from './types.ts'
 
-type ManagerParts = 'table' | 'imminentFetches' | 'takeOffline' | 'isUnreadable' | 'rebuildDiverged'
+type ManagerParts = 'table' | 'imminentFetches' | 'takeOffline' | 'onTruncationError'
 
 export function createContext(
   options: ReplicaManagerOptions,

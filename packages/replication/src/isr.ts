@@ -1,4 +1,4 @@
-import type { BrokerId } from '@trimaran/common'
+import { type BrokerId, noLeader } from '@trimaran/common'
 import type { PartitionImage } from '@trimaran/metadata'
 
 /**
@@ -58,3 +58,10 @@ export function proposedIsr(state: IsrState): readonly BrokerId[] {
 /** True if, according to the metadata, the broker's replica has every committed record. */
 export const isInIsrOrElr = ({ isr, elr }: PartitionImage, brokerId: BrokerId): boolean =>
   isr.includes(brokerId) || elr?.includes(brokerId) === true
+
+/** Returns the role that the metadata gives a replica, whether or not it can fill it. */
+export const roleIn = (
+  { leader }: PartitionImage,
+  brokerId: BrokerId,
+): 'leader' | 'follower' | 'leaderless' =>
+  leader === brokerId ? 'leader' : leader === noLeader ? 'leaderless' : 'follower'

@@ -5,7 +5,6 @@ import type { Partition } from './partition.ts'
 
 interface ReplicaHooks {
   readonly flusher: Flusher
-  readonly needsRepair: (partition: Partition) => boolean
   readonly refetch: (partition: Partition) => void
   readonly stopServing: (partition: Partition) => void
 }
@@ -17,7 +16,7 @@ interface ReplicaHooks {
 export function connectLogDirs(
   { clock, timers, table, config }: ReplicationContext,
   logDirs: LogDirs,
-  { flusher, needsRepair, refetch, stopServing }: ReplicaHooks,
+  { flusher, refetch, stopServing }: ReplicaHooks,
 ): void {
   logDirs.onFailure(dir =>
     timers.scheduleAt(clock.monotonicMs(), () => {
@@ -30,7 +29,7 @@ export function connectLogDirs(
     bytesPerSecond: () => config.rates?.(table.image).logDirMoves ?? Infinity,
     highWatermarkOf: log => {
       const partition = hosted(log)
-      if (partition?.failure !== null || needsRepair(partition) || logDirs.lossOf(log)) return null
+      if (partition?.health.kind !== 'healthy' || logDirs.lossOf(log)) return null
       return partition.highWatermark
     },
     onRelocated: log => {

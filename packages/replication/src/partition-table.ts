@@ -2,6 +2,7 @@ import { TopicPartitionMap, type LeaderEpoch, type TopicId } from '@trimaran/com
 import { emptyImage, type Image } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Partition } from './partition.ts'
+import type { ClosedHealth } from './repair/replica-health.ts'
 import type { CurrentLeader } from './types.ts'
 
 /**
@@ -10,8 +11,8 @@ import type { CurrentLeader } from './types.ts'
  */
 export class PartitionTable {
   readonly #partitions = new TopicPartitionMap<Partition>()
-  /** Partitions assigned to this broker whose log is corrupt or in an offline directory. */
-  readonly corrupt = new Set<string>()
+  /** The replicas that are assigned to this broker but have no open log, by partition key. */
+  readonly closed = new Map<string, ClosedHealth>()
   /** Partitions whose high watermark has moved since the last checkpoint. */
   readonly awaitingCheckpoint = new Set<Partition>()
   /** Partitions whose topic sets flush.ms or flush.messages. By default there are none. */
@@ -60,7 +61,7 @@ export class PartitionTable {
    */
   count() {
     let leaderCount = 0
-    let offlineReplicaCount = this.corrupt.size
+    let offlineReplicaCount = this.closed.size
     let underReplicatedPartitions = 0
     let underMinIsrPartitionCount = 0
     let atMinIsrPartitionCount = 0

@@ -18,6 +18,7 @@ import type { FollowerState } from './follower/follower-state.ts'
 import type { FollowerPosition } from './leader/follower-position.ts'
 import type { LeaderState } from './leader/leader-state.ts'
 import { PartitionWaiters } from './partition-waiters.ts'
+import { healthy, type OpenHealth } from './repair/replica-health.ts'
 import { remoteEpochAt, withRemoteEpochs } from './tier/remote-epochs.ts'
 import type { CurrentLeader, HostedPartition, TopicReplicaConfig } from './types.ts'
 
@@ -45,7 +46,7 @@ export class Partition implements HostedPartition {
    * acks=1.
    */
   servingMode: 'full' | 'standby' | 'draining' = 'full'
-  failure: ClusterError | null = null
+  health: OpenHealth = healthy
   /**
    * The followers' positions, one per fetch session with this partition. A new array replaces it at
    * each change.
@@ -56,10 +57,6 @@ export class Partition implements HostedPartition {
   isFlushing = false
   /** The end of the last batch that this process acknowledged with acks=1 as the leader. */
   acknowledgedEndOffset: Offset = 0
-  /**
-   * This log has committed records that the leader does not have, and is too corrupt to truncate.
-   */
-  hasUntruncatedLoss = false
   /**
    * True if the oldest segments were deleted manually while this process was running. The log is
    * then not replicated again, because the leader may have lost the same files without noticing
@@ -111,6 +108,11 @@ export class Partition implements HostedPartition {
   }
   get partition(): number {
     return this.log.partition
+  }
+
+  /** The error that has taken the replica offline, if any. */
+  get failure(): ClusterError | null {
+    return this.health.kind === 'failed' ? this.health.error : null
   }
 
   get remoteOrEmpty(): RemoteLog {

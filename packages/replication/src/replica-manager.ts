@@ -1,26 +1,19 @@
-import {
-  type ClusterError,
-  noLeader,
-  type Offset,
-  partitionKey,
-  type TopicId,
-} from '@trimaran/common'
-import { type PartitionLog, ReadError } from '@trimaran/log'
+import { noLeader, type Offset, type TopicId } from '@trimaran/common'
+import type { PartitionLog } from '@trimaran/log'
 import {
   type ElectionBlocker,
   type Image,
   type LocalChanges,
   type LocalPartition,
-  type PartitionImage,
   partitionOf,
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
+import type { CheckCopyRequest, CheckCopyResponse } from './channels.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
 import type { ReplicationContext } from './context.ts'
-import { CorruptReplicas } from './repair/corrupt-replicas.ts'
+import { HealthMachine } from './repair/health-machine.ts'
 import { missingPrefixWarnings } from './repair/deleted-prefixes.ts'
 import { LeaderlessReplicas } from './repair/leaderless-replicas.ts'
-import { IsrRemovals } from './repair/isr-removals.ts'
 import { MissingRecords } from './repair/missing-records.ts'
 import { checkRecoveredEpoch } from './repair/recovered-epoch.ts'
 import { Flusher } from './flusher.ts'
@@ -28,7 +21,6 @@ import { FollowerSide } from './follower/follower-side.ts'
 import { ImminentFetches } from './imminent-fetches.ts'
 import { createContext, startTieringIfUsed } from './create-context.ts'
 import { connectLogDirs } from './jbod.ts'
-import { isInIsrOrElr } from './isr.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
 import { LeaderSide } from './leader/leader-side.ts'
 import { Markers } from './leader/markers.ts'
@@ -38,7 +30,6 @@ import { LogDirRequests } from './log-dir-requests.ts'
 import { PartitionTable } from './partition-table.ts'
 import { Partition } from './partition.ts'
 import { configureThrottles, reconfigureReplicas } from './reconfigure.ts'
-import { aboutReplica, replicaOfflineEvent } from './replica-events.ts'
 import { removalAction, removeLog } from './removal.ts'
 import { type StrayStatus, strayStatuses } from './strays.ts'
 import { StepRunner } from './step-runner.ts'
@@ -92,12 +83,12 @@ export class ReplicaManager {
   readonly #followerSide: FollowerSide
   readonly #housekeeping: Housekeeping
   readonly #deletedTopics: DeletedTopics
-  readonly #isrRemovals: IsrRemovals
   readonly #leaderless: LeaderlessReplicas
-  readonly #corruption: CorruptReplicas
   readonly #missing: MissingRecords
   readonly #listeners = new Set<LeadershipListener>()
   readonly #stepRunner: StepRunner
+  /** Null until the first fault. */
+  #health: HealthMachine | null = null
   #isStarted = false
   #isStopped = false
   #cancelRegistrationCheck: (() => void) | null = null
@@ -110,9 +101,12 @@ export class ReplicaManager {
       imminentFetches: new ImminentFetches(leader =>
         this.#leaderSide.sessions.respondIfReady(leader),
       ),
-      takeOffline: (partition, error) => this.#takeOffline(partition, error),
-      isUnreadable: partition => this.#corruption.unreadable.has(partition),
-      rebuildDiverged: (partition, error) => this.#rebuildDiverged(partition, error),
+      takeOffline: (partition, error) => {
+        // A write can fail after its replica was removed or replaced.
+        if (this.#table.get(partition.topicId, partition.partition) === partition)
+          this.#healthMachine().onWriteError(partition, error)
+      },
+      onTruncationError: (...fault) => this.#healthMachine().onTruncationError(...fault),
     })
     this.#context = context
     const flusher = new Flusher({
@@ -136,72 +130,43 @@ export class ReplicaManager {
       onIterationEnd: () => this.#followerSide.send(),
     })
     this.#deletedTopics = new DeletedTopics(context)
-    this.#isrRemovals = new IsrRemovals(context)
     this.#missing = new MissingRecords(context, logs)
-    this.#corruption = new CorruptReplicas(
-      context,
-      this.#isrRemovals,
-      this.#followerSide,
-      partition => {
-        // The log start offset may have moved.
-        this.#leaderSide.wakeReaders(partition)
-        this.#followerSide.refetch(partition)
-        this.#reapplyPartition(partition.topicId, partition.partition)
-      },
-    )
-    this.#leaderless = new LeaderlessReplicas(context, logs, (topicId, partition) =>
-      this.#corruption.has(topicId, partition),
-    )
-    logs.onCorruption((topicId, index, error) => this.#onReadFailure(topicId, index, error))
+    this.#leaderless = new LeaderlessReplicas(context, logs)
+    logs.onCorruption((topicId, index, error) => {
+      const partition = this.#table.get(topicId, index)
+      if (partition && !this.#isStopped) this.#healthMachine().onReadError(partition, error)
+    })
     this.logDirs = () => new LogDirRequests(context, logs, () => this.incompleteReplicas())
     if (context.jbod === null) return
     connectLogDirs(context, context.jbod, {
       flusher,
-      needsRepair: ({ topicId, partition }) => this.#corruption.has(topicId, partition),
       refetch: partition => this.#followerSide.refetch(partition),
-      stopServing: ({ topicId, partition }) => this.#stopIfDirectoryOffline(topicId, partition),
+      stopServing: partition => this.#healthMachine().updateClosedState(partition),
     })
   }
 
-  /**
-   * Stops serving the replica and returns true if its log directory is offline. It stays in the
-   * ELR, because its records may return with the directory.
-   */
-  #stopIfDirectoryOffline(topicId: TopicId, index: number): boolean {
-    if (this.#context.jbod?.isOffline(topicId, index) !== true) return false
-    this.#table.corrupt.add(partitionKey(topicId, index))
-    this.#corruption.forget(topicId, index)
-    this.#unhost(topicId, index)
-    return true
+  #healthMachine(): HealthMachine {
+    return (this.#health ??= new HealthMachine(this.#context, {
+      logs: this.#options.logs,
+      peers: this.#options.peers,
+      isrRemovals: this.#leaderSide.isrRemovals,
+      unhost: ({ topicId, partition }) => this.#unhost(topicId, partition),
+      stopFetching: partition => this.#followerSide.unfollow(partition),
+      reapply: ({ topicId, partition }) => this.#reapplyPartition(topicId, partition),
+      onHealthChange: partition => this.#onHealthChange(partition),
+      onSalvaged: ({ topicId, partition }) => this.tiering?.onSalvaged(topicId, partition),
+    }))
   }
 
-  #onReadFailure(topicId: TopicId, index: number, error: ClusterError): void {
-    const partition = this.#table.get(topicId, index)
-    if (!(error instanceof ReadError)) this.#onCorruption(topicId, index, error)
-    else if (partition && !this.#isStopped)
-      this.#corruption.unreadable.onReadError(partition, error)
-  }
-
-  #onCorruption(topicId: TopicId, index: number, error: ClusterError): void {
-    const partition = this.#table.get(topicId, index)
-    if (!partition || this.#corruption.has(topicId, index)) return
-    this.#corruption.onCorruption(partition, error)
-    this.#leaderless.onMetadata(topicId, partition.image)
-  }
-
-  /**
-   * Rebuilds a follower that is too corrupt to truncate. Other corrupt followers are rebuilt only
-   * after joining the ISR and leaving it again, but a diverged one can never join.
-   */
-  #rebuildDiverged(partition: Partition, error: ClusterError): boolean {
-    const { topicId, partition: index } = partition
-    this.#onCorruption(topicId, index, error)
-    if (!this.#corruption.has(topicId, index)) return false
-    this.#followerSide.unfollow(partition)
-    // Defer, because the fetcher is in the middle of applying a response.
-    const { clock } = this.#context
-    clock.wakeAt(clock.monotonicMs(), () => this.#reapplyPartition(topicId, index))
-    return true
+  #onHealthChange(partition: Partition): void {
+    const { storageErrors, clock, timers } = this.#context
+    if (partition.failure) this.#dropRole(partition, storageErrors.codeForOffline(partition))
+    this.#leaderless.onMetadata(partition.topicId, partition.image)
+    // Deferred, because a read or a fetch response is being processed.
+    timers.scheduleAt(clock.monotonicMs(), () => {
+      this.#leaderSide.wakeReaders(partition)
+      this.#followerSide.refetch(partition)
+    })
   }
 
   // Metadata
@@ -292,17 +257,13 @@ export class ReplicaManager {
     }
     if (!areBrokersChanged) return
     this.#leaderSide.onBrokersChange()
-    this.#corruption.onBrokersChange()
+    this.#health?.onBrokersChange()
   }
 
-  #lead({ topicId, topicName, image }: LocalPartition): void {
-    const hosted = this.#table.get(topicId, image.partition)
-    if (hosted && this.#corruption.maySalvage(hosted, image)) {
-      this.#unhost(topicId, image.partition)
-      this.#salvage(topicId, topicName, image)
-    }
-    this.#leaderless.onMetadata(topicId, image)
-    const partition = this.#host(topicId, topicName, image)
+  #lead(local: LocalPartition): void {
+    const { topicName, image } = local
+    const partition = this.#host(local)
+    this.#leaderless.onMetadata(local.topicId, image)
     if (!partition) return
     const isNewEpoch = partition.leading?.leaderEpoch !== image.leaderEpoch
     const tiering = isNewEpoch && this.tiering?.appliesTo(partition) === true ? this.tiering : null
@@ -310,23 +271,23 @@ export class ReplicaManager {
       this.#dropRole(partition)
       if (!tiering.prepareLeader(partition, image)) return
     }
-    const hasLostRecords = this.#missing.beforeLead(partition, image)
+    const hasLostRecords = this.#missing.beforeRole(partition, image)
     const hasNewMarkers = tiering?.bootstrap.completeTieredTransactions(partition) === true
     if (partition.failure) {
       partition.image = image
-      this.#isrRemovals.leaveIsr(topicId, image.partition)
+      this.#health?.act(partition)
       return
     }
     if (!isNewEpoch) {
       this.#leaderSide.onMetadata(partition, image)
-      this.#corruption.leaveIsrIfNeeded(partition)
+      this.#health?.act(partition)
       return
     }
     this.#dropRole(partition)
     this.#leaderSide.lead(partition, image)
     if (hasLostRecords || hasNewMarkers)
       this.#leaderSide.onAppend(partition, this.#context.clock.monotonicMs())
-    this.#corruption.leaveIsrIfNeeded(partition)
+    this.#health?.act(partition)
     this.#context.partitionLogger.log('partition leader', partition, () => ({
       leaderEpoch: image.leaderEpoch,
       partitionEpoch: image.partitionEpoch,
@@ -340,27 +301,17 @@ export class ReplicaManager {
     })
   }
 
-  #follow({ topicId, topicName, image }: LocalPartition): void {
-    const hosted = this.#table.get(topicId, image.partition)
-    if (hosted && this.#corruption.mayRebuild(hosted, image)) {
-      this.#corruption.reserveSpaceFor(hosted)
-      this.#unhost(topicId, image.partition)
-      if (hosted.hasUntruncatedLoss) this.#options.logs.quarantine(topicId, image.partition, 'cut')
-      this.#quarantineAndRebuild(topicId, topicName, image.partition)
-    }
-    const partition = this.#host(topicId, topicName, image)
-    this.#leaderless.onMetadata(topicId, image)
+  #follow(local: LocalPartition): void {
+    const { image } = local
+    const partition = this.#host(local)
+    this.#leaderless.onMetadata(local.topicId, image)
     if (!partition) return
     const before = partition.following
     const { partitionEpoch } = partition.image
     this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)
     partition.image = image
-    this.#missing.onFollow(partition)
-    if (this.#corruption.unreadable.dropDeletedPrefix(partition))
-      this.#followerSide.refetch(partition)
-    if (partition.failure) return this.#isrRemovals.leaveIsr(topicId, image.partition)
-    if (this.#corruption.mustLeaveIsr(topicId, image))
-      return this.#corruption.leaveIsrIfNeeded(partition)
+    this.#missing.beforeRole(partition, image)
+    if (this.#health?.act(partition) === false) return
     const isSame = before?.leader === image.leader && before.leaderEpoch === image.leaderEpoch
     if (isSame) {
       // Fetch again: only a fetch sent after leaving the ISR lets this replica rejoin it.
@@ -377,15 +328,18 @@ export class ReplicaManager {
   }
 
   /** Finds or creates the replica. Returns null if its log is corrupt or offline. */
-  #host(topicId: TopicId, topicName: string, image: PartitionImage): Partition | null {
-    if (this.#stopIfDirectoryOffline(topicId, image.partition)) return null
-    const existing = this.#table.get(topicId, image.partition)
-    if (existing) return existing
-    checkRecoveredEpoch(this.#options.logs, topicId, image)
-    if (this.#mustStayOffline(topicId, topicName, image)) return null
+  #host(local: LocalPartition): Partition | null {
+    const { topicId, topicName, image } = local
     const { logs } = this.#options
-    const config = this.#context.config.topic(this.#table.image, topicName)
     const index = image.partition
+    if (!this.#table.get(topicId, index)) checkRecoveredEpoch(logs, topicId, image)
+    const isClosed =
+      this.#context.jbod?.isOffline(topicId, index) === true ||
+      logs.corruptLog(topicId, index) !== undefined
+    if ((isClosed ? this.#healthMachine() : this.#health)?.prepare(local) === false) return null
+    const existing = this.#table.get(topicId, index)
+    if (existing) return existing
+    const config = this.#context.config.topic(this.#table.image, topicName)
     const log: PartitionLog =
       logs.log(topicId, index) ??
       logs.create({ topicId, topicName, partition: index, config: config.log })
@@ -404,61 +358,10 @@ export class ReplicaManager {
     return partition
   }
 
-  /**
-   * A corrupt log may hold committed records, so a replica must not restart with an empty log while
-   * it is in the ISR or ELR, or while there is no leader to fetch from. It stays offline and asks
-   * the controller to remove it from both. Once it is in neither and another broker leads, it
-   * replicates everything again. If it is elected despite the corruption, it continues with its
-   * intact records.
-   */
-  #mustStayOffline(topicId: TopicId, topicName: string, image: PartitionImage): boolean {
-    const { logs, brokerId } = this.#options
-    const key = partitionKey(topicId, image.partition)
-    const corruptLog = logs.corruptLog(topicId, image.partition)
-    this.#table.corrupt.delete(key)
-    if (!corruptLog) return false
-    if (this.#missing.maySalvage(corruptLog, image)) {
-      this.#table.corrupt.add(key)
-      this.#salvage(topicId, topicName, image)
-      return true
-    }
-    if (isInIsrOrElr(image, brokerId) || image.leader === noLeader) {
-      this.#table.corrupt.add(key)
-      this.#context.emit(replicaOfflineEvent(brokerId, { ...image, topicName }, corruptLog.error))
-      this.#isrRemovals.leaveIsr(topicId, image.partition)
-      return true
-    }
-    this.#quarantineAndRebuild(topicId, topicName, image.partition, corruptLog.error)
-    return this.#stopIfDirectoryOffline(topicId, image.partition)
-  }
-
-  #salvage(topicId: TopicId, topicName: string, image: PartitionImage): void {
-    this.#corruption.forget(topicId, image.partition)
-    this.#missing.salvage(topicId, image, () => {
-      const about = aboutReplica(this.#context.brokerId, { ...image, topicName })
-      this.#context.emit({ kind: 'replica.salvaged', about, facts: { reason: 'corrupt' } })
-      this.tiering?.onSalvaged(topicId, image.partition)
-      this.#reapplyPartition(topicId, image.partition)
-    })
-  }
-
   #reapplyPartition(topicId: TopicId, index: number): void {
     const changes = findOneReplica(this.#table.image, this.#context.brokerId, topicId, index)
     // Queued behind the deltas that led to the current metadata.
     if (changes !== null) this.#stepRunner.run(this.#apply(changes, new Set(), false))
-  }
-
-  /** `err` is passed only if the corruption has not been logged yet. */
-  #quarantineAndRebuild(
-    topicId: TopicId,
-    topic: string,
-    partition: number,
-    err?: ClusterError,
-  ): void {
-    this.#options.logs.quarantine(topicId, partition)
-    this.#corruption.onQuarantined(topicId, partition)
-    const about = aboutReplica(this.#context.brokerId, { topicName: topic, partition })
-    this.#context.emit({ kind: 'replica.reset', about, facts: {}, details: { err } })
   }
 
   #unhost(topicId: TopicId, index: number): void {
@@ -466,6 +369,7 @@ export class ReplicaManager {
     if (!partition) return
     this.#dropRole(partition)
     this.#table.remove(partition)
+    this.#health?.onUnhosted(partition)
     this.#leaderSide.sessions.onUnhosted(partition)
     this.reads.purgatory.wake(partition)
   }
@@ -473,9 +377,8 @@ export class ReplicaManager {
   #delete(topicId: TopicId, index: number): void {
     const context = { image: this.#table.image, brokerId: this.#context.brokerId }
     const action = removalAction(context, topicId, this.#table.get(topicId, index))
-    this.#table.corrupt.delete(partitionKey(topicId, index))
     this.#leaderless.forget(topicId, index)
-    this.#corruption.forget(topicId, index)
+    this.#health?.onUnassigned({ topicId, partition: index })
     this.#unhost(topicId, index)
     removeLog(this.#options.logs, topicId, index, action)
     this.#context.jbod?.forget(topicId, index)
@@ -493,17 +396,6 @@ export class ReplicaManager {
     for (const listener of this.#listeners) {
       listener.onResigned(partition.topicName, partition.partition)
     }
-  }
-
-  /** Takes one partition offline. Failures of the whole directory go through `logs.failed`. */
-  #takeOffline(partition: Partition, error: ClusterError): void {
-    if (partition.failure) return
-    partition.failure = error
-    this.#context.emit(replicaOfflineEvent(this.#context.brokerId, partition, error))
-    this.#dropRole(partition, this.#context.storageErrors.codeForOffline(partition))
-    this.reads.purgatory.wake(partition)
-    this.#leaderSide.sessions.wake(partition.followerPositions)
-    this.#isrRemovals.leaveIsr(partition.topicId, partition.partition)
   }
 
   // Queries and commands for the rest of the broker
@@ -528,14 +420,18 @@ export class ReplicaManager {
     return strayStatuses(this.#options.logs, this.#table.image)
   }
 
-  /** Warns of replicas that are unreadable, or whose oldest segments were deleted manually. */
+  /** Warns of replicas that await repair, or whose oldest segments were deleted manually. */
   warnings(): string[] {
     const { brokerId, missingPrefixes } = this.#context
-    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#corruption.warnings)
+    return missingPrefixWarnings(brokerId, missingPrefixes).concat(this.#health?.warnings() ?? [])
   }
 
   incompleteReplicas(): IncompleteReplica[] {
-    return this.#missing.all(this.#corruption.all(), this.#corruption.unreadable.all())
+    return this.#missing.all(this.#health?.unhealthyReplicas() ?? [])
+  }
+
+  checkCopy(request: CheckCopyRequest): Promise<CheckCopyResponse> {
+    return this.#healthMachine().copyChecks.serve(request)
   }
 
   /** Applies retention now, as the next periodic check would. */
@@ -581,8 +477,7 @@ export class ReplicaManager {
     this.#context.jbod?.moves.stop()
     this.#housekeeping.stop()
     this.#deletedTopics.stop()
-    this.#isrRemovals.stop()
-    this.#corruption.unreadable.stop()
+    this.#health?.stop()
     this.#leaderless.stop()
     this.#followerSide.stop()
     for (const partition of this.#table) this.#resign(partition, errorCodes.NOT_LEADER_OR_FOLLOWER)

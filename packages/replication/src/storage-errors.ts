@@ -2,6 +2,7 @@ import { type ClusterError, partitionKey, type TopicId } from '@trimaran/common'
 import { ReadError, systemCodeOf } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicationContext } from './context.ts'
+import type { Partition } from './partition.ts'
 import { aboutReplica } from './replica-events.ts'
 
 /**
@@ -34,10 +35,18 @@ export class StorageErrors {
     this.#report(replica, 'read', error)
   }
 
-  codeForReadError(replica: Replica, error: ClusterError): number {
+  /**
+   * Clients pass CORRUPT_MESSAGE to the application. While a failover may help, they get a
+   * retriable error instead.
+   */
+  codeForReadError(replica: Partition, error: ClusterError): number {
     const isCorrupt = error.code === 'CORRUPT'
     if (!(error instanceof ReadError)) this.#report(replica, isCorrupt ? 'corrupt' : 'read', error)
-    return isCorrupt ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR
+    const { health, leading, isr } = replica
+    const isLastCopy =
+      (leading !== null && isr.length === 1) ||
+      (health.kind === 'corrupt' && health.hasNoIntactCopy)
+    return isCorrupt && isLastCopy ? errorCodes.CORRUPT_MESSAGE : errorCodes.KAFKA_STORAGE_ERROR
   }
 
   codeForOffline(replica: Replica & { readonly failure: ClusterError | null }): number {
@@ -48,7 +57,7 @@ export class StorageErrors {
   /** Returns the code for a partition without an open log, which may be due to corruption. */
   codeForNotHosted(topicId: TopicId, partition: number): number {
     const { table } = this.#context
-    if (!table.corrupt.has(partitionKey(topicId, partition)))
+    if (!table.closed.has(partitionKey(topicId, partition)))
       return table.notHostedError(topicId, partition)
     const topicName = table.image.topicsById.get(topicId)?.name ?? topicId
     return this.codeForOffline({ topicName, partition, failure: null })

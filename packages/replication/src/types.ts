@@ -21,7 +21,7 @@ import type {
 } from '@trimaran/log'
 import type { Image } from '@trimaran/metadata'
 import type { BatchHeader, TransactionGuard } from '@trimaran/protocol'
-import type { ControllerChannel, ReplicaFetchChannel } from './channels.ts'
+import type { ControllerChannel, CopyCheckChannel, ReplicaFetchChannel } from './channels.ts'
 import type { LeaderLease } from './leader-lease.ts'
 import type { ReplicationMetrics } from './metrics.ts'
 
@@ -31,7 +31,7 @@ export interface ReplicaManagerOptions {
   readonly random: Random
   readonly logs: LogDirectory | LogDirs
   readonly controller: ControllerChannel
-  readonly peers: ReplicaFetchChannel
+  readonly peers: ReplicaFetchChannel & CopyCheckChannel
   readonly lease?: LeaderLease | undefined
   readonly config: ReplicaConfig
   readonly logEvent: LogEvent

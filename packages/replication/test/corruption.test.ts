@@ -43,11 +43,15 @@ test('a corrupt leader continues while no other replica is in sync, and transfer
   expect(cluster.controller.log.filter(({ kind }) => kind === 'alterPartition')).toEqual([])
   expect(await cluster.read(1, 0)).toMatchObject({ errorCode: errorCodes.NONE, highWatermark: 3 })
   cluster.controller.unfence(2)
-  await cluster.clock.run(5_000)
+  await cluster.clock.run(2_000)
   expect(cluster.replica(2)).toMatchObject({
     role: 'leader',
     isr: [2, 1],
   })
+  // The rebuild waits until min.insync.replicas is met without this replica.
+  expect(cluster.node(1).retired('stray')).toBe(0)
+  cluster.controller.unfence(3)
+  await cluster.clock.run(2_000)
   expect(cluster.node(1).retired('stray')).toBe(1)
 })
 
@@ -102,11 +106,12 @@ test('an ELR member keeps a corrupt log until the controller has removed it from
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1, 2], elr: [3] })
   cluster.controller.failure = new ClusterError('NOT_CONTROLLER', 'nobody yet')
   findDamage(cluster, 3)
-  cluster.commit({ kind: 'partitionChange', topicId, partition: 0, isr: [1] })
   await cluster.clock.run(10_000)
   expect(cluster.node(3).retired('stray')).toBe(0)
   const asked = cluster.controller.log.filter(({ request }) => (request as AskedBy).brokerId === 3)
-  expect(asked.at(-1)).toMatchObject({ request: { partitions: [{ newIsr: [{ brokerId: 1 }] }] } })
+  expect(asked.at(-1)).toMatchObject({
+    request: { partitions: [{ newIsr: [{ brokerId: 1 }, { brokerId: 2 }] }] },
+  })
   cluster.commit({ kind: 'partitionChange', topicId, partition: 0, elr: [] })
   await cluster.clock.run(100)
   expect(cluster.node(3).retired('stray')).toBe(1)

@@ -112,7 +112,7 @@ test.each([
       maxBytes: 1e9,
     }))
     const { errorCode } = await cluster.read(1, 0, { partitions, maxBytes: how.maxBytes })
-    expect(errorCode).toBe(how.fails ? errorCodes.CORRUPT_MESSAGE : errorCodes.NONE)
+    expect(errorCode).toBe(how.fails ? errorCodes.KAFKA_STORAGE_ERROR : errorCodes.NONE)
     expect(readCount).toBe(count)
   },
 )

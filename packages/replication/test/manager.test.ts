@@ -158,8 +158,9 @@ test('a leader whose log failed resigns, however often it has to retry', async (
   expect(cluster.replica(2)).toMatchObject({
     role: 'leader',
     leaderEpoch: 1,
-    isr: [2, 3],
+    isr: [2, 3, 1],
   })
+  expect(cluster.node(1).phrases).toContain('rebuilding corrupt replica')
   expect(await cluster.appendWithin(10, 2)).toBe(errorCodes.NONE)
   const asked = cluster.controller.log.length
   await cluster.clock.run(20_000)

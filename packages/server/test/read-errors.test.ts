@@ -114,7 +114,7 @@ test('a record that no replica can read leaves the rest of the partition availab
   const { leaderEpoch } = nodes.partition()
   for (const id of nodes.ids) nodes.disk(id).failReads(nodes.file(2), 'EIO')
   expect(await nodes.consume(50_000)).toBe(2)
-  expect(repaired(nodes)).toHaveLength(1)
+  expect(repaired(nodes)).toEqual([])
   expect(nodes.partition().leaderEpoch - leaderEpoch).toBeLessThan(13)
   expect(await nodes.produce(nodes.leader)).toBe(0)
   expect((await nodes.fetch(nodes.leader, 3)).values).toHaveLength(1)

@@ -74,7 +74,7 @@ test('two replicas with different bad sectors stay at min.insync.replicas', asyn
   expect(await nodes.consume(10_000)).toBe(recordCount)
   await nodes.run(11_000)
   await expectWritable(nodes)
-  expect(warnings(nodes)).toContain('lower min.insync.replicas')
+  expect(warnings(nodes)).toContain('last good copy')
 })
 
 test('a repair waits for free space', async () => {

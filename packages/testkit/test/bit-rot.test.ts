@@ -57,11 +57,12 @@ test.each(modes)(
     const rotten = cluster.leaderOf('orders', 0) as NodeId
     const whole = readFileSync(firstSegment(directory, rotten))
     flipAByte(firstSegment(directory, rotten))
-    await expect(readAll(cluster)).rejects.toThrow(`error ${errorCodes.CORRUPT_MESSAGE}`)
+    await expect(readAll(cluster)).rejects.toThrow(`error ${errorCodes.KAFKA_STORAGE_ERROR}`)
     await until(() => ![null, rotten].includes(cluster.leaderOf('orders', 0)))
     expect(await readAll(cluster)).toEqual(values)
     const inSync = (): readonly NodeId[] =>
       cluster.node(rotten).image.topicsByName.get('orders')?.partitions[0]?.isr ?? []
+    await until(() => cluster.node(rotten).broker.replicas.strays().length === 1)
     await until(() => inSync().length === 3)
     expect(readFileSync(firstSegment(directory, rotten)).equals(whole)).toBe(true)
     // The corrupt files are kept for investigation.

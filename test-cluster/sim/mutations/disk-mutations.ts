@@ -1,7 +1,7 @@
 import { at, type Mutation, testIn } from './mutation.ts'
 
-const unreadable = at('replication/src/repair/unreadable-replicas.ts')
-const damaged = at('replication/src/repair/corrupt-replicas.ts')
+const unreadable = at('replication/src/repair/health-machine.ts')
+const damaged = at('replication/src/repair/copy-survey.ts')
 const hungDisks = at('controller/src/hung-disks.ts')
 const readErrorTest = testIn('server/test/read-errors.test.ts')
 
@@ -21,9 +21,11 @@ export const diskMutations = {
   },
   repairsAllAtOnce: {
     row: null,
-    rule: 'a replica with a read error quarantines its log while another one is under repair',
-    edits: [damaged('replicas.every(id => id === brokerId || isr.includes(id))', 'true')],
-    test: readErrorTest('replicas with different bad sectors repair each other'),
+    rule: 'a damaged replica quarantines its log although it has the last good copy of some records',
+    edits: [damaged('this.#badOnAll(fresh).length === 0', 'true')],
+    test: testIn('server/test/replica-health.test.ts')(
+      'two replicas that are %s in different ranges keep their logs',
+    ),
     isBeyondSeeds: true,
   },
 } as const satisfies Record<string, Mutation>

@@ -6,7 +6,7 @@ const node = at('server/src/node.ts')
 const losses = at('log/src/directory/losses.ts')
 const directoryNames = at('log/src/directory/directory-names.ts')
 const sealedSegments = at('log/src/recovery/sealed-segments.ts')
-const missingRecords = at('replication/src/repair/missing-records.ts')
+const situations = at('replication/src/repair/situations.ts')
 const comparedCopies = at('controller/src/recovery-election.ts')
 const cuts = at('replication/src/follower/log-truncator.ts')
 
@@ -48,12 +48,7 @@ export const operatorMutations = {
   onlyCopyStaysOffline: {
     row: null,
     rule: 'a partition’s only replica stays offline permanently after a page is zeroed',
-    edits: [
-      missingRecords(
-        'return isAlone && gaps !== null && (image.recovering || !gaps.needsUncleanElection)',
-        'return false',
-      ),
-    ],
+    edits: [situations('(image.recovering || !gaps.needsUncleanElection)', 'false')],
     focus: 'operators',
   },
   caseCollides: {

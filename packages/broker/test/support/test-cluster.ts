@@ -198,6 +198,7 @@ export class TestCluster {
     return {
       fetch: (to, request) => call(to, broker => broker.replicaFetch(request)),
       addOrVerify: (to, request) => call(to, broker => broker.transactions.addOrVerify(request)),
+      checkCopy: (to, request) => call(to, broker => broker.replicas.checkCopy(request)),
       awaitMetadata: (to, request) => call(to, broker => broker.awaitMetadata(request)),
       shareState: (to, request) => call(to, broker => broker.shareState.serve(request)),
       endOffsets: (to, request) => call(to, async broker => broker.shareState.endOffsets(request)),

@@ -129,7 +129,7 @@ export class FollowerSide {
       if (!(error instanceof ClusterError)) throw error
       if (error instanceof ReadError) {
         this.#truncator.cancel(partition)
-        if (!this.#context.isUnreadable(partition)) return 'backOff'
+        if (partition.health.kind === 'healthy') return 'backOff'
       } else if (error.code !== 'CORRUPT') {
         this.#context.takeOffline(partition, error)
         return 'stop'
@@ -138,8 +138,8 @@ export class FollowerSide {
       // never catch up.
       if (action.kind === 'truncate') {
         const lostFrom = Math.max(action.toOffset, action.leaderLogStartOffset)
-        partition.hasUntruncatedLoss = lostFrom < partition.highWatermark
-        if (this.#context.rebuildDiverged(partition, error)) return 'stop'
+        this.#context.onTruncationError(partition, error, lostFrom < partition.highWatermark)
+        if (partition.following === null) return 'stop'
         this.#log('warn', 'cannot truncate corrupt log', partition, { err: error })
         return 'backOff'
       }

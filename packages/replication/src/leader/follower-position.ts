@@ -88,6 +88,7 @@ export class FollowerPosition {
   remoteOffsetCount: number
   /** True if the follower's oldest segment files were deleted manually. */
   hasMissingPrefix: boolean
+  isDamaged: boolean
   logDirIndex: number
   maxBytes: number
   /** The last high watermark sent to the follower, or −1 if it must be sent again. */
@@ -118,6 +119,7 @@ export class FollowerPosition {
     this.logStartOffset = requested.logStartOffset
     this.remoteOffsetCount = requested.remoteOffsetCount
     this.hasMissingPrefix = requested.hasMissingPrefix
+    this.isDamaged = requested.isDamaged
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
   }
@@ -135,6 +137,7 @@ export class FollowerPosition {
     this.logStartOffset = requested.logStartOffset
     this.remoteOffsetCount = requested.remoteOffsetCount
     this.hasMissingPrefix = requested.hasMissingPrefix
+    this.isDamaged = requested.isDamaged
     this.logDirIndex = requested.logDirIndex
     this.maxBytes = requested.maxBytes
     this.awaitsNextFetch = false

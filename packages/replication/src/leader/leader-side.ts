@@ -3,12 +3,12 @@ import { type BrokerImage, includesPartition, type PartitionImage } from '@trima
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
 import type { ReplicationContext } from '../context.ts'
 import { DeletedPrefixes } from '../repair/deleted-prefixes.ts'
+import { IsrRemovals, leaderRemovalPlan } from '../repair/isr-removals.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { hasLastCopyOfPrefix } from '../removal.ts'
 import { tryCompleteDeleteRecords } from './delete-records.ts'
 import { FetchSessions } from './fetch-sessions.ts'
-import { LeadershipTransfers } from './leadership-transfers.ts'
 import { IsrChanges } from './isr-changes.ts'
 import { LeaderAcks } from './leader-acks.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
@@ -63,6 +63,7 @@ export class LeaderSide {
   readonly deletedPrefixes: DeletedPrefixes
   readonly sessions: FetchSessions
   readonly isrChanges: IsrChanges
+  readonly isrRemovals: IsrRemovals
   readonly acks: LeaderAcks
   /** The partitions on which a DeleteRecords request waits for followers. */
   readonly awaitingDeleteRecords = new Set<Partition>()
@@ -72,7 +73,6 @@ export class LeaderSide {
    */
   readonly underReplicated = new Set<Partition>()
   readonly #context: ReplicationContext
-  readonly #transfers: LeadershipTransfers
   readonly #fetchPurgatory: FetchPurgatory
   readonly #flusher: Flusher
 
@@ -80,10 +80,10 @@ export class LeaderSide {
     this.#context = context
     this.#fetchPurgatory = fetchPurgatory
     this.#flusher = flusher
-    this.deletedPrefixes = new DeletedPrefixes(context, ({ followerPositions }) =>
+    this.isrRemovals = new IsrRemovals(context)
+    this.deletedPrefixes = new DeletedPrefixes(context, this.isrRemovals, ({ followerPositions }) =>
       this.sessions.wakeSoon(followerPositions),
     )
-    this.#transfers = new LeadershipTransfers(context)
     this.isrChanges = new IsrChanges(context, partition => this.applyDecisions(partition))
     this.sessions = new FetchSessions(context)
     this.acks = new LeaderAcks(context)
@@ -203,8 +203,19 @@ export class LeaderSide {
     for (const partition of partitions) {
       partition.leading?.tick(nowMs)
       this.applyDecisions(partition)
-      this.#transfers.transferIfNeeded(partition)
+      if (partition.leading?.shouldTransferLeadership === true) this.#leaveFullDisk(partition)
     }
+  }
+
+  #leaveFullDisk(partition: Partition): void {
+    const { topicId, leaderEpoch } = partition
+    const message = 'transferring leadership because the disk is full'
+    this.#context.partitionLogger.log(message, partition, () => ({ leaderEpoch }))
+    const plan = () =>
+      partition.leading?.shouldTransferLeadership === true
+        ? leaderRemovalPlan(partition.leading, null)
+        : null
+    this.isrRemovals.request({ topicId, partition: partition.partition, cause: 'diskFull', plan })
   }
 
   /**
@@ -219,8 +230,7 @@ export class LeaderSide {
 
   stop(): void {
     this.isrChanges.stop()
-    this.deletedPrefixes.stop()
-    this.#transfers.stop()
+    this.isrRemovals.stop()
     this.sessions.stop()
   }
 }

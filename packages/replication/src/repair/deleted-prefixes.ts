@@ -11,9 +11,9 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState, ReplicaProgress } from '../leader/leader-state.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
-import { type NextRequest, RequestLoop } from '../request-loop.ts'
+import { decide } from './decision-table.ts'
+import { type IsrRemovals, leaderRemovalPlan, type RemovalPlan } from './isr-removals.ts'
 
-const timeoutMs = 5_000
 /**
  * A leadership transfer names the next leader (the successor). Controllers of earlier releases
  * ignore that, so two replicas could pass leadership back and forth without serving. If the
@@ -22,7 +22,6 @@ const timeoutMs = 5_000
 const transferBackoffMs = 60_000
 /** A successor that the controller has rejected for its hung disk is skipped for this long. */
 const hungSuccessorBackoffMs = 10_000
-const partitionsPerRequestMax = 500
 
 /** True if old segments hold the current values of keys, or the state of a coordinator. */
 export const isCompactedOrInternal = ({ log, topicName }: Partition): boolean =>
@@ -33,7 +32,7 @@ export const isCompactedOrInternal = ({ log, topicName }: Partition): boolean =>
  * no longer count as missing. Returns true if the missing prefix has shrunk.
  */
 export function shrinkMissingPrefix(
-  { missingPrefixes }: ReplicationContext,
+  { missingPrefixes }: Pick<ReplicationContext, 'missingPrefixes'>,
   { log }: Partition,
   offset: Offset,
 ): boolean {
@@ -43,7 +42,10 @@ export function shrinkMissingPrefix(
   return true
 }
 
-export function reportMissingPrefix(context: ReplicationContext, partition: Partition): void {
+export function reportMissingPrefix(
+  context: Pick<ReplicationContext, 'brokerId' | 'emit' | 'missingPrefixes'>,
+  partition: Partition,
+): void {
   const prefix = context.missingPrefixes.get(partition.log)
   if (prefix === null) return
   const { directory, logStartOffset } = partition.log
@@ -86,14 +88,18 @@ export class DeletedPrefixes {
   readonly #onServing = new Map<Partition, () => void>()
   /** The end offset that the successor must reach, so that no acks=1 record is truncated. */
   readonly #transfers = new Map<Partition, Offset>()
-  readonly #loop: RequestLoop
+  readonly #isrRemovals: IsrRemovals
   readonly #skippedUntilMs = new Map<BrokerId, number>()
   #backoffUntilMs = -Infinity
 
-  constructor(context: ReplicationContext, wakeFollowers: (partition: Partition) => void) {
+  constructor(
+    context: ReplicationContext,
+    isrRemovals: IsrRemovals,
+    wakeFollowers: (partition: Partition) => void,
+  ) {
     this.#context = context
     this.#wakeFollowers = wakeFollowers
-    this.#loop = new RequestLoop(context.clock, () => this.#send())
+    this.#isrRemovals = isrRemovals
   }
 
   onElected(partition: Partition): void {
@@ -120,21 +126,32 @@ export class DeletedPrefixes {
     const prefix = this.#context.missingPrefixes.get(partition.log)
     if (prefix === null) return this.#serve(partition)
     const best = this.#chooseSuccessor(partition, leading)
-    if (best === undefined) {
+    const hasBetterLeader = best !== undefined
+    if (decide({ fault: 'missingPrefix', role: 'leader', hasBetterLeader }).action === 'serve') {
       const isMissingOnAllReplicas = leading.followerProgress.every(
         replica => replica.logStartOffset >= prefix.toOffset,
       )
       if (isMissingOnAllReplicas) this.#acceptLoss(partition, prefix)
       return this.#serve(partition)
     }
-    if (best.logStartOffset < 0) return
+    if ((best?.logStartOffset ?? -1) < 0) return
     if (partition.servingMode === 'full') partition.servingMode = 'draining'
     if (!this.#transfers.has(partition)) this.#transfers.set(partition, partition.logEndOffset)
-    this.#loop.schedule()
-  }
-
-  stop(): void {
-    this.#loop.stop()
+    if (this.#planTransfer(partition) === null) return
+    this.#isrRemovals.request({
+      topicId: partition.topicId,
+      partition: partition.partition,
+      cause: 'missingPrefix',
+      plan: () => this.#planTransfer(partition),
+      onResult: ({ errorCode, leader }, { successor }) => {
+        const nowMs = this.#context.clock.monotonicMs()
+        if (errorCode === errorCodes.NONE && leader !== successor)
+          this.#backoffUntilMs = nowMs + transferBackoffMs
+        if (errorCode !== errorCodes.REPLICA_NOT_AVAILABLE || successor === null) return
+        this.#skippedUntilMs.set(successor, nowMs + hungSuccessorBackoffMs)
+        if (partition.leading) this.transferIfNeeded(partition, partition.leading)
+      },
+    })
   }
 
   /**
@@ -174,55 +191,12 @@ export class DeletedPrefixes {
     this.#wakeFollowers(partition)
   }
 
-  #send(): Promise<NextRequest> | null {
-    const { brokerId, brokerEpoch, controller } = this.#context
-    const partitions = [...this.#transfers]
-      .flatMap(([partition, endOffset]) => this.#transferRequest(partition, endOffset) ?? [])
-      .slice(0, partitionsPerRequestMax)
-    if (partitions.length === 0) {
-      this.#loop.resetBackoff()
-      return null
-    }
-    // The request is repeated until the metadata ends this leadership.
-    return controller
-      .request('alterPartition', { brokerId, brokerEpoch: brokerEpoch(), partitions }, timeoutMs)
-      .then(response => {
-        const isIgnored = response.partitions.some(
-          ({ errorCode, leader }, index) =>
-            errorCode === errorCodes.NONE && leader !== partitions[index]?.successor,
-        )
-        if (isIgnored) this.#backoffUntilMs = this.#context.clock.monotonicMs() + transferBackoffMs
-        const rejected = partitions.filter(
-          (_, index) => response.partitions[index]?.errorCode === errorCodes.REPLICA_NOT_AVAILABLE,
-        )
-        if (rejected.length > 0) this.#skipSuccessors(rejected.map(each => each.successor))
-        return 'afterBackoff'
-      })
-  }
-
-  #skipSuccessors(brokerIds: readonly BrokerId[]): void {
-    const untilMs = this.#context.clock.monotonicMs() + hungSuccessorBackoffMs
-    for (const id of brokerIds) this.#skippedUntilMs.set(id, untilMs)
-    for (const partition of this.#transfers.keys())
-      if (partition.leading) this.transferIfNeeded(partition, partition.leading)
-  }
-
-  #transferRequest(partition: Partition, endOffset: Offset) {
+  #planTransfer(partition: Partition): RemovalPlan | null {
     const { leading } = partition
-    if (leading?.isrState.kind !== 'committed') return null
+    const endOffset = this.#transfers.get(partition)
+    if (endOffset === undefined || leading?.isrState.kind !== 'committed') return null
     const successor = this.#chooseSuccessor(partition, leading)
     if (successor === undefined || successor.logEndOffset < endOffset) return null
-    return {
-      topicId: partition.topicId,
-      partition: partition.partition,
-      leaderEpoch: leading.leaderEpoch,
-      partitionEpoch: leading.partitionEpoch,
-      newIsr: [...leading.isrState.isr]
-        .filter(id => id !== this.#context.brokerId)
-        .map(id => ({ brokerId: id, brokerEpoch: -1 })),
-      recovering: false,
-      successor: successor.brokerId,
-      shrinkReason: { reason: 'damaged', lagMs: null, lagRecords: null } as const,
-    }
+    return leaderRemovalPlan(leading, successor.brokerId)
   }
 }

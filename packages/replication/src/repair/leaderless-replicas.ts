@@ -34,7 +34,6 @@ type Report = ControllerRequests['reportReplicas']['request']['partitions'][numb
 export class LeaderlessReplicas {
   readonly #context: ReplicationContext
   readonly #logs: BrokerLogs
-  readonly #isCorrupt: (topicId: TopicId, partition: number) => boolean
   readonly #leaderless = new Map<string, PartitionName & { blocker?: ElectionBlocker }>()
   readonly #endOfIteration: EndOfIterationTask
   #isInFlight = false
@@ -42,21 +41,17 @@ export class LeaderlessReplicas {
   #isStopped = false
   #mustTrackFirstWrites = false
 
-  /** `isCorrupt` returns whether a read has found corruption since the log was opened. */
-  constructor(
-    context: ReplicationContext,
-    logs: BrokerLogs,
-    isCorrupt: (topicId: TopicId, partition: number) => boolean,
-  ) {
+  constructor(context: ReplicationContext, logs: BrokerLogs) {
     this.#context = context
     this.#logs = logs
-    this.#isCorrupt = isCorrupt
     this.#endOfIteration = new EndOfIterationTask(context.clock, () => this.#report())
   }
 
   onMetadata(topicId: TopicId, { partition, leader }: PartitionImage): void {
     const key = partitionKey(topicId, partition)
-    const leadsCorruptLog = leader === this.#context.brokerId && this.#isCorrupt(topicId, partition)
+    const { brokerId, table } = this.#context
+    const leadsCorruptLog =
+      leader === brokerId && table.get(topicId, partition)?.health.kind === 'corrupt'
     if (leader !== noLeader && !leadsCorruptLog) {
       if (this.#leaderless.size > 0) this.#leaderless.delete(key)
       return
@@ -171,11 +166,12 @@ export class LeaderlessReplicas {
       } = readableState ?? {}
       const extent = { latestEpoch, logStartOffset, logEndOffset, previousEndOffset }
       const unknown = { highWatermark: 0, isKnownEmpty: false, hasLostSyncedRecords: false }
-      return { ...name, ...extent, ...unknown, isCorrupt: true, gaps, epochStarts: [] }
+      const corruption = { isCorrupt: true, hasNoIntactCopy: false, gaps }
+      return { ...name, ...extent, ...unknown, ...corruption, epochStarts: [] }
     }
-    const { log, highWatermark, failure } = partition
+    const { log, highWatermark, health } = partition
     const { latestEpoch, logStartOffset, logEndOffset } = log
-    const isCorrupt = this.#isCorrupt(topicId, index)
+    const isCorrupt = health.kind === 'corrupt'
     const loss = this.#logs.lossOf(log)
     // A read found corruption, and there may be more anywhere in the log.
     const gaps = { firstOffset: logStartOffset, offsetCount: 1, needsUncleanElection: true }
@@ -186,8 +182,9 @@ export class LeaderlessReplicas {
       logEndOffset,
       highWatermark,
       previousEndOffset: loss?.previousEndOffset ?? 0,
-      isCorrupt: isCorrupt || failure !== null,
-      gaps: isCorrupt && failure === null ? gaps : null,
+      isCorrupt: isCorrupt || health.kind === 'failed',
+      hasNoIntactCopy: isCorrupt && health.hasNoIntactCopy,
+      gaps: isCorrupt ? gaps : null,
       epochStarts: partition.lastEpochs(epochStartsMax),
       isKnownEmpty: this.#logs.isKnownEmpty(log),
       hasLostSyncedRecords: loss?.isUnsyncedTailLoss === false,

@@ -1,10 +1,12 @@
-import { ClusterError, noLeader, type TopicId, type NewEvent } from '@trimaran/common'
+import { ClusterError, type TopicId, type NewEvent } from '@trimaran/common'
 import type { CorruptLog, BrokerLogs, DataLoss } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { ReplicationContext } from '../context.ts'
+import { roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
-import type { IncompleteReplica, PartitionName } from '../types.ts'
+import type { IncompleteReplica } from '../types.ts'
+import { decide } from './decision-table.ts'
 import { reportMissingPrefix } from './deleted-prefixes.ts'
 
 /**
@@ -50,25 +52,25 @@ export class MissingRecords {
   }
 
   /**
-   * Discards the recorded loss once another broker leads, since this is then an ordinary lagging
-   * replica.
+   * Resolves a recorded loss before the replica takes its role. Returns true if it leads anyway.
    */
-  onFollow(partition: Partition): void {
-    if (partition.leader !== noLeader) this.#context.jbod?.onLeaderKnown(partition)
+  beforeRole(partition: Partition, image: PartitionImage): boolean {
+    const role = roleIn(image, this.#context.brokerId)
+    if (role !== 'leaderless') this.#context.jbod?.onLeaderKnown(partition)
     const loss = this.#logs.lossOf(partition.log)
-    if (loss !== undefined && partition.leader !== noLeader) this.#logs.acceptLoss(loss)
+    if (loss === undefined) return false
+    const { action } = decide({ fault: 'missingTail', role })
+    if (action === 'catchUp') this.#logs.acceptLoss(loss)
+    else if (action === 'salvage') this.#leadDespite(loss, partition, image)
+    return action === 'salvage'
   }
 
   /**
-   * Prepares the replica to lead, and returns true if its log has changed. After a power loss
-   * shared with the other replicas, it continues at its log end, as in Kafka. Otherwise it skips
-   * the lost offsets instead of reusing them, because consumers that had read that far would miss
-   * the new records.
+   * After a power loss shared with the other replicas, the leader continues at its log end, as in
+   * Kafka. Otherwise it skips the lost offsets instead of reusing them, because consumers that had
+   * read that far would miss the new records.
    */
-  beforeLead(partition: Partition, image: PartitionImage): boolean {
-    this.#context.jbod?.onLeaderKnown(partition)
-    const loss = this.#logs.lossOf(partition.log)
-    if (loss === undefined) return false
+  #leadDespite(loss: DataLoss, partition: Partition, image: PartitionImage): void {
     this.#context.emit({
       kind: 'replica.salvaged',
       facts: { reason: 'missing' },
@@ -89,39 +91,17 @@ export class MissingRecords {
       this.#context.takeOffline(partition, error)
     }
     partition.clampHighWatermark()
-    return true
   }
 
-  /** Returns true if the controller elected this replica despite the reported corruption. */
-  maySalvage({ readableState }: CorruptLog, image: PartitionImage): boolean {
-    const isAlone = image.leader === this.#context.brokerId && image.isr.length === 1
-    const { gaps } = readableState
-    return isAlone && gaps !== null && (image.recovering || !gaps.needsUncleanElection)
-  }
-
-  /** Discards a log's corrupt records. `onReopened` is called once the log is open again. */
-  salvage(topicId: TopicId, image: PartitionImage, onReopened: () => void): void {
-    this.#logs.salvage(topicId, image.partition, image.leaderEpoch).then(
-      isIntact => isIntact && onReopened(),
-      (error: unknown) => {
-        // A disk failure is reported through `logs.failed`, which stops the node.
-        if (!(error instanceof ClusterError)) throw error
-      },
-    )
-  }
-
-  /**
-   * Returns the replicas with missing records. `corrupt` lists the open replicas in which a read
-   * found corruption.
-   */
-  all(corrupt: Iterable<PartitionName>, unreadable: readonly Partition[]): IncompleteReplica[] {
+  /** Returns the replicas with missing records, including those of `unhealthy` that are damaged. */
+  all(unhealthy: readonly Partition[]): IncompleteReplica[] {
     const { table } = this.#context
     const incomplete = Array.from(this.#logs.corruptLogs(), describeCorruptLog)
-    for (const replica of unreadable)
-      incomplete.push({ ...describeOpenReplica(replica, 1, true), isUnreadable: true })
-    for (const { topicId, partition } of corrupt) {
-      const replica = table.get(topicId, partition)
-      if (replica) incomplete.push(describeOpenReplica(replica, 1, true))
+    for (const replica of unhealthy) {
+      const { health } = replica
+      if (health.kind === 'failed' && !health.isCorrupt) continue
+      const isUnreadable = health.kind === 'unreadable' || health.kind === 'deletedPrefix'
+      incomplete.push({ ...describeOpenReplica(replica, 1, true), isUnreadable })
     }
     for (const { topicId, topicName, partition, previousEndOffset } of this.#logs.losses()) {
       const replica = table.get(

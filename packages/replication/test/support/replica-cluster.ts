@@ -80,6 +80,7 @@ class ClusterNode {
       controller,
       peers: {
         fetch: (leader, request) => cluster.fetch(this, leader, request),
+        checkCopy: (to, request) => cluster.node(to).manager.checkCopy(request),
         isResponseArriving: () => this.isResponseArriving,
       },
       config,

@@ -28,6 +28,7 @@ function requiredScopeOfCall({ kind, call, body }: Call, direction: Direction): 
   if (isControllerCall(call)) return 'controller'
   switch (call) {
     case 'replicaFetch':
+    case 'checkCopy':
     case 'addOrVerify':
     case 'writeMarkers':
     case 'shareState':

@@ -6,6 +6,8 @@ import type {
   AwaitMetadataRequest,
   Broker,
   BrokerChannel,
+  CheckCopyRequest,
+  CheckCopyResponse,
   EndOffsetsRequest,
   EndOffsetsResponse,
   ReplicaFetchRequest,
@@ -34,6 +36,8 @@ const transactionCallTimeoutMs = 3_000
  * coordinator, within share.coordinator.write.timeout.ms.
  */
 const shareCallTimeoutMs = 2_000
+/** The broker responds within a second, even if its check is still running. */
+const checkCopyTimeoutMs = 5_000
 
 /** Sends broker-to-broker requests over the inter-node RPC layer. */
 export class PeerBrokerChannel implements BrokerChannel {
@@ -49,6 +53,10 @@ export class PeerBrokerChannel implements BrokerChannel {
 
   isResponseArriving(leader: BrokerId): boolean {
     return this.#rpc.isResponseArriving(leader, 'replicaFetch')
+  }
+
+  checkCopy(broker: BrokerId, request: CheckCopyRequest): Promise<CheckCopyResponse> {
+    return this.#rpc.request(broker, 'checkCopy', request, checkCopyTimeoutMs)
   }
 
   addOrVerify(coordinator: BrokerId, request: AddOrVerifyRequest): Promise<AddOrVerifyResponse> {
@@ -82,6 +90,7 @@ export const brokerRpcHandlers: {
   ) => Promise<BrokerRequests[K]['response']>
 } = {
   replicaFetch: (broker, request) => broker.replicaFetch(request),
+  checkCopy: (broker, request) => broker.replicas.checkCopy(request),
   addOrVerify: (broker, request) => broker.transactions.addOrVerify(request),
   writeMarkers: (broker, request) =>
     broker.transactions.writeMarkers(request).then(markerResultsToWire),

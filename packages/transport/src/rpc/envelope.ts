@@ -14,6 +14,8 @@ import type {
   AddOrVerifyRequest,
   AddOrVerifyResponse,
   AwaitMetadataRequest,
+  CheckCopyRequest,
+  CheckCopyResponse,
   EndOffsetsRequest,
   EndOffsetsResponse,
   ReplicaFetchRequest,
@@ -27,7 +29,7 @@ import type { HistoryName, Message } from '@trimaran/raft'
 import { copyDetectionInfo } from '../copy-detection/messages.ts'
 import { type ClientRequest, clientRequest, type ClientResponse } from './client-request.ts'
 import { decodeQuorumMessage, encodeQuorumMessage } from './quorum-wire-codec.ts'
-import { replicaFetch } from './replica-codec.ts'
+import { checkCopy, replicaFetch } from './replica-codec.ts'
 import { endOffsets, shareState } from './share-codec.ts'
 import { addOrVerify, type WireMarkerResults, writeMarkers } from './transaction-codec.ts'
 import {
@@ -45,6 +47,7 @@ import type { MessageCodec, Reader } from './wire.ts'
 
 export interface BrokerRequests {
   replicaFetch: { request: ReplicaFetchRequest; response: ReplicaFetchResponse }
+  checkCopy: { request: CheckCopyRequest; response: CheckCopyResponse }
   addOrVerify: { request: AddOrVerifyRequest; response: AddOrVerifyResponse }
   writeMarkers: { request: WriteMarkersRequest; response: WireMarkerResults }
   awaitMetadata: { request: AwaitMetadataRequest; response: Record<string, never> }
@@ -144,6 +147,7 @@ const awaitMetadata = { number: 21, request: { metadataOffset: int(1) }, respons
 
 const brokerCalls = {
   replicaFetch,
+  checkCopy,
   addOrVerify,
   writeMarkers,
   awaitMetadata,

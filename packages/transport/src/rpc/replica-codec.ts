@@ -1,8 +1,9 @@
 /**
- * The protobuf fields of the replica fetch call. `ReplicaFetchRequest` and `ReplicaFetchResponse`
- * in the broker package document them.
+ * The protobuf fields of the calls between replicas. replication/src/channels.ts documents them.
  */
 import type {
+  CheckCopyRequest,
+  CheckCopyResponse,
   ReplicaFetchPartition,
   ReplicaFetchRequest,
   ReplicaFetchResponse,
@@ -33,6 +34,7 @@ const fetchPartition: FieldsOf<ReplicaFetchPartition> = {
   hasMissingPrefix: bool(9),
   logDirIndex: int(10),
   remoteOffsetCount: int(11),
+  isDamaged: bool(12),
 }
 
 const fetchResult: FieldsOf<ReplicaFetchResult> = {
@@ -72,3 +74,17 @@ const response: FieldsOf<ReplicaFetchResponse> = {
  * KIP-227).
  */
 export const replicaFetch = { number: 14, request, response }
+
+const checkRequest: FieldsOf<CheckCopyRequest> = {
+  replicaId: int(1),
+  topicId: text(2),
+  partition: int(3),
+  checkId: int(4),
+}
+
+const checkResponse: FieldsOf<CheckCopyResponse> = {
+  status: enumField(1, ['unavailable', 'pending', 'done']),
+  badRanges: list(2, { fromOffset: int(1), toOffset: int(2) }),
+}
+
+export const checkCopy = { number: 43, request: checkRequest, response: checkResponse }

@@ -1,0 +1,161 @@
+import type { BrokerId, ClusterError, LeaderEpoch, Offset } from '@trimaran/common'
+import { ReadError } from '@trimaran/log'
+import type { PartitionImage } from '@trimaran/metadata'
+import type { CopyCheckChannel } from '../channels.ts'
+import type { ReplicationContext } from '../context.ts'
+import type { Partition } from '../partition.ts'
+import { CopySurvey } from './copy-survey.ts'
+import { FailoverBackoff } from './failover-backoff.ts'
+import { healthy, type OpenHealth } from './replica-health.ts'
+
+/** A rebuild replicates the entire log, so an I/O error must persist for this long first. */
+const confirmationMs = 2_000
+const probeIntervalMs = 10_000
+/**
+ * Corruption ends without a rebuild once the log verifies and no read has failed for this long, for
+ * example after retention has deleted the segment.
+ */
+const corruptionQuietMs = 15_000
+
+export type FaultTrackerContext = Pick<
+  ReplicationContext,
+  'brokerId' | 'clock' | 'random' | 'timers' | 'missingPrefixes'
+>
+
+interface ReadFailure {
+  error: ReadError
+  isConfirmed: boolean
+  /** Where the remaining files start, if the oldest segments were deleted. */
+  deletedBelow: Offset | null
+}
+
+/** Collects the evidence about one open replica, from its first error until it is healthy again. */
+export class FaultTracker {
+  readonly copies: CopySurvey
+  /** The leader epoch in which the fault prevented a truncation. */
+  divergedEpoch: LeaderEpoch | null = null
+  /** That truncation would have removed committed records. */
+  hasUntruncatedLoss = false
+  readonly #context: FaultTrackerContext
+  readonly #partition: Partition
+  readonly #onChange: () => void
+  readonly #backoff = new FailoverBackoff()
+  #writeError: ClusterError | null = null
+  #corruption: { readonly error: ClusterError; readonly atMs: number } | null = null
+  #readFailure: ReadFailure | null = null
+  /** A failed read that has not been considered for a failover yet. */
+  #failedRead: ClusterError | null = null
+  #failover: { readonly epoch: LeaderEpoch; successor: BrokerId | null } | null = null
+
+  constructor(
+    context: FaultTrackerContext,
+    partition: Partition,
+    channel: CopyCheckChannel,
+    onChange: () => void,
+  ) {
+    this.#context = context
+    this.#partition = partition
+    this.#onChange = onChange
+    this.copies = new CopySurvey(context, partition, channel, onChange)
+  }
+
+  /** The most severe error. Null if there is nothing left to track. */
+  get error(): ClusterError | null {
+    return this.#writeError ?? this.#corruption?.error ?? this.#readFailure?.error ?? null
+  }
+
+  /** Returns the state that the evidence now supports. */
+  assess(): OpenHealth {
+    const error = this.#writeError
+    if (error !== null) return { kind: 'failed', error, isCorrupt: error.code === 'CORRUPT' }
+    this.#expireCorruption()
+    const { image } = this.#partition
+    if (this.#corruption !== null)
+      return { kind: 'corrupt', hasNoIntactCopy: this.copies.hasNoIntactCopy(image.isr) }
+    if (this.#readFailure?.isConfirmed !== true) return healthy
+    const belowOffset = this.#readFailure.deletedBelow
+    return belowOffset === null ? { kind: 'unreadable' } : { kind: 'deletedPrefix', belowOffset }
+  }
+
+  onWriteError(error: ClusterError): void {
+    this.#writeError ??= error
+    this.stop()
+  }
+
+  onReadError(error: ClusterError): void {
+    this.#failedRead = error
+    if (!(error instanceof ReadError)) {
+      this.#corruption = { error, atMs: this.#context.clock.monotonicMs() }
+    } else if (this.#readFailure === null) {
+      this.#readFailure = { error, isConfirmed: false, deletedBelow: null }
+      this.#probeAfter(confirmationMs, this.#readFailure)
+    } else if (this.#readFailure.isConfirmed) this.#readFailure.error = error
+  }
+
+  onPrefixDropped(): void {
+    this.#readFailure = null
+  }
+
+  /**
+   * Plans a failover if a read has failed, another replica may help and the backoff has elapsed.
+   */
+  considerFailover({ isr, leaderEpoch }: PartitionImage): void {
+    const { clock, random } = this.#context
+    const error = this.#failedRead
+    this.#failedRead = null
+    if (error === null || this.#failover?.epoch === leaderEpoch) return
+    const candidates = this.copies.replicasWithMore(isr)
+    if (candidates?.length === 0) return
+    if (!this.#backoff.tryFailover(error.message, clock.monotonicMs())) return
+    const successor = candidates?.[random.between(0, candidates.length - 1)] ?? null
+    this.#failover = { epoch: leaderEpoch, successor }
+  }
+
+  /** Returns null if this replica should keep leading. A null successor means any replica. */
+  failoverIn({ isr, leaderEpoch }: PartitionImage): { readonly successor: BrokerId | null } | null {
+    const successor = this.copies.intactReplica(isr)
+    if (successor !== null) return { successor }
+    return this.#failover?.epoch === leaderEpoch ? this.#failover : null
+  }
+
+  onSuccessorRejected(id: BrokerId): void {
+    this.copies.forget(id)
+    if (this.#failover !== null) this.#failover.successor = null
+  }
+
+  stop(): void {
+    this.#readFailure = null
+    this.copies.stop()
+  }
+
+  #expireCorruption(): void {
+    const { brokerId, clock } = this.#context
+    const intactAtMs = this.copies.locallyIntactAtMs
+    if (this.#corruption === null || intactAtMs === null) return
+    if (this.divergedEpoch === this.#partition.leaderEpoch) return
+    if (clock.monotonicMs() < this.#corruption.atMs + corruptionQuietMs) return
+    if (intactAtMs > this.#corruption.atMs) this.#corruption = null
+    else this.copies.forget(brokerId)
+  }
+
+  #probeAfter(delayMs: number, failure: ReadFailure): void {
+    const { clock, timers } = this.#context
+    timers.scheduleAt(clock.monotonicMs() + delayMs, () => {
+      if (this.#readFailure === failure) void this.#probe(failure)
+    })
+  }
+
+  async #probe(failure: ReadFailure): Promise<void> {
+    const { error } = failure
+    const result = await error.probe()
+    const isMissing = result === 'persists' && error.systemCode === 'ENOENT'
+    failure.deletedBelow = isMissing
+      ? await this.#context.missingPrefixes.findManuallyDeleted(this.#partition.log)
+      : null
+    if (this.#readFailure !== failure) return
+    if (result === 'resolved') this.#readFailure = null
+    else this.#probeAfter(probeIntervalMs, failure)
+    if (result === 'persists') failure.isConfirmed = true
+    this.#onChange()
+  }
+}

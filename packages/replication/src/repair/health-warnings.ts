@@ -1,0 +1,51 @@
+import type { BrokerId } from '@trimaran/common'
+import type { Deferral } from './decision-table.ts'
+import type { OpenHealth } from './replica-health.ts'
+
+const deferralAdvice: Readonly<Record<Exclude<Deferral, 'onlyCopy'> | 'noIntactCopy', string>> = {
+  recentRebuild:
+    'it was already rebuilt within the last hour. The repair starts when the hour has passed. ' +
+    'Repeated faults suggest a failing disk, so consider replacing it.',
+  minIsr:
+    'acks=all would fail while the log is replicated again. To start the repair, bring all ' +
+    'replicas in sync, add a replica or temporarily lower min.insync.replicas.',
+  space: 'its disk has no space for a second copy. Free up space or enlarge the volume.',
+  copyCheck:
+    'the other replicas have not yet verified their copies. That reads the whole log, and nodes ' +
+    'that run an earlier release must be upgraded first.',
+  lastCopy:
+    'the other in-sync replicas are damaged too, so it may have the last good copy of some ' +
+    'records. The replicas lead in turn. Run trimaran verify to list the bad ranges, and add a ' +
+    'replica, which collects the intact records from all of them.',
+  noIntactCopy:
+    'some records are corrupt on every in-sync replica. Run trimaran verify to list them. Restore ' +
+    'the files from a backup, or run trimaran elect --type unclean for the partition to continue ' +
+    "without the leader's corrupt records.",
+}
+
+/** The warnings name no topic, because their reader may not be authorized to describe it. */
+export function healthWarnings(
+  brokerId: BrokerId,
+  replicas: readonly { readonly health: OpenHealth; readonly deferral: Deferral | undefined }[],
+): string[] {
+  const warnings = new Set<string>()
+  const { length } = replicas.filter(
+    ({ health }) => health.kind === 'unreadable' || health.kind === 'deletedPrefix',
+  )
+  if (length > 0)
+    warnings.add(
+      `Node ${brokerId} cannot read records of ${length} of its replicas. Its log ` +
+        'output lists the unreadable files. Check its disk. If no other replica has the records, ' +
+        'restore the files from a backup, or run kafka-delete-records to permanently delete all ' +
+        'records before the first segment after the unreadable one.',
+    )
+  for (const { health, deferral } of replicas) {
+    if (deferral === undefined || deferral === 'onlyCopy') continue
+    const reason = health.kind === 'corrupt' && health.hasNoIntactCopy ? 'noIntactCopy' : deferral
+    const replica = health.kind === 'unreadable' ? 'an unreadable replica' : 'a corrupt replica'
+    warnings.add(
+      `Node ${brokerId} defers the repair of ${replica}, because ${deferralAdvice[reason]}`,
+    )
+  }
+  return [...warnings]
+}
