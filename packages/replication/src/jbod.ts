@@ -1,5 +1,5 @@
 import type { LogDirs, PartitionLog } from '@trimaran/log'
-import type { ReplicationContext } from './context.ts'
+import type { Services } from './services.ts'
 import type { Flusher } from './flusher.ts'
 import type { Partition } from './partition.ts'
 
@@ -14,7 +14,7 @@ interface ReplicaHooks {
  * and starts the service that moves replicas between directories.
  */
 export function connectLogDirs(
-  { clock, timers, table, config }: ReplicationContext,
+  { clock, timers, table, config }: Services<'clock' | 'config' | 'table' | 'timers'>,
   logDirs: LogDirs,
   { flusher, refetch, stopServing }: ReplicaHooks,
 ): void {

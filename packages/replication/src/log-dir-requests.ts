@@ -2,10 +2,12 @@ import { ClusterError, must, partitionKey, waitAtMost } from '@trimaran/common'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
 import { isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from './context.ts'
+import type { Services } from './services.ts'
 import { directoriesOf } from './log-dirs.ts'
 import type { Partition } from './partition.ts'
 import type { IncompleteReplica, LogDirDescription } from './types.ts'
+
+type Context = Services<'brokerId' | 'clock' | 'jbod' | 'logEvent' | 'storageErrors' | 'table'>
 
 /**
  * The timeout for reading a volume's size, so that a hung one does not delay the whole response.
@@ -16,12 +18,12 @@ type Replica = LogDirDescription['replicas'][number]
 
 /** Implements DescribeLogDirs and AlterReplicaLogDirs. */
 export class LogDirRequests {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #logs: LogDirectory | LogDirs
   readonly #incompleteReplicas: () => IncompleteReplica[]
 
   constructor(
-    context: ReplicationContext,
+    context: Context,
     logs: LogDirectory | LogDirs,
     incompleteReplicas: () => IncompleteReplica[],
   ) {

@@ -1,11 +1,11 @@
 import { configKey } from '@trimaran/metadata'
-import type { ReplicationContext } from './context.ts'
+import type { Services } from './services.ts'
 import type { FollowerSide } from './follower/follower-side.ts'
 import type { LeaderSide } from './leader/leader-side.ts'
 
 /** Applies changed topic and broker configs to the hosted replicas, one replica per step. */
 export function* reconfigureReplicas(
-  { config, table }: ReplicationContext,
+  { config, table }: Services<'config' | 'table'>,
   leaderSide: LeaderSide,
   followerSide: FollowerSide,
   changedConfigs: ReadonlySet<string>,
@@ -24,7 +24,11 @@ export function* reconfigureReplicas(
   }
 }
 
-export function configureThrottles({ config, table, throttles }: ReplicationContext): void {
+export function configureThrottles({
+  config,
+  table,
+  throttles,
+}: Services<'config' | 'table' | 'throttles'>): void {
   const rates = config.rates?.(table.image)
   if (rates === undefined) return
   throttles.leader.configure(rates.leader, rates.spanSeconds)

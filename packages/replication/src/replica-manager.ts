@@ -10,7 +10,6 @@ import {
 import { errorCodes } from '@trimaran/protocol'
 import type { CheckCopyRequest, CheckCopyResponse } from './channels.ts'
 import { ConsumerReads } from './consumer/consumer-reads.ts'
-import type { ReplicationContext } from './context.ts'
 import { HealthMachine } from './repair/health-machine.ts'
 import { missingPrefixWarnings } from './repair/deleted-prefixes.ts'
 import { LeaderlessReplicas } from './repair/leaderless-replicas.ts'
@@ -19,7 +18,7 @@ import { checkRecoveredEpoch } from './repair/recovered-epoch.ts'
 import { Flusher } from './flusher.ts'
 import { FollowerSide } from './follower/follower-side.ts'
 import { ImminentFetches } from './imminent-fetches.ts'
-import { createContext, startTieringIfUsed } from './create-context.ts'
+import { createServices, type ManagerServices, startTieringIfUsed } from './create-services.ts'
 import { connectLogDirs } from './jbod.ts'
 import { RecordDeletions } from './leader/delete-records.ts'
 import { LeaderSide } from './leader/leader-side.ts'
@@ -77,7 +76,7 @@ export class ReplicaManager {
   /** Serves DescribeLogDirs and AlterReplicaLogDirs. A function, so that it is loaded lazily. */
   readonly logDirs: () => LogDirRequests
   readonly #options: ReplicaManagerOptions
-  readonly #context: ReplicationContext
+  readonly #context: ManagerServices
   readonly #table = new PartitionTable()
   readonly #leaderSide: LeaderSide
   readonly #followerSide: FollowerSide
@@ -96,7 +95,7 @@ export class ReplicaManager {
   constructor(options: ReplicaManagerOptions) {
     this.#options = options
     const { clock, logs } = options
-    const context = createContext(options, {
+    const context = createServices(options, {
       table: this.#table,
       imminentFetches: new ImminentFetches(leader =>
         this.#leaderSide.sessions.respondIfReady(leader),

@@ -1,8 +1,21 @@
-import { type BrokerId, type Timer, TokenBucket } from '@trimaran/common'
+import {
+  type BrokerId,
+  type Clock,
+  type LogEvent,
+  type Timer,
+  type TimerQueue,
+  TokenBucket,
+} from '@trimaran/common'
 import type { Counter } from '@trimaran/common/metrics'
-import type { ReplicationContext } from './context.ts'
 import type { Partition } from './partition.ts'
 import { computeMaxFetchBytes, computeReplicationBurst } from './byte-rates.ts'
+
+interface Context {
+  readonly brokerId: BrokerId
+  readonly clock: Clock
+  readonly timers: TimerQueue
+  readonly logEvent: LogEvent
+}
 
 export type ThrottleSide = 'leader' | 'follower'
 
@@ -41,7 +54,7 @@ export function isThrottledReplica(
  * In-sync replicas are neither throttled nor counted.
  */
 export class ReplicationThrottle {
-  readonly #context: Pick<ReplicationContext, 'brokerId' | 'clock' | 'timers' | 'logEvent'>
+  readonly #context: Context
   readonly #side: ThrottleSide
   readonly #bytes: Counter
   /** Null without a limit. */
@@ -53,11 +66,7 @@ export class ReplicationThrottle {
   #warnedMs = -Infinity
   #timer: Timer | null = null
 
-  constructor(
-    context: Pick<ReplicationContext, 'brokerId' | 'clock' | 'timers' | 'logEvent'>,
-    side: ThrottleSide,
-    bytes: Counter,
-  ) {
+  constructor(context: Context, side: ThrottleSide, bytes: Counter) {
     this.#context = context
     this.#side = side
     this.#bytes = bytes

@@ -1,7 +1,15 @@
-import { type ClusterError, partitionKey, type TopicId } from '@trimaran/common'
+import {
+  type BrokerId,
+  type Clock,
+  type ClusterError,
+  type EmitEvent,
+  partitionKey,
+  type TopicId,
+} from '@trimaran/common'
 import { ReadError, systemCodeOf } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from './context.ts'
+import type { ReplicationMetrics } from './metrics.ts'
+import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
 import { aboutReplica } from './replica-events.ts'
 
@@ -11,7 +19,14 @@ import { aboutReplica } from './replica-events.ts'
  */
 const reportIntervalMs = 60_000
 
-type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'emit' | 'metrics' | 'table'>
+interface Context {
+  readonly brokerId: BrokerId
+  readonly clock: Clock
+  readonly emit: EmitEvent
+  readonly metrics: ReplicationMetrics
+  readonly table: PartitionTable
+}
+
 interface Replica {
   readonly topicName: string
   readonly partition: number

@@ -1,7 +1,6 @@
 import { TimerQueue } from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { expect, test } from 'vitest'
-import type { ReplicationContext } from '../src/context.ts'
 import { Cleaner } from '../src/maintenance/cleaner.ts'
 
 const room = { availableBytesFor: () => Infinity }
@@ -29,7 +28,7 @@ test('the cleaner takes its next step, and begins its next pass, only when the d
     table,
     config: { cleanerBackoffMs: () => 10 },
   }
-  new Cleaner(context as unknown as ReplicationContext).start()
+  new Cleaner(context).start()
   for (const expected of [1, 2, 3]) {
     await clock.run(100)
     expect(stepCount).toBe(expected)
@@ -48,7 +47,7 @@ test('the cleaner keeps to log.cleaner.io.max.bytes.per.second, and notices when
     table: [{ image: { isr: [1], replicas: [1] }, log }],
     config: { cleanerBackoffMs: () => 5000, rates: () => rates },
   }
-  new Cleaner(context as unknown as ReplicationContext).start()
+  new Cleaner(context).start()
   await clock.run(5000 + 8500)
   expect(pass.processedBytes).toBe(5000)
   rates.cleaner = Infinity

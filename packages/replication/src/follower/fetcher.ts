@@ -14,11 +14,27 @@ import type {
   ReplicaFetchResponse,
   ReplicaFetchResult,
 } from '../channels.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import type { PartitionName } from '../types.ts'
 import type { FetchPosition, FollowerState } from './follower-state.ts'
+
+export type FetcherServices = Services<
+  | 'brokerEpoch'
+  | 'brokerId'
+  | 'clock'
+  | 'config'
+  | 'fullDisks'
+  | 'hungDisk'
+  | 'imminentFetches'
+  | 'jbod'
+  | 'logEvent'
+  | 'missingPrefixes'
+  | 'random'
+  | 'throttles'
+  | 'timers'
+>
 
 interface ReplicaFetcherOptions {
   readonly leader: BrokerId
@@ -106,7 +122,7 @@ const noPartitions: ReadonlySet<FollowedPartition> = new Set()
  * most two fetches are in flight.
  */
 export class ReplicaFetcher {
-  readonly #context: ReplicationContext
+  readonly #context: FetcherServices
   readonly #options: ReplicaFetcherOptions
   readonly #followed = new TopicPartitionMap<FollowedPartition>()
   readonly #changed = new Set<FollowedPartition>()
@@ -131,7 +147,7 @@ export class ReplicaFetcher {
   #backoffTimer: Timer | null = null
   #isStopped = false
 
-  constructor(context: ReplicationContext, options: ReplicaFetcherOptions) {
+  constructor(context: FetcherServices, options: ReplicaFetcherOptions) {
     this.#context = context
     this.#options = options
     this.#newSession()

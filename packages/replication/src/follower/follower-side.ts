@@ -3,16 +3,32 @@ import { ReadError } from '@trimaran/log'
 import { batchBaseOffset, errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchChannel, ReplicaFetchResult } from '../channels.ts'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import { truncationOffset } from '../epoch-ends.ts'
 import type { Flusher } from '../flusher.ts'
 import { isInIsrOrElr } from '../isr.ts'
 import type { Partition } from '../partition.ts'
-import { type ApplyResult, ReplicaFetcher } from './fetcher.ts'
+import { type ApplyResult, ReplicaFetcher, type FetcherServices } from './fetcher.ts'
 import { type FetchPosition, type FollowerAction, FollowerState } from './follower-state.ts'
-import { type TruncationRequest, LogTruncator } from './log-truncator.ts'
+import { type TruncationRequest, LogTruncator, type LogTruncatorServices } from './log-truncator.ts'
 import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './missed-deletions.ts'
+import type { ReplicaBootstrap } from '../tier/replica-bootstrap.ts'
+
+type Context = Services<
+  | 'brokerId'
+  | 'clock'
+  | 'fullDisks'
+  | 'logEvent'
+  | 'missingPrefixes'
+  | 'onTruncationError'
+  | 'table'
+  | 'takeOffline'
+> &
+  FetcherServices &
+  LogTruncatorServices & {
+    readonly tiering: { readonly bootstrap: Pick<ReplicaBootstrap, 'planRestart'> } | null
+  }
 
 /**
  * Runs the partitions that this broker follows. It keeps one fetcher per leader and applies the
@@ -22,7 +38,7 @@ import { hasGapBeforeMarkers, mayMissTombstone, oldOpenTransactions } from './mi
  * retention. Other replicas keep their copies of those records (repair/deleted-prefixes.ts).
  */
 export class FollowerSide {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #peers: ReplicaFetchChannel
   readonly #fetchPurgatory: FetchPurgatory
   readonly #flusher: Flusher
@@ -30,7 +46,7 @@ export class FollowerSide {
   readonly #fetchers = new Map<BrokerId, ReplicaFetcher>()
 
   constructor(
-    context: ReplicationContext,
+    context: Context,
     fetchPurgatory: FetchPurgatory,
     flusher: Flusher,
     peers: ReplicaFetchChannel,

@@ -1,9 +1,11 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import type { ProducerStates, TruncationOptions, QuarantinedTail } from '@trimaran/log'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { FollowerState } from './follower-state.ts'
+
+export type LogTruncatorServices = Services<'brokerId' | 'clock' | 'emit' | 'logEvent'>
 
 /** A truncation that the leader's response requires of a follower's log. */
 export interface TruncationRequest {
@@ -36,12 +38,12 @@ const noSpaceReportIntervalMs = 60_000
  * response had been lost, so that it never acts on a stale response.
  */
 export class LogTruncator {
-  readonly #context: ReplicationContext
+  readonly #context: LogTruncatorServices
   readonly #refetch: (partition: Partition) => void
   readonly #quarantines = new Map<Partition, QuarantinedTail>()
   #noSpaceReportedMs = -Infinity
 
-  constructor(context: ReplicationContext, refetch: (partition: Partition) => void) {
+  constructor(context: LogTruncatorServices, refetch: (partition: Partition) => void) {
     this.#context = context
     this.#refetch = refetch
   }

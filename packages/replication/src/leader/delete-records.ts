@@ -1,21 +1,33 @@
 import { ClusterError, type LeaderEpoch, type Offset } from '@trimaran/common'
 import { type Image, isInOfflineLogDir } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import type { Partition } from '../partition.ts'
 import type { DeleteRecordsRequest, DeleteRecordsResult, PartitionName } from '../types.ts'
-import type { LeaderSide } from './leader-side.ts'
+
+interface LeaderSide {
+  readonly awaitingDeleteRecords: Set<Partition>
+  wakeReaders(partition: Partition): void
+}
+
+type Context = Services<
+  'missingPrefixes' | 'clock' | 'storageErrors' | 'table' | 'takeOffline' | 'timers'
+> & {
+  readonly tiering: {
+    deleteRecords(partition: Partition, offset: Offset, isStillNeeded: () => boolean): Promise<void>
+  } | null
+}
 
 /**
  * Serves DeleteRecords: advances the leader's log start offset, and responds once all live
  * followers have advanced theirs.
  */
 export class RecordDeletions {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #leaderSide: LeaderSide
 
-  constructor(context: ReplicationContext, leaderSide: LeaderSide) {
+  constructor(context: Context, leaderSide: LeaderSide) {
     this.#context = context
     this.#leaderSide = leaderSide
   }

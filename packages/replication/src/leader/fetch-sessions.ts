@@ -7,10 +7,14 @@ import type {
   ReplicaFetchResponse,
   ReplicaFetchResult,
 } from '../channels.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import type { PartitionName } from '../types.ts'
 import { type FetchSession, FollowerPosition, type ReadPosition } from './follower-position.ts'
+
+export type FetchSessionsServices = Services<
+  'clock' | 'imminentFetches' | 'metrics' | 'table' | 'timers'
+>
 
 /**
  * A high watermark update waits this long to piggyback on records, which saves most of the round
@@ -45,14 +49,14 @@ interface PositionResult {
  * Each follower has one session, and a new one replaces the old.
  */
 export class FetchSessions {
-  readonly #context: ReplicationContext
+  readonly #context: FetchSessionsServices
   readonly #sessions = new Map<BrokerId, FetchSession>()
   /** Positions in partitions that are not hosted here (yet). */
   readonly #unhosted = new Map<string, Set<FollowerPosition>>()
   readonly #ready = new Set<FetchSession>()
   readonly #endOfIteration: EndOfIterationTask
 
-  constructor(context: ReplicationContext) {
+  constructor(context: FetchSessionsServices) {
     this.#context = context
     this.#endOfIteration = new EndOfIterationTask(context.clock, () => this.#respondToReady())
   }

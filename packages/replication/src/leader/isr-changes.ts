@@ -1,10 +1,14 @@
 import { ClusterError, partitionKey } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import { type NextRequest, RequestLoop } from '../request-loop.ts'
 import type { PartitionName } from '../types.ts'
 import type { AlterPartitionResponse, IsrProposal, LeaderState } from './leader-state.ts'
+
+export type IsrChangesServices = Services<
+  'brokerEpoch' | 'brokerId' | 'clock' | 'controller' | 'logEvent' | 'partitionLogger'
+>
 
 interface PendingChange {
   readonly partition: Partition
@@ -38,7 +42,7 @@ const partitionsPerRequestMax = 500
  */
 export class IsrChanges {
   readonly counts = { isrShrinks: 0, isrExpands: 0, failedIsrUpdates: 0 }
-  readonly #context: ReplicationContext
+  readonly #context: IsrChangesServices
   readonly #applyDecisions: (partition: Partition) => void
   readonly #pending = new Map<Partition, PendingChange>()
   readonly #loop: RequestLoop
@@ -47,7 +51,7 @@ export class IsrChanges {
    * `applyDecisions` is called after a partition's `LeaderState` has received the controller's
    * response.
    */
-  constructor(context: ReplicationContext, applyDecisions: (partition: Partition) => void) {
+  constructor(context: IsrChangesServices, applyDecisions: (partition: Partition) => void) {
     this.#context = context
     this.#applyDecisions = applyDecisions
     this.#loop = new RequestLoop(context.clock, () => this.#send(), retryBackoff)

@@ -1,9 +1,11 @@
 import type { Offset } from '@trimaran/common'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import { FollowerLags, stallMs } from './follower-lags.ts'
 import type { LeaderState } from './leader-state.ts'
+
+export type LeaderAcksServices = Services<'clock' | 'lease' | 'table' | 'timers'>
 
 /**
  * Decides when a produce with acks=1 is acknowledged. With fast failure detection, the controller
@@ -19,13 +21,13 @@ import type { LeaderState } from './leader-state.ts'
  * that the follower is at fault, and not this broker.
  */
 export class LeaderAcks {
-  readonly #context: ReplicationContext
+  readonly #context: LeaderAcksServices
   readonly #lags: FollowerLags
   /** The partitions on which a produce has waited since the previous check. */
   readonly #active = new Set<Partition>()
   #isCheckScheduled = false
 
-  constructor(context: ReplicationContext) {
+  constructor(context: LeaderAcksServices) {
     this.#context = context
     this.#lags = new FollowerLags(context.clock)
     context.lease.onRenewal(() => {

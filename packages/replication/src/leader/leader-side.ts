@@ -1,24 +1,32 @@
 import { type BrokerId, must } from '@trimaran/common'
 import { type BrokerImage, includesPartition, type PartitionImage } from '@trimaran/metadata'
 import type { FetchPurgatory } from '../consumer/fetch-purgatory.ts'
-import type { ReplicationContext } from '../context.ts'
-import { DeletedPrefixes } from '../repair/deleted-prefixes.ts'
+import type { Services } from '../services.ts'
+import { DeletedPrefixes, type DeletedPrefixesServices } from '../repair/deleted-prefixes.ts'
 import { IsrRemovals, leaderRemovalPlan } from '../repair/isr-removals.ts'
 import type { Flusher } from '../flusher.ts'
 import type { Partition } from '../partition.ts'
 import { hasLastCopyOfPrefix } from '../removal.ts'
 import { tryCompleteDeleteRecords } from './delete-records.ts'
-import { FetchSessions } from './fetch-sessions.ts'
-import { IsrChanges } from './isr-changes.ts'
-import { LeaderAcks } from './leader-acks.ts'
+import { FetchSessions, type FetchSessionsServices } from './fetch-sessions.ts'
+import { IsrChanges, type IsrChangesServices } from './isr-changes.ts'
+import { LeaderAcks, type LeaderAcksServices } from './leader-acks.ts'
 import { type LeaderContext, LeaderState } from './leader-state.ts'
+
+type Context = Services<
+  'brokerId' | 'clock' | 'config' | 'fullDisks' | 'hungDisk' | 'partitionLogger' | 'table'
+> &
+  FetchSessionsServices &
+  IsrChangesServices &
+  LeaderAcksServices &
+  DeletedPrefixesServices
 
 /** A class instead of closures, because there is one instance per led partition. */
 class PartitionLeaderContext implements LeaderContext {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #partition: Partition
 
-  constructor(context: ReplicationContext, partition: Partition) {
+  constructor(context: Context, partition: Partition) {
     this.#context = context
     this.#partition = partition
   }
@@ -72,11 +80,11 @@ export class LeaderSide {
    * when a broker returns.
    */
   readonly underReplicated = new Set<Partition>()
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #fetchPurgatory: FetchPurgatory
   readonly #flusher: Flusher
 
-  constructor(context: ReplicationContext, fetchPurgatory: FetchPurgatory, flusher: Flusher) {
+  constructor(context: Context, fetchPurgatory: FetchPurgatory, flusher: Flusher) {
     this.#context = context
     this.#fetchPurgatory = fetchPurgatory
     this.#flusher = flusher

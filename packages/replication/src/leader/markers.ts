@@ -6,9 +6,11 @@ import {
   readBatchHeader,
   type TransactionMarker,
 } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { AppendResult } from '../types.ts'
 import type { Produces } from './produce.ts'
+
+type Context = Services<'clock' | 'logEvent' | 'table'>
 
 export interface AppendedMarker extends MarkerResult {
   /**
@@ -19,10 +21,10 @@ export interface AppendedMarker extends MarkerResult {
 
 /** Appends the markers that end transactions to the logs that this broker leads. */
 export class Markers {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #produces: Produces
 
-  constructor(context: ReplicationContext, produces: Produces) {
+  constructor(context: Context, produces: Produces) {
     this.#context = context
     this.#produces = produces
   }

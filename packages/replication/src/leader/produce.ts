@@ -1,11 +1,16 @@
 import { ClusterError, type Offset, type Timer, type TimerQueue } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { ProducePart } from '../partition-waiters.ts'
 import type { Partition } from '../partition.ts'
 import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
-import { RejectedWrites } from './rejected-writes.ts'
+import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.ts'
+
+type Context = Services<
+  'clock' | 'fullDisks' | 'metrics' | 'storageErrors' | 'table' | 'takeOffline' | 'timers'
+> &
+  RejectedWritesServices
 
 /**
  * The minimum timeout of an acks=1 produce that waits for followers (see `LeaderAcks`). Kafka never
@@ -25,12 +30,12 @@ const leaderAckTimeoutMinMs = 15_000
  * acks=1 also waits for the followers (`LeaderAcks`).
  */
 export class Produces {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #leaderSide: LeaderSide
   readonly #rejectedWrites: RejectedWrites
   delayedCount = 0
 
-  constructor(context: ReplicationContext, leaderSide: LeaderSide) {
+  constructor(context: Context, leaderSide: LeaderSide) {
     this.#context = context
     this.#leaderSide = leaderSide
     this.#rejectedWrites = new RejectedWrites(context)

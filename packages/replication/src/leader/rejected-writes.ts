@@ -1,7 +1,11 @@
 import type { BrokerId, EventId, LocalFacts } from '@trimaran/common'
 import { toPartitionRanges } from '@trimaran/journal/partition-ranges'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
+
+export type RejectedWritesServices = Services<
+  'brokerId' | 'clock' | 'emit' | 'fullDisks' | 'timers'
+>
 
 type ResumeReason = LocalFacts['writes.resumed']['reason']
 
@@ -29,11 +33,11 @@ const checkIntervalMs = 1000
  * counted, because clients retry at full speed.
  */
 export class RejectedWrites {
-  readonly #context: ReplicationContext
+  readonly #context: RejectedWritesServices
   readonly #periods = new Map<string, RejectionPeriod>()
   #isCheckScheduled = false
 
-  constructor(context: ReplicationContext) {
+  constructor(context: RejectedWritesServices) {
     this.#context = context
   }
 

@@ -3,7 +3,7 @@ import type { PartitionLog } from '@trimaran/log'
 import { errorCodes } from '@trimaran/protocol'
 import type { ReplicaFetchRequest, ReplicaFetchResponse, ReplicaFetchResult } from '../channels.ts'
 import { isThrottledReplica } from '../replication-throttle.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { findDivergingEpoch } from '../epoch-ends.ts'
 import { FileFetch } from '../file-fetch.ts'
 import { leaderEpochError } from '../partition-table.ts'
@@ -18,17 +18,27 @@ import type {
 } from './follower-position.ts'
 import type { LeaderSide } from './leader-side.ts'
 
+type Context = Services<
+  | 'clock'
+  | 'fullDisks'
+  | 'missingPrefixes'
+  | 'stalledDirs'
+  | 'storageErrors'
+  | 'table'
+  | 'throttles'
+>
+
 /**
  * Serves follower fetches. A fetch acknowledges the records below its offsets, which may advance
  * high watermarks (`#recordProgress`), and requests the records that follow (`#read`).
  * `FetchSessions` caches the followers' positions between fetches and decides when to respond.
  */
 export class ReplicaFetches {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #leaderSide: LeaderSide
   readonly #sessions: FetchSessions
 
-  constructor(context: ReplicationContext, leaderSide: LeaderSide) {
+  constructor(context: Context, leaderSide: LeaderSide) {
     this.#context = context
     this.#leaderSide = leaderSide
     this.#sessions = leaderSide.sessions

@@ -1,7 +1,11 @@
 import { ClusterError, type Timer } from '@trimaran/common'
 import { type CompactionPass, ReadError } from '@trimaran/log'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
+
+export type CleanerServices = Services<
+  'clock' | 'config' | 'logEvent' | 'stalledDirs' | 'table' | 'takeOffline' | 'timers'
+>
 
 /** A pass that ran out of disk space is retried when there is 25% more, or after this time. */
 const outOfSpaceBackoffMs = 10 * 60_000
@@ -14,7 +18,7 @@ const rateCheckMs = 1_000
  * between. Every replica compacts independently.
  */
 export class Cleaner {
-  readonly #context: ReplicationContext
+  readonly #context: CleanerServices
   #timer: Timer | null = null
   /** The wait between two rounds. Null during a round. */
   #backoff: { readonly sinceMs: number; readonly lengthMs: number } | null = null
@@ -23,7 +27,7 @@ export class Cleaner {
   readonly #outOfSpace = new WeakMap<Partition, { spareBytes: number; atMs: number }>()
   #spareBytesAtPassStart = 0
 
-  constructor(context: ReplicationContext) {
+  constructor(context: CleanerServices) {
     this.#context = context
   }
 

@@ -1,7 +1,9 @@
 import type { TopicId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { type NextRequest, RequestLoop } from '../request-loop.ts'
+
+type Context = Services<'brokerEpoch' | 'brokerId' | 'clock' | 'controller'>
 
 const timeoutMs = 5_000
 
@@ -11,11 +13,11 @@ const timeoutMs = 5_000
  * restart.
  */
 export class DeletedTopics {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #topicIds = new Set<TopicId>()
   readonly #loop: RequestLoop
 
-  constructor(context: ReplicationContext) {
+  constructor(context: Context) {
     this.#context = context
     this.#loop = new RequestLoop(context.clock, () => this.#send())
   }

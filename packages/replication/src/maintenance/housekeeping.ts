@@ -1,14 +1,28 @@
 import { ClusterError, nextRunMs, type Timer } from '@trimaran/common'
 import { type HighWatermarkEntry, type BrokerLogs, ReadError } from '@trimaran/log'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Flusher } from '../flusher.ts'
 import type { LeaderSide } from '../leader/leader-side.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
-import { Cleaner } from './cleaner.ts'
+import { Cleaner, type CleanerServices } from './cleaner.ts'
+
+type Context = Services<
+  | 'brokerId'
+  | 'clock'
+  | 'config'
+  | 'emit'
+  | 'fullDisks'
+  | 'logEvent'
+  | 'stalledDirs'
+  | 'table'
+  | 'takeOffline'
+  | 'timers'
+> &
+  CleanerServices
 
 interface HousekeepingOptions {
-  readonly context: ReplicationContext
+  readonly context: Context
   readonly logs: BrokerLogs
   readonly leaderSide: LeaderSide
   readonly flusher: Flusher

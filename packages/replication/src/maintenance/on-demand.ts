@@ -1,10 +1,16 @@
 /** Runs compaction and retention immediately, for tests, instead of on their schedules. */
 import { type Offset, sleepFor } from '@trimaran/common'
 import { errorCodes, forEachBatch } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
-import type { ReplicaManager } from '../replica-manager.ts'
+import type { RecordDeletions } from '../leader/delete-records.ts'
+import type { ConsumerReads } from '../consumer/consumer-reads.ts'
 import type { DeleteRecordsRequest, DeleteRecordsResult } from '../types.ts'
+import type { Tiering } from '../tier/tiering.ts'
+
+type Context = Services<'clock' | 'table'> & {
+  readonly tiering: Pick<Tiering, 'lookups' | 'fetches'> | null
+}
 
 /** How often `compactNow` polls the high watermark. */
 const pollMs = 5
@@ -16,7 +22,7 @@ const readBytesMax = 1024 * 1024
  * watermark reaches `upTo`.
  */
 export async function compactNow(
-  context: ReplicationContext,
+  context: Context,
   partition: Partition,
   upTo: Offset,
 ): Promise<void> {
@@ -54,8 +60,11 @@ export async function compactNow(
 
 /** Deletes the individual records that exceed the topic's retention, on all replicas. */
 export async function expireNow(
-  context: ReplicationContext,
-  { reads, recordDeletions }: Pick<ReplicaManager, 'reads' | 'recordDeletions'>,
+  context: Context,
+  {
+    reads,
+    recordDeletions,
+  }: { readonly reads: ConsumerReads; readonly recordDeletions: RecordDeletions },
   request: Omit<DeleteRecordsRequest, 'offset'>,
 ): Promise<DeleteRecordsResult> {
   const partition = context.table.get(request.topicId, request.partition)
@@ -70,8 +79,8 @@ export async function expireNow(
  * Returns null if tiered storage is unreadable.
  */
 async function retentionStartOffset(
-  { clock, tiering }: ReplicationContext,
-  reads: ReplicaManager['reads'],
+  { clock, tiering }: Context,
+  reads: ConsumerReads,
   partition: Partition,
 ): Promise<Offset | null> {
   const { log, highWatermark } = partition

@@ -1,7 +1,7 @@
 import { type BrokerId, ClusterError, Semaphore, waitAtMost } from '@trimaran/common'
 import { checkLog } from '@trimaran/log/scrub'
 import type { CheckCopyRequest, CheckCopyResponse } from '../channels.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 
 /** A check can take much longer than an RPC may, so the requester polls. */
@@ -11,7 +11,7 @@ const abandonedAfterMs = 30_000
 
 const unavailable: CheckCopyResponse = { status: 'unavailable', badRanges: [] }
 
-type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'table' | 'missingPrefixes'>
+type Context = Services<'brokerId' | 'clock' | 'table' | 'missingPrefixes'>
 
 interface Check {
   readonly id: number

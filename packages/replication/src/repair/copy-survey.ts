@@ -1,6 +1,6 @@
 import { backoffMs, type BrokerId, ClusterError } from '@trimaran/common'
 import type { CopyCheckChannel, OffsetRange } from '../channels.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import type { OtherCopies } from './decision-table.ts'
 
@@ -11,7 +11,7 @@ const recheckMaxMs = 6 * 3_600_000
 const retryMinMs = 1_000
 const retryMaxMs = 60_000
 
-type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'random'>
+type Context = Services<'brokerId' | 'clock' | 'random'>
 
 interface Copy {
   /** Null until a check has completed. */

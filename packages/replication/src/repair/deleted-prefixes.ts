@@ -4,15 +4,19 @@
  * keep their copies of those records.
  */
 import type { BrokerId, Offset } from '@trimaran/common'
-import type { MissingPrefix } from '@trimaran/log'
+import type { BrokerLogs, MissingPrefix } from '@trimaran/log'
 import { internalTopics } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { LeaderState, ReplicaProgress } from '../leader/leader-state.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import { decide } from './decision-table.ts'
 import { type IsrRemovals, leaderRemovalPlan, type RemovalPlan } from './isr-removals.ts'
+
+export type DeletedPrefixesServices = Services<
+  'brokerId' | 'clock' | 'emit' | 'fullDisks' | 'missingPrefixes'
+>
 
 /**
  * A leadership transfer names the next leader (the successor). Controllers of earlier releases
@@ -32,7 +36,7 @@ export const isCompactedOrInternal = ({ log, topicName }: Partition): boolean =>
  * no longer count as missing. Returns true if the missing prefix has shrunk.
  */
 export function shrinkMissingPrefix(
-  { missingPrefixes }: Pick<ReplicationContext, 'missingPrefixes'>,
+  { missingPrefixes }: Services<'missingPrefixes'>,
   { log }: Partition,
   offset: Offset,
 ): boolean {
@@ -43,7 +47,7 @@ export function shrinkMissingPrefix(
 }
 
 export function reportMissingPrefix(
-  context: Pick<ReplicationContext, 'brokerId' | 'emit' | 'missingPrefixes'>,
+  context: Services<'brokerId' | 'emit' | 'missingPrefixes'>,
   partition: Partition,
 ): void {
   const prefix = context.missingPrefixes.get(partition.log)
@@ -63,7 +67,7 @@ export function reportMissingPrefix(
  */
 export function missingPrefixWarnings(
   brokerId: BrokerId,
-  prefixes: ReplicationContext['missingPrefixes'],
+  prefixes: BrokerLogs['missingPrefixes'],
 ): string[] {
   const { length } = [...prefixes.all()]
   if (length === 0) return []
@@ -83,7 +87,7 @@ export function missingPrefixWarnings(
  * starts earlier. Followers report their log start offsets with every fetch.
  */
 export class DeletedPrefixes {
-  readonly #context: ReplicationContext
+  readonly #context: DeletedPrefixesServices
   readonly #wakeFollowers: (partition: Partition) => void
   readonly #onServing = new Map<Partition, () => void>()
   /** The end offset that the successor must reach, so that no acks=1 record is truncated. */
@@ -93,7 +97,7 @@ export class DeletedPrefixes {
   #backoffUntilMs = -Infinity
 
   constructor(
-    context: ReplicationContext,
+    context: DeletedPrefixesServices,
     isrRemovals: IsrRemovals,
     wakeFollowers: (partition: Partition) => void,
   ) {

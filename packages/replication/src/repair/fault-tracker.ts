@@ -2,7 +2,7 @@ import type { BrokerId, ClusterError, LeaderEpoch, Offset } from '@trimaran/comm
 import { ReadError } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
 import type { CopyCheckChannel } from '../channels.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import { CopySurvey } from './copy-survey.ts'
 import { FailoverBackoff } from './failover-backoff.ts'
@@ -17,8 +17,7 @@ const probeIntervalMs = 10_000
  */
 const corruptionQuietMs = 15_000
 
-export type FaultTrackerContext = Pick<
-  ReplicationContext,
+export type FaultTrackerContext = Services<
   'brokerId' | 'clock' | 'random' | 'timers' | 'missingPrefixes'
 >
 

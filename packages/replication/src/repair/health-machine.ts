@@ -8,7 +8,7 @@ import {
 } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { CopyCheckChannel } from '../channels.ts'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica, replicaOfflineEvent } from '../replica-events.ts'
@@ -26,8 +26,7 @@ import { closedSituation, hasSuccessor, openSituation } from './situations.ts'
 /** Free space, settings and the time since a rebuild change without an event. */
 const reviewIntervalMs = 2_000
 
-type Context = FaultTrackerContext &
-  Pick<ReplicationContext, 'table' | 'emit' | 'jbod' | 'storageErrors'>
+type Context = FaultTrackerContext & Services<'table' | 'emit' | 'jbod' | 'storageErrors'>
 
 /** What the state machine needs from the replica manager. */
 interface ReplicaControls {

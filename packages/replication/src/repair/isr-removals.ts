@@ -6,7 +6,7 @@ import {
 } from '@trimaran/common'
 import type { ControllerRequests } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { LeaderState } from '../leader/leader-state.ts'
 import { type NextRequest, RequestLoop } from '../request-loop.ts'
 import type { PartitionName } from '../types.ts'
@@ -15,7 +15,7 @@ const timeoutMs = 5_000
 /** The controller handles a whole request in one event loop iteration. */
 const partitionsPerRequestMax = 500
 
-type Context = Pick<ReplicationContext, 'brokerId' | 'brokerEpoch' | 'clock' | 'controller'>
+type Context = Services<'brokerId' | 'brokerEpoch' | 'clock' | 'controller'>
 type Result = ControllerRequests['alterPartition']['response']['partitions'][number]
 
 /**

@@ -7,8 +7,10 @@ import {
 } from '@trimaran/common'
 import type { BrokerLogs } from '@trimaran/log'
 import type { ControllerRequests, ElectionBlocker, PartitionImage } from '@trimaran/metadata'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { PartitionName } from '../types.ts'
+
+type Context = Services<'brokerEpoch' | 'brokerId' | 'clock' | 'controller' | 'jbod' | 'table'>
 
 const timeoutMs = 5_000
 /**
@@ -32,7 +34,7 @@ type Report = ControllerRequests['reportReplicas']['request']['partitions'][numb
  * corrupt records.
  */
 export class LeaderlessReplicas {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #logs: BrokerLogs
   readonly #leaderless = new Map<string, PartitionName & { blocker?: ElectionBlocker }>()
   readonly #endOfIteration: EndOfIterationTask
@@ -41,7 +43,7 @@ export class LeaderlessReplicas {
   #isStopped = false
   #mustTrackFirstWrites = false
 
-  constructor(context: ReplicationContext, logs: BrokerLogs) {
+  constructor(context: Context, logs: BrokerLogs) {
     this.#context = context
     this.#logs = logs
     this.#endOfIteration = new EndOfIterationTask(context.clock, () => this.#report())

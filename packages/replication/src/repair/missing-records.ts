@@ -1,13 +1,17 @@
 import { ClusterError, type TopicId, type NewEvent } from '@trimaran/common'
 import type { CorruptLog, BrokerLogs, DataLoss } from '@trimaran/log'
 import type { PartitionImage } from '@trimaran/metadata'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { roleIn } from '../isr.ts'
 import type { Partition } from '../partition.ts'
 import { aboutReplica } from '../replica-events.ts'
 import type { IncompleteReplica } from '../types.ts'
 import { decide } from './decision-table.ts'
 import { reportMissingPrefix } from './deleted-prefixes.ts'
+
+type Context = Services<
+  'brokerId' | 'clock' | 'emit' | 'jbod' | 'missingPrefixes' | 'table' | 'takeOffline'
+>
 
 /**
  * Tracks replicas that lost records while the broker was down. The broker's registration lists
@@ -17,10 +21,10 @@ import { reportMissingPrefix } from './deleted-prefixes.ts'
  * the partition has a leader.
  */
 export class MissingRecords {
-  readonly #context: ReplicationContext
+  readonly #context: Context
   readonly #logs: BrokerLogs
 
-  constructor(context: ReplicationContext, logs: BrokerLogs) {
+  constructor(context: Context, logs: BrokerLogs) {
     this.#context = context
     this.#logs = logs
   }

@@ -1,11 +1,11 @@
 import { partitionKey } from '@trimaran/common'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import type { PartitionName } from '../types.ts'
 
 const rebuildIntervalMinMs = 3_600_000
 
-type Context = Pick<ReplicationContext, 'brokerId' | 'clock' | 'table'>
+type Context = Services<'brokerId' | 'clock' | 'table'>
 
 const keyOf = ({ topicId, partition }: PartitionName): string => partitionKey(topicId, partition)
 

@@ -4,11 +4,23 @@ import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-stor
 import { effectiveBrokerConfig, type Image, Settings } from '@trimaran/metadata'
 import type { TierConfig, TierContext } from '@trimaran/tiering/context'
 import { TierMonitor } from '@trimaran/tiering/monitor'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { TierOptions } from '../types.ts'
 
+export type TierContextServices = Services<
+  | 'brokerEpoch'
+  | 'brokerId'
+  | 'clock'
+  | 'controller'
+  | 'emit'
+  | 'logEvent'
+  | 'random'
+  | 'table'
+  | 'timers'
+>
+
 export function createTierContext(
-  replication: ReplicationContext,
+  replication: TierContextServices,
   options: TierOptions,
   isStopped: () => boolean,
 ): TierContext {
@@ -61,7 +73,7 @@ function readTierConfig(image: Image, { properties }: TierOptions, brokerId: num
 }
 
 /** Returns a clock whose timers are cancelled when the replica manager shuts down. */
-const stoppableClock = ({ clock, timers }: ReplicationContext): Clock => ({
+const stoppableClock = ({ clock, timers }: Services<'clock' | 'timers'>): Clock => ({
   monotonicMs: () => clock.monotonicMs(),
   wallMs: () => clock.wallMs(),
   wakeAt(deadlineMs, wake) {

@@ -5,12 +5,18 @@ import { encodeMarkerBatch } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isInTier } from '@trimaran/tiering/format/keys'
 import { readManifest, readProducerSnapshot } from '@trimaran/tiering/format/manifest'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { aboutReplica } from '../replica-events.ts'
 import { FollowerState } from '../follower/follower-state.ts'
-import { LogTruncator, type TruncationRequest } from '../follower/log-truncator.ts'
+import {
+  LogTruncator,
+  type TruncationRequest,
+  type LogTruncatorServices,
+} from '../follower/log-truncator.ts'
 import type { Partition } from '../partition.ts'
 import { findDivergence } from './remote-epochs.ts'
+
+export type ReplicaBootstrapServices = Services<'takeOffline'> & LogTruncatorServices
 
 /**
  * Maximum concurrent producer snapshot downloads. A new broker needs one for each of its replicas.
@@ -29,7 +35,7 @@ interface Download {
  * that was uploaded for that offset.
  */
 export class ReplicaBootstrap {
-  readonly #replication: ReplicationContext
+  readonly #replication: ReplicaBootstrapServices
   readonly #context: TierContext
   readonly #resume: (partition: Partition) => void
   readonly #truncator: LogTruncator
@@ -39,7 +45,7 @@ export class ReplicaBootstrap {
 
   /** `resume` is called when a replica that had to wait should try again. */
   constructor(
-    replication: ReplicationContext,
+    replication: ReplicaBootstrapServices,
     context: TierContext,
     resume: (partition: Partition) => void,
   ) {

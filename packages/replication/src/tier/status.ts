@@ -5,7 +5,8 @@ import { isTieredTopic, type TopicImage } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
 import type { TierProblem } from '@trimaran/tiering/monitor'
 import type { ObjectStoreMetrics } from '@trimaran/tiering/traffic'
-import type { ReplicationContext } from '../context.ts'
+import type { PartitionTable } from '../partition-table.ts'
+import type { Services } from '../services.ts'
 import type { PartitionName } from '../types.ts'
 import { type LeaderStatus, tierGaugesText } from './status-metrics.ts'
 
@@ -27,12 +28,12 @@ const messageLengthMax = 1000
  * cluster still reads.
  */
 export class TierReporter {
-  readonly #table: ReplicationContext['table']
+  readonly #table: PartitionTable
   readonly #context: TierContext
   readonly #traffic: ObjectStoreMetrics
   readonly #sources: StatusSources
 
-  constructor({ table }: ReplicationContext, traffic: ObjectStoreMetrics, sources: StatusSources) {
+  constructor({ table }: Services<'table'>, traffic: ObjectStoreMetrics, sources: StatusSources) {
     this.#table = table
     this.#context = traffic.context
     this.#traffic = traffic

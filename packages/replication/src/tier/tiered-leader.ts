@@ -5,11 +5,13 @@ import type { TierContext } from '@trimaran/tiering/context'
 import { ManifestUpdate } from '@trimaran/tiering/upload/manifest-update'
 import { type Leadership, reportFailure } from '@trimaran/tiering/upload/leadership'
 import type { UploadRange } from '@trimaran/tiering/upload/segment-upload'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
 import { findDivergence } from './remote-epochs.ts'
 import { TotalRetention } from './total-retention.ts'
 import type { UploadBacklog } from './upload-backlog.ts'
+
+export type TieredLeaderServices = Services<'stalledDirs' | 'fullDisks' | 'missingPrefixes'>
 
 const retryFirstMs = 100
 const retryMaxMs = 5_000
@@ -21,7 +23,7 @@ const fullDiskDelayMs = 5_000
 
 /** What the tiered leaders of one broker share. */
 export interface LeaderServices {
-  readonly replication: ReplicationContext
+  readonly replication: TieredLeaderServices
   readonly context: TierContext
   readonly retentionCommits: Semaphore
 }
@@ -35,7 +37,7 @@ export class TieredLeader {
   readonly leadership: Leadership
   readonly backlog: UploadBacklog
   readonly retention: TotalRetention
-  readonly #replication: ReplicationContext
+  readonly #replication: TieredLeaderServices
   readonly #context: TierContext
   readonly #partition: Partition
   #update: ManifestUpdate | null = null

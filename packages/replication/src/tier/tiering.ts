@@ -15,19 +15,25 @@ import { RemoteReader } from '@trimaran/tiering/read/remote-reader'
 import type { Restores } from '@trimaran/tiering/restore/restores'
 import { ObjectStoreMetrics } from '@trimaran/tiering/traffic'
 import { advanceStartOffset } from '@trimaran/tiering/upload/manifest-update'
-import type { ReplicationContext } from '../context.ts'
+import type { Services } from '../services.ts'
 import { tryCompleteDeleteRecords } from '../leader/delete-records.ts'
 import type { Partition } from '../partition.ts'
 import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import type { PartitionName, TierOptions } from '../types.ts'
 import { createBackups, createRestores } from './backup-ports.ts'
-import { createTierContext } from './create-tier-context.ts'
+import { createTierContext, type TierContextServices } from './create-tier-context.ts'
 import { applyLocalRetention } from './local-retention.ts'
 import { RemoteFetches } from './remote-fetches.ts'
 import { RemoteLookups } from './remote-lookups.ts'
-import { ReplicaBootstrap } from './replica-bootstrap.ts'
+import { ReplicaBootstrap, type ReplicaBootstrapServices } from './replica-bootstrap.ts'
 import { TierReporter } from './status.ts'
+import type { TieredLeaderServices } from './tiered-leader.ts'
 import { Uploads } from './uploads.ts'
+
+type Context = Services<'config' | 'missingPrefixes' | 'stalledDirs' | 'table'> &
+  TieredLeaderServices &
+  ReplicaBootstrapServices &
+  TierContextServices
 
 /**
  * The longest interval between checks for newly rolled segments. It is shorter than the default
@@ -81,7 +87,7 @@ export class Tiering {
   readonly backups: Backups
   readonly restores: Restores
   readonly reporter: TierReporter
-  readonly #replication: ReplicationContext
+  readonly #replication: Context
   readonly #hooks: TierHooks
   readonly #uploads: Uploads
   /** Elected replicas that cannot lead yet. */
@@ -92,7 +98,7 @@ export class Tiering {
   #warnedMs = -Infinity
   #isStopped = false
 
-  constructor(replication: ReplicationContext, options: TierOptions, hooks: TierHooks) {
+  constructor(replication: Context, options: TierOptions, hooks: TierHooks) {
     const traffic = new ObjectStoreMetrics(
       createTierContext(replication, options, () => this.#isStopped),
     )

@@ -1,8 +1,7 @@
 import { Semaphore } from '@trimaran/common'
 import type { TierContext } from '@trimaran/tiering/context'
-import type { ReplicationContext } from '../context.ts'
 import type { Partition } from '../partition.ts'
-import { type LeaderServices, TieredLeader } from './tiered-leader.ts'
+import { type LeaderServices, TieredLeader, type TieredLeaderServices } from './tiered-leader.ts'
 import { UploadBacklog } from './upload-backlog.ts'
 
 /**
@@ -23,7 +22,7 @@ export class Uploads {
   readonly #running = new Set<TieredLeader>()
 
   constructor(
-    replication: ReplicationContext,
+    replication: TieredLeaderServices,
     context: TierContext,
     verifyOwnership: () => Promise<void>,
   ) {

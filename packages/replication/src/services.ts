@@ -20,11 +20,16 @@ import type { PartitionTable } from './partition-table.ts'
 import type { Partition } from './partition.ts'
 import type { StalledDirs } from './stalled-dirs.ts'
 import type { StorageErrors } from './storage-errors.ts'
-import type { Tiering } from './tier/tiering.ts'
 import type { HungDiskEffects, ReplicaConfig } from './types.ts'
 
-/** Shared by all replication components of one broker. */
-export interface ReplicationContext {
+/** The services that one component uses. */
+export type Services<Name extends keyof AllServices> = Pick<AllServices, Name>
+
+/**
+ * The ports and the shared state of a broker's replication components. None of them depends on a
+ * component. A component that needs another one declares the interface that it uses.
+ */
+export interface AllServices {
   readonly brokerId: BrokerId
   readonly clock: Clock
   readonly random: Random
@@ -38,8 +43,6 @@ export interface ReplicationContext {
   /** The log directories. This and `stalledDirs` are null if the broker has only one. */
   readonly jbod: LogDirs | null
   readonly stalledDirs: StalledDirs | null
-  /** Null while neither this broker nor the cluster uses tiered storage. */
-  tiering: Tiering | null
   readonly storageErrors: StorageErrors
   /** Reports whether disk I/O has stopped completing. */
   readonly hungDisk: HungDiskEffects | undefined

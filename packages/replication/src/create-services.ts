@@ -4,7 +4,7 @@ import { MetricsRegistry } from '@trimaran/common/metrics'
 import { permanentLease } from './leader-lease.ts'
 import { replicationMetrics } from './metrics.ts'
 import { ReplicationThrottle } from './replication-throttle.ts'
-import type { ReplicationContext } from './context.ts'
+import type { AllServices, Services } from './services.ts'
 import { FullDisks } from './full-disks.ts'
 import { directoriesOf, jbodOf } from './log-dirs.ts'
 import { PartitionEventLogger } from './partition-event-logger.ts'
@@ -13,12 +13,17 @@ import { StorageErrors } from './storage-errors.ts'
 import { type TierHooks, Tiering } from './tier/tiering.ts'
 import type { ReplicaManagerOptions } from './types.ts'
 
+export interface ManagerServices extends AllServices {
+  /** Null while neither this broker nor the cluster uses tiered storage. */
+  tiering: Tiering | null
+}
+
 type ManagerParts = 'table' | 'imminentFetches' | 'takeOffline' | 'onTruncationError'
 
-export function createContext(
+export function createServices(
   options: ReplicaManagerOptions,
-  parts: Pick<ReplicationContext, ManagerParts>,
-): ReplicationContext {
+  parts: Services<ManagerParts>,
+): ManagerServices {
   const { brokerId, clock, random, config, logEvent, logs } = options
   const metrics = options.metrics ?? replicationMetrics(new MetricsRegistry())
   const base = { brokerId, clock, timers: new TimerQueue(clock), logEvent }
@@ -55,7 +60,7 @@ export function createContext(
  * partitions into account.
  */
 export function startTieringIfUsed(
-  context: ReplicationContext,
+  context: ManagerServices,
   { tier }: ReplicaManagerOptions,
   hooks: TierHooks,
 ): void {
