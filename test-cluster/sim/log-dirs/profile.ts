@@ -53,15 +53,18 @@ export function withLogDirStress(swarm: Swarm, random: Prng, hasOperators: boole
     giantBytes: swarm.giantBytes > 6_000 ? 0 : swarm.giantBytes,
   }
   if (logDirs.checksIsolation) return isolated(light)
-  // A restored primary directory is not simulated.
-  const usual = swarm.faults.flatMap(({ kinds }) => kinds).filter(kind => kind !== 'restore')
+  const usual = swarm.faults.flatMap(({ kinds }) => kinds)
   return {
     ...light,
     hasAdmin: random.chance(1, 4),
     hasReassignments: random.chance(1, 3),
     faults: [
       series('commonFaults', ['kill', 'cut', 'cut-power', ...usual], 2_000),
-      series('logDirFaults', [...ofRunningNode, 'remount', 'remount', 'lose-log-dir'], 1_200),
+      series(
+        'logDirFaults',
+        [...ofRunningNode, 'remount', 'remount', 'fail-startup', 'lose-log-dir'],
+        1_200,
+      ),
       series('logDirFaults', ['strike-moving'], 800),
     ],
   }
