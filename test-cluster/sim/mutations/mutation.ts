@@ -30,7 +30,7 @@ export interface Mutation {
   readonly focus?: FocusName
   /** A test that fails with the mutation. Required if fewer than one seed in 25 detects it. */
   readonly test?: ScriptedTest
-  /** True if no seed is known to detect the mutation. No seeds run unless `--seeds` is given. */
+  /** True if almost no seed detects the mutation. No seeds run unless `--seeds` is given. */
   readonly isBeyondSeeds?: true
 }
 

@@ -13,6 +13,7 @@ import { operatorMutations } from './operator-mutations.ts'
 import { quotaMutations } from './quota-mutations.ts'
 import { raftMutations } from './raft-mutations.ts'
 import { registryMutations } from './registry-mutations.ts'
+import { regressionMutations } from './regression-mutations.ts'
 import { replicationMutations } from './replication-mutations.ts'
 import { tieringMutations } from './tiering-mutations.ts'
 import { transactionMutations } from './transaction-mutations.ts'
@@ -35,6 +36,7 @@ const all = {
   ...accessMutations,
   ...quotaMutations,
   ...journalMutations,
+  ...regressionMutations,
 } as const satisfies Record<string, Mutation>
 
 export type BugName = keyof typeof all

@@ -121,3 +121,19 @@ test('a power loss does not bring back a copy that startup has deleted', async (
   nodes.crash(1, 'lose-all')
   expect(nodes.folders(1, 'kept')).not.toContain('second/kept-0')
 })
+
+test('the target of an uncommitted move reports no loss if the source loses its tail', async () => {
+  const nodes = await TwoDisks.start(1, { 'segment.ms': '1000000000' })
+  await stallCommit(nodes, () => {})
+  void nodes.startSend('orders', 'd').catch(() => {})
+  await nodes.run(300)
+  nodes.crash(1)
+  // A power loss tears the source's last write, and takes the target's unsynced directory.
+  const segment = 'second/orders-0/00000000000000000000.log'
+  nodes.second(1).writeFileAtomic(segment, nodes.second(1).content(segment).slice(0, -5))
+  await nodes.disk(1).removeDirectory('logs/orders-0')
+  nodes.start(1, nodes.ids, { properties: nodes.properties })
+  await nodes.run(1_000)
+  expect(nodes.logged.filter(({ reason }) => reason === 'missingDirectory')).toEqual([])
+  expect(nodes.replica(1).log.logEndOffset).toBeGreaterThanOrEqual(2)
+})
