@@ -263,10 +263,13 @@ export class ConsumerReads {
 
   /** Lists the in-sync followers that can serve a fetch at `offset`, most caught up first. */
   followersWithOffset(topicId: TopicId, partition: number, offset: Offset): readonly BrokerId[] {
-    const leading = this.#context.table.get(topicId, partition)?.leading
-    if (!leading) return []
+    const hosted = this.#context.table.get(topicId, partition)
+    if (!hosted?.leading) return []
+    const { leading, followerPositions } = hosted
+    const isDamaged = (id: BrokerId): boolean =>
+      followerPositions.some(each => each.isDamaged && each.session.replicaId === id)
     return leading.followerProgress
-      .filter(({ brokerId }) => leading.isrState.isr.has(brokerId))
+      .filter(({ brokerId }) => leading.isrState.isr.has(brokerId) && !isDamaged(brokerId))
       .filter(each => each.logStartOffset <= offset && offset <= each.logEndOffset)
       .toSorted((a, b) => b.logEndOffset - a.logEndOffset)
       .map(({ brokerId }) => brokerId)
@@ -461,8 +464,11 @@ export class ConsumerReads {
   }
 }
 
-const mayServe = ({ leading, following }: Partition, { allowFollower }: FetchRequest): boolean =>
-  leading !== null || (following !== null && allowFollower)
+/** A damaged follower sends consumers back to the leader, because its repair may be deferred. */
+const mayServe = (
+  { leading, following, health }: Partition,
+  { allowFollower }: FetchRequest,
+): boolean => leading !== null || (following !== null && allowFollower && health.kind === 'healthy')
 
 /**
  * Rules out the usual reasons for an empty result: the consumer is at the end of the log, or the
