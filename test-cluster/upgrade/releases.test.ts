@@ -15,6 +15,7 @@ const releases = [
   { commit: 'b024fc8', hasGroups: false, hasUsers: false },
   { commit: 'b01e947', hasGroups: true, hasUsers: false },
   { commit: '565b1ec', hasGroups: true, hasUsers: true },
+  { commit: '62c014b', hasGroups: true, hasUsers: true },
 ]
 /** To save time, CI runs one case if the installation tests already open every release's data. */
 const isReduced = isCiTier && Boolean(process.env['TRIMARAN_RELEASED'])
