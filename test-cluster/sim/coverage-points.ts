@@ -1,5 +1,6 @@
 import type { Message } from '@trimaran/raft'
 import { errorCodes, errorInfo } from '@trimaran/protocol'
+import { batchParts } from './bit-flips.ts'
 import { harmKinds } from './operators/harm.ts'
 import { disasterKinds } from './operators/profile.ts'
 import { waitedForMemory } from './small-budgets.ts'
@@ -235,6 +236,11 @@ export const requiredCoveragePoints: readonly string[] = [
   'rot: epochs',
   'rot: snapshot',
   'rot: checkpoint',
+  'rot: same replica again',
+  'rot: another replica again',
+  'rot in epochs: digit',
+  'rot in checkpoint: digit',
+  ...each('rot in segment', batchParts),
   'deleteRecords: done',
   'deleteRecords: OFFSET_OUT_OF_RANGE',
   'retention: batches deleted',

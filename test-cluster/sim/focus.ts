@@ -86,6 +86,19 @@ const focuses = {
     ],
   }),
 
+  /** Bits flip again and again in the files of a few partitions, while nodes restart. */
+  corruption: swarm => ({
+    ...hurried(swarm, { 'replica.high.watermark.checkpoint.interval.ms': 300 }),
+    topics: swarm.topics.slice(0, 1),
+    producers: 1,
+    plainProducers: 0,
+    consumers: 1,
+    faults: [
+      series(['rot-records', 'rot-records', 'rot', 'rot', 'fail-reads'], 200, 900),
+      series(['stop', 'cut', 'cut-power', 'fail-startup'], 1_000, 3_000),
+    ],
+  }),
+
   /** Replicas sync before they acknowledge, on slow disks that fail or lose power. */
   disks: swarm => ({
     ...hurried(busy(swarm), { 'log.flush.interval.messages': 1 }),

@@ -1,6 +1,7 @@
 import type { NodeId, Prng, TopicId } from '@trimaran/common'
 import type { Image, PartitionImage } from '@trimaran/metadata'
-import { batchSizeBytes } from '@trimaran/protocol'
+import { intactBatches } from '../checkers/last-copies.ts'
+import { type BitFlip, flipAnywhere, flipInBatch, flipInText } from './bit-flips.ts'
 import { replicaNameOf } from './disk.ts'
 import type { SimNode } from './node-host.ts'
 
@@ -25,29 +26,22 @@ export type FileKind = 'segment' | 'index' | 'epochs' | 'snapshot' | 'checkpoint
 /** Files that are derived from records. */
 export const derivedKinds: readonly FileKind[] = ['index', 'epochs', 'snapshot', 'checkpoint']
 
-/**
- * Byte positions in a batch. Base offset and leader epoch are never corrupted: no CRC covers them.
- */
-const batchLengthAt = 8
-const leaderEpochAt = 12
-const magicAt = 16
-
 /** With fewer replicas, a corrupt one cannot be replaced: see `replicasKept` in workload.ts. */
 const replicasMin = 3
 
 /**
  * Injects bit rot into a node's files.
  *
- * Records are corrupted only while another in-sync replica has them intact, and only ever in one
- * replica per partition, so that repair is possible. Derived files may be corrupted on any node.
- *
- * In text files only the top bit of a byte is flipped, which makes the file unparsable. Like
- * Kafka's, these files have no checksum, so a changed digit would be undetectable.
+ * A replica's records may be corrupted repeatedly, but only while an in-sync replica exists that
+ * has never been corrupt. Derived files may be corrupted on any node.
  */
 export class Rot {
   readonly #options: RotOptions
-  /** The node with the corrupt replica, by topic ID and partition. */
-  readonly #badCopies = new Map<string, NodeId>()
+  /**
+   * The nodes whose replica has been corrupt, by topic ID and partition. A rebuild does not remove
+   * a node, because a power loss or a backup can bring its old files back.
+   */
+  readonly #badCopies = new Map<string, readonly NodeId[]>()
 
   constructor(options: RotOptions) {
     this.#options = options
@@ -65,14 +59,14 @@ export class Rot {
     for (const [key, bad] of this.#badCopies) {
       const partition = this.#partition(key)
       if (partition === undefined || !partition.replicas.includes(victim)) continue
-      if (bad !== victim && !this.#isHeldElsewhere(partition, [victim, bad])) return false
+      if (!bad.includes(victim) && !this.#isHeldElsewhere(partition, [victim, ...bad])) return false
     }
     return true
   }
 
   /** False if this replica is corrupt. */
   isGood(topicId: TopicId, partition: number, nodeId: NodeId): boolean {
-    return this.#badCopies.get(toPartitionKey(topicId, partition)) !== nodeId
+    return this.#badCopies.get(toPartitionKey(topicId, partition))?.includes(nodeId) !== true
   }
 
   /** Returns true if a bit has flipped. */
@@ -82,14 +76,16 @@ export class Rot {
     if (paths.length === 0) return false
     const path = random.pick(paths)
     const content = victim.disks.diskAt(path).content(path)
-    const bit = pickBitToFlip(kind, content, random)
-    if (bit === null) return false
+    const flip = pickFlip(kind, content, random)
+    if (flip === null) return false
+    const { bit, part } = flip
     if (kind === 'segment') this.#noteRecords(victim, path)
     victim.disks.diskAt(path).flipBit(path, bit)
     if (kind === 'checkpoint') victim.disks.deviceAt(path).hadCorruptCheckpoint = true
     else victim.disks.replicaFaults.corruption.add(replicaNameOf(path))
-    this.#options.trace(`rot on ${victim.id}: bit ${bit} of ${path}`)
+    this.#options.trace(`rot on ${victim.id}: bit ${bit} of ${path} (${part})`)
     this.#options.mark(`rot: ${kind}`)
+    this.#options.mark(`rot in ${kind}: ${part}`)
     return true
   }
 
@@ -99,7 +95,7 @@ export class Rot {
   damages(victim: SimNode, path: string, topicId: TopicId, image: PartitionImage): boolean {
     const key = toPartitionKey(topicId, image.partition)
     if (image.replicas.length < replicasMin || this.#badCopies.has(key)) return false
-    this.#badCopies.set(key, victim.id)
+    this.#addBadCopy(victim, topicId, image)
     this.#options.rotten(victim.id, topicId, image.partition)
     victim.disks.replicaFaults.corruption.add(replicaNameOf(path))
     return true
@@ -115,7 +111,7 @@ export class Rot {
     )
     if (candidates.length === 0) return null
     const { directory, topicId, image } = random.pick(candidates)
-    this.#badCopies.set(toPartitionKey(topicId, image.partition), victim.id)
+    this.#addBadCopy(victim, topicId, image)
     return directory
   }
 
@@ -134,9 +130,17 @@ export class Rot {
 
   /** True if another node runs that is known to have all records of the partition. */
   #mayRot(victim: SimNode, topicId: TopicId, image: PartitionImage): boolean {
-    const bad = this.#badCopies.get(toPartitionKey(topicId, image.partition))
-    if (bad !== undefined) return false
-    return image.isr.some(id => id !== victim.id && this.#isSound(id))
+    return image.isr.some(
+      id => id !== victim.id && this.#isSound(id) && this.isGood(topicId, image.partition, id),
+    )
+  }
+
+  #addBadCopy({ id }: SimNode, topicId: TopicId, { partition }: PartitionImage): void {
+    const key = toPartitionKey(topicId, partition)
+    const bad = this.#badCopies.get(key) ?? []
+    if (bad.length > 0)
+      this.#options.mark(`rot: ${bad.includes(id) ? 'same' : 'another'} replica again`)
+    if (!bad.includes(id)) this.#badCopies.set(key, [...bad, id])
   }
 
   #isHeldElsewhere({ isr, elr = [] }: PartitionImage, those: readonly NodeId[]): boolean {
@@ -160,7 +164,7 @@ export class Rot {
   #noteRecords(victim: SimNode, path: string): void {
     for (const { directory, topicId, image } of this.#replicas(victim)) {
       if (!path.startsWith(`${directory}/`)) continue
-      this.#badCopies.set(toPartitionKey(topicId, image.partition), victim.id)
+      this.#addBadCopy(victim, topicId, image)
       this.#options.rotten(victim.id, topicId, image.partition)
     }
   }
@@ -187,26 +191,11 @@ function isOfKind(kind: FileKind, name: string): boolean {
 }
 
 /** Returns null if there is no bit to flip. */
-function pickBitToFlip(kind: FileKind, content: Uint8Array, random: Prng): number | null {
-  if (content.length === 0) return null
-  if (kind === 'segment') return bitOfBatch(content, random)
-  const byte = random.between(0, content.length - 1)
-  const isText = kind === 'epochs' || kind === 'checkpoint'
-  return byte * 8 + (isText ? 7 : random.between(0, 7))
-}
-
-function bitOfBatch(content: Uint8Array, random: Prng): number | null {
-  const starts: number[] = []
-  for (let at = 0; at + magicAt < content.length; at += batchSizeBytes(content, at)) {
-    if (at + batchSizeBytes(content, at) > content.length) break
-    starts.push(at)
-  }
-  if (starts.length === 0) return null
-  const start = random.pick(starts)
-  const end = start + batchSizeBytes(content, start)
-  const inLength = random.chance(1, 10)
-  const byte = inLength
-    ? random.between(start + batchLengthAt, start + leaderEpochAt - 1)
-    : random.between(start + magicAt, end - 1)
-  return byte * 8 + random.between(0, 7)
+function pickFlip(kind: FileKind, content: Uint8Array, random: Prng): BitFlip | null {
+  if (kind === 'epochs' || kind === 'checkpoint') return flipInText(content, random)
+  if (kind !== 'segment') return flipAnywhere(content, random)
+  const batches = [...intactBatches(content)]
+  if (batches.length === 0) return null
+  const [{ sizeBytes }, position] = random.pick(batches)
+  return flipInBatch(position, sizeBytes, random)
 }

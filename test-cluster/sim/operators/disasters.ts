@@ -6,10 +6,12 @@
  * P17, P18, R18, R19, M6, H2 and the process-level checks remain active.
  */
 import { must, type Prng } from '@trimaran/common'
+import type { Image } from '@trimaran/metadata'
 import type { CommittedLog } from '../../checkers/committed-log.ts'
-import { Copies } from '../../checkers/last-copies.ts'
+import { Copies, intactBatches } from '../../checkers/last-copies.ts'
 import type { StoredBatch } from '../../checkers/stored-batch.ts'
 import { violated } from '../../checkers/violation.ts'
+import { flipInBatch } from '../bit-flips.ts'
 import { type Witness, witnessTopic } from '../clients/witness.ts'
 import { agreedVoters } from '../fault-budget.ts'
 import { clusterProblem } from '../liveness.ts'
@@ -84,12 +86,14 @@ export class Disaster {
     const voters = agreedVoters(this.#stage.nodes) ?? []
     const kind = wanted === 'lose-majority' && voters.length !== 3 ? 'harm-last-copy' : wanted
     this.#stage.trace(`disaster: ${kind}`)
+    this.#stage.mark(`disaster: ${kind}`)
     if (kind === 'lose-majority') this.#loseMajority(voters)
     else if (kind === 'harm-last-copy') this.#harmLastCopy()
     else if (kind === 'delete-prefixes') this.#deletePrefixes()
+    else if (kind === 'corrupt-leaders') return this.#corruptLeaders()
+    else if (kind === 'corrupt-all-replicas') return this.#corruptAllReplicas()
     else this.#hideLoss()
     this.#serveAgain()
-    this.#stage.mark(`disaster: ${kind}`)
   }
 
   /**
@@ -214,7 +218,7 @@ export class Disaster {
       writeFolder(disk, path, readFolder(backup, path))
     }
     this.#strike(() => victim.harm(path, putBack), this.#replicas)
-    for (const node of this.#leaderFirst()) node.start()
+    for (const node of [victim, ...others]) node.start()
     this.#observe(4_000)
   }
 
@@ -258,6 +262,74 @@ export class Disaster {
       )
   }
 
+  /**
+   * The leader is corrupted in a new range after each repair. There are more rounds than replicas,
+   * so some replica is corrupted again after its rebuild.
+   */
+  #corruptLeaders(): void {
+    for (const batch of this.#writeColdBatches(this.#replicas.length + 1)) {
+      this.#corrupt(this.#leaderFirst()[0], batch)
+      this.#serveAll()
+    }
+  }
+
+  /** Each replica is corrupted in a different range, so none can be rebuilt from one other. */
+  #corruptAllReplicas(): void {
+    const batches = this.#writeColdBatches(this.#replicas.length)
+    for (const node of this.#replicas) this.#corrupt(node, must(batches.pop(), 'a batch is left'))
+    this.#serveAll()
+    // The repairs that the first read has started must not have discarded a last copy.
+    this.#serveAll()
+  }
+
+  /** Returns batches in different segments that no node has in memory. */
+  #writeColdBatches(count: number): StoredBatch[] {
+    this.#begin(2, true)
+    const batches = Array.from({ length: count }, () => {
+      this.#stage.runFor(400)
+      const from = this.#log.batches.length
+      this.#write()
+      return this.#random.pick(this.#log.batches.slice(from))
+    })
+    this.#settle()
+    this.#strike(() => {}, this.#replicas)
+    for (const node of this.#replicas) this.#restart(node)
+    return shuffled(batches, this.#random)
+  }
+
+  #corrupt(node: SimNode, { baseOffset }: StoredBatch): void {
+    const path = pathOn(node)
+    const disk = node.disks.diskAt(path)
+    for (const [name, content] of readFolder(disk, path)) {
+      for (const [header, position] of name.endsWith('.log') ? intactBatches(content) : []) {
+        if (header.baseOffset !== baseOffset) continue
+        const { bit, part } = flipInBatch(position, header.sizeBytes, this.#random)
+        this.#stage.trace(`rot on ${node.id}: bit ${bit} of ${path}/${name} (${part})`)
+        disk.flipBit(`${path}/${name}`, bit)
+      }
+    }
+  }
+
+  /** P16: every record is served and writes succeed, without any help from the operator. */
+  #serveAll(): void {
+    const [stage, log] = [this.#stage, this.#log]
+    let offset = 0
+    const readAll = async (): Promise<void> => {
+      while (offset < log.end) {
+        for (const [at, value] of await this.#witness.read(offset, log.end)) {
+          if (offset === log.end) return
+          if (at !== offset || value !== log.values[offset])
+            violated('P7', `a read of ${log.name}@${offset} returned ${value} at offset ${at}`)
+          offset++
+        }
+      }
+    }
+    stage.finish('P16: reading past corruption', stepMaxMs, readAll())
+    this.#observe(800)
+    stage.finish('P16: a write after corruption', stepMaxMs, this.#witness.write(1))
+    this.#settle()
+  }
+
   #begin(minInsyncReplicas: number, keepsSegments = false): void {
     const { oracle } = this.#stage
     const ids = this.#replicas.map(({ id }) => id)
@@ -281,8 +353,14 @@ export class Disaster {
     this.#stage.finish('writing', stepMaxMs, this.#witness.write(this.#random.between(4, 12)))
   }
 
+  get #newestImage(): Image | undefined {
+    const images = this.#stage.nodes.flatMap(({ node }) => node?.image ?? [])
+    return images.toSorted((a, b) => b.endOffset - a.endOffset)[0]
+  }
+
   #leaderFirst(): [SimNode, ...SimNode[]] {
-    const { latest } = this.#stage.oracle.metadata
+    const { isBeyondBudget, metadata } = this.#stage.oracle
+    const latest = (isBeyondBudget && this.#newestImage) || metadata.latest
     const leader = latest.topicsByName.get(witnessTopic)?.partitions[0]?.leader
     const rank = ({ id }: SimNode): number => (id === leader ? 0 : 1)
     return this.#replicas.toSorted((a, b) => rank(a) - rank(b)) as [SimNode, ...SimNode[]]
@@ -372,11 +450,8 @@ export class Disaster {
 
   #settle(meanwhile: () => Promise<void> = async () => {}): void {
     const stage = this.#stage
-    const picture = (): string | null => {
-      const images = stage.nodes.flatMap(({ node }) => node?.image ?? [])
-      const [newest] = images.toSorted((a, b) => b.endOffset - a.endOffset)
-      return clusterProblem(stage.nodes, must(newest, 'a node runs'))
-    }
+    const picture = (): string | null =>
+      clusterProblem(stage.nodes, must(this.#newestImage, 'a node runs'))
     for (let leftMs = stepMaxMs; leftMs > 0 && picture() !== null; leftMs -= askEveryMs) {
       void meanwhile()
       stage.runFor(askEveryMs)

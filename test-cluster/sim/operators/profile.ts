@@ -9,6 +9,8 @@ export const disasterKinds = [
   'harm-last-copy',
   'hide-loss',
   'delete-prefixes',
+  'corrupt-leaders',
+  'corrupt-all-replicas',
 ] as const
 export type DisasterKind = (typeof disasterKinds)[number]
 
