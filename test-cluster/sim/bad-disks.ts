@@ -52,9 +52,21 @@ export class BadDisks {
     trace(`reads on ${victim.id} fail with ${code} in ${directory}: ${names.join(' ')}`)
     for (const name of names) logs.failReads(`${directory}/${name}`, code)
     victim.disks.replicaFaults.readErrors.add(replicaNameOf(directory))
+    if (code === 'EIO' && random.chance(1, 2)) this.#failStartupReads(victim, directory)
     if (code === 'EMFILE' || random.chance(1, 4))
       after(random.between(100, 4_000), () => logs.endReadErrors(code))
     return true
+  }
+
+  /** Recovery reads synchronously. So do the checkers, but only while the node is up. */
+  #failStartupReads(victim: SimNode, directory: string): void {
+    const { logs, observers } = victim.disks.deviceAt(directory)
+    observers.add((operation, path) => {
+      if (victim.isUp || operation !== 'read' || !path.startsWith(`${directory}/`)) return
+      // A new process has not run out of descriptors.
+      logs.endReadErrors('EMFILE')
+      if (logs.exists(path)) logs.checkReadable(path)
+    })
   }
 
   /** Leaves at most one data disk hung. The quorum may need that node, so its store resumes. */

@@ -77,6 +77,7 @@ const ofSmallVolume: ReadonlySet<string> = new Set([
 ])
 
 const ofReadErrors: ReadonlySet<string> = new Set([
+  'log cannot be read',
   'replica is unreadable',
   'replica damaged',
   'replica move failed',

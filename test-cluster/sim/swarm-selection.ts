@@ -4,6 +4,7 @@ import { drawFocus, focused, type FocusName } from './focus.ts'
 import { withGroups } from './group-profile.ts'
 import { withLogDirs, withLogDirStress } from './log-dirs/profile.ts'
 import { withOperators } from './operators/profile.ts'
+import { withScrubbing } from './scrubbing.ts'
 import { withSmallBudgets } from './small-budgets.ts'
 import {
   drawSwarm,
@@ -50,6 +51,7 @@ function drawFeatures(streams: Streams, options: SwarmOptions, focus: FocusName 
     tiering: draw(streams.tiering, 7) || focus === 'tiering',
     threads: draw(streams.threads, 3),
     smallBudgets: draw(streams.budgets, 5),
+    scrubbing: focus === 'corruption' ? streams.scrubber.chance(1, 2) : draw(streams.scrubber, 4),
     // A focus depends on short timeouts and fast links.
     adaptiveTimeouts: draw(streams.timeouts, 4) && focus === undefined,
     narrowLinks: draw(streams.bandwidth, 16) && focus === undefined,
@@ -79,6 +81,7 @@ export function selectSwarm(streams: Streams, options: SwarmOptions): Swarm {
   if (focus === 'logDirs') swarm = withLogDirStress(swarm, streams.logDirs, has.operators)
   else if (has.logDirs) swarm = withLogDirs(swarm, streams.logDirs)
   if (has.operators) swarm = withOperators(swarm, streams.operators, focus !== undefined)
+  if (has.scrubbing) swarm = withScrubbing(swarm, streams.scrubber)
   if (has.narrowLinks) swarm = withNarrowLinks(swarm)
   if (has.tiering) swarm = withTiering(swarm, streams.tiering)
   if (focus === undefined) swarm = limitLoad(swarm)

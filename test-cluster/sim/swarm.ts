@@ -57,6 +57,7 @@ export function createRandomStreams(seed: number) {
     tiering: new Prng(seed, 1_100_405),
     store: new Prng(seed, 1_100_406),
     storeFaults: new Prng(seed, 1_100_407),
+    scrubber: new Prng(seed, 1_200_069),
   }
 }
 

@@ -16,6 +16,7 @@ import { type Witness, witnessTopic } from '../clients/witness.ts'
 import { agreedVoters } from '../fault-budget.ts'
 import { clusterProblem } from '../liveness.ts'
 import type { SimNode } from '../node-host.ts'
+import { hasScrubbing } from '../scrubbing.ts'
 import { shuffled } from '../shuffled.ts'
 import { tieredWitnessConfigs } from '../tiering/profile.ts'
 import {
@@ -267,10 +268,20 @@ export class Disaster {
    * so some replica is corrupted again after its rebuild.
    */
   #corruptLeaders(): void {
-    for (const batch of this.#writeColdBatches(this.#replicas.length + 1)) {
-      this.#corrupt(this.#leaderFirst()[0], batch)
+    for (const [round, batch] of this.#writeColdBatches(this.#replicas.length + 1).entries()) {
+      const [leader] = this.#leaderFirst()
+      this.#corrupt(leader, batch)
+      if (round === 0 && hasScrubbing(this.#stage.swarm)) this.#awaitScrubber(leader, batch)
       this.#serveAll()
     }
+  }
+
+  /** The batch must be repaired although no client reads it. */
+  #awaitScrubber(node: SimNode, batch: StoredBatch): void {
+    const stage = this.#stage
+    const isRepaired = (): boolean => isHeldBy([node], this.#log)(batch)
+    stage.runUntil('P16: repair by the scrubber', stepMaxMs, isRepaired, undefined, 256)
+    stage.mark('scrubber: unread corruption repaired')
   }
 
   /** Each replica is corrupted in a different range, so none can be rebuilt from one other. */

@@ -337,8 +337,8 @@ export class SimDisk implements AsyncDisk {
       if (code === (onlyCode ?? code)) this.#readErrors.delete(inode)
   }
 
-  /** @internal */
-  checkReadable(inode: SimInode, path: string): void {
+  /** Throws the error that `failReads` has set for the file, if any. */
+  checkReadable(path: string, inode: SimInode = this.#file(path)): void {
     const code = this.#readErrors.get(inode)
     if (code !== undefined) throw diskFailure('read', path, code, code)
   }
@@ -526,7 +526,7 @@ class SimFile implements AsyncFile {
     await new Promise<void>(resolve => this.#disk.afterRead(resolve))
     if (this.#disk.incarnation !== this.#incarnation) return new Promise(() => undefined)
     this.#disk.offEventLoop(() => this.#disk.check('read', this.path))
-    this.#disk.checkReadable(this.#inode, this.path)
+    this.#disk.checkReadable(this.path, this.#inode)
     return bytes
   }
 
