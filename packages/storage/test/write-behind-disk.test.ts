@@ -362,3 +362,28 @@ test("a file's modification time is read after the rename that gives it its name
   while (await answerOne());
   expect(await modifiedAtMs).toBe(7)
 })
+
+test('a kill while a quarantined log is recreated is not a loss of synced records', async () => {
+  const config = defaultLogConfig
+  const identity = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', topicName: 'a', partition: 0, config }
+  const batch = () => encodeBatch({ records: [{ key: null, value: null, timestampMs: 1 }] })
+  for (let seed = 1; seed <= 30; seed++) {
+    const { disk, late, random, answerOne } = slowDisk(seed)
+    const clock = new SimClock()
+    const options = { directory: root, clock, random, logEvent: () => {}, configFor: () => config }
+    const logs = LogDirectory.open({ ...options, disk: late })
+    late.startWriteBehind()
+    logs.beginIncarnation(1)
+    const log = logs.create(identity)
+    for (let count = 0; count < 2; count++) log.appendAsLeader(batch(), 0)
+    void log.flush().then(() => logs.checkpointRecoveryPoints())
+    while (await answerOne());
+    logs.quarantine(identity.topicId, 0)
+    while (await answerOne());
+    logs.create(identity).appendAsLeader(batch(), 1)
+    while (await answerOne()) {
+      const restarted = LogDirectory.open({ ...options, disk: writeThrough(disk.clone()) })
+      expect([...restarted.losses()].filter(loss => !loss.isUnsyncedTailLoss)).toEqual([])
+    }
+  }
+})

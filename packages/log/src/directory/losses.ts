@@ -47,7 +47,12 @@ export function detectLoss(
       ? previous?.brokerEpoch === noEpoch || previousEndOffset === firstRecordEndOffset
       : recordedLoss.isUnsyncedTailLoss &&
         (endOffset >= recordedLoss.fromOffset || previous?.brokerEpoch === noEpoch)
-  const isOfUnsyncedTail = mayBeUnsynced && (topicId === null || endOffset >= recoveryPoint)
+  // A new log is listed before the checkpoints of an earlier log of that name are removed, and
+  // gets its directory only afterward.
+  const isCheckpointStale =
+    log === null && previousEndOffset === firstRecordEndOffset && recoveryPoint > previousEndOffset
+  const isOfUnsyncedTail =
+    mayBeUnsynced && (topicId === null || isCheckpointStale || endOffset >= recoveryPoint)
   const logEndOffset = log === null ? null : endOffset
   return {
     topicId,
