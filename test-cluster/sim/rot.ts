@@ -1,7 +1,10 @@
+import { basename, dirname } from 'node:path'
 import type { NodeId, Prng, TopicId } from '@trimaran/common'
+import type { SimDisk } from '@trimaran/log/testing'
 import type { Image, PartitionImage } from '@trimaran/metadata'
+import type { BatchHeader } from '@trimaran/protocol'
 import { intactBatches } from '../checkers/last-copies.ts'
-import { type BitFlip, flipAnywhere, flipInBatch, flipInText } from './bit-flips.ts'
+import { type BitFlip, flipAnywhere, flipInBatch, flipInText, isPlausible } from './bit-flips.ts'
 import { replicaNameOf } from './disk.ts'
 import type { SimNode } from './node-host.ts'
 
@@ -75,8 +78,7 @@ export class Rot {
     const paths = this.#paths(victim, kind)
     if (paths.length === 0) return false
     const path = random.pick(paths)
-    const content = victim.disks.diskAt(path).content(path)
-    const flip = pickFlip(kind, content, random)
+    const flip = pickFlip(kind, victim.disks.diskAt(path), path, random)
     if (flip === null) return false
     const { bit, part } = flip
     if (kind === 'segment') this.#noteRecords(victim, path)
@@ -191,11 +193,30 @@ function isOfKind(kind: FileKind, name: string): boolean {
 }
 
 /** Returns null if there is no bit to flip. */
-function pickFlip(kind: FileKind, content: Uint8Array, random: Prng): BitFlip | null {
+function pickFlip(kind: FileKind, disk: SimDisk, path: string, random: Prng): BitFlip | null {
+  const content = disk.content(path)
   if (kind === 'epochs' || kind === 'checkpoint') return flipInText(content, random)
   if (kind !== 'segment') return flipAnywhere(content, random)
   const batches = [...intactBatches(content)]
   if (batches.length === 0) return null
-  const [{ sizeBytes }, position] = random.pick(batches)
-  return flipInBatch(position, sizeBytes, random)
+  const picked = random.pick(batches)
+  const [[{ sizeBytes }, position], at] = [picked, batches.indexOf(picked)]
+  const neighbors = {
+    segmentBaseOffset: Number.parseInt(basename(path), 10),
+    previous: batches[at - 1]?.[0],
+    next: batches[at + 1]?.[0] ?? firstBatchAfter(disk, path),
+  }
+  for (;;) {
+    const flip = flipInBatch(position, sizeBytes, random)
+    if (!isPlausible(content, position, flip, neighbors)) return flip
+  }
+}
+
+function firstBatchAfter(disk: SimDisk, segmentPath: string): BatchHeader | undefined {
+  const directory = dirname(segmentPath)
+  const name = disk
+    .list(directory)
+    .find(each => isOfKind('segment', each) && each > basename(segmentPath))
+  const [first] = name === undefined ? [] : intactBatches(disk.content(`${directory}/${name}`))
+  return first?.[0]
 }
