@@ -2,6 +2,8 @@ import { at, type Mutation, testIn } from './mutation.ts'
 
 const unreadable = at('replication/src/repair/health-machine.ts')
 const damaged = at('replication/src/repair/copy-survey.ts')
+const headers = at('log/src/segment/header-validator.ts')
+const situations = at('replication/src/repair/situations.ts')
 const hungDisks = at('controller/src/hung-disks.ts')
 const readErrorTest = testIn('server/test/read-errors.test.ts')
 
@@ -27,5 +29,25 @@ export const diskMutations = {
       'two replicas that are %s in different ranges keep their logs',
     ),
     isBeyondSeeds: true,
+  },
+  baseOffsetUnchecked: {
+    row: null,
+    rule: 'a batch is trusted although its base offset, which no checksum covers, is corrupt',
+    edits: [headers('this.#offsetProblem(header, position, next) ?? ', '')],
+    focus: 'corruption',
+  },
+  leaderEpochUnchecked: {
+    row: null,
+    rule: 'a batch is trusted although its leader epoch, which no checksum covers, is corrupt',
+    edits: [headers(' ?? this.#epochProblem(header, next)', '')],
+    focus: 'corruption',
+  },
+  corruptAgainLeads: {
+    row: null,
+    rule: 'a replica that is corrupt again soon after its rebuild keeps leading',
+    edits: [
+      situations('hasBetterLeader: ', 'hasBetterLeader: !broker.rebuilds.wasRecent(partition) && '),
+    ],
+    focus: 'operators',
   },
 } as const satisfies Record<string, Mutation>
