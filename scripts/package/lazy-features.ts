@@ -15,7 +15,11 @@ import { root } from './entries.ts'
 
 /** Globs relative to `packages/`. Modules that only features import are loaded with them. */
 const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
-  groups: ['coordinator/src/{group,consumer}/!(api).ts', 'coordinator/src/modern/!(topics).ts'],
+  groups: [
+    'coordinator/src/{group,consumer}/!(api).ts',
+    'coordinator/src/modern/!(topics).ts',
+    'coordinator/src/member-assignments.ts',
+  ],
   'share-groups': [
     'coordinator/src/{share,share-state}/!(operations).ts',
     'broker/src/share/!(share-leader|share-metrics|poison-events).ts',
@@ -23,8 +27,14 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   transactions: ['coordinator/src/transaction/!(config|ports|requests).ts'],
   sasl: ['broker/src/sasl/!(index|encodings).ts'],
   'object-store-config': ['config/src/object-store-config.ts'],
-  compaction: ['log/src/compaction/compaction.ts', 'replication/src/maintenance/on-demand.ts'],
-  'log-recovery': ['log/src/recovery/recovery.ts', 'log/src/recovery/unreadable-log.ts'],
+  compaction: [
+    'log/src/compaction/compaction{,-filter}.ts',
+    'replication/src/maintenance/on-demand.ts',
+  ],
+  'log-recovery': [
+    'log/src/recovery/{recovery,leftover-segments,readable-log-state}.ts',
+    'log/src/recovery/unreadable-log.ts',
+  ],
   quarantine: ['log/src/quarantine/quarantined-tail.ts'],
   'security-changes': [
     'controller/src/{acls,client-quotas,delegation-tokens,scram-credentials}.ts',
@@ -56,6 +66,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'log-dir-events': ['controller/src/events/log-dir-events.ts'],
   reassignments: ['controller/src/{reassignments,raft-voters}.ts'],
   'tier-controller': ['controller/src/tier{,-configs,-elections}.ts'],
+  'recovery-election': ['controller/src/recovery-election.ts'],
   leaderless: ['diagnostics/src/leaderless.ts'],
   explain: ['testkit/src/in-process/explain.ts', 'diagnostics/src/describe-event.ts'],
   'injected-response': ['testkit/src/in-process/injected-response.ts'],
