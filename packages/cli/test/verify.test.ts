@@ -1,5 +1,6 @@
-import { readFileSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { batchSizeBytes, crc32c } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { leaderClient, start } from '../../testkit/test/support/clusters.ts'
 import { scratchDirectory } from './support/fixtures.ts'
@@ -49,6 +50,21 @@ test('verify finds corruption on a follower, and succeeds once it is repaired', 
   expect(
     JSON.parse(found.stdout).partitions[0].replicas.filter(each => each.badRanges.length > 0),
   ).toMatchObject([{ nodeId: follower, badRanges: [{ fromOffset: 3, toOffset: 4 }] }])
+  await expect.poll(async () => (await run('verify')).code, polling).toBe(0)
+})
+
+test('verify finds a different record with a valid checksum, and its advice fixes it', async () => {
+  const { cluster, follower, pathOf, flip, run } = await filledCluster('mismatch')
+  flip('log', 1000)
+  const bytes = readFileSync(pathOf('log'))
+  bytes.writeUInt32BE(crc32c(bytes, 21, batchSizeBytes(bytes, 0)), 17)
+  writeFileSync(pathOf('log'), bytes, { flag: 'r+' })
+  const { code, stdout } = await run('verify')
+  expect(stdout).toMatch(new RegExp(`different records at offset 0 .* versus node ${follower}`))
+  expect(code).toBe(4)
+  await cluster.stop(follower)
+  renameSync(dirname(pathOf('log')), join(scratch, 'moved'))
+  await cluster.restart(follower)
   await expect.poll(async () => (await run('verify')).code, polling).toBe(0)
 })
 
