@@ -109,7 +109,7 @@ function conclusionLines({ status, partitions }: VerifyReport): string[] {
   const corruptCount = partitions.filter(each => each.status === 'corrupt').length
   const lines = [
     status === 'corrupt'
-      ? red(`Corruption was found in ${pluralize(corruptCount, 'partition')}. Check the disks.`)
+      ? red(`Corruption was found in ${pluralize(corruptCount, 'partition')}.`)
       : yellow('The verification is incomplete. See trimaran why, then verify again.'),
   ]
   if (partitions.some(({ replicas }) => replicas.some(each => each.badRanges.length > 0)))

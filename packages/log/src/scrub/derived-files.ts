@@ -4,7 +4,7 @@
  */
 import type { Offset } from '@trimaran/common'
 import { crc32c } from '@trimaran/protocol'
-import { decodeText, encodeText, formatEpochs } from '../directory/checkpoints.ts'
+import { decodeText, encodeText, epochsChecksum, formatEpochs } from '../directory/checkpoints.ts'
 import * as names from '../directory/file-names.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
@@ -110,10 +110,13 @@ export class DerivedFileCheck {
     const snapshot = bytes && decodeProducerSnapshot(bytes)
     if (snapshot !== null) return snapshot.summary
     this.#bad.set(path, function* () {
-      const { states, epochsCrc } = yield* segments.snapshotContentAt(offset)
+      const { states } = yield* segments.snapshotContentAt(offset)
       if (!segment.file.isClosed) yield* segments.readIndexes(segment)
       if (segment.file.isClosed) return null
       const summary = failDirectoryOnError(state, () => segments.finalizeIndexes(segment))
+      const epochsCrc = epochsChecksum(
+        state.epochs.starts.filter(each => each.startOffset < offset),
+      )
       return encodeProducerSnapshot(states, { summary, epochsCrc })
     })
     return null

@@ -38,7 +38,7 @@ export interface ScrubbedDirectory {
 }
 
 /** A log directory's progress, which is stored as JSON. Times are Unix times, or −1 for never. */
-export interface ScrubCheckpoint {
+interface ScrubCheckpoint {
   /** When the latest background pass started. */
   startedAtMs: number
   /** When the last full pass or full `trimaran verify` ended. */
