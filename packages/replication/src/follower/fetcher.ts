@@ -373,8 +373,8 @@ export class ReplicaFetcher {
         partitionEpoch: partition.image.partitionEpoch,
         logStartOffset: partition.log.logStartOffset,
         remoteOffsetCount: partition.log.logStartOffset - partition.logStartOffset,
-        // A missing prefix means that the log's oldest segment files were deleted manually.
         isDamaged: partition.health.kind !== 'healthy',
+        // A missing prefix means that the log's oldest segment files were deleted manually.
         hasMissingPrefix: this.#context.missingPrefixes.get(partition.log) !== null,
         logDirIndex: this.#context.jbod?.dirOf(partition.topicId, partition.partition)?.index ?? 0,
         // A replica with a full disk would drop the records, but still needs the leader's log start

@@ -1,4 +1,4 @@
-import { backoffMs, type BrokerId, ClusterError } from '@trimaran/common'
+import { backoffMs, type BrokerId, ClusterError, Semaphore } from '@trimaran/common'
 import type { CopyCheckChannel, OffsetRange } from '../channels.ts'
 import type { Services } from '../services.ts'
 import type { Partition } from '../partition.ts'
@@ -10,6 +10,8 @@ const recheckMaxMs = 6 * 3_600_000
 /** After a check without a result. A node of an earlier release never responds. */
 const retryMinMs = 1_000
 const retryMaxMs = 60_000
+/** A quarter of the transport's limit on the pending requests to one peer. */
+const pollsPerPeerMax = 1_024
 
 type Context = Services<'brokerId' | 'clock' | 'random'>
 
@@ -38,6 +40,21 @@ const intersect = (a: readonly OffsetRange[], b: readonly OffsetRange[]): Offset
 
 const offsetCount = (ranges: readonly OffsetRange[]): number =>
   ranges.reduce((sum, { fromOffset, toOffset }) => sum + toOffset - fromOffset, 0)
+
+/**
+ * Queues excess polls. A failing disk can damage thousands of replicas, whose polls would otherwise
+ * make the transport reject heartbeats and fetches.
+ */
+export function limitPolls(peers: CopyCheckChannel): CopyCheckChannel {
+  const limits = new Map<BrokerId, Semaphore>()
+  return {
+    checkCopy(id, request) {
+      const limit = limits.get(id) ?? new Semaphore(pollsPerPeerMax)
+      limits.set(id, limit)
+      return limit.run(() => peers.checkCopy(id, request))
+    },
+  }
+}
 
 /**
  * Finds out which offsets a damaged replica and the in-sync replicas cannot read. Membership of the
@@ -104,6 +121,15 @@ export class CopySurvey {
   /** True if some records are bad on this replica and on every in-sync one. */
   hasNoIntactCopy(isr: readonly BrokerId[]): boolean {
     return this.#haveCommonBadRange([this.#context.brokerId, ...this.#others(isr)])
+  }
+
+  /** Returns a damaged in-sync replica whose bad offsets are a proper subset of the local ones. */
+  lessDamagedReplica(isr: readonly BrokerId[]): BrokerId | null {
+    const isSubset = (id: BrokerId): boolean => {
+      const badCount = offsetCount(this.#badOnAll([id]))
+      return badCount > 0 && badCount === offsetCount(this.#badOnAll([this.#context.brokerId, id]))
+    }
+    return this.replicasWithMore(isr)?.find(isSubset) ?? null
   }
 
   intactReplica(isr: readonly BrokerId[]): BrokerId | null {

@@ -68,9 +68,14 @@ export class FaultTracker {
     const error = this.#writeError
     if (error !== null) return { kind: 'failed', error, isCorrupt: error.code === 'CORRUPT' }
     this.#expireCorruption()
-    const { image } = this.#partition
-    if (this.#corruption !== null)
-      return { kind: 'corrupt', hasNoIntactCopy: this.copies.hasNoIntactCopy(image.isr) }
+    const { isr } = this.#partition.image
+    if (this.#corruption !== null) {
+      // This permits an unclean election, which drops all of the leader's corrupt records, so a
+      // replica that would lose fewer must take over first.
+      const hasNoIntactCopy =
+        this.copies.hasNoIntactCopy(isr) && this.copies.lessDamagedReplica(isr) === null
+      return { kind: 'corrupt', hasNoIntactCopy }
+    }
     if (this.#readFailure?.isConfirmed !== true) return healthy
     const belowOffset = this.#readFailure.deletedBelow
     return belowOffset === null ? { kind: 'unreadable' } : { kind: 'deletedPrefix', belowOffset }
@@ -96,17 +101,19 @@ export class FaultTracker {
   }
 
   /**
-   * Plans a failover if a read has failed, another replica may help and the backoff has elapsed.
+   * Plans a failover, once the backoff has elapsed, if another replica is less damaged or may be
+   * able to serve a read that has failed.
    */
   considerFailover({ isr, leaderEpoch }: PartitionImage): void {
     const { clock, random } = this.#context
-    const error = this.#failedRead
+    const lessDamaged = this.copies.lessDamagedReplica(isr)
+    const cause = this.#failedRead?.message ?? (lessDamaged === null ? null : 'more damaged')
     this.#failedRead = null
-    if (error === null || this.#failover?.epoch === leaderEpoch) return
+    if (cause === null || this.#failover?.epoch === leaderEpoch) return
     const candidates = this.copies.replicasWithMore(isr)
     if (candidates?.length === 0) return
-    if (!this.#backoff.tryFailover(error.message, clock.monotonicMs())) return
-    const successor = candidates?.[random.between(0, candidates.length - 1)] ?? null
+    if (!this.#backoff.tryFailover(cause, clock.monotonicMs())) return
+    const successor = lessDamaged ?? candidates?.[random.between(0, candidates.length - 1)] ?? null
     this.#failover = { epoch: leaderEpoch, successor }
   }
 

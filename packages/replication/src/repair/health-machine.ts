@@ -14,6 +14,7 @@ import type { Partition } from '../partition.ts'
 import { aboutReplica, replicaOfflineEvent } from '../replica-events.ts'
 import type { PartitionName } from '../types.ts'
 import { CopyCheckServer } from './copy-check-server.ts'
+import { limitPolls } from './copy-survey.ts'
 import { decide, type Decision } from './decision-table.ts'
 import { reportMissingPrefix, shrinkMissingPrefix } from './deleted-prefixes.ts'
 import { FaultTracker, type FaultTrackerContext } from './fault-tracker.ts'
@@ -50,12 +51,14 @@ export class HealthMachine {
   readonly copyChecks: CopyCheckServer
   readonly #context: Context
   readonly #controls: ReplicaControls
+  readonly #peers: CopyCheckChannel
   readonly #rebuilds: Rebuilds
   readonly #trackers = new Map<Partition, FaultTracker>()
 
   constructor(context: Context, controls: ReplicaControls) {
     this.#context = context
     this.#controls = controls
+    this.#peers = limitPolls(controls.peers)
     this.#rebuilds = new Rebuilds(context)
     this.copyChecks = new CopyCheckServer(context)
   }
@@ -186,9 +189,7 @@ export class HealthMachine {
     const { brokerId, clock, timers } = this.#context
     const channel: CopyCheckChannel = {
       checkCopy: (id, request) =>
-        id === brokerId
-          ? this.copyChecks.serve(request)
-          : this.#controls.peers.checkCopy(id, request),
+        id === brokerId ? this.copyChecks.serve(request) : this.#peers.checkCopy(id, request),
     }
     const tracker = new FaultTracker(this.#context, partition, channel, () =>
       this.#review(partition),

@@ -20,7 +20,8 @@ const deferralAdvice: Readonly<Record<Exclude<Deferral, 'onlyCopy'> | 'noIntactC
   noIntactCopy:
     'some records are corrupt on every in-sync replica. Run trimaran verify to list them. Restore ' +
     'the files from a backup, or run trimaran elect --type unclean for the partition to continue ' +
-    "without the leader's corrupt records.",
+    "without the leader's corrupt records. Then run trimaran strays restore on the logs that the " +
+    'other replicas quarantine, which may have some of them.',
 }
 
 /** The warnings name no topic, because their reader may not be authorized to describe it. */

@@ -185,7 +185,8 @@ export class LeaderlessReplicas {
       highWatermark,
       previousEndOffset: loss?.previousEndOffset ?? 0,
       isCorrupt: isCorrupt || health.kind === 'failed',
-      hasNoIntactCopy: isCorrupt && health.hasNoIntactCopy,
+      // A sole replica's report must not apply to an intact one that joins the ISR afterward.
+      hasNoIntactCopy: isCorrupt && health.hasNoIntactCopy && partition.image.isr.length > 1,
       gaps: isCorrupt ? gaps : null,
       epochStarts: partition.lastEpochs(epochStartsMax),
       isKnownEmpty: this.#logs.isKnownEmpty(log),
