@@ -1,6 +1,9 @@
 /** Repeated faults, and faults on several replicas of one partition. */
+import { evaluateRunningCluster } from '@trimaran/diagnostics/verdict'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
+import { healthEvents } from '../src/health/health-events.ts'
+import { snapshotOfStatuses } from '../src/health/status-snapshot.ts'
 import { BadDisks, recordCount } from './support/bad-disks.ts'
 
 const faults = {
@@ -163,4 +166,35 @@ test('the only replica is healthy again once its corrupt records are deleted', a
   await nodes.run(5_000)
   expect(damaged(nodes)).toEqual([])
   expect(nodes.status(1).warnings).toEqual([])
+})
+
+test('an unclean election keeps the records that a less damaged replica has', async () => {
+  const nodes = await BadDisks.start()
+  for (const id of nodes.ids) faults.corrupt(nodes, id, 2)
+  faults.corrupt(nodes, 1, 4)
+  expect(await nodes.consume(8_000)).toBe(2)
+  await elect(nodes, 'preferred')
+  await nodes.run(8_000)
+  expect(await elect(nodes, 'unclean')).toBe(errorCodes.NONE)
+  await untilRepaired(nodes)
+  expect(nodes.lines('log salvaged, corrupt records were dropped')).toMatchObject([
+    { lostOffsets: '2 to 2' },
+  ])
+})
+
+test('the verdict points to a quarantined log that may have the last intact copy', async () => {
+  const nodes = await BadDisks.start(2)
+  faults.corrupt(nodes, 1, 3)
+  await nodes.restart(2, () => nodes.remove(2, nodes.file(1)))
+  await nodes.run(8_000)
+  expect(nodes.status(2).strays).toMatchObject([{ reason: 'damaged', expires: false }])
+  const observed = nodes.ids.map(id => ({ id, status: nodes.status(id), hasJournal: true }))
+  const verdict = evaluateRunningCluster(
+    snapshotOfStatuses(observed, nodes.clock.wallMs()),
+    nodes.ids.flatMap(id => healthEvents(nodes.node(id).journal)),
+  )
+  expect(verdict.conditions.find(({ rule }) => rule === 'corrupt').severity).toBe('bad')
+  const advice = verdict.remedies.map(({ text }) => text).join()
+  expect(advice).toContain('Do not delete the stray directories on node 2')
+  expect(advice).not.toContain('rejoins the ISR automatically')
 })

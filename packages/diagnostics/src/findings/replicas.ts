@@ -9,7 +9,8 @@ import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition
 import type { HistoryEvent } from '../event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import { sortedUnique, formatNodeList, formatPartitions, partitionsWithVerb } from '../format.ts'
-import type { HealthRule } from './finding.ts'
+import type { Remedies, Remedy } from '../remedies.ts'
+import type { Finding, HealthRule } from './finding.ts'
 
 type NodeProblem = ReplicaProblem & { readonly node: NodeId }
 
@@ -47,16 +48,47 @@ function describeCorruption({ history }: ClusterState, problems: readonly NodePr
   }
 }
 
-/** Describes the corrupt replicas of these partitions; null if they have none. */
-export function corruptionIn(cluster: ClusterState, topics: readonly TopicPartitions[]) {
-  const problems = collectReplicaProblems(cluster, 'corrupt').filter(({ topic, partition }) =>
+const corruptReplicasOf = (cluster: ClusterState, topics: readonly TopicPartitions[]) =>
+  collectReplicaProblems(cluster, 'corrupt').filter(({ topic, partition }) =>
     isAboutPartition({ topics }, topic, partition),
   )
+
+/** Describes the corrupt replicas of these partitions; null if they have none. */
+export function corruptionIn(cluster: ClusterState, topics: readonly TopicPartitions[]) {
+  const problems = corruptReplicasOf(cluster, topics)
   return problems.length === 0 ? null : describeCorruption(cluster, problems)
 }
 
-export const corruptReplicas: HealthRule = (cluster, remedies) => {
-  const problems = collectReplicaProblems(cluster, 'corrupt')
+/** A log that cannot be opened or truncated is rebuilt without verifying the leader's copy. */
+function lastCopyRemedies({ history }: ClusterState, topics: readonly TopicPartitions[]): Remedy[] {
+  if (topics.length === 0) return []
+  const rebuilds = history.events.filter(
+    ({ kind, about }) => kind === 'replica.reset' && sharesPartition(about, { topics }),
+  )
+  if (rebuilds.length === 0) return []
+  const nodes = formatNodeList(sortedUnique(rebuilds.map(({ node }) => node)))
+  const text = `Do not delete the stray directories on ${nodes}: a log that was quarantined there may have the last intact copy of these records. After an unclean election, recover them with "trimaran strays restore STRAY_DIRECTORY".`
+  return [{ text, command: null }]
+}
+
+export const corruptReplicas: HealthRule = (cluster, remedies) =>
+  corruptionFinding(cluster, remedies, collectReplicaProblems(cluster, 'corrupt'))
+
+/** Returns no remedy unless the leader of one of these partitions is corrupt. */
+export function corruptLeaderRemedies(
+  cluster: ClusterState,
+  remedies: Remedies,
+  topics: readonly TopicPartitions[],
+): readonly Remedy[] {
+  const finding = corruptionFinding(cluster, remedies, corruptReplicasOf(cluster, topics))
+  return finding?.severity === 'bad' ? finding.remedies : []
+}
+
+function corruptionFinding(
+  cluster: ClusterState,
+  remedies: Remedies,
+  problems: readonly NodeProblem[],
+): Finding | null {
   if (cluster.snapshot === null || problems.length === 0) return null
   const keys = new Set(
     problems.map(({ node, topic, partition }) => `${node} ${topic} ${partition}`),
@@ -75,9 +107,10 @@ export const corruptReplicas: HealthRule = (cluster, remedies) => {
         : null,
     remedies: [
       {
-        text: `Check the disk and the log of ${formatNodeList(nodesOf(problems))}. The replica is repaired automatically if another in-sync replica exists. Otherwise, restore its files from a backup, or list the recovery options.`,
+        text: `Check the disk and the log of ${formatNodeList(nodesOf(problems))}. The replica is repaired automatically from intact in-sync replicas, unless a warning says why the repair is deferred. If there are none, restore its files from a backup, or list the recovery options.`,
         command: remedies.clientCommand('topics describe', corruptLeaders[0]?.name ?? null),
       },
+      ...lastCopyRemedies(cluster, corruptLeaders),
     ],
   }
 }

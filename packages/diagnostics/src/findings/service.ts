@@ -29,6 +29,7 @@ import {
   underReplicatedText,
   failureRiskText,
 } from './finding.ts'
+import { corruptLeaderRemedies } from './replicas.ts'
 import { diskStateText } from '../disk-names.ts'
 import { fullDisks, slowDisks } from './disks.ts'
 import { attributeToLogDirs, offlineLogDirs, offlineLogDirsOf } from './offline-log-dirs.ts'
@@ -156,6 +157,7 @@ export const writesRejected: HealthRule = (cluster, remedies) => {
     .filter(({ kind }) => kind === 'config.changed')
   const replicaHosts = replicasOf(cluster, rejectingWrites)
   const hostsReplica = (id: NodeId): boolean => snapshot === null || replicaHosts.has(id)
+  const corruption = corruptLeaderRemedies(cluster, remedies, rejectingWrites)
   return {
     rule: 'writesRefused',
     severity: 'bad',
@@ -173,7 +175,8 @@ export const writesRejected: HealthRule = (cluster, remedies) => {
       ...changes.slice(0, 1).flatMap(change => remedies.forCause(change)),
       ...sortedUnique([...outOfSyncNodes, ...full.map(({ node }) => node)])
         .filter(hostsReplica)
-        .flatMap(node => outOfSyncRemedies(cluster, remedies, node)),
+        .flatMap(node => outOfSyncRemedies(cluster, remedies, node, corruption.length > 0)),
+      ...corruption,
     ],
   }
 }
@@ -199,7 +202,12 @@ function minIsrCauses(cluster: ClusterState): HistoryEvent[] {
   return change === undefined ? shrinks : [change, ...shrinks]
 }
 
-function outOfSyncRemedies(cluster: ClusterState, remedies: Remedies, node: NodeId): Remedy[] {
+function outOfSyncRemedies(
+  cluster: ClusterState,
+  remedies: Remedies,
+  node: NodeId,
+  isLeaderCorrupt = false,
+): Remedy[] {
   if (cluster.downNodes.includes(node)) return remedies.forDownNode(node)
   const isOnNode = (disk: { readonly node: NodeId }): boolean => disk.node === node
   const offline = offlineLogDirsOf(cluster, cluster.underReplicated).filter(isOnNode)
@@ -212,7 +220,8 @@ function outOfSyncRemedies(cluster: ClusterState, remedies: Remedies, node: Node
   if (diskRemedies.length > 0) return diskRemedies
   const slow = slowDisks(cluster).filter(isOnNode)
   if (slow.length > 0) return slow.flatMap(disk => remedies.forSlowDisk(disk))
-  if (cluster.snapshot === null) return []
+  // A follower cannot fetch past the leader's corrupt records.
+  if (cluster.snapshot === null || isLeaderCorrupt) return []
   const command = remedies.clientCommand('topics describe', null, '--under-replicated-partitions')
   return [{ text: `Node ${node} rejoins the ISR automatically once it has caught up.`, command }]
 }
