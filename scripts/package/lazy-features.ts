@@ -43,7 +43,7 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
   'verified-batches': ['broker/src/transactions/verified-batches.ts'],
   salvage: ['log/src/recovery/salvage.ts'],
   'log-check': ['log/src/scrub/check-log.ts'],
-  scrub: ['replication/src/scrub/{pass,verifier}.ts'],
+  scrub: ['replication/src/scrub/{damaged-logs,pass,verifier}.ts'],
   'replica-health': ['replication/src/repair/{health-machine,decision-table}.ts'],
   grpc: ['transport/src/grpc/library.ts'],
   monitoring: [

@@ -56,5 +56,6 @@ export const runHungFollower = (): Promise<number> =>
         `${median(during).toFixed(2)} ms during it (${ratio.toFixed(2)} ×). ` +
         `Sends over 100 ms: ${during.filter(ms => ms > 100).length} of ${during.length}.\n`,
     )
-    return ratio <= latencyRatioMax ? 0 : 1
+    // Without one delayed send, the hang has had no effect and the ratio proves nothing.
+    return ratio <= latencyRatioMax && during.some(ms => ms > 100) ? 0 : 1
   })

@@ -88,6 +88,7 @@ export class ReplicaManager {
   readonly #stepRunner: StepRunner
   /** Null until the first fault. */
   #health: HealthMachine | null = null
+  #healthListener: (() => void) | null = null
   #isStarted = false
   #isStopped = false
   #cancelRegistrationCheck: (() => void) | null = null
@@ -161,6 +162,7 @@ export class ReplicaManager {
     const { storageErrors, clock, timers } = this.#context
     if (partition.failure) this.#dropRole(partition, storageErrors.codeForOffline(partition))
     this.#leaderless.onMetadata(partition.topicId, partition.image)
+    this.#healthListener?.()
     // Deferred, because a read or a fetch response is being processed.
     timers.scheduleAt(clock.monotonicMs(), () => {
       this.#leaderSide.wakeReaders(partition)
@@ -447,6 +449,11 @@ export class ReplicaManager {
   async compact(topicId: TopicId, index: number, upTo: Offset): Promise<void> {
     const partition = this.#table.get(topicId, index)
     if (partition) await compactNow(this.#context, partition, upTo)
+  }
+
+  /** Sets the function that is called when the health of an open replica changes. */
+  onHealthChange(listener: () => void): void {
+    this.#healthListener = listener
   }
 
   /** Returns a function that removes the listener. */

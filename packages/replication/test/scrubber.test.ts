@@ -30,6 +30,7 @@ class Rig {
     }
     const replicas = {
       partition: () => ({ isr: [1], highWatermark: 100 }),
+      onHealthChange: () => {},
       incompleteReplicas: () => [],
     }
     this.scrubber = new Scrubber(

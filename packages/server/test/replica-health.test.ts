@@ -198,3 +198,24 @@ test('the verdict points to a quarantined log that may have the last intact copy
   expect(advice).toContain('Do not delete the stray directories on node 2')
   expect(advice).not.toContain('rejoins the ISR automatically')
 })
+
+test('a replica whose repair is deferred is still reported after a restart', async () => {
+  const nodes = await BadDisks.start(2, { 'log.scrub.enable': 'false' })
+  const { leader } = nodes
+  faults.corrupt(nodes, leader, 2)
+  expect(await nodes.consume()).toBe(recordCount)
+  await nodes.restart(leader, () => {})
+  await nodes.run(2_000)
+  expect(damaged(nodes)).toEqual([leader])
+})
+
+test('new corruption causes a failover, although none could help before', async () => {
+  const nodes = await BadDisks.start(2)
+  for (const id of nodes.ids) faults.corrupt(nodes, id, 1)
+  expect(await nodes.consume(5_000)).toBe(1)
+  await nodes.run(35_000)
+  faults.corrupt(nodes, nodes.leader, 3)
+  expect((await nodes.fetch(nodes.leader, 3)).errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  await nodes.run(1_000)
+  expect((await nodes.fetch(nodes.leader, 3)).values).toHaveLength(1)
+})

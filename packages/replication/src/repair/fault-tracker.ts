@@ -16,6 +16,8 @@ const probeIntervalMs = 10_000
  * example after retention has deleted the segment.
  */
 const corruptionQuietMs = 15_000
+/** Each new error causes a check of the whole log. Beyond this many, periodic checks remain. */
+const seenErrorsMax = 100
 
 export type FaultTrackerContext = Services<
   'brokerId' | 'clock' | 'random' | 'timers' | 'missingPrefixes'
@@ -39,6 +41,7 @@ export class FaultTracker {
   readonly #partition: Partition
   readonly #onChange: () => void
   readonly #backoff = new FailoverBackoff()
+  readonly #seenErrors = new Set<string>()
   #writeError: ClusterError | null = null
   #corruption: { readonly error: ClusterError; readonly atMs: number } | null = null
   #readFailure: ReadFailure | null = null
@@ -88,6 +91,11 @@ export class FaultTracker {
 
   onReadError(error: ClusterError): void {
     this.#failedRead = error
+    if (!this.#seenErrors.has(error.message) && this.#seenErrors.size < seenErrorsMax) {
+      this.#seenErrors.add(error.message)
+      // The last check may predate this fault, and suggest that no other replica can help.
+      this.copies.forget(this.#context.brokerId)
+    }
     if (!(error instanceof ReadError)) {
       this.#corruption = { error, atMs: this.#context.clock.monotonicMs() }
     } else if (this.#readFailure === null) {

@@ -12,11 +12,13 @@ export async function loadCheckpoint({ logs, checkpoint }: ScrubbedDirectory): P
   try {
     if (!disk.exists(path)) return
     const text = decodeText(await disk.readFileAsync(path))
-    const { startedAtMs, completedAtMs, logKey, offset } = JSON.parse(text) ?? {}
+    const { startedAtMs, completedAtMs, logKey, offset, damaged = [] } = JSON.parse(text) ?? {}
     const hasNumbers = [startedAtMs, completedAtMs, offset].every(Number.isSafeInteger)
-    if (!hasNumbers || (logKey !== null && typeof logKey !== 'string'))
+    const hasNames =
+      Array.isArray(damaged) && damaged.every(each => typeof each?.topicId === 'string')
+    if (!hasNumbers || !hasNames || (logKey !== null && typeof logKey !== 'string'))
       throw new SyntaxError('invalid field')
-    Object.assign(checkpoint, { startedAtMs, completedAtMs, logKey, offset })
+    Object.assign(checkpoint, { startedAtMs, completedAtMs, logKey, offset, damaged })
   } catch (err) {
     if (!(err instanceof ClusterError || err instanceof SyntaxError)) throw err
     logEvent('warn', 'scrub checkpoint ignored', { path, err })

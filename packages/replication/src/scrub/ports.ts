@@ -21,6 +21,7 @@ export interface ScrubOptions {
       topicId: TopicId,
       partition: number,
     ): Pick<HostedPartition, 'isr' | 'highWatermark'> | undefined
+    onHealthChange(listener: () => void): void
     incompleteReplicas(): readonly PartitionName[]
   }
 }
@@ -46,4 +47,6 @@ interface ScrubCheckpoint {
   /** The partition key of the log at which an unfinished pass continues. Null between passes. */
   logKey: string | null
   offset: Offset
+  /** The replicas that may still have bad records. */
+  damaged: readonly PartitionName[]
 }

@@ -1,6 +1,7 @@
 import { bean, type MetricsRegistry } from '@trimaran/common/metrics'
 import { directoriesOf } from '../log-dirs.ts'
 import { loadCheckpoint, saveCheckpoint } from './checkpoint.ts'
+import { DamagedLogs } from './damaged-logs.ts'
 import { ScrubPass } from './pass.ts'
 import type { ScrubbedDirectory, ScrubContext, ScrubOptions } from './ports.ts'
 import { ReplicaVerifier } from './verifier.ts'
@@ -19,6 +20,8 @@ export interface ScrubStatus {
 export class Scrubber {
   readonly #context: ScrubContext
   readonly #running = new Set<ScrubbedDirectory>()
+  /** Has an entry for each directory whose checkpoint is loaded. It is null until needed. */
+  readonly #damaged = new Map<ScrubbedDirectory, DamagedLogs | null>()
   #verifier: ReplicaVerifier | null = null
 
   constructor(options: ScrubOptions, registry: MetricsRegistry) {
@@ -45,13 +48,32 @@ export class Scrubber {
   }
 
   start(): void {
-    const { config, directories } = this.#context
+    const { config, directories, replicas } = this.#context
+    replicas.onHealthChange(() => this.#saveDamagedLogs())
     for (const { logs } of directoriesOf(this.#context.logs)) {
       if (logs === null) continue
-      const checkpoint = { startedAtMs: -1, completedAtMs: -1, logKey: null, offset: 0 }
+      const checkpoint = {
+        startedAtMs: -1,
+        completedAtMs: -1,
+        logKey: null,
+        offset: 0,
+        damaged: [],
+      }
       const directory = { logs, checkpoint }
       directories.push(directory)
-      void loadCheckpoint(directory).then(() => this.#schedule(directory, config.initialDelayMs))
+      void loadCheckpoint(directory).then(() => {
+        const hadDamage = checkpoint.damaged.length > 0
+        this.#damaged.set(directory, hadDamage ? new DamagedLogs(this.#context, directory) : null)
+        this.#schedule(directory, config.initialDelayMs)
+      })
+    }
+  }
+
+  #saveDamagedLogs(): void {
+    for (const [directory, existing] of this.#damaged) {
+      const damaged = existing ?? new DamagedLogs(this.#context, directory)
+      this.#damaged.set(directory, damaged)
+      damaged.saveSoon()
     }
   }
 
