@@ -9,6 +9,7 @@ import { ResponseError } from './client.ts'
 import { describeLogDirs, isOnline, type LogDirsByNode, queryLogDirs } from './log-dirs.ts'
 import { comparePartitions, groupByTopic } from './partitions.ts'
 import { anyLogDir, type PartitionAssignment } from './reassign-plan.ts'
+import { listReassignments } from './reassignments.ts'
 
 interface Replica extends AssignedPartition {
   readonly nodeId: number
@@ -78,23 +79,28 @@ export async function tryLogDirQuery<T>(
  * Replaces a plan file's directories with `any` for brokers that have only one. Earlier releases
  * ignored `log_dirs`, and their plans must keep working. Even a correct path is replaced, because
  * it would be rejected if the broker is cordoned. An unreachable broker is assumed to have one
- * directory unless another broker has several.
+ * directory unless another broker has several, or unless a verification would then report its moves
+ * as complete.
  */
 export async function resolvePlanLogDirs(
   client: ClusterClient,
   plan: readonly PartitionAssignment[],
   warn: (message: string) => void,
+  { isVerifying = false } = {},
 ): Promise<readonly PartitionAssignment[]> {
   const targets = logDirTargets(plan)
   if (targets.length === 0) return plan
   const described = await tryLogDirQuery(client, () => queryLogDirs(client, null, []), warn)
   if (described === null) return plan.map(move => withoutLogDirs(move, move.replicas))
   const hasMultipleLogDirs = [...described.responses.values()].some(({ length }) => length > 1)
+  const reassigning = isVerifying ? await listReassignments(client, null) : null
+  const needsCheck = (target: LogDirTarget): boolean =>
+    reassigning?.has(toPartitionName(target)) === false
   const ignored: number[] = []
   for (const [nodeId, onNode] of Map.groupBy(targets, each => each.nodeId)) {
     const [first, second] = described.responses.get(nodeId) ?? []
     if (second !== undefined) continue
-    if (first === undefined && hasMultipleLogDirs) {
+    if (first === undefined && (hasMultipleLogDirs || onNode.some(needsCheck))) {
       warn(`Node ${nodeId} is not available. Its log directory moves resume when it returns.`)
       continue
     }

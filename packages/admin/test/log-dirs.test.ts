@@ -98,6 +98,14 @@ test.each([
   expect(await isThrottled()).toBe(false)
 })
 
+test('a drain of the first directory says that it must be kept', async () => {
+  const { stdout, stderr } = await run(`rebalance --drain 1:${a}`)
+  expect(stderr).toContain(`${a} is the first log directory of node 1, and cannot be removed`)
+  expect(stdout).toContain('Keep this directory')
+  expect(stdout).not.toContain('discard')
+  await ok(`rebalance --drain 1:${a} --cancel`)
+})
+
 test('a drain empties and cordons a directory, and a rebalance refills it', async () => {
   await cluster.createTopic({ name: 'empty', partitions: 7 })
   const before = await column('replicaCount')

@@ -95,3 +95,13 @@ test.each([1, 2])('a broker is down, with %i directories per broker', async logD
     await expect.poll(config).not.toContain('throttled.rate')
   }
 })
+
+test('--verify does not report the directory of an unreachable broker as correct', async () => {
+  const { cluster, run } = await setUp({ nodes: 3 })
+  writePlan([1, 3], undefined)
+  await run(cli)
+  await cluster.stop(3)
+  writePlan([1, 3], ['any', '/other'])
+  expect((await run(`${cli} --verify`)).code).toBe(4)
+  expect((await run(`${script} --verify`)).code).toBe(1)
+})

@@ -121,8 +121,14 @@ const hasPlanArguments = (topics: readonly string[], options: ReassignOptions): 
   (topics[0] ?? options.file ?? options.partition ?? options.replicas ?? options.logDirs) !==
   undefined
 
-const loadPlan = (client: ClusterClient, file: string): Promise<readonly PartitionAssignment[]> =>
-  resolvePlanLogDirs(client, parsePlan(readText(file), file, printWarning), printWarning)
+const loadPlan = (
+  client: ClusterClient,
+  file: string,
+  isVerifying = false,
+): Promise<readonly PartitionAssignment[]> =>
+  resolvePlanLogDirs(client, parsePlan(readText(file), file, printWarning), printWarning, {
+    isVerifying,
+  })
 
 const visibleLogDirMoves = async (client: ClusterClient) =>
   (await tryLogDirQuery(client, () => fetchLogDirMoves(client), printWarning)) ?? []
@@ -140,7 +146,7 @@ async function loadMoves(
     }
     if (options.logDirs !== undefined)
       throw new UsageError('--file cannot be combined with --log-dirs. Use log_dirs in the file.')
-    return loadPlan(client, file)
+    return loadPlan(client, file, options.verify)
   }
   if (
     topic === undefined ||

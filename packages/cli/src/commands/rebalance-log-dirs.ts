@@ -21,6 +21,7 @@ import type { ClusterClient } from '@trimaran/client'
 import { toPartitionName } from '@trimaran/client/partition-name'
 import { CliError, formatCount, UsageError } from '@trimaran/common/tool'
 import { formatSize } from '@trimaran/diagnostics/format'
+import { privateApis } from '@trimaran/protocol'
 import { printJson, printLine, printWarning, table } from '@trimaran/terminal/output'
 import { logDirState } from './log-dirs.ts'
 import { planReport, type ThrottleOptions, withProgress } from './reassignment-progress.ts'
@@ -157,6 +158,15 @@ export async function drainLogDir(
   const { layout, broker, moves } = await planDrain(client, target)
   const plan = toPlan([broker], moves)
   printPlan(plan, options)
+  // Apache Kafka describes its directories in no particular order.
+  const isFirst =
+    broker.logDirs[0]?.path === path &&
+    (await client.anyBroker()).versionOf(privateApis.describeNode) !== null
+  if (isFirst)
+    printWarning(
+      `${path} is the first log directory of node ${nodeId}, and cannot be removed. A drain moves ` +
+        "neither the node's identity nor its metadata log, which may be the cluster's only copy.",
+    )
   let result = 'Nothing was changed.'
   if (!options.dryRun) {
     const rejection = await setLogDirCordon(client, broker, path, true)
@@ -169,11 +179,19 @@ export async function drainLogDir(
       await withProgress(options, each => executeLogDirMoves(client, [nodeId], batch, each))
       remaining = (await planDrain(client, target)).moves
     } while (remaining.length > 0)
+    const advice = isFirst
+      ? 'Keep this directory. To retire its disk, stop the node, copy the whole directory to the new disk, and list the copy first in log.dirs.'
+      : 'Quarantined records are not moved. Before you discard the disk, run: trimaran strays list DIRECTORY'
     result = `${path} on node ${nodeId} is drained${rejection === null ? ' and cordoned' : ''}.
-Quarantined records are not moved. Before you discard the disk, run: trimaran strays list DIRECTORY`
+${advice}`
   }
   const isDrained = !options.dryRun || moves.length === 0
-  if (options.json === true) printJson({ ...reportWithLogDirs(layout, [], plan), isDrained })
+  if (options.json === true)
+    printJson({
+      ...reportWithLogDirs(layout, [], plan),
+      isDrained,
+      ...(isFirst && { isRemovable: false }),
+    })
   else printLine(result)
 }
 

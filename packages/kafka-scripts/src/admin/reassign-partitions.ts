@@ -107,7 +107,9 @@ async function executeAction(
   if (action === 'generate') return generate(client, options)
   const file = options.require(planOption)
   const parsed = parsePlan(readText(file), file, printWarning).toSorted(comparePartitions)
-  const plan = await resolvePlanLogDirs(client, parsed, printWarning)
+  const plan = await resolvePlanLogDirs(client, parsed, printWarning, {
+    isVerifying: options.has('verify'),
+  })
   return { execute, verify, cancel }[action](client, plan, options)
 }
 
