@@ -38,6 +38,7 @@ const sharedWithFeatures = {
   cluster: [
     'broker/src/index.ts',
     'common/src/object-store.ts',
+    'log/src/jbod/checked-json.ts',
     'log/src/jbod/placement-file.ts',
     'server/src/health/health-events.ts',
     'server/src/warning-lines.ts',

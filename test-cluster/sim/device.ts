@@ -38,6 +38,8 @@ export class Device {
   /** This is called before every operation. An error code makes the operation fail. */
   fails: SimDisk['fault'] = noFault
   /** `path` is where the disk was mounted at the time. */
+  /** Only then does the operator accept it, so a false alarm fails the run. */
+  mayBeOutdated = false
   backup: { readonly logs: SimDisk; readonly path: string } | null = null
   wasHung = false
   wasFull = false
@@ -112,6 +114,7 @@ export class Device {
   restore(): void {
     const { logs, path } = must(this.backup, 'a backup exists')
     this.logs.restore(logs)
+    this.mayBeOutdated = true
     if (path !== this.path) this.mountAt(this.path, path)
   }
 

@@ -131,6 +131,8 @@ export class NodeDisks extends Device {
   wipe(): void {
     for (const device of this.all) this.noteLossOf(device)
     this.logs.wipe()
+    // A voter keeps its directory ID.
+    this.mayBeOutdated = true
     this.#discardAmbiguousDisks()
     for (const device of this.secondaries) device.backup = null
   }

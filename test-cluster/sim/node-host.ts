@@ -10,6 +10,7 @@ import { recoverQuorum, readSurvivingMetadata } from '@trimaran/server/recovery/
 import { toQuorumWrites } from '../checkers/quorum.ts'
 import { noFault } from './device.ts'
 import { type NodeDisks, replicaNameOf } from './disk.ts'
+import { acceptingRestores } from './log-dirs/restores.ts'
 import { type Host, SimLinks, type SimNetwork } from './network.ts'
 import { SimClock } from './ports.ts'
 import { type SmallBudgets, WatchedReservation } from './small-budgets.ts'
@@ -176,7 +177,7 @@ export class SimNode {
       this.disks.logs.makeDirectory('logs')
       this.disks.logs.writeBack()
     }
-    const properties = this.#properties
+    const properties = acceptingRestores(this.#properties, this.disks, this.#directoryId)
     const { budgets, threads } = this.spec
     this.#responses = budgets === undefined ? null : new ResponseBudget(budgets.responseBytes)
     const secondaryLogDirs = this.#openSecondaries()

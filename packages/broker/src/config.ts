@@ -93,7 +93,7 @@ const minuteMs = 60_000
 export function brokerConfig(
   explicitProperties: ReadonlyMap<string, string>,
   { endpoints, nodeHost, nodePort, directoryId }: BrokerIdentity,
-  budgets: Pick<ReplicaConfig, 'pendingWriteBytesMax'> = {},
+  budgets: Pick<ReplicaConfig, 'pendingWriteBytesMax' | 'requestBytesMax'> = {},
 ): BrokerConfig {
   const settings = new Settings(explicitProperties)
   return {

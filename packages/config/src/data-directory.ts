@@ -5,8 +5,10 @@
 import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type NodeId, type Random, randomUuid, type Uuid } from '@trimaran/common'
+import type { BlockingFs } from '@trimaran/storage/blocking-fs'
 import { diskError } from '@trimaran/storage/disk-errors'
 import { NodeDisk } from '@trimaran/storage/node-disk'
+import { TimedFs } from '@trimaran/storage/timed-fs'
 import { parseProperties } from './properties-file.ts'
 
 export interface DirectoryIdentity {
@@ -29,6 +31,11 @@ const discoveryRoleKey = 'zookeeper.role'
 export const identityFile = 'meta.properties'
 /** Marks a secondary log directory, and names the primary directory that lists its replicas. */
 export const primaryDirectoryIdKey = 'primary.directory.id'
+/**
+ * Set in the secondaries while the first directory is in use although `replaced.log.dir.ids` lists
+ * it. The cluster knows its id, which cannot change, so its replacement needs this value instead.
+ */
+const replacementIdKey = 'primary.replacement.id'
 /**
  * Lists a primary directory's secondaries. The file then has version 2, so that earlier releases
  * reject it instead of recreating the replicas of those directories empty.
@@ -62,7 +69,18 @@ export function formatOrVerifyDirectory(
   return identity
 }
 
-type Owner = Parameters<typeof formatOrVerifyDirectory>[1]
+interface SecondaryIdentity extends DirectoryIdentity {
+  /** Null if this is the node's former first directory, which was replaced. */
+  readonly primaryId: Uuid | null
+  /** The entry of `replaced.log.dir.ids` that declares the first directory replaced. */
+  readonly replacementId: string | null
+}
+
+interface SecondaryOptions {
+  /** `replaced.log.dir.ids` */
+  readonly replacedIds?: readonly string[]
+  readonly calls?: BlockingFs
+}
 
 /**
  * Reads the identity of a log directory after the first. Returns null if it is unformatted, or the
@@ -71,21 +89,28 @@ type Owner = Parameters<typeof formatOrVerifyDirectory>[1]
  */
 export function readSecondaryIdentity(
   directory: string,
-  owner: Owner | null,
-): (DirectoryIdentity & { readonly primaryId: Uuid }) | ClusterError | null {
+  primary: DirectoryIdentity | null,
+  { replacedIds = [], calls = fs }: SecondaryOptions = {},
+): SecondaryIdentity | ClusterError | null {
   const path = join(directory, identityFile)
   try {
-    rejectKafkaDataDirectory(directory)
-    const [stored, identity] = [readIdentity(path), storedIdentity(directory)]
+    rejectKafkaDataDirectory(directory, calls)
+    const [stored, identity] = [readIdentity(path, calls), storedIdentity(directory, calls)]
     if (stored === null) return null
     if (identity === null) return new ClusterError('CORRUPT', `${path} is incomplete`)
-    if (owner !== null) checkOwner(path, stored, owner)
-    const primaryId = stored.get(primaryDirectoryIdKey)
-    if (primaryId !== undefined) return { ...identity, primaryId }
+    if (primary !== null) checkOwner(path, stored, primary)
+    const { nodeId, directoryId } = identity
+    const primaryId = stored.get(primaryDirectoryIdKey) ?? null
+    const hasSuccessor = primary !== null && primary.directoryId !== directoryId
+    if (primaryId !== null || (hasSuccessor && replacedIds.includes(directoryId)))
+      return { ...identity, primaryId, replacementId: stored.get(replacementIdKey) ?? primaryId }
     throw new ClusterError(
       'WRONG_DIRECTORY',
-      `${directory} is the first log directory of node ${identity.nodeId}; check the mount ` +
-        "points, and list it first in that node's log.dirs",
+      `${directory} is the first log directory of node ${nodeId}; check the mount points, and ` +
+        "list it first in that node's log.dirs" +
+        (hasSuccessor
+          ? ` or, if it has been replaced, set replaced.log.dir.ids=${directoryId}`
+          : ''),
     )
   } catch (error) {
     if (error instanceof ClusterError && error.code !== 'WRONG_DIRECTORY') return error
@@ -111,19 +136,29 @@ const primaryLines = (role: DiscoveryRole | null, secondaryIds: readonly Uuid[])
   ...(secondaryIds.length === 0 ? [] : [`${secondaryDirectoryIdsKey}=${secondaryIds.join()}`]),
 ]
 
-/** Formats a log directory after the first, if necessary, and returns its id. */
+/**
+ * Formats a log directory after the first, if necessary, and returns its id. An entry of
+ * `replaced.log.dir.ids` must not apply to a directory that is used again, or a later start would
+ * take its empty mount point for a new disk. Such a directory therefore gets a new id.
+ */
 export function formatOrVerifySecondaryDirectory(
   directory: string,
   primary: DirectoryIdentity,
   random: Random,
+  options: SecondaryOptions = {},
 ): Uuid {
-  const stored = readSecondaryIdentity(directory, primary)
+  const { replacedIds = [], calls } = options
+  const stored = readSecondaryIdentity(directory, primary, options)
   if (stored instanceof ClusterError) throw stored
-  const directoryId = stored?.directoryId ?? randomUuid(random)
-  if (stored?.primaryId !== primary.directoryId)
-    writeIdentity(directory, { ...primary, directoryId }, [
-      `${primaryDirectoryIdKey}=${primary.directoryId}`,
-    ])
+  const isNew = stored === null || replacedIds.includes(stored.directoryId)
+  const directoryId = isNew ? randomUuid(random) : stored.directoryId
+  let replacementId = primary.directoryId
+  for (let use = 2; replacedIds.includes(replacementId); use++)
+    replacementId = `${primary.directoryId}.${use}`
+  const lines = [`${primaryDirectoryIdKey}=${primary.directoryId}`]
+  if (replacementId !== primary.directoryId) lines.push(`${replacementIdKey}=${replacementId}`)
+  if (isNew || stored.replacementId !== replacementId)
+    writeIdentity(directory, { ...primary, directoryId }, lines, calls)
   return directoryId
 }
 
@@ -135,19 +170,25 @@ export function formatOrVerifySecondaryDirectory(
 export function checkPrimaryDirectory(config: {
   readonly logDirs: readonly string[]
   readonly replacedLogDirIds: readonly Uuid[]
+  readonly logDirTimeoutMs?: number
 }): string | null {
+  const { replacedLogDirIds: replacedIds, logDirTimeoutMs = Infinity } = config
   const [first = '', ...others] = config.logDirs
   const primary = storedIdentity(first)
   let clusterId = null
   for (const directory of others) {
-    const stored = readSecondaryIdentity(directory, primary)
+    const { calls } = new TimedFs(directory, logDirTimeoutMs)
+    const stored = readSecondaryIdentity(directory, primary, { replacedIds, calls })
     if (stored === null || stored instanceof ClusterError) continue
-    const { primaryId, nodeId } = stored
-    if (primaryId !== primary?.directoryId && !config.replacedLogDirIds.includes(primaryId))
+    const { primaryId, replacementId, nodeId } = stored
+    if (replacementId === null) continue
+    if (primaryId !== primary?.directoryId && !replacedIds.includes(replacementId))
       throw new ClusterError(
         'WRONG_DIRECTORY',
         `${directory} belongs to node ${nodeId}, whose first log directory is not at ${first}; ` +
-          `mount it there or, if its data is gone, set replaced.log.dir.ids=${primaryId}`,
+          `mount it there or, if its data is gone, set replaced.log.dir.ids=${replacementId}; ` +
+          'if it held the only copy of the metadata, then start the node and run trimaran quorum ' +
+          'recover (docs/operate/log-directories.md)',
       )
     clusterId = stored.clusterId
   }
@@ -168,10 +209,11 @@ const kafkaMarkerFiles = ['__cluster_metadata-0', 'bootstrap.checkpoint']
  * format is the same, but Trimaran does not read Kafka's metadata log or checkpoints. All topics
  * would appear to be deleted, and their directories would be quarantined as stray logs.
  */
-export function rejectKafkaDataDirectory(directory: string): void {
-  const markerFile = kafkaMarkerFiles.find(name => fs.existsSync(join(directory, name)))
+export function rejectKafkaDataDirectory(directory: string, calls: BlockingFs = fs): void {
+  const disk = new NodeDisk(directory, undefined, calls)
+  const markerFile = kafkaMarkerFiles.find(name => disk.exists(name))
   const hasBrokerId =
-    markerFile === undefined && readIdentity(join(directory, identityFile))?.has('broker.id')
+    markerFile === undefined && readIdentity(join(directory, identityFile), calls)?.has('broker.id')
   if (markerFile === undefined && hasBrokerId !== true) return
   throw new ClusterError(
     'WRONG_DIRECTORY',
@@ -190,8 +232,11 @@ export function storedDiscoveryRole(directory: string): DiscoveryRole | null {
 }
 
 /** Returns null unless a node has claimed the directory. */
-export function storedIdentity(directory: string): DirectoryIdentity | null {
-  const stored = readIdentity(join(directory, identityFile))
+export function storedIdentity(
+  directory: string,
+  calls: BlockingFs = fs,
+): DirectoryIdentity | null {
+  const stored = readIdentity(join(directory, identityFile), calls)
   const [clusterId, nodeId, directoryId] = ['cluster.id', 'node.id', 'directory.id'].map(key =>
     stored?.get(key),
   )
@@ -199,9 +244,9 @@ export function storedIdentity(directory: string): DirectoryIdentity | null {
   return { clusterId, nodeId: Number(nodeId), directoryId }
 }
 
-function readIdentity(path: string): Map<string, string> | null {
+function readIdentity(path: string, calls: BlockingFs = fs): Map<string, string> | null {
   try {
-    return parseProperties(fs.readFileSync(path, 'utf8'))
+    return parseProperties(calls.readFileSync(path).toString())
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null
     throw diskError('read', path, error)
@@ -243,8 +288,9 @@ export function writeIdentity(
   directory: string,
   { clusterId, nodeId, directoryId }: DirectoryIdentity,
   extraLines: readonly string[],
+  calls: BlockingFs = fs,
 ): void {
-  fs.mkdirSync(directory, { recursive: true })
+  calls.mkdirSync(directory, { recursive: true })
   const lines = [
     '#',
     `version=${extraLines.some(line => line.startsWith(secondaryDirectoryIdsKey)) ? 2 : 1}`,
@@ -254,5 +300,8 @@ export function writeIdentity(
     ...extraLines,
     '',
   ]
-  new NodeDisk(directory).writeFileAtomic(identityFile, Buffer.from(lines.join('\n')))
+  new NodeDisk(directory, undefined, calls).writeFileAtomic(
+    identityFile,
+    Buffer.from(lines.join('\n')),
+  )
 }

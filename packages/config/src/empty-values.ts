@@ -27,6 +27,9 @@ export function dropInvalidEmptyValues(
 ): ConfigNotice[] {
   const keys: string[] = []
   for (const [key, text] of properties) {
+    // Scripts that join paths often leave a trailing comma. An empty entry elsewhere is an error,
+    // because it may be an unset variable.
+    if (directoryKeys.has(key)) properties.set(key, text.replace(/(?<=[^,\s])\s*,[,\s]*$/, ''))
     if (text.trim() !== '') continue
     properties.set(key, '')
     if (!isEmptyInvalid(key, defaults)) continue

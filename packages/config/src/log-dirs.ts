@@ -1,5 +1,6 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
+import { TimedFs } from '@trimaran/storage/timed-fs'
 import { splitList } from './listeners.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
@@ -10,25 +11,35 @@ import { badConfig, type ConfigNotice } from './notices.ts'
 export const logDirCountMax = 32
 
 /** Resolves the symbolic links in the part of the path that can be read. */
-export function canonicalPath(path: string): string {
+export function canonicalPath(path: string, timeoutMs = Infinity): string {
   try {
-    return realpathSync(path)
-  } catch {
+    return timeoutMs === Infinity
+      ? realpathSync(path)
+      : new TimedFs(path, timeoutMs).calls.realpathSync(path)
+  } catch (error) {
     // Opening the directory reports the error.
-    return dirname(path) === path ? path : join(canonicalPath(dirname(path)), basename(path))
+    if ((error as NodeJS.ErrnoException).code === 'ETIMEDOUT' || dirname(path) === path) return path
+    return join(canonicalPath(dirname(path), timeoutMs), basename(path))
   }
 }
 
 /**
- * Returns the absolute paths of `log.dirs`. As in Kafka, a repeated entry counts once.
+ * Returns the absolute paths of `log.dirs`. As in Kafka, a repeated entry counts once. The timeout
+ * applies to the directories after the first.
  * @throws ClusterError BAD_CONFIG if two directories overlap
  */
-export function resolveLogDirs(entries: readonly string[], metadataDirectory: string): string[] {
+export function resolveLogDirs(
+  entries: readonly string[],
+  metadataDirectory: string,
+  timeoutMs = Infinity,
+): string[] {
   const paths = [...new Set(entries.map(entry => resolve(entry)))]
   if (paths.length === 1) return paths
   if (paths.length > logDirCountMax)
     throw badConfig(`log.dirs lists ${paths.length} directories; list at most ${logDirCountMax}`)
-  const prefixes = paths.map(path => join(canonicalPath(path), sep))
+  const prefixes = paths.map((path, index) =>
+    join(canonicalPath(path, index > 0 ? timeoutMs : Infinity), sep),
+  )
   const metadata = join(canonicalPath(resolve(metadataDirectory)), sep)
   for (const [index, prefix] of prefixes.entries()) {
     const nestedIndex = prefixes.findIndex(

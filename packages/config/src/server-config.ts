@@ -9,6 +9,7 @@ import { type InitialSecurity, settingDef, Settings } from '@trimaran/metadata'
 import { parseSystemProperties } from '@trimaran/security/jaas'
 import { type JvmTrustStore, readJvmTrustStore } from '@trimaran/security/jvm-trust-store'
 import { isProviderKey, redactResolved } from '@trimaran/security/config-providers'
+import { hungTimeoutMs } from '@trimaran/storage/hung-disk-detector'
 import { authorizerNotices } from './authorizer-notices.ts'
 import { parseConsoleConfig } from './console-config.ts'
 import type { ListenerLimits } from './listener-limits.ts'
@@ -24,7 +25,11 @@ import { checkKeys } from './known-keys.ts'
 import { type LinkSecurityConfig, buildLinkSecurityConfig } from './link-security-config.ts'
 import { splitList, nodeIdMax, parseVoters, type VoterAddress } from './listeners.ts'
 import type { BindAddress } from '@trimaran/runtime/addresses'
-import { type MemoryBudgets, memoryBudgets } from '@trimaran/runtime/memory-budgets'
+import {
+  type MemoryBudgets,
+  memoryBudgets,
+  requestBytesLimit,
+} from '@trimaran/runtime/memory-budgets'
 import { fitToMemory } from './fit-to-memory.ts'
 import { type MergedSources, mergeSources } from './merge-sources.ts'
 import { resolveAddresses, type NodeAddresses, withLegacyDefaultPort } from './node-addresses.ts'
@@ -75,6 +80,8 @@ export interface ServerConfig extends NodeAddresses {
   /** The absolute paths of all log directories, starting with `dataDirectory`. */
   readonly logDirs: readonly string[]
   readonly replacedLogDirIds: readonly string[]
+  /** How long startup waits for one call on a log directory after the first. */
+  readonly logDirTimeoutMs?: number
   readonly metadataDirectory: string
   /** This node's SASL listeners, by name. */
   readonly sasl: ReadonlyMap<string, SaslListenerConfig>
@@ -121,8 +128,6 @@ export interface ConfigSources {
  * boot.
  */
 const defaultDataDirectory = 'data'
-/** The minimum of `queued.max.request.bytes`. Waiting long polls could exhaust a smaller budget. */
-const queuedBytesMin = 1024 * 1024
 
 /**
  * Later sources win: defaults, file, environment, overrides. Throws BAD_CONFIG with the key and its
@@ -344,14 +349,15 @@ export function resolveDirectories(given: ReadonlyMap<string, string>): Director
   if (dataDirectory === undefined)
     throw badConfig('log.dirs is empty; set it to the data directory')
   const metadataDirectory = given.get('metadata.log.dir') ?? `${dataDirectory}/quorum`
-  const logDirs = resolveLogDirs(entries, metadataDirectory)
+  const logDirTimeoutMs = hungTimeoutMs(new Settings(given))
+  const logDirs = resolveLogDirs(entries, metadataDirectory, logDirTimeoutMs)
   const replacedLogDirIds = splitList(given.get('replaced.log.dir.ids') ?? '')
-  return { dataDirectory, metadataDirectory, logDirs, replacedLogDirIds }
+  return { dataDirectory, metadataDirectory, logDirs, replacedLogDirIds, logDirTimeoutMs }
 }
 
 type Directories = Pick<
   ServerConfig,
-  'dataDirectory' | 'metadataDirectory' | 'logDirs' | 'replacedLogDirIds'
+  'dataDirectory' | 'metadataDirectory' | 'logDirs' | 'replacedLogDirIds' | 'logDirTimeoutMs'
 >
 
 /**
@@ -375,10 +381,9 @@ function resolveClusterId(
 }
 
 function readListenerLimits(settings: Settings, memory: MemoryBudgets): ListenerLimits {
-  const queued = settings.number('queued.max.request.bytes')
   return {
     requestMaxBytes: settings.number('socket.request.max.bytes'),
-    queuedMaxBytes: queued <= 0 ? memory.requestBytes : Math.max(queued, queuedBytesMin),
+    queuedMaxBytes: requestBytesLimit(settings, memory),
     unreadResponseMaxBytes: memory.responseBytes,
     connectionsMaxIdleMs: settings.number('connections.max.idle.ms'),
   }

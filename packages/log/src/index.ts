@@ -25,7 +25,12 @@ export {
   type FetchLimits,
   emptyFetchResult,
 } from './fetching.ts'
-export { deletedSuffix, isMarkerPath, placementFileName } from './directory/file-names.ts'
+export {
+  deletedSuffix,
+  incarnationFileName,
+  isMarkerPath,
+  placementFileName,
+} from './directory/file-names.ts'
 export { ReadError, systemCodeOf } from './segment/read-error.ts'
 export type { VerificationRange, ZeroCopyPort } from './segment/region-finder.ts'
 export type { ReadLimits } from './segment/segment.ts'

@@ -1,4 +1,6 @@
+import { noLeader, type TopicId } from '@trimaran/common'
 import type { LogDirs, PartitionLog } from '@trimaran/log'
+import { partitionOf } from '@trimaran/metadata'
 import type { Services } from './services.ts'
 import type { Flusher } from './flusher.ts'
 import type { Partition } from './partition.ts'
@@ -6,6 +8,7 @@ import type { Partition } from './partition.ts'
 interface ReplicaHooks {
   readonly flusher: Flusher
   readonly refetch: (partition: Partition) => void
+  readonly resumeServing: (topicId: TopicId, partition: number) => void
   readonly stopServing: (partition: Partition) => void
 }
 
@@ -16,7 +19,7 @@ interface ReplicaHooks {
 export function connectLogDirs(
   { clock, timers, table, config }: Services<'clock' | 'config' | 'table' | 'timers'>,
   logDirs: LogDirs,
-  { flusher, refetch, stopServing }: ReplicaHooks,
+  { flusher, refetch, resumeServing, stopServing }: ReplicaHooks,
 ): void {
   logDirs.onFailure(dir =>
     timers.scheduleAt(clock.monotonicMs(), () => {
@@ -32,6 +35,10 @@ export function connectLogDirs(
       if (partition?.health.kind !== 'healthy' || logDirs.lossOf(log)) return null
       return partition.highWatermark
     },
+    isLeaderless: (topicId, partition) =>
+      table.get(topicId, partition) === undefined &&
+      partitionOf(table.image, topicId, partition)?.leader === noLeader,
+    onReverted: resumeServing,
     onRelocated: log => {
       const partition = hosted(log)
       if (partition === undefined) return

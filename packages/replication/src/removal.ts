@@ -3,9 +3,15 @@
  * to keep it in a `…-stray` directory, from which an operator can restore its records.
  */
 import type { BrokerId, TopicId } from '@trimaran/common'
-import type { BrokerLogs, StrayReason } from '@trimaran/log'
+import type { BrokerLogs, LogDirs, StrayReason } from '@trimaran/log'
 import { deletionKey, type Image } from '@trimaran/metadata'
 import type { Partition } from './partition.ts'
+
+interface RemovalContext {
+  readonly image: Image
+  readonly brokerId: BrokerId
+  readonly jbod?: Pick<LogDirs, 'removalOf'> | null
+}
 
 /**
  * Decides whether to delete or quarantine a log that the metadata does not assign to this broker.
@@ -13,13 +19,14 @@ import type { Partition } from './partition.ts'
  * known to have its records. `replica` is absent if the log has not been used since startup.
  */
 export function removalAction(
-  { image, brokerId }: { readonly image: Image; readonly brokerId: BrokerId },
+  { image, brokerId, jbod }: RemovalContext,
   topicId: TopicId,
   replica?: Partition,
 ): 'delete' | StrayReason {
   if (image.deletions.has(deletionKey(topicId, brokerId))) return 'delete'
   const topic = image.topicsById.get(topicId)
-  if (topic === undefined) return 'unknownTopic'
+  // The log's directory may have been offline when the replica was removed.
+  if (topic === undefined) return jbod?.removalOf(topicId) ?? 'unknownTopic'
   if (replica === undefined || topic.partitions[replica.partition]?.recovering !== false)
     return 'moved'
   if (hasLastCopyOfPrefix(replica, topic.partitions[replica.partition]?.replicas ?? []))

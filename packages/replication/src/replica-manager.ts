@@ -141,6 +141,7 @@ export class ReplicaManager {
     connectLogDirs(context, context.jbod, {
       flusher,
       refetch: partition => this.#followerSide.refetch(partition),
+      resumeServing: (topicId, partition) => this.#reapplyPartition(topicId, partition),
       stopServing: partition => this.#healthMachine().updateClosedState(partition),
     })
   }
@@ -376,13 +377,14 @@ export class ReplicaManager {
   }
 
   #delete(topicId: TopicId, index: number): void {
-    const context = { image: this.#table.image, brokerId: this.#context.brokerId }
+    const { brokerId, jbod } = this.#context
+    const context = { image: this.#table.image, brokerId, jbod }
     const action = removalAction(context, topicId, this.#table.get(topicId, index))
     this.#leaderless.forget(topicId, index)
     this.#health?.onUnassigned({ topicId, partition: index })
     this.#unhost(topicId, index)
     removeLog(this.#options.logs, topicId, index, action)
-    this.#context.jbod?.forget(topicId, index)
+    jbod?.forget(topicId, index, action)
   }
 
   /** Delayed produces fail even if this broker leads again, because their outcome is unknown. */

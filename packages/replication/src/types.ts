@@ -96,6 +96,8 @@ export interface ReplicaConfig {
   readonly replicaFetchResponseMaxBytes: number
   /** Maximum bytes fetched from one leader that are not yet written to disk. Defaults to 16 MiB. */
   readonly pendingWriteBytesMax?: number
+  /** The node's memory for client requests, which its log directories share. */
+  readonly requestBytesMax?: number
   /** replica.fetch.backoff.ms (1000) */
   readonly replicaFetchBackoffMs: number
   /** replica.high.watermark.checkpoint.interval.ms (5000) */
@@ -209,6 +211,8 @@ export interface CurrentLeader {
 export type Acks = 0 | 1 | -1
 
 export interface AppendRequest {
+  /** A client's produce counts against `queued.max.request.bytes` until its response. */
+  readonly holdsRequestMemory?: boolean
   readonly acks: Acks
   /**
    * Null disables the timeout: the produce waits as long as this broker leads with enough in-sync

@@ -93,3 +93,16 @@ export function memoryBudgets(settings: Settings): MemoryBudgets {
     threadCount: Math.floor(availableBytes / availableBytesPerThread),
   }
 }
+
+/** The minimum of `queued.max.request.bytes`. Waiting long polls could exhaust a smaller budget. */
+const queuedBytesMin = 1024 * 1024
+
+export function requestBytesLimit(settings: Settings, memory: MemoryBudgets): number {
+  const queued = settings.number('queued.max.request.bytes')
+  return queued <= 0 ? memory.requestBytes : Math.max(queued, queuedBytesMin)
+}
+
+export const replicationBudgets = (settings: Settings, memory: MemoryBudgets) => ({
+  pendingWriteBytesMax: memory.unwrittenBytes,
+  requestBytesMax: requestBytesLimit(settings, memory),
+})

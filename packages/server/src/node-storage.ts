@@ -15,7 +15,10 @@ import type { OnlineLogDir } from './node/node-options.ts'
 import {
   LevelQuorumStore,
   type DiskFullOptions,
+  openDatabase,
 } from '@trimaran/storage/quorum-store/level-quorum-store'
+import type { BlockingFs } from '@trimaran/storage/blocking-fs'
+import { loadLevel } from '@trimaran/storage/quorum-store/load-level'
 import { MemoryDisk } from '@trimaran/storage/memory-disk'
 import { MemoryQuorumStore } from '@trimaran/storage/quorum-store/memory-quorum-store'
 import { NodeDisk } from '@trimaran/storage/node-disk'
@@ -33,6 +36,8 @@ export interface DiskStorageOptions {
   /** The absolute paths of all log directories, starting with `dataDirectory`. */
   readonly logDirs?: readonly string[]
   readonly replacedLogDirIds?: readonly string[]
+  /** The timeout of each startup call on a directory after the first. The default is none. */
+  readonly logDirTimeoutMs?: number
   readonly clusterId: string | null
   readonly nodeId: NodeId
   readonly random: Random
@@ -115,7 +120,8 @@ export async function openDiskStorage(options: DiskStorageOptions): Promise<Stor
 const createDisk = (
   path: string,
   { hasMemoryForThread, logEvent = () => {} }: DiskStorageOptions,
-) => new NodeDisk(path, hasMemoryForThread ? new SmallWrites(logEvent) : undefined)
+  calls?: BlockingFs,
+) => new NodeDisk(path, hasMemoryForThread ? new SmallWrites(logEvent) : undefined, calls)
 
 async function openSecondaries(
   options: DiskStorageOptions,
@@ -126,7 +132,13 @@ async function openSecondaries(
   const [primaryPath, paths] = [resolve(options.dataDirectory), logDirs.slice(1)]
   if (paths.length === 0 && storedSecondaryIds(primaryPath).length === 0) return undefined
   const { openSecondaryLogDirs } = await import('./secondary-storage.ts')
-  const ports = { random, logEvent, lock, createDisk: (path: string) => createDisk(path, options) }
+  const ports = {
+    random,
+    logEvent,
+    lock,
+    timeoutMs: options.logDirTimeoutMs ?? Infinity,
+    createDisk: (path: string, calls?: BlockingFs) => createDisk(path, options, calls),
+  }
   return (
     (await openSecondaryLogDirs({ primaryPath, paths, primary, replacedIds, ...ports })) ??
     undefined
@@ -135,13 +147,12 @@ async function openSecondaries(
 
 /**
  * Node has no flock, so this opens an empty LevelDB database for its lock, which the kernel
- * releases on exit.
+ * releases on exit. It makes no synchronous call, because the disk may be hung.
  */
 async function lockDirectory(directory: string): Promise<() => Promise<void>> {
-  const lock = await LevelQuorumStore.open({
-    directory: join(directory, '.lock'),
-    onFailure: () => {},
-  })
+  const Level = await loadLevel()
+  const lock = new Level<string, Buffer>(join(directory, '.lock', 'level'))
+  await openDatabase(lock)
   return () => lock.close()
 }
 

@@ -26,7 +26,7 @@ import { Controller } from '@trimaran/controller'
 import type { BrokerLogs } from '@trimaran/log'
 import { type Delta, type Image, MetadataLoader, Settings } from '@trimaran/metadata'
 import { RaftDriver, type RaftListener } from '@trimaran/raft'
-import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
+import { memoryBudgets, replicationBudgets } from '@trimaran/runtime/memory-budgets'
 import { Journal } from './journal/journal.ts'
 import { NodeEvents } from './journal/node-events.ts'
 import { NodeDisks } from './node/node-disks.ts'
@@ -160,7 +160,7 @@ export class ClusterNode {
     this.#peerMonitor = new PeerMonitor(options, this.#ports, this, this.#rpc)
     this.#channel = this.#createChannel()
     const memory = { ...memoryBudgets(settings), ...options.budgets }
-    const budgets = { pendingWriteBytesMax: memory.unwrittenBytes }
+    const budgets = replicationBudgets(settings, memory)
     const broker = config.roles.broker ? brokerConfig(config.properties, config, budgets) : null
     const metrics = new BrokerMetrics()
     const parts = { disks, failed: this.#diskFailed, image: () => this.image, metrics, memory }
@@ -238,7 +238,7 @@ export class ClusterNode {
   start(): void {
     const failStop = this.#failStop
     this.#events.started(this.#options.config.properties, () => this.raft.status)
-    this.#disks.start()
+    this.#disks.start(this.#checkpoint.content)
     this.#overrides = new OverrideMonitor(this.#options, this.#ports, this)
     this.#overrides.start()
     this.#addresses.addConfiguredPeers()
@@ -391,7 +391,7 @@ export class ClusterNode {
     this.#failStop.guard(() => this.#checkpoint.close())
     if (this.broker !== null)
       await this.#logs?.close({ brokerEpoch: this.broker.cleanShutdownEpoch })
-    await this.diskSettled()
+    await this.#disks.close()
     if (handOver) await this.#awaitTransfer(this.raft.resign())
     this.controller?.stop()
     this.#endpoint.stop()
@@ -431,7 +431,7 @@ export class ClusterNode {
   #createRaft(settings: Settings): RaftDriver {
     const { config, durable, links } = this.#options
     const { store, guarded } = this.#disks.primary
-    const recorded = verifiedCheckpoint(durable, guarded, config)
+    const recorded = verifiedCheckpoint(durable, guarded, config, this.#disks.hasOrphanedPartitions)
     return new RaftDriver({
       config: buildRaftConfig(config, settings, recorded, this.#ports),
       durable,

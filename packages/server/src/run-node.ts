@@ -143,13 +143,15 @@ export async function runConfiguredNode(
   const fatalErrors: FatalErrorRecorder = { write: () => {} }
   const die = dieOnUnhandledErrors(logger, fatalErrors)
   const stopRequested = stopSignal(logger)
+  // A hung secondary directory blocks a thread, which `process.exit` would wait for.
+  const exit: (code: number) => never = code =>
+    config.logDirs.length > 1 ? exitImmediately(code) : process.exit(code)
   const opening = open(config, logger, { die, fatalErrors, stored, ...options }).catch(
     (error: unknown): never => {
-      // No file operation is hanging here, so a normal exit works.
       logger.logEvent('fatal', fatalMessage, { err: error })
       fatalErrors.write(error)
       logger.flush()
-      process.exit(1)
+      exit(1)
     },
   )
   const shutdown = await Promise.race([
@@ -160,7 +162,7 @@ export async function runConfiguredNode(
     // Log recovery is still running. The next start repeats it.
     logger.logEvent('info', 'node stopped during startup')
     logger.flush()
-    process.exit(0)
+    exit(0)
   }
   await stopRequested
   await shutdown()

@@ -1,5 +1,5 @@
 /** Identifies, locks and opens the log directories after the first. */
-import { existsSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError, type LogEvent, type Random, type Uuid } from '@trimaran/common'
 import {
@@ -17,9 +17,11 @@ import {
   type PlacementFile,
 } from '@trimaran/log/placement-file'
 import { BallastFile } from '@trimaran/storage/ballast-file'
+import type { BlockingFs } from '@trimaran/storage/blocking-fs'
 import { diskError, isOutOfSpace } from '@trimaran/storage/disk-errors'
 import { hasFreeSpace } from '@trimaran/storage/free-space-probe'
 import type { NodeDisk } from '@trimaran/storage/node-disk'
+import { TimedFs } from '@trimaran/storage/timed-fs'
 import type { SecondaryLogDir } from './node/node-options.ts'
 
 interface Options {
@@ -30,7 +32,9 @@ interface Options {
   readonly replacedIds: readonly Uuid[]
   readonly random: Random
   readonly logEvent: LogEvent
-  readonly createDisk: (path: string) => NodeDisk
+  /** A directory stays offline if one call on it takes longer. */
+  readonly timeoutMs: number
+  readonly createDisk: (path: string, calls?: BlockingFs) => NodeDisk
   /** The caller releases the lock. */
   readonly lock: (path: string) => Promise<void>
 }
@@ -44,7 +48,8 @@ interface Options {
 export async function openSecondaryLogDirs(options: Options): Promise<SecondaryLogDir[] | null> {
   const { primaryPath, paths, primary, replacedIds } = options
   const found = identifyAll(options)
-  const { directories = [], replicas = [] } = loadPlacements(options, found) ?? {}
+  const stored = loadPlacements(options, found)
+  const { directories = [], replicas = [] } = stored ?? {}
   const usedIds = new Set(replicas.map(({ directoryId }) => directoryId))
   usedIds.delete(primary.directoryId)
   if (paths.length === 0 && usedIds.size === 0) {
@@ -84,8 +89,32 @@ export async function openSecondaryLogDirs(options: Options): Promise<SecondaryL
     const failure = new ClusterError('DISK_FAILED', problem)
     opened.push({ id, path: isPathTaken ? `${path}#${id}` : path, failure })
   }
-  storeSecondaryIds(primaryPath, primary, [...new Set([...opened.map(({ id }) => id), ...usedIds])])
+  const currentId = (id: Uuid): Uuid => opened[found.indexOf(id)]?.id ?? id
+  if (stored !== null && replacedIds.some(id => currentId(id) !== id))
+    storeRenewedIds(options, stored, currentId)
+  const ids = [...opened.map(({ id }) => id), ...Array.from(usedIds, currentId)]
+  storeSecondaryIds(primaryPath, primary, [...new Set(ids)])
   return opened
+}
+
+/**
+ * Updates the placement file for returned directories, which have new ids. After a crash before
+ * this write, their replicas are rediscovered like those of any replaced disk.
+ */
+function storeRenewedIds(
+  { primaryPath, createDisk }: Options,
+  stored: PlacementFile,
+  currentId: (id: Uuid) => Uuid,
+): void {
+  const directories = stored.directories.map(each => ({ ...each, id: currentId(each.id) }))
+  const replicas = stored.replicas.map(each => ({
+    ...each,
+    directoryId: currentId(each.directoryId),
+    targetId: each.targetId && currentId(each.targetId),
+    copyId: each.copyId && currentId(each.copyId),
+  }))
+  const content = formatPlacementFile({ ...stored, directories, replicas })
+  createDisk(primaryPath).writeFileAtomic(placementFileName, content)
 }
 
 /**
@@ -94,7 +123,7 @@ export async function openSecondaryLogDirs(options: Options): Promise<SecondaryL
  * missing later, it is known to have been lost.
  */
 function loadPlacements(
-  { primaryPath, primary, createDisk }: Options,
+  { primaryPath, paths, primary, createDisk }: Options,
   found: readonly unknown[],
 ): PlacementFile | null {
   const [path, id] = [join(primaryPath, placementFileName), primary.directoryId]
@@ -110,10 +139,15 @@ function loadPlacements(
         'directory, which discards the data stored there',
     )
   const directories = [{ id, path: primaryPath, hasFailed: false }]
+  // A recovery of the quorum must find the partitions that have outlived the first directory.
+  const pendingDirectories = paths.flatMap((each, index) => {
+    const foundId = found[index]
+    return typeof foundId === 'string' ? { id: foundId, path: each } : []
+  })
   if (knownIds.length === 0)
     createDisk(primaryPath).writeFileAtomic(
       path,
-      formatPlacementFile({ directories, replicas: [] }),
+      formatPlacementFile({ directories, pendingDirectories, replicas: [] }),
     )
   return null
 }
@@ -123,11 +157,12 @@ function identifyAll({
   paths,
   primary,
   replacedIds,
-  logEvent,
+  timeoutMs,
 }: Options): (Uuid | ClusterError | null)[] {
   const pathsById = new Map<Uuid, string>()
   return paths.map(path => {
-    const identity = readSecondaryIdentity(path, primary)
+    const { calls } = new TimedFs(path, timeoutMs)
+    const identity = readSecondaryIdentity(path, primary, { replacedIds, calls })
     if (identity === null || identity instanceof ClusterError) return identity
     const id = identity.directoryId
     if (pathsById.has(id))
@@ -136,11 +171,6 @@ function identifyAll({
         `${pathsById.get(id)} and ${path} have the same directory.id; remove the copy from log.dirs`,
       )
     pathsById.set(id, path)
-    if (replacedIds.includes(id))
-      logEvent('warn', 'a directory in replaced.log.dir.ids is present and stays in use', {
-        path,
-        id,
-      })
     return id
   })
 }
@@ -153,18 +183,33 @@ async function open(
   knownId: Uuid | null,
   options: Options,
 ): Promise<SecondaryLogDir> {
-  const ballast = new BallastFile(path)
+  const { primary, primaryPath, random, replacedIds, logEvent } = options
+  const timed = new TimedFs(path, options.timeoutMs)
+  const { calls } = timed
+  const ballast = new BallastFile(path, calls)
   try {
-    while (!(await hasFreeSpace(path))) if (!ballast.release()) break
-    await options.lock(path)
-    const id = formatOrVerifySecondaryDirectory(path, options.primary, options.random)
-    if (knownId === null) options.logEvent('info', 'log directory added', { path, id })
+    while (!(await timed.race(() => hasFreeSpace(path)))) if (!ballast.release()) break
+    await timed.race(() => options.lock(path))
+    const { dev } = calls.statSync(path)
+    const id = formatOrVerifySecondaryDirectory(path, primary, random, { replacedIds, calls })
+    if (knownId === null) logEvent('info', 'log directory added', { path, id })
+    else if (id !== knownId)
+      logEvent('warn', 'a directory in replaced.log.dir.ids is present and stays in use', {
+        path,
+        id: knownId,
+        newId: id,
+      })
     return {
       id,
       path,
-      disk: options.createDisk(path),
+      disk: options.createDisk(path, calls),
       ballast,
       probePath: join(path, identityFile),
+      device: dev === statSync(primaryPath).dev ? 'primary' : dev,
+      endStartup: () => {
+        const error = timed.disable()
+        return error && diskError('open', path, error)
+      },
     }
   } catch (error) {
     const failure = error instanceof ClusterError ? error : diskError('open', path, error)

@@ -13,7 +13,7 @@ import { parsePlacementFile, type PlacementFile } from '@trimaran/log/placement-
 
 export type LogDirConfig = Pick<ServerConfig, 'logDirs' | 'replacedLogDirIds'>
 
-/** The path and the count are null if the placement file is missing too. */
+/** The path and the count are null if the placement file does not have them. */
 export interface MissingLogDir {
   readonly id: Uuid
   readonly path: string | null
@@ -36,7 +36,8 @@ export function readPlacementFile(directory: string): PlacementFile | null {
  * directory the result is empty, because those paths belong to the original.
  */
 export function recordedSecondaryPaths(directory: string): string[] {
-  const [first, ...others] = readPlacementFile(directory)?.directories.map(({ path }) => path) ?? []
+  const { directories = [], pendingDirectories = [] } = readPlacementFile(directory) ?? {}
+  const [first, ...others] = [...directories, ...pendingDirectories].map(({ path }) => path)
   const isOriginal =
     first !== undefined && existsSync(first) && realpathSync(first) === realpathSync(directory)
   return isOriginal ? others : []
@@ -51,7 +52,7 @@ export function findSecondaryLogDirs({ logDirs, replacedLogDirIds }: LogDirConfi
   const [first = '', ...others] = logDirs
   const primary = storedIdentity(first)
   const present = others.flatMap(path => {
-    const stored = readSecondaryIdentity(path, primary)
+    const stored = readSecondaryIdentity(path, primary, { replacedIds: replacedLogDirIds })
     return stored === null || stored instanceof ClusterError ? [] : { id: stored.directoryId, path }
   })
   const file = readPlacementFile(first)
@@ -62,6 +63,7 @@ export function findSecondaryLogDirs({ logDirs, replacedLogDirIds }: LogDirConfi
           const replicaCount = file.replicas.filter(each => each.directoryId === id).length
           return replicaCount > 0 || others.includes(path) ? { id, path, replicaCount } : []
         })
+  for (const each of file?.pendingDirectories ?? []) expected.push({ ...each, replicaCount: null })
   const accountedFor = new Set([...present.map(({ id }) => id), ...replacedLogDirIds])
   return { present, missing: expected.filter(({ id }) => !accountedFor.has(id)) }
 }

@@ -3,6 +3,7 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import type { Ballast } from './ballast.ts'
+import type { BlockingFs } from './blocking-fs.ts'
 
 /**
  * The ballast must free enough space for LevelDB to open, which converts up to 4 MiB of its log
@@ -27,11 +28,13 @@ const restoreBackoffMs = 10_000
 export class BallastFile implements Ballast {
   readonly #directory: string
   readonly #path: string
+  readonly #fs: BlockingFs
   #isComplete = false
   #isGrowing = false
   #restoreAtMs = 0
 
-  constructor(directory: string) {
+  constructor(directory: string, blockingFs: BlockingFs = fs) {
+    this.#fs = blockingFs
     this.#directory = directory
     this.#path = join(directory, '.ballast')
   }
@@ -41,9 +44,9 @@ export class BallastFile implements Ballast {
     this.#isComplete = false
     this.#restoreAtMs = performance.now() + restoreBackoffMs
     try {
-      const { size } = fs.statSync(this.#path)
-      if (size > 2 * remainderBytesMin) fs.truncateSync(this.#path, Math.floor(size / 2))
-      else fs.unlinkSync(this.#path)
+      const { size } = this.#fs.statSync(this.#path)
+      if (size > 2 * remainderBytesMin) this.#fs.truncateSync(this.#path, Math.floor(size / 2))
+      else this.#fs.unlinkSync(this.#path)
       return size > 0
     } catch {
       return false

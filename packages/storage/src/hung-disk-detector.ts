@@ -1,12 +1,19 @@
 import type { Clock, EventId, NodeId, EmitEvent } from '@trimaran/common'
 import { bean, type MetricsScope } from '@trimaran/common/metrics'
-import type { DiskStall } from '@trimaran/metadata'
+import type { DiskStall, Settings } from '@trimaran/metadata'
 
 /**
  * Each kind of I/O can hang independently: the page cache may still accept writes, or still serve
  * reads.
  */
 export type IoKind = 'write' | 'sync' | 'read' | 'metadata write' | 'probe'
+
+/**
+ * A disk counts as hung after `replica.lag.time.max.ms`, but no sooner than 5 s, so that a low
+ * setting does not make ordinary writeback look like a hang.
+ */
+export const hungTimeoutMs = (settings: Settings): number =>
+  Math.max(5_000, settings.number('replica.lag.time.max.ms'))
 
 const checkIntervalMs = 500
 /**

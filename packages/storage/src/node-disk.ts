@@ -6,6 +6,7 @@ import { assert, markOwned, totalLength } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize, UseDescriptor } from '@trimaran/common'
 import type { SmallWrites } from './small-writes/small-writes.ts'
 import { type Write, writeInPool } from './small-writes/write-thread.ts'
+import type { BlockingFs } from './blocking-fs.ts'
 import { diskError } from './disk-errors.ts'
 import { syncDirectoryAsyncAt, syncDirectoryAt, syncHandle } from './sync-directory.ts'
 
@@ -38,22 +39,30 @@ function currentBootId(): string | null {
   }
 }
 
+interface Io {
+  readonly fs: BlockingFs
+  readonly write: (write: Write) => void
+}
+
 /** The real file system, accessed through `node:fs`. Relative paths are below `root`. */
 export class NodeDisk implements AsyncDisk {
   readonly #root: string
-  readonly #write: (write: Write) => void
+  readonly #io: Io
 
   /** Without `smallWrites`, every write uses the libuv thread pool. */
-  constructor(root: string, smallWrites?: SmallWrites) {
+  constructor(root: string, smallWrites?: SmallWrites, blockingFs: BlockingFs = fs) {
     this.#root = root
-    this.#write = smallWrites === undefined ? writeInPool : write => smallWrites.write(write)
+    this.#io = {
+      fs: blockingFs,
+      write: smallWrites === undefined ? writeInPool : write => smallWrites.write(write),
+    }
   }
 
   open(path: string, options?: OpenOptions): AsyncFile {
     const absolutePath = this.#resolve(path)
     return withDiskErrors('open', absolutePath, () => {
-      const fd = fs.openSync(absolutePath, openFlags(options), fileMode)
-      return new NodeDiskFile(path, absolutePath, fd, fs.fstatSync(fd).size, this.#write)
+      const fd = this.#io.fs.openSync(absolutePath, openFlags(options), fileMode)
+      return new NodeDiskFile(path, absolutePath, fd, this.#io.fs.fstatSync(fd).size, this.#io)
     })
   }
 
@@ -61,7 +70,7 @@ export class NodeDisk implements AsyncDisk {
     const absolutePath = this.#resolve(path)
     return withDiskErrorsAsync('open', absolutePath, async () => {
       const fd = await fsAsync.open(absolutePath, openFlags(options), fileMode)
-      return new NodeDiskFile(path, absolutePath, fd, (await fsAsync.fstat(fd)).size, this.#write)
+      return new NodeDiskFile(path, absolutePath, fd, (await fsAsync.fstat(fd)).size, this.#io)
     })
   }
 
@@ -101,13 +110,14 @@ export class NodeDisk implements AsyncDisk {
   }
 
   exists(path: string): boolean {
-    return fs.existsSync(this.#resolve(path))
+    const absolutePath = this.#resolve(path)
+    return withDiskErrors('stat', absolutePath, () => this.#io.fs.existsSync(absolutePath))
   }
 
   list(directory: string): readonly string[] {
     const absolutePath = this.#resolve(directory)
     try {
-      return fs.readdirSync(absolutePath).sort()
+      return this.#io.fs.readdirSync(absolutePath).sort()
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException
       if (code === 'ENOENT' || code === 'ENOTDIR') return []
@@ -118,18 +128,20 @@ export class NodeDisk implements AsyncDisk {
   makeDirectory(directory: string): void {
     const absolutePath = this.#resolve(directory)
     withDiskErrors('make directory', absolutePath, () =>
-      fs.mkdirSync(absolutePath, { recursive: true }),
+      this.#io.fs.mkdirSync(absolutePath, { recursive: true }),
     )
   }
 
   rename(from: string, to: string): void {
     const absolutePath = this.#resolve(from)
-    withDiskErrors('rename', absolutePath, () => fs.renameSync(absolutePath, this.#resolve(to)))
+    withDiskErrors('rename', absolutePath, () =>
+      this.#io.fs.renameSync(absolutePath, this.#resolve(to)),
+    )
   }
 
   removeFile(path: string): void {
     const absolutePath = this.#resolve(path)
-    withDiskErrors('remove', absolutePath, () => fs.unlinkSync(absolutePath))
+    withDiskErrors('remove', absolutePath, () => this.#io.fs.unlinkSync(absolutePath))
   }
 
   async removeDirectory(directory: string): Promise<void> {
@@ -143,7 +155,7 @@ export class NodeDisk implements AsyncDisk {
 
   readFile(path: string): Uint8Array {
     const absolutePath = this.#resolve(path)
-    return withDiskErrors('read', absolutePath, () => fs.readFileSync(absolutePath))
+    return withDiskErrors('read', absolutePath, () => this.#io.fs.readFileSync(absolutePath))
   }
 
   readFileAsync(path: string): Promise<Uint8Array> {
@@ -155,21 +167,21 @@ export class NodeDisk implements AsyncDisk {
     const absolutePath = this.#resolve(path)
     withDiskErrors('write', absolutePath, () => {
       const temporary = `${absolutePath}.tmp`
-      const fd = fs.openSync(temporary, 'w', 0o644)
+      const fd = this.#io.fs.openSync(temporary, 'w', 0o644)
       try {
-        writeAll(fd, [content], 0)
-        fs.fsyncSync(fd)
+        writeAll(this.#io.fs, fd, [content], 0)
+        this.#io.fs.fsyncSync(fd)
       } finally {
-        fs.closeSync(fd)
+        this.#io.fs.closeSync(fd)
       }
-      fs.renameSync(temporary, absolutePath)
-      syncDirectoryAt(dirname(absolutePath))
+      this.#io.fs.renameSync(temporary, absolutePath)
+      syncDirectoryAt(dirname(absolutePath), this.#io.fs)
     })
   }
 
   syncDirectory(directory: string): void {
     const absolutePath = this.#resolve(directory)
-    withDiskErrors('sync directory', absolutePath, () => syncDirectoryAt(absolutePath))
+    withDiskErrors('sync directory', absolutePath, () => syncDirectoryAt(absolutePath, this.#io.fs))
   }
 
   syncDirectoryAsync(directory: string): Promise<void> {
@@ -188,7 +200,7 @@ export class NodeDisk implements AsyncDisk {
     if (bootId === null) return null
     const absolutePath = this.#resolve(path)
     const { dev, ino, birthtimeMs } = withDiskErrors('stat', absolutePath, () =>
-      fs.statSync(absolutePath),
+      this.#io.fs.statSync(absolutePath),
     )
     return `${bootId} ${dev} ${ino} ${birthtimeMs}`
   }
@@ -204,7 +216,7 @@ export class NodeDisk implements AsyncDisk {
 
   modifiedAtMs(path: string): number {
     const absolutePath = this.#resolve(path)
-    return withDiskErrors('stat', absolutePath, () => fs.statSync(absolutePath)).mtimeMs
+    return withDiskErrors('stat', absolutePath, () => this.#io.fs.statSync(absolutePath)).mtimeMs
   }
 
   async modifiedAtMsAsync(path: string): Promise<number> {
@@ -222,7 +234,7 @@ class NodeDiskFile implements AsyncFile {
   readonly path: string
   readonly #absolutePath: string
   readonly #fd: number
-  readonly #write: (write: Write) => void
+  readonly #io: Io
   #sizeBytes: number
   /**
    * Operations in flight. The descriptor must stay open for them, or another file could reuse its
@@ -231,14 +243,8 @@ class NodeDiskFile implements AsyncFile {
   #operationsInFlight = 0
   #closed = false
 
-  constructor(
-    path: string,
-    absolutePath: string,
-    fd: number,
-    sizeBytes: number,
-    write: (write: Write) => void,
-  ) {
-    this.#write = write
+  constructor(path: string, absolutePath: string, fd: number, sizeBytes: number, io: Io) {
+    this.#io = io
     this.path = path
     this.#absolutePath = absolutePath
     this.#fd = fd
@@ -252,10 +258,10 @@ class NodeDiskFile implements AsyncFile {
   append(parts: readonly Uint8Array[]): void {
     this.#assertOpen()
     try {
-      this.#sizeBytes += writeAll(this.#fd, parts, this.#sizeBytes)
+      this.#sizeBytes += writeAll(this.#io.fs, this.#fd, parts, this.#sizeBytes)
     } catch (error) {
       // What was written remains as a torn tail, and the size must include it.
-      this.#sizeBytes = fileSizeOrDefault(this.#fd, this.#sizeBytes)
+      this.#sizeBytes = fileSizeOrDefault(this.#io.fs, this.#fd, this.#sizeBytes)
       throw diskError('append to', this.#absolutePath, error)
     }
   }
@@ -270,7 +276,7 @@ class NodeDiskFile implements AsyncFile {
     return withDiskErrors('read', this.#absolutePath, () => {
       let readBytes = 0
       while (readBytes < sizeToRead) {
-        const count = fs.readSync(
+        const count = this.#io.fs.readSync(
           this.#fd,
           buffer,
           readBytes,
@@ -349,14 +355,14 @@ class NodeDiskFile implements AsyncFile {
           }
           // What was written remains as a torn tail, and the size must include it. The node is
           // about to stop.
-          else this.#sizeBytes = fileSizeOrDefault(this.#fd, this.#sizeBytes)
+          else this.#sizeBytes = fileSizeOrDefault(this.#io.fs, this.#fd, this.#sizeBytes)
           this.#operationEnded()
           if (error === null) resolve()
           else reject(diskError('append to', this.#absolutePath, error))
         }
         const sizeBytes = totalLength(batch)
         const position = this.#sizeBytes
-        this.#write({ fd: this.#fd, parts: batch, sizeBytes, position, done })
+        this.#io.write({ fd: this.#fd, parts: batch, sizeBytes, position, done })
       }
       writeRemaining(parts)
     })
@@ -381,7 +387,9 @@ class NodeDiskFile implements AsyncFile {
 
   truncate(sizeBytes: number): void {
     this.#assertOpen()
-    withDiskErrors('truncate', this.#absolutePath, () => fs.ftruncateSync(this.#fd, sizeBytes))
+    withDiskErrors('truncate', this.#absolutePath, () =>
+      this.#io.fs.ftruncateSync(this.#fd, sizeBytes),
+    )
     this.#sizeBytes = sizeBytes
   }
 
@@ -399,7 +407,7 @@ class NodeDiskFile implements AsyncFile {
 
   syncNow(): void {
     this.#assertOpen()
-    withDiskErrors('sync', this.#absolutePath, () => fs.fdatasyncSync(this.#fd))
+    withDiskErrors('sync', this.#absolutePath, () => this.#io.fs.fdatasyncSync(this.#fd))
   }
 
   close(): void {
@@ -427,11 +435,16 @@ class NodeDiskFile implements AsyncFile {
 }
 
 /** Retries short writes until everything is written. Returns the number of bytes. */
-function writeAll(fd: number, parts: readonly Uint8Array[], position: number): number {
+function writeAll(
+  calls: BlockingFs,
+  fd: number,
+  parts: readonly Uint8Array[],
+  position: number,
+): number {
   let pending = parts
   let written = 0
   while (pending.length > 0) {
-    const count = fs.writevSync(fd, pending.slice(0, partsPerWriteMax), position + written)
+    const count = calls.writevSync(fd, pending.slice(0, partsPerWriteMax), position + written)
     written += count
     pending = remainingParts(pending, count)
   }
@@ -450,9 +463,9 @@ function remainingParts(parts: readonly Uint8Array[], written: number): readonly
   return [(parts[done] as Uint8Array).subarray(count), ...parts.slice(done + 1)]
 }
 
-function fileSizeOrDefault(fd: number, defaultSize: number): number {
+function fileSizeOrDefault(calls: BlockingFs, fd: number, defaultSize: number): number {
   try {
-    return fs.fstatSync(fd).size
+    return calls.fstatSync(fd).size
   } catch {
     return defaultSize
   }

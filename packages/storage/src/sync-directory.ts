@@ -1,5 +1,6 @@
 import * as fs from 'node:fs'
 import { promisify } from 'node:util'
+import type { BlockingFs } from './blocking-fs.ts'
 
 /** Yarn Plug'n'Play replaces Node's file handles with its own, which do not implement `sync`. */
 export const syncHandle = (handle: fs.promises.FileHandle): Promise<void> =>
@@ -8,13 +9,13 @@ export const syncHandle = (handle: fs.promises.FileHandle): Promise<void> =>
 /** Windows cannot fsync a directory that is open for reading. Kafka also skips the step there. */
 const syncsDirectories = (): boolean => process.platform !== 'win32'
 
-export function syncDirectoryAt(path: string): void {
+export function syncDirectoryAt(path: string, calls: BlockingFs = fs): void {
   if (!syncsDirectories()) return
-  const fd = fs.openSync(path, 'r')
+  const fd = calls.openSync(path, 'r')
   try {
-    fs.fsyncSync(fd)
+    calls.fsyncSync(fd)
   } finally {
-    fs.closeSync(fd)
+    calls.closeSync(fd)
   }
 }
 

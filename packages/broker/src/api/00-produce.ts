@@ -161,6 +161,7 @@ function append(
     acks: request.acks as Acks,
     timeoutMs: Math.min(Math.max(request.timeoutMs, 0), timeoutMaxMs),
     partitions: batches,
+    holdsRequestMemory: true,
   })
   // The log retains the records that it still needs, so free the request while waiting for acks.
   freeRecords(request)

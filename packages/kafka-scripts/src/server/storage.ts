@@ -6,6 +6,7 @@ import {
   checkPrimaryDirectory,
   formatOrVerifyDirectory,
   formatOrVerifySecondaryDirectory,
+  storeSecondaryIds,
 } from '@trimaran/config/data-directory'
 import { resolveLogDirs } from '@trimaran/config/log-dirs'
 import { findSecondaryLogDirs, missingLogDirText } from '@trimaran/server/stored-log-dirs'
@@ -139,7 +140,10 @@ function format(options: ScriptOptions): void {
       )
     mkdirSync(directory, { recursive: true })
     if (credentials.length > 0) saveCredentials(directory, credentials)
-    formatOrVerifyDirectory(directory, { clusterId, nodeId }, systemRandom())
+    const primary = formatOrVerifyDirectory(directory, { clusterId, nodeId }, systemRandom())
+    // A recovery of the quorum must not overlook the directories that have outlived the first.
+    const survivorIds = findSecondaryLogDirs(config).present.map(({ id }) => id)
+    storeSecondaryIds(directory, primary, survivorIds)
     const controllers = options.value('initial-controllers')
     if (controllers !== undefined)
       saveFormatArguments(directory, `--initial-controllers ${controllers}`)

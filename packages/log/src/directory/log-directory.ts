@@ -397,6 +397,7 @@ export class LogDirectory {
   receiveMovedLog(log: PartitionLog, highWatermark: Offset): void {
     const { topicId, topicName, partition } = log
     log.setContext(this.#context)
+    this.#movedOutLogs.delete(log.directory)
     this.#logs.set(topicId, partition, log)
     this.#checkpoints.forget(topicName, partition)
     if (!log.isOnDisk) return

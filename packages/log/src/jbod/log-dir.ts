@@ -9,6 +9,8 @@ export interface LogDirOptions {
   /** An error means that the directory is offline from the start. */
   readonly logs: LogDirectoryOptions | ClusterError
   readonly isHung: () => boolean
+  /** The operator has accepted an outdated copy of this directory. */
+  readonly isRestored?: boolean
 }
 
 /** One entry of `log.dirs`. Once it has failed, it stays offline until the node restarts. */
@@ -18,21 +20,24 @@ export class LogDir {
   /** The position in `log.dirs`. The primary directory has index 0. */
   readonly index: number
   readonly isHung: () => boolean
-  /** The directory was offline when the previous process ended. */
+  /** The directory was offline when the previous process ended, or has been restored since. */
   readonly hasFailedBefore: boolean
+  readonly isRestored: boolean
   replicaCount = 0
   readonly #opened: LogDirectory | ClusterError
 
   /** @throws ClusterError if the primary directory cannot be opened */
-  constructor({ id, path, logs, isHung }: LogDirOptions, index: number, hasFailedBefore: boolean) {
+  constructor(options: LogDirOptions, index: number, hasFailedBefore: boolean) {
+    const { id, path, logs, isHung, isRestored = false } = options
     this.id = id
     this.path = path
     this.index = index
     this.isHung = isHung
-    this.hasFailedBefore = hasFailedBefore
+    this.hasFailedBefore = hasFailedBefore || isRestored
+    this.isRestored = isRestored
     try {
       if (logs instanceof ClusterError) throw logs
-      if (hasFailedBefore) tryRemoveIncarnationMarker(logs.disk, path)
+      if (this.hasFailedBefore) tryRemoveIncarnationMarker(logs.disk, path)
       this.#opened = LogDirectory.open(logs)
     } catch (error) {
       if (index === 0 || !(error instanceof ClusterError)) throw error

@@ -11,7 +11,7 @@ import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { LogDir, type LogDirOptions } from './log-dir.ts'
 import { hasSpaceForMove, LogMoves } from './log-moves.ts'
-import { parsePlacementFile } from './placement-file.ts'
+import { parsePlacementFile, type Removal } from './placement-file.ts'
 import { type Placement, Placements } from './placements.ts'
 import { reconcile } from './reconcile.ts'
 import { shareTopicNames } from './topic-names.ts'
@@ -151,19 +151,42 @@ export class LogDirs implements BrokerLogs {
     const placement = this.#placements.get(topicId, partition)
     if (placement === undefined) return
     placement.mayHaveLostRecords = false
-    if (!placement.isDiskLost) return
+    this.#placements.forgetDeletion(topicId)
+    if (!placement.isDiskLost && !placement.isRediscovered) return
     this.#placements.commit(placement)
     // A new log waits for its placement to be durable at its first append. A log that was found in
     // another directory already has files, so delay its acknowledgements here instead.
     const state = this.log(topicId, partition)?.fileState
     const saved = state && this.#placements.save()
-    if (saved) state.writtenOffset.delayWrittenOffsetUntil(saved)
+    placement.isRediscovered = Boolean(saved)
+    if (!saved) return
+    state.writtenOffset.delayWrittenOffsetUntil(saved)
+    void saved.then(() => (placement.isRediscovered = false))
+  }
+
+  /** While true, a restart may not use the replica's log, so it must not join the ISR. */
+  isPlacementPending({ topicId, partition }: ReplicaId): boolean {
+    return this.#placements.get(topicId, partition)?.isRediscovered === true
+  }
+
+  /** Returns why this broker dropped replicas of a topic that the metadata no longer has. */
+  removalOf(topicId: TopicId): Removal | undefined {
+    return this.#placements.removalOf(topicId)
+  }
+
+  /** Call this for a deleted topic, of which an absent directory may still have folders. */
+  rememberDeletion(topicId: TopicId): void {
+    this.#placements.rememberRemoval(topicId, 'delete')
   }
 
   /** The replica is no longer assigned to this broker, and its log was deleted or quarantined. */
-  forget(topicId: TopicId, partition: number): void {
+  forget(topicId: TopicId, partition: number, action: 'delete' | StrayReason): void {
     const placement = this.#placements.get(topicId, partition)
-    if (placement !== undefined) this.#placements.remove(placement)
+    if (action === 'moved' && this.isOffline(topicId, partition))
+      this.#placements.rememberRemoval(topicId, action)
+    if (placement === undefined) return
+    this.moves.forget(placement)
+    this.#placements.remove(placement)
   }
 
   /** If the replica is not on this broker, it is created in `target` when it arrives. */
@@ -185,7 +208,7 @@ export class LogDirs implements BrokerLogs {
     return 'accepted'
   }
 
-  /** Resolves when the requested moves would survive a crash. */
+  /** Resolves when the requested moves and remembered deletions would survive a crash. */
   async saveRequests(): Promise<void> {
     await this.#placements.save()
   }

@@ -12,6 +12,7 @@ import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import type { PartitionLog } from '../partition-log.ts'
 import { FutureLog } from './future-log.ts'
 import type { LogDir } from './log-dir.ts'
+import { MoveSource } from './move-source.ts'
 import type { Placement, Placements } from './placements.ts'
 import { relocate } from './relocate.ts'
 
@@ -27,6 +28,10 @@ export interface MoveHooks {
   highWatermarkOf(log: PartitionLog): Offset | null
   /** The log now writes to the target directory. */
   onRelocated(log: PartitionLog): void
+  /** The replica has stopped serving, and the metadata shows its partition without a leader. */
+  isLeaderless(topicId: TopicId, partition: number): boolean
+  /** The target failed, and the replica has a new log in the source directory. */
+  onReverted(topicId: TopicId, partition: number): void
 }
 
 export interface MoveProgress {
@@ -49,6 +54,8 @@ interface Move {
   readonly to: LogDirectory
   readonly hooks: MoveHooks
   future: FutureLog | null
+  /** Set by the switch-over. */
+  leftBehind?: MoveSource
 }
 
 /**
@@ -66,6 +73,8 @@ export class LogMoves {
   readonly #running = new Map<Placement, Move>()
   /** Moves whose log uses the target, but that a restart would still undo. */
   readonly #uncommitted = new Map<Placement, Move>()
+  /** Replicas that are offline because their target failed before the commit. */
+  readonly #stranded = new Map<Placement, Move>()
   readonly #throttleSlot = new Semaphore(1)
   #throttledUntilMs = -Infinity
   #hooks: MoveHooks | null = null
@@ -90,6 +99,7 @@ export class LogMoves {
 
   stop(): void {
     this.#hooks = null
+    for (const placement of this.#stranded.keys()) this.forget(placement)
     this.#cancelTimer?.()
   }
 
@@ -130,11 +140,33 @@ export class LogMoves {
     const { clock } = this.#ports
     const hooks = this.#hooks
     this.#cancelTimer?.()
-    if (hooks === null || this.#requested.size === 0) return
+    if (hooks === null || this.#requested.size + this.#stranded.size === 0) return
     this.#cancelTimer = clock.wakeAt(clock.monotonicMs() + delayMs, () => {
       for (const placement of this.#requested) this.#startIfReady(placement, hooks)
+      for (const move of this.#stranded.values()) this.#revertIfNeeded(move)
       this.#scheduleStart(checkIntervalMs)
     })
+  }
+
+  /**
+   * Reopening reads the whole log, so it is done only for a partition that is otherwise offline.
+   * That also ensures a new leader epoch, because followers may have records that the source lacks.
+   */
+  #revertIfNeeded({ placement, source, leftBehind, hooks }: Move): void {
+    const { topicId, partition } = placement
+    if (leftBehind?.isReopening !== false || !source.isAvailable) return
+    if (!hooks.isLeaderless(topicId, partition)) return
+    const reopening = leftBehind.reopen(() => {
+      this.#placements.serveFrom(placement, source)
+      hooks.onReverted(topicId, partition)
+    })
+    void reopening.finally(() => this.#stranded.delete(placement))
+  }
+
+  /** The replica is no longer assigned to this broker. */
+  forget(placement: Placement): void {
+    this.#stranded.get(placement)?.leftBehind?.cancel()
+    this.#stranded.delete(placement)
   }
 
   #startIfReady(placement: Placement, hooks: MoveHooks): void {
@@ -201,8 +233,11 @@ export class LogMoves {
     } catch (err) {
       rethrowUnlessOperational(err)
       if (this.#hooks === null) return
-      // After the switch-over, only a restart can go back to the source.
-      if (log.logDirectory === to.directory) target.fail(err)
+      if (log.logDirectory === to.directory) {
+        target.fail(err)
+        if (placement.dir === target && placement.directoryId === source.id)
+          this.#stranded.set(placement, move)
+      }
       // If the source has failed, the copy may be all that is left.
       else if (source.failure === null) this.#discardCopy(move)
       if (err.code === 'STOPPING') return logEvent('info', 'replica move interrupted', fields)
@@ -240,6 +275,7 @@ export class LogMoves {
     const committed = Promise.withResolvers<void>()
     await future.catchUp(() => {
       const [sourcePath, highWatermark] = [log.directory, hooks.highWatermarkOf(log) ?? 0]
+      move.leftBehind = new MoveSource(from, log, state, highWatermark)
       relocate(state, to.context, future.path)
       state.writtenOffset.delayWrittenOffsetUntil(committed.promise)
       state.writtenOffset.onAppend(log.logEndOffset, null)

@@ -1,6 +1,5 @@
 import { ClusterError, must, type TopicId, type Uuid } from '@trimaran/common'
-import { crc32c } from '@trimaran/protocol'
-import { decodeText, encodeText } from '../directory/checkpoints.ts'
+import { formatCheckedJson, parseCheckedJson } from './checked-json.ts'
 
 export interface StoredPlacement {
   readonly topicId: TopicId
@@ -20,27 +19,30 @@ export interface StoredDirectory {
   readonly hasFailed: boolean
 }
 
+/** The topic was deleted, or an offline replica of it was reassigned to another broker. */
+export type Removal = 'delete' | 'moved'
+
 /** The file in a node's primary directory that lists its directories and what each one holds. */
 export interface PlacementFile {
   /** The primary directory comes first. */
   readonly directories: readonly StoredDirectory[]
   readonly replicas: readonly StoredPlacement[]
+  /** The secondaries of a new primary directory, until their replicas have been recorded. */
+  readonly pendingDirectories?: readonly Pick<StoredDirectory, 'id' | 'path'>[]
+  /** The topics of which an absent directory may still have folders, oldest first. */
+  readonly removals?: readonly (readonly [TopicId, Removal])[]
 }
 
 /** A partition, then the indexes in `ids` of its directory, target and copy (−1 for none). */
 type Row = [number, number, number?, number?]
 
-interface Body {
-  readonly directories: readonly StoredDirectory[]
+interface Body extends Omit<PlacementFile, 'replicas'> {
   /** Includes replaced directories. The file is rewritten for each move, so it must stay small. */
   readonly ids: readonly Uuid[]
   readonly topics: readonly (readonly [TopicId, readonly Row[]])[]
 }
 
-const header = (body: Uint8Array): string => `version=0 crc32c=${crc32c(body)}`
-
-/** The format is a header line followed by JSON. */
-export function formatPlacementFile({ directories, replicas }: PlacementFile): Uint8Array {
+export function formatPlacementFile({ replicas, ...rest }: PlacementFile): Uint8Array {
   const ids: Uuid[] = []
   const indexOf = (id: Uuid | null): number => {
     if (id !== null && !ids.includes(id)) ids.push(id)
@@ -54,8 +56,7 @@ export function formatPlacementFile({ directories, replicas }: PlacementFile): U
     Map.groupBy(replicas, ({ topicId }) => topicId),
     ([topicId, placements]) => [topicId, placements.map(toRow)] as const,
   )
-  const body = `${JSON.stringify({ directories, ids, topics } satisfies Body)}\n`
-  return encodeText(`${header(encodeText(body))}\n${body}`)
+  return formatCheckedJson({ ...rest, ids, topics } satisfies Body)
 }
 
 /**
@@ -67,16 +68,15 @@ export function parsePlacementFile(
   primaryId: Uuid,
   path: string,
 ): PlacementFile | null {
-  const bodyAt = bytes.indexOf(0x0a) + 1
-  const body = bytes.subarray(bodyAt)
-  if (decodeText(bytes.subarray(0, bodyAt)) !== `${header(body)}\n`)
+  const body = parseCheckedJson(bytes) as Body | null
+  if (body === null)
     throw new ClusterError(
       'CORRUPT',
       `${path} is corrupt or from a newer release; to rebuild it, verify that every directory ` +
         'in log.dirs is mounted, delete the file and restart the node',
     )
-  const { directories, ids, topics } = JSON.parse(decodeText(body)) as Body
-  if (directories[0]?.id !== primaryId) return null
+  const { ids, topics, ...rest } = body
+  if (rest.directories[0]?.id !== primaryId) return null
   const replicas = topics.flatMap(([topicId, rows]) =>
     rows.map(([partition, directory, target = -1, copy = -1]) => ({
       topicId,
@@ -86,5 +86,5 @@ export function parsePlacementFile(
       copyId: ids[copy] ?? null,
     })),
   )
-  return { directories, replicas }
+  return { ...rest, replicas }
 }

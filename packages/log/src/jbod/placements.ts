@@ -2,10 +2,20 @@ import { TopicPartitionMap, type TopicId, type Uuid } from '@trimaran/common'
 import type { LogContext } from '../directory/context.ts'
 import { placementFileName } from '../directory/file-names.ts'
 import type { LogDir } from './log-dir.ts'
-import { formatPlacementFile, type PlacementFile, type StoredPlacement } from './placement-file.ts'
+import {
+  formatPlacementFile,
+  type PlacementFile,
+  type Removal,
+  type StoredPlacement,
+} from './placement-file.ts'
 
 /** Delay before saving changes that no caller waits for, so that they share one write. */
 const saveDelayMs = 500
+/**
+ * The removals that are remembered, at 36 B each. Fewer are kept while all directories are
+ * available, because only a replaced disk or a backup can then bring folders back.
+ */
+const removalsMax = { whileOffline: 100_000, otherwise: 1_000 }
 
 /** Which log directory holds a replica, and where it is being moved. */
 export interface Placement extends StoredPlacement {
@@ -21,6 +31,8 @@ export interface Placement extends StoredPlacement {
   isDiskLost: boolean
   /** The replica may lack records that the previous process had written. */
   mayHaveLostRecords: boolean
+  /** Startup found the replica outside its recorded directory, and that is not yet recorded. */
+  isRediscovered: boolean
 }
 
 /**
@@ -33,6 +45,7 @@ export class Placements {
   readonly #primary: LogContext
   readonly #dirs: readonly LogDir[]
   readonly #placements = new TopicPartitionMap<Placement>()
+  readonly #removals: Map<TopicId, Removal>
   /**
    * False until the broker has reported its lost replicas to the controller. Until then the
    * placement file is the only evidence of the loss, and must not be overwritten.
@@ -45,6 +58,7 @@ export class Placements {
     this.storedDirectoryIds = new Set(stored?.directories.map(({ id }) => id))
     this.#primary = primary
     this.#dirs = dirs
+    this.#removals = new Map(stored?.removals)
     for (const each of stored?.replicas ?? [])
       this.#add(each, dirs.find(({ id }) => id === each.directoryId) ?? null)
   }
@@ -68,6 +82,7 @@ export class Placements {
       dir: null,
       isDiskLost: dir === null,
       mayHaveLostRecords: dir === null,
+      isRediscovered: false,
     }
     this.#placements.set(stored.topicId, stored.partition, placement)
     this.serveFrom(placement, dir)
@@ -77,6 +92,29 @@ export class Placements {
   remove(placement: Placement): void {
     this.#placements.delete(placement.topicId, placement.partition)
     this.serveFrom(placement, null)
+    this.markChanged()
+  }
+
+  removalOf(topicId: TopicId): Removal | undefined {
+    return this.#removals.get(topicId)
+  }
+
+  rememberRemoval(topicId: TopicId, removal: Removal): void {
+    if (this.#removals.get(topicId) === removal) return
+    this.#removals.set(topicId, removal)
+    this.markChanged()
+    // A directory that has just returned may have folders that are still to be removed.
+    const isAnyOffline = this.#dirs.some(dir => !dir.isAvailable || dir.hasFailedBefore)
+    for (const oldest of this.#removals.keys()) {
+      if (this.#removals.size <= removalsMax[isAnyOffline ? 'whileOffline' : 'otherwise']) break
+      this.#removals.delete(oldest)
+    }
+  }
+
+  /** A recovery of the quorum can bring a deleted topic back with the same id. */
+  forgetDeletion(topicId: TopicId): void {
+    if (this.#removals.get(topicId) !== 'delete') return
+    this.#removals.delete(topicId)
     this.markChanged()
   }
 
@@ -123,8 +161,9 @@ export class Placements {
       path: dir.path,
       hasFailed: dir.failure !== null,
     }))
+    const file = { directories, replicas: this.all(), removals: [...this.#removals] }
     try {
-      primary.disk.replaceFile(path, formatPlacementFile({ directories, replicas: this.all() }))
+      primary.disk.replaceFile(path, formatPlacementFile(file))
     } catch (error) {
       primary.fail(error, path)
     }

@@ -62,8 +62,18 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
   const placement = placements.get(topicId, partition)
   // The offline copy may be newer, so other copies are neither served nor removed.
   if (placement?.dir?.logs === null) return
+  if (placement?.dir?.index === 0 && placement.dir.isRestored)
+    preferLongestCopy(copies, placement, placements)
   if (placement !== undefined && copies.some(({ dir }) => dir === placement.dir)) {
     for (const copy of copies) if (copy.dir !== placement.dir) removeDuplicate(copy, placement)
+    return
+  }
+  if (placement === undefined && placements.removalOf(topicId) === 'delete') {
+    // One copy stays until the metadata confirms that the topic does not exist.
+    const kept = longestOf(copies)
+    for (const { dir } of copies)
+      if (dir !== kept.dir) dir.runIfOnline(logs => logs.delete(topicId, partition))
+    placements.add(topicId, partition, kept.dir).mayHaveLostRecords = true
     return
   }
   const isInPlacementFile = ({ dir }: Copy): boolean => placements.storedDirectoryIds.has(dir.id)
@@ -85,12 +95,33 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
   // complete.
   if (placement.isDiskLost && placement.copyId === first.dir.id)
     return removeDuplicate(first, placement)
-  first.dir.logs?.context.logEvent('warn', 'partition directory found in another log directory', {
-    path: first.log.directory,
+  serveRediscovered(first, placement, placements)
+}
+
+function longestOf(copies: readonly Copy[]): Copy {
+  const endOffsetOf = ({ dir, log }: Copy): number =>
+    dir.logs?.log(log.topicId, log.partition)?.logEndOffset ?? -1
+  return copies.reduce((a, b) => (endOffsetOf(b) > endOffsetOf(a) ? b : a))
+}
+
+/** The placement file of a restored primary directory lacks the later moves out of it. */
+function preferLongestCopy(
+  copies: readonly Copy[],
+  placement: Placement,
+  placements: Placements,
+): void {
+  const longest = longestOf(copies)
+  if (longest.dir !== placement.dir) serveRediscovered(longest, placement, placements)
+}
+
+function serveRediscovered({ dir, log }: Copy, placement: Placement, placements: Placements): void {
+  dir.logs?.context.logEvent('warn', 'partition directory found in another log directory', {
+    path: log.directory,
     expectedIn: placement.dir?.path ?? `the replaced directory ${placement.directoryId}`,
   })
   placement.mayHaveLostRecords = true
-  placements.serveFrom(placement, first.dir)
+  placement.isRediscovered = true
+  placements.serveFrom(placement, dir)
   if (!placement.isDiskLost) placements.commit(placement)
 }
 
@@ -143,7 +174,8 @@ function removeFutureDirectories({ context }: LogDirectory, placements: Placemen
     const placement = placements.get(log.topicId, log.partition)
     if (placement?.dir?.logs === null) continue
     const path = `${context.directory}/${name}`
-    if (placement !== undefined && isIntact(placement))
+    const isDeleted = placements.removalOf(log.topicId) === 'delete'
+    if (isDeleted || (placement !== undefined && isIntact(placement)))
       context.removeDirectory(renameForRemoval(context, path, log, 'delete'))
     else renameForRemoval(context, path, log, 'replaced')
   }

@@ -3,7 +3,7 @@ import { readBatchHeader } from '@trimaran/protocol'
 import { emptyPaddingBatch } from '../compaction/compaction-filter.ts'
 import type { LogContext, PartitionLogView, LogDescriptor } from '../directory/context.ts'
 import { cleanedSuffix, segmentFilePath } from '../directory/file-names.ts'
-import { LeaderEpochs } from '../leader-epochs.ts'
+import { type EpochStart, LeaderEpochs } from '../leader-epochs.ts'
 import { type LogState, createLogState } from '../log-state.ts'
 import type { ProducerStates } from '../producers/producer-state.ts'
 import { applyScanned } from '../producers/replay.ts'
@@ -41,16 +41,22 @@ export class Salvage {
   readonly #segments: Segments
   readonly #readableState: ReadableLogState
   readonly #maxEpoch: LeaderEpoch
+  readonly #intactEpochs: readonly EpochStart[] | null
   readonly #gaps: string[] = []
   #isCancelled = false
 
-  /** `maxEpoch` is the partition's leader epoch. No batch can have a later one. */
+  /**
+   * `maxEpoch` is the partition's leader epoch. No batch can have a later one. To reopen a log that
+   * should be intact, pass its epochs: `run` then fails with CORRUPT instead of dropping records.
+   */
   constructor(
     context: LogContext,
     log: LogDescriptor,
     readableState: ReadableLogState,
     maxEpoch: LeaderEpoch,
+    intactEpochs: readonly EpochStart[] | null = null,
   ) {
+    this.#intactEpochs = intactEpochs
     const isCancelled = (): boolean => this.#isCancelled
     this.#segments = new Segments(context, {
       ...log,
@@ -120,12 +126,14 @@ export class Salvage {
     }
     const bases = new Set(files.map(file => file.baseOffset))
     removeSnapshots(context.disk, directory, offset => !bases.has(offset))
-    context.logEvent('error', 'log salvaged, corrupt records were dropped', {
-      directory,
-      lostOffsets: this.#gaps.slice(0, loggedGapsMax).join(', '),
-      gapCount: this.#gaps.length,
-      logEndOffset: replayed.nextOffset,
-    })
+    if (this.#intactEpochs !== null) replayed.epochs = new LeaderEpochs(this.#intactEpochs, true)
+    else
+      context.logEvent('error', 'log salvaged, corrupt records were dropped', {
+        directory,
+        lostOffsets: this.#gaps.slice(0, loggedGapsMax).join(', '),
+        gapCount: this.#gaps.length,
+        logEndOffset: replayed.nextOffset,
+      })
     return log => this.#open(log, files, must(last, 'the log has no segments'), replayed)
   }
 
@@ -170,6 +178,9 @@ export class Salvage {
       replayed.nextOffset = endOffset
     }
     const isIntact = corruptRanges.length === 0 && padding === null
+    const isShort = endOffset === Infinity && replayed.nextOffset < logEndOffset
+    if (this.#intactEpochs !== null && (!isIntact || isShort))
+      throw new ClusterError('CORRUPT', `${file.path} is corrupt or incomplete`)
     const sizeBytes = isIntact
       ? file.sizeBytes
       : yield* this.#replace(source, corruptRanges, padding)

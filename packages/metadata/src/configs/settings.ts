@@ -60,6 +60,7 @@ remote.log.chunk.bytes | int | 4194304 | R | 1..67108864 | Size of a data object
 remote.log.delete.delay.ms | long | 600000 | R | >=0 | How long an unreferenced object stays in tiered storage.
 remote.log.recovery.point.ms | long | 600000 | R | >=1 | Target age of the oldest change that cannot yet be restored from tiered storage.
 replaced.log.dir.ids | list |  | R |  | Ids of log directories whose data is gone for good. Their replicas start empty and are replicated again.
+restored.log.dir.ids | list |  | R |  | Outdated copies of log directories to use anyway, each as the ID:GENERATION that the node logs. An entry applies only once.
 schema.registry.auth.listener.name | string | null | R |  | Kafka listener whose authentication the schema registry applies. Defaults to one that requires authentication, if there is one.
 schema.registry.listener | string | null | R |  | The http://host:port or https://host:port of the built-in schema registry, or a comma-separated list with one scheme. It is disabled if this is not set.
 schema.registry.topic | string | _schemas | R |  | Topic in which the schema registry stores its state. It must be the same on all nodes.

@@ -356,7 +356,7 @@ export class ReplicaFetcher {
         this.#options.flusher.request(partition)
         continue
       }
-      if (this.#mustStayOutOfIsr(partition)) {
+      if (this.#mustStayOutOfIsr(partition) || this.#context.jbod?.isPlacementPending(partition)) {
         this.#retryAfter(hungDiskRetryMs, followed)
         continue
       }

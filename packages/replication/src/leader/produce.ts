@@ -6,9 +6,10 @@ import type { Partition } from '../partition.ts'
 import type { Acks, AppendPartition, AppendRequest, AppendResult, PartitionName } from '../types.ts'
 import type { LeaderSide } from './leader-side.ts'
 import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.ts'
+import { StalledProduces } from './stalled-produces.ts'
 
 type Context = Services<
-  'clock' | 'fullDisks' | 'metrics' | 'storageErrors' | 'table' | 'takeOffline' | 'timers'
+  'clock' | 'config' | 'fullDisks' | 'jbod' | 'metrics' | 'storageErrors' | 'table' | 'takeOffline' | 'timers'
 > &
   RejectedWritesServices
 
@@ -33,12 +34,16 @@ export class Produces {
   readonly #context: Context
   readonly #leaderSide: LeaderSide
   readonly #rejectedWrites: RejectedWrites
+  readonly #stalled: StalledProduces | null
   delayedCount = 0
 
   constructor(context: Context, leaderSide: LeaderSide) {
     this.#context = context
     this.#leaderSide = leaderSide
     this.#rejectedWrites = new RejectedWrites(context)
+    const { jbod, config } = context
+    this.#stalled =
+      jbod && new StalledProduces(context, (config.requestBytesMax ?? Infinity) / jbod.dirs.length)
   }
 
   /**
@@ -57,7 +62,7 @@ export class Produces {
     request: AppendRequest,
   ): readonly AppendResult[] | Promise<readonly AppendResult[]> {
     const results: AppendResult[] = []
-    for (const part of request.partitions) results.push(this.#appendBatch(part, request.acks))
+    for (const part of request.partitions) results.push(this.#appendBatch(part, request))
     const { promise, resolve } = Promise.withResolvers<readonly AppendResult[]>()
     const produce = this.#createDelayedProduce(results, request.acks, resolve)
     let hasFollowers = false
@@ -83,6 +88,7 @@ export class Produces {
     }
     if (!produce.isPending) return results
     this.delayedCount++
+    if (request.holdsRequestMemory) this.#stalled?.track(request, results, produce, promise)
     // Only a produce that waits for followers can time out. Any other waits for the disk, whatever
     // `timeoutMs` is.
     if (request.acks === -1 && hasFollowers && request.timeoutMs !== null) {
@@ -108,7 +114,7 @@ export class Produces {
     })
   }
 
-  #appendBatch(part: AppendPartition, acks: Acks): AppendResult {
+  #appendBatch(part: AppendPartition, { acks, holdsRequestMemory }: AppendRequest): AppendResult {
     const { table, clock, metrics } = this.#context
     const partition = table.get(part.topicId, part.partition)
     if (!partition) {
@@ -141,6 +147,11 @@ export class Produces {
     if (diskFull)
       return { ...rejectedResult(diskFull.errorCode), errorMessage: diskFull.errorMessage }
     if (isUnderMinIsr) return rejectedResult(errorCodes.NOT_ENOUGH_REPLICAS)
+    if (holdsRequestMemory && this.#stalled?.rejects(partition))
+      return {
+        ...rejectedResult(this.#context.storageErrors.codeForFullDisk()),
+        errorMessage: 'The log directory does not respond.',
+      }
     const endBefore = log.logEndOffset
     const startMs = clock.monotonicMs()
     try {

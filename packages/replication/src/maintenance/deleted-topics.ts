@@ -23,6 +23,7 @@ export class DeletedTopics {
   }
 
   acknowledge(topicId: TopicId): void {
+    this.#context.jbod?.rememberDeletion(topicId)
     this.#topicIds.add(topicId)
     this.#loop.schedule()
   }
@@ -34,6 +35,12 @@ export class DeletedTopics {
   #send(): Promise<NextRequest> | null {
     if (this.#topicIds.size === 0) return null
     const topicIds = [...this.#topicIds]
+    // The metadata forgets a confirmed deletion, while an offline directory still has the logs.
+    const saved = this.#context.jbod?.saveRequests()
+    return saved?.then(() => this.#confirm(topicIds)) ?? this.#confirm(topicIds)
+  }
+
+  #confirm(topicIds: TopicId[]): Promise<NextRequest> {
     const { brokerId, brokerEpoch } = this.#context
     const request = { brokerId, brokerEpoch: brokerEpoch(), topicIds }
     return this.#context.controller

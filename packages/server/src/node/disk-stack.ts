@@ -8,16 +8,11 @@ import { WriteBehindDisk } from '@trimaran/storage/write-behind/write-behind-dis
 import { DiskSpace } from './disk-space.ts'
 import { createServingDisk } from './legacy-disk.ts'
 import { GuardedDisk } from '@trimaran/storage/guarded-disk'
-import { HungDiskDetector } from '@trimaran/storage/hung-disk-detector'
+import { HungDiskDetector, hungTimeoutMs } from '@trimaran/storage/hung-disk-detector'
 import type { PendingCalls } from '@trimaran/storage/pending-calls'
 import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
 import { RetryingDisk } from './retrying-disk.ts'
 
-/**
- * A disk counts as hung after `replica.lag.time.max.ms`, but no sooner than this, so that a low
- * setting does not make ordinary writeback look like a hang.
- */
-const hungTimeoutMinMs = 5_000
 const missingFileReportIntervalMs = 60_000
 
 export interface DiskPorts {
@@ -26,6 +21,7 @@ export interface DiskPorts {
   readonly logEvent: LogEvent
   readonly emit: EmitEvent
   readonly metrics: MetricsScope
+  readonly onAppend?: () => void
 }
 
 /** The layers that queue and monitor the I/O of one log directory. */
@@ -65,7 +61,7 @@ export function createDiskStack(
   })
   const hungDisk = new HungDiskDetector({
     ...options,
-    timeoutMs: Math.max(hungTimeoutMinMs, settings.number('replica.lag.time.max.ms')),
+    timeoutMs: hungTimeoutMs(settings),
     isOutOfSpace: () => space.state === 'exhausted',
   })
   const serving = createServingDisk(
@@ -87,6 +83,7 @@ export function createDiskStack(
   const appended = (sizeBytes: number): void => {
     if (writeBehind === null) space.written(sizeBytes)
     space.queued(sizeBytes)
+    ports.onAppend?.()
   }
   const guarded = new GuardedDisk(serving, ports.failed, appended, secondary?.calls)
   const store: QuorumStore = {

@@ -35,6 +35,8 @@ interface Options {
   readonly nodeId: NodeId
   readonly logDirs: LogDirs
   readonly diskOf: (path: string) => DiskStack
+  /** By path. Directories on one volume have the same value. */
+  readonly devices: ReadonlyMap<string, number | string>
   readonly image: () => Image
   readonly emit: EmitEvent
 }
@@ -90,7 +92,15 @@ export class LogDirMonitor {
   }
 
   get sizes(): DiskSpace['sizes'] {
-    const measured = this.#spaces.map(({ sizes }) => sizes).filter(each => each.totalBytes >= 0)
+    const { logDirs, diskOf, devices } = this.#options
+    const byVolume = new Map<string, DiskSpace['sizes']>()
+    for (const { path, failure } of logDirs.dirs) {
+      const { sizes } = diskOf(path).space
+      // Directories with their own quotas share a device, but report different sizes.
+      if (failure === null && sizes.totalBytes >= 0)
+        byVolume.set(`${devices.get(path)} ${sizes.totalBytes}`, sizes)
+    }
+    const measured = [...byVolume.values()]
     if (measured.length === 0) return unknownSizes
     // Elastic file systems report 8 EiB each, and the sum would overflow an int64.
     const total = (key: keyof typeof unknownSizes): number =>
@@ -177,6 +187,8 @@ function problemText(dir: LogDir): string | null {
   const state = stateOf(dir)
   if (state === 'online') return null
   const replicas = formatCount(dir.replicaCount, 'replica')
+  if (dir.failure?.code === 'WRONG_DIRECTORY')
+    return `offline, with ${replicas}. ${dir.failure.message}`
   if (state === 'offline')
     return (
       `offline, with ${replicas}. Repair or mount its volume and restart the node. If its data ` +

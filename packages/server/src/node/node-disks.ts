@@ -1,6 +1,7 @@
 import type { TopicId } from '@trimaran/common'
 import { bean } from '@trimaran/common/metrics'
 import type { DiskReport, Settings } from '@trimaran/metadata'
+import { DirectoryGenerations } from './directory-generations.ts'
 import { type DiskPorts, type DiskStack, createDiskStack } from './disk-stack.ts'
 import type { LogDirMonitor } from './log-dir-monitor.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
@@ -14,9 +15,12 @@ export class NodeDisks {
   readonly secondaries = new Map<string, SecondaryDisk>()
   /** Set when the logs of a broker with several directories are open. */
   monitor: LogDirMonitor | null = null
+  /** Null on a node with one directory. */
+  readonly generations: DirectoryGenerations | null = null
   readonly #paths: readonly string[]
 
-  constructor(options: ClusterNodeOptions, settings: Settings, ports: DiskPorts) {
+  constructor(options: ClusterNodeOptions, settings: Settings, nodePorts: DiskPorts) {
+    const ports = { ...nodePorts, onAppend: () => this.generations?.onAppend() }
     const { config, secondaryLogDirs } = options
     this.#paths = [config.logDirectory, ...(secondaryLogDirs ?? []).map(({ path }) => path)]
     const primaryPorts = secondaryLogDirs ? withLogDirectory(ports, config.logDirectory) : ports
@@ -25,6 +29,8 @@ export class NodeDisks {
     for (const each of options.secondaryLogDirs ?? [])
       if ('disk' in each)
         this.secondaries.set(each.path, new SecondaryDisk(options, each, settings, ports))
+    if (secondaryLogDirs)
+      this.generations = new DirectoryGenerations(options, this, settings, ports)
   }
 
   #registerGauges({ metrics }: DiskPorts): void {
@@ -47,6 +53,10 @@ export class NodeDisks {
       () => this.monitor?.moveBytesRemaining,
     )
   }
+
+  /** Call this only if the metadata log is empty. */
+  readonly hasOrphanedPartitions = (): boolean =>
+    [...this.secondaries.values()].some(each => each.reportOrphanedPartitions())
 
   diskOf(path: string): DiskStack {
     return this.secondaries.get(path)?.stack ?? this.primary
@@ -88,7 +98,8 @@ export class NodeDisks {
     for (const { writeBehind } of this.#onlineDisks) writeBehind?.startWriteBehind()
   }
 
-  start(): void {
+  start(quorumCheckpoint: () => string | null): void {
+    this.generations?.start(quorumCheckpoint)
     this.monitor?.start()
     this.primary.space.start()
     for (const secondary of this.secondaries.values()) secondary.start()
@@ -106,6 +117,12 @@ export class NodeDisks {
       guarded.halt()
       space.halt()
     }
+  }
+
+  /** Call this after the logs are closed. */
+  close(): Promise<void> {
+    const settle = (): Promise<void> => this.whenWritesComplete()
+    return this.generations?.close().then(settle) ?? settle()
   }
 
   async whenWritesComplete(): Promise<void> {

@@ -64,6 +64,10 @@ export interface OnlineLogDir {
   readonly ballast?: Ballast
   /** A file that exists as long as the volume is mounted. The node checks it every second. */
   readonly probePath?: string
+  /** Identifies the volume, which may be that of the first directory. */
+  readonly device?: number | 'primary'
+  /** Ends the timeout of the disk's synchronous calls. Returns the error if one has timed out. */
+  readonly endStartup?: () => ClusterError | null
 }
 
 /** A directory with a `failure` is offline, and so are its replicas. */

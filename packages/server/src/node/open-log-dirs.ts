@@ -1,4 +1,4 @@
-import { type EmitEvent, must } from '@trimaran/common'
+import { type EmitEvent, must, type Uuid } from '@trimaran/common'
 import type { LogDirectoryOptions } from '@trimaran/log'
 import { LogDirs } from '@trimaran/log/log-dirs'
 import { type Image, isLogDirCordoned, supportsMultipleLogDirs } from '@trimaran/metadata'
@@ -20,17 +20,19 @@ export function openLogDirs(
   primaryOptions: LogDirectoryOptions,
   { disks, image, failed, emit }: Parts,
 ): LogDirs {
-  const onDisk = (directory: string, { guarded, space, hungDisk }: DiskStack) => ({
+  const onDisk = (id: Uuid, directory: string, { guarded, space, hungDisk }: DiskStack) => ({
+    id,
     path: directory,
+    isRestored: disks.generations?.restoredIds.has(id) === true,
     logs: { ...primaryOptions, directory, disk: guarded, diskCapacity: space },
     isHung: () => hungDisk.stall?.isHung === true,
   })
   const logDirs = new LogDirs({
-    primary: { id: config.directoryId, ...onDisk(config.logDirectory, disks.primary) },
+    primary: onDisk(config.directoryId, config.logDirectory, disks.primary),
     secondaries: secondaryLogDirs.map(each => {
       const { id, path } = each
       if ('failure' in each) return { id, path, logs: each.failure, isHung: () => false }
-      return { id, ...onDisk(path, must(disks.secondaries.get(path), 'the disk is missing').stack) }
+      return onDisk(id, path, must(disks.secondaries.get(path), 'the disk is missing').stack)
     }),
     isCordoned: path => isLogDirCordoned(image(), config.nodeId, path),
     mayUseSecondaries: () => supportsMultipleLogDirs(image()),
@@ -40,8 +42,10 @@ export function openLogDirs(
     if (index === 0) return failed(err)
     disks.secondaries.get(path)?.fail(err)
     const hint =
-      'repair or mount the disk and restart the node; if its data is gone, restart with ' +
-      `replaced.log.dir.ids=${id}`
+      err.code === 'WRONG_DIRECTORY'
+        ? 'mount the current disk and restart the node'
+        : 'repair or mount the disk and restart the node; if its data is gone, restart with ' +
+          `replaced.log.dir.ids=${id}`
     primaryOptions.logEvent('error', 'log directory is offline', { path, err, hint })
   }
   logDirs.onFailure(onFailure)
@@ -50,7 +54,22 @@ export function openLogDirs(
     if (disk !== undefined) disk.onFailure = error => dir.fail(error)
     onFailure(dir)
   }
+  const devices = new Map<string, number | string>([[config.logDirectory, 'primary']])
+  for (const each of secondaryLogDirs) {
+    if ('failure' in each) continue
+    devices.set(each.path, each.device ?? each.path)
+    // Recovery tolerates some read errors, so it may have completed despite a timeout.
+    const timeout = each.endStartup?.()
+    if (timeout) disks.secondaries.get(each.path)?.fail(timeout)
+  }
   const diskOf = (path: string): DiskStack => disks.diskOf(path)
-  disks.monitor = new LogDirMonitor({ nodeId: config.nodeId, logDirs, diskOf, image, emit })
+  disks.monitor = new LogDirMonitor({
+    nodeId: config.nodeId,
+    logDirs,
+    diskOf,
+    devices,
+    image,
+    emit,
+  })
   return logDirs
 }

@@ -57,12 +57,16 @@ export function verifiedCheckpoint(
   { vote, entries, snapshot }: DurableState,
   disk: DiskCalls,
   location: CheckpointLocation,
+  hasPartitionsElsewhere = (): boolean => false,
 ): QuorumCheckpoint | null {
   const recorded = readQuorumCheckpoint(disk, location)
   if (recorded === null) {
-    // A directory written with metadata format 1 has no checkpoint. If it has partitions but an
-    // empty metadata log, the node has been in a quorum and has lost that log.
-    const isLost = entries.length === 0 && snapshot === null && hasPartitions(disk, location)
+    // A replaced directory has no checkpoint, nor has one written with metadata format 1. A node
+    // with partitions but an empty metadata log has been in a quorum and has lost that log.
+    const isLost =
+      entries.length === 0 &&
+      snapshot === null &&
+      (hasPartitions(disk, location.logDirectory) || hasPartitionsElsewhere())
     return isLost ? { history: null, epoch: 0, committedOffset: 0 } : null
   }
   const [stored, checkpointed] = [vote.history, recorded.history]
@@ -76,7 +80,7 @@ export function verifiedCheckpoint(
   )
 }
 
-const hasPartitions = (disk: DiskCalls, { logDirectory }: CheckpointLocation): boolean =>
+export const hasPartitions = (disk: DiskCalls, logDirectory: string): boolean =>
   disk
     .list(logDirectory)
     .some(name => /-\d+$/.test(name) && disk.list(`${logDirectory}/${name}`).length > 0)
@@ -107,6 +111,14 @@ export class QuorumCheckpointWriter {
       this.#write()
   }
 
+  /** Returns what the next write stores, or null before the first update. */
+  readonly content = (): string | null => this.#latest && this.#format()
+
+  #format(): string {
+    const { directoryId } = this.#location
+    return `${JSON.stringify({ version: 0, directoryId, ...this.#latest })}\n`
+  }
+
   close(): void {
     this.#write()
     this.#cancelThrottle?.()
@@ -117,10 +129,8 @@ export class QuorumCheckpointWriter {
     this.#cancelThrottle?.()
     this.#cancelThrottle = null
     if (this.#latest === this.#written) return
-    const { directoryId } = this.#location
     this.#written = this.#latest
-    const text = `${JSON.stringify({ version: 0, directoryId, ...this.#latest })}\n`
-    this.#disk.replaceFile(checkpointPath(this.#location), Buffer.from(text))
+    this.#disk.replaceFile(checkpointPath(this.#location), Buffer.from(this.#format()))
     const untilMs = this.#clock.monotonicMs() + writeIntervalMinMs
     this.#cancelThrottle = this.#clock.wakeAt(untilMs, () => this.#write())
   }

@@ -1,8 +1,10 @@
-import { ClusterError, type EmitEvent, type NewEvent } from '@trimaran/common'
+import { type AsyncDisk, ClusterError, type EmitEvent, type NewEvent } from '@trimaran/common'
+import { incarnationFileName } from '@trimaran/log'
 import type { Settings } from '@trimaran/metadata'
 import { PendingCalls } from '@trimaran/storage/pending-calls'
 import { type DiskPorts, type DiskStack, createDiskStack } from './disk-stack.ts'
 import type { ClusterNodeOptions, OnlineLogDir } from './node-options.ts'
+import { hasPartitions } from './quorum-checkpoint.ts'
 
 const probeIntervalMs = 1_000
 /**
@@ -57,6 +59,23 @@ export class SecondaryDisk {
     return this.#hasFailed
   }
 
+  /** For a node without metadata. Warns and returns true if this directory has partitions. */
+  reportOrphanedPartitions(): boolean {
+    const { path } = this.#directory
+    try {
+      if (!hasPartitions(this.stack.guarded, path)) return false
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error
+      // An unreadable directory may have some.
+      this.fail(error)
+    }
+    const hint =
+      'the node waits for the metadata of its quorum; if it was the only voter, mount its ' +
+      'original first log directory, or run trimaran quorum recover to rebuild the topics'
+    this.#ports.logEvent('warn', 'log directory has partitions without metadata', { path, hint })
+    return true
+  }
+
   start(): void {
     if (this.#hasFailed) return
     this.stack.space.start()
@@ -81,7 +100,23 @@ export class SecondaryDisk {
     this.#hasFailed = true
     this.stack.guarded.fail(error)
     this.stack.space.halt()
+    if (error.code !== 'WRONG_DIRECTORY') void this.#removeIncarnationMarker()
     this.onFailure(error)
+  }
+
+  /**
+   * Keeps the next process from trusting this directory's page cache. The placement file records
+   * the failure too, but only after the broker has registered, and after two fsyncs.
+   */
+  async #removeIncarnationMarker(): Promise<void> {
+    const { disk, path } = this.#directory
+    try {
+      if ('removeFileAsync' in disk)
+        await (disk as AsyncDisk).removeFileAsync(`${path}/${incarnationFileName}`)
+    } catch (error) {
+      // The disk has failed, so this often fails too.
+      if (!(error instanceof ClusterError)) this.#ports.failed(error)
+    }
   }
 
   /**

@@ -6,8 +6,9 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } from '@trimaran/broker'
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
+import { readGenerationFile } from '@trimaran/log/generation-file'
 import { Settings } from '@trimaran/metadata'
-import { compareLogs, descendsFrom, takesPrecedence, legacyHistoryId } from '@trimaran/raft'
+import { compareLogs, descendsFrom, takesPrecedence, legacyHistoryId, type QuorumCheckpoint } from '@trimaran/raft'
 import {
   checkPrimaryDirectory,
   type DirectoryIdentity,
@@ -81,7 +82,7 @@ export async function planRecovery(
       `${dataDirectory} is not the data directory of a node: it has no meta.properties`,
     )
   }
-  const { paths, missingLogDirs } = findLogDirs(nodeConfig)
+  const { paths, present, missingLogDirs } = findLogDirs(nodeConfig)
   const source =
     from === undefined ? nodeConfig.metadataDirectory : findMetadataStore(from, identity)
   const { durable, problem } = await readStore(source)
@@ -96,7 +97,7 @@ export async function planRecovery(
       `the partitions in ${dataDirectory} belong to quorum history ${checkpointHistory}, but ${source} belongs to ${history}, a quorum that was bootstrapped or recovered separately; recover on a node whose partitions and metadata log come from the same quorum`,
     )
   }
-  const knownOffset = checkpoint?.committedOffset ?? 0
+  const knownOffset = Math.max(checkpoint?.committedOffset ?? 0, ...present.map(each => offsetKnownTo(each, history)))
   const isMetadataIncomplete =
     problem !== null || storedLog.lastEpoch === 0 || storedLog.endOffset < knownOffset
   const stored = isMetadataIncomplete ? allStoredPartitions(paths) : []
@@ -141,6 +142,14 @@ export async function planRecovery(
   }
 }
 
+/** A secondary directory knows of later metadata if the first was restored from a backup. */
+function offsetKnownTo(directory: { id: string; path: string }, history: string | null): Offset {
+  const file = readGenerationFile({ ...directory, disk: new NodeDisk('.') })
+  if (file instanceof ClusterError || file.quorumCheckpoint === null) return 0
+  const checkpoint = JSON.parse(file.quorumCheckpoint) as QuorumCheckpoint
+  return checkpoint.history === history ? checkpoint.committedOffset : 0
+}
+
 const areRelated = (a: string, b: string): boolean =>
   a === b || descendsFrom(a, b) || descendsFrom(b, a)
 
@@ -151,6 +160,7 @@ function findLogDirs({ dataDirectory, logDirs: given, replacedLogDirIds }: Recov
   const { present, missing } = findSecondaryLogDirs({ logDirs, replacedLogDirIds })
   return {
     paths: [dataDirectory, ...present.map(({ path }) => path)] as const,
+    present,
     missingLogDirs: missing.filter(({ replicaCount }) => replicaCount !== 0),
   }
 }

@@ -1,3 +1,4 @@
+import { incarnationFileName } from '@trimaran/log'
 import { apis, errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
 import { formatPlacementFile } from '../../../log/src/jbod/placement-file.ts'
@@ -66,7 +67,7 @@ test('a topic recreated while a directory is away does not serve old records (KA
   await nodes.stop(1)
   await nodes.boot(1)
   expect(await nodes.values()).toBe('new')
-  expect(nodes.folders(1)).toEqual(['logs/orders-0', expect.stringMatching(/^second.*-stray$/)])
+  expect(nodes.folders(1)).toEqual(['logs/orders-0'])
 })
 
 test('without a controller, only the leader of a failed replica stops (KAFKA-15649)', async () => {
@@ -230,4 +231,79 @@ test('a hung directory is described as offline, and is no target for a move', as
   // Cancelling a move needs the replica's current directory.
   expect(results[1].topics).toMatchObject([{ name: 'orders' }])
   expect(await nodes.move(2, 'second')).toBe(0)
+})
+
+test.each([1, 3])('a deletion is remembered for a failed directory, with %i nodes', async count => {
+  const nodes = await TwoDisks.start(count)
+  nodes.failSecond(1)
+  await nodes.send('orders', 'x')
+  await nodes.ask(1, 'deleteTopics', { topics: [{ name: 'orders', topicId: null }] })
+  await nodes.until(() => nodes.node(1).image.deletions.size === 0)
+  nodes.crash(1, 'lose-all')
+  await nodes.boot(1, { isMounted: false })
+  await nodes.stop(1)
+  await nodes.boot(1)
+  expect(nodes.folders(1)).toEqual([])
+})
+
+test('a failure is remembered although the node is killed before its placement file is saved', async () => {
+  const nodes = await TwoDisks.start(1)
+  nodes.hang(1, ['write', 'sync'])
+  nodes.second(1).fault = operation => (operation === 'append' ? 'DISK_FAILED' : null)
+  expect(nodes.second(1).exists(`second/${incarnationFileName}`)).toBe(true)
+  await nodes.send('orders', 'x')
+  expect(nodes.second(1).exists(`second/${incarnationFileName}`)).toBe(false)
+})
+
+test('produces for a stalled directory release the request memory beyond its share', async () => {
+  const settings = { 'queued.max.request.bytes': '2000000', 'replica.lag.time.max.ms': '30000' }
+  const nodes = await TwoDisks.start(1, {}, settings)
+  const codes = []
+  const send = () =>
+    void nodes.startSend('orders', 'x'.repeat(600_000)).then(code => codes.push(code))
+  nodes.held.set(1, [])
+  send()
+  await nodes.run(3_000)
+  expect(codes).toEqual([])
+  send()
+  await nodes.run(2_200)
+  expect(codes).toEqual([errorCodes.REQUEST_TIMED_OUT, errorCodes.REQUEST_TIMED_OUT])
+  expect(await nodes.send('orders', 'x')).toBe(errorCodes.KAFKA_STORAGE_ERROR)
+  expect(await nodes.send('kept', 'd')).toBe(0)
+  nodes.resumeSecond(1)
+  await nodes.run(100)
+  expect(await nodes.send('orders', 'd')).toBe(0)
+})
+
+test('produces that wait for a follower are not taken for a stalled directory', async () => {
+  const settings = { 'queued.max.request.bytes': '2000000', 'replica.lag.time.max.ms': '30000' }
+  const nodes = await TwoDisks.start(2, {}, settings)
+  nodes.held.set(2, [])
+  const sends = [1, 2].map(() => nodes.startSend('orders', 'x'.repeat(600_000)))
+  await nodes.run(4_500)
+  nodes.resumeSecond(2)
+  expect(await nodes.settle(Promise.all(sends))).toEqual([0, 0])
+})
+
+test('directories on one volume count its space once', async () => {
+  const nodes = await TwoDisks.start(1)
+  for (const disk of [nodes.disk(1), nodes.second(1)]) disk.capacityBytes = 1e9
+  for (const [device, totalBytes] of [
+    [7, 2e9],
+    ['primary', 1e9],
+  ]) {
+    await nodes.stop(1)
+    nodes.machine(1).second.device = device
+    await nodes.boot(1)
+    expect(nodes.node(1).statusSources().logDirs.sizes.totalBytes).toBe(totalBytes)
+  }
+})
+
+test('the long removal of a moved log is not reported as a slow disk', async () => {
+  const nodes = await TwoDisks.start(1)
+  nodes.second(1).removeDirectory = () => new Promise(resolve => nodes.clock.after(5_000, resolve))
+  await nodes.move(1, 'logs')
+  await nodes.run(3_000)
+  expect(nodes.folders(1)).toEqual(['logs/orders-0', expect.stringMatching(/-delete$/)])
+  expect(nodes.node(1).statusSources().logDirs.describe()[1].waitMs).toBe(0)
 })

@@ -1,17 +1,20 @@
+import { execFileSync } from 'node:child_process'
 import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { Prng, randomUuid } from '@trimaran/common'
 import { checkPrimaryDirectory } from '@trimaran/config/data-directory'
 import { loadConfig } from '@trimaran/config/server-config'
 import { formatPlacementFile, parsePlacementFile } from '@trimaran/log/placement-file'
-import { beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { openDiskStorage } from '../../src/node-storage.ts'
+import { readPlacementFile } from '../../src/stored-log-dirs.ts'
 
 const random = new Prng(1)
 let root, a, b, c, ids
 
-async function open(paths, settings = {}) {
-  const config = loadConfig({ overrides: { 'log.dirs': paths.join(), ...settings } })
+async function open(paths, settings = {}, changes = {}) {
+  const overrides = { 'log.dirs': paths.join(), ...settings }
+  const config = { ...loadConfig({ overrides }), ...changes }
   const clusterId = checkPrimaryDirectory(config)
   const storage = await openDiskStorage({ ...config, clusterId, random, onFailure: () => {} })
   await storage.close()
@@ -31,9 +34,9 @@ beforeEach(async () => {
   return () => fs.rmSync(root, { recursive: true })
 })
 
-test('spaces, repeats, links and a new order find the same directories', async () => {
+test('spaces, repeats, a trailing comma, links and a new order find the same directories', async () => {
   fs.symlinkSync(b, `${root}/link`)
-  const opened = await open([a, ` ${c}/ `, `${root}/link`, c])
+  const opened = await open([a, ` ${c}/ `, `${root}/link`, c, ' '])
   expect(opened.map(({ id }) => id)).toEqual([ids[0], ids[2], ids[1]])
   expect(failures(opened)).toEqual([])
 })
@@ -42,7 +45,7 @@ test('overlapping, misplaced, copied and foreign directories are rejected by pat
   fs.symlinkSync(b, `${root}/link`)
   await expect(open([a, b, `${root}/link`])).rejects.toThrow(`link is the same directory as ${b}`)
   await expect(open([a, `${root}/link/x`, b])).rejects.toThrow(`link/x is inside ${b}`)
-  await expect(open([a, b, ''])).rejects.toThrow(`${b}, for configuration log.dirs`)
+  await expect(open(['', a, b])).rejects.toThrow(`${b} for configuration log.dirs`)
   await expect(open([b, a])).rejects.toThrow(`${a} is the first log directory`)
   await expect(open([b])).rejects.toThrow(`${b} is not this node's first`)
   await expect(open([a, b], { 'metadata.log.dir': `${b}/m` })).rejects.toThrow(`is in ${b}`)
@@ -75,6 +78,64 @@ test('an unmounted first directory stops startup until it is declared replaced',
   expect(fs.existsSync(a)).toBe(false)
   await open([a, b], { 'replaced.log.dir.ids': ids[0] })
   expect((await open([a, b]))[1].id).toBe(ids[1])
+})
+
+test('a replaced directory that returns is guarded again', async () => {
+  const consent = { 'replaced.log.dir.ids': ids[1] }
+  const [, returned] = await open([a, b, c], consent)
+  expect(readPlacementFile(a).replicas[0].directoryId).toBe(returned.id)
+  fs.renameSync(b, `${root}/unmounted`)
+  expect(failures(await open([a, b, c], consent))).toEqual([expect.stringContaining(`${b} has no`)])
+  expect(failures(await open([a, b, c], { 'replaced.log.dir.ids': returned.id }))).toEqual([])
+})
+
+test('a first directory that stays in use although declared replaced is guarded again', async () => {
+  const consent = { 'replaced.log.dir.ids': ids[0] }
+  await open([a, b], consent)
+  fs.renameSync(a, `${root}/unmounted`)
+  await expect(open([a, b], consent)).rejects.toThrow(`replaced.log.dir.ids=${ids[0]}.2`)
+  await open([a, b], { 'replaced.log.dir.ids': `${ids[0]}.2` })
+})
+
+test('a replaced first directory can be appended, but cannot displace its successor', async () => {
+  const [old, consent] = [`${root}/old`, { 'replaced.log.dir.ids': ids[0] }]
+  fs.renameSync(a, old)
+  await expect(open([a, b, old], consent)).rejects.toThrow(`${old} is the first log directory`)
+  await open([a, b], consent)
+  await expect(open([old, b], consent)).rejects.toThrow(`is not at ${old}`)
+  await expect(open([a, b, old])).rejects.toThrow(`replaced.log.dir.ids=${ids[0]}`)
+  const { id } = (await open([a, b, old], consent))[2]
+  expect(id).not.toBe(ids[0])
+  expect((await open([a, b, old]))[2]).toMatchObject({ id, disk: expect.anything() })
+  expect(fs.existsSync(`${old}/quorum/level`)).toBe(true)
+})
+
+/** Reading a named pipe blocks like a hung disk, until the test ends. */
+function hangOn(path) {
+  fs.rmSync(path, { force: true })
+  execFileSync('mkfifo', [path])
+  const writer = fs.openSync(path, 'r+')
+  onTestFinished(() => fs.closeSync(writer))
+}
+
+test('a directory that hangs while it is identified stays offline', async () => {
+  hangOn(`${b}/meta.properties`)
+  const opened = await open([a, b], {}, { logDirTimeoutMs: 300 })
+  expect(failures(opened)).toEqual([expect.stringContaining(`${b} is hung`)])
+})
+
+test('a call that hangs during recovery fails that directory only', async () => {
+  const [, hung, healthy] = await open([a, b, c], {}, { logDirTimeoutMs: 2_000 })
+  hangOn(`${b}/checkpoint`)
+  expect(() => hung.disk.readFile('checkpoint')).toThrow(`${b} is hung`)
+  expect(hung.endStartup().code).toBe('DISK_FAILED')
+  const file = healthy.disk.open('segment', { create: true })
+  file.append([Buffer.from('ab'), Buffer.from('c')])
+  expect(String(file.read(1, 5))).toBe('bc')
+  expect(healthy.disk.list('absent')).toEqual([])
+  expect(healthy.endStartup()).toBeNull()
+  expect(String(await file.readAsync(0, 5))).toBe('abc')
+  file.close()
 })
 
 test('a deleted placement file is rebuilt only with all directories', async () => {

@@ -78,6 +78,12 @@ export class TwoDisks extends BadDisks {
     this.crash(id)
   }
 
+  /** Sets the `restored.log.dir.ids` that an error suggests. */
+  acceptRestore(error) {
+    const [, token] = /restored\.log\.dir\.ids=(\S+:\d+)/.exec(error.message)
+    this.properties = new Map([...this.properties, ['restored.log.dir.ids', token]])
+  }
+
   failSecond(id) {
     this.second(id).fault = () => 'DISK_FAILED'
   }

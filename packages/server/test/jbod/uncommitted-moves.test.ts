@@ -137,3 +137,32 @@ test('the target of an uncommitted move reports no loss if the source loses its 
   expect(nodes.logged.filter(({ reason }) => reason === 'missingDirectory')).toEqual([])
   expect(nodes.replica(1).log.logEndOffset).toBeGreaterThanOrEqual(2)
 })
+
+test('the only replica returns to its source if the target fails during the switch-over', async () => {
+  const nodes = await TwoDisks.start(1)
+  await failAfterSwitchOver(nodes)
+  await nodes.until(() => nodes.partition('kept').leader === 1, 3_000)
+  expect(await nodes.send('kept', 'd')).toBe(0)
+  expect(await nodes.values('kept')).toBe('abcd')
+  nodes.crash(1)
+  await nodes.boot(1)
+  expect(await nodes.values('kept')).toBe('abcd')
+  expect(nodes.folders(1, 'kept')).toEqual(['logs/kept-0'])
+})
+
+test('a rediscovered folder joins the ISR only once its placement is durable (S1)', async () => {
+  const nodes = await TwoDisks.start()
+  await nodes.stop(2)
+  nodes.copyFolder(2, 'orders-0')
+  nodes.replaceSecond(2)
+  const [disk, resumed] = [nodes.disk(2), Promise.withResolvers()]
+  disk.writeFileAtomicAsync = async (path, content) => {
+    if (path.endsWith('placement')) await resumed.promise
+    return SimDisk.prototype.writeFileAtomicAsync.call(disk, path, content)
+  }
+  await nodes.boot(2)
+  await nodes.run(1_500)
+  expect(nodes.partition().isr).not.toContain(2)
+  resumed.resolve()
+  await nodes.until(() => nodes.partition().isr.includes(2), 3_000)
+})

@@ -516,9 +516,8 @@ export class WriteBehindDisk implements ServingDisk {
     // passed on.
     if (this.#hasFailed) await new Promise(() => {})
     // Removing a directory or copying a file takes many system calls, even on a healthy disk.
-    const isCopy = slots === this.#descriptors.copies
-    const isLong = isCopy || slots === this.#descriptors.removals
-    const watched = isCopy ? undefined : this.#slowDisk?.begin(action, path)
+    const isLong = slots === this.#descriptors.copies || slots === this.#descriptors.removals
+    const watched = isLong ? undefined : this.#slowDisk?.begin(action, path)
     const operation = isLong ? undefined : this.#hungDisk?.begin('write', path)
     if (file !== null) this.#descriptors.callStarted(file)
     try {

@@ -1,0 +1,195 @@
+/**
+ * Synchronous file system calls with a timeout. Startup reads and recovers the logs synchronously,
+ * and a thread that is blocked on a hung disk cannot be interrupted. A worker therefore makes each
+ * call while the caller waits, and is abandoned if the call does not return.
+ */
+import * as fs from 'node:fs'
+import { MessageChannel, receiveMessageOnPort, Worker } from 'node:worker_threads'
+import type { BlockingFs } from './blocking-fs.ts'
+
+/** A thread starts in about 30 ms. The rest is a margin for an overloaded machine. */
+const threadStartTimeoutMs = 10_000
+/** The steps of a normal startup share one thread. A later call starts another. */
+const threadLifetimeMs = 2_000
+/** The timeout counts whole waits of this length, so that a process pause is not disk time. */
+const waitSliceMs = 100
+
+const [idle, busy] = [0, 1]
+
+/** Inline, because loading a module file can need the main thread, which is blocked. */
+const workerSource = `
+const fs = require('node:fs')
+const { receiveMessageOnPort, workerData: { port, state } } = require('node:worker_threads')
+function read(fd, length, position) {
+  const bytes = Buffer.allocUnsafeSlow(length)
+  return bytes.subarray(0, fs.readSync(fd, bytes, 0, length, position))
+}
+for (;;) {
+  Atomics.store(state, 0, ${idle})
+  Atomics.notify(state, 0)
+  while (Atomics.load(state, 0) === ${idle}) Atomics.wait(state, 0, ${idle})
+  const [name, args] = receiveMessageOnPort(port).message
+  try {
+    const value = name === 'read' ? read(...args) : fs[name](...args)
+    port.postMessage({ value }, name === 'read' ? [value.buffer] : [])
+  } catch (error) {
+    port.postMessage({ error: { ...error, message: error.message } })
+  }
+}`
+
+interface Reply {
+  readonly value?: unknown
+  readonly error?: { readonly message: string }
+}
+
+class FsThread {
+  readonly #state = new Int32Array(new SharedArrayBuffer(4)).fill(busy)
+  readonly #channel = new MessageChannel()
+  readonly #worker: Worker
+
+  constructor() {
+    const port = this.#channel.port2
+    this.#worker = new Worker(workerSource, {
+      eval: true,
+      name: 'startup I/O',
+      execArgv: [],
+      env: {},
+      workerData: { port, state: this.#state },
+      transferList: [port],
+      // The main thread keeps using the descriptors after the worker has exited.
+      trackUnmanagedFds: false,
+    })
+    this.#worker.on('error', error => process.emitWarning(error))
+    this.#worker.unref()
+  }
+
+  get isBusy(): boolean {
+    return Atomics.load(this.#state, 0) === busy
+  }
+
+  /** Returns false after the timeout. */
+  waitUntilIdle(timeoutMs: number): boolean {
+    for (let waitedMs = 0; this.isBusy && waitedMs < timeoutMs;)
+      if (Atomics.wait(this.#state, 0, busy, waitSliceMs) === 'timed-out') waitedMs += waitSliceMs
+    return !this.isBusy
+  }
+
+  /** Returns null after the timeout. */
+  call(name: string, args: readonly unknown[], timeoutMs: number): Reply | null {
+    const port = this.#channel.port1
+    port.postMessage([name, args], [])
+    Atomics.store(this.#state, 0, busy)
+    Atomics.notify(this.#state, 0)
+    return this.waitUntilIdle(timeoutMs) ? (receiveMessageOnPort(port)?.message as Reply) : null
+  }
+
+  stop(): void {
+    void this.#worker.terminate()
+  }
+}
+
+/** Other runtimes do not promise that their workers share file descriptors. */
+let canStartThread = !('bun' in process.versions || 'deno' in process.versions)
+let current: FsThread | null = null
+/** The threads that timed out, by directory, so that later steps do not wait for it again. */
+const abandoned = new Map<string, FsThread>()
+
+/** Returns null if no thread is available. Calls then have no timeout. */
+function currentThread(): FsThread | null {
+  if (current !== null || !canStartThread) return current
+  try {
+    const thread = new FsThread()
+    setTimeout(() => {
+      if (current === thread) current = null
+      if (!thread.isBusy) thread.stop()
+    }, threadLifetimeMs).unref()
+    if (!thread.waitUntilIdle(threadStartTimeoutMs)) throw new Error('the thread did not start')
+    return (current = thread)
+  } catch (error) {
+    canStartThread = false
+    process.emitWarning(`a hung log directory can block startup: ${(error as Error).message}`)
+    return null
+  }
+}
+
+/** The calls on one directory. After one has timed out, all fail with ETIMEDOUT. */
+export class TimedFs {
+  readonly calls: BlockingFs
+  readonly #directory: string
+  readonly #timeoutMs: number
+  #hasTimedOut: boolean
+  #isEnabled: boolean
+
+  /** With an infinite timeout, the calls are made directly. */
+  constructor(directory: string, timeoutMs: number) {
+    this.#directory = directory
+    this.#timeoutMs = timeoutMs
+    this.#isEnabled = Number.isFinite(timeoutMs)
+    this.#hasTimedOut = abandoned.get(directory)?.isBusy === true
+    this.calls = new Proxy({} as BlockingFs, {
+      get: (_, name: keyof BlockingFs) =>
+        this.#isEnabled ? (...args: unknown[]) => this.#call(name, args) : fs[name],
+    })
+  }
+
+  /** Applies the same timeout to asynchronous work. */
+  async race<T>(work: () => Promise<T>): Promise<T> {
+    this.#throwIfTimedOut()
+    if (!this.#isEnabled) return work()
+    const { promise: timeout, reject } = Promise.withResolvers<never>()
+    let waitedMs = 0
+    const timer = setInterval(() => {
+      if ((waitedMs += waitSliceMs) < this.#timeoutMs) return
+      this.#hasTimedOut = true
+      reject(this.#timeoutError())
+    }, waitSliceMs)
+    return Promise.race([work(), timeout]).finally(() => clearInterval(timer))
+  }
+
+  /** Makes later calls directly. Returns the error if a call has timed out. */
+  disable(): Error | null {
+    if (this.#hasTimedOut) return this.#timeoutError()
+    this.#isEnabled = false
+    return null
+  }
+
+  #call(name: keyof BlockingFs, args: unknown[]): unknown {
+    this.#throwIfTimedOut()
+    const thread = currentThread()
+    if (thread === null) return Reflect.apply(fs[name], fs, args)
+    if (name === 'readSync') {
+      const [fd, into, offset, length, position] = args as Parameters<BlockingFs['readSync']>
+      const bytes = this.#send(thread, 'read', [fd, length, position]) as Uint8Array
+      into.set(bytes, offset)
+      return bytes.length
+    }
+    const value = this.#send(thread, name, args)
+    // A Buffer arrives from another thread as a plain Uint8Array.
+    return ArrayBuffer.isView(value)
+      ? Buffer.from(value.buffer, value.byteOffset, value.byteLength)
+      : value
+  }
+
+  #send(thread: FsThread, name: string, args: readonly unknown[]): unknown {
+    const reply = thread.call(name, args, this.#timeoutMs)
+    if (reply === null) {
+      current = null
+      abandoned.set(this.#directory, thread)
+      this.#hasTimedOut = true
+      throw this.#timeoutError()
+    }
+    if (reply.error !== undefined) throw Object.assign(new Error(reply.error.message), reply.error)
+    return reply.value
+  }
+
+  #throwIfTimedOut(): void {
+    if (this.#hasTimedOut) throw this.#timeoutError()
+  }
+
+  #timeoutError(): Error {
+    const message =
+      `${this.#directory} is hung: a call did not return within ${this.#timeoutMs} ms ` +
+      '(replica.lag.time.max.ms)'
+    return Object.assign(new Error(message), { code: 'ETIMEDOUT' })
+  }
+}
