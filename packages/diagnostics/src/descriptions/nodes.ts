@@ -275,7 +275,7 @@ export const nodeDescribers: Describers<
     severity: 'good',
   }),
   'disk.failed': event => ({
-    sentence: `${diskSubject(event)} failed or is missing`,
+    sentence: `${diskSubject(event)} ${event.facts.code === 'WRONG_DIRECTORY' ? 'is an outdated copy' : 'failed or is missing'}`,
     detail: displayName(event.facts.code),
     severity: 'bad',
     next: `It stays offline until the node restarts with the directory repaired, or with replaced.log.dir.ids=${displayName(event.facts.directoryId)}.`,

@@ -55,6 +55,7 @@ import {
   type CorruptLog,
   describeForSalvage,
   detectLoss,
+  findLoss,
   firstRecordEndOffset,
   type DataLoss,
   type LostPartitions,
@@ -256,11 +257,8 @@ export class LogDirectory {
     return this.#losses.values()
   }
 
-  lossOf({ topicId, topicName, partition }: InventoryLogId): DataLoss | undefined {
-    if (this.#losses.size === 0) return undefined
-    const lossWithId = (id: TopicId | null): DataLoss | undefined =>
-      this.#losses.get(toInventoryKey({ topicId: id, topicName, partition }))
-    return lossWithId(topicId) ?? lossWithId(null)
+  lossOf(log: InventoryLogId): DataLoss | undefined {
+    return findLoss(this.#losses, log)
   }
 
   trackFirstWrites(): void {

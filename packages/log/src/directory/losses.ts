@@ -12,7 +12,12 @@ import {
   worstCaseGaps,
 } from '../recovery/readable-log-state.ts'
 import type { LogIdentity, LogDescriptor } from './context.ts'
-import type { RecordedDataLoss, InventoryEntry, InventoryLogId } from './inventory-file.ts'
+import {
+  type RecordedDataLoss,
+  type InventoryEntry,
+  type InventoryLogId,
+  toInventoryKey,
+} from './inventory-file.ts'
 import type { PreviousRun } from './previous-run.ts'
 import type { Segments } from '../segment/segments.ts'
 
@@ -62,6 +67,17 @@ export function detectLoss(
     logEndOffset,
     isUnsyncedTailLoss: isOfUnsyncedTail,
   }
+}
+
+/** `losses` is keyed like the inventory. A loss that only a checkpoint revealed has no topic id. */
+export function findLoss(
+  losses: ReadonlyMap<string, DataLoss>,
+  { topicId, topicName, partition }: InventoryLogId,
+): DataLoss | undefined {
+  if (losses.size === 0) return undefined
+  const lossWithId = (id: TopicId | null): DataLoss | undefined =>
+    losses.get(toInventoryKey({ topicId: id, topicName, partition }))
+  return lossWithId(topicId) ?? lossWithId(null)
 }
 
 const toRecordedDataLoss = ({ logEndOffset, isUnsyncedTailLoss }: DataLoss): RecordedDataLoss => ({

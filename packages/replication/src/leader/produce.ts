@@ -9,7 +9,15 @@ import { RejectedWrites, type RejectedWritesServices } from './rejected-writes.t
 import { StalledProduces } from './stalled-produces.ts'
 
 type Context = Services<
-  'clock' | 'config' | 'fullDisks' | 'jbod' | 'metrics' | 'storageErrors' | 'table' | 'takeOffline' | 'timers'
+  | 'clock'
+  | 'config'
+  | 'fullDisks'
+  | 'jbod'
+  | 'metrics'
+  | 'storageErrors'
+  | 'table'
+  | 'takeOffline'
+  | 'timers'
 > &
   RejectedWritesServices
 

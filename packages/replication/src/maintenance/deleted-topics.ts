@@ -3,7 +3,7 @@ import { errorCodes } from '@trimaran/protocol'
 import type { Services } from '../services.ts'
 import { type NextRequest, RequestLoop } from '../request-loop.ts'
 
-type Context = Services<'brokerEpoch' | 'brokerId' | 'clock' | 'controller'>
+type Context = Services<'brokerEpoch' | 'brokerId' | 'clock' | 'controller' | 'jbod'>
 
 const timeoutMs = 5_000
 

@@ -8,7 +8,13 @@ import { consumerOffsetsTopic, shareGroupStateTopic, transactionStateTopic } fro
 import { ClusterError, type Offset, type Voter } from '@trimaran/common'
 import { readGenerationFile } from '@trimaran/log/generation-file'
 import { Settings } from '@trimaran/metadata'
-import { compareLogs, descendsFrom, takesPrecedence, legacyHistoryId, type QuorumCheckpoint } from '@trimaran/raft'
+import {
+  compareLogs,
+  descendsFrom,
+  takesPrecedence,
+  legacyHistoryId,
+  type QuorumCheckpoint,
+} from '@trimaran/raft'
 import {
   checkPrimaryDirectory,
   type DirectoryIdentity,
@@ -97,7 +103,10 @@ export async function planRecovery(
       `the partitions in ${dataDirectory} belong to quorum history ${checkpointHistory}, but ${source} belongs to ${history}, a quorum that was bootstrapped or recovered separately; recover on a node whose partitions and metadata log come from the same quorum`,
     )
   }
-  const knownOffset = Math.max(checkpoint?.committedOffset ?? 0, ...present.map(each => offsetKnownTo(each, history)))
+  const knownOffset = Math.max(
+    checkpoint?.committedOffset ?? 0,
+    ...present.map(each => offsetKnownTo(each, history)),
+  )
   const isMetadataIncomplete =
     problem !== null || storedLog.lastEpoch === 0 || storedLog.endOffset < knownOffset
   const stored = isMetadataIncomplete ? allStoredPartitions(paths) : []

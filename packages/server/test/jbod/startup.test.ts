@@ -7,6 +7,7 @@ import { loadConfig } from '@trimaran/config/server-config'
 import { formatPlacementFile, parsePlacementFile } from '@trimaran/log/placement-file'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { openDiskStorage } from '../../src/node-storage.ts'
+import { planRecovery } from '../../src/recovery/recovery-plan.ts'
 import { readPlacementFile } from '../../src/stored-log-dirs.ts'
 
 const random = new Prng(1)
@@ -108,6 +109,17 @@ test('a replaced first directory can be appended, but cannot displace its succes
   expect(id).not.toBe(ids[0])
   expect((await open([a, b, old]))[2]).toMatchObject({ id, disk: expect.anything() })
   expect(fs.existsSync(`${old}/quorum/level`)).toBe(true)
+})
+
+test('a recovery after the loss of the first directory finds the topics of the others', async () => {
+  fs.mkdirSync(`${b}/orders-0`)
+  fs.writeFileSync(`${b}/orders-0/partition.metadata`, `version: 0\ntopic_id: ${ids[2]}\n`)
+  fs.rmSync(a, { recursive: true })
+  await open([a, b], { 'replaced.log.dir.ids': ids[0] })
+  const plan = () => planRecovery(loadConfig({ overrides: { 'log.dirs': a } }))
+  expect((await plan()).rebuiltTopics).toEqual(['orders'])
+  fs.renameSync(b, `${root}/unmounted`)
+  expect((await plan()).missingLogDirs).toMatchObject([{ path: b }])
 })
 
 /** Reading a named pipe blocks like a hung disk, until the test ends. */
