@@ -238,7 +238,7 @@ export class ClusterNode {
   start(): void {
     const failStop = this.#failStop
     this.#events.started(this.#options.config.properties, () => this.raft.status)
-    this.#disks.start(this.#checkpoint.content)
+    this.#disks.start()
     this.#overrides = new OverrideMonitor(this.#options, this.#ports, this)
     this.#overrides.start()
     this.#addresses.addConfiguredPeers()
@@ -507,8 +507,10 @@ export class ClusterNode {
     this.#endpoint.onImage(image)
     this.#imageWaiters.onImage(image)
     this.#peerMonitor.lease.onMetadata()
-    if (!this.#startGate.isOpen && this.broker?.isRegisteredAndUnfenced === true)
+    if (!this.#startGate.isOpen && this.broker?.isRegisteredAndUnfenced === true) {
+      this.#disks.generations?.start(this.#checkpoint.content)
       this.#startGate.open()
+    }
   }
 
   #raftListener(): RaftListener {

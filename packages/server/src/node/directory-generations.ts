@@ -52,10 +52,9 @@ export class DirectoryGenerations {
   readonly #members: readonly Member[]
   /** The latest generation that is known to be durable in each directory. */
   readonly #durable = new Map<Uuid, number>()
-  /** Null until the node starts, so that a rejected start changes no generation. */
+  /** Null until `start`. */
   #quorumCheckpoint: (() => string | null) | null = null
   #cancelAdvance: (() => void) | null = null
-  #hasAppended = false
   #throttledUntilMs = -Infinity
 
   /** @throws ClusterError WRONG_DIRECTORY if the first directory is outdated */
@@ -114,14 +113,18 @@ export class DirectoryGenerations {
       )
   }
 
+  /**
+   * Call this when the broker begins to serve. Until then, the stored quorum checkpoints may be the
+   * only evidence that the node's metadata is incomplete.
+   */
   start(quorumCheckpoint: () => string | null): void {
     this.#quorumCheckpoint = quorumCheckpoint
+    this.onAppend()
   }
 
   /** Called for every append to a file, so it must stay cheap. */
   onAppend(): void {
     if (this.#cancelAdvance !== null || this.#quorumCheckpoint === null) return
-    this.#hasAppended = true
     const { clock } = this.#ports
     const nowMs = clock.monotonicMs()
     this.#throttledUntilMs =
@@ -137,7 +140,7 @@ export class DirectoryGenerations {
   /** Call this after the logs are closed. Any copy of the running node is then outdated. */
   async close(): Promise<void> {
     this.#cancelAdvance?.()
-    if (this.#hasAppended) this.#advance()
+    if (this.#quorumCheckpoint !== null) this.#advance()
     while (this.#members.some(({ writing }) => writing !== null))
       await Promise.all(this.#members.flatMap(({ writing }) => writing ?? []))
   }

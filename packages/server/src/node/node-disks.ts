@@ -98,8 +98,7 @@ export class NodeDisks {
     for (const { writeBehind } of this.#onlineDisks) writeBehind?.startWriteBehind()
   }
 
-  start(quorumCheckpoint: () => string | null): void {
-    this.generations?.start(quorumCheckpoint)
+  start(): void {
     this.monitor?.start()
     this.primary.space.start()
     for (const secondary of this.secondaries.values()) secondary.start()

@@ -100,7 +100,10 @@ export class SecondaryDisk {
     this.#hasFailed = true
     this.stack.guarded.fail(error)
     this.stack.space.halt()
-    if (error.code !== 'WRONG_DIRECTORY') void this.#removeIncarnationMarker()
+    // The timer does not fire on a halted node, which must not write.
+    const { clock } = this.#ports
+    if (error.code !== 'WRONG_DIRECTORY')
+      clock.wakeAt(clock.monotonicMs(), () => void this.#removeIncarnationMarker())
     this.onFailure(error)
   }
 

@@ -252,6 +252,7 @@ test('a failure is remembered although the node is killed before its placement f
   nodes.second(1).fault = operation => (operation === 'append' ? 'DISK_FAILED' : null)
   expect(nodes.second(1).exists(`second/${incarnationFileName}`)).toBe(true)
   await nodes.send('orders', 'x')
+  await nodes.run(10)
   expect(nodes.second(1).exists(`second/${incarnationFileName}`)).toBe(false)
 })
 

@@ -89,6 +89,21 @@ test('an accepted first directory rejoins as a new voter, and keeps later moves'
   await nodes.until(() => voterId() && voterId() !== nodes.machine(1).directoryId)
 })
 
+test('a sole voter with an accepted first directory waits, and keeps the evidence', async () => {
+  const nodes = await TwoDisks.start(1)
+  const { first, store } = await copyThenWrite(nodes)
+  const stored = () => Buffer.from(nodes.second(1).content('second/directory-generations'))
+  const before = stored()
+  nodes.disk(1).restore(first)
+  nodes.machine(1).store = store
+  nodes.acceptRestore(await nodes.boot(1).catch(error => error))
+  const node = nodes.start(1, [1], { properties: nodes.properties })
+  await nodes.run(3_000)
+  expect(node.hasBeenAdmitted).toBe(false)
+  await nodes.stop(1)
+  expect(stored()).toEqual(before)
+})
+
 test('a power loss, a hang or a corrupt generation file is not taken for an outdated copy', async () => {
   const nodes = await TwoDisks.start(1, { 'flush.messages': '1' })
   nodes.held.set(1, [])
