@@ -143,7 +143,7 @@ function isOfReplica(node: SimNode, replica: string, phrase: string): boolean {
 
 /** Distinguishes logged errors that an injected fault explains from those that fail the seed. */
 export class ExpectedErrors {
-  /** Logs that were legitimately found corrupt on restart. */
+  /** Logs that were legitimately found corrupt or unreadable on restart. */
   readonly #damaged = new Set<string>()
   /** For each partition, the highest offset up to which an operator has deleted segments. */
   readonly #prefixErased = new Map<string, number>()
@@ -165,6 +165,7 @@ export class ExpectedErrors {
     const erasedTo = this.#prefixErased.get(replica) ?? -1
     if (phrase === missingPrefix && node.disks.replicaFaults.operator.has(replica))
       this.#prefixErased.set(replica, Math.max(erasedTo, Number(fields['logStartOffset'])))
+    const isUnreadable = phrase === 'log cannot be read' && isOfReplica(node, replica, phrase)
     const isExpected =
       devices.some(device => isOfDisk(node, device, phrase, fields)) ||
       isOfReplica(node, replica, phrase) ||
@@ -176,7 +177,7 @@ export class ExpectedErrors {
       (phrase === 'node halts' && hasFailed(node, node.disks, err)) ||
       (phrase === 'tiered storage keeps failing' && ofStoreFaults.has(fields['reason'])) ||
       (histories.hasSecond && ofSecondQuorum.has(phrase))
-    if (isExpected && phrase === 'log damaged') this.#damaged.add(log)
+    if (isExpected && (phrase === 'log damaged' || isUnreadable)) this.#damaged.add(log)
     if (isExpected) return null
     // The product reports failures of its environment as a ClusterError. Any other error is a bug.
     if (err instanceof Error && !(err instanceof ClusterError)) return err
