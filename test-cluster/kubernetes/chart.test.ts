@@ -90,15 +90,14 @@ describe.skipIf(!helmIsThere)('the chart', () => {
     expect(warningsOf(await render({}, ...sets.split(' ')))).toEqual([])
   })
 
-  test('alerts on absent metrics if the cluster supports alerting rules', async () => {
+  test('alerts on absent metrics only on request, so that an upgrade needs no new permission', async () => {
     const metrics = { serviceMonitor: { enabled: true } }
     const supported = ['--api-versions', 'monitoring.coreos.com/v1/PrometheusRule']
-    expect(await render({ metrics }, ...supported)).toContain(
+    expect(await render({ metrics }, ...supported)).not.toContain('PrometheusRule')
+    metrics.serviceMonitor.alertIfAbsent = true
+    expect(await render({ metrics })).toContain(
       'expr: absent(trimaran_health_status{job="kafka-pods", namespace="shop"})',
     )
-    expect(await render({ metrics })).not.toContain('PrometheusRule')
-    metrics.serviceMonitor.alertIfAbsent = false
-    expect(await render({ metrics }, ...supported)).not.toContain('PrometheusRule')
   })
 
   test('trusts no loopback request, and scrapes over TLS if the HTTP port has it', async () => {

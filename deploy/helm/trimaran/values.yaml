@@ -158,8 +158,8 @@ metrics:
     # Create a ServiceMonitor for the Prometheus Operator.
     enabled: false
     # Also create a PrometheusRule, with the same labels, that fires while no node reports metrics.
-    # It is omitted if the cluster lacks that resource type.
-    alertIfAbsent: true
+    # Recommended. It is opt-in, because the installer needs permission to create that resource.
+    alertIfAbsent: false
     interval: 30s
     labels: {}
 

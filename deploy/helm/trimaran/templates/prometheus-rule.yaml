@@ -1,7 +1,5 @@
 {{- $monitor := .Values.metrics.serviceMonitor }}
-{{- /* Some collectors install the ServiceMonitor resource type without PrometheusRule. */}}
-{{- $isSupported := .Capabilities.APIVersions.Has "monitoring.coreos.com/v1/PrometheusRule" }}
-{{- if and $monitor.enabled $monitor.alertIfAbsent $isSupported }}
+{{- if and $monitor.enabled $monitor.alertIfAbsent }}
 {{- $name := include "trimaran.name" . }}
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
