@@ -62,3 +62,44 @@ test('a read error during a salvage drops nothing and does not fail the director
   await bench.restart()
   expect(bench.readAll()).toEqual(records)
 })
+
+/** Makes the matching paths inaccessible, including directory listings. Returns the undo. */
+function denyAccess({ disk }: Bench, pattern: RegExp, code: string): () => void {
+  const list = disk.list.bind(disk)
+  disk.fault = (operation, path) => {
+    if (operation !== 'rename' && pattern.test(path))
+      throw new ClusterError('DISK_FAILED', `${operation} ${path}: ${code}`, { cause: { code } })
+    return null
+  }
+  disk.list = path => disk.fault('list', path) ?? list(path)
+  return () => void Object.assign(disk, { list, fault: () => null })
+}
+
+test.each([
+  ['a segment', 'EIO', /orders-0.*\/0+\.log$/],
+  ['every file of a log', 'EACCES', /orders-0.*\//],
+  ['a partition directory', 'EACCES', /orders-0/],
+  ['a partition directory', 'EIO', /orders-0/],
+])('if %s fails to open with %s, only that log is offline', async (_, code, pattern) => {
+  const bench = tenBatches()
+  const records = bench.readAll()
+  await bench.restart()
+  const allowAccess = denyAccess(bench, pattern, code)
+  bench.kill('process')
+  expect(bench.directory.corruptLog(topicId, 0).error.systemCode).toBe(code)
+  allowAccess()
+  await bench.restart()
+  expect(bench.readAll()).toEqual(records)
+
+  denyAccess(bench, pattern, code)
+  bench.kill('process')
+  bench.directory.quarantine(topicId, 0)
+  await bench.restart()
+  expect(bench.disk.list('data').filter(name => name.endsWith('-stray'))).toHaveLength(1)
+})
+
+test('a read-only file system is not blamed on a log', () => {
+  const bench = tenBatches()
+  denyAccess(bench, /\.log$/, 'EROFS')
+  expect(() => bench.kill('process')).toThrow(errorWith('DISK_FAILED'))
+})

@@ -6,7 +6,7 @@
 import { ClusterError, type ServingDisk, type TopicId } from '@trimaran/common'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
 import { isSingleBit } from '../segment/header-validator.ts'
-import { systemCodeOf } from '../segment/read-error.ts'
+import { isAccessError } from '../segment/read-error.ts'
 import { encodeText, decodeText } from './checkpoints.ts'
 import type { LogContext, LogIdentity, LogDescriptor } from './context.ts'
 import * as names from './file-names.ts'
@@ -48,7 +48,14 @@ export function identifyLogDirectory(
   if (matchesDirectory(stored) && !differsInOneBit(stored, topicId))
     return { ...log, topicId: stored }
   if (isFile(disk, directory)) return null
-  if (!matchesDirectory(topicId) || !hasRecords(disk, directory)) return { ...log, topicId: null }
+  if (!matchesDirectory(topicId)) return { ...log, topicId: null }
+  try {
+    if (!hasRecords(disk, directory)) return { ...log, topicId: null }
+  } catch (error) {
+    // Opening the log fails in the same way, and takes only this replica offline.
+    if (isAccessError(error)) return { ...log, topicId }
+    throw error
+  }
   disk.replaceFile(
     path,
     encodeText(names.formatPartitionMetadata(topicId, isAlias ? topicName : null)),
@@ -63,11 +70,10 @@ export function readPartitionMetadata(
   path: string,
   isInInventory: boolean,
 ): string {
-  if (!disk.exists(path)) return ''
   try {
-    return decodeText(disk.readFile(path))
+    return disk.exists(path) ? decodeText(disk.readFile(path)) : ''
   } catch (error) {
-    if (isInInventory && error instanceof ClusterError && systemCodeOf(error) === 'EIO') return ''
+    if (isInInventory && isAccessError(error)) return ''
     throw error
   }
 }

@@ -24,7 +24,6 @@ import {
 import { Salvage } from '../recovery/salvage.ts'
 import { CorruptLogError } from '../recovery/readable-log-state.ts'
 import { describeUnreadableLog } from '../recovery/unreadable-log.ts'
-import { isUnreadable } from '../segment/read-error.ts'
 import { StartMarker } from '../segment/start-marker.ts'
 import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
@@ -516,13 +515,12 @@ export class LogDirectory {
     }
     this.#context.directoryNames.register(log, found)
     const recorded = previous.markFound(log)
-    if (previous.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
     const closed = { context: this.#context, log, directory: path }
     try {
+      if (previous.wasEarlierRelease) new StartMarker(this.#disk, path).discard()
       const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
       this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
     } catch (error) {
-      if (!isUnreadable(error)) throw error
       const unreadable = describeUnreadableLog(closed, recorded, error)
       this.#corruptLogs.set(partitionKey(topicId, partition), unreadable)
     }

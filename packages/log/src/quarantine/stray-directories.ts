@@ -1,6 +1,7 @@
 import { ClusterError, dataLossReportWindowMs, type Offset, Semaphore } from '@trimaran/common'
 import type { LogContext, LogIdentity } from '../directory/context.ts'
 import { parseSegmentFileName, suffixedDirectoryName } from '../directory/file-names.ts'
+import { isAccessError } from '../segment/read-error.ts'
 import {
   draftMetadataFileName,
   isExpirable,
@@ -85,11 +86,11 @@ export class StrayDirectories {
     if (parsedName === null) return
     const { disk } = this.#context
     const path = `${this.#directory}/${name}`
-    const names = disk.list(path)
-    if (names.includes(draftMetadataFileName)) return this.#context.removeDirectory(path)
     let sizeBytes = 0
     let bytes: Uint8Array | null = null
     try {
+      const names = disk.list(path)
+      if (names.includes(draftMetadataFileName)) return this.#context.removeDirectory(path)
       for (const each of names) {
         if (parseSegmentFileName(each)?.kind !== 'log') continue
         const file = disk.open(`${path}/${each}`)
@@ -135,7 +136,7 @@ export class StrayDirectories {
    */
   quarantineLog(
     { from, to }: { readonly from: string; readonly to: string },
-    log: LogIdentity & Partial<OpenLog>,
+    log: LogIdentity & Partial<OpenLog> & { readonly error?: ClusterError },
     reason: StrayReason,
   ): void {
     const { disk, clock, logEvent } = this.#context
@@ -153,9 +154,11 @@ export class StrayDirectories {
       sizeBytes: log.sizeBytes ?? null,
       restoredAtMs: null,
     }
+    // A failed write into an inaccessible directory would fail the whole log directory.
+    const isInaccessible = isAccessError(log.error)
     // `from` may be a plain file that occupies the name of a partition directory being created.
-    const hasFiles = disk.list(from).length > 0
-    if (hasFiles)
+    const hasFiles = isInaccessible || disk.list(from).length > 0
+    if (hasFiles && !isInaccessible)
       disk.replaceFile(`${from}/${strayMetadataFileName}`, formatStrayMetadata(metadata))
     disk.rename(from, to)
     if (hasFiles && metadata.sizeBytes !== 0) this.add(to, metadata)

@@ -48,3 +48,9 @@ export const systemCodeOf = (error: ClusterError): string =>
 /** True for a read error that the file caused, and not a lack of resources. */
 export const isUnreadable = (error: unknown): error is ReadError =>
   error instanceof ReadError && error.unreadable !== null
+
+/** Unlike EROFS or a timeout, these errors can affect a single file or directory. */
+const accessErrors = new Set(['EACCES', 'EPERM', 'EIO', 'ENOENT', 'EISDIR', 'ELOOP'])
+
+export const isAccessError = (error: unknown): error is ClusterError =>
+  error instanceof ClusterError && accessErrors.has(systemCodeOf(error))
