@@ -1,6 +1,7 @@
 /** Bit flips in the fields and files that no checksum covers. */
 import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
+import { checkLog } from '../src/scrub/check-log.ts'
 import { batch, Bench, errorWith, headersIn, topicId } from './support.ts'
 
 const layouts = {
@@ -122,3 +123,68 @@ test.each(['leader-epoch-checkpoint', 'partition.metadata'])(
     }
   },
 )
+
+test.each(Object.entries(layouts))(
+  'a sequential reader of a %s log reports a wrong offset after the index is evicted',
+  (layout, offsets) => {
+    for (const at of [1, 4, 5]) {
+      for (const bit of offsetBits) {
+        const { bench, flip } = filled(offsets)
+        const read = offset => bench.read(offset, { maxBytes: 1, minOneBatch: true })
+        const segment = bench.log.fileState.segments.at(Math.floor(at / 3))
+        const nextOffset = headersIn(read(offsets[at - 1]))[0].lastOffset + 1
+        segment.unload()
+        expect(headersIn(read(nextOffset))[0].baseOffset).toBe(offsets[at])
+        expect(segment.indexes === null).toBe(layout === 'contiguous')
+        segment.unload()
+        flip(at, bit)
+        expect(() => read(nextOffset), `batch ${at}, bit ${bit}`).toThrow(errorWith('CORRUPT'))
+      }
+    }
+  },
+)
+
+test('the scrubber indexes the gaps that an earlier release did not', async () => {
+  const offsets = layouts.compacted
+  const { bench, flip } = filled(offsets)
+  const { segments } = bench.log.fileState
+  for (const index of [0, 1]) {
+    const snapshot = await segments.readAsync(() =>
+      segments.snapshotContentAt(segments.at(index + 1).baseOffset),
+    )
+    segments.at(index).indexes.offsets.truncateTo(index)
+    segments.writeSummary(segments.at(index), snapshot)
+  }
+  await bench.restart()
+  const result = await checkLog(bench.log, { repairsDerivedFiles: true })
+  expect(result).toMatchObject({ badRanges: [], badFiles: [] })
+  await bench.restart()
+  for (let at = 0; at < 6; at++) {
+    for (const bit of offsetBits) {
+      flip(at, bit)
+      expect(consume(bench, 10_000)).toEqual([...offsets.slice(0, at), 'CORRUPT'])
+      flip(at, bit)
+    }
+  }
+  expect(consume(bench, 1)).toEqual(offsets)
+  expect(bench.events.map(({ phrase }) => phrase)).not.toContain('segment indexes rebuilt')
+})
+
+test('a replica seals the compacted records that it has copied, so that recovery can check them', () => {
+  const { bench, flip } = filled(layouts.compacted)
+  bench.log.config = { ...bench.config, cleanupCompact: true }
+  bench.checkpointHighWatermark(bench.log.logEndOffset)
+  bench.log.maybeRollByAge(0)
+  flip(7, 57)
+  bench.kill('process')
+  expect(bench.directory.corruptLog(topicId, 0).error.message).toContain('differs from the index')
+})
+
+test('a corrupt length is not mistaken for a batch that exceeds the fetch limit', async () => {
+  const { bench, flip } = filled(layouts.contiguous)
+  await bench.restart()
+  const read = maxBytes => bench.read(0, { maxBytes, minOneBatch: false })
+  expect(read(batchBytes - 1)).toHaveLength(0)
+  flip(0, 11 * 8 + 7)
+  expect(() => read(batchBytes)).toThrow(errorWith('CORRUPT'))
+})

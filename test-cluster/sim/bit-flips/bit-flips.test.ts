@@ -290,3 +290,33 @@ test('a read error during recovery affects one replica, which is rebuilt', async
     )
   })
 })
+
+test('a replica whose directory is inaccessible at startup is rebuilt', async () => {
+  using cluster = new FlipCluster(1)
+  await cluster.run(90_000, async () => {
+    const [victim, producer] = [cluster.node(victimId), new Producer(cluster, new Prng(1))]
+    await cluster.start()
+    await producer.start()
+    await producer.fill()
+    await cluster.stopNode(victim)
+    const { logs: disk } = victim.disks
+    const [fault, list] = [disk.fault, disk.list.bind(disk)]
+    const strays = () => list('logs').filter(name => name.endsWith('-stray'))
+    const checkAccess = path => {
+      if (path.startsWith(`logs/${strays()[0] ?? 'delete-0'}/`))
+        throw new ClusterError('DISK_FAILED', `${path}: EACCES`, { cause: { code: 'EACCES' } })
+    }
+    disk.list = path => checkAccess(`${path}/`) ?? list(path)
+    disk.fault = (operation, path, ...rest) => checkAccess(path) ?? fault(operation, path, ...rest)
+    for (let starts = 0; starts < 2; starts++) {
+      await cluster.startNode(victim)
+      await cluster.settle(names)
+      expect(strays()).toEqual([expect.stringContaining('delete-0.')])
+      expect(await consume(cluster, names[0], 1e6, victimId)).toEqual(
+        producer.committed.get(names[0]),
+      )
+      await cluster.pause(6000)
+      await cluster.stopNode(victim)
+    }
+  })
+})

@@ -133,6 +133,7 @@ class LogChecker {
     if (badRanges.length > 0) this.#addFindings(check)
     // The files of a segment with bad records are replaced when the replica is rebuilt.
     if (check.isOutdated || this.#failed.at(-1)?.segment === segment) return true
+    if (isSealed && this.#options.repairsDerivedFiles === true) await check.indexGaps()
     if (isSealed) segment.file.releaseHandle()
     return this.#repairBadFiles(derived)
   }

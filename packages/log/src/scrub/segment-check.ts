@@ -15,6 +15,7 @@ import {
 } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { BatchStream, type StreamedBatch } from './batch-stream.ts'
+import { UnindexedGaps } from './unindexed-gaps.ts'
 
 /** Checksumming this many bytes occupies the event loop for 1 ms if the batches are tiny. */
 const defaultChunkBytes = 256 * 1024
@@ -63,6 +64,7 @@ export class SegmentCheck {
   readonly #sizeBytes: number
   #toOffset: Offset
   readonly #options: ScanOptions
+  #gaps: UnindexedGaps | null = null
   #fault: { readonly error: ClusterError; readonly position: number } | null = null
 
   constructor(state: LogState, fromOffset: Offset, toOffset: Offset, options: ScanOptions) {
@@ -105,6 +107,12 @@ export class SegmentCheck {
     }
   }
 
+  /** Completes the index of a sealed segment in which `run` has found no fault. */
+  async indexGaps(): Promise<void> {
+    const [gaps, state] = [this.#gaps, this.#state]
+    if (gaps !== null) await state.segments.readAsync(() => gaps.save(state, () => this.isOutdated))
+  }
+
   /** Returns the offset index, or null if the check is outdated. */
   async #open(): Promise<IndexEntries | null> {
     const file = this.#file
@@ -138,6 +146,7 @@ export class SegmentCheck {
       endOffset: this.endOffset,
       offsetIndex: index.content,
     })
+    this.#gaps = new UnindexedGaps(this.#segment, index, this.endOffset)
     const stream = new BatchStream(
       { from, to },
       {
@@ -186,6 +195,7 @@ export class SegmentCheck {
       this.offset = endOffset
       this.#options.onBatch?.(header)
     }
+    this.#gaps?.onBatch(header, position)
     return this.offset < this.#toOffset
   }
 

@@ -39,6 +39,7 @@ export class BatchReader {
   readonly #validator: HeaderValidator
   #chunk = emptyBytes
   #chunkStart = 0
+  #hasSeenGap = false
 
   constructor(source: ReadSource, bounds: SegmentBounds, start: ReadPosition) {
     this.#source = source
@@ -69,12 +70,27 @@ export class BatchReader {
     // last offset.
     if (skippedBytes > 0 && (first === null || first.baseOffset > offset))
       yield* this.#verify(position - skippedBytes, skippedBytes)
+    this.#hasSeenGap = first !== null && first.baseOffset > offset
     return first && (yield* this.#slice(first, position, limits))
+  }
+
+  /** True if `read` met an offset gap, or if one follows the batches that it returned. */
+  *touchesGap(segmentEndOffset: Offset): ReadTask<boolean> {
+    if (this.#hasSeenGap || this.end === null) return this.#hasSeenGap
+    const { offset, position } = this.end
+    if (position === this.#sizeBytes) return offset !== segmentEndOffset
+    return offset !== (yield* this.#peek(position))?.baseOffset
   }
 
   *#slice(first: BatchHeader, from: number, limits: ReadLimits): ReadTask<Uint8Array> {
     const isBeyondEnd = first.lastOffset >= limits.endOffset
-    if (!isBeyondEnd && first.sizeBytes > limits.maxBytes && !limits.minOneBatch) return emptyBytes
+    if (!isBeyondEnd && first.sizeBytes > limits.maxBytes && !limits.minOneBatch) {
+      // A corrupt length would stall the consumer without an error. The next header confirms it.
+      const end = from + first.sizeBytes
+      if (end < this.#sizeBytes && (yield* this.#peek(end)) === null)
+        yield* this.#verify(from, first.sizeBytes)
+      return emptyBytes
+    }
     // `endOffset` normally falls between batches, so a batch beyond it is verified too.
     yield* this.#verify(from, first.sizeBytes)
     if (isBeyondEnd) return emptyBytes
@@ -91,6 +107,7 @@ export class BatchReader {
       const next = needsNext ? yield* this.#peek(position + sizeBytes) : null
       if (this.#validator.validate(header, position, next) !== null) break
       if (!verifyBatchCrc(this.#chunk, position - this.#chunkStart, sizeBytes)) break
+      this.#hasSeenGap ||= header.baseOffset > offset
       offset = lastOffset + 1
       position += sizeBytes
     }

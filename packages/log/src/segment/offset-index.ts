@@ -8,6 +8,11 @@ import type { IndexEntries } from './index-entries.ts'
  */
 export const offsetEntryBytes = 8
 export const relativeOffsetMax = 2 ** 31 - 1
+/**
+ * Batches next to an offset gap are indexed until the index has this many entries: 2 MiB, as much
+ * as the regular entries of a full segment.
+ */
+export const gapEntriesMax = 256 * 1024
 
 /**
  * Returns the position of the newest indexed batch that ends at or before `offset`, or else the

@@ -9,6 +9,7 @@ import type { IndexEntries } from './index-entries.ts'
 import {
   appendOffsetEntry,
   floorPosition,
+  gapEntriesMax,
   offsetEntryBytes,
   relativeOffsetMax,
   truncateOffsetIndex,
@@ -29,11 +30,6 @@ import { truncateAborted } from './transaction-index.ts'
  * lookup.
  */
 const readHintsMax = 4
-/**
- * Batches next to an offset gap are indexed until the index has this many entries: 2 MiB, as much
- * as the regular entries of a full segment.
- */
-const gapEntriesMax = 256 * 1024
 
 const noHints: readonly ReadPosition[] = []
 
@@ -81,6 +77,8 @@ export class Segment {
   /** The last batch passed to `indexBatch`. The position is −1 if there is none. */
   #lastBatchPosition = -1
   #lastBatchOffset: Offset = -1
+  /** True once this process has indexed an offset gap in the segment. */
+  hasIndexedGap = false
   /** Largest timestamp and the last offset of its batch; −1 if no batch has a timestamp. */
   maxTimestampMs = -1
   offsetOfMaxTimestamp: Offset = -1
@@ -203,6 +201,7 @@ export class Segment {
       ? baseOffset > this.#lastBatchOffset + 1
       : this.#indexedBytes === 0 && baseOffset > this.baseOffset
     if (followsGap && offsets.count < gapEntriesMax) {
+      this.hasIndexedGap = true
       if (hasPrevious)
         appendOffsetEntry(offsets, this.#lastBatchOffset - this.baseOffset, this.#lastBatchPosition)
       appendOffsetEntry(offsets, lastOffset - this.baseOffset, this.#indexedBytes)
@@ -272,8 +271,15 @@ export class Segment {
    */
   *read(offset: Offset, limits: ReadLimits): ReadTask<Uint8Array | null> {
     const start = this.#hintFor(offset) ?? (yield* this.#indexedStart(offset))
-    const reader = new BatchReader(this, this.#owner.boundsOf(this), start)
+    const bounds = this.#owner.boundsOf(this)
+    const reader = new BatchReader(this, bounds, start)
     const batches = yield* reader.read(offset, limits)
+    // Only the index confirms the offsets next to a gap. Always reloading an evicted index would
+    // multiply the I/O of a broker with many sequential readers.
+    if (bounds.offsetIndex === undefined && (yield* reader.touchesGap(bounds.endOffset))) {
+      yield* this.#owner.readIndexes(this)
+      return yield* this.read(offset, limits)
+    }
     if (reader.end !== null) this.#hints = [reader.end, ...this.#hints.slice(0, readHintsMax - 1)]
     return batches
   }
