@@ -103,3 +103,12 @@ test('a read-only file system is not blamed on a log', () => {
   denyAccess(bench, /\.log$/, 'EROFS')
   expect(() => bench.kill('process')).toThrow(errorWith('DISK_FAILED'))
 })
+
+test('wrong permissions on several logs fail the directory instead of rebuilding them all', async () => {
+  const bench = tenBatches()
+  const other = { topicId: otherId, topicName: 'other', partition: 0, config: bench.config }
+  bench.directory.create(other).appendAsLeader(batch(), 0)
+  await bench.restart()
+  denyAccess(bench, /\.log$/, 'EACCES')
+  expect(() => bench.kill('process')).toThrow('EACCES')
+})

@@ -521,7 +521,7 @@ export class LogDirectory {
       const logStartOffset = resolveSegmentsBelowStart(closed, recorded)
       this.#openLog(log, path, { ...recorded, logStartOffset }, previous)
     } catch (error) {
-      const unreadable = describeUnreadableLog(closed, recorded, error)
+      const unreadable = describeUnreadableLog(closed, recorded, error, this.corruptLogs())
       this.#corruptLogs.set(partitionKey(topicId, partition), unreadable)
     }
   }

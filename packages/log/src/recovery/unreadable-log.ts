@@ -2,7 +2,7 @@ import { noEpoch, type ServingDisk } from '@trimaran/common'
 import type { LogContext, LogDescriptor } from '../directory/context.ts'
 import { parseSegmentFileName, swapSuffix } from '../directory/file-names.ts'
 import type { CorruptLog } from '../directory/losses.ts'
-import { isAccessError, isUnreadable, ReadError } from '../segment/read-error.ts'
+import { isAccessError, isUnreadable, ReadError, systemCodeOf } from '../segment/read-error.ts'
 import type { LogCheckpoints } from './recovery.ts'
 
 /**
@@ -14,11 +14,17 @@ export function describeUnreadableLog(
   { context, log, directory }: { context: LogContext; log: LogDescriptor; directory: string },
   { logStartOffset, previousEndOffset }: LogCheckpoints,
   failure: unknown,
+  others: Iterable<CorruptLog>,
 ): CorruptLog {
   const error = isUnreadable(failure)
     ? failure
     : isAccessError(failure) && findAccessError(context.disk, directory)
   if (!error) throw failure
+  // Several denied logs indicate a wrong owner, which is easy to correct. Rebuilding them all could
+  // fill the disk.
+  if (error.systemCode === 'EACCES') {
+    for (const other of others) if (systemCodeOf(other.error) === 'EACCES') throw failure
+  }
   context.logEvent('error', 'log cannot be read', {
     directory,
     err: error,
