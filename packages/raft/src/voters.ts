@@ -163,7 +163,8 @@ function decodeJson(bytes: Uint8Array): unknown {
  * replaced while the store survives on another disk. The checkpoint that would reveal an outdated
  * store is then lost, so the node normally takes the new ID, and votes again once it has caught up.
  * That needs a leader. If the other voters cannot elect one, it keeps its previous ID: every
- * majority then includes all voters, so none of their committed entries can be overwritten.
+ * majority then includes all voters, so none of their committed entries can be overwritten. An
+ * outdated store may predate the addition of voters, so the configuration must confirm its list.
  */
 export function directoryIdAtStartup(
   config: RaftConfig,
@@ -172,7 +173,10 @@ export function directoryIdAtStartup(
 ): Uuid {
   if (directoryId !== undefined) return directoryId
   const listedId = voters.find(({ nodeId }) => nodeId === config.nodeId)?.directoryId
-  const isInEveryMajority = voters.length <= 2
+  const isConfirmed =
+    config.bootstrapVoters.length === voters.length &&
+    voters.every(({ nodeId }) => config.bootstrapVoters.some(each => each.nodeId === nodeId))
+  const isInEveryMajority = isConfirmed && voters.length <= 2
   return isInEveryMajority && previousId !== undefined && previousId === listedId
     ? previousId
     : config.directoryId

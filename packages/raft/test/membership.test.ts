@@ -342,6 +342,32 @@ test.each([[[1]], [[1, 2]]])(
   },
 )
 
+test.each([
+  ['static voters', [1, 2, 3]],
+  ['bootstrap servers', []],
+])(
+  'a store from before the quorum grew does not elect its sole voter, with %s',
+  (_, configured) => {
+    const configuredVoters = new Map([[1, [1]]])
+    const lab = new Lab({ voters: [1], observers: [2, 3], configuredVoters })
+    lab.run(fetchTimeoutMs)
+    const backup = Object.assign(new DurableLog(), structuredClone(lab.node(1).disk))
+    for (const nodeId of [2, 3]) {
+      expect(lab.add(1, nodeId)).toBeNull()
+      lab.run(fetchTimeoutMs)
+    }
+    configuredVoters.set(1, configured)
+    lab.passes = cutOff(1)
+    lab.node(1).disk = backup
+    lab.replaceDataDirectory(1)
+    lab.run(3 * fetchTimeoutMs)
+    expect(lab.leaders()).toEqual([3])
+    lab.passes = () => true
+    lab.run(5 * fetchTimeoutMs)
+    expect(directories(lab, 3)).toEqual(['new-directory-1', 'directory-2', 'directory-3'])
+  },
+)
+
 test('one of three voters must catch up before it votes with a replaced data directory', () => {
   const lab = cluster()
   lab.replaceDataDirectory(2)
