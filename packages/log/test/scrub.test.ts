@@ -217,6 +217,22 @@ describe('checking derived files', () => {
       }
   })
 
+  it('accepts an index that crash recovery has rewritten with other entries', async () => {
+    const bench = new Bench({ config: { indexIntervalBytes: 100 }, indexBytesMax: 1 })
+    bench.append({ timestampMs: 1000 })
+    // A shutdown adds a time index entry, which recovery does not reproduce.
+    await bench.restart()
+    for (let timestampMs = 2000; timestampMs < 2003; timestampMs++) {
+      bench.appendMany(3, { timestampMs })
+      bench.log.roll()
+    }
+    const sealed = bench.disk.content(bench.path(0, 'timeindex')).length
+    bench.kill('process')
+    await bench.restart()
+    expect(bench.disk.content(bench.path(0, 'timeindex')).length).toBeLessThan(sealed)
+    expect(await check(bench)).toMatchObject(clean)
+  })
+
   it('removes a snapshot that cannot be rebuilt only if it is certainly corrupt', async () => {
     const bench = await transactionalLog()
     const path = bench.path(33, 'snapshot')

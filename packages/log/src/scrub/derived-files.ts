@@ -58,6 +58,7 @@ export class DerivedFileCheck {
     for (const [path, rebuild] of this.#bad) {
       const isRepaired = rebuild !== null && (await this.#tryRepair(path, rebuild))
       if (this.isOutdated && !isRepaired) break
+      if (!this.#bad.has(path)) continue
       this.#state.context.logEvent('warn', 'corrupt derived file found', { path, isRepaired })
       badFiles.push({ path, isRepaired })
     }
@@ -93,9 +94,14 @@ export class DerivedFileCheck {
       const path = names.segmentFilePath(segments.directory, segment.baseOffset, kind)
       const bytes = yield* this.#readFile(path)
       // An empty index has the checksum 0, and needs no file.
-      if ((bytes === null ? 0 : crc32c(bytes)) === expected || expectedCrc() !== expected) continue
-      this.#bad.set(path, function* () {
-        return Uint8Array.from((yield* segments.readIndexes(segment))[name].content)
+      const actual = bytes === null ? 0 : crc32c(bytes)
+      if (actual === expected || expectedCrc() !== expected) continue
+      const bad = this.#bad
+      bad.set(path, function* () {
+        const rebuilt = (yield* segments.readIndexes(segment))[name]
+        // Crash recovery rewrites indexes without updating their summary, so the file may be right.
+        if (contentCrc(rebuilt) === actual) bad.delete(path)
+        return Uint8Array.from(rebuilt.content)
       })
     }
   }
