@@ -180,7 +180,8 @@ export class KafkaClient {
   /** Requests ApiVersions until a broker responds. This must precede all other requests. */
   async negotiateVersions(): Promise<void> {
     const { apiVersions } = this.shared
-    // With this name, the response includes the private APIs.
+    // With this name, which requires version 3, the response includes the private APIs.
+    this.version(apis.apiVersions, 3)
     const request = { clientSoftwareName: trimaranSoftwareName, clientSoftwareVersion: '1' }
     while (apiVersions.size === 0) {
       await this.sleep(50)
