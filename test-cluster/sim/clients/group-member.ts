@@ -259,6 +259,8 @@ export class GroupMember {
       for (const committed of all) {
         const { partitionIndex, committedOffset, committedLeaderEpoch } = committed
         if (committed.errorCode !== errorCodes.NONE) return null
+        // A commit may succeed without a response, and an idle topic never needs another.
+        if (committedOffset >= 0) this.#client.completed('offset commit')
         if (!isDeposed || !oracle.leases.mayServeStale(node))
           history.offsetFetches.push({
             process: this.#client.name,
