@@ -807,10 +807,6 @@ importers:
       '@trimaran/tiering':
         specifier: workspace:*
         version: link:../tiering
-    devDependencies:
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.10.2
 
   packages/runtime:
     dependencies:

@@ -55,7 +55,7 @@ async function countScrubbingNodes({ bootstrapServers }: TrimaranCluster): Promi
 }
 
 /** Returns whether the targets are met. Passes run back to back, at the default rate. */
-export async function measureScrubber(options: CliClusterOptions, scale = 1): Promise<boolean> {
+async function measureScrubber(options: CliClusterOptions): Promise<boolean> {
   const samples: { isEnabled: boolean; rate: number; p99Ms: number }[] = []
   // This order cancels a steady drift in the machine's speed.
   for (const isEnabled of [false, true, true, false]) {
@@ -65,19 +65,19 @@ export async function measureScrubber(options: CliClusterOptions, scale = 1): Pr
       'log.scrub.interval.ms': '100',
     }
     await withCluster({ ...options, settings }, async cluster => {
-      await fill(cluster, await createLoadTopic(cluster), 300 * scale)
+      await fill(cluster, await createLoadTopic(cluster), 300)
       await runOk('sync', [])
       const { bootstrapServers } = cluster
       const steady = {
         bootstrapServers,
         throughput: 1000,
         recordSizeBytes: 1000,
-        durationMs: 2500 * scale,
+        durationMs: 2500,
       }
-      for (let round = 0; round < 4 * scale + 1; round++) {
+      for (let round = 0; round < 5; round++) {
         const topic = await createLoadTopic(cluster)
         const { latency } = await runProduce({ ...steady, topic })
-        const { recordsPerSecond: rate } = await fill(cluster, topic, 200 * scale)
+        const { recordsPerSecond: rate } = await fill(cluster, topic, 200)
         // The first round warms up the nodes.
         if (round > 0) samples.push({ isEnabled, rate, p99Ms: latency.p99Ms })
         await deleteLoadTopic(cluster, topic)
@@ -132,7 +132,7 @@ async function compareWithCat(
 }
 
 /** Returns whether the targets are met. The times exclude the startup of the command. */
-export const measureVerify = (options: CliClusterOptions, scale = 1): Promise<boolean> =>
+const measureVerify = (options: CliClusterOptions): Promise<boolean> =>
   withCluster(options, async cluster => {
     const measure = async (megabytes: number) => {
       const topic = await createLoadTopic(cluster)
@@ -150,7 +150,7 @@ export const measureVerify = (options: CliClusterOptions, scale = 1): Promise<bo
       await deleteLoadTopic(cluster, topic)
       return { ratio: Math.min(...ratios), growth }
     }
-    const [small, large] = [await measure(160 * scale), await measure(800 * scale)]
+    const [small, large] = [await measure(160), await measure(800)]
     return large.ratio >= verifyRatioMin && large.growth - small.growth <= extraMegabytesMax
   })
 
