@@ -37,9 +37,9 @@ export class Device {
   readonly observers = new Set<(operation: DiskOperation, path: string) => void>()
   /** This is called before every operation. An error code makes the operation fail. */
   fails: SimDisk['fault'] = noFault
-  /** `path` is where the disk was mounted at the time. */
-  /** Only then does the operator accept it, so a false alarm fails the run. */
+  /** True once restored or wiped. If any other disk is reported as outdated, the run fails. */
   mayBeOutdated = false
+  /** `path` is where the disk was mounted at the time. */
   backup: { readonly logs: SimDisk; readonly path: string } | null = null
   wasHung = false
   wasFull = false

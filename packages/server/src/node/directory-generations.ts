@@ -76,18 +76,28 @@ export class DirectoryGenerations {
     const disks = directories.map(({ id, path, stack }) => ({ id, path, disk: stack.guarded }))
     const files = disks.map(readGenerationFile)
     for (const file of files) {
-      if (file instanceof ClusterError)
+      if (file instanceof ClusterError) {
         ports.logEvent('warn', 'cannot check whether a log directory is outdated', { err: file })
-      else
-        for (const { id } of [first, ...secondaryLogDirs])
+        continue
+      }
+      // After a kill or a failed fsync, a directory's own generation may be only in the page cache.
+      for (const { id } of [first, ...secondaryLogDirs])
+        if (id !== file.directoryId)
           this.#durable.set(id, Math.max(this.#durable.get(id) ?? 0, file.generations[id] ?? 0))
     }
     const outdated = findOutdatedDirectories(disks, files)
-    this.#members = directories.map(directory => {
+    this.#members = directories.map((directory, index) => {
       const copy = outdated.find(({ id }) => id === directory.id)
       if (copy !== undefined) this.#acceptOrReject(directory, copy, settings)
+      // An offline directory may remember any earlier value of an unreadable counter. The wall
+      // clock exceeds them all, because it advances faster.
+      const file = files[index]
+      const own =
+        file instanceof ClusterError
+          ? Math.floor(ports.clock.wallMs())
+          : (file?.generations[directory.id] ?? 0)
       // The disk that a copy has displaced may be one generation ahead of what the others know.
-      const generation = (this.#durable.get(directory.id) ?? 0) + 1
+      const generation = Math.max(own, this.#durable.get(directory.id) ?? 0) + 1
       return { ...directory, generation, isDirty: false, writing: null }
     })
   }

@@ -1,3 +1,4 @@
+import { formatGenerationFile, readGenerationFile } from '@trimaran/log/generation-file'
 import { SimDisk } from '@trimaran/log/testing'
 import { expect, test } from 'vitest'
 import { TwoDisks } from './two-disks.ts'
@@ -131,4 +132,36 @@ test('a sole voter does not bootstrap over the partitions of its other directori
   expect(nodes.lines('log directory has partitions without metadata')).toMatchObject([
     { path: 'second', hint: expect.stringContaining('quorum recover') },
   ])
+})
+
+test('a generation that never became durable does not make its directory outdated', async () => {
+  const nodes = await TwoDisks.start(1, { 'flush.messages': '1' })
+  await nodes.stop(1)
+  const [disk, path] = [nodes.second(1), 'second/directory-generations']
+  const { id } = nodes.machine(1).second
+  const onDevice = disk.clone()
+  // The file system became read-only after a rename that is visible only until the next mount.
+  const file = readGenerationFile({ id, path: 'second', disk })
+  const generations = { ...file.generations, [id]: file.generations[id] + 1 }
+  disk.writeFileAtomic(path, formatGenerationFile({ ...file, generations }))
+  disk.fault = operation =>
+    /write|sync|remove|rename|append/i.test(operation) ? 'DISK_FAILED' : null
+  await nodes.boot(1)
+  await nodes.stop(1)
+  disk.restore(onDevice)
+  await nodes.boot(1)
+  expect(offlineErrors(nodes).map(({ code }) => code)).toEqual(['DISK_FAILED'])
+  expect(await nodes.values()).toBe('abc')
+})
+
+test('a corrupt generation file can be rebuilt while another directory is offline', async () => {
+  const nodes = await TwoDisks.start(1)
+  for (let round = 0; round < 2; round++) {
+    await copyThenWrite(nodes)
+    nodes.disk(1).writeFileAtomic('logs/directory-generations', Buffer.from('garbage'))
+    await nodes.boot(1, { isMounted: false })
+    await nodes.stop(1)
+    await nodes.boot(1)
+    expect(await nodes.values()).toBe(round === 0 ? 'abcd' : 'abcdd')
+  }
 })
