@@ -278,7 +278,10 @@ export const nodeDescribers: Describers<
     sentence: `${diskSubject(event)} ${event.facts.code === 'WRONG_DIRECTORY' ? 'is an outdated copy' : 'failed or is missing'}`,
     detail: displayName(event.facts.code),
     severity: 'bad',
-    next: `It stays offline until the node restarts with the directory repaired, or with replaced.log.dir.ids=${displayName(event.facts.directoryId)}.`,
+    next:
+      event.facts.code === 'WRONG_DIRECTORY'
+        ? 'It stays offline until the node restarts with the current disk mounted.'
+        : `It stays offline until the node restarts with the directory repaired, or with replaced.log.dir.ids=${displayName(event.facts.directoryId)}.`,
   }),
   'disk.offline': event => ({
     sentence: `${diskSubject(event)} is offline`,
