@@ -20,12 +20,12 @@ async function filledCluster(name: string, config = {}) {
   const client = leaderClient(cluster, 'orders', 0)
   for (let count = 0; count < 25; count++) await client.produce('orders', 0, 'x'.repeat(60_000))
   const follower = cluster.leaderOf('orders', 0) === 3 ? 2 : 3
-  const pathOf = (kind: string) =>
-    join(directory, `node-${follower}`, 'orders-0', `${'0'.repeat(20)}.${kind}`)
-  const flip = (kind: string, position: number): void => {
-    const bytes = readFileSync(pathOf(kind))
+  const pathOf = (kind: string, node = follower) =>
+    join(directory, `node-${node}`, 'orders-0', `${'0'.repeat(20)}.${kind}`)
+  const flip = (kind: string, position: number, node = follower): void => {
+    const bytes = readFileSync(pathOf(kind, node))
     bytes[position]! ^= 1
-    writeFileSync(pathOf(kind), bytes, { flag: 'r+' })
+    writeFileSync(pathOf(kind, node), bytes, { flag: 'r+' })
   }
   const run = (line: string) => command(`${line} -b ${cluster.bootstrapServers}`)
   return { cluster, follower, pathOf, flip, run }
@@ -65,6 +65,21 @@ test('verify finds a different record with a valid checksum, and its advice fixe
   await cluster.stop(follower)
   renameSync(dirname(pathOf('log')), join(scratch, 'moved'))
   await cluster.restart(follower)
+  await expect.poll(async () => (await run('verify')).code, polling).toBe(0)
+})
+
+test('an unclean election previews the loss of records that are corrupt on all replicas', async () => {
+  const { flip, run } = await filledCluster('everywhere')
+  for (const node of [1, 2, 3]) flip('log', 200_000, node)
+  expect((await run('verify')).code).toBe(4)
+  await expect
+    .poll(() => run('elect --type unclean'), polling)
+    .toMatchObject({
+      stdout: 'Elected a leader for orders-0.\n',
+      stderr: expect.stringMatching(
+        /^orders-0 has corrupt records.*\n.*lose the corrupt ones\.\n$/,
+      ),
+    })
   await expect.poll(async () => (await run('verify')).code, polling).toBe(0)
 })
 

@@ -94,20 +94,25 @@ export function explainLeaderless(
   }
 }
 
-/** Explains a partition whose leader has a corrupt log and no other in-sync replica. */
+/** Explains a partition whose leader has a corrupt log. */
 export function explainCorruptLeader(
   {
     topic,
     partition,
     leader,
-  }: { readonly topic: string; readonly partition: number; readonly leader: BrokerId },
+    isr,
+  }: Pick<LeaderlessPartition, 'topic' | 'partition' | 'isr'> & { readonly leader: BrokerId },
   bootstrapServers: string | null,
 ): LeaderlessReport {
+  const otherCopies =
+    isr.length > 1
+      ? '. An election takes place only if some are corrupt on every in-sync replica.'
+      : ', and no other replica is in sync. Consumers cannot read past them.'
   return {
     topic,
     partition,
     state: 'needsChoice',
-    why: `${topic}-${partition} has corrupt records on ${formatNodes([leader])}, and no other replica is in sync. Consumers cannot read past them.`,
+    why: `${topic}-${partition} has corrupt records on ${formatNodes([leader])}${otherCopies}`,
     choice: {
       means: `To keep the intact records on ${formatNodes([leader])} and lose the corrupt ones`,
       command: electCommand(topic, partition, bootstrapServers),

@@ -89,21 +89,30 @@ export async function findLeaderless(
 }
 
 /**
- * Finds partitions whose leader is the only in-sync replica and has a corrupt log. Such a leader
- * reports the missing records as its own offset lag in DescribeLogDirs.
+ * Finds partitions whose leader has a corrupt log. Such a leader reports the missing records as its
+ * own offset lag in DescribeLogDirs. By default, only leaders without an in-sync follower are
+ * queried, so that listing replicated topics does not wait for every broker.
  */
 export async function findCorruptLeaders(
   client: ClusterClient,
   topics: readonly TopicMetadata[],
   bootstrapServers: string | null,
+  { includesReplicated = false } = {},
 ): Promise<LeaderlessReport[]> {
-  const singleIsr = topics.flatMap(({ name, partitions }) =>
+  const candidates = topics.flatMap(({ name, partitions }) =>
     partitions
-      .filter(({ leaderId, isrNodes }) => leaderId >= 0 && isrNodes.length === 1)
-      .map(each => ({ topic: name ?? '', partition: each.partitionIndex, leader: each.leaderId })),
+      .filter(
+        ({ leaderId, isrNodes }) => leaderId >= 0 && (includesReplicated || isrNodes.length === 1),
+      )
+      .map(each => ({
+        topic: name ?? '',
+        partition: each.partitionIndex,
+        leader: each.leaderId,
+        isr: each.isrNodes,
+      })),
   )
   const reports = await Promise.all(
-    [...Map.groupBy(singleIsr, ({ leader }) => leader)].map(async ([leader, ledPartitions]) => {
+    [...Map.groupBy(candidates, ({ leader }) => leader)].map(async ([leader, ledPartitions]) => {
       const storedReplicas = await nullIfUnavailable(async () =>
         fetchReplicas(await client.broker(leader), leader, ledPartitions),
       )
