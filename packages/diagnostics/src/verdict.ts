@@ -137,11 +137,13 @@ const wasQuorumLossReported = (history: EventHistory, timeMs: number): boolean =
 
 /** These rules follow from a node being down, and add nothing to a more severe finding. */
 const impliedRules: ReadonlySet<HealthRuleName> = new Set(['fragile', 'unanswered'])
-const outageRules: ReadonlySet<HealthRuleName> = new Set([
+const urgentRules: ReadonlySet<HealthRuleName> = new Set([
   'noQuorum',
   'diskHung',
   'offline',
   'writesRefused',
+  'logDirOffline',
+  'corrupt',
 ])
 
 /** Returns true if `other` adds nothing to the first finding and its causal chain. */
@@ -172,10 +174,10 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
   const nodeOutage = chain.find(({ event }) => event.kind === 'node.away')?.event
   const firstEvent = finding.rule === 'writesRefused' ? symptoms[0] : (nodeOutage ?? symptoms[0])
   const isViewCurrent = finding.rule !== 'cutOff'
-  // A recent data loss is reported before an outage, but the outage's remedies come first, because
-  // the operator has to end it first.
-  const outage =
-    finding.rule === 'recordsLost' ? others.find(({ rule }) => outageRules.has(rule)) : null
+  // A recent data loss is reported before an outage or a storage fault, but their remedies come
+  // first, because the operator has to end them first.
+  const urgent =
+    finding.rule === 'recordsLost' ? others.find(({ rule }) => urgentRules.has(rule)) : null
   const seen = new Set<string>()
   return {
     status,
@@ -208,7 +210,7 @@ function evaluate(cluster: ClusterState, context: RemedyContext): HealthVerdict 
     sinceMs: untimedRules.has(finding.rule) ? null : (firstEvent?.time ?? null),
     chain,
     incidentId: chain[0]?.event.id ?? null,
-    remedies: [...(outage?.remedies ?? []), ...finding.remedies]
+    remedies: [...(urgent?.remedies ?? []), ...finding.remedies]
       .filter(({ text }) => !seen.has(text) && seen.add(text))
       .slice(0, remediesMax),
     others: others

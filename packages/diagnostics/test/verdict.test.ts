@@ -62,3 +62,39 @@ test("a broker's num.partitions is not said to have no effect", () => {
   const facts = { key: 'num.partitions', configured: '3', effective: '1', source: '', remedy: '' }
   expect(titles([journal()(1, 0, 'config.overridden', 1, facts)])[0]).toContain('on first use')
 })
+
+const corrupt = (topic, partition = 0) => ({ topic, partition, kind: 'corrupt', timeMs: -1 })
+
+function salvageEvents() {
+  const event = journal()
+  return [
+    event('m', hour - second, 'records.lost', of('orders'), { reason: 'uncleanElection' }),
+    event(1, hour - second, 'replica.salvaged', of('orders'), { reason: 'corrupt' }),
+  ]
+}
+
+test('the verdict names the topics of corrupt replicas', () => {
+  const view = viewOf()
+  view.nodes[1].replicaProblems = [corrupt('orders'), corrupt('orders', 1), corrupt('users')]
+  expect(evaluateRunningCluster(view, []).sentence).toBe(
+    '3 partitions of orders and users have corrupt, unreadable or missing data on node 2.',
+  )
+})
+
+test('a past loss does not hide the remedy of a current problem', () => {
+  const view = viewOf()
+  view.nodes[1].replicaProblems = [corrupt('users')]
+  const { rule, remedies } = evaluateRunningCluster(view, salvageEvents())
+  expect(rule).toBe('recordsLost')
+  expect(remedies.map(({ text }) => text)).toContainEqual(expect.stringMatching(/disk.* node 2/))
+})
+
+test('after a salvage, a restore is suggested only if there are other replicas', () => {
+  const remediesOf = view => evaluateRunningCluster(view, salvageEvents()).remedies
+  expect(remediesOf(viewOf({ replicas: [1], isr: [1] }))).not.toContainEqual(
+    expect.objectContaining({ command: expect.stringContaining('strays restore') }),
+  )
+  expect(remediesOf(viewOf())).toMatchObject([
+    { command: expect.stringMatching(/strays restore.* --all --dry-run/) },
+  ])
+})

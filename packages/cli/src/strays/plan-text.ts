@@ -55,7 +55,7 @@ export function planLines(plans: readonly RestorePlan[]): string[] {
     ],
     [
       corruptRanges,
-      `Lost: the records in ${formatCount(corruptRanges, 'corrupt range')}. For details: trimaran dump-log DIRECTORY`,
+      `Skipped: ${formatCount(corruptRanges, 'corrupt range')}, whose records are lost unless the partition or another directory has them. For details: trimaran dump-log DIRECTORY`,
     ],
     [
       pastRetention,

@@ -8,8 +8,9 @@ import { sharesPartition } from '../causes.ts'
 import { mergeEvents } from '../incidents.ts'
 import { isAboutPartition } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
-import type { ClusterState } from '../cluster-state.ts'
+import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
 import { pluralize, partitionCount, formatPartitions } from '../format.ts'
+import type { Remedies, Remedy } from '../remedies.ts'
 import type { HealthRule } from './finding.ts'
 import { collectReplicaProblems, groupProblemsByTopic } from './replicas.ts'
 
@@ -81,6 +82,36 @@ function recentLosses(cluster: ClusterState): HistoryEvent[] {
   )
 }
 
+function restoreRemedies(
+  { snapshot }: ClusterState,
+  remedies: Remedies,
+  losses: readonly HistoryEvent[],
+): Remedy[] {
+  const text = 'A replica that had them quarantines them when it returns. Restore them from there.'
+  const restore = { text, command: remedies.restoreStrays() }
+  const salvages = losses.filter(
+    each => each.kind === 'replica.salvaged' && each.facts.reason === 'corrupt',
+  )
+  if (salvages.length === 0) return [restore]
+  const { about } = mergeEvents(salvages)
+  const hasOtherLoss =
+    losses.some(({ kind }) => kind === 'log.truncated') ||
+    partitionCount(mergeEvents(losses).about.topics) > partitionCount(about.topics)
+  const hasOtherReplicas =
+    snapshot === null ||
+    partitionsWhere(
+      snapshot,
+      ({ partition, replicas }, { name }) =>
+        replicas.length > 1 && isAboutPartition(about, name, partition),
+    ).length > 0
+  // A corrupt log is not marked as a loss when it is quarantined, so only --all selects it.
+  const preview = {
+    text: 'The logs that the other replicas quarantine may have some of the dropped records. Preview a restore, then name the directories to restore.',
+    command: remedies.restoreStrays('--all', '--dry-run'),
+  }
+  return [...(hasOtherLoss ? [restore] : []), ...(hasOtherReplicas ? [preview] : [])]
+}
+
 export const recordsLost: HealthRule = (cluster, remedies) => {
   const all = recentLosses(cluster)
   if (all.length === 0) return null
@@ -117,7 +148,6 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
       ? ' in a disk failure'
       : ''
   const partitionsText = formatPartitions(mergeEvents(losses).about.topics)
-  const text = 'A replica that had them quarantines them when it returns. Restore them from there.'
   return {
     ...heading,
     sentence:
@@ -130,7 +160,7 @@ export const recordsLost: HealthRule = (cluster, remedies) => {
         ? cluster.downNodes.flatMap(node => remedies.forDownNode(node))
         : []),
       ...(isUnclean || reasons.has('log.truncated')
-        ? [{ text, command: remedies.restoreStrays() }]
+        ? restoreRemedies(cluster, remedies, losses)
         : []),
     ],
   }

@@ -8,7 +8,13 @@ import type { ReplicaProblem } from '../health-snapshot.ts'
 import { isAboutPartition, toPartitionRanges } from '@trimaran/journal/partition-ranges'
 import type { HistoryEvent } from '../event-history.ts'
 import { partitionsWhere, type ClusterState } from '../cluster-state.ts'
-import { sortedUnique, formatNodeList, formatPartitions, partitionsWithVerb } from '../format.ts'
+import {
+  sortedUnique,
+  formatNodeList,
+  formatPartitions,
+  formatTopicNames,
+  partitionsWithVerb,
+} from '../format.ts'
 import type { Remedies, Remedy } from '../remedies.ts'
 import type { Finding, HealthRule } from './finding.ts'
 
@@ -42,8 +48,13 @@ function describeCorruption({ history }: ClusterState, problems: readonly NodePr
       each =>
         each.kind === 'replica.damaged' && each.node === node && sharesPartition(each.about, about),
     )
+  // The warnings about deferred repairs name no topic, so this sentence has to.
+  const subject =
+    about.topics.length > 1
+      ? `${formatPartitions(about.topics)} of ${formatTopicNames(about.topics)} have`
+      : partitionsWithVerb(about.topics, 'has', 'have')
   return {
-    sentence: `${partitionsWithVerb(about.topics, 'has', 'have')} corrupt, unreadable or missing data on ${formatNodeList(ids)}.`,
+    sentence: `${subject} corrupt, unreadable or missing data on ${formatNodeList(ids)}.`,
     symptoms: ids.flatMap(node => findEvent(node) ?? []),
   }
 }
