@@ -43,6 +43,10 @@ test('an unclean election reports what the only replica keeps and loses, and ret
 
   writeFileSync(segment(0), readFileSync(segment(0)).fill(0, 4096, 8192), { flag: 'r+' })
   expect((await read(0)).errorCode).toBe(errorCodes.CORRUPT_MESSAGE)
+  expect(await run('consume', 'orders', '--from-beginning', '--exit-at-end')).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('orders-0 has corrupt records at offset 0'),
+  })
   expect((await run('topics', 'describe', 'orders')).stdout).toContain(
     'orders-0 has corrupt records on node 1',
   )

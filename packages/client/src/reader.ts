@@ -303,6 +303,12 @@ export class PartitionReader {
         { kind: 'offsetOutOfRange' },
       )
     }
+    // The protocol marks this error as retriable for producers. A fetch would fail forever.
+    if (errorCode === errorCodes.CORRUPT_MESSAGE) {
+      throw new ClientError(
+        `${position.topic}-${position.partition} has corrupt records at offset ${position.nextOffset} (CORRUPT_MESSAGE). For the recovery options, run: trimaran why`,
+      )
+    }
     if (!errorInfo(errorCode).retriable) {
       throw new ClientError(
         `${position.topic}-${position.partition}: ${formatKafkaError(errorCode, null, position)}`,
