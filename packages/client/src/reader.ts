@@ -8,6 +8,9 @@ import { requestOffsets } from './list-offsets.ts'
 import { formatKafkaError } from './outcome.ts'
 import { toPartitionName } from './partition-name.ts'
 
+/** Several times as long as a failover takes. */
+const corruptionRetryMs = 5_000
+
 /** A record with the topic and partition that it was read from. */
 export interface ConsumedRecord extends FetchedRecord {
   readonly topic: string
@@ -123,6 +126,7 @@ export class PartitionReader {
   readonly #resetPolicy: ReaderOptions['whenGone']
   /** Positions whose last fetch returned OFFSET_OUT_OF_RANGE. */
   readonly #outOfRange = new Set<Position>()
+  readonly #corruptSince = new WeakMap<Position, { offset: number; atMs: number }>()
   #positions: readonly Position[] = []
   readonly #topics = new Map<string, TopicMetadata>()
   /**
@@ -292,6 +296,15 @@ export class PartitionReader {
     this.#outOfRange.delete(position)
   }
 
+  /** Brokers of earlier releases also return CORRUPT_MESSAGE until they have failed over. */
+  #staysCorrupt(position: Position): boolean {
+    const first = this.#corruptSince.get(position)
+    const nowMs = performance.now()
+    if (first?.offset === position.nextOffset) return nowMs - first.atMs >= corruptionRetryMs
+    this.#corruptSince.set(position, { offset: position.nextOffset, atMs: nowMs })
+    return false
+  }
+
   #onError(position: Position, errorCode: number): void {
     if (errorCode === errorCodes.OFFSET_OUT_OF_RANGE && this.#resetPolicy !== undefined) {
       this.#outOfRange.add(position)
@@ -303,8 +316,7 @@ export class PartitionReader {
         { kind: 'offsetOutOfRange' },
       )
     }
-    // The protocol marks this error as retriable for producers. A fetch would fail forever.
-    if (errorCode === errorCodes.CORRUPT_MESSAGE) {
+    if (errorCode === errorCodes.CORRUPT_MESSAGE && this.#staysCorrupt(position)) {
       throw new ClientError(
         `${position.topic}-${position.partition} has corrupt records at offset ${position.nextOffset} (CORRUPT_MESSAGE). For the recovery options, run: trimaran why`,
       )
