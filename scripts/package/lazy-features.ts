@@ -51,9 +51,9 @@ const lazyFeatures: Readonly<Record<string, readonly string[]>> = {
     'broker/src/{beans,item-metrics,*-series}.ts',
     'common/src/metrics/item-series.ts',
   ],
-  generations: ['log/src/jbod/generation-file.ts'],
   'timed-fs': ['storage/src/timed-fs.ts'],
   jbod: [
+    'log/src/jbod/generation-file.ts',
     'replication/src/leader/stalled-produces.ts',
     'server/src/node/{secondary-disk,open-log-dirs,log-dir-monitor,directory-generations}.ts',
     'broker/src/log-dir-reporter.ts',

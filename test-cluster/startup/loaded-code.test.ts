@@ -29,7 +29,8 @@ const unusedFeatures = {
   transactions: /coordinator\/src\/transaction\/transaction-shard/,
   'diagnostic text': /packages\/diagnostics\/src\//,
   'zero-copy fetch': /packages\/zero-copy\/src\//,
-  'multiple log directories': /log\/src\/jbod\/(?!placement-file)|secondary-(disk|storage)/,
+  'multiple log directories':
+    /log\/src\/jbod\/(?!placement-file|checked-json)|secondary-(disk|storage)/,
   'object stores': /packages\/object-store\/|object-store-config\.ts|@aws-sdk|@smithy/,
   Jolokia: /http\/jolokia\//,
   'codecs of unused messages': /^(kafka\/(JoinGroup|DelegationToken)|rpc\/shareState)/,

@@ -32,7 +32,7 @@ test('every key is read by a part of the node, or is on the list of those withou
   const packages = join(import.meta.dirname, '../..')
   // Tools and samples write keys, and tables list them. Neither gives a key an effect.
   const sources = globSync(
-    '{broker,controller,coordinator,metadata,security,runtime,storage,config,listener,transport,server}/src/**/*.ts',
+    '{broker,replication,controller,coordinator,metadata,security,runtime,storage,config,listener,transport,server}/src/**/*.ts',
     {
       cwd: packages,
     },
