@@ -288,8 +288,9 @@ describe('the verdict', () => {
     const about = { nodes: [2], ...of('orders') }
     const truncation = emit(2, 2, 'log.truncated', about, facts, { cause: election.id })
     const all = [offline, election, truncation]
+    const withoutCause = [offline, election, { ...truncation, cause: null }]
     // Beyond its limit, a collector keeps only the events that its search matches.
-    for (const events of [all, all.filter(dataLossEventFilter(second).matches)])
+    for (const events of [all, withoutCause, all.filter(dataLossEventFilter(second).matches)])
       expect(evaluateRunningCluster(viewOf({ nowMs: second }), events).status).toBe(status)
   })
 

@@ -179,6 +179,20 @@ const lastLeaders = (
     )
 
 /**
+ * A follower that has just restarted may not know which election caused its truncation. Clocks
+ * differ between nodes, so that election can appear to be later.
+ */
+const nearestElection = (
+  elections: readonly HistoryEvent[],
+  { about, time }: HistoryEvent,
+  leader: NodeId,
+): HistoryEvent | undefined =>
+  elections
+    .filter(({ kind, facts }) => kind === 'partition.leader' && facts.to.includes(leader))
+    .filter(each => sharesPartition(each.about, about))
+    .toSorted((a, b) => Math.abs(a.time - time) - Math.abs(b.time - time))[0]
+
+/**
  * Lists recent truncations that may have removed acknowledged records. A leader that returns from
  * an outage with a shorter log than its followers has lost writes. If the followers restarted too,
  * their high watermarks are stale, so they cannot tell whether those writes had been acknowledged.
@@ -186,12 +200,13 @@ const lastLeaders = (
 function unverifiedTruncations({ history, nowMs }: ClusterState): string[] {
   const outages = history.events.filter(each => each.kind === 'partition.offline')
   const failovers = history.events.filter(isFailover)
+  const elections = history.events.filter(each => each.kind === 'partition.leader')
   const truncations = history.events.filter(each => {
     if (each.kind !== 'log.truncated' || nowMs - each.time >= dataLossReportWindowMs) return false
     const { leader, records } = each.facts
     // A known loss is reported by the rule `recordsLost`.
     if (records === 0 || (each.cost.lostRecords ?? 0) > 0) return false
-    const election = history.find(each.cause)
+    const election = history.find(each.cause) ?? nearestElection(elections, each, leader)
     if (election?.kind !== 'partition.leader' || election.facts.from.length > 0) return false
     return outages.some(
       outage =>
