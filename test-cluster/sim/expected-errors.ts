@@ -18,6 +18,7 @@ const mayHaveLostWrites = ({ lostWrites }: SimNode, device: Device): boolean =>
   (device instanceof SecondaryDevice && device.isRecoveringFromPowerLoss)
 
 const ofFailingDisk: ReadonlySet<string> = new Set([
+  'cannot reopen the source of a move',
   'log directory failed',
   'log directory is offline',
   'log cannot be read',
@@ -32,6 +33,7 @@ const ofFailingDisk: ReadonlySet<string> = new Set([
 
 /** Errors that nodes may log after injected corruption. */
 const ofRot: ReadonlySet<string> = new Set([
+  'cannot reopen the source of a move',
   'log damaged',
   'replica damaged',
   'end of a log is missing',
@@ -77,6 +79,7 @@ const ofSmallVolume: ReadonlySet<string> = new Set([
 ])
 
 const ofReadErrors: ReadonlySet<string> = new Set([
+  'cannot reopen the source of a move',
   'log cannot be read',
   'replica is unreadable',
   'replica damaged',
