@@ -424,6 +424,8 @@ export class ClusterNode {
   }
 
   readonly #diskFailed = (error: unknown): void => {
+    // The components to halt do not exist yet, so the constructor fails instead.
+    if (this.#channel === undefined) throw error
     this.#logs?.invalidateIncarnationMarker()
     this.#failStop.fail(error)
   }

@@ -165,3 +165,12 @@ test('a corrupt generation file can be rebuilt while another directory is offlin
     expect(await nodes.values()).toBe(round === 0 ? 'abcd' : 'abcdd')
   }
 })
+
+test('a write failure while the first directory is restored is the startup error', async () => {
+  const nodes = await TwoDisks.start(1)
+  const { first } = await copyThenWrite(nodes)
+  nodes.disk(1).restore(first)
+  nodes.acceptRestore(await nodes.boot(1).catch(error => error))
+  nodes.disk(1).fault = operation => (operation === 'writeFileAtomic' ? 'DISK_FAILED' : null)
+  await expect(nodes.boot(1)).rejects.toMatchObject({ code: 'DISK_FAILED' })
+})
