@@ -116,11 +116,13 @@ export class DirectoryGenerations {
     const hint = 'partitions without another replica lose their newer records and reuse the offsets'
     this.#ports.logEvent('warn', 'log directory was restored from an outdated copy', { path, hint })
     // Raft then detects a metadata log that was rolled back too, and does not vote or lead with it.
-    if (secondary === null && copy.quorumCheckpoint !== null)
-      stack.guarded.replaceFile(
-        `${path}/${quorumCheckpointFileName}`,
-        Buffer.from(copy.quorumCheckpoint),
-      )
+    if (secondary !== null || copy.quorumCheckpoint === null) return
+    // An empty disk has no log directory until the logs are opened.
+    stack.guarded.makeDirectory(path)
+    stack.guarded.replaceFile(
+      `${path}/${quorumCheckpointFileName}`,
+      Buffer.from(copy.quorumCheckpoint),
+    )
   }
 
   /**
