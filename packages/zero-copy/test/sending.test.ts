@@ -186,6 +186,30 @@ describe.runIf(process.platform === 'linux')('sendfile', () => {
     expect(await response.isIntact()).toBe(true)
   })
 
+  test('a follower waits for space to copy a segment only if it truncates sent records', async () => {
+    const { log, disk, space, fill, fetch } = openLog()
+    await fill(6)
+    const response = await respond([(await fetch(0, { endOffset: 4 })).region], { timeoutMs: 5000 })
+    await response.done
+    const truncate = async (toOffset, freeBytes) => {
+      space.availableBytesFor = () => freeBytes
+      await log.prepareTruncation(toOffset)
+      const options = { toOffset, leaderLogStartOffset: 0, highWatermark: 6, reason: 'cut' }
+      const quarantine = log.quarantineTail(options)
+      await quarantine.done
+      const status = quarantine.statusFor(options)
+      if (status === 'durable') log.truncateTo(toOffset, quarantine)
+      else quarantine.abandon()
+      await disk.settled()
+      return status
+    }
+    expect(await truncate(4, 120 * KiB)).toBe('durable')
+    // The quarantined tail and the copy of the segment each fit, but not both.
+    expect(await truncate(3, 180 * KiB)).toBe('noSpace')
+    expect(await truncate(3, 220 * KiB)).toBe('durable')
+    expect(await response.isIntact()).toBe(true)
+  })
+
   test('truncating only unsent records copies nothing', async () => {
     const { log, fill, fetch, disk, path } = openLog()
     await fill(6)

@@ -3,7 +3,14 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { connect, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { Prng, readRegions, withOpenRegions, emptyBytes, isBytes } from '@trimaran/common'
+import {
+  Prng,
+  readRegions,
+  withOpenRegions,
+  emptyBytes,
+  isBytes,
+  unlimitedCapacity,
+} from '@trimaran/common'
 import { SimClock } from '@trimaran/common/testing/sim-clock'
 import { LogDirectory } from '@trimaran/log'
 import { defaultLogConfig } from '@trimaran/log/testing'
@@ -27,7 +34,7 @@ export function openLog(overrides = {}, port = {}) {
   const root = mkdtempSync(join(tmpdir(), 'trimaran-zero-copy-'))
   const [failures, copyFailures, verified] = [[], [], []]
   const nodeDisk = new NodeDisk(root)
-  const space = { availableBytesFor: () => Infinity }
+  const space = { ...unlimitedCapacity }
   const disk = new WriteBehindDisk({
     disk: nodeDisk,
     root,
@@ -51,6 +58,7 @@ export function openLog(overrides = {}, port = {}) {
     random: new Prng(1),
     logEvent: () => {},
     configFor: () => config,
+    diskCapacity: space,
     tailBytesMax: 0,
     zeroCopy: { verifyIntervalMs: windowMs, isAvailable: () => true, verify, readCached, ...port },
   })

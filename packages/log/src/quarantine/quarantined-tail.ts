@@ -169,6 +169,20 @@ export class QuarantinedTail {
     return this.#status === 'copying' && this.#isLogUnchanged
   }
 
+  /**
+   * The space that is left for the tail if the truncation must also copy the start of the segment.
+   * It does so to remove records that `sendfile` has sent, because truncating in place would
+   * corrupt an unread response.
+   */
+  get #freeBytesAfterPrefixCopy(): number {
+    const plan = this.#plan
+    if (plan === null || this.metadata.reason === 'tail') return Infinity
+    const { position } = plan.segmentTruncation
+    return position > 0 && position < plan.segment.file.sentEnd
+      ? this.#context.diskCapacity.availableBytesFor('compaction') - position
+      : Infinity
+  }
+
   async #quarantine(renamesSegments: boolean): Promise<void> {
     const { context, flusher } = this.#state
     try {
@@ -176,6 +190,7 @@ export class QuarantinedTail {
       const freeBytes = Math.min(
         usableBytes - spareBytes,
         context.diskCapacity.availableBytesFor('repair'),
+        this.#freeBytesAfterPrefixCopy,
       )
       if (
         this.#shouldContinue &&

@@ -191,6 +191,10 @@ export class PooledFile {
     )
   }
 
+  get sentEnd(): number {
+    return this.#sentEnd
+  }
+
   markSent(end: number): void {
     this.#sentEnd = Math.max(this.#sentEnd, end)
   }

@@ -122,7 +122,7 @@ export class LogTruncator {
     this.#noSpaceReportedMs = nowMs
     this.#context.logEvent('error', 'not enough disk space to quarantine records', {
       ...metadata,
-      hint: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy',
+      hint: 'the leader does not have these records; this replica cannot catch up until its disk has space for a copy of up to one segment',
     })
     return 'backOff'
   }
