@@ -1,3 +1,4 @@
+import { unlimitedCapacity } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { errorCodes } from '@trimaran/protocol'
@@ -9,9 +10,12 @@ const checkpointPath = 'data/.trimaran_scrub'
 
 /** A log of 10 MB, which a pass reads in about 100 s. */
 class Rig {
+  readonly diskCapacity = { ...unlimitedCapacity }
   readonly bench = new Bench({ config: { segmentBytes: 4_100_000 } })
   readonly reports: unknown[] = []
   isStalled = false
+  isDamaged = false
+  onHealthChange = (): void => {}
   scrubber!: Scrubber
 
   constructor(config: Partial<ScrubConfig> = {}) {
@@ -21,6 +25,7 @@ class Rig {
 
   start(config: Partial<ScrubConfig> = {}): void {
     const { clock, directory: logs } = this.bench
+    Object.assign(logs.context, { diskCapacity: this.diskCapacity })
     logs.onCorruption((_topicId, _partition, error) => this.reports.push(error.code))
     const defaults = {
       isEnabled: true,
@@ -30,8 +35,8 @@ class Rig {
     }
     const replicas = {
       partition: () => ({ isr: [1], highWatermark: 100 }),
-      onHealthChange: () => {},
-      incompleteReplicas: () => [],
+      onHealthChange: (listener: () => void) => void (this.onHealthChange = listener),
+      incompleteReplicas: () => (this.isDamaged ? [{ topicId, partition: 0 }] : []),
     }
     this.scrubber = new Scrubber(
       {
@@ -147,6 +152,26 @@ describe('the scrubber', () => {
     rig.isStalled = false
     expect(await rig.secondsUntilFirstPass()).toBeLessThan(130)
   })
+
+  it.each(['full', 'exhausted', 'stalled'] as const)(
+    'checks a replica after a restart if it was damaged while its disk was %s',
+    async state => {
+      const rig = new Rig({ isEnabled: false })
+      await rig.run(1)
+      if (state === 'stalled') rig.isStalled = true
+      else rig.diskCapacity.state = state
+      rig.bench.disk.flipBit(rig.bench.path(), 8_000_000)
+      rig.isDamaged = true
+      rig.onHealthChange()
+      await rig.run(5)
+      expect(rig.bench.disk.exists(checkpointPath)).toBe(state === 'full')
+      rig.isStalled = false
+      rig.diskCapacity.state = 'full'
+      await rig.run(2)
+      await rig.restart()
+      await expect.poll(() => rig.reports).toEqual(['CORRUPT'])
+    },
+  )
 
   it('does not count a pass while it lacks file descriptors', async () => {
     const rig = new Rig()

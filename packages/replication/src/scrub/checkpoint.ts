@@ -1,4 +1,4 @@
-/** Stores the scrubber's progress. Losing the file only makes the next pass start early. */
+/** Stores the scrubber's progress, and which replicas are damaged. */
 import { ClusterError } from '@trimaran/common'
 import type { LogDirectory } from '@trimaran/log'
 import { decodeText, encodeText } from '@trimaran/log/directory/checkpoints'
@@ -25,16 +25,21 @@ export async function loadCheckpoint({ logs, checkpoint }: ScrubbedDirectory): P
   }
 }
 
+/** Returns false if the disk is full or stalled, so that a later attempt may succeed. */
 export function saveCheckpoint(
   { isStalled }: ScrubContext,
   { logs, checkpoint }: ScrubbedDirectory,
-): void {
-  // Progress is not worth a write that could fail the directory or delay a shutdown.
-  if (logs.failed !== null || logs.diskCapacity.state !== 'hasRoom' || isStalled(logs.directory))
-    return
+  { usesReserve = false } = {},
+): boolean {
+  if (logs.failed !== null) return true
+  const { state } = logs.diskCapacity
+  // The write must neither fail the directory nor delay a shutdown.
+  if (state === 'exhausted' || (state === 'full' && !usesReserve) || isStalled(logs.directory))
+    return false
   try {
     logs.context.disk.replaceFile(pathIn(logs), encodeText(JSON.stringify(checkpoint)))
   } catch (error) {
     logs.context.fail(error, pathIn(logs))
   }
+  return true
 }

@@ -26,10 +26,10 @@ export class DamagedLogs {
     void this.#checkAll()
   }
 
-  saveSoon(): void {
+  saveSoon(delayMs = saveDelayMs): void {
     if (this.#isSaveScheduled) return
     this.#isSaveScheduled = true
-    this.#directory.logs.context.schedule(saveDelayMs, () => this.#save())
+    this.#directory.logs.context.schedule(delayMs, () => this.#save())
   }
 
   #save(): void {
@@ -40,7 +40,8 @@ export class DamagedLogs {
     const open = new Set(names.flatMap(each => logs.log(each.topicId, each.partition) ?? []))
     if (open.size === 0 && checkpoint.damaged.length === 0) return
     checkpoint.damaged = Array.from(open, ({ topicId, partition }) => ({ topicId, partition }))
-    saveCheckpoint(this.#context, this.#directory)
+    if (!saveCheckpoint(this.#context, this.#directory, { usesReserve: true }))
+      this.saveSoon(retryDelayMs)
   }
 
   async #checkAll(): Promise<void> {
