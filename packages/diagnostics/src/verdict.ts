@@ -389,7 +389,10 @@ function rootCauseText(
     )
     const isInferred = (from: number, to?: number): boolean =>
       chain.slice(from + 1, to).some(each => each.certainty === 'probable')
-    const { sentence, detail } = describeEvent(root)
+    const { sentence: original, detail } = describeEvent(root)
+    // A loss is still reported after the repair. The rule `corrupt` reports current corruption.
+    const sentence =
+      finding.rule === 'recordsLost' ? original.replace(/ is corrupt$/, ' was corrupt') : original
     const text = root.by === null || detail === null ? sentence : `${sentence} ${detail}`
     const nodeOutage = chain[outageIndex]
     const recoveryText =

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { describeEvent } from '../src/describe-event.ts'
 import { evaluateRunningCluster } from '../src/verdict.ts'
 import { fencing, hour, journal, of, second, titles, viewOf } from './support/events.ts'
 
@@ -97,4 +98,24 @@ test('after a salvage, a restore is suggested only if there are other replicas',
   expect(remediesOf(viewOf())).toMatchObject([
     { command: expect.stringMatching(/strays restore.* --all --dry-run/) },
   ])
+})
+
+test('a salvaged replica is no longer called corrupt', () => {
+  const event = journal()
+  const events = [
+    event(1, hour - 2 * second, 'replica.damaged', of('orders'), { reason: 'corrupt' }),
+    event('m', hour - second, 'records.lost', of('orders'), { reason: 'uncleanElection' }),
+    event(1, hour - second, 'replica.salvaged', of('orders'), { reason: 'corrupt' }),
+  ]
+  expect(evaluateRunningCluster(viewOf(), events).why).toMatch(/on node 1 was corrupt\.$/)
+})
+
+test('an outdated log directory is to be remounted, and only a failed one replaced', () => {
+  const facts = { logDirectory: 'disk2', directoryId: 'id2' }
+  const describe = code => describeEvent(journal()(1, 0, 'disk.failed', 1, { ...facts, code }))
+  expect(describe('WRONG_DIRECTORY')).toMatchObject({
+    sentence: 'Log directory disk2 of node 1 is an outdated copy',
+    next: 'It stays offline until the node restarts with the current disk mounted.',
+  })
+  expect(describe('DISK_FAILED').next).toContain('replaced.log.dir.ids=id2')
 })

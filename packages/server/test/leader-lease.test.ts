@@ -227,6 +227,20 @@ test('acks=1 records that a longer partition loses are reported', async () => {
   expect(truncations).toMatchObject([{ acknowledgedRecords: 220 }])
 })
 
+test('a leader logs once that it serves without a lease, and once that it needs one again', async () => {
+  const { nodes, leader, drop, load } = await start()
+  const logged = () =>
+    nodes.logged
+      .filter(({ nodeId, phrase }) => nodeId === leader && phrase.includes('leader lease'))
+      .map(({ phrase }) => phrase)
+  drop(isolating(leader))
+  await load(11_000)
+  expect(logged()).toEqual(['serving without a leader lease'])
+  drop(nothing)
+  await load(5000)
+  expect(logged()).toEqual(['serving without a leader lease', 'leader lease is required again'])
+})
+
 test('a replaced leader neither resets consumers nor serves group offsets', async () => {
   const { nodes, leader, next, client, drop, send, settled } = await start()
   const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }]
