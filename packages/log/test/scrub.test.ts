@@ -1,4 +1,4 @@
-import { must, Prng } from '@trimaran/common'
+import { ClusterError, must, Prng } from '@trimaran/common'
 import { encodeBatch } from '@trimaran/protocol'
 import { describe, expect, it } from 'vitest'
 import { ReadError } from '../src/index.ts'
@@ -215,6 +215,32 @@ describe('checking derived files', () => {
         expect(bench.disk.content(path), `${path}`).toEqual(original.disk.content(path))
         expect(await check(bench)).toMatchObject(clean)
       }
+  })
+
+  it('reports a directory that cannot be listed, unless the process lacks a resource', async () => {
+    const bench = await transactionalLog()
+    const cause = { code: 'EACCES' }
+    bench.disk.list = () => {
+      throw new ClusterError('DISK_FAILED', 'cannot list', { cause })
+    }
+    expect(await check(bench)).toMatchObject({
+      endOffset: 33,
+      badFiles: [{ path: bench.logDirectory, isRepaired: false }],
+    })
+    cause.code = 'EMFILE'
+    await expect(check(bench)).rejects.toThrow('cannot list')
+  })
+
+  it('repeats a check that a change to another segment interrupts', async () => {
+    const bench = await transactionalLog()
+    bench.readAll()
+    const path = bench.path(0, 'index')
+    faults.corrupt(bench, path)
+    const pace = (): boolean => {
+      if (bench.log.logEndOffset === 33) bench.log.truncateTo(24)
+      return true
+    }
+    expect((await check(bench, { pace })).badFiles).toEqual([{ path, isRepaired: true }])
   })
 
   it('accepts an index that crash recovery has rewritten with other entries', async () => {

@@ -103,9 +103,9 @@ class LogChecker {
         if (this.#options.shouldEnd?.() === true)
           this.#toOffset = Math.min(this.#toOffset, this.#offset)
       } else if (needsLogFiles && this.#failed.length === 0) {
-        needsLogFiles = false
         const derived = await this.#findBadFiles(state.segments.active, true)
         if (!(await this.#repairBadFiles(derived))) return null
+        needsLogFiles = derived?.wasInterrupted === true && !state.segments.active.file.isClosed
       } else return this.#finish()
     }
   }
@@ -125,7 +125,7 @@ class LogChecker {
     const isSealed = segment !== this.#state.segments.active
     const isAtStart = this.#offset <= Math.max(segment.baseOffset, this.#state.logStartOffset)
     // This comes first, because loading a bad index for the scan would rebuild it unreported.
-    const derived = isSealed && isAtStart ? await this.#findBadFiles(segment, false) : null
+    let derived = isSealed && isAtStart ? await this.#findBadFiles(segment, false) : null
     await check.run()
     if (check.isCanceled) return false
     this.#offset = check.offset
@@ -135,7 +135,12 @@ class LogChecker {
     if (check.isOutdated || this.#failed.at(-1)?.segment === segment) return true
     if (isSealed && this.#options.repairsDerivedFiles === true) await check.indexGaps()
     if (isSealed) segment.file.releaseHandle()
-    return this.#repairBadFiles(derived)
+    while (await this.#repairBadFiles(derived)) {
+      // A change to any segment interrupts the check, although this one's files may be the same.
+      if (derived?.wasInterrupted !== true || segment.file.isClosed) return true
+      derived = await this.#findBadFiles(segment, false)
+    }
+    return false
   }
 
   #addFindings(check: SegmentCheck): void {

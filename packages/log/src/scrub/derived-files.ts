@@ -9,12 +9,13 @@ import * as names from '../directory/file-names.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { snapshotOffsets } from '../producers/snapshots.ts'
+import { isAccessError } from '../segment/read-error.ts'
 import { type ReadTask, readWholeFile } from '../segment/reading.ts'
 import { contentCrc, type SegmentSummary } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import { isRecordFault } from './segment-check.ts'
 
-/** An index, snapshot or metadata file that was corrupt, unreadable or missing. */
+/** An index, snapshot, metadata file or directory that was corrupt, unreadable or missing. */
 export interface BadFile {
   readonly path: string
   readonly isRepaired: boolean
@@ -31,6 +32,8 @@ type Rebuild = () => ReadTask<Uint8Array | null> | Uint8Array | null
 
 export class DerivedFileCheck {
   checkedBytes = 0
+  /** True if files were left unchecked or unrepaired, because the check became outdated. */
+  wasInterrupted = false
   readonly #state: LogState
   readonly #segment: Segment
   readonly #version: number
@@ -51,13 +54,17 @@ export class DerivedFileCheck {
     if (this.#segment.file.isPending) return
     await this.#read(() => this.#checkSegmentFiles())
     if (includesLogFiles) await this.#read(() => this.#checkLogFiles())
+    this.wasInterrupted = this.isOutdated
   }
 
   async repair(): Promise<BadFile[]> {
     const badFiles: BadFile[] = []
     for (const [path, rebuild] of this.#bad) {
       const isRepaired = rebuild !== null && (await this.#tryRepair(path, rebuild))
-      if (this.isOutdated && !isRepaired) break
+      if (this.isOutdated && !isRepaired) {
+        this.wasInterrupted = true
+        break
+      }
       if (!this.#bad.has(path)) continue
       this.#state.context.logEvent('warn', 'corrupt derived file found', { path, isRepaired })
       badFiles.push({ path, isRepaired })
@@ -149,8 +156,19 @@ export class DerivedFileCheck {
         encodeText(names.formatPartitionMetadata(log.topicId, alias)),
       )
 
-    for (const offset of snapshotOffsets(context.disk, directory))
-      yield* this.#checkOtherSnapshot(offset)
+    for (const offset of this.#listSnapshots()) yield* this.#checkOtherSnapshot(offset)
+  }
+
+  #listSnapshots(): Offset[] {
+    const { context, segments } = this.#state
+    try {
+      return snapshotOffsets(context.disk, segments.directory)
+    } catch (error) {
+      if (!isAccessError(error)) throw error
+      // Retrying would keep the scrubber from ever reaching the other logs.
+      this.#bad.set(segments.directory, null)
+      return []
+    }
   }
 
   /**
