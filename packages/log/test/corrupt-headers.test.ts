@@ -188,3 +188,16 @@ test('a corrupt length is not mistaken for a batch that exceeds the fetch limit'
   flip(0, 11 * 8 + 7)
   expect(() => read(batchBytes)).toThrow(errorWith('CORRUPT'))
 })
+
+test.each([24, 39])('recovery rejects a last offset that bit %i puts outside its segment', bit => {
+  const { bench, flip } = filled(layouts.contiguous)
+  flip(8, bit)
+  bench.kill('process')
+  expect(consume(bench, 10_000)).toEqual(layouts.contiguous.slice(0, 8))
+})
+
+test.each([64, 2 ** 31])('recovery keeps a last batch that follows a real gap of %i', gap => {
+  const { bench } = filled([0, 2 + gap])
+  bench.kill('process')
+  expect(consume(bench, 10_000)).toEqual([0, 2 + gap])
+})

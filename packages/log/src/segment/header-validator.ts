@@ -6,6 +6,7 @@
 import { type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
 import { type BatchHeader, int32At } from '@trimaran/protocol/records'
 import { epochAt, type EpochStart } from '../leader-epochs.ts'
+import { relativeOffsetMax } from './offset-index.ts'
 
 /** What is known about a segment apart from its batches. It can be sent to a worker thread. */
 export interface SegmentBounds {
@@ -74,13 +75,19 @@ export class HeaderValidator {
 
   /**
    * The last batch of a recovered log has neither a successor nor an upper bound. A gap before it
-   * is corruption if clearing one bit closes the gap and makes the log end where it was recorded.
+   * is corruption if clearing one bit closes the gap and makes the log end where it was recorded,
+   * or if it closes a gap so large that the append would have rolled the segment.
    */
   #missesRecordedEnd(header: BatchHeader, position: number): boolean {
     const { recordedEndOffset, sizeBytes } = this.#bounds
     const endOffset = this.#nextOffset + header.lastOffsetDelta + 1
     // An end offset of 1 is recorded before the first write, whatever its offsets are.
-    if (endOffset !== recordedEndOffset || endOffset === 1 || header.recordCount === 0) return false
+    const endsAsRecorded = endOffset === recordedEndOffset && endOffset !== 1
+    const overflowsSegment =
+      recordedEndOffset !== undefined &&
+      position > 0 &&
+      header.baseOffset - this.#nextOffset > relativeOffsetMax
+    if (!(endsAsRecorded || overflowsSegment) || header.recordCount === 0) return false
     if (position + header.sizeBytes < sizeBytes) return false
     return isSingleBit(BigInt(header.baseOffset) ^ BigInt(this.#nextOffset))
   }
