@@ -186,6 +186,7 @@ test('topics are deleted by name and by id, each once', async () => {
   expect(cluster.controller.image.topicsByName.has('c')).toBe(true)
 })
 
+// A failure to build the response would report an error after the topics were deleted.
 test('a request may name as many topics as fit into it', async () => {
   const topicNames = Array.from({ length: 130_000 }, (_, at) => `t${at}`)
   const response = await client.call(apis.deleteTopics, 5, { topicNames, timeoutMs: 1000 })

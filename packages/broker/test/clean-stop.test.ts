@@ -39,6 +39,7 @@ const brokerOn = (logs: LogDirectory, controller: ControllerChannel): Broker =>
     onFatal: () => {},
   })
 
+// Otherwise a complete replica counts as unclean, and one that lost records can be elected.
 test('stopping before registration keeps the previous clean shutdown marker valid', async () => {
   const first = open()
   const registered = brokerOn(first, {

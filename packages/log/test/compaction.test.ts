@@ -349,6 +349,7 @@ test('a segment ends where the next one starts, whatever compaction removes', ()
   expect(brief(bench)).toBe('0:a=1')
 })
 
+// Otherwise followers would truncate committed records after a leader change.
 test('compaction preserves the end offset of a leader epoch, including on a follower', () => {
   const bench = new Bench({ config })
   for (const epoch of [0, 1, 3]) {

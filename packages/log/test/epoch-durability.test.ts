@@ -2,6 +2,7 @@ import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
 import { batch, tenBatches } from './support.ts'
 
+// A successful flush would let the leader acknowledge the records.
 test('a flush fails if its directory fails while the leader epoch file is written', async () => {
   const { log, directory, servingDisk } = tenBatches()
   await log.flush()
@@ -12,6 +13,7 @@ test('a flush fails if its directory fails while the leader epoch file is writte
   expect(await log.flush().catch(error => error.code)).toBe('DISK_FAILED')
 })
 
+// Without these epochs, an in-sync follower would empty its log.
 test('deleted records that reappear after a power loss regain their leader epochs', async () => {
   const bench = tenBatches()
   const epoch = bench.log.latestEpoch

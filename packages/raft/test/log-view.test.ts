@@ -121,6 +121,7 @@ test('an entry of an older epoch than the last is rejected', () => {
   expect(() => logOf(2, 1)).toThrow('from an older epoch')
 })
 
+// A view into the message would retain its socket buffer until the next metadata snapshot.
 test('an entry does not keep the message that it came in', () => {
   const message = new Uint8Array(64 * 1024).fill(7)
   const log = new LogView(null, [{ epoch: 1, kind: 'data', payload: message.subarray(100, 150) }])

@@ -169,6 +169,7 @@ test('a snapshot truncates the metadata log at the configured size, and is loade
   expect(again.node.image.topicsByName.size).toBe(60)
 })
 
+// Otherwise a node whose disk has failed could still acknowledge records.
 test('a node that halts while handling a request sends no response', async () => {
   const world = await new World().started()
   const context = new ClosableConnectionContext(1, 'PLAINTEXT', '127.0.0.1')

@@ -281,6 +281,7 @@ test('a stop fails pending requests, and a halt leaves them unsettled', async ()
   expect(told).toBe(false)
 })
 
+// A mismatched response can keep a restarted follower out of the ISR without any error.
 test('a response to a request from before a restart does not match a new request', async () => {
   const before = new Side(1)
   void unregister(before)
