@@ -1,3 +1,4 @@
+/** Checks invariant F18 of docs/internals/invariants.md. */
 import { expect, test } from 'vitest'
 import { electLeader } from '../src/partition-state-machine.ts'
 import { check, modelBounds } from './election-model/oracle.ts'

@@ -1,3 +1,4 @@
+/** Checks invariants F18 and F19 of docs/internals/invariants.md. */
 import type { ReplicaReport } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import { expect, test } from 'vitest'

@@ -1,3 +1,4 @@
+/** Checks invariant F21 of docs/internals/invariants.md. */
 import { must, Prng } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { describe, expect, test } from 'vitest'

@@ -1,3 +1,4 @@
+/** Checks invariants F16 and F17 of docs/internals/invariants.md. */
 import { Prng } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { encodeBatch } from '@trimaran/protocol'

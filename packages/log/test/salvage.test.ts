@@ -1,3 +1,4 @@
+/** Checks invariant F20 of docs/internals/invariants.md. */
 import { must } from '@trimaran/common'
 import { flushMicrotasks } from '@trimaran/common/testing/sim-clock'
 import { forEachBatch } from '@trimaran/protocol'
