@@ -42,6 +42,7 @@ function retryingClient(cluster) {
         }))
       if (response?.errorCode === errorCodes.NONE) return response
       expect(response?.errorCode).not.toBe(errorCodes.CORRUPT_MESSAGE)
+      expect(response?.errorCode).not.toBe(errorCodes.KAFKA_STORAGE_ERROR)
       client?.destroy()
       client = null
       attempts++

@@ -121,7 +121,7 @@ describe.each([true, false])('with zero.copy.enable=%s', isEnabled => {
       response = responses[0]?.partitions[0]
       return response !== undefined
     })
-    expect(response.errorCode).toBe(errorCodes.CORRUPT_MESSAGE)
+    expect(response.errorCode).toBe(errorCodes.KAFKA_STORAGE_ERROR)
     await expect.poll(() => readFileSync(path).equals(segment), { timeout: 60_000 }).toBe(true)
     await scene.expectHealthy()
     client.destroy()
