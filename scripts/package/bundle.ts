@@ -14,10 +14,10 @@ const mappedPackages =
 /**
  * To limit the installed size, a chunk has a source map only if it contains code that users are
  * likely to debug: the test kit, the client, or request handling. core-config is mostly
- * configuration definitions, and the excluded features are for operators.
+ * configuration definitions, and the excluded features are for operators or rarely used.
  */
 const needsSourceMap = ({ name, moduleIds }: OutputChunk): boolean =>
-  !/^(?:core-config|lazy-(?:jbod|monitoring|tiering))$/.test(name) &&
+  !/^(?:core-config|lazy-(?:jbod|monitoring|share-groups|tiering))$/.test(name) &&
   moduleIds.some(id => /packages[\\/](broker|client|coordinator|testkit)[\\/]src/.test(id))
 
 /**
