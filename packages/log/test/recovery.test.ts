@@ -391,3 +391,16 @@ test('a clean start reads no records to know the epochs, also where compaction h
   }
   expect((await readsOfCleanStart(500)) - (await readsOfCleanStart(0))).toBeLessThan(8)
 })
+
+test.each(crashModes)('a %s crash while a log is emptied leaves it no former epoch', async mode => {
+  const epochs = new Set()
+  for (let stopAt = 0, isDead = true; isDead; stopAt++) {
+    const bench = new Bench()
+    bench.append({}, 5)
+    await bench.restart()
+    isDead = await crashAt(bench.disk, { stopAt, mode }, () => bench.log.truncateFullyAndStartAt(9))
+    bench.open()
+    if (bench.log.logEndOffset === 9) epochs.add(bench.log.latestEpoch)
+  }
+  expect([...epochs]).toEqual([-1])
+})

@@ -139,6 +139,8 @@ function loadState(segments: Segments, checkpoints: LogCheckpoints): LogState {
   }
   epochs.truncateFromEnd(logEndOffset)
   epochs.truncateFromStart(firstOffsetWithEpoch(logStartOffset, options))
+  // The checkpoint can predate a restart of the log at a later offset, which had another epoch.
+  if (segments.sizeBytes === 0) epochs.truncateFromEnd(logEndOffset)
   removeSnapshots(options.context.disk, options.directory, offset => offset > logEndOffset)
   producers.expire(options.context.clock.wallMs(), options.config.producerIdExpirationMs)
   markIfUpgraded(segments)
