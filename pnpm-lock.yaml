@@ -728,6 +728,9 @@ importers:
       '@trimaran/config':
         specifier: workspace:*
         version: link:../config
+      '@trimaran/runtime':
+        specifier: workspace:*
+        version: link:../runtime
       '@trimaran/storage':
         specifier: workspace:*
         version: link:../storage

@@ -64,7 +64,7 @@ export const mayImport: Readonly<Record<string, readonly string[]>> = {
   ],
   'kafka-import': ['common', 'config', 'dump', 'log', 'metadata', 'protocol', 'raft', 'storage'],
   listener: ['broker', 'common', 'config', 'metadata', 'protocol', 'runtime', 'security'],
-  'object-store': ['common', 'config', 'storage'],
+  'object-store': ['common', 'config', 'runtime', 'storage'],
   transport: [
     'broker',
     'common',

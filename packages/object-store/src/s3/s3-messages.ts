@@ -5,6 +5,7 @@ import type {
   ObjectStoreFailure,
   StoredObject,
 } from '@trimaran/common/object-store'
+import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
 
 /**
  * An object's bytes. The buffer is transferred between the threads, so no other view may share it.
@@ -34,10 +35,10 @@ export interface S3Results {
 
 export type S3Result = S3Results[keyof S3Results]
 
-export type ToWorker = (S3Call | { readonly kind: 'cancel' }) & { readonly id: number }
+export type ToWorker = ((S3Call | { readonly kind: 'cancel' }) & { readonly id: number }) | Ping
 
 export type Outcome =
   | { readonly result: S3Result }
   | { readonly reason: ObjectStoreFailure; readonly problem: string }
 
-export type FromWorker = Outcome & { readonly id: number }
+export type FromWorker = Reply<Outcome>

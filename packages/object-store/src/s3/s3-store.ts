@@ -8,9 +8,10 @@ import type {
   StoredObject,
 } from '@trimaran/common/object-store'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
+import { SupervisedWorker, type WorkerFailure } from '@trimaran/runtime/threads/supervised-worker'
 import { CallQueue } from '../call-queue.ts'
 import { checkKey, checkPrefix } from '../key-check.ts'
-import type { FromWorker, Outcome, Payload, S3Call, S3Results, ToWorker } from './s3-messages.ts'
+import type { Outcome, Payload, S3Call, S3Results } from './s3-messages.ts'
 
 /** Three times the default number of uploads and downloads. Each request needs a connection. */
 const runningMax = 64
@@ -28,19 +29,22 @@ const resourceLimits = { maxYoungGenerationSizeMb: 3 }
  */
 export class S3Store implements ObjectStore {
   readonly location: string
-  readonly #config: S3StoreConfig
   readonly #calls: CallQueue
-  readonly #pending = new Map<number, (outcome: Outcome) => void>()
   readonly #spareBuffers: ArrayBuffer[] = []
-  #thread: Worker | { readonly failure: Outcome; readonly restartAtMs: number }
-  #lastId = 0
+  readonly #worker: SupervisedWorker<never, Outcome>
 
   constructor(config: S3StoreConfig) {
     this.location = `s3://${config.bucket}/${config.prefix}`
-    this.#config = config
     this.#calls = new CallQueue(runningMax, config.timeoutMs)
+    const url = new URL(siblingModuleUrl(import.meta, 's3-worker'))
+    this.#worker = new SupervisedWorker({
+      restartBackoffMs,
+      start: () =>
+        new Worker(url, { name: 's3', execArgv: [], workerData: config, resourceLimits }),
+      failedResult: workerFailure,
+    })
     // Start the worker now, because an upgrade may replace its files before the first call.
-    this.#thread = this.#startWorker()
+    this.#worker.ensureStarted()
   }
 
   async put(key: string, parts: readonly Uint8Array[]): Promise<void> {
@@ -78,7 +82,7 @@ export class S3Store implements ObjectStore {
   async close(): Promise<void> {
     this.#calls.close()
     // Termination waits for pending DNS lookups, which an outage can stall.
-    if (this.#thread instanceof Worker) void this.#thread.terminate()
+    void this.#worker.close()
   }
 
   /** The call is built when it leaves the queue, so that waiting uploads hold no second copy. */
@@ -96,22 +100,14 @@ export class S3Store implements ObjectStore {
   }
 
   async #send(build: () => S3Call, signal: AbortSignal): Promise<Outcome> {
-    const id = ++this.#lastId
     try {
-      if (!(this.#thread instanceof Worker)) {
-        if (performance.now() < this.#thread.restartAtMs) return this.#thread.failure
-        this.#thread = this.#startWorker()
-      }
-      const [worker, call] = [this.#thread, build()]
-      worker.postMessage({ ...call, id }, 'bytes' in call ? [call.bytes.buffer] : [])
-      signal.addEventListener('abort', () =>
-        worker.postMessage({ kind: 'cancel', id } satisfies ToWorker),
-      )
-    } catch (error) {
-      // The process has run out of memory or threads.
-      return workerFailure(error)
+      const call = build()
+      const transfer = 'bytes' in call ? [call.bytes.buffer] : []
+      return await this.#worker.call(call, { transfer, signal })
+    } catch (err) {
+      // The process has run out of memory.
+      return workerFailure({ err })
     }
-    return new Promise(resolve => this.#pending.set(id, resolve))
   }
 
   #concatenate(parts: readonly Uint8Array[]): Payload {
@@ -132,35 +128,15 @@ export class S3Store implements ObjectStore {
     // Chunks differ slightly in size, so rounding up lets the next one fit.
     return spare ?? new ArrayBuffer(Math.ceil(sizeBytes / mebibyte) * mebibyte)
   }
-
-  #startWorker(): Worker {
-    const url = new URL(siblingModuleUrl(import.meta, 's3-worker'))
-    const worker = new Worker(url, {
-      name: 's3',
-      execArgv: [],
-      workerData: this.#config,
-      resourceLimits,
-    })
-    let failure = workerFailure('it exited')
-    worker.on('message', (message: FromWorker) => {
-      this.#pending.get(message.id)?.(message)
-      this.#pending.delete(message.id)
-    })
-    worker.on('error', error => (failure = workerFailure(error)))
-    worker.once('exit', () => {
-      this.#thread = { failure, restartAtMs: performance.now() + restartBackoffMs }
-      for (const resolve of this.#pending.values()) resolve(failure)
-      this.#pending.clear()
-    })
-    worker.unref()
-    return worker
-  }
 }
 
 const totalBytes = (parts: readonly { readonly byteLength: number }[]): number =>
   parts.reduce((sum, part) => sum + part.byteLength, 0)
 
-const workerFailure = (cause: unknown): Outcome => ({
-  reason: 'unavailable',
-  problem: `the S3 client's thread failed (${String(cause)}) and will be restarted`,
-})
+function workerFailure(failure: WorkerFailure): Outcome {
+  const cause = 'err' in failure ? String(failure.err) : failure.reason
+  return {
+    reason: 'unavailable',
+    problem: `the S3 client's thread failed (${cause}) and will be restarted`,
+  }
+}

@@ -61,18 +61,20 @@ async function serve(id: number, call: S3Call): Promise<void> {
     const result = await executeWithRetries(call, controller.signal)
     const hasBytes = typeof result === 'object' && result !== null && 'bytes' in result
     parentPort?.postMessage(
-      { id, result } satisfies FromWorker,
+      { kind: 'result', id, result: { result } } satisfies FromWorker,
       hasBytes ? [result.bytes.buffer] : [],
     )
   } catch (error) {
     const { reason, message } = classifyFailure(error, config)
-    parentPort?.postMessage({ id, reason, problem: message } satisfies FromWorker)
+    const result = { reason, problem: message }
+    parentPort?.postMessage({ kind: 'result', id, result } satisfies FromWorker)
   } finally {
     running.delete(id)
   }
 }
 
 parentPort?.on('message', (message: ToWorker) => {
-  if (message.kind === 'cancel') running.get(message.id)?.abort()
+  if (message.kind === 'ping') parentPort?.postMessage({ kind: 'pong' } satisfies FromWorker)
+  else if (message.kind === 'cancel') running.get(message.id)?.abort()
   else void serve(message.id, message)
 })

@@ -3,6 +3,7 @@ import type { LogEvent } from '@trimaran/common'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 import type { Account, Login } from '@trimaran/console/environment'
 import type { RegistryRequest, RegistryResponse } from '@trimaran/registry/exchange'
+import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
 import type { DialMessage } from '../in-process/dial.ts'
 
 export interface WorkerData {
@@ -31,11 +32,11 @@ export type Result<Kind extends Call['kind'] = Call['kind']> =
   | RegistryResponse
   | { request: never; clear: null; login: VerifiedLogin | null }[Kind]
 
-export type ToWorker = (Call & { readonly id: number }) | { readonly kind: 'ping' }
+export type ToWorker = (Call & { readonly id: number }) | Ping
 
-export type FromWorker =
+export type Notification =
   | DialMessage
-  | { readonly kind: 'result'; readonly id: number; readonly result: Result }
   | { readonly kind: 'log'; readonly event: Parameters<LogEvent> }
   | { readonly kind: 'invalidate' }
-  | { readonly kind: 'pong' }
+
+export type FromWorker = Notification | Reply<Result>

@@ -6,11 +6,12 @@ import { errorResponse, type HttpRequest, type HttpResponse } from '@trimaran/co
 import { HttpAdapter } from '@trimaran/console/http-adapter'
 import { type SessionStore, newSessionStore } from '@trimaran/console/environment'
 import { schemasTopicOf } from '@trimaran/config/registry-listener'
+import { SupervisedWorker } from '@trimaran/runtime/threads/supervised-worker'
 import type { ConsoleNode } from '../lazy-console.ts'
 import { anyBroker, formatAddress, serveConnection } from '../../in-process/connections.ts'
 import type {
   BodyChunk,
-  FromWorker,
+  Notification,
   ResponseHead,
   RegistryMessage,
   ToWorker,
@@ -18,12 +19,7 @@ import type {
 } from './messages.ts'
 
 const defaultIdleMs = 15 * 60_000
-const watchdogIntervalMs = 5000
-/**
- * A worker that misses this many pings is stuck. Counting pings instead of time keeps a pause of
- * the process from looking like a hang.
- */
-const missedPingsMax = 6
+const idleCheckIntervalMs = 5000
 /**
  * Backoff after a failure. A worker takes 100 ms to start, and a request that crashes it must not
  * cost the node that much every time.
@@ -91,12 +87,10 @@ async function* readChunks(
 export class ConsoleThread {
   readonly httpAdapter: HttpAdapter
   readonly #node: ConsoleNode
+  readonly #worker: SupervisedWorker<Notification, null>
   #sessions: SessionStore
-  #worker: Worker | null = null
   #requests = 0
-  #missedPings = 0
   #usedMs = performance.now()
-  #restartAtMs = 0
 
   constructor(node: ConsoleNode, openedMs: number) {
     this.httpAdapter = new HttpAdapter(
@@ -105,11 +99,29 @@ export class ConsoleThread {
     )
     this.#node = node
     this.#sessions = newSessionStore(openedMs)
+    this.#worker = new SupervisedWorker<Notification, null>({
+      restartBackoffMs,
+      start: () => this.#start(),
+      failedResult: () => null,
+      onMessage: message => this.#onMessage(message),
+      onFailure: failure => {
+        node.logEvent('error', 'console failed, restarting on the next request', failure)
+        if (node.consoleConfig.isAlwaysOn)
+          setTimeout(() => this.ensureStarted(), 30 * restartBackoffMs).unref()
+      },
+    })
   }
 
   /** Starts the worker if needed. Returns null during the restart backoff and after `close`. */
   ensureStarted(): Worker | null {
-    if (this.#worker !== null || performance.now() < this.#restartAtMs) return this.#worker
+    return this.#worker.ensureStarted()
+  }
+
+  close(): Promise<void> {
+    return this.#worker.close()
+  }
+
+  #start(): Worker {
     const { logEvent, idleMs = defaultIdleMs, consoleConfig } = this.#node
     const worker = new Worker(new URL(siblingModuleUrl(import.meta, 'console-worker')), {
       name: 'console',
@@ -117,59 +129,24 @@ export class ConsoleThread {
       workerData: createWorkerData(this.#node, this.#sessions),
       resourceLimits: { maxOldGenerationSizeMb: heapMbMax, maxYoungGenerationSizeMb: 16 },
     })
-    const watch = setInterval(
-      () => this.#watch(worker, idleMs),
-      Math.min(watchdogIntervalMs, idleMs),
-    ).unref()
-    worker.on('message', (message: FromWorker) => this.#onMessage(message))
-    worker.on('error', err => this.#fail(worker, { err }))
-    worker.once('exit', () => {
-      clearInterval(watch)
-      this.#fail(worker, { reason: 'worker thread exited' })
-      if (consoleConfig.isAlwaysOn)
-        setTimeout(() => this.ensureStarted(), 30 * restartBackoffMs).unref()
-    })
-    worker.unref()
+    if (!consoleConfig.isAlwaysOn) {
+      const intervalMs = Math.min(idleCheckIntervalMs, idleMs)
+      const idleCheck = setInterval(() => this.#stopIfIdle(idleMs), intervalMs).unref()
+      worker.once('exit', () => clearInterval(idleCheck))
+    }
     logEvent('info', 'console started')
-    this.#missedPings = 0
-    return (this.#worker = worker)
+    return worker
   }
 
-  async close(): Promise<void> {
-    this.#restartAtMs = Infinity
-    await this.#terminate()
-  }
-
-  async #terminate(): Promise<void> {
-    const worker = this.#worker
-    this.#worker = null
-    await worker?.terminate()
-  }
-
-  #fail(worker: Worker, fields: Record<string, unknown>): void {
-    if (worker !== this.#worker) return
-    this.#node.logEvent('error', 'console failed, restarting on the next request', fields)
-    this.#restartAtMs = performance.now() + restartBackoffMs
-    void this.#terminate()
-  }
-
-  #watch(worker: Worker, idleMs: number): void {
-    if (worker !== this.#worker) return
+  #stopIfIdle(idleMs: number): void {
     const isIdle = this.#requests === 0 && performance.now() - this.#usedMs >= idleMs
-    if (isIdle && !this.#node.consoleConfig.isAlwaysOn) {
-      this.#node.logEvent('info', 'console stopped because it is idle')
-      void this.#terminate()
-    } else if (
-      ++this.#missedPings * Math.min(watchdogIntervalMs, idleMs) >
-      missedPingsMax * watchdogIntervalMs
-    )
-      this.#fail(worker, { reason: 'worker thread is unresponsive' })
-    else worker.postMessage({ kind: 'ping' } satisfies ToWorker)
+    if (!isIdle || !this.#worker.isRunning) return
+    this.#node.logEvent('info', 'console stopped because it is idle')
+    void this.#worker.stop()
   }
 
-  #onMessage(message: FromWorker): void {
+  #onMessage(message: Notification): void {
     const { config, consoleConfig, host, logEvent } = this.#node
-    this.#missedPings = 0
     try {
       if (message.kind === 'dial')
         serveConnection({ config, host, listenerName: consoleConfig.listenerName }, message)

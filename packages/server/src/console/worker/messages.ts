@@ -9,6 +9,7 @@ import type { SessionStore, AuthPolicy } from '@trimaran/console/environment'
 import type { ConsoleSettings } from '@trimaran/console/route'
 import type { ConsoleConfig } from '@trimaran/config/console-config'
 import type { RegistryRequest } from '@trimaran/registry/exchange'
+import type { Ping, Reply } from '@trimaran/runtime/threads/supervised-worker'
 import type { DialMessage } from '../../in-process/dial.ts'
 import type { RegistryIdentity } from '../../registry/service.ts'
 
@@ -33,14 +34,15 @@ export interface RegistryMessage {
 
 export type ToWorker =
   | { readonly kind: 'request'; readonly request: HttpRequest; readonly port: MessagePort }
-  | { readonly kind: 'ping' }
+  | Ping
 
-export type FromWorker =
+export type Notification =
   | DialMessage
   | RegistryMessage
   | { readonly kind: 'sessions'; readonly sessions: SessionStore }
   | { readonly kind: 'internalError'; readonly path: string; readonly stack: string }
-  | { readonly kind: 'pong' }
+
+export type FromWorker = Notification | Reply<never>
 
 /**
  * The first message on a request's channel. If `body` is null, the main thread pulls the body by

@@ -1,0 +1,138 @@
+/** Starts a worker thread on demand, and replaces it if it crashes or stops responding. */
+import type { Transferable, Worker } from 'node:worker_threads'
+
+const pingIntervalMs = 2000
+/**
+ * A worker that misses this many pings is replaced. Counting pings instead of time keeps a pause of
+ * the process from looking like a hang.
+ */
+const missedPingsMax = 15
+
+/** Sent by the supervisor. Any message from the worker counts as a response. */
+export interface Ping {
+  readonly kind: 'ping'
+}
+
+/** The messages from a worker that the supervisor handles itself. */
+export type Reply<Result> =
+  | { readonly kind: 'pong' }
+  | { readonly kind: 'result'; readonly id: number; readonly result: Result }
+
+export type WorkerFailure = { readonly err: unknown } | { readonly reason: string }
+
+interface SupervisorOptions<Message, Result> {
+  /** Creates the thread, with its resource limits. */
+  readonly start: () => Worker
+  /** Keeps a request that crashes the worker from causing a tight restart loop. */
+  readonly restartBackoffMs: number
+  /** The result of a call that no worker completes. */
+  readonly failedResult: (failure: WorkerFailure) => Result
+  /** Receives every message other than a `Reply`. If it throws, the worker is replaced. */
+  readonly onMessage?: (message: Message) => void
+  readonly onFailure?: (failure: WorkerFailure) => void
+}
+
+interface CallOptions {
+  readonly transfer?: readonly Transferable[]
+  /** Sends `{ kind: 'cancel', id }`. The worker must still reply. */
+  readonly signal?: AbortSignal
+}
+
+const stopped: WorkerFailure = { reason: 'worker thread was stopped' }
+
+export class SupervisedWorker<Message extends { readonly kind: string }, Result> {
+  readonly #options: SupervisorOptions<Message, Result>
+  readonly #pending = new Map<number, (result: Result) => void>()
+  #worker: Worker | null = null
+  #watchdog: NodeJS.Timeout | undefined
+  #lastFailure = stopped
+  #lastId = 0
+  #restartAtMs = -Infinity
+
+  constructor(options: SupervisorOptions<Message, Result>) {
+    this.#options = options
+  }
+
+  get isRunning(): boolean {
+    return this.#worker !== null
+  }
+
+  /** Returns null if the thread cannot start, during the restart backoff, and after `close`. */
+  ensureStarted(): Worker | null {
+    if (this.#worker !== null || performance.now() < this.#restartAtMs) return this.#worker
+    try {
+      this.#worker = this.#options.start()
+      this.#supervise(this.#worker)
+    } catch (err) {
+      // The process has run out of memory or threads.
+      this.#fail({ err })
+    }
+    return this.#worker
+  }
+
+  /** Sends the call with an `id`, and waits for the reply that has the same one. */
+  async call(call: object, { transfer = [], signal }: CallOptions = {}): Promise<Result> {
+    const worker = this.ensureStarted()
+    if (worker === null) return this.#options.failedResult(this.#lastFailure)
+    const id = ++this.#lastId
+    worker.postMessage({ ...call, id }, transfer)
+    signal?.addEventListener('abort', () => worker.postMessage({ kind: 'cancel', id }))
+    return new Promise(resolve => void this.#pending.set(id, resolve))
+  }
+
+  /** Terminates the thread until it is next needed. */
+  stop(): Promise<void> {
+    return this.#terminate(stopped)
+  }
+
+  close(): Promise<void> {
+    this.#restartAtMs = Infinity
+    return this.stop()
+  }
+
+  #supervise(worker: Worker): void {
+    const fail = (failure: WorkerFailure): void => {
+      if (worker === this.#worker) this.#fail(failure)
+    }
+    let missedPings = 0
+    this.#watchdog = setInterval(() => {
+      if (++missedPings > missedPingsMax) fail({ reason: 'worker thread is unresponsive' })
+      else worker.postMessage({ kind: 'ping' } satisfies Ping)
+    }, pingIntervalMs).unref()
+    worker.on('message', (message: Reply<Result>) => {
+      missedPings = 0
+      try {
+        if (worker === this.#worker) this.#onMessage(message)
+      } catch (err) {
+        fail({ err })
+      }
+    })
+    worker.on('error', err => fail({ err }))
+    worker.once('exit', () => fail({ reason: 'worker thread exited' }))
+    // This must follow the listeners, because adding one references the worker again.
+    worker.unref()
+  }
+
+  #onMessage(message: Reply<Result>): void {
+    if (message.kind === 'result') {
+      this.#pending.get(message.id)?.(message.result)
+      this.#pending.delete(message.id)
+    } else if (message.kind !== 'pong') this.#options.onMessage?.(message)
+  }
+
+  #fail(failure: WorkerFailure): void {
+    this.#restartAtMs = performance.now() + this.#options.restartBackoffMs
+    void this.#terminate(failure)
+    this.#options.onFailure?.(failure)
+  }
+
+  async #terminate(cause: WorkerFailure): Promise<void> {
+    const worker = this.#worker
+    this.#worker = null
+    this.#lastFailure = cause
+    clearInterval(this.#watchdog)
+    for (const resolve of this.#pending.values()) resolve(this.#options.failedResult(cause))
+    this.#pending.clear()
+    await worker?.terminate()
+  }
+}
