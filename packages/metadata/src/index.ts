@@ -66,4 +66,5 @@ export {
 export { includesPartition, isInOfflineLogDir, supportsMultipleLogDirs } from './log-dir-state.ts'
 export type { LogDirState, TopicPartitions } from './log-dir-state.ts'
 export * from './recovery-margins.ts'
+export * from './schema-ids.ts'
 export * from './tier-types.ts'
