@@ -182,6 +182,25 @@ test('an unclean election keeps the records that a less damaged replica has', as
   ])
 })
 
+test('an unclean election keeps the records that only another damaged replica has', async () => {
+  const nodes = await BadDisks.start(2, { 'min.insync.replicas': '1' })
+  const badOffsets = { 1: [1, 2], 2: [2, 3] }
+  for (const id of nodes.ids) for (const offset of badOffsets[id]) faults.corrupt(nodes, id, offset)
+  expect(await nodes.consume(8_000)).toBe(2)
+  expect(await elect(nodes, 'unclean')).toBe(errorCodes.NONE)
+  const [other, droppedOffset] = nodes.leader === 1 ? [2, 1] : [1, 3]
+  const disk = nodes.disk(other)
+  const intact = disk.offEventLoop(() => disk.readFile(nodes.file(droppedOffset)))
+  await untilRepaired(nodes)
+  expect(nodes.status(other).strays).toMatchObject([{ reason: 'damaged', expires: false }])
+  const quarantined = disk.offEventLoop(() => {
+    const stray = disk.list('logs').find(name => name.endsWith('-stray'))
+    return disk.readFile(nodes.file(droppedOffset).replace('orders-0', stray))
+  })
+  expect(intact.length).toBeGreaterThan(0)
+  expect(quarantined).toEqual(intact)
+})
+
 test('the verdict points to a quarantined log that may have the last intact copy', async () => {
   const nodes = await BadDisks.start(2)
   faults.corrupt(nodes, 1, 3)
