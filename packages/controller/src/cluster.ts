@@ -47,6 +47,8 @@ export interface ControllerConfig {
    * True if the metadata was rebuilt by `trimaran quorum recover`, and so may have lost entries.
    */
   readonly isRecovered?: () => boolean
+  /** `remote.log.format.upgrade.enable` */
+  readonly upgradesTierFormat?: boolean
   readonly describeQuorum: () => ControllerRequests['describeQuorum']['response']
   /**
    * The newest metadata format that each voter and observer supports; null if it has not fetched

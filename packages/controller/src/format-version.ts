@@ -5,6 +5,7 @@ import {
   type Image,
   type MetadataRecord,
   newestFormatVersion,
+  packedTierFormatVersion,
 } from '@trimaran/metadata'
 import type { Cluster } from './cluster.ts'
 
@@ -33,8 +34,11 @@ export function commonFormatVersion({ image, config, isBootstrapping }: Cluster)
 
 /** Returns the record that upgrades the metadata format, if all nodes support a newer one. */
 export function upgradeFormatVersion(cluster: Cluster): MetadataRecord[] {
-  if (cluster.image.formatVersion >= defaultFormatVersion) return []
-  const version = Math.min(commonFormatVersion(cluster), defaultFormatVersion)
+  // An existing tier keeps its format by default, so that the cluster can be rolled back.
+  const upgradesTier = cluster.image.tier !== null && cluster.config.upgradesTierFormat === true
+  const target = upgradesTier ? packedTierFormatVersion : defaultFormatVersion
+  if (cluster.image.formatVersion >= target) return []
+  const version = Math.min(commonFormatVersion(cluster), target)
   return version > cluster.image.formatVersion ? [{ kind: 'formatVersion', version }] : []
 }
 

@@ -19,6 +19,7 @@ import {
   isTieredTopic,
   type MetadataRecord,
   newTier,
+  packedTierFormatVersion,
   partitionOf,
   remoteEpochsMax,
   type RemoteLog,
@@ -64,7 +65,8 @@ export function newTierRecords(cluster: Cluster): MetadataRecord[] {
   const tier = { ...newTier(randomUuid(random)), state: initialTierState(cluster) }
   const record: MetadataRecord = { kind: 'tier', tier }
   if (image.formatVersion >= tierFormatVersion) return [record]
-  return [{ kind: 'formatVersion', version: tierFormatVersion }, record]
+  const version = Math.min(commonFormatVersion(cluster), packedTierFormatVersion)
+  return [{ kind: 'formatVersion', version }, record]
 }
 
 function createTier(cluster: Cluster): Result {

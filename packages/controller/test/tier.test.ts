@@ -20,6 +20,7 @@ const start = (settings = {}, versions = [3, 3]) =>
   TestCluster.of([1, 2], {
     config: {
       staticBrokerConfig: new Map(Object.entries(settings)),
+      upgradesTierFormat: settings['remote.log.format.upgrade.enable'] === 'true',
       formatVersions: () => new Map(versions.map((version, at) => [at + 1, version])),
     },
   })
@@ -108,6 +109,20 @@ describe('creating the tier', () => {
     expect([formatVersion, tier.state]).toEqual([3, 'active'])
     expect(await call(cluster, 'createTier', { brokerId: 2 })).toBe('NONE')
     expect(cluster.image.tier).toBe(tier)
+  })
+
+  test.each([
+    [[4, 4], [4, 4], 'false', 4],
+    [[3, 4], [4, 4], 'false', 3],
+    [[3, 3], [3, 4], 'true', 3],
+    [[3, 3], [4, 4], 'true', 4],
+  ])('nodes with formats %j, then %j, and upgrade=%s use %i', async (before, after, flag, used) => {
+    const versions = [...before]
+    const cluster = await start({ 'remote.log.format.upgrade.enable': flag }, versions)
+    await call(cluster, 'createTier')
+    Object.assign(versions, after)
+    await cluster.beat(1)
+    expect(cluster.image.formatVersion).toBe(used)
   })
 
   test('a node of an earlier release blocks it until it is upgraded', async () => {

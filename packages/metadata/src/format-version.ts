@@ -4,12 +4,18 @@ import type { MetadataRecord } from './records.ts'
  * The newest metadata format that this release supports. A node exits on a record that it cannot
  * read, so the controller writes a record only once all nodes have reported support for its format.
  */
-export const newestFormatVersion = 3
+export const newestFormatVersion = 4
 
 /**
  * The format that introduced tiered storage. A cluster upgrades only when it enables that feature.
  */
 export const tierFormatVersion = 3
+
+/**
+ * The format from which brokers write bucket format 2. It adds no record, and only excludes nodes
+ * that could not read those objects.
+ */
+export const packedTierFormatVersion = 4
 
 /** A cluster upgrades to this format automatically, as soon as all nodes support it. */
 export const defaultFormatVersion = 2

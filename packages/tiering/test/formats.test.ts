@@ -39,7 +39,7 @@ test('the stored header is stable, and a newer format asks for an upgrade', () =
   expect(Buffer.from(encodeJson('page', 123_456_789)).toString()).toBe(
     'trimaran page 1 3808858755\n123456789',
   )
-  expect(() => decodeJson('page', Buffer.from('trimaran page 2 0\n'), 'KEY')).toThrow('Upgrade')
+  expect(() => decodeJson('page', Buffer.from('trimaran page 3 0\n'), 'KEY')).toThrow('Upgrade')
 })
 
 test('a chunk round-trips, and any damage is reported as corruption', () => {

@@ -5,7 +5,13 @@ import { forEachBatch, verifyBatchCrc } from '@trimaran/protocol'
 import { type Chunk, decodeChunk } from '@trimaran/tiering/format/chunk'
 import { decodeDocument, decodeJson } from '@trimaran/tiering/format/document'
 import { chunkKey, indexKey, snapshotKey } from '@trimaran/tiering/format/keys'
-import type { ChunkEntry, Extent, Manifest, SegmentEntry } from '@trimaran/tiering/format/manifest'
+import {
+  type ChunkEntry,
+  type Extent,
+  type Manifest,
+  packedIndex,
+  type SegmentEntry,
+} from '@trimaran/tiering/format/manifest'
 import type { CommittedLog } from '../committed-log.ts'
 import { isClosing } from '../compaction.ts'
 import type { StoredBatch } from '../stored-batch.ts'
@@ -33,7 +39,8 @@ export class RemoteLogVerifier {
     }
     const manifest = this.#json('manifest', manifestKey) as Manifest
     const paged = manifest.pages.flatMap(page => {
-      const listed = this.#json('page', page.key) as SegmentEntry[]
+      const stored = this.#json('page', page.key) as SegmentEntry[]
+      const listed = stored.filter(each => !page.isTrimmed || each.endOffset > page.baseOffset)
       this.#checkParts(page.key, page, listed)
       return listed
     })
@@ -69,10 +76,11 @@ export class RemoteLogVerifier {
   #verifySegment(log: CommittedLog, segment: SegmentEntry): readonly string[] {
     const known = this.#segments.get(segment.key)
     if (known !== undefined) return known
-    const [index, snapshot] = [indexKey(segment.key), snapshotKey(segment.key)]
-    const entries = this.#json('index', index) as ChunkEntry[]
+    const index = indexKey(segment.key)
+    const snapshot = segment.packed ? chunkKey(segment.key, 0) : snapshotKey(segment.key)
+    const entries = packedIndex(segment) ?? (this.#json('index', index) as ChunkEntry[])
     this.#checkParts(index, segment, entries)
-    const keys = [index, snapshot]
+    const keys = segment.packed ? [] : [index, snapshot]
     for (const [number, entry] of entries.entries()) {
       const key = chunkKey(segment.key, number)
       const chunk = decodeChunk(this.#read(key), entry, key)
@@ -80,7 +88,8 @@ export class RemoteLogVerifier {
         checkAborted(log, batch, chunk)
       keys.push(key)
     }
-    const producers = decodeDocument('producers', this.#read(snapshot), snapshot)
+    const document = this.#read(snapshot).subarray(segment.packed?.producersPosition)
+    const producers = decodeDocument('producers', document, snapshot)
     checkProducers(log, producers, segment.endOffset)
     this.#segments.set(segment.key, keys)
     return keys

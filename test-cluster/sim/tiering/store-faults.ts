@@ -37,7 +37,8 @@ export class StoreFaults {
     this.#options = options
     store.watches.push({
       writing: (nodeId, key) => {
-        if (!key.endsWith('.index')) return
+        // A packed segment has no index.
+        if (!key.endsWith('.index') && !key.includes('/manifests/')) return
         this.#pendingStrikes.get(nodeId)?.()
         this.#pendingStrikes.delete(nodeId)
       },

@@ -58,6 +58,7 @@ producer.id.expiration.check.interval.ms | int | 600000 | R | >=1 | Interval bet
 remote.log.cache.bytes | long | 134217728 | R | >=1 | Memory for objects downloaded from tiered storage.
 remote.log.chunk.bytes | int | 4194304 | R | 1..67108864 | Size of a data object in tiered storage, unless one batch is larger.
 remote.log.delete.delay.ms | long | 600000 | R | >=0 | How long an unreferenced object stays in tiered storage.
+remote.log.format.upgrade.enable | boolean | false | R |  | On controllers: upgrades an existing tier to the newest bucket format, which needs fewer requests. The cluster then cannot be rolled back.
 remote.log.recovery.point.ms | long | 600000 | R | >=1 | Target age of the oldest change that cannot yet be restored from tiered storage.
 replaced.log.dir.ids | list |  | R |  | Ids of log directories whose data is gone for good. Their replicas start empty and are replicated again.
 restored.log.dir.ids | list |  | R |  | Outdated copies of log directories to use anyway, each as the ID:GENERATION that the node logs. An entry applies only once.

@@ -23,6 +23,7 @@ export function buildControllerConfig(
     leaderImbalanceCheckIntervalMs:
       settings.number('leader.imbalance.check.interval.seconds') * 1000,
     deleteTopicEnable: settings.boolean('delete.topic.enable'),
+    upgradesTierFormat: settings.boolean('remote.log.format.upgrade.enable'),
     initialSecurity: config.initialSecurity,
     // True if the quorum descends from a `trimaran quorum recover`.
     isRecovered: () => raft.history !== null && isRecoveredHistory(raft.history),

@@ -50,7 +50,7 @@ export function encodeChunk(
 /** Verifies the object against its index entry. `location` names it in errors. */
 export function decodeChunk(bytes: Uint8Array, entry: ChunkEntry, location: string): Chunk {
   const records = bytes.subarray(0, entry.sizeBytes)
-  const trailer = bytes.subarray(entry.sizeBytes)
+  const trailer = bytes.subarray(entry.sizeBytes, entry.producersPosition)
   if (records.length < entry.sizeBytes || trailer.length % abortedEntryBytes !== 0)
     throw corruptObject(location, 'has the wrong size')
   if (crc32c(records) !== entry.recordsCrc || crc32c(trailer) !== entry.abortedCrc)

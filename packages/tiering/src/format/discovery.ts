@@ -9,15 +9,16 @@ import {
   ObjectStoreError,
 } from '@trimaran/common/object-store'
 import { listKeys } from './document.ts'
+import { manifestsPrefix, parseKey, partitionPrefix } from './keys.ts'
 import {
-  chunkKey,
-  indexKey,
-  manifestsPrefix,
-  parseKey,
-  partitionPrefix,
-  snapshotKey,
-} from './keys.ts'
-import { type Manifest, readIndex, readManifest, readPage, type SegmentEntry } from './manifest.ts'
+  firstObjectKey,
+  type Manifest,
+  readIndex,
+  readManifest,
+  readPage,
+  type SegmentEntry,
+  segmentObjectKeys,
+} from './manifest.ts'
 
 export async function hasObjects(store: ObjectStore, prefix: string): Promise<boolean> {
   return (await listKeys(store, prefix).next()).done !== true
@@ -123,7 +124,7 @@ export async function isGarbageCollected(store: ObjectStore, manifest: Manifest)
     for (const page of manifest.pages.filter(isOwn)) segments.push(...(await readPage(store, page)))
     const earlierKeys = [
       ...manifest.pages.filter(page => !isOwn(page)).map(({ key }) => key),
-      ...segments.filter(segment => !isOwn(segment)).map(({ key }) => indexKey(key)),
+      ...segments.filter(segment => !isOwn(segment)).map(firstObjectKey),
     ]
     for (const key of earlierKeys) if ((await store.get(key)) !== null) return false
     return earlierKeys.length > 0 || !(await hasAllUploadedObjects(store, manifest))
@@ -140,8 +141,7 @@ async function hasAllUploadedObjects(store: ObjectStore, manifest: Manifest): Pr
     for (const page of manifest.pages.filter(isOwn)) await readPage(store, page)
     for (const segment of manifest.segments.filter(isOwn)) {
       const chunks = await readIndex(store, segment)
-      const missing = new Set(chunks.map((_, chunkIndex) => chunkKey(segment.key, chunkIndex)))
-      missing.add(snapshotKey(segment.key))
+      const missing = new Set(segmentObjectKeys(segment, chunks.length))
       for await (const key of listKeys(store, segment.key)) missing.delete(key)
       if (missing.size > 0) return false
     }

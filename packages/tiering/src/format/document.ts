@@ -5,14 +5,19 @@
 import { type ListOptions, type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { crc32c } from '@trimaran/protocol'
 
-const formatVersion = 1
+/** Format 2 adds packed segments and trimmed pages. Only documents that list one have it. */
+type FormatVersion = 1 | 2
 const headerBytesMax = 64
 const lineFeed = 0x0a
 
 const encodeText = (text: string): Uint8Array => new TextEncoder().encode(text)
 const decodeText = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
-export function encodeDocument(kind: string, body: Uint8Array): Uint8Array {
+export function encodeDocument(
+  kind: string,
+  body: Uint8Array,
+  formatVersion: FormatVersion = 1,
+): Uint8Array {
   const header = encodeText(`trimaran ${kind} ${formatVersion} ${crc32c(body)}\n`)
   const bytes = new Uint8Array(header.length + body.length)
   bytes.set(header)
@@ -20,8 +25,11 @@ export function encodeDocument(kind: string, body: Uint8Array): Uint8Array {
   return bytes
 }
 
-export const encodeJson = (kind: string, value: unknown): Uint8Array =>
-  encodeDocument(kind, encodeText(JSON.stringify(value)))
+export const encodeJson = (
+  kind: string,
+  value: unknown,
+  formatVersion?: FormatVersion,
+): Uint8Array => encodeDocument(kind, encodeText(JSON.stringify(value)), formatVersion)
 
 export const corruptObject = (location: string, problem: string): ObjectStoreError =>
   new ObjectStoreError(
@@ -34,7 +42,7 @@ export function decodeDocument(kind: string, bytes: Uint8Array, location: string
   const bodyAt = bytes.subarray(0, headerBytesMax).indexOf(lineFeed) + 1
   const header = /^trimaran (\S+) (\d+) (\d+)\n$/.exec(decodeText(bytes.subarray(0, bodyAt)))
   if (header?.[1] !== kind) throw corruptObject(location, `has no valid ${kind} header`)
-  if (header[2] !== String(formatVersion)) {
+  if (header[2] !== '1' && header[2] !== '2') {
     const message = `The object ${location} has format ${header[2]}. Upgrade Trimaran to read it.`
     throw new ObjectStoreError('corrupt', message)
   }

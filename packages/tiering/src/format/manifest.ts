@@ -2,8 +2,8 @@
 import type { Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RemoteLog } from '@trimaran/metadata'
-import { readDocument, readJson } from './document.ts'
-import { indexKey, snapshotKey } from './keys.ts'
+import { decodeDocument, encodeJson, readDocument, readJson, readObject } from './document.ts'
+import { chunkKey, indexKey, snapshotKey } from './keys.ts'
 
 /**
  * A range of the log. Each starts where its predecessor ends. Its batches may skip offsets, and the
@@ -22,6 +22,8 @@ export interface ChunkEntry extends Extent {
   /** The CRC32C of the batches, and of the list of aborted transactions that follows them. */
   readonly recordsCrc: number
   readonly abortedCrc: number
+  /** In a packed segment, the byte position at which the producer snapshot follows the chunk. */
+  readonly producersPosition?: number
 }
 
 /** The result of one upload. It need not match a local segment. */
@@ -33,11 +35,18 @@ export interface SegmentEntry extends Extent {
   readonly key: string
   /** The largest timestamp, or the time of the upload if there is none. */
   readonly retentionTimestampMs: number
+  /**
+   * Set if the segment is a single object, which saves two PUT requests: its only chunk, followed
+   * by the producer snapshot. These fields replace the index.
+   */
+  readonly packed?: Required<Omit<ChunkEntry, keyof Extent>>
 }
 
 /** Summarizes the segments that the page object at `key` lists. */
 export interface PageEntry extends SegmentEntry {
   readonly segmentCount: number
+  /** Set if the object also lists deleted segments, which are those below `baseOffset`. */
+  readonly isTrimmed?: true
 }
 
 export interface Manifest {
@@ -54,21 +63,53 @@ export interface Manifest {
 export const readManifest = (store: ObjectStore, key: string): Promise<Manifest> =>
   readJson(store, 'manifest', key) as Promise<Manifest>
 
-export const readPage = (store: ObjectStore, page: PageEntry): Promise<SegmentEntry[]> =>
-  readJson(store, 'page', page.key) as Promise<SegmentEntry[]>
+const formatOf = (entries: readonly Partial<PageEntry>[]): 1 | 2 =>
+  entries.some(({ packed, isTrimmed }) => packed ?? isTrimmed) ? 2 : 1
+
+export const encodeManifest = (manifest: Manifest): Uint8Array =>
+  encodeJson('manifest', manifest, formatOf([...manifest.pages, ...manifest.segments]))
+
+export const encodePage = (segments: readonly SegmentEntry[]): Uint8Array =>
+  encodeJson('page', segments, formatOf(segments))
+
+export async function readPage(store: ObjectStore, page: PageEntry): Promise<SegmentEntry[]> {
+  const segments = (await readJson(store, 'page', page.key)) as SegmentEntry[]
+  return page.isTrimmed ? segments.filter(each => each.endOffset > page.baseOffset) : segments
+}
+
+/** Returns null unless the segment is packed. */
+export function packedIndex(segment: SegmentEntry): ChunkEntry[] | null {
+  const { baseOffset, endOffset, sizeBytes, maxTimestampMs, packed } = segment
+  return packed ? [{ baseOffset, endOffset, sizeBytes, maxTimestampMs, ...packed }] : null
+}
 
 /**
  * Returns a segment's chunks. The array index of each is the number in its key. A chunk may have no
  * batches.
  */
-export const readIndex = (store: ObjectStore, segment: SegmentEntry): Promise<ChunkEntry[]> =>
-  readJson(store, 'index', indexKey(segment.key)) as Promise<ChunkEntry[]>
+export const readIndex = async (store: ObjectStore, segment: SegmentEntry): Promise<ChunkEntry[]> =>
+  packedIndex(segment) ?? ((await readJson(store, 'index', indexKey(segment.key))) as ChunkEntry[])
 
 /** Returns the producer state at the segment's end, in the format of a `.snapshot` file. */
-export const readProducerSnapshot = (
+export async function readProducerSnapshot(
   store: ObjectStore,
   segment: SegmentEntry,
-): Promise<Uint8Array> => readDocument(store, 'producers', snapshotKey(segment.key))
+): Promise<Uint8Array> {
+  if (!segment.packed) return readDocument(store, 'producers', snapshotKey(segment.key))
+  const key = chunkKey(segment.key, 0)
+  const document = (await readObject(store, key)).subarray(segment.packed.producersPosition)
+  // The copy does not keep the records in memory.
+  return new Uint8Array(decodeDocument('producers', document, store.location + key))
+}
+
+/** The object that a reader of the segment downloads first. */
+export const firstObjectKey = ({ key, packed }: SegmentEntry): string =>
+  packed ? chunkKey(key, 0) : indexKey(key)
+
+export const segmentObjectKeys = ({ key, packed }: SegmentEntry, chunkCount: number): string[] => [
+  ...Array.from({ length: chunkCount }, (_, chunkIndex) => chunkKey(key, chunkIndex)),
+  ...(packed ? [] : [indexKey(key), snapshotKey(key)]),
+]
 
 /** Yields all segments in offset order, with one page in memory at a time. */
 export async function* segmentsOf(

@@ -4,6 +4,7 @@ import { chunkKey, indexKey } from '../format/keys.ts'
 import {
   type ChunkEntry,
   type Extent,
+  packedIndex,
   type PageEntry,
   readIndex,
   readManifest,
@@ -98,7 +99,7 @@ export class Catalog {
       return { key, segment, load: () => this.#loadBlock(source, offset) }
     }
     const key = indexKey(segment.key)
-    const index = this.#indexes.get(key)
+    const index = packedIndex(segment) ?? this.#indexes.get(key)
     if (index === undefined) return { key, segment, load: () => this.#loadIndex(source, segment) }
     const chunkIndex = findExtent(index, offset)
     const entry = must(index[chunkIndex], 'an index covers its segment')
@@ -126,7 +127,7 @@ export class Catalog {
   async index(source: RemoteSource, segment: SegmentEntry): Promise<readonly ChunkEntry[]> {
     const key = indexKey(segment.key)
     const load = (): Promise<ChunkEntry[]> => this.#loadIndex(source, segment)
-    return this.#indexes.get(key) ?? this.#downloads.run(key, source, load)
+    return packedIndex(segment) ?? this.#indexes.get(key) ?? this.#downloads.run(key, source, load)
   }
 
   #findSegment(source: RemoteSource, offset: Offset): SegmentEntry | null {

@@ -134,8 +134,13 @@ export class ChunkCache {
   async #load(source: RemoteSource, location: ChunkLocation): Promise<Chunk> {
     const { key, entry } = location
     const { store, clock } = this.#context
-    const download = async (): Promise<Chunk> =>
-      decodeChunk(markShared(await readObject(store, key)), entry, store.location + key)
+    const download = async (): Promise<Chunk> => {
+      let bytes = await readObject(store, key)
+      // The cache must not retain a packed producer snapshot, whose size it does not count.
+      if (entry.producersPosition !== undefined)
+        bytes = new Uint8Array(bytes.subarray(0, entry.producersPosition))
+      return decodeChunk(markShared(bytes), entry, store.location + key)
+    }
     const reservedBytes = await new Promise<number>(startDownload => {
       this.#queue.push({ location, startDownload })
       this.#startQueued()

@@ -1,9 +1,9 @@
 /** Derives the segment list of a partition's next manifest from the committed one. */
 import { assert, must, type Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
-import { encodeJson } from '../format/document.ts'
 import { isInTier } from '../format/keys.ts'
 import {
+  encodePage,
   type Extent,
   type Manifest,
   type PageEntry,
@@ -16,6 +16,8 @@ export type SegmentList = Pick<Manifest, 'pages' | 'segments'>
 export interface PageWriter {
   readonly store: ObjectStore
   readonly newPageKey: () => string
+  /** True if all brokers can read a trimmed page, which saves rewriting it. */
+  readonly canTrim?: boolean
 }
 
 export const combineExtents = (extents: readonly Extent[]): Extent => ({
@@ -40,13 +42,19 @@ export function computeManifestTotals({
   }
 }
 
+const summarizePage = (key: string, segments: readonly SegmentEntry[]): PageEntry => ({
+  key,
+  ...combineExtents(segments),
+  ...computeManifestTotals({ pages: [], segments }),
+})
+
 async function writePage(
   { store, newPageKey }: PageWriter,
   segments: readonly SegmentEntry[],
 ): Promise<PageEntry> {
   const key = newPageKey()
-  await store.put(key, [encodeJson('page', segments)])
-  return { key, ...combineExtents(segments), ...computeManifestTotals({ pages: [], segments }) }
+  await store.put(key, [encodePage(segments)])
+  return summarizePage(key, segments)
 }
 
 export async function appendSegment(
@@ -72,7 +80,10 @@ export async function dropSegmentsBelow(
   const [first] = pages
   if (first !== undefined && first.baseOffset < offset) {
     const live = (await readPage(writer.store, first)).filter(isLive)
-    if (live.length < first.segmentCount) pages[0] = await writePage(writer, live)
+    if (live.length < first.segmentCount)
+      pages[0] = writer.canTrim
+        ? { ...summarizePage(first.key, live), isTrimmed: true }
+        : await writePage(writer, live)
   }
   return { pages, segments: list.segments.filter(isLive) }
 }

@@ -1,9 +1,13 @@
 import { type Offset, partitionKey } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { epochStartsOf } from '@trimaran/log/tiering'
-import { hasRemoteRecords, remoteEpochsMax, type RemoteLog } from '@trimaran/metadata'
+import {
+  hasRemoteRecords,
+  packedTierFormatVersion,
+  remoteEpochsMax,
+  type RemoteLog,
+} from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { encodeJson } from '../format/document.ts'
 import {
   manifestsPrefix,
   newObjectName,
@@ -11,7 +15,7 @@ import {
   partitionPrefix,
   segmentsPrefix,
 } from '../format/keys.ts'
-import { type Manifest, readManifest } from '../format/manifest.ts'
+import { encodeManifest, type Manifest, readManifest } from '../format/manifest.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
 import type { Leadership } from './leadership.ts'
 import {
@@ -84,7 +88,7 @@ export class ManifestUpdate {
     if (!shouldContinue()) return false
     const { log } = manifest
     if (!this.#isManifestStored)
-      await store.put(log.manifestKey as string, [encodeJson('manifest', manifest)])
+      await store.put(log.manifestKey as string, [encodeManifest(manifest)])
     this.#isManifestStored = true
     await verifyOwnership()
     if (!shouldContinue()) return false
@@ -105,7 +109,8 @@ export class ManifestUpdate {
       image().remoteLogs.get(partitionKey(base.topicId, base.partition))?.startOffset ?? 0,
       hasRemoteRecords(base) ? 0 : (uploaded?.entry.baseOffset ?? 0),
     )
-    const writer = { store, newPageKey: () => this.#newKey(pagesPrefix) }
+    const canTrim = image().formatVersion >= packedTierFormatVersion
+    const writer = { store, canTrim, newPageKey: () => this.#newKey(pagesPrefix) }
     let list: SegmentList = { pages: [], segments: [] }
     if (base.manifestKey !== null && startOffset < base.endOffset)
       list = await dropSegmentsBelow(

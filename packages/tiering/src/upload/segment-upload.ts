@@ -1,6 +1,7 @@
 import { emptyBytes, freeBuffer, type Offset, type ProducerId } from '@trimaran/common'
 import { offsetAfter, type PartitionLog } from '@trimaran/log'
 import { producerSnapshotAt, readAbortedTransactions, readForUpload } from '@trimaran/log/tiering'
+import { packedTierFormatVersion } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { encodeChunk } from '../format/chunk.ts'
 import { encodeDocument, encodeJson } from '../format/document.ts'
@@ -28,6 +29,8 @@ interface EncodedChunk {
 
 /** One connection to S3 carries about 80 MB/s, which a single partition can exceed. */
 const chunksInFlightMax = 2
+/** A new replica downloads a whole packed segment to get its producer snapshot. */
+const packedBytesMax = 1024 * 1024
 
 /**
  * Copies one range of a leader's log to the object store. After a failure, `run` resumes with the
@@ -42,6 +45,8 @@ export class SegmentUpload {
   /** True if the records were already lost when the upload was planned. */
   readonly #isGap: boolean
   readonly #chunks: ChunkEntry[] = []
+  /** Decided once, so that a retry writes the same bytes. */
+  readonly #canPack: boolean
   #storedCount = 0
   #producers: Uint8Array | null
 
@@ -52,6 +57,7 @@ export class SegmentUpload {
     this.range = range
     this.#isGap = range.endOffset <= log.logStartOffset
     this.#producers = range.producers
+    this.#canPack = context.image().formatVersion >= packedTierFormatVersion
   }
 
   /** Resolves with null if the upload cannot be completed, because the log has changed. */
@@ -62,10 +68,14 @@ export class SegmentUpload {
     const lastAborted = await readAbortedTransactions(this.#log, endOffset - 1, endOffset)
     while ((this.#chunks[this.#storedCount - 1]?.endOffset ?? baseOffset) < endOffset)
       if (!(await this.#storeNextChunks(isLeader))) return null
-    await allSettled([
-      store.put(indexKey(this.#key), [encodeJson('index', this.#chunks)]),
-      store.put(snapshotKey(this.#key), [encodeDocument('producers', this.#producers)]),
-    ])
+    const { recordsCrc, abortedCrc, producersPosition } = this.#chunks[0] as ChunkEntry
+    const packed =
+      producersPosition === undefined ? null : { recordsCrc, abortedCrc, producersPosition }
+    if (packed === null)
+      await allSettled([
+        store.put(indexKey(this.#key), [encodeJson('index', this.#chunks)]),
+        store.put(snapshotKey(this.#key), [encodeDocument('producers', this.#producers)]),
+      ])
     const extent = combineExtents(this.#chunks)
     // Clamp the timestamp: some producers send nanoseconds, which the metadata cannot represent.
     const retentionTimestampMs =
@@ -73,7 +83,7 @@ export class SegmentUpload {
         ? clock.wallMs()
         : Math.min(extent.maxTimestampMs, Number.MAX_SAFE_INTEGER)
     return {
-      entry: { key: this.#key, ...extent, retentionTimestampMs },
+      entry: { key: this.#key, ...extent, retentionTimestampMs, ...(packed && { packed }) },
       abortedProducerIds: lastAborted
         .filter(({ lastOffset }) => lastOffset >= endOffset)
         .map(({ producerId }) => producerId),
@@ -116,10 +126,24 @@ export class SegmentUpload {
     const to = records.length === 0 ? endOffset : offsetAfter(records, from)
     const aborted = await readAbortedTransactions(log, from, to)
     if (log.version !== version || log.logStartOffset > (this.#isGap ? to : from)) return null
-    const chunk = encodeChunk({ records, aborted }, from, to)
+    const chunk = this.#packIfSmall(encodeChunk({ records, aborted }, from, to))
     if (previous !== undefined && !isSameChunk(previous, chunk.entry)) return null
     this.#chunks[chunkIndex] = chunk.entry
     return chunk
+  }
+
+  #packIfSmall(chunk: EncodedChunk): EncodedChunk {
+    const { entry, parts } = chunk
+    const { baseOffset, endOffset } = this.range
+    const producers = this.#producers as Uint8Array
+    const isOnlyChunk = entry.baseOffset === baseOffset && entry.endOffset === endOffset
+    const producersPosition = parts.reduce((sum, part) => sum + part.length, 0)
+    const isSmall = producersPosition + producers.length <= packedBytesMax
+    if (!this.#canPack || !isOnlyChunk || !isSmall) return chunk
+    return {
+      entry: { ...entry, producersPosition },
+      parts: [...parts, encodeDocument('producers', producers)],
+    }
   }
 }
 
