@@ -136,7 +136,12 @@ export class Broker implements MetadataPublisher {
     this.metrics = options.metrics ?? new BrokerMetrics()
     const reporter = (this.#logDirReporter = this.#createLogDirReporter())
     this.#lifecycle = new BrokerLifecycle(lifecycleOptions(options, reporter), randomUuid(random))
-    this.#replicas = createReplicaManager(options, this.metrics, this.#lifecycle)
+    this.#replicas = createReplicaManager(
+      options,
+      this.metrics,
+      this.#lifecycle,
+      () => this.shareState,
+    )
     this.scrubber = this.#createScrubber()
     this.#imageWaiters = new ImageWaiters(clock, image)
     this.#recentlyFenced = new RecentlyFencedBrokers(clock)
@@ -380,6 +385,7 @@ function createReplicaManager(
   options: BrokerOptions,
   metrics: BrokerMetrics,
   lifecycle: BrokerLifecycle,
+  shareState: () => ShareState,
 ): ReplicaManager {
   const { nodeId, config, ports, logs, controller, peers, replicasPerTurn } = options
   const { clock, random, logEvent, emit } = ports
@@ -405,6 +411,10 @@ function createReplicaManager(
       store: ports.objectStore,
       properties: config.properties,
       hasAuthorizer: parseAuthorizerSettings(config.properties) !== null,
+      fetchHighWatermarks: async partitions => {
+        const queries = partitions.map(each => ({ ...each, checkpoint: null }))
+        return (await shareState().fetchLogEnds(queries)).map(({ offset }) => offset)
+      },
     },
     brokerEpoch: () => lifecycle.brokerEpoch,
     hungDisk: {

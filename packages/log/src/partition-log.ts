@@ -65,6 +65,8 @@ export class PartitionLog {
   readonly topicName: string
   readonly partition: number
   config: LogConfig
+  /** The running backups of this log. Compaction retains tombstones while there are any. */
+  tombstoneHolds = 0
   #context: LogContext
   #isClosed = false
   #state: LogState | typeof emptyLogState = emptyLogState
@@ -511,7 +513,7 @@ export class PartitionLog {
     const limits = compactionLimits(state, highWatermark, {
       config,
       nowWallMs,
-      canRemoveTombstones,
+      canRemoveTombstones: canRemoveTombstones && this.tombstoneHolds === 0,
     })
     const plan = readSync(planCompaction(state, limits, includeCleanLog))
     return plan && new Compaction(state, limits, plan)

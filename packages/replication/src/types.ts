@@ -55,6 +55,8 @@ export interface TierOptions {
   readonly store: ObjectStore | undefined
   readonly properties: ReadonlyMap<string, string>
   readonly hasAuthorizer: boolean
+  /** Asks the partitions' leaders. The result is −1 where the leader is unavailable. */
+  readonly fetchHighWatermarks: (partitions: readonly PartitionName[]) => Promise<Offset[]>
 }
 
 /** Reports whether disk I/O has stopped completing, and the consequences for the broker. */

@@ -45,6 +45,39 @@ describe('partition backups', () => {
     expect(restored.log.producerCount).toBe(0)
   })
 
+  test.each([1, 2, 3])('hold whole transactions although one is always open (%i)', async count => {
+    const { cluster, backUp, restored } = await start()
+    cluster.put('1a', 'x', transactional(1))
+    for (let id = 1; id <= count; id++) {
+      cluster.put(`${id + 1}a`, 'x', transactional(id + 1))
+      cluster.put(`${id}b`, 'x', transactional(id, 1))
+      cluster.append(marker({ producerId: id, committed: true }))
+      await backUp()
+    }
+    const keys = (await restored()).map(line => line.split(/[:=]/)[1])
+    expect(keys.toSorted()).toEqual(['1a', '1b', '2a', '2b', '3a', '3b'].slice(0, 2 * count))
+  })
+
+  test('include a tombstone although the copy takes longer than delete.retention.ms', async () => {
+    const { world, cluster, backUp, restored } = await start()
+    for (const key of 'abc') cluster.put(key, '1')
+    const slow = Promise.withResolvers()
+    cluster.base.interceptStore((call, _method, key) =>
+      key.endsWith('.0.chunk') ? slow.promise.then(call) : call(),
+    )
+    await backUp()
+    cluster.put('a', null)
+    cluster.put('d', '1')
+    await cluster.compact()
+    await world.run(30_000)
+    await cluster.compact()
+    slow.resolve()
+    await backUp()
+    await cluster.compact()
+    expect(contentOf(cluster.log)).not.toContain('3:a=null')
+    expect(await restored()).toContain('3:a=null')
+  })
+
   test('upload nothing while idle, and only new records after an election', async () => {
     const { world, cluster, backUp, restored } = await start()
     for (const key of 'abcdef') cluster.put(key, '1')

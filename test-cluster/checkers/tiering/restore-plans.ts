@@ -2,7 +2,7 @@ import { type Offset, partitionKey } from '@trimaran/common'
 import type { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { decodeBatch, forEachBatch } from '@trimaran/protocol'
-import { metadataPrefix, readPartitionBackup } from '@trimaran/tiering/backup/format'
+import { chunksOf, metadataPrefix, readPartitionBackup } from '@trimaran/tiering/backup/format'
 import { readChunk } from '@trimaran/tiering/format/chunk'
 import { planRestore, RestoreError, type RestorePlan } from '@trimaran/tiering/restore/plan'
 import type { CommittedLog } from '../committed-log.ts'
@@ -55,7 +55,8 @@ export class RestorePlans {
   async #checkBackup(log: CommittedLog, key: string): Promise<void> {
     if (this.#verifiedBackups.has(key)) return
     this.#verifiedBackups.add(key)
-    const { chunks, nextOffset } = await readPartitionBackup(this.#bucket, key)
+    const backup = await readPartitionBackup(this.#bucket, key)
+    const chunks = chunksOf(backup)
     const offsets = new Set<Offset>()
     for (const entry of chunks) {
       const { records } = await readChunk(this.#bucket, entry.key, entry)
@@ -65,7 +66,7 @@ export class RestorePlans {
         for (const { offset } of decodeBatch(records, at).records) offsets.add(offset)
       })
     }
-    checkRestored(log, offsets, nextOffset)
+    checkRestored(log, offsets, Math.max(backup.nextOffset, chunks.at(-1)?.endOffset ?? 0))
   }
 
   /** Describes a topic or a record that the latest plan should include by the recovery point. */
@@ -86,18 +87,28 @@ export class RestorePlans {
   }
 }
 
-/** `offsets` must be the records below `endOffset` that a read_committed consumer saw. */
+/**
+ * `offsets` must be the committed records below `endOffset`. A transaction that ends later may be
+ * absent, and must otherwise be whole.
+ */
 export function checkRestored(
   log: CommittedLog,
   offsets: ReadonlySet<Offset>,
   endOffset: Offset,
 ): void {
-  for (const batch of log.batches.slice(0, log.indexOf(endOffset))) {
+  const present = new Set(
+    log.batches.filter(batch => offsets.has(batch.lastOffset)).map(batch => log.spans.of(batch)),
+  )
+  for (const batch of log.batches) {
     const isVisible = log.spans.isVisible(batch)
+    const span = log.spans.of(batch)
+    const isRequired = span
+      ? present.has(span) || (span.end?.baseOffset ?? Infinity) < endOffset
+      : batch.baseOffset < endOffset
     for (let offset = batch.baseOffset; offset <= batch.lastOffset; offset++) {
       if (offsets.has(offset) && !isVisible)
         violated('S10', `a restore exposes ${log.name}@${offset}, whose transaction did not commit`)
-      if (!offsets.has(offset) && isVisible && !log.mayLack(offset))
+      if (!offsets.has(offset) && isVisible && isRequired && !log.mayLack(offset))
         violated('S10', `a restore to offset ${endOffset} lacks ${log.name}@${offset}`)
     }
   }

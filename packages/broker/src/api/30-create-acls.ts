@@ -27,7 +27,8 @@ export const createAcls = handler({
     for (const acl of acls)
       rejectUnknownCodes(acl.resourceType, acl.patternType, acl.operation, acl.permissionType)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)
-    const changed = await changeSecurity(context, 'createAcls', { acls })
+    // Even an ALLOW revokes access under allow.everyone.if.no.acl.found.
+    const changed = await changeSecurity(context, 'createAcls', { acls }, { mayRevoke: true })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
     const created = acls.filter((_acl, index) => results[index]?.errorCode === errorCodes.NONE)

@@ -26,7 +26,7 @@ export const deleteAcls = handler({
   handle: async (request, context: AdminContext) => {
     for (const filter of request.filters) rejectUnknownFilterCodes(filter)
     if (!hasAuthorizer(context)) return failed(request, securityDisabled)
-    const changed = await changeSecurity(context, 'deleteAcls', request)
+    const changed = await changeSecurity(context, 'deleteAcls', request, { mayRevoke: true })
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
     logChange(

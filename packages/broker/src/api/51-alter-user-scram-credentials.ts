@@ -55,10 +55,12 @@ export const alterUserScramCredentials = handler({
     if (request.upsertions.length > upsertionsMax) return failed(request, tooManyUpsertions)
     const { deletions } = request
     const upsertions = request.upsertions.map(each => withKeys(context.hashing, each))
-    const changed = await changeSecurity(context, 'alterScramCredentials', {
-      deletions,
-      upsertions,
-    })
+    const changed = await changeSecurity(
+      context,
+      'alterScramCredentials',
+      { deletions, upsertions },
+      { mayRevoke: true },
+    )
     if ('failure' in changed) return failed(request, changed.failure)
     const { results } = changed.response
     const changedUsers = successfulResults(results).map(({ user }) => user)

@@ -3,7 +3,7 @@ import type { ControllerRequests, CallOutcome, SecurityCall } from '@trimaran/me
 import { errorCodes } from '@trimaran/protocol'
 import { awaitFormatVersion } from './cluster-format.ts'
 import { forwardChange } from './forward-change.ts'
-import type { AdminContext } from './handler.ts'
+import type { AdminContext, HandlerContext } from './handler.ts'
 
 type ChangeResult<K extends SecurityCall> =
   | { readonly response: ControllerRequests[K]['response'] }
@@ -12,12 +12,14 @@ type ChangeResult<K extends SecurityCall> =
 
 /**
  * Forwards a change of ACLs, SCRAM credentials, delegation tokens or quotas to the controller, and
- * resolves once every live broker has applied it.
+ * resolves once every live broker has applied it. With tiered storage, a change that may revoke
+ * access is also backed up first.
  */
 export async function changeSecurity<K extends SecurityCall>(
-  context: AdminContext,
+  context: AdminContext | HandlerContext,
   kind: K,
   request: ControllerRequests[K]['request'],
+  { mayRevoke = false } = {},
 ): Promise<ChangeResult<K>> {
   const isFormatSupported = context.image().formatVersion >= securityFormatVersion
   if (!isFormatSupported && !(await awaitFormatVersion(context, securityFormatVersion))) {
@@ -34,5 +36,6 @@ export async function changeSecurity<K extends SecurityCall>(
   if (forwarded.kind === 'failed' || errorCode !== errorCodes.NONE)
     return { failure: { errorCode, errorMessage } }
   await context.propagation.waitForAllBrokers()
+  if (mayRevoke && 'replicas' in context) await context.replicas.tiering?.backups.backUpRevocation()
   return { response: forwarded.response }
 }

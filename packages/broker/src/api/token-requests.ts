@@ -108,11 +108,12 @@ export async function changeExpiry(
     context.hashing.equal(getCachedHmac(context, token), hmac),
   )?.tokenId
   if (tokenId === undefined) return expiryResponse(errorCodes.DELEGATION_TOKEN_NOT_FOUND)
-  const changed = await changeSecurity(context, kind, {
-    tokenId,
-    principal: requesterOf(context),
-    periodMs,
-  })
+  const changed = await changeSecurity(
+    context,
+    kind,
+    { tokenId, principal: requesterOf(context), periodMs },
+    { mayRevoke: kind === 'expireDelegationToken' },
+  )
   if ('failure' in changed) return expiryResponse(changed.failure.errorCode)
   const expiryTimestampMs = changed.response.times?.expiryTimestampMs ?? context.clock.wallMs()
   logChange(context, 'delegation token expiry changed', [tokenId], { expiryTimestampMs })

@@ -31,6 +31,7 @@ function* backupSources(table: PartitionTable): Generator<BackupSource> {
       leaderEpoch: leading.leaderEpoch,
       isLeader: () => partition.leading === leading,
       stableOffset: () => (isComplete() ? partition.lastStableOffset : null),
+      highWatermark: () => partition.highWatermark,
     }
   }
 }
@@ -45,6 +46,7 @@ export const createBackups = (
     ownership,
     staticConfig: staticConfigOf(options),
     sources: () => backupSources(table),
+    fetchHighWatermarks: options.fetchHighWatermarks,
   })
 
 export const createRestores = (

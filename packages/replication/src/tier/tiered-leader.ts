@@ -1,6 +1,7 @@
 import { backoffMs, ClusterError, type Offset, type Semaphore } from '@trimaran/common'
 import { currentProducerSnapshot, isStableBelow, nextSealedEndOffset } from '@trimaran/log/tiering'
 import { hasRemoteRecords } from '@trimaran/metadata'
+import type { Backups } from '@trimaran/tiering/backup/backups'
 import type { TierContext } from '@trimaran/tiering/context'
 import { ManifestUpdate } from '@trimaran/tiering/upload/manifest-update'
 import { type Leadership, reportFailure } from '@trimaran/tiering/upload/leadership'
@@ -11,7 +12,9 @@ import { findDivergence } from './remote-epochs.ts'
 import { TotalRetention } from './total-retention.ts'
 import type { UploadBacklog } from './upload-backlog.ts'
 
-export type TieredLeaderServices = Services<'stalledDirs' | 'fullDisks' | 'missingPrefixes'>
+export type TieredLeaderServices = Services<'stalledDirs' | 'fullDisks' | 'missingPrefixes'> & {
+  readonly tiering: { readonly backups: Pick<Backups, 'schemas'> } | null
+}
 
 const retryFirstMs = 100
 const retryMaxMs = 5_000
@@ -84,6 +87,7 @@ export class TieredLeader {
       if (!this.leadership.isCurrent()) return
       const update = (this.#update ??= this.#planUpdate(needsRewrite))
       this.#isCommitted = false
+      if (update !== null) await this.#replication.tiering?.backups.schemas.wait()
       this.#isCommitted = (await update?.run()) === true
       if (!this.#isCommitted) {
         this.#update = null

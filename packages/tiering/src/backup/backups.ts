@@ -1,22 +1,39 @@
-import { nextRunMs, sleepFor, Semaphore } from '@trimaran/common'
+import { nextRunMs, sleepFor, Semaphore, waitAtMost } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import type { TierContext } from '../context.ts'
 import type { TierOperation, AffectedPartition } from '../monitor.ts'
 import { isOperationalError } from '../operational-error.ts'
 import type { Ownership } from '../ownership/ownership.ts'
-import type { StaticConfig } from './format.ts'
+import { CheckpointWriter } from './checkpoint-writer.ts'
+import type { FetchHighWatermarks } from './checkpoints.ts'
+import { isGroupStateTopic, type StaticConfig } from './format.ts'
 import { MetadataBackupWriter } from './metadata-writer.ts'
 import { type BackupSource, PartitionBackupWriter } from './partition-writer.ts'
 import { BackupPruner } from './pruner.ts'
+import { SchemaBarrier } from './schema-barrier.ts'
+import { coalesce } from './steps.ts'
 
 /** Each running backup holds two chunks in memory, so all of them use 32 MiB by default. */
 const concurrentBackupsMax = 4
+/** How often the schemas and the access rights are checked for changes, without any request. */
+const urgentIntervalMs = 500
+/** A revocation must succeed during a store outage too, well within the clients' timeouts. */
+const revocationWaitMaxMs = 3_000
 
 interface BackupPorts {
   readonly ownership: Pick<Ownership, 'isLeaseHolder' | 'verify' | 'waitForDeletionPermit'>
   readonly staticConfig: StaticConfig
   /** The partitions that this broker leads and that need backups. */
   readonly sources: () => Iterable<BackupSource>
+  readonly fetchHighWatermarks: FetchHighWatermarks
+}
+
+export interface WrittenBackup {
+  /** Null for the cluster metadata. */
+  readonly log: PartitionLog | null
+  readonly key: string
+  /** Makes a full copy due now. */
+  rewrite(): void
 }
 
 /**
@@ -26,37 +43,94 @@ interface BackupPorts {
  * the cluster's tier, its key prefix in the bucket.
  */
 export class Backups {
+  readonly schemas: SchemaBarrier
   readonly #context: TierContext
   readonly #ports: BackupPorts
   readonly #pruner: BackupPruner
   readonly #slots = new Semaphore(concurrentBackupsMax)
   readonly #running = new Set<object>()
+  /** Owners whose last task failed. They are retried at the normal interval, even if urgent. */
+  readonly #failed = new WeakSet<object>()
+  readonly #writeMetadata = coalesce(async () => {
+    const { ownership, staticConfig } = this.#ports
+    const writer = this.#metadata ?? new MetadataBackupWriter(this.#context, staticConfig)
+    if (writer.needsBackup()) await writer.write(() => ownership.verify())
+  })
   #metadata: MetadataBackupWriter | null = null
+  #checkpoints: CheckpointWriter | null = null
+  #schemasWriter: PartitionBackupWriter | null = null
   #partitions = new Map<PartitionLog, PartitionBackupWriter>()
 
   constructor(context: TierContext, ports: BackupPorts) {
     this.#context = context
     this.#ports = ports
+    this.schemas = new SchemaBarrier(context, ports.fetchHighWatermarks)
     this.#pruner = new BackupPruner(context, ports.ownership)
   }
 
   start(): void {
     void this.#checkPeriodically()
+    void this.#checkUrgentChanges()
   }
 
   /** The age of the oldest change that this broker still has to back up, or 0 if there is none. */
   recoveryPointAgeMs(): number {
-    let ageMs = this.#metadata?.pendingAgeMs() ?? 0
+    let ageMs = Math.max(
+      this.#metadata?.pendingAgeMs() ?? 0,
+      this.#checkpoints?.pendingAgeMs() ?? 0,
+    )
     for (const writer of this.#partitions.values())
       if (writer.source.isLeader()) ageMs = Math.max(ageMs, writer.pendingAgeMs())
     return ageMs
+  }
+
+  /** The last backup of each of this broker's current writers. */
+  written(): WrittenBackup[] {
+    const leaders = [...this.#partitions].filter(([, { source }]) => source.isLeader())
+    return [[null, this.#metadata] as const, ...leaders].flatMap(([log, writer]) =>
+      writer?.writtenKey ? [{ log, key: writer.writtenKey, rewrite: () => writer.rewrite() }] : [],
+    )
+  }
+
+  /** Backs up the metadata before a revocation is acknowledged, so that no restore undoes it. */
+  async backUpRevocation(): Promise<void> {
+    const { clock, image, logEvent } = this.#context
+    if (image().tier?.state !== 'active') return
+    const writing = this.#writeMetadata().then(
+      () => null,
+      (error: unknown) => {
+        if (!isOperationalError(error)) throw error
+        return error
+      },
+    )
+    const err = await waitAtMost(clock, revocationWaitMaxMs, writing)
+    if (err !== null)
+      logEvent('warn', 'access change is not backed up yet, so a restore would undo it', { err })
+  }
+
+  async #checkUrgentChanges(): Promise<void> {
+    const { clock, image, brokerId, isStopped } = this.#context
+    while (!isStopped()) {
+      const metadata = this.#metadata
+      if (metadata?.hasAccessChange === true && !this.#failed.has(metadata)) this.#checkCluster()
+      if (image().topicsByName.get(this.schemas.topicName)?.partitions[0]?.leader === brokerId) {
+        const writer = this.#schemasWriter
+        if (writer?.source.isLeader() !== true) this.#updateWriters()
+        const current = this.#schemasWriter
+        if (current !== null && !this.#failed.has(current.source.log)) this.#checkPartition(current)
+      }
+      const nowMs = clock.monotonicMs()
+      await sleepFor(clock, nextRunMs(nowMs, urgentIntervalMs) - nowMs)
+    }
   }
 
   async #checkPeriodically(): Promise<void> {
     const { clock, config, isStopped } = this.#context
     while (!isStopped()) {
       this.#checkCluster()
-      this.#checkPartitions()
+      this.#updateWriters()
+      this.#updateCheckpoints()
+      for (const writer of this.#partitions.values()) this.#checkPartition(writer)
       const intervalMs = Math.min(config().taskIntervalMs, Math.ceil(config().recoveryPointMs / 4))
       const nowMs = clock.monotonicMs()
       await sleepFor(clock, nextRunMs(nowMs, intervalMs) - nowMs)
@@ -67,20 +141,20 @@ export class Backups {
     const { ownership, staticConfig } = this.#ports
     if (!ownership.isLeaseHolder) {
       this.#metadata = null
-      this.#context.monitor.clear('backup', null)
+      this.#clear('backup', null)
       this.#context.monitor.clear('prune', null)
       return
     }
     const writer = (this.#metadata ??= new MetadataBackupWriter(this.#context, staticConfig))
-    if (writer.needsBackup())
-      void this.#run(writer, 'backup', null, () => writer.write(() => ownership.verify()))
+    if (writer.needsBackup()) void this.#run(writer, 'backup', null, this.#writeMetadata)
     void this.#run(this.#pruner, 'prune', null, () => this.#pruner.runRound())
   }
 
-  #checkPartitions(): void {
-    const { ownership, sources } = this.#ports
+  #updateWriters(): void {
+    const { sources } = this.#ports
     const { tier } = this.#context.image()
     if (tier?.state !== 'active') return
+    this.#schemasWriter = null
     const previous = this.#partitions
     this.#partitions = new Map()
     for (const source of sources()) {
@@ -90,13 +164,51 @@ export class Backups {
       const writer = isCurrent ? existing : new PartitionBackupWriter(this.#context, tier, source)
       previous.delete(log)
       this.#partitions.set(log, writer)
-      if (!writer.needsBackup()) continue
-      const write = async (): Promise<void> => {
-        if (source.isLeader()) await writer.write(() => ownership.verify())
-      }
-      void this.#run(log, 'backup', subjectOf(log), () => this.#slots.run(write))
+      if (log.topicName === this.schemas.topicName && log.partition === 0)
+        this.#schemasWriter = writer
     }
     for (const log of previous.keys()) this.#context.monitor.clear('backup', subjectOf(log))
+  }
+
+  #checkPartition(writer: PartitionBackupWriter): void {
+    const { source } = writer
+    const { log } = source
+    const { tier } = this.#context.image()
+    if (tier?.state !== 'active' || tier.id !== writer.tier.id) return
+    const isSchemas = writer === this.#schemasWriter
+    const isUrgent = isSchemas && writer.hasChanges && source.stableOffset() !== null
+    if (!writer.needsBackup() && !isUrgent) return
+    const mayUseSchemas = !isSchemas && !isGroupStateTopic(log.topicName)
+    const waitForSchemas = mayUseSchemas ? () => this.schemas.wait() : undefined
+    const write = async (): Promise<void> => {
+      if (source.isLeader())
+        await writer.write(() => this.#ports.ownership.verify(), waitForSchemas)
+    }
+    // The backups that hold the slots may be waiting for that of the schemas.
+    void this.#run(log, 'backup', subjectOf(log), isSchemas ? write : () => this.#slots.run(write))
+  }
+
+  #updateCheckpoints(): void {
+    const { tier } = this.#context.image()
+    const { ownership, fetchHighWatermarks } = this.#ports
+    if (tier?.state !== 'active' || (this.#checkpoints === null && this.#partitions.size === 0))
+      return
+    if (this.#checkpoints?.tierId !== tier.id)
+      this.#checkpoints = new CheckpointWriter(this.#context, tier.id, {
+        writers: () => this.#partitions.values(),
+        fetchHighWatermarks,
+        verifyOwnership: () => ownership.verify(),
+      })
+    const writer = this.#checkpoints
+    void this.#run(writer, 'backup', null, () => writer.update())
+  }
+
+  /** The metadata and the checkpoints share one problem, which lasts while either fails. */
+  #clear(operation: TierOperation, subject: AffectedPartition): void {
+    const owners =
+      operation === 'backup' && subject === null ? [this.#metadata, this.#checkpoints] : []
+    if (!owners.some(owner => owner !== null && this.#failed.has(owner)))
+      this.#context.monitor.clear(operation, subject)
   }
 
   /** Runs at most one task per owner. A task that fails is still due at the next check. */
@@ -111,8 +223,10 @@ export class Backups {
     this.#running.add(owner)
     try {
       await task()
-      monitor.clear(operation, subject)
+      this.#failed.delete(owner)
+      this.#clear(operation, subject)
     } catch (error) {
+      this.#failed.add(owner)
       if (!this.#context.isStopped() || !isOperationalError(error))
         monitor.fail(operation, subject, error)
     } finally {

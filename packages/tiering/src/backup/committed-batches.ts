@@ -1,4 +1,4 @@
-import { ClusterError, type ProducerId, type Steps } from '@trimaran/common'
+import { ClusterError, type Offset, type ProducerId, type Steps } from '@trimaran/common'
 import type { Fetched } from '@trimaran/log'
 import {
   ATTRIBUTES_OFFSET,
@@ -59,4 +59,27 @@ function removeProducer(batch: Uint8Array): void {
   batch.fill(0xff, producerFields.from, producerFields.to)
   setInt16(batch, ATTRIBUTES_OFFSET, int16At(batch, ATTRIBUTES_OFFSET) & ~transactionalBit)
   updateCrc(batch, 0, batch.length)
+}
+
+/**
+ * Updates the first offsets of the open transactions with these batches. Returns the offset after
+ * their last transaction marker, or null if they have none.
+ */
+export function* trackTransactions(
+  records: Uint8Array,
+  open: Map<ProducerId, Offset>,
+): Steps<Offset | null> {
+  let endOffset = null
+  for (let position = 0; position < records.length;) {
+    const { producerId, baseOffset, isControl, isTransactional, sizeBytes } = readBatchHeader(
+      records,
+      position,
+    )
+    position += sizeBytes
+    if (isControl) endOffset = baseOffset + 1
+    if (isControl) open.delete(producerId)
+    else if (isTransactional && !open.has(producerId)) open.set(producerId, baseOffset)
+    yield
+  }
+  return endOffset
 }

@@ -13,13 +13,15 @@ export const groupOffsetsTopic = '__consumer_offsets'
 export const shareStateTopic = '__share_group_state'
 export const transactionsTopic = '__transaction_state'
 
+export const isGroupStateTopic = (topicName: string): boolean =>
+  topicName === groupOffsetsTopic || topicName === shareStateTopic
+
 /**
  * True if the topic is backed up to the bucket. Transaction state is not, because backups hold only
  * committed records, so no transaction is open after a restore.
  */
 export const needsBackup = (topicName: string, isCompacted: boolean): boolean =>
-  topicName !== transactionsTopic &&
-  (isCompacted || topicName === groupOffsetsTopic || topicName === shareStateTopic)
+  topicName !== transactionsTopic && (isCompacted || isGroupStateTopic(topicName))
 
 export const metadataPrefix = (tierId: string): string => `${tierId}/backups/metadata/`
 export const restorePrefix = (tierId: string): string => `${tierId}/backups/restore/`
@@ -102,6 +104,8 @@ export interface MetadataBackup {
   readonly inherited: readonly { readonly id: string; readonly token: string | null }[]
 }
 
+export type BackupChunk = ChunkEntry & { readonly key: string }
+
 /** The committed records of a partition, at their original offsets. */
 export interface PartitionBackup {
   readonly topicName: string
@@ -117,7 +121,14 @@ export interface PartitionBackup {
   /** Where the next backup continues, and the leader epoch of the preceding offset. */
   readonly nextOffset: Offset
   readonly lastEpoch: LeaderEpoch
-  readonly chunks: readonly (ChunkEntry & { readonly key: string })[]
+  readonly chunks: readonly BackupChunk[]
+  /**
+   * The committed records from `nextOffset` on, which complete the transactions in `chunks`. They
+   * lack the transactions that were still open, so the next backup replaces them.
+   */
+  readonly tail?: readonly BackupChunk[]
+  /** Set for group state whose leader also writes checkpoints. Earlier releases wrote none. */
+  readonly hasCheckpoints?: true
   /**
    * Suspends pruning of the backups up to `key` until the given time, because they have records
    * that the log has since lost. The key may belong to an inherited tier.
@@ -125,8 +136,12 @@ export interface PartitionBackup {
   readonly hold: { readonly key: string; readonly untilWallMs: number } | null
 }
 
-export const backupSizeBytes = ({ chunks }: Pick<PartitionBackup, 'chunks'>): number =>
-  chunks.reduce((sum, chunk) => sum + chunk.sizeBytes, 0)
+type Chunks = Pick<PartitionBackup, 'chunks' | 'tail'>
+
+export const chunksOf = ({ chunks, tail = [] }: Chunks): BackupChunk[] => [...chunks, ...tail]
+
+export const backupSizeBytes = (backup: Chunks): number =>
+  chunksOf(backup).reduce((sum, chunk) => sum + chunk.sizeBytes, 0)
 
 export const readMetadataBackup = (store: ObjectStore, key: string): Promise<MetadataBackup> =>
   readJson(store, 'metadata-backup', key) as Promise<MetadataBackup>

@@ -21,18 +21,13 @@ import {
 } from './format.ts'
 import { runInSlices } from './steps.ts'
 
+/** A change to these fields may revoke access, so it is backed up immediately. */
+const accessFields = ['acls', 'scramCredentials', 'delegationTokens'] as const
 /**
- * A change to these metadata fields is backed up immediately. Operators change them rarely, and a
+ * A change to these fields is backed up within a task interval. Operators change them rarely, and a
  * restore cannot infer them from other objects.
  */
-const adminFields = [
-  'configs',
-  'featureLevels',
-  'acls',
-  'scramCredentials',
-  'clientQuotas',
-  'delegationTokens',
-] as const
+const adminFields = ['configs', 'featureLevels', 'clientQuotas', ...accessFields] as const
 /**
  * These fields change with every election, upload or block of producer IDs, so their backup waits
  * for half the recovery point objective.
@@ -48,17 +43,36 @@ function hasAdminChange(before: Image, after: Image): boolean {
   return before.topicsById.size !== after.topicsById.size
 }
 
-/** Backs up the cluster metadata. It runs on the broker that holds the tier's ownership lease. */
+/**
+ * Backs up the cluster metadata. The holder of the tier's ownership lease does so periodically, but
+ * any broker may, because the backup of a newer image always has a higher key.
+ */
 export class MetadataBackupWriter {
   readonly #context: TierContext
   readonly #staticConfig: StaticConfig
   #backedUpImage: Image | null = null
+  #writtenKey: string | null = null
   #upToDateAtMs: number
 
   constructor(context: TierContext, staticConfig: StaticConfig) {
     this.#context = context
     this.#staticConfig = staticConfig
     this.#upToDateAtMs = context.clock.monotonicMs()
+  }
+
+  /** The key of the last backup that this writer has completed. */
+  get writtenKey(): string | null {
+    return this.#writtenKey
+  }
+
+  /** Makes a backup due now, because the bucket has lost the last one. */
+  rewrite(): void {
+    this.#backedUpImage = null
+  }
+
+  get hasAccessChange(): boolean {
+    const image = this.#context.image()
+    return accessFields.some(field => this.#backedUpImage?.[field] !== image[field])
   }
 
   pendingAgeMs(): number {
@@ -106,6 +120,7 @@ export class MetadataBackupWriter {
       await verifyOwnership()
       if (context.image().tier?.id !== tier.id) return
       await store.put(name + backupSuffix, [encodeJson('metadata-backup', backup)])
+      this.#writtenKey = name + backupSuffix
     }
     this.#backedUpImage = image
     this.#upToDateAtMs = startedMs

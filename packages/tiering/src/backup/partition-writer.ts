@@ -3,18 +3,20 @@
  * cluster's key prefix in the bucket; an inherited tier is an earlier one that it still reads after
  * a restore, fork or quorum recovery.
  */
-import type { LeaderEpoch, Offset } from '@trimaran/common'
+import type { LeaderEpoch, Offset, ProducerId } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
-import { offsetAfter, type PartitionLog } from '@trimaran/log'
+import { type Fetched, offsetAfter, type PartitionLog } from '@trimaran/log'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { encodeChunk } from '../format/chunk.ts'
 import { encodeJson } from '../format/document.ts'
-import { committedBatches } from './committed-batches.ts'
+import { committedBatches, trackTransactions } from './committed-batches.ts'
 import {
+  type BackupChunk,
   backupSizeBytes,
   backupSuffix,
   findNewestBackup,
+  isGroupStateTopic,
   newBackupName,
   parseBackupKey,
   type PartitionBackup,
@@ -40,11 +42,16 @@ export interface BackupSource {
   isLeader(): boolean
   /** The last stable offset, or null while it may be below the previous leader's. */
   stableOffset(): Offset | null
+  highWatermark(): Offset
 }
 
 type Position = Pick<PartitionBackup, 'startOffset' | 'nextOffset' | 'lastEpoch' | 'writtenWallMs'>
 /** A backup, or the part of one that was uploaded before a failure. */
 type BaseBackup = Omit<Position, 'lastEpoch'> & Pick<PartitionBackup, 'chunks' | 'fullCopyWallMs'>
+
+type Part = Fetched & { readonly offset: Offset; readonly nextOffset: Offset }
+/** Reads a range of the log. It ends with null if the log was compacted or the leadership ended. */
+type Read = (from: Offset, to: Offset) => AsyncGenerator<Part | null, void, void>
 
 /** Backs up one partition during one leader epoch, incrementally where that is safe. */
 export class PartitionBackupWriter {
@@ -57,6 +64,9 @@ export class PartitionBackupWriter {
   #written: Position | null = null
   #pruneHold: PartitionBackup['hold'] = null
   #sequence = 0
+  #chunkCount = 0
+  #writtenKey: string | null = null
+  #needsFullCopy = false
   #upToDateAtMs: number
 
   constructor(context: TierContext, tier: Tier, source: BackupSource) {
@@ -67,15 +77,29 @@ export class PartitionBackupWriter {
     this.#upToDateAtMs = context.clock.monotonicMs()
   }
 
+  /** The key of the last backup that this writer has completed. */
+  get writtenKey(): string | null {
+    return this.#writtenKey
+  }
+
+  /** Makes a full copy due now, because the bucket has lost a part of the last backup. */
+  rewrite(): void {
+    this.#needsFullCopy = true
+  }
+
+  get hasChanges(): boolean {
+    const written = this.#written
+    return (
+      this.#needsFullCopy ||
+      written?.nextOffset !== this.source.stableOffset() ||
+      written.startOffset !== this.source.log.logStartOffset
+    )
+  }
+
   /** An upper bound on the age of the oldest committed change that is not backed up. */
   pendingAgeMs(): number {
     const nowMs = this.#context.clock.monotonicMs()
-    const written = this.#written
-    if (
-      written?.nextOffset === this.source.stableOffset() &&
-      written.startOffset === this.source.log.logStartOffset
-    )
-      this.#upToDateAtMs = nowMs
+    if (!this.hasChanges) this.#upToDateAtMs = nowMs
     return nowMs - this.#upToDateAtMs
   }
 
@@ -86,14 +110,23 @@ export class PartitionBackupWriter {
   needsBackup(): boolean {
     if (this.source.stableOffset() === null) return false
     return (
-      this.#written === null || this.pendingAgeMs() >= this.#context.config().recoveryPointMs / 2
+      this.#written === null ||
+      this.#needsFullCopy ||
+      this.pendingAgeMs() >= this.#context.config().recoveryPointMs / 2
     )
   }
 
-  async write(verifyOwnership: () => Promise<void>): Promise<void> {
+  async write(
+    verifyOwnership: () => Promise<void>,
+    waitForSchemas?: () => Promise<void>,
+  ): Promise<void> {
     const { clock, random, store } = this.#context
     const { log, leaderEpoch } = this.source
     if (this.#base === undefined) this.#base = await this.#findBase()
+    if (this.#needsFullCopy) {
+      this.#base = this.#written = null
+      this.#needsFullCopy = false
+    }
     if (log.logEndOffset === 0 && this.#sequence === 0 && this.tier.inherited.length === 0) {
       this.#written = this.#position()
       return
@@ -104,7 +137,11 @@ export class PartitionBackupWriter {
     // complete, and the older chunks are then pruned. A retry must therefore not extend them.
     if (this.#base !== null && !this.#canExtend(this.#base)) this.#base = null
     const name = this.#prefix + newBackupName(leaderEpoch, ++this.#sequence, random)
-    const copied = await this.#copy(name, this.#base)
+    this.#chunkCount = this.#base?.chunks.length ?? 0
+    // However slow the copy is, it must see the tombstone of every value that it has copied.
+    log.tombstoneHolds++
+    const copied = await this.#copyWithTail(name).finally(() => log.tombstoneHolds--)
+    await waitForSchemas?.()
     await verifyOwnership()
     const image = this.#context.image()
     const topic = image.topicsById.get(log.topicId)
@@ -116,11 +153,13 @@ export class PartitionBackupWriter {
       metadataOffset: image.endOffset,
       leaderEpoch,
       hold: this.#pruneHold,
+      ...(isGroupStateTopic(topic.name) && { hasCheckpoints: true }),
       fullCopyWallMs: this.#base?.fullCopyWallMs ?? copied.writtenWallMs,
     }
     await store.put(name + backupSuffix, [encodeJson('partition-backup', backup)])
     this.#base = backup
     this.#written = backup
+    this.#writtenKey = name + backupSuffix
     this.#upToDateAtMs = startedMs
   }
 
@@ -211,58 +250,103 @@ export class PartitionBackupWriter {
     }
   }
 
-  /**
-   * Uploads one chunk at a time, and records its progress so that a retry continues from there.
-   * Returns null if the leadership ends first.
-   */
-  async #copy(
+  /** Returns null if the leadership ends first. */
+  async #copyWithTail(
     name: string,
-    base: BaseBackup | null,
-  ): Promise<(Position & Pick<PartitionBackup, 'chunks'>) | null> {
-    const context = this.#context
+  ): Promise<(Position & Pick<PartitionBackup, 'chunks' | 'tail'>) | null> {
     const { log } = this.source
-    const chunks = [...(base?.chunks ?? [])]
-    const nowWallMs = context.clock.wallMs()
-    const { writtenWallMs = nowWallMs, fullCopyWallMs = nowWallMs } = base ?? {}
-    let target = this.#position()
-    let { version } = log
-    let offset = Math.max(base?.nextOffset ?? 0, log.logStartOffset)
-    while (target !== null && offset < target.nextOffset) {
-      const limits = {
-        endOffset: target.nextOffset,
-        maxBytes: context.config().chunkBytes,
-        minOneBatch: true,
-      }
-      const fetched = await log.fetchAsync(offset, { ...limits, reader: 'readCommitted' })
-      if (log.version !== version || log.logStartOffset !== target.startOffset) {
-        // Compaction may have removed records whose newer values are beyond the previous target
-        // offset, so copy up to the current last stable offset instead.
-        target = this.#position()
-        version = log.version
-        offset = Math.max(offset, log.logStartOffset)
-        continue
-      }
-      if (fetched.records.length === 0) break
-      const records = await runInSlices(context.clock, committedBatches(fetched, log.directory))
-      if (records.length > 0) await context.throttleCopy(records.length)
-      if (this.#position() === null) return null
-      if (records.length > 0) {
-        const key = `${name}.${chunks.length}.chunk`
-        const { entry, parts } = encodeChunk(
-          { records, aborted: [] },
-          offset,
-          offsetAfter(records, offset),
-        )
-        await context.store.put(key, parts)
-        chunks.push({ ...entry, key })
-      }
-      offset = offsetAfter(fetched.records, offset)
-      const { startOffset } = target
-      this.#base = { startOffset, nextOffset: offset, chunks, writtenWallMs, fullCopyWallMs }
-      if (this.#position() === null) return null
+    // Compaction may remove records whose newer values are beyond the target, so the copy then
+    // continues to a new target.
+    for (let target = this.#position(); target !== null; target = this.#position()) {
+      const { startOffset, nextOffset } = target
+      const { version } = log
+      const highWatermark = this.source.highWatermark()
+      const isValid = (): boolean =>
+        this.#position()?.startOffset === startOffset && log.version === version
+      const read: Read = (from, to) => this.#read(from, to, isValid)
+      const chunks = await this.#copyStable(name, read, target)
+      const tail = chunks && (await this.#copyTail(name, read, nextOffset, highWatermark))
+      if (chunks && tail) return { ...target, chunks, ...(tail.length > 0 && { tail }) }
     }
-    if (target === null) return null
-    const { startOffset } = target
-    return { ...target, chunks: chunks.filter(({ endOffset }) => endOffset > startOffset) }
+    return null
+  }
+
+  /** Uploads one chunk at a time, and records its progress so that a retry continues from there. */
+  async #copyStable(name: string, read: Read, target: Position): Promise<BackupChunk[] | null> {
+    const { startOffset, writtenWallMs: nowWallMs } = target
+    const base = this.#base
+    const chunks = [...(base?.chunks ?? [])]
+    const { writtenWallMs = nowWallMs, fullCopyWallMs = nowWallMs } = base ?? {}
+    for await (const part of read(
+      Math.max(base?.nextOffset ?? 0, startOffset),
+      target.nextOffset,
+    )) {
+      const uploaded = part && (await this.#upload(name, part))
+      if (part === null || uploaded === null) return null
+      chunks.push(...uploaded)
+      const { nextOffset } = part
+      this.#base = { startOffset, nextOffset, chunks, writtenWallMs, fullCopyWallMs }
+    }
+    return chunks.filter(({ endOffset }) => endOffset > startOffset)
+  }
+
+  /**
+   * If transactions overlap, the last stable offset can be in the middle of a committed one. This
+   * copies the records from there to the last marker, except those of open transactions.
+   */
+  async #copyTail(
+    name: string,
+    read: Read,
+    from: Offset,
+    to: Offset,
+  ): Promise<BackupChunk[] | null> {
+    const firstOffsets = new Map<ProducerId, Offset>()
+    let endOffset = from
+    for await (const part of read(from, to)) {
+      if (part === null) return null
+      const steps = trackTransactions(part.records, firstOffsets)
+      endOffset = (await runInSlices(this.#context.clock, steps)) ?? endOffset
+    }
+    const open = [...firstOffsets].map(([producerId, firstOffset]) => ({ producerId, firstOffset }))
+    const tail: BackupChunk[] = []
+    for await (const part of read(from, endOffset)) {
+      if (part === null) return null
+      const abortedTransactions = [...(part.abortedTransactions ?? []), ...open]
+      const uploaded = await this.#upload(name, { ...part, abortedTransactions })
+      if (uploaded === null) return null
+      tail.push(...uploaded)
+    }
+    return tail
+  }
+
+  async *#read(from: Offset, endOffset: Offset, isValid: () => boolean): ReturnType<Read> {
+    const maxBytes = this.#context.config().chunkBytes
+    const limits = { endOffset, maxBytes, minOneBatch: true, reader: 'readCommitted' } as const
+    for (let offset = from; offset < endOffset;) {
+      const fetched = isValid() ? await this.source.log.fetchAsync(offset, limits) : null
+      if (fetched === null || !isValid()) return yield null
+      if (fetched.records.length === 0) return
+      const nextOffset = offsetAfter(fetched.records, offset)
+      yield { ...fetched, offset, nextOffset }
+      offset = nextOffset
+    }
+  }
+
+  /** Returns no chunk if none of the records are committed, and null if this writer must stop. */
+  async #upload(name: string, part: Part): Promise<BackupChunk[] | null> {
+    const { clock, store, throttleCopy } = this.#context
+    const { offset } = part
+    const records = await runInSlices(clock, committedBatches(part, this.source.log.directory))
+    if (records.length === 0) return []
+    await throttleCopy(records.length)
+    if (this.#position() === null) return null
+    const key = `${name}.${this.#chunkCount++}.chunk`
+    const { entry, parts } = encodeChunk(
+      { records, aborted: [] },
+      offset,
+      offsetAfter(records, offset),
+    )
+    await store.put(key, parts)
+    return [{ ...entry, key }]
   }
 }

@@ -12,6 +12,7 @@ import { listKeys } from '../format/document.ts'
 import { isInTier, topicsPrefix } from '../format/keys.ts'
 import type { Ownership } from '../ownership/ownership.ts'
 import { activeTier } from '../ownership/tier-updates.ts'
+import { checkpointsPrefix } from './checkpoints.ts'
 import {
   backupSuffix,
   findNewestBackup,
@@ -180,6 +181,7 @@ export class BackupPruner {
   async *#takenOverKeys(tierId: string, own: Tier): AsyncGenerator<Garbage> {
     const { store } = this.#context
     const keys = await listMetadataKeys(store, tierId)
+    keys.push(...(await collect(listKeys(store, checkpointsPrefix(tierId)))))
     // The objects of unknown topics are kept, and a restore needs a metadata backup to read them.
     if (keys.length > 0 && !(await this.#hasUnknownTopics(tierId))) yield { keys }
     for await (const stored of listPartitions(store, tierId))

@@ -10,6 +10,7 @@ import {
   isRestorable,
   type MetadataRecord,
   snapshotRecords,
+  withSchemaIdMargin,
 } from '@trimaran/metadata'
 import { aclPermissions } from '@trimaran/protocol'
 import { runInSlices } from '../backup/steps.ts'
@@ -93,7 +94,7 @@ export async function applyMetadata(
     const request = { ...brokerIdentity(context), tierId, records: encodeRecords(records), topics }
     requireAccepted(await controller.request('restoreMetadata', request), 'restore the metadata')
   }
-  const image = await readImage(store, job.backup, clock)
+  const image = withSchemaIdMargin(await readImage(store, job.backup, clock))
   for (const records of splitIntoRequests(await runInSlices(clock, restorableRecords(image))))
     await send(records, [])
   for (const parts of splitIntoRequests(topicParts(job), part => part.recordCount))

@@ -1,7 +1,7 @@
 import { ClusterError, type Offset } from '@trimaran/common'
 import type { PartitionLog } from '@trimaran/log'
 import { batchSizeBytes, ProtocolError, readBatchHeader } from '@trimaran/protocol'
-import { readPartitionBackup } from '../backup/format.ts'
+import { chunksOf, readPartitionBackup } from '../backup/format.ts'
 import { runInSlices } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
 import { readChunk } from '../format/chunk.ts'
@@ -45,11 +45,12 @@ export async function loadReplica(
   },
 ): Promise<void> {
   const { log } = replica
-  const { startOffset, chunks } = await readPartitionBackup(store, options.backupKey)
+  const backup = await readPartitionBackup(store, options.backupKey)
+  const { startOffset } = backup
   requireWritable(replica)
   if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset)
   replica.markCommitted()
-  for (const chunk of chunks) {
+  for (const chunk of chunksOf(backup)) {
     if (chunk.endOffset > log.logEndOffset) {
       const { records } = await readChunk(store, chunk.key, chunk)
       const steps = options.rewriter.rewrite(log.topicName, batchesFrom(records, log.logEndOffset))

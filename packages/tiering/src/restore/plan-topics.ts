@@ -28,6 +28,7 @@ import {
 } from '@trimaran/metadata'
 import {
   backupSizeBytes,
+  chunksOf,
   findNewestBackup,
   needsBackup,
   type PartitionBackup,
@@ -326,7 +327,7 @@ async function findBackup(
   if (!isNewer && !search.image.topicsById.has(topicId)) return null
   await requireChunks(store, prefix, backup)
   const { startOffset, topicName, partitionCount, leaderEpoch } = backup
-  const endOffset = backup.chunks.at(-1)?.endOffset ?? startOffset
+  const endOffset = chunksOf(backup).at(-1)?.endOffset ?? startOffset
   return {
     planned: {
       partition,

@@ -8,6 +8,7 @@ import { Restores } from '../../src/restore/restores.ts'
 import { intervalMs, type OwningCluster, type World } from './owning-cluster.ts'
 
 export const recoveryPointMs = 8 * intervalMs
+const backedUpTopics = ['state', '_schemas', '__consumer_offsets', '__share_group_state']
 
 /** Advances the clock until the work has settled. */
 export async function finish<T>(world: World, work: Promise<T>): Promise<T> {
@@ -42,6 +43,8 @@ export class BackedUpCluster {
   readonly base: OwningCluster
   readonly backups: Backups[] = []
   readonly restores: Restores[] = []
+  /** Overrides the high watermarks of topics. A tiered one is otherwise at its uploaded end. */
+  readonly highWatermarks: Record<string, number> = {}
   readonly #logs = new Map()
 
   /** Starts a cluster without topics. */
@@ -61,8 +64,11 @@ export class BackedUpCluster {
         throttleCopy: async () => {},
         config: () => ({ ...config(), recoveryPointMs, chunkBytes: 200 }),
       })
+      const fetchHighWatermarks = async names => names.map(name => this.#highWatermarkOf(name))
       const sources = () => (brokerId === 1 ? this.#sources() : [])
-      this.backups.push(new Backups(context, { ownership, staticConfig, sources }))
+      this.backups.push(
+        new Backups(context, { ownership, staticConfig, sources, fetchHighWatermarks }),
+      )
       this.backups.at(-1).start()
       const findReplica = (id, partition) => ({
         log: this.#logOf(id, partition, brokerId),
@@ -82,8 +88,8 @@ export class BackedUpCluster {
     return this.replica(1)
   }
 
-  replica(brokerId: number) {
-    return this.#logOf(this.image.topicsByName.get('state').id, 0, brokerId)
+  replica(brokerId: number, topic = 'state') {
+    return this.#logOf(this.image.topicsByName.get(topic).id, 0, brokerId)
   }
 
   #logOf(topicId: string, partition: number, brokerId: number) {
@@ -98,26 +104,35 @@ export class BackedUpCluster {
     return this.#logs.get(key)
   }
 
-  get #leaderEpoch() {
-    return this.image.topicsByName.get('state')?.partitions[0].leaderEpoch
+  #leaderEpochOf(topic: string) {
+    return this.image.topicsByName.get(topic)?.partitions[0].leaderEpoch
+  }
+
+  #highWatermarkOf({ topicId, partition }) {
+    const { name } = this.image.topicsById.get(topicId)
+    if (name in this.highWatermarks) return this.highWatermarks[name]
+    return backedUpTopics.includes(name)
+      ? this.replica(1, name).logEndOffset
+      : this.base.log(name, partition).endOffset
   }
 
   #sources() {
-    const leaderEpoch = this.#leaderEpoch
-    if (leaderEpoch === undefined) return []
-    const { log } = this
-    return [
-      {
+    return backedUpTopics.flatMap(topic => {
+      const leaderEpoch = this.#leaderEpochOf(topic)
+      if (leaderEpoch === undefined) return []
+      const log = this.replica(1, topic)
+      return {
         log,
         leaderEpoch,
-        isLeader: () => this.#leaderEpoch === leaderEpoch,
+        isLeader: () => this.#leaderEpochOf(topic) === leaderEpoch,
         stableOffset: () => log.lastStableOffset(log.logEndOffset),
-      },
-    ]
+        highWatermark: () => log.logEndOffset,
+      }
+    })
   }
 
-  createState(): Promise<string> {
-    return this.base.metadata.topic('state', [[2, 3, 1]], { 'cleanup.policy': 'compact' })
+  createState(topic = 'state'): Promise<string> {
+    return this.base.metadata.topic(topic, [[2, 3, 1]], { 'cleanup.policy': 'compact' })
   }
 
   async electLeader(): Promise<void> {
@@ -127,8 +142,11 @@ export class BackedUpCluster {
     await metadata.start(leader)
   }
 
-  append(batch: Uint8Array): void {
-    const { kind, errorMessage } = this.log.appendAsLeader(batch, this.#leaderEpoch)
+  append(batch: Uint8Array, topic = 'state'): void {
+    const { kind, errorMessage } = this.replica(1, topic).appendAsLeader(
+      batch,
+      this.#leaderEpochOf(topic),
+    )
     assert(kind === 'appended', errorMessage)
   }
 
@@ -140,8 +158,8 @@ export class BackedUpCluster {
     this.append(encodeBatch({ records, ...producer }))
   }
 
-  async compact(): Promise<void> {
-    const { log } = this
+  async compact(topic = 'state'): Promise<void> {
+    const log = this.replica(1, topic)
     log.roll()
     await log.flush()
     const pass = log.startCompaction(

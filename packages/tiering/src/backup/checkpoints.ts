@@ -1,0 +1,69 @@
+/**
+ * A checkpoint relates group state to data without comparing clocks. A broker first notes the
+ * positions of the group state partitions that it leads, and then asks for the high watermarks of
+ * all restorable partitions. Whatever a consumer wrote before it committed below those positions is
+ * therefore below those high watermarks.
+ */
+import type { LeaderEpoch, Offset, TopicId } from '@trimaran/common'
+import { decodeJson, encodeJson } from '../format/document.ts'
+
+/** A record follows this position if its offset is not lower, or its leader epoch is higher. */
+export interface GroupPosition {
+  readonly leaderEpoch: LeaderEpoch
+  readonly offset: Offset
+}
+
+export interface Checkpoint {
+  readonly wallMs: number
+  readonly metadataOffset: Offset
+  /** By partition key. */
+  readonly positions: Readonly<Record<string, GroupPosition>>
+  readonly highWatermarks: Readonly<Record<TopicId, readonly Offset[]>>
+}
+
+/** Each broker overwrites one such object. A late PUT only makes a restore rewind further. */
+export interface CheckpointFile {
+  /** Oldest first. */
+  readonly checkpoints: readonly Checkpoint[]
+  /** The keys of partitions with a backup, which distinguish a lost backup from an empty log. */
+  readonly backedUp: readonly string[]
+}
+
+/** Asks the partitions' leaders. The result is −1 for a partition whose leader is unavailable. */
+export type FetchHighWatermarks = (
+  partitions: readonly { readonly topicId: TopicId; readonly partition: number }[],
+) => Promise<Offset[]>
+
+export const checkpointsPrefix = (tierId: string): string => `${tierId}/backups/checkpoints/`
+
+export const encodeCheckpoints = (file: CheckpointFile): Uint8Array =>
+  encodeJson('checkpoints', file)
+
+export const decodeCheckpoints = (bytes: Uint8Array, location: string): CheckpointFile =>
+  decodeJson('checkpoints', bytes, location) as CheckpointFile
+
+/** With 10,000 partitions, this many checkpoints take about 3 MB. */
+const checkpointsMax = 32
+/** Gives about half of the checkpoints to the last recovery point, where most restores end. */
+const recentWeight = 16
+
+/**
+ * Adds a checkpoint. A full list drops the one that leaves the smallest gap relative to its age, so
+ * that a partition whose uploads have been stuck for days still finds a checkpoint.
+ */
+export function appendCheckpoint(
+  checkpoints: readonly Checkpoint[],
+  newest: Checkpoint,
+  recoveryPointMs: number,
+): Checkpoint[] {
+  const all = [...checkpoints, newest]
+  if (all.length <= checkpointsMax) return all
+  const costs = all.map((_, index) => {
+    const [before, after] = [all[index - 1], all[index + 1]]
+    if (before === undefined || after === undefined) return Infinity
+    const ageMs = newest.wallMs - after.wallMs
+    const scaleMs = ageMs < recoveryPointMs ? recoveryPointMs / recentWeight : ageMs
+    return Math.abs(after.wallMs - before.wallMs) / scaleMs
+  })
+  return all.toSpliced(costs.indexOf(Math.min(...costs)), 1)
+}
