@@ -243,6 +243,12 @@ const focuses = {
   /** Topics are tiered to a faulty object store. The faults and clients are in `tiering/`. */
   tiering: swarm => hurried(swarm, { 'broker.heartbeat.interval.ms': 200 }),
 
+  /**
+   * Objects are lost, and clusters are cloned, rolled back and restored. These runs, which are also
+   * the even seeds of `tiering`, have their own settings, clients and checks in `tier-recovery/`.
+   */
+  tierRecovery: swarm => swarm,
+
   /** Registries race while leaders fail, their topic is compacted and producer IDs expire. */
   registry: swarm => {
     const base = hurried(swarm, {

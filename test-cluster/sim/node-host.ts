@@ -1,6 +1,7 @@
 import { ClusterError, must, uuidFromBytes } from '@trimaran/common'
 import type { LogLevel, NodeId, Prng } from '@trimaran/common'
-import type { CrashMode } from '@trimaran/log/testing'
+import type { CrashMode, SimDisk } from '@trimaran/log/testing'
+import type { InitialSecurity } from '@trimaran/metadata'
 import type { DurableState } from '@trimaran/raft'
 import { type FetchReservation, ResponseBudget } from '@trimaran/listener/response-budget'
 import { Journal } from '@trimaran/server/journal/journal'
@@ -25,6 +26,7 @@ export interface NodeSpec {
   readonly voters: readonly NodeId[]
   readonly properties: ReadonlyMap<string, string>
   readonly segmentBytesMax?: number | undefined
+  readonly initialSecurity?: InitialSecurity
   readonly budgets?: SmallBudgets | undefined
   readonly snapshotLoadSlices?: ClusterNodeOptions['snapshotLoadSlices']
   readonly threads?: ThreadProfile | undefined
@@ -56,6 +58,13 @@ export interface NodeWatch {
   failed(error: unknown): void
   /** Called when the node halts itself, which terminates its process. */
   halted(node: SimNode, error: unknown): void
+}
+
+/** The contents of a node's primary disk at one instant. */
+export interface DiskSnapshot {
+  readonly directoryId: string
+  readonly logs: SimDisk
+  readonly quorum: DurableState
 }
 
 const clusterId = 'simulatedClusterAAAAAA'
@@ -178,7 +187,7 @@ export class SimNode {
       this.disks.logs.writeBack()
     }
     const properties = acceptingRestores(this.#properties, this.disks, this.#directoryId)
-    const { budgets, threads } = this.spec
+    const { budgets, threads, initialSecurity } = this.spec
     this.#responses = budgets === undefined ? null : new ResponseBudget(budgets.responseBytes)
     const secondaryLogDirs = this.#openSecondaries()
     this.beforeNextStart?.()
@@ -205,6 +214,7 @@ export class SimNode {
           logDirectory: 'logs',
           foundingDelayMs: this.spec.foundingDelayMs,
           properties,
+          ...(initialSecurity && { initialSecurity }),
         },
         clock: this.#clock,
         random: this.#random.fork(this.owner.incarnation),
@@ -405,6 +415,18 @@ export class SimNode {
   restore(extent: 'all' | 'primary'): void {
     this.isWiped = true
     this.disks.restoreLogs(extent)
+  }
+
+  snapshotDisk(): DiskSnapshot {
+    const { logs, quorum } = this.disks
+    return { directoryId: this.#directoryId, logs: logs.clone(), quorum: quorum.durable.load() }
+  }
+
+  /** Gives a stopped node a snapshot of its own disk, or of the node that it is a clone of. */
+  loadDisk({ directoryId, logs, quorum }: DiskSnapshot): void {
+    this.#directoryId = directoryId
+    this.disks.logs.restore(logs)
+    this.#replaceStore(quorum)
   }
 
   get wallMs(): number {

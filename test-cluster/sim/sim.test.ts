@@ -40,7 +40,7 @@ test('clusters satisfy every invariant under faults and recover afterward', slow
   expect(await unmet({}, wanted)).toEqual([])
 })
 
-test.for(focusNames.filter(name => name !== 'access' && name !== 'groups'))(
+test.for(focusNames.filter(name => !['access', 'groups', 'tierRecovery'].includes(name)))(
   'clusters satisfy every invariant with the focus %s',
   slow,
   async focus => {

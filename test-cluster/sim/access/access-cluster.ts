@@ -18,9 +18,10 @@ import type {
 } from '@trimaran/protocol'
 import { NodeDisks } from '../disk.ts'
 import { SimNetwork, type QuorumWatch } from '../network.ts'
-import { controllerListenerName, SimNode } from '../node-host.ts'
+import { controllerListenerName, type NodeSpec, SimNode } from '../node-host.ts'
 import type { Streams, Swarm } from '../swarm.ts'
-import { Owner, World } from '../world.ts'
+import { TaskRunner } from '../task-runner.ts'
+import { Owner, type World } from '../world.ts'
 import type { Call } from './call.ts'
 import type { ClientIdentity } from './reference-authorizer.ts'
 
@@ -90,9 +91,12 @@ export class AccessCluster {
   readonly nodes: readonly SimNode[]
   snapshotPartsSent = 0
   readonly #network: SimNetwork
-  #failure: unknown = null
+  readonly #runner: TaskRunner
 
   constructor(options: {
+    /** Clusters with the same runner share virtual time, but no network. */
+    readonly runner?: TaskRunner
+    readonly spec?: Partial<NodeSpec>
     readonly streams: Streams
     readonly swarm: Pick<
       Swarm,
@@ -108,7 +112,8 @@ export class AccessCluster {
     ) => void
   }) {
     const { streams, swarm, settings } = options
-    const world = new World(streams.eventOrder)
+    this.#runner = options.runner ?? new TaskRunner(streams.eventOrder)
+    const { world } = this.#runner
     this.world = world
     const watch: QuorumWatch = {
       sending: ignore,
@@ -147,6 +152,7 @@ export class AccessCluster {
           wallSkewMs: 0,
           turnUs: 0,
           snapshotLoadSlices: swarm.snapshotLoadSlices,
+          ...options.spec,
         },
         world,
         owner,
@@ -176,35 +182,10 @@ export class AccessCluster {
     })
   }
 
-  readonly fail = (error: unknown): void => {
-    this.#failure ??= error
-  }
+  readonly fail = (error: unknown): void => this.#runner.fail(error)
 
-  /**
-   * Runs a task in virtual time. Uses a new event loop iteration, because microtasks cannot be
-   * drained from within a microtask.
-   */
   run<T>(withinMs: number, task: () => Promise<T>): Promise<T> {
-    return new Promise((resolve, reject) => {
-      setImmediate(() => {
-        const results: T[] = []
-        const untilUs = this.world.nowUs + withinMs * 1000
-        try {
-          this.world.after(0, this.world.outside, () =>
-            task().then(result => results.push(result), this.fail),
-          )
-          while (results.length === 0 && this.#failure === null) {
-            if (!this.world.step(untilUs))
-              throw new SimulationTimeout(`timed out after ${withinMs} ms`)
-          }
-          if (this.#failure !== null) throw this.#failure
-          resolve(results[0] as T)
-        } catch (error) {
-          this.#failure = null
-          reject(error as Error)
-        }
-      })
-    })
+    return this.#runner.run(withinMs, task)
   }
 
   /** Resolves when every broker is serving requests. */
@@ -286,10 +267,6 @@ export class AccessCluster {
       })
     })
   }
-}
-
-export class SimulationTimeout extends Error {
-  override readonly name = 'SimulationTimeout'
 }
 
 export type Served = IncomingResponseOf<typeof apis.apiVersions>['apiKeys']

@@ -21,14 +21,9 @@ import type { FailureKind } from '../failure.ts'
 import type { Outcome, SimulationOptions } from '../simulation.ts'
 import { drawSwarm, createRandomStreams } from '../swarm.ts'
 import { drawSlicedLoads } from '../swarm-selection.ts'
+import { SimulationTimeout } from '../task-runner.ts'
 import { fieldsText, Trace } from '../trace.ts'
-import {
-  AccessCluster,
-  admin,
-  SimulationTimeout,
-  versionsOf,
-  type Connection,
-} from './access-cluster.ts'
+import { AccessCluster, admin, versionsOf, type Connection } from './access-cluster.ts'
 import { adminCalls, toAclCreation, toAclFilter, idleResource } from './admin-calls.ts'
 import {
   formatCallName,

@@ -28,7 +28,9 @@ export interface StoreWatch {
 interface StoreOptions {
   readonly world: World
   readonly random: Prng
-  readonly profile: TieringProfile
+  readonly profile: Pick<TieringProfile, 'delayMaxUs' | 'keysPerPage'>
+  /** The default is a new, empty bucket. */
+  readonly bucket?: MemoryObjectStore
   readonly mark: (name: string) => void
   readonly trace: ((what: string) => void) | null
 }
@@ -55,7 +57,7 @@ export class SimObjectStore {
 
   constructor(options: StoreOptions) {
     this.#options = options
-    this.bucket = new MemoryObjectStore(options.profile.keysPerPage)
+    this.bucket = options.bucket ?? new MemoryObjectStore(options.profile.keysPerPage)
   }
 
   get hasLateRequests(): boolean {

@@ -1,0 +1,117 @@
+/** Several clusters, or several histories of one, use the same objects (S18 to S20). */
+import type { NodeId } from '@trimaran/common'
+import { errorCodes } from '@trimaran/protocol'
+import type { SentRecord } from '../../checkers/tiering/ledger.ts'
+import { violated } from '../../checkers/violation.ts'
+import type { TierCluster } from './cluster.ts'
+import type { Environment } from './environment.ts'
+import { destroyUnderLoad, Load, runClients } from './load.ts'
+import { alterTier, recoverQuorum, restore, startClone, startProduction } from './operator.ts'
+import { sweepMaxMs, taskIntervalMs } from './settings.ts'
+import { deleteTopic, inputs, locate, produce, table } from './topics.ts'
+import { verify } from './verification.ts'
+
+/** A restored copy runs beside production, tries to take over its tier, and deletes a topic. */
+export async function drill(env: Environment): Promise<void> {
+  const production = await startProduction(env)
+  const load = new Load(production)
+  await production.pause(env.random.between(0, 800))
+  const copy = await restore(production, 'the drill', { protectedPrefix: `${production.tierId}/` })
+  await runClients(copy)
+  await load.finish()
+  await verify(copy, 'S18')
+  if ((await alterTier(copy, 'takeOver'))?.errorCode === errorCodes.NONE)
+    violated('S19', 'the drill takes over the tier of a running cluster without being forced to')
+  await deleteTopic(copy, 'input')
+  await Promise.all([
+    copy.pause(sweepMaxMs(env.settings)),
+    production.waitForUploads('S18: uploads'),
+  ])
+  await verify(production, 'S18')
+}
+
+/** After a disaster, a trial restore is changed and discarded. The real one must ignore it. */
+export async function restoreAfterTrial(env: Environment): Promise<void> {
+  const production = await startProduction(env)
+  await destroyUnderLoad(production)
+  const protectedPrefix = `${production.tierId}/`
+  const trial = await restore(production, 'the trial', { nodeCount: 1, protectedPrefix })
+  await runClients(trial)
+  await verify(trial, 'S17')
+  if (env.random.chance(1, 2)) await deleteTopic(trial, 'output')
+  await trial.waitForUploads()
+  trial.destroy()
+  await restore(production, 'the real restore', { protectedPrefix })
+}
+
+const reportsConflict = (cluster: TierCluster, nodeId: NodeId): boolean =>
+  cluster
+    .tierStatus(nodeId)
+    ?.failures.some(each => each.operation === 'ownership' && each.reason === 'notOwner') === true
+
+/** A clone starts from a recent or an old snapshot, and is forked. Both clusters continue. */
+export async function forkClone(env: Environment): Promise<void> {
+  const production = await startProduction(env)
+  const snapshot = production.snapshot()
+  if (env.random.chance(2, 3)) {
+    await runClients(production)
+    await production.pause(env.random.pick([0, sweepMaxMs(env.settings)]))
+  }
+  const clone = await startClone(production, snapshot)
+  await clone.pause(env.random.pick([0, 5 * taskIntervalMs]))
+  await clone.retry('a fork', () => alterTier(clone, 'fork'))
+  // This does nothing unless the clone has won the lease.
+  await production.retry('S19: a takeover', () => alterTier(production, 'takeOver'))
+  const proceed = async (cluster: TierCluster): Promise<void> => {
+    await cluster.waitUntilActive('S18: the fork')
+    await runClients(cluster)
+    await cluster.waitForUploads('S18: uploads after a fork')
+    await verify(cluster, 'S18')
+  }
+  await Promise.all([production, clone].map(proceed))
+  const lost = env.random.pick([production, clone])
+  for (const cluster of [production, clone]) cluster.destroy()
+  await restore(lost, `the restore of ${lost.name}`)
+}
+
+/** All disks return to a snapshot, and producers reconnect before the operator recovers. */
+export async function rollBackDisks(env: Environment): Promise<void> {
+  const cluster = await startProduction(env)
+  const snapshot = cluster.snapshot()
+  await runClients(cluster)
+  await cluster.waitForUploads()
+  const uploaded = [...cluster.ledger.records].filter(([{ partition }]) => partition !== table)
+  cluster.loadSnapshot(snapshot)
+  const outageMs = env.random.pick([0, 0, 500])
+  if (outageMs > 0) cluster.store.suspend()
+  await cluster.start()
+  void cluster.pause(outageMs).then(() => cluster.store.resume())
+  const unaware = await writeAfterRollback(cluster)
+  const acknowledged = new Map(cluster.ledger.records)
+  cluster.ledger.forget(record => unaware.has(record))
+  for (const [record, offset] of uploaded) cluster.ledger.records.set(record, offset)
+  await recoverQuorum(cluster)
+  await verify(cluster, 'S20')
+  await runClients(cluster)
+  await cluster.waitForUploads()
+  await verify(cluster, 'S20')
+  env.checkCopies(cluster, acknowledged)
+}
+
+/**
+ * Returns the records that were sent before their leader reported the conflict. Produce requests
+ * do not wait for the store (S8), so a recovery may quarantine these instead of serving them.
+ */
+async function writeAfterRollback(cluster: TierCluster): Promise<Set<SentRecord>> {
+  const unaware = new Set<SentRecord>()
+  const batch = Array.from({ length: cluster.random.pick([1, 8]) }, () => ({}))
+  for (let attempt = 0; attempt < 12; attempt++) {
+    const name = cluster.random.pick(inputs)
+    const isAware = reportsConflict(cluster, locate(cluster, name).leader)
+    const acknowledged = await produce(cluster, name, batch)
+    if (isAware) cluster.env.count('writesAfterDivergence')
+    else for (const record of acknowledged ?? []) unaware.add(record)
+    await cluster.pause(120)
+  }
+  return unaware
+}
