@@ -47,16 +47,28 @@ export async function loseIdleObjects(env: Environment): Promise<void> {
 
 /** Older records are lost for good, which must not cost those that a disk still has. */
 export async function losePartOfLog(env: Environment): Promise<void> {
-  const cluster = await startProduction(env, { localRetentionMs: 1 })
-  await setLocalRetention(cluster, keepsSegments.localRetentionMs)
-  await runClients(cluster)
-  await cluster.waitForUploads()
-  const starts = new Map<string, number>()
-  for (const name of allPartitions) starts.set(name, await listOffset(cluster, name, -4))
-  cluster.ledger.forget(({ partition }, offset) => offset < (starts.get(partition) ?? 0))
+  const cluster = await startWithRemotePrefix(env, env.settings.nodeCount)
+  const starts = await expectOnlyLocalRecords(cluster)
   destroyObjects(cluster, env.random.pick([...segmentKinds, 'all data'] as const))
   await expireLocalSegments(cluster)
   checkServed('S11', cluster.name, cluster.ledger.records, await readAll(cluster, 'S11', starts))
+}
+
+/** The oldest records are only in the bucket, and the later ones also on disk. */
+async function startWithRemotePrefix(env: Environment, nodeCount: number): Promise<TierCluster> {
+  const cluster = await startProduction(env, { localRetentionMs: 1, nodeCount })
+  await setLocalRetention(cluster, keepsSegments.localRetentionMs)
+  await runClients(cluster)
+  await cluster.waitForUploads()
+  return cluster
+}
+
+/** Returns the leaders' local start offsets. */
+async function expectOnlyLocalRecords(cluster: TierCluster): Promise<Map<string, number>> {
+  const starts = new Map<string, number>()
+  for (const name of allPartitions) starts.set(name, await listOffset(cluster, name, -4))
+  cluster.ledger.forget(({ partition }, offset) => offset < (starts.get(partition) ?? 0))
+  return starts
 }
 
 async function expireLocalSegments(cluster: TierCluster): Promise<void> {
@@ -69,7 +81,7 @@ async function expireLocalSegments(cluster: TierCluster): Promise<void> {
 
 /** S12: the bucket alone has every record again. */
 async function checkRepair(cluster: TierCluster): Promise<void> {
-  await cluster.pause(auditMaxMs)
+  await cluster.pause(auditMaxMs(cluster.env.settings))
   await cluster.waitFor('S12: the repair of the bucket', () => {
     const stored = cluster.env.stored.inObjects(cluster.bucket.objects.values())
     for (const [{ serial, partition, transaction }, offset] of cluster.ledger.records)
@@ -100,11 +112,12 @@ export async function recoverDeletedTopic(env: Environment): Promise<void> {
 
 /** A new replica has only the tail of the log when tiering is disabled. */
 export async function disableAfterReassignment(env: Environment): Promise<void> {
-  const cluster = await startProduction(env, { ...keepsSegments, nodeCount: 3 })
+  const cluster = await startWithRemotePrefix(env, 3)
   const [added = 0, ...others] = shuffled([1, 2, 3], env.random)
   const kept = others.slice(0, env.random.between(1, 2))
   await reassign(cluster, 'input-0', kept)
   await cluster.pause(200)
+  await expectOnlyLocalRecords(cluster)
   await reassign(cluster, 'input-0', env.random.chance(3, 4) ? [added, ...kept] : [...kept, added])
   await cluster.pause(env.random.pick([0, 500]))
   const disabled = { 'remote.storage.enable': false, 'remote.log.delete.on.disable': true }
@@ -113,5 +126,5 @@ export async function disableAfterReassignment(env: Environment): Promise<void> 
   await reassign(cluster, 'input-0', [added, ...kept])
   await runWithFaults(cluster, sweepMaxMs(env.settings))
   await cluster.waitUntilActive('recovery')
-  await verify(cluster, 'S11')
+  checkServed('S11', cluster.name, cluster.ledger.records, await readAll(cluster, 'S11'))
 }

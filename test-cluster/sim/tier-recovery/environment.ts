@@ -56,7 +56,8 @@ export class Environment {
   }
 
   log(nodeId: NodeId, label: string, phrase: string, fields: Record<string, unknown>): void {
-    if (this.isTracing) this.note(`${label} ${phrase} ${fieldsText(fields)}`, nodeId)
+    if (this.isTracing && phrase !== 'operation allowed')
+      this.note(`${label} ${phrase} ${fieldsText(fields)}`, nodeId)
   }
 
   /** Checks S11. Another cluster's disks do not count as copies. */

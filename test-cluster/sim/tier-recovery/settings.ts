@@ -9,6 +9,7 @@ export const drawSettings = (random: Prng) => ({
   store: { delayMaxUs: random.pick([1_000, 10_000]), keysPerPage: random.pick([5, 1_000]) },
   recoveryPointMs: random.pick([1_000, 2_000]),
   deleteDelayMs: random.pick([300, 1_000]),
+  auditIntervalMs: random.pick([1_500, 3_000]),
   chunkBytes: random.pick([300, 4_194_304]),
   pageSegments: random.pick([3, 256]),
   /** The consume-transform-produce client commits its offsets in transactions. */
@@ -32,6 +33,8 @@ export function clusterProperties(settings: Settings, nodeCount: number): Map<st
     'transaction.state.log.min.isr': 1,
     'transaction.abort.timed.out.transaction.cleanup.interval.ms': 500,
     'log.retention.check.interval.ms': 300,
+    'log.scrub.initial.delay.ms': 0,
+    'log.scrub.interval.ms': settings.auditIntervalMs,
     'log.segment.delete.delay.ms': 0,
     'remote.log.storage.system.enable': true,
     'remote.log.manager.task.interval.ms': taskIntervalMs,
@@ -46,7 +49,7 @@ export function clusterProperties(settings: Settings, nodeCount: number): Map<st
 /** How long a confirmation that an object exists may justify the deletion of a local segment. */
 export const confirmationMaxMs = 2 * taskIntervalMs
 /** The time in which an audit must have read every object. */
-export const auditMaxMs = 2_000
+export const auditMaxMs = ({ auditIntervalMs }: Settings): number => 2 * auditIntervalMs
 
 /** The time in which unreferenced objects are usually deleted. */
 export const sweepMaxMs = ({ deleteDelayMs }: Settings): number =>
