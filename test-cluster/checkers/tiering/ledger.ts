@@ -81,7 +81,7 @@ export function checkProcessed(
   served: Served,
   groupOffsets: ReadonlyMap<string, Offset>,
 ): void {
-  const processed = new Set(served.keys().map(({ source }) => source))
+  const processed = new Set(Array.from(served.keys(), ({ source }) => source))
   for (const [record, offset] of served) {
     const committed = groupOffsets.get(record.partition) ?? 0
     if (offset >= committed || processed.has(record)) continue
@@ -103,8 +103,9 @@ export function checkSchemaIds(cluster: string, served: Served, listed: readonly
 
 /** S16: `backedUp` is the ledger from when the lost cluster last reported nothing pending. */
 export function checkAccess(actual: ReadonlySet<string>, backedUp: Ledger, latest: Ledger): void {
-  for (const grant of backedUp.revoked.intersection(actual))
-    violated('S16', `the restore revives the revoked ${grant}`)
-  for (const grant of backedUp.granted.intersection(latest.granted).difference(actual))
-    violated('S16', `the restore loses the ${grant}`)
+  for (const grant of backedUp.revoked)
+    if (actual.has(grant)) violated('S16', `the restore revives the revoked ${grant}`)
+  for (const grant of backedUp.granted)
+    if (latest.granted.has(grant) && !actual.has(grant))
+      violated('S16', `the restore loses the ${grant}`)
 }

@@ -48,7 +48,7 @@ export class StoredRecords {
     disks: readonly LogDirFiles[],
     objects: Iterable<Uint8Array>,
   ): void {
-    const stored = this.inObjects(objects).union(serialsOnDisks(disks))
+    const stored = new Set([...this.inObjects(objects), ...serialsOnDisks(disks)])
     for (const [record, offset] of expected)
       if (isCommitted(record) && !stored.has(record.serial))
         violated('S11', `the last copy of ${record.partition}@${offset} of ${cluster} was deleted`)

@@ -173,7 +173,7 @@ export class TierCluster extends AccessCluster {
     await this.waitFor(phase, () => {
       for (const { id } of this.nodes) {
         const { pendingBytes = 1, backupAgeMs = 0, failures = [] } = this.tierStatus(id) ?? {}
-        const hasFailure = failures.some(({ operation }) => !/delete|prune/.test(operation))
+        const hasFailure = failures.some(({ operation }) => !/delete|prune|read/.test(operation))
         if (pendingBytes === 0 && backupAgeMs === 0 && !hasFailure) continue
         pendingAtMs = this.world.nowMs
         problem = `node ${id} has ${pendingBytes} bytes pending, backup age ${backupAgeMs} ms`

@@ -54,7 +54,8 @@ export async function changeAccess(cluster: TierCluster): Promise<void> {
     return (await cluster.request('any', apis.createAcls, request))?.results[0]
   })
   ledger.granted = listGrants(cluster)
-  for (const grant of before.difference(ledger.granted)) {
+  for (const grant of before) {
+    if (ledger.granted.has(grant)) continue
     ledger.revoked.add(grant)
     env.count('revocations')
   }
