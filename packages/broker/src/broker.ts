@@ -73,6 +73,8 @@ export interface BrokerOptions {
     readonly checkStores?: CheckStores | undefined
     readonly inspection: Inspection
     readonly objectStore?: ObjectStore | undefined
+    /** Why the store settings are invalid, if they are. */
+    readonly objectStoreProblem?: string | undefined
     readonly logEvent: LogEvent
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
@@ -409,6 +411,7 @@ function createReplicaManager(
     tier: {
       clusterId: options.clusterId,
       store: ports.objectStore,
+      storeProblem: ports.objectStoreProblem,
       properties: config.properties,
       hasAuthorizer: parseAuthorizerSettings(config.properties) !== null,
       fetchHighWatermarks: async partitions => {

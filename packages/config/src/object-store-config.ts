@@ -16,6 +16,15 @@ export interface DirectoryStoreConfig {
   readonly prefix: string
 }
 
+const credentialSources = [
+  'EnvironmentVariable',
+  'WebIdentityTokenFile',
+  'Container',
+  'InstanceProfile',
+] as const
+/** The name of a provider class in the AWS SDK for Java, without `CredentialsProvider`. */
+export type CredentialSource = (typeof credentialSources)[number]
+
 export interface S3StoreConfig {
   readonly kind: 's3'
   readonly bucket: string
@@ -31,6 +40,8 @@ export interface S3StoreConfig {
     readonly secretAccessKey: string
     readonly sessionToken?: string
   } | null
+  /** Restricts the default credential chain to one source. */
+  readonly credentialSource?: CredentialSource | undefined
   readonly verifiesCertificate: boolean
   readonly storageClass: string | null
   readonly timeoutMs: number
@@ -48,17 +59,18 @@ export const objectStoreConfigs: ReadonlyMap<string, ConfigDef> = parseTable(
 rsm.config.key.prefix | string | null | R |  | Prefix of all object keys, such as production/.
 rsm.config.storage.aws.access.key.id | password | null | R |  | Access key ID. Without one, the AWS SDK's default credential chain applies.
 rsm.config.storage.aws.certificate.check.enabled | boolean | true | R |  | Whether the endpoint's TLS certificate is verified.
+rsm.config.storage.aws.credentials.provider.class | string | null | R |  | The only source of credentials if no access key is set: a class name that ends in EnvironmentVariable, WebIdentityTokenFile, Container, InstanceProfile or Default, followed by CredentialsProvider.
 rsm.config.storage.aws.secret.access.key | password | null | R |  | Secret access key.
 rsm.config.storage.aws.session.token | password | null | R |  | Session token of a temporary access key.
 rsm.config.storage.backend.class | string | null | R |  | A class name that ends in S3Storage or FileSystemStorage. It is needed only if both a bucket and a directory are set.
 rsm.config.storage.root | string | null | R |  | Existing directory to use instead of a bucket. All brokers must share it.
-rsm.config.storage.s3.api.call.attempt.timeout | int | 20000 | R | >=1 | Timeout of one attempt at a request, in milliseconds.
-rsm.config.storage.s3.api.call.timeout | int | 60000 | R | >=1 | Timeout of a request including its retries, in milliseconds.
+rsm.config.storage.s3.api.call.attempt.timeout | int | 20000 | R | >=1 | How long one attempt at a request may make no progress, in milliseconds.
+rsm.config.storage.s3.api.call.timeout | int | 60000 | R | >=1 | How long a request, including its retries, may make no progress, in milliseconds.
 rsm.config.storage.s3.bucket.name | string | null | R |  | Name of an existing bucket.
 rsm.config.storage.s3.endpoint.url | string | null | R |  | URL of an S3-compatible store. Defaults to Amazon S3.
 rsm.config.storage.s3.path.style.access.enabled | boolean | null | R |  | Whether the bucket is named in the path instead of the host name. Defaults to true if an endpoint is set.
 rsm.config.storage.s3.region | string | null | R |  | Region of the bucket. It is required for Amazon S3, and defaults to us-east-1 if an endpoint is set.
-rsm.config.storage.s3.storage.class | string | null | R |  | Storage class of new objects. It must allow immediate reads.
+rsm.config.storage.s3.storage.class | string | null | R |  | Storage class of new segment chunks of 128 KiB or more. It must allow immediate reads.
 `,
   'broker',
 )
@@ -87,14 +99,20 @@ interface NodeContext {
   readonly notices: ConfigNotice[]
 }
 
+interface ResolvedObjectStore {
+  /** Null if the node uses no store. */
+  readonly objectStore: ObjectStoreConfig | null
+  readonly objectStoreProblem?: string
+}
+
 /**
- * Returns null if the node uses no store. Earlier releases ignored these keys, so invalid ones turn
- * tiered storage off with a warning instead of preventing startup.
+ * Earlier releases ignored these keys, so invalid ones do not prevent startup. They turn tiered
+ * storage off, and the broker reports the problem in its health status.
  */
 export function resolveObjectStore(
   sources: MergedSources,
   { properties, isBroker, logDirs, notices }: NodeContext,
-): ObjectStoreConfig | null {
+): ResolvedObjectStore {
   const keys = new ObjectStoreKeys(sources)
   const warn = (message: string, fields: ConfigNotice['fields']): void =>
     void notices.push({ level: 'warn', message, fields })
@@ -102,17 +120,21 @@ export function resolveObjectStore(
     const fields = { keys: keys.names.map(name => keys.keyOf(name)), hint: `set ${enableKey}=true` }
     if (keys.names.length > 0)
       warn('configuration keys without effect: tiered storage is not enabled', fields)
-    return null
+    return { objectStore: null }
   }
   try {
     for (const fields of keys.checkUnknown()) warn('unsupported object store key ignored', fields)
     const config = readObjectStoreConfig(keys, logDirs)
-    if (!isBroker) return null
+    if (!isBroker) return { objectStore: null }
     notices.push(...fitTieringToMemory(properties))
+    if (config.kind === 's3' && config.credentials !== null && config.credentialSource)
+      warn('configuration keys without effect: an access key is configured', {
+        keys: [keys.keyOf('storage.aws.credentials.provider.class')],
+      })
     const hint = config.kind === 's3' ? transportHint(config, keys) : null
     if (hint !== null)
       warn('records and credentials sent to the object store can be intercepted', { hint })
-    return config
+    return { objectStore: config }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     properties.set(enableKey, 'false')
@@ -122,7 +144,7 @@ export function resolveObjectStore(
         key: enableKey,
         problem: error.message,
       })
-    return null
+    return { objectStore: null, objectStoreProblem: error.message }
   }
 }
 
@@ -257,11 +279,22 @@ function readS3(keys: ObjectStoreKeys, bucket: string, prefix: string): S3StoreC
     endpoint,
     isPathStyle: keys.boolean('storage.s3.path.style.access.enabled') ?? endpoint !== null,
     credentials: readCredentials(keys),
+    credentialSource: readCredentialSource(keys),
     verifiesCertificate: keys.boolean('storage.aws.certificate.check.enabled') !== false,
     storageClass,
     timeoutMs: Number(keys.text('storage.s3.api.call.timeout')),
     attemptTimeoutMs: Number(keys.text('storage.s3.api.call.attempt.timeout')),
   }
+}
+
+function readCredentialSource(keys: ObjectStoreKeys): CredentialSource | undefined {
+  const name = 'storage.aws.credentials.provider.class'
+  const className = keys.text(name)?.split('.').at(-1)
+  if (className === undefined || className === 'DefaultCredentialsProvider') return undefined
+  const source = credentialSources.find(each => className === `${each}CredentialsProvider`)
+  if (source !== undefined) return source
+  const supported = credentialSources.map(each => `${each}CredentialsProvider`).join(', ')
+  throw keys.invalid(name, `is not supported; remove it, or use one of ${supported}`)
 }
 
 function readCredentials(keys: ObjectStoreKeys): S3StoreConfig['credentials'] {

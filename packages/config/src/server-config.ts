@@ -70,6 +70,8 @@ export interface ServerConfig extends NodeAddresses {
   readonly registryListener: RegistryListener | null
   /** Null unless this node is a broker with tiered storage. It may contain credentials. */
   readonly objectStore?: ObjectStoreConfig | null
+  /** Set if tiered storage is enabled, but its store settings are invalid. */
+  readonly objectStoreProblem?: string
   /**
    * If false, `clusterId` applies only to a new directory, because the voter list that it is
    * derived from may change.
@@ -169,7 +171,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
   const directories = resolveDirectories(given)
   notices.push(...resolveCordonedLogDirs(properties, directories.logDirs))
   const node = { properties, isBroker: roles.broker, logDirs: directories.logDirs, notices }
-  const objectStore = hasObjectStoreKeys(given) ? resolveObjectStore(merged, node) : null
+  const store = hasObjectStoreKeys(given) ? resolveObjectStore(merged, node) : { objectStore: null }
   const settings = new Settings(properties)
   const memory = memoryBudgets(settings)
   const isContainer = fromEnvironment.properties.has('zookeeper.connect')
@@ -198,7 +200,7 @@ function buildConfig(sources: ConfigSources, merged: MergedSources): BaseConfig 
     }),
     httpListener,
     sasl,
-    objectStore,
+    ...store,
     jvmTrustStore: readJvmTrustStore(parseSystemProperties(fromEnvironment.variables)),
     ...directories,
     limits: readListenerLimits(settings, memory),

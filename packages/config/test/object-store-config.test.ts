@@ -80,11 +80,20 @@ test.each([
 ])('%s disables tiered storage with a warning', (line, problem) => {
   const config = load(`rsm.config.${line}`)
   expect(config.objectStore).toBe(null)
+  expect(config.objectStoreProblem).toContain(problem)
   expect(config.properties.get(enable)).toBe('false')
   expect(warningsOf(config)).toMatchObject([
     { fields: { problem: expect.stringContaining(problem) } },
   ])
   expect(JSON.stringify(config.notices)).not.toContain('SECRET')
+})
+
+test('a provider class selects the credential source, and is reported if a key overrides it', () => {
+  const config = load(
+    'rsm.config.storage.aws.credentials.provider.class=a.ContainerCredentialsProvider',
+  )
+  expect(config.objectStore.credentialSource).toBe('Container')
+  expect(warningsOf(config)).toMatchObject([{ message: expect.stringContaining('access key') }])
 })
 
 test('while tiered storage is off, its keys are reported but not validated', () => {

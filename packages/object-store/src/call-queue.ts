@@ -1,53 +1,82 @@
 import { ObjectStoreError } from '@trimaran/common/object-store'
 
-/** Limits a store's concurrency, and settles each call in time even if its I/O hangs. */
+/**
+ * The signal aborts on a timeout and on `close`. Work that ignores it keeps its share of the
+ * capacity, so hung calls do not accumulate.
+ */
+export type Work<T> = (signal: AbortSignal, onProgress: () => void) => Promise<T>
+
+interface WaitingCall {
+  readonly weight: number
+  readonly start: () => void
+  readonly restartTimer: () => void
+}
+
+/** Limits a store's concurrency, and fails a call that makes no progress, even if its I/O hangs. */
 export class CallQueue {
-  readonly #runningMax: number
-  readonly #timeoutMs: number
-  readonly #waiting = new Set<() => void>()
+  /** The total weight of the running calls. A heavier call runs alone. */
+  capacity: number
+  timeoutMs: number
+  readonly #waiting = new Set<WaitingCall>()
   readonly #pending = new Set<(reason: 'unavailable', problem: string) => void>()
-  #runningCount = 0
+  #runningWeight = 0
   #isClosed = false
 
-  constructor(runningMax: number, timeoutMs: number) {
-    this.#runningMax = runningMax
-    this.#timeoutMs = timeoutMs
+  constructor(capacity: number, timeoutMs: number) {
+    this.capacity = capacity
+    this.timeoutMs = timeoutMs
   }
 
-  /**
-   * `request` names the call in errors. The signal aborts on a timeout and on `close`. Work that
-   * ignores it keeps its slot, so hung calls do not accumulate.
-   */
-  run<T>(request: string, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  get hasWaitingCalls(): boolean {
+    return this.#waiting.size > 0
+  }
+
+  /** `request` names the call in errors. */
+  run<T>(request: string, work: Work<T>, weight = 1): Promise<T> {
     const { promise, resolve, reject } = Promise.withResolvers<T>()
     const controller = new AbortController()
-    const start = (): void => {
-      this.#waiting.delete(start)
-      this.#runningCount++
-      void work(controller.signal)
-        .then(resolve, reject)
-        .finally(() => {
-          this.#runningCount--
-          this.#waiting.values().next().value?.()
-        })
-    }
+    let timer: NodeJS.Timeout | undefined
     const fail = (reason: 'timeout' | 'unavailable', problem: string): void => {
-      this.#waiting.delete(start)
+      this.#waiting.delete(call)
       reject(new ObjectStoreError(reason, `${request} failed: ${problem}`))
       controller.abort()
     }
-    const timer = setTimeout(
-      () => fail('timeout', `timed out after ${this.#timeoutMs} ms; check the store's health`),
-      this.#timeoutMs,
-    )
+    const restartTimer = (): void => {
+      clearTimeout(timer)
+      const problem = `timed out after ${this.timeoutMs} ms without progress; check the store's health`
+      timer = setTimeout(fail, this.timeoutMs, 'timeout', problem)
+    }
+    // A waiting call makes progress when those ahead of it do.
+    const onProgress = (): void => {
+      if (this.#pending.has(fail)) for (const each of [call, ...this.#waiting]) each.restartTimer()
+    }
+    const start = (): void => {
+      this.#runningWeight += weight
+      void work(controller.signal, onProgress)
+        .then(resolve, reject)
+        .finally(() => {
+          this.#runningWeight -= weight
+          this.#startWaiting()
+        })
+    }
+    const call = { weight, start, restartTimer }
+    restartTimer()
     this.#pending.add(fail)
+    this.#waiting.add(call)
     if (this.#isClosed) this.close()
-    else if (this.#runningCount < this.#runningMax) start()
-    else this.#waiting.add(start)
+    this.#startWaiting()
     return promise.finally(() => {
       clearTimeout(timer)
       this.#pending.delete(fail)
     })
+  }
+
+  #startWaiting(): void {
+    for (const call of this.#waiting) {
+      if (this.#runningWeight > 0 && this.#runningWeight + call.weight > this.capacity) return
+      this.#waiting.delete(call)
+      call.start()
+    }
   }
 
   /** Rejects pending and future calls. */

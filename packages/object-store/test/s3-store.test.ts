@@ -1,6 +1,10 @@
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
+import { connect, createServer } from 'node:net'
 import { join } from 'node:path'
+import { pipeline } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { inspect } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
@@ -49,7 +53,7 @@ const repeat = (count, value) => Array.from({ length: count }, () => value)
 beforeAll(async () => {
   // The SDK must find no credential source other than those of these tests.
   for (const name of Object.keys(process.env))
-    if (name.startsWith('AWS_')) vi.stubEnv(name, undefined)
+    if (/^AWS_|_proxy$/i.test(name)) vi.stubEnv(name, undefined)
   vi.stubEnv('AWS_EC2_METADATA_DISABLED', 'true')
   vi.stubEnv('AWS_CONFIG_FILE', join(scratch, 'config'))
   vi.stubEnv('AWS_SHARED_CREDENTIALS_FILE', join(scratch, 'credentials'))
@@ -78,6 +82,8 @@ test.each([
   [404, '', 'misconfigured', 1, 'endpoint.url'],
   [301, 'PermanentRedirect', 'misconfigured', 1, 'the bucket is in eu-west-1'],
   [400, 'AuthorizationHeaderMalformed', 'misconfigured', 1, 's3.region'],
+  [400, 'KMS.DisabledException', 'misconfigured', 1, 'KMS.DisabledException.*KMS key'],
+  [400, 'KMS.ThrottlingException', 'throttled', 3, 'KMS quota'],
   [503, 'SlowDown', 'throttled', 3, 'quotas'],
   [500, 'InternalError', 'unavailable', 3, 'HTTP 500'],
 ])('%i %s is reported as %s after %i attempts', async (status, code, reason, attempts, hint) => {
@@ -157,17 +163,73 @@ test.each([
 ])('if checksum trailers are %s, a large upload has only %s', async (trailers, header) => {
   mock.trailers = trailers
   const bytes = randomBytes(300_000)
-  await attempt(
-    { kind: 'put', key: 'a', bytes },
-    { prefix: `${trailers}/`, storageClass: 'STANDARD_IA' },
-  )
+  await attempt({ kind: 'put', key: 'a', bytes }, { prefix: `${trailers}/` })
   const { headers } = mock.requests.at(-1)
   expect(Object.keys(headers).filter(name => /md5|trailer|checksum/.test(name))).toEqual([header])
   expect(headers['x-amz-content-sha256']).toContain('UNSIGNED')
-  expect(headers['x-amz-storage-class']).toBe('STANDARD_IA')
   expect((await mock.bucket.list(trailers)).keys).toEqual([`${trailers}/a`])
   expect(bytes.equals(mock.bucket.objects.get(`${trailers}/a`))).toBe(true)
 })
+
+test.each([
+  ['t/segments/a.000000.chunk', 200_000, 'STANDARD_IA'],
+  ['t/segments/a.000000.chunk', 1000, undefined],
+  ['t/manifests/a', 200_000, undefined],
+  ['t/backups/topics/id/0/a.000000.chunk', 200_000, undefined],
+])('%s with %i bytes has the storage class %s', async (key, size, expected) => {
+  await attempt({ kind: 'put', key, bytes: randomBytes(size) }, { storageClass: 'STANDARD_IA' })
+  expect(mock.requests.at(-1).headers['x-amz-storage-class']).toBe(expected)
+})
+
+test('a missing KMS permission is named, without the rest of the message', async () => {
+  const message = '<Message>SECRET is not authorized to perform: kms:GenerateDataKey</Message>'
+  mock.faults = [
+    response => response.writeHead(403).end(`<Error><Code>AccessDenied</Code>${message}</Error>`),
+  ]
+  const error = await putAll(store, ['a']).catch(each => each)
+  expect(error.message).toMatch(/kms:GenerateDataKey is denied.*key policy/)
+  expect(error.message).not.toMatch(/SECRET|s3:GetObject/)
+})
+
+test('a conditional PUT waits for a limit of one write per second', async () => {
+  const allowedAtMs = performance.now() + 1000
+  mock.faults = repeat(9, (response, serve) =>
+    performance.now() < allowedAtMs ? sendError(response, 429, 'TooManyRequests') : serve(),
+  )
+  expect(await store.putIf('limited', bytesOf('a'), null)).toBe(true)
+})
+
+// Retried because a pause of the process looks like a stall.
+test('transfers outlast both timeouts while they make progress', { retry: 1 }, async () => {
+  const impatient = open({ attemptTimeoutMs: 1000, timeoutMs: 1000, endpoint: await slowLink() })
+  await vi.waitFor(() => putAll(impatient, ['a']), 20_000)
+  mock.faults = [
+    async response => {
+      response.writeHead(200, { etag: 'x', 'content-length': 15 })
+      for (let count = 0; count < 15; count++) response.write(await sleep(100, 'x'))
+      response.end()
+    },
+  ]
+  expect(textOf(await impatient.get('a'))).toHaveLength(15)
+  const startMs = performance.now()
+  await impatient.put('slow', [new Uint8Array(48 * 2 ** 20)])
+  expect(performance.now() - startMs).toBeGreaterThan(1000)
+  expect(mock.requests.filter(({ url }) => url.includes('/slow'))).toHaveLength(1)
+})
+
+/** Returns an endpoint that forwards up to 32 MB/s to the mock. */
+async function slowLink() {
+  const server = createServer(client => {
+    const upstream = connect(new URL(mock.endpoint).port, '127.0.0.1')
+    const throttle = async function* (source) {
+      for await (const bytes of source) yield await sleep(2, bytes)
+    }
+    pipeline(client, throttle, upstream, client, () => {})
+  })
+  opened.push(server)
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  return `http://127.0.0.1:${server.address().port}`
+}
 
 test('the connection of a rejected conditional PUT is not reused', async () => {
   for (let count = 0; count < 3; count++) await store.putIf('a', bytesOf('b'), null)

@@ -55,7 +55,7 @@ export function createServices(
 }
 
 /**
- * Starts tiered storage if this broker has an object store, or if the cluster uses tiered storage.
+ * Starts tiered storage if this broker has store settings, or if the cluster uses tiered storage.
  * In the latter case even a broker without a store needs it, to take the uploaded records of its
  * partitions into account.
  */
@@ -65,7 +65,7 @@ export function startTieringIfUsed(
   hooks: TierHooks,
 ): void {
   if (context.tiering !== null || tier === undefined) return
-  if (tier.store === undefined && context.table.image.tier === null) return
+  if ((tier.store ?? tier.storeProblem) === undefined && context.table.image.tier === null) return
   context.tiering = new Tiering(context, tier, hooks)
   context.tiering.start()
 }

@@ -53,6 +53,8 @@ export interface TierOptions {
   readonly clusterId: string
   /** Undefined if tiered storage is off on this broker. */
   readonly store: ObjectStore | undefined
+  /** Why the store settings are invalid, if they are. */
+  readonly storeProblem?: string | undefined
   readonly properties: ReadonlyMap<string, string>
   readonly hasAuthorizer: boolean
   /** Asks the partitions' leaders. The result is −1 where the leader is unavailable. */

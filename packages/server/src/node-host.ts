@@ -342,6 +342,7 @@ export class NodeHost {
       random,
       threads: this.#threads,
       objectStore: this.#objectStore,
+      objectStoreProblem: config.objectStoreProblem,
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
       ...(ballast && { ballast }),

@@ -120,7 +120,7 @@ export class ClusterNode {
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
-    const { config, random } = (this.#options = options)
+    const { config, random, objectStore, objectStoreProblem } = (this.#options = options)
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.journal = options.journal ?? new Journal()
     const ports = { ...options, nodeId: config.nodeId, emit: this.journal.emit }
@@ -174,7 +174,7 @@ export class ClusterNode {
             nodeId: config.nodeId,
             clusterId: config.clusterId,
             config: broker,
-            ports: { ...this.#ports, objectStore: options.objectStore },
+            ports: { ...this.#ports, objectStore, objectStoreProblem },
             logs,
             controller: this.#channel,
             peers: new PeerBrokerChannel(this.#rpc),

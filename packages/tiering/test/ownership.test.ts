@@ -107,6 +107,12 @@ describe('the lease', () => {
     expect(world.keys('/owner')).toEqual([])
   })
 
+  test('rejects a store on which If-None-Match never succeeds', async () => {
+    const world = new World()
+    world.bucket.putIf = async () => false
+    await expect(verify(await world.startCluster())).rejects.toThrow('a valid If-None-Match')
+  })
+
   test('is claimed although the store resets connections during the probe', async () => {
     const world = new World()
     const cluster = await world.createCluster()

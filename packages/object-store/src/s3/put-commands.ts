@@ -8,6 +8,24 @@ import { PutObjectCommand, type PutObjectCommandInput } from '@aws-sdk/client-s3
 /** The size of an `aws-chunked` frame. Stores buffer each frame in memory, and limit its size. */
 const frameBytes = 1024 * 1024
 
+/** The socket takes the next piece once it has sent the previous one, which shows progress. */
+function streamOf(pieces: readonly (Uint8Array | string)[], onProgress?: () => void): Readable {
+  let index = 0
+  return new Readable({
+    objectMode: true,
+    highWaterMark: 0,
+    read() {
+      onProgress?.()
+      this.push(pieces[index++] ?? null)
+    },
+  })
+}
+
+const framesOf = (bytes: Uint8Array): Uint8Array[] =>
+  Array.from({ length: Math.ceil(bytes.length / frameBytes) }, (_, index) =>
+    bytes.subarray(index * frameBytes, (index + 1) * frameBytes),
+  )
+
 function withHeaders(
   input: PutObjectCommandInput,
   headers: Record<string, string>,
@@ -24,9 +42,18 @@ function withHeaders(
 }
 
 /** A PUT with a `Content-MD5` header, which every store supports. */
-export const putWithMd5 = (input: PutObjectCommandInput, bytes: Uint8Array): PutObjectCommand =>
+export const putWithMd5 = (
+  input: PutObjectCommandInput,
+  bytes: Uint8Array,
+  onProgress?: () => void,
+): PutObjectCommand =>
   withHeaders(
-    { ...input, Body: bytes, ContentMD5: createHash('md5').update(bytes).digest('base64') },
+    {
+      ...input,
+      Body: bytes.length > frameBytes ? streamOf(framesOf(bytes), onProgress) : bytes,
+      ContentLength: bytes.length,
+      ContentMD5: createHash('md5').update(bytes).digest('base64'),
+    },
     {
       'x-amz-content-sha256': 'UNSIGNED-PAYLOAD',
       // MinIO may drop the connection after a 412, which would fail the next request that uses it.
@@ -42,18 +69,19 @@ export function putWithCrc32c(
   input: PutObjectCommandInput,
   bytes: Uint8Array,
   crc: number,
+  onProgress?: () => void,
 ): PutObjectCommand {
   const checksum = Buffer.alloc(4)
   checksum.writeUInt32BE(crc >>> 0)
-  const pieces: (Uint8Array | string)[] = []
-  for (let position = 0; position < bytes.length; position += frameBytes) {
-    const frame = bytes.subarray(position, position + frameBytes)
-    pieces.push(`${frame.length.toString(16)}\r\n`, frame, '\r\n')
-  }
+  const pieces = framesOf(bytes).flatMap(frame => [
+    `${frame.length.toString(16)}\r\n`,
+    frame,
+    '\r\n',
+  ])
   pieces.push(`0\r\nx-amz-checksum-crc32c:${checksum.toString('base64')}\r\n\r\n`)
   const ContentLength = pieces.reduce((sum, piece) => sum + piece.length, 0)
   return withHeaders(
-    { ...input, Body: Readable.from(pieces), ContentLength, ContentEncoding: 'aws-chunked' },
+    { ...input, Body: streamOf(pieces, onProgress), ContentLength, ContentEncoding: 'aws-chunked' },
     {
       'x-amz-content-sha256': 'STREAMING-UNSIGNED-PAYLOAD-TRAILER',
       'x-amz-decoded-content-length': String(bytes.length),

@@ -1,7 +1,7 @@
 import { randomBytes, randomUUID } from 'node:crypto'
-import http from 'node:http'
-import https from 'node:https'
+import { devNull } from 'node:os'
 import type { Readable } from 'node:stream'
+import { setTimeout as sleep } from 'node:timers/promises'
 import {
   DeleteObjectCommand,
   GetObjectCommand,
@@ -18,12 +18,15 @@ import { crc32c } from '@node-rs/crc32'
 import type { ListOptions, ObjectPage } from '@trimaran/common/object-store'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
 import { DownloadBuffers } from './download-buffers.ts'
+import { createAgents } from './http-agents.ts'
 import { putWithCrc32c, putWithMd5 } from './put-commands.ts'
 import {
   checksumMismatch,
+  classifyCredentialsFailure,
   classifyFailure,
   codeOf,
   endpointHint,
+  isKmsError,
   S3Failure,
   statusOf,
 } from './s3-failures.ts'
@@ -36,8 +39,14 @@ import type { Payload, S3Call, S3Result, S3Results } from './s3-messages.ts'
 const crcBytesMin = 256 * 1024
 /** Ten times the default request limit, which bounds a batch and therefore a chunk. */
 const objectBytesMax = 1024 ** 3
-/** Idle connections close before the store closes them, which would fail a request in flight. */
-const idleTimeoutMs = 4000
+/**
+ * Infrequent access classes bill at least this size, for at least 30 days. The configured class
+ * therefore applies only to the large chunks of segments, not to short-lived manifests and backups.
+ */
+const storageClassBytesMin = 128 * 1024
+const segmentChunkKey = /\/segments\/[^/]+\.chunk$/
+/** Cloudflare R2 allows one write per second to a key, and the probes write theirs repeatedly. */
+const keyWriteIntervalMs = 1100
 /** Limits the load on the credential provider while all requests fail. */
 const credentialsReloadIntervalMs = 1000
 
@@ -47,7 +56,6 @@ const invalidResponse = (): S3Failure =>
 const unquote = (etag: string): string => etag.replaceAll('"', '')
 
 function clientConfig(config: S3StoreConfig): S3ClientConfig & { readonly ignoreCache: boolean } {
-  const agent = { keepAlive: true, timeout: idleTimeoutMs }
   const discard = (): void => {}
   return {
     region: config.region,
@@ -66,15 +74,26 @@ function clientConfig(config: S3StoreConfig): S3ClientConfig & { readonly ignore
     expectContinueHeader: false,
     // Callers report failures. Without a logger, the SDK also prints some to the console.
     logger: { debug: discard, info: discard, warn: discard, error: discard },
-    requestHandler: {
-      httpAgent: new http.Agent(agent),
-      httpsAgent: new https.Agent({ ...agent, rejectUnauthorized: config.verifiesCertificate }),
-    },
+    requestHandler: createAgents(config),
+    // Only the credential chain reads these options. A profile must not replace the chosen source.
+    ...(config.credentialSource && { filepath: devNull, configFilepath: devNull }),
+  }
+}
+
+/** A request that got HTTP 429 had no effect, so even a conditional one can be repeated. */
+async function retryIfRateLimited<T>(send: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  try {
+    return await send()
+  } catch (error) {
+    if (statusOf(error) !== 429) throw error
+    await sleep(keyWriteIntervalMs, undefined, { signal })
+    return send()
   }
 }
 
 /** Maps one attempt at a call to S3 requests. It throws the SDK's errors and `S3Failure`. */
 export class S3Bucket {
+  isLoadingCredentials = false
   readonly #config: S3StoreConfig
   readonly #clientConfig: S3ClientConfig
   readonly #buffers = new DownloadBuffers()
@@ -102,14 +121,27 @@ export class S3Bucket {
     this.#client = new S3Client({ ...this.#clientConfig, systemClockOffset })
   }
 
-  execute(call: S3Call, signal: AbortSignal): Promise<S3Result> {
+  /** The SDK would load them during the request, where an STS error looks like one from S3. */
+  async #loadCredentials(): Promise<void> {
+    this.isLoadingCredentials = true
+    try {
+      await this.#client.config.credentials()
+    } catch (error) {
+      throw classifyCredentialsFailure(error, this.#config)
+    } finally {
+      this.isLoadingCredentials = false
+    }
+  }
+
+  async execute(call: S3Call, signal: AbortSignal, onProgress?: () => void): Promise<S3Result> {
+    if (this.#config.credentials === null) await this.#loadCredentials()
     switch (call.kind) {
       case 'put':
-        return this.#put(call.key, call.bytes, signal)
+        return this.#put(call.key, call.bytes, signal, onProgress)
       case 'putIf':
         return this.#putIf(call, signal)
       case 'get':
-        return this.#get(call.key, signal)
+        return this.#get(call.key, signal, onProgress)
       case 'list':
         return this.#list(call.prefix, call.options, signal)
       case 'delete':
@@ -121,14 +153,23 @@ export class S3Bucket {
     return { Bucket: this.#config.bucket, Key: this.#config.prefix + key }
   }
 
-  async #put(key: string, bytes: Payload, signal: AbortSignal): Promise<S3Results['put']> {
+  async #put(
+    key: string,
+    bytes: Payload,
+    signal: AbortSignal,
+    onProgress?: () => void,
+  ): Promise<S3Results['put']> {
     const { storageClass } = this.#config
     const input: PutObjectCommandInput = this.#address(key)
-    if (storageClass !== null) input.StorageClass = storageClass as StorageClass
+    if (storageClass !== null && bytes.length >= storageClassBytesMin && segmentChunkKey.test(key))
+      input.StorageClass = storageClass as StorageClass
     if (!this.#isBucketConfirmed) await this.#confirmBucket(signal)
     const usesCrc = bytes.length >= crcBytesMin && (await this.#probeOnce(signal))
     await this.#write(
-      usesCrc ? putWithCrc32c(input, bytes, crc32c(bytes)) : putWithMd5(input, bytes),
+      () =>
+        usesCrc
+          ? putWithCrc32c(input, bytes, crc32c(bytes), onProgress)
+          : putWithMd5(input, bytes, onProgress),
       signal,
     )
     return { bytes }
@@ -160,7 +201,7 @@ export class S3Bucket {
    */
   async #probeUnquotedEtag(signal: AbortSignal): Promise<boolean> {
     const key = `etag-probe-${randomUUID()}`
-    await this.#write(putWithMd5(this.#address(key), randomBytes(16)), signal)
+    await this.#write(() => putWithMd5(this.#address(key), randomBytes(16)), signal)
     const stored = await this.#get(key, signal)
     if (stored === null) throw invalidResponse()
     const overwrite = (): Promise<boolean> =>
@@ -177,7 +218,7 @@ export class S3Bucket {
     signal: AbortSignal,
   ): Promise<boolean> {
     try {
-      await this.#write(putWithMd5({ ...this.#address(key), ...condition }, bytes), signal)
+      await this.#write(() => putWithMd5({ ...this.#address(key), ...condition }, bytes), signal)
       return true
     } catch (error) {
       if (statusOf(error) === 412 || codeOf(error) === 'NoSuchKey') return false
@@ -185,19 +226,26 @@ export class S3Bucket {
     }
   }
 
-  async #write(command: PutObjectCommand, abortSignal: AbortSignal): Promise<void> {
-    const { ETag } = await this.#client.send(command, { abortSignal })
+  async #write(build: () => PutObjectCommand, abortSignal: AbortSignal): Promise<void> {
+    const send = () => this.#client.send(build(), { abortSignal })
+    const { ETag } = await retryIfRateLimited(send, abortSignal)
     // A web server at a wrong endpoint may return 200 without storing anything.
     if (ETag === undefined) throw invalidResponse()
   }
 
-  async #get(key: string, abortSignal: AbortSignal): Promise<S3Results['get']> {
+  async #get(
+    key: string,
+    abortSignal: AbortSignal,
+    onProgress?: () => void,
+  ): Promise<S3Results['get']> {
     try {
       const command = new GetObjectCommand(this.#address(key))
       const { Body, ContentLength, ETag } = await this.#client.send(command, { abortSignal })
       if (ETag === undefined || ContentLength === undefined) throw invalidResponse()
+      const body = Body as Readable
+      if (onProgress !== undefined) body.on('data', onProgress)
       return {
-        bytes: await readBody(this.#buffers, Body as Readable, ContentLength),
+        bytes: await readBody(this.#buffers, body, ContentLength),
         version: ETag,
       }
     } catch (error) {
@@ -238,7 +286,8 @@ export class S3Bucket {
   async #delete(key: string, abortSignal: AbortSignal): Promise<null> {
     if (!this.#isBucketConfirmed) await this.#confirmBucket(abortSignal)
     try {
-      await this.#client.send(new DeleteObjectCommand(this.#address(key)), { abortSignal })
+      const command = new DeleteObjectCommand(this.#address(key))
+      await retryIfRateLimited(() => this.#client.send(command, { abortSignal }), abortSignal)
     } catch (error) {
       if (codeOf(error) !== 'NoSuchKey') throw error
     }
@@ -276,10 +325,12 @@ export class S3Bucket {
     const bytes = randomBytes(64)
     const upload = async (crc: number): Promise<'stored' | 'mismatch' | 'unsupported'> => {
       try {
-        await this.#write(putWithCrc32c(this.#address(key), bytes, crc), signal)
+        await this.#write(() => putWithCrc32c(this.#address(key), bytes, crc), signal)
         return 'stored'
       } catch (error) {
         if (checksumMismatch.test(codeOf(error))) return 'mismatch'
+        // A KMS error says nothing about checksums, and the result is never probed again.
+        if (isKmsError(error)) throw error
         if (statusOf(error) === 0 || statusOf(error) === 429 || statusOf(error) > 501) throw error
         return 'unsupported'
       }

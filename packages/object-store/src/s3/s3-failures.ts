@@ -18,6 +18,8 @@ export class S3Failure extends Error {
 interface SdkError {
   readonly name?: string
   readonly code?: string
+  readonly message?: string
+  readonly syscall?: string
   readonly Region?: string
   readonly $metadata?: { readonly httpStatusCode?: number }
   readonly $response?: { readonly headers?: Readonly<Record<string, string>> }
@@ -29,7 +31,7 @@ export const statusOf = (error: unknown): number =>
 
 export function codeOf(error: unknown): string {
   const { name, code = name } = error as SdkError
-  return typeof code === 'string' && /^\w{1,64}$/.test(code) ? code : 'Unknown'
+  return typeof code === 'string' && /^[\w.]{1,64}$/.test(code) ? code : 'Unknown'
 }
 
 export const checksumMismatch = /BadDigest|InvalidDigest|ChecksumMismatch/
@@ -37,8 +39,75 @@ export const checksumMismatch = /BadDigest|InvalidDigest|ChecksumMismatch/
 const s3Key = (name: string): string => `rsm.config.storage.s3.${name}`
 export const endpointHint = `check ${s3Key('endpoint.url')} and ${s3Key('path.style.access.enabled')}`
 
-/** The first pattern that matches `STATUS CODE` applies. */
-const rules: readonly (readonly [RegExp, ObjectStoreFailure, Retry, hint: string])[] = [
+export const proxyAuthenticationHint = 'check the user and password in HTTPS_PROXY or HTTP_PROXY'
+
+/** AWS names a denied action in its message. Only known names are copied from there. */
+const deniedActionOf = (error: unknown): string =>
+  /\b(?:kms:(?:GenerateDataKey|Decrypt)|s3:(?:(?:Get|Put|Delete)Object|ListBucket))\b/.exec(
+    (error as SdkError).message ?? '',
+  )?.[0] ?? ''
+
+const signatureOf = (error: unknown): string =>
+  `${statusOf(error)} ${codeOf(error)} ${deniedActionOf(error)}`
+
+export const isKmsError = (error: unknown): boolean => / kms/i.test(signatureOf(error))
+
+/** The first pattern that matches `STATUS CODE ACTION` applies. */
+type Rule = readonly [RegExp, ObjectStoreFailure, Retry, hint: string]
+
+const connectionRules: readonly Rule[] = [
+  [/^407/, 'misconfigured', 'never', proxyAuthenticationHint],
+  [
+    /CERT|SELF_SIGNED|LEAF_SIGNATURE/,
+    'misconfigured',
+    'never',
+    "check the endpoint's certificate, or trust its CA with NODE_EXTRA_CA_CERTS",
+  ],
+]
+
+const credentialRules: readonly Rule[] = [
+  ...connectionRules,
+  [/ProviderError/, 'denied', 'never', 'configure an access key or a workload identity'],
+  [
+    /InvalidIdentityToken|IDPRejectedClaim/,
+    'denied',
+    'never',
+    "check the web identity token's audience, and the account's OIDC provider",
+  ],
+  [/ExpiredToken/, 'denied', 'never', 'renew the web identity token or the source credentials'],
+  [
+    /InvalidClientTokenId|SignatureDoesNotMatch/,
+    'denied',
+    'never',
+    "check the source profile's access key",
+  ],
+  [/RegionDisabled/, 'misconfigured', 'never', "activate STS in the bucket's region"],
+  [/^429|Throttl/, 'throttled', 'always', "the account has exceeded STS's request quota"],
+  [/IDPCommunicationError/, 'unavailable', 'always', 'check that STS can reach the OIDC provider'],
+  [
+    /^4/,
+    'denied',
+    'never',
+    "check the role's ARN, and that its trust policy allows sts:AssumeRoleWithWebIdentity or sts:AssumeRole for this identity",
+  ],
+]
+
+const rules: readonly Rule[] = [
+  ...connectionRules,
+  [
+    / kms:|KMS\.AccessDenied/,
+    'denied',
+    'never',
+    "allow kms:GenerateDataKey and kms:Decrypt on the bucket's KMS key, also in the key policy",
+  ],
+  [/KMS\.Throttl/, 'throttled', 'ifIdempotent', 'enable S3 Bucket Keys, or raise the KMS quota'],
+  [/^5\d+ KMS/, 'unavailable', 'ifIdempotent', 'check the health of KMS'],
+  [
+    / KMS/,
+    'misconfigured',
+    'never',
+    "check that the bucket's KMS key exists, is enabled and is not pending deletion",
+  ],
   [
     /NoSuchBucket|InvalidBucketName/,
     'misconfigured',
@@ -63,12 +132,6 @@ const rules: readonly (readonly [RegExp, ObjectStoreFailure, Retry, hint: string
     'never',
     'check the access key ID and the secret access key',
   ],
-  [
-    /ProviderError|InvalidIdentityToken/,
-    'denied',
-    'never',
-    'no credentials could be loaded; configure an access key or a workload identity',
-  ],
   [/RequestTimeTooSkewed/, 'denied', 'always', "synchronize the node's clock"],
   [
     /InvalidObjectState/,
@@ -91,12 +154,6 @@ const rules: readonly (readonly [RegExp, ObjectStoreFailure, Retry, hint: string
   [checksumMismatch, 'corrupt', 'always', 'the upload was corrupted in transit; check the network'],
   [/^409/, 'unavailable', 'always', 'a concurrent request for the object was in progress'],
   [/^408|Timeout|ETIMEDOUT/, 'timeout', 'ifIdempotent', "check the store's health"],
-  [
-    /CERT|SELF_SIGNED|LEAF_SIGNATURE/,
-    'misconfigured',
-    'never',
-    "check the endpoint's certificate, or trust its CA with NODE_EXTRA_CA_CERTS",
-  ],
   [/InvalidStorageClass/, 'misconfigured', 'never', `check ${s3Key('storage.class')}`],
   [/^501/, 'misconfigured', 'never', 'use a store that supports conditional writes'],
   [/^5|IncompleteBody/, 'unavailable', 'ifIdempotent', "check the store's health and free space"],
@@ -112,13 +169,34 @@ export function classifyFailure(error: unknown, config: S3StoreConfig): S3Failur
     reason = 'unavailable',
     retry = 'ifIdempotent',
     hint = 'check the endpoint and the network',
-  ] = rules.find(([pattern]) => pattern.test(`${status} ${code}`)) ?? []
+  ] = rules.find(([pattern]) => pattern.test(signatureOf(error))) ?? []
   const { Region = '', $response } = error as SdkError
   const region = $response?.headers?.['x-amz-bucket-region'] ?? Region
   const details = [
     config.endpoint ?? `Amazon S3 in ${config.region}`,
     status === 0 ? [] : `HTTP ${status}`,
+    deniedActionOf(error) === '' ? [] : `${deniedActionOf(error)} is denied`,
     /^[a-z\d-]{1,32}$/.test(region) && region !== config.region ? `the bucket is in ${region}` : [],
   ]
   return new S3Failure(reason, `${code} (${details.flat().join(', ')}); ${hint}`, retry)
+}
+
+/** Classifies an error of the SDK's credential chain. No request has reached the store. */
+export function classifyCredentialsFailure(error: unknown, config: S3StoreConfig): S3Failure {
+  const source = config.credentialSource ? ` by ${config.credentialSource}CredentialsProvider` : ''
+  const failure = (reason: ObjectStoreFailure, problem: string, retry: Retry): S3Failure =>
+    new S3Failure(reason, `no credentials could be loaded${source}: ${problem}`, retry)
+  if (error instanceof S3Failure) return failure(error.reason, error.message, error.retry)
+  const [status, code] = [statusOf(error), codeOf(error)]
+  if ((error as SdkError).syscall === 'open' || code === 'EISDIR') {
+    const problem = `the token file cannot be read (${code}); check AWS_WEB_IDENTITY_TOKEN_FILE or AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE, and its volume`
+    return failure('denied', problem, 'never')
+  }
+  const [
+    ,
+    reason = 'unavailable',
+    retry = 'always',
+    hint = 'check the network path to STS or the credentials endpoint',
+  ] = credentialRules.find(([pattern]) => pattern.test(signatureOf(error))) ?? []
+  return failure(reason, `${code}${status === 0 ? '' : ` (STS, HTTP ${status})`}; ${hint}`, retry)
 }

@@ -35,10 +35,21 @@ export interface S3Results {
 
 export type S3Result = S3Results[keyof S3Results]
 
-export type ToWorker = ((S3Call | { readonly kind: 'cancel' }) & { readonly id: number }) | Ping
+export type S3Request = S3Call & {
+  readonly attemptTimeoutMs: number
+  readonly progressId: number
+}
+
+/** The request has sent or received part of its body. */
+export interface Progress {
+  readonly kind: 'progress'
+  readonly progressId: number
+}
+
+export type ToWorker = ((S3Request | { readonly kind: 'cancel' }) & { readonly id: number }) | Ping
 
 export type Outcome =
   | { readonly result: S3Result }
   | { readonly reason: ObjectStoreFailure; readonly problem: string }
 
-export type FromWorker = Reply<Outcome>
+export type FromWorker = Progress | Reply<Outcome>

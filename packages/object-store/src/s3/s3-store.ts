@@ -9,12 +9,16 @@ import type {
 } from '@trimaran/common/object-store'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
 import { SupervisedWorker, type WorkerFailure } from '@trimaran/runtime/threads/supervised-worker'
-import { CallQueue } from '../call-queue.ts'
+import { CallQueue, type Work } from '../call-queue.ts'
 import { checkKey, checkPrefix } from '../key-check.ts'
-import type { Outcome, Payload, S3Call, S3Results } from './s3-messages.ts'
+import { environmentFor } from './credential-sources.ts'
+import type { Outcome, Payload, Progress, S3Call, S3Request, S3Results } from './s3-messages.ts'
+import { UploadWindow } from './upload-window.ts'
 
-/** Three times the default number of uploads and downloads. Each request needs a connection. */
+/** Covers the default number of small uploads, downloads and deletions. Each needs a connection. */
 const runningMax = 64
+/** Smaller uploads bypass the upload window, so that manifests do not wait behind a backlog. */
+const largeUploadBytesMin = 256 * 1024
 const mebibyte = 1024 * 1024
 /** Reusing a few chunk-sized buffers avoids page faults, which cost more than the copy itself. */
 const spareBytesMax = 20 * mebibyte
@@ -31,16 +35,31 @@ export class S3Store implements ObjectStore {
   readonly location: string
   readonly #calls: CallQueue
   readonly #spareBuffers: ArrayBuffer[] = []
-  readonly #worker: SupervisedWorker<never, Outcome>
+  readonly #worker: SupervisedWorker<Progress, Outcome>
+  readonly #config: S3StoreConfig
+  readonly #uploads: UploadWindow
+  readonly #progressListeners = new Map<number, () => void>()
+  #lastProgressId = 0
 
   constructor(config: S3StoreConfig) {
     this.location = `s3://${config.bucket}/${config.prefix}`
     this.#calls = new CallQueue(runningMax, config.timeoutMs)
+    this.#config = config
+    this.#uploads = new UploadWindow(config)
+    const source = config.credentialSource
+    const environment = source && { env: environmentFor(source, process.env) }
     const url = new URL(siblingModuleUrl(import.meta, 's3-worker'))
     this.#worker = new SupervisedWorker({
       restartBackoffMs,
       start: () =>
-        new Worker(url, { name: 's3', execArgv: [], workerData: config, resourceLimits }),
+        new Worker(url, {
+          name: 's3',
+          execArgv: [],
+          workerData: config,
+          resourceLimits,
+          ...environment,
+        }),
+      onMessage: ({ progressId }) => this.#progressListeners.get(progressId)?.(),
       failedResult: workerFailure,
     })
     // Start the worker now, because an upgrade may replace its files before the first call.
@@ -48,11 +67,8 @@ export class S3Store implements ObjectStore {
   }
 
   async put(key: string, parts: readonly Uint8Array[]): Promise<void> {
-    const spare = await this.#call('PUT', key, () => ({
-      kind: 'put',
-      key,
-      bytes: this.#concatenate(parts),
-    }))
+    const build = () => ({ kind: 'put', key, bytes: this.#concatenate(parts) }) as const
+    const spare = await this.#call('PUT', key, build, totalBytes(parts))
     if (spare === null || spare.bytes.length < mebibyte) return
     this.#spareBuffers.push(spare.bytes.buffer)
     while (totalBytes(this.#spareBuffers) > spareBytesMax) this.#spareBuffers.shift()
@@ -81,6 +97,7 @@ export class S3Store implements ObjectStore {
 
   async close(): Promise<void> {
     this.#calls.close()
+    this.#uploads.close()
     // Termination waits for pending DNS lookups, which an outage can stall.
     void this.#worker.close()
   }
@@ -90,23 +107,38 @@ export class S3Store implements ObjectStore {
     verb: string,
     key: string,
     build: () => C,
+    uploadBytes = 0,
   ): Promise<S3Results[C['kind']]> {
     if (verb === 'LIST') checkPrefix(key)
     else checkKey(key)
     const request = `${verb} ${this.location}${key}`
-    const outcome = await this.#calls.run(request, signal => this.#send(build, signal))
+    const outcome = await (uploadBytes >= largeUploadBytesMin
+      ? this.#uploads.run(request, this.#sender(build, this.#uploads), uploadBytes)
+      : this.#calls.run(request, this.#sender(build, this.#config)))
     if ('result' in outcome) return outcome.result as S3Results[C['kind']]
     throw new ObjectStoreError(outcome.reason, `${request} failed: ${outcome.problem}`)
   }
 
-  async #send(build: () => S3Call, signal: AbortSignal): Promise<Outcome> {
-    try {
-      const call = build()
-      const transfer = 'bytes' in call ? [call.bytes.buffer] : []
-      return await this.#worker.call(call, { transfer, signal })
-    } catch (err) {
-      // The process has run out of memory.
-      return workerFailure({ err })
+  #sender(build: () => S3Call, limits: { readonly attemptTimeoutMs: number }): Work<Outcome> {
+    return async (signal, onProgress) => {
+      const progressId = ++this.#lastProgressId
+      this.#progressListeners.set(progressId, onProgress)
+      try {
+        const call: S3Request = {
+          ...build(),
+          progressId,
+          attemptTimeoutMs: limits.attemptTimeoutMs,
+        }
+        const transfer = 'bytes' in call ? [call.bytes.buffer] : []
+        const outcome = await this.#worker.call(call, { transfer, signal })
+        if ('result' in outcome) onProgress()
+        return outcome
+      } catch (err) {
+        // The process has run out of memory.
+        return workerFailure({ err })
+      } finally {
+        this.#progressListeners.delete(progressId)
+      }
     }
   }
 

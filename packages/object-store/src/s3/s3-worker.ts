@@ -4,28 +4,40 @@ import { parentPort, workerData } from 'node:worker_threads'
 import type { S3StoreConfig } from '@trimaran/config/object-store-config'
 import { S3Bucket } from './s3-bucket.ts'
 import { classifyFailure, S3Failure } from './s3-failures.ts'
-import type { FromWorker, S3Call, S3Result, ToWorker } from './s3-messages.ts'
+import type { FromWorker, S3Request, S3Result, ToWorker } from './s3-messages.ts'
 
 /** These few attempts only hide brief faults. Callers retry for as long as an outage lasts. */
 const attemptsMax = 3
 const backoffMs = 100
+/** A fast transfer completes without sending a progress message. */
+const progressIntervalMs = 100
 
 const config = workerData as S3StoreConfig
 const bucket = new S3Bucket(config)
 const running = new Map<number, AbortController>()
 
-async function attempt(call: S3Call, cancelled: AbortSignal): Promise<S3Result> {
+async function attempt(call: S3Request, cancelled: AbortSignal): Promise<S3Result> {
   const controller = new AbortController()
   // The SDK ignores the signal while it waits for credentials.
   const { promise: aborted, reject } = Promise.withResolvers<never>()
-  const abort = (): void =>
-    reject(
-      new S3Failure('timeout', "the request timed out; check the store's health", 'ifIdempotent'),
-    )
-  const timer = setTimeout(abort, config.attemptTimeoutMs)
+  const { attemptTimeoutMs, progressId } = call
+  const abort = (): void => {
+    const problem = bucket.isLoadingCredentials
+      ? 'loading credentials timed out; check the network path to STS or the credentials endpoint'
+      : `the request timed out after ${attemptTimeoutMs} ms without progress; check the store's health and the network`
+    reject(new S3Failure('timeout', problem, 'ifIdempotent'))
+  }
+  const timer = setTimeout(abort, attemptTimeoutMs)
+  let reportedMs = performance.now()
+  const onProgress = (): void => {
+    timer.refresh()
+    if (performance.now() - reportedMs < progressIntervalMs) return
+    reportedMs = performance.now()
+    parentPort?.postMessage({ kind: 'progress', progressId } satisfies FromWorker)
+  }
   cancelled.addEventListener('abort', abort)
   try {
-    return await Promise.race([bucket.execute(call, controller.signal), aborted])
+    return await Promise.race([bucket.execute(call, controller.signal, onProgress), aborted])
   } catch (error) {
     controller.abort()
     throw error
@@ -35,7 +47,7 @@ async function attempt(call: S3Call, cancelled: AbortSignal): Promise<S3Result> 
 }
 
 /** The SDK's own retries do not cover response bodies, and would repeat a conditional PUT. */
-async function executeWithRetries(call: S3Call, signal: AbortSignal): Promise<S3Result> {
+async function executeWithRetries(call: S3Request, signal: AbortSignal): Promise<S3Result> {
   for (let count = 1; ; count++) {
     try {
       const result = await attempt(call, signal)
@@ -54,7 +66,7 @@ async function executeWithRetries(call: S3Call, signal: AbortSignal): Promise<S3
   }
 }
 
-async function serve(id: number, call: S3Call): Promise<void> {
+async function serve(id: number, call: S3Request): Promise<void> {
   const controller = new AbortController()
   running.set(id, controller)
   try {

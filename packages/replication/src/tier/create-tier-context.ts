@@ -33,14 +33,19 @@ export function createTierContext(
       cached = { configs: image.configs, config: readTierConfig(image, options, brokerId) }
     return cached.config
   }
+  const reject = (): Promise<never> => Promise.reject(noStoreError(brokerId, options))
   return {
     brokerId,
     clusterId: options.clusterId,
     properties: options.properties,
     clock,
     random,
-    store: options.store ?? unconfiguredStore(brokerId),
-    controller,
+    store: options.store ?? unconfiguredStore(reject),
+    controller: {
+      // Creating the tier prevents a rollback, which invalid settings must not do.
+      request: (kind, ...args) =>
+        kind === 'createTier' && !options.store ? reject() : controller.request(kind, ...args),
+    },
     monitor: new TierMonitor({ brokerId, clock, logEvent, emit }),
     logEvent,
     emit,
@@ -102,17 +107,20 @@ function copyThrottle(clock: Clock, config: () => TierConfig): TierContext['thro
   return sizeBytes => (queue = queue.then(() => acquire(sizeBytes)))
 }
 
+const noStoreError = (brokerId: number, { storeProblem }: TierOptions): ObjectStoreError =>
+  new ObjectStoreError(
+    'misconfigured',
+    storeProblem === undefined
+      ? `The cluster uses tiered storage, but node ${brokerId} has no object store. Set ` +
+          'remote.log.storage.system.enable=true and the rsm.config.* keys on that node.'
+      : `Node ${brokerId} has no object store, and uploads and backs up nothing: ${storeProblem}`,
+  )
+
 /**
  * The store of a broker that has none configured although the cluster uses tiered storage. Every
  * call fails, so the broker behaves as during an object store outage, and loses no data.
  */
-function unconfiguredStore(brokerId: number): ObjectStore {
-  const message =
-    `The cluster uses tiered storage, but node ${brokerId} has no object store. Set ` +
-    'remote.log.storage.system.enable=true and the rsm.config.* keys on that node. If they are ' +
-    'already set, search its log for "tiered storage is disabled" to find the cause.'
-  const reject = (): Promise<never> =>
-    Promise.reject(new ObjectStoreError('misconfigured', message))
+function unconfiguredStore(reject: () => Promise<never>): ObjectStore {
   const close = (): Promise<void> => Promise.resolve()
   return {
     location: '',

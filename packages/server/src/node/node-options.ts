@@ -86,6 +86,8 @@ export interface ClusterNodeOptions {
   readonly zeroCopy?: ZeroCopyPort
   /** The bucket of tiered storage. The caller closes it after the node has stopped. */
   readonly objectStore?: ObjectStore | undefined
+  /** Why the store settings are invalid, if they are. */
+  readonly objectStoreProblem?: string | undefined
   /**
    * Stores the partition logs, and the file in which every node records its position in the
    * metadata log. `FormerDisk` is the disk interface of earlier releases.

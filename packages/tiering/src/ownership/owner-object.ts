@@ -90,13 +90,13 @@ export async function probeConditionalWrites(context: TierContext, tierId: strin
         'needs If-Match and If-None-Match on PUT. Upgrade the store, or use another one.',
     )
 
-  await write(null)
+  const isCreated = await write(null)
   const object = await store.get(key)
-  if (object !== null) {
-    // The write may also lose to another broker's probe, but the version has then changed.
-    if (!(await write(object.version)) && (await store.get(key))?.version === object.version)
-      throw unsupported('rejects a valid If-Match')
-    if (!(await write(object.version)) && !(await write(null))) return
-  }
+  if (object === null)
+    throw unsupported(isCreated ? 'does not return a new object' : 'rejects a valid If-None-Match')
+  // The write may also lose to another broker's probe, but the version has then changed.
+  if (!(await write(object.version)) && (await store.get(key))?.version === object.version)
+    throw unsupported('rejects a valid If-Match')
+  if (!(await write(object.version)) && !(await write(null))) return
   throw unsupported('does not enforce conditional writes')
 }
