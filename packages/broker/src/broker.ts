@@ -75,6 +75,8 @@ export interface BrokerOptions {
     readonly objectStore?: ObjectStore | undefined
     /** Why the store settings are invalid, if they are. */
     readonly objectStoreProblem?: string | undefined
+    /** A store with the data of earlier clusters. It is only read. */
+    readonly sourceObjectStore?: ObjectStore | undefined
     readonly logEvent: LogEvent
     readonly emit: EmitEvent
     readonly readEvents: ReadEvents
@@ -412,6 +414,7 @@ function createReplicaManager(
       clusterId: options.clusterId,
       store: ports.objectStore,
       storeProblem: ports.objectStoreProblem,
+      sourceStore: ports.sourceObjectStore,
       properties: config.properties,
       hasAuthorizer: parseAuthorizerSettings(config.properties) !== null,
       fetchHighWatermarks: async partitions => {

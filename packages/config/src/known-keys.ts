@@ -37,7 +37,7 @@ export const objectStoreKeyPrefix = (properties: ReadonlyMap<string, string>): s
  * contain credentials.
  */
 const objectStoreLocationKey =
-  /^rsm\.config\.(?:key\.prefix|storage\.(?:root|s3\.(?:bucket\.name|region)))$/
+  /^rsm\.config\.(?:source\.)?(?:key\.prefix|storage\.(?:root|s3\.(?:bucket\.name|region)))$/
 
 /** `store` is a key of tiered storage's object store, and `client` a key for a client or plugin. */
 export type KeyKind = 'known' | 'store' | 'zookeeper' | 'client' | 'unknown'

@@ -48,7 +48,10 @@ export interface S3StoreConfig {
   readonly attemptTimeoutMs: number
 }
 
-export type ObjectStoreConfig = DirectoryStoreConfig | S3StoreConfig
+export type ObjectStoreConfig = (DirectoryStoreConfig | S3StoreConfig) & {
+  /** The read-only store from which a restore reads, set by `rsm.config.source.*`. */
+  readonly source?: DirectoryStoreConfig | S3StoreConfig
+}
 
 /**
  * The definitions of the object store keys. They are kept out of the node's properties, so that no
@@ -75,6 +78,7 @@ rsm.config.storage.s3.storage.class | string | null | R |  | Storage class of ne
   'broker',
 )
 
+const sourceInfix = 'source.'
 const enableKey = 'remote.log.storage.system.enable'
 /**
  * The minimum memory with tiered storage: 192 MiB for the node, plus the S3 client's thread and the
@@ -125,6 +129,7 @@ export function resolveObjectStore(
   try {
     for (const fields of keys.checkUnknown()) warn('unsupported object store key ignored', fields)
     const config = readObjectStoreConfig(keys, logDirs)
+    const source = readSourceConfig(sources, config, logDirs, warn)
     if (!isBroker) return { objectStore: null }
     notices.push(...fitTieringToMemory(properties))
     if (config.kind === 's3' && config.credentials !== null && config.credentialSource)
@@ -134,7 +139,7 @@ export function resolveObjectStore(
     const hint = config.kind === 's3' ? transportHint(config, keys) : null
     if (hint !== null)
       warn('records and credentials sent to the object store can be intercepted', { hint })
-    return { objectStore: config }
+    return { objectStore: source === null ? config : { ...config, source } }
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error
     properties.set(enableKey, 'false')
@@ -146,6 +151,27 @@ export function resolveObjectStore(
       })
     return { objectStore: null, objectStoreProblem: error.message }
   }
+}
+
+/** The source inherits no setting, so that no credential is sent to the wrong endpoint. */
+function readSourceConfig(
+  sources: MergedSources,
+  own: ObjectStoreConfig,
+  logDirs: readonly string[],
+  warn: (message: string, fields: ConfigNotice['fields']) => void,
+): ObjectStoreConfig | null {
+  const keys = new ObjectStoreKeys(sources, sourceInfix)
+  if (keys.names.length === 0) return null
+  for (const fields of keys.checkUnknown()) warn('unsupported object store key ignored', fields)
+  const source = readObjectStoreConfig(keys, logDirs)
+  const locate = (each: ObjectStoreConfig): string =>
+    `${each.kind === 's3' ? `${each.endpoint}/${each.bucket}` : canonicalPath(each.root)}/${each.prefix}`
+  if (locate(source) === locate(own))
+    throw keys.invalid('*', 'must name another bucket or prefix than the one that is written to')
+  const hint = source.kind === 's3' ? transportHint(source, keys) : null
+  if (hint !== null)
+    warn('records and credentials sent to the object store can be intercepted', { hint })
+  return source
 }
 
 /** Lowers the defaults that do not fit within the node's memory limit. */
@@ -172,9 +198,9 @@ class ObjectStoreKeys {
   readonly #sources: MergedSources
   readonly #prefix: string
 
-  constructor(sources: MergedSources) {
+  constructor(sources: MergedSources, infix = '') {
     this.#sources = sources
-    this.#prefix = objectStoreKeyPrefix(sources.resolved)
+    this.#prefix = objectStoreKeyPrefix(sources.resolved) + infix
     this.names = [...sources.original]
       .filter(([key, text]) => key.startsWith(this.#prefix) && text.trim() !== '')
       .map(([key]) => key.slice(this.#prefix.length))
@@ -210,7 +236,7 @@ class ObjectStoreKeys {
   checkUnknown(): ConfigNotice['fields'][] {
     const knownNames = [...objectStoreConfigs.keys()].map(key => key.slice('rsm.config.'.length))
     return this.names.flatMap(name => {
-      if (knownNames.includes(name)) return []
+      if (knownNames.includes(name) || name.startsWith(sourceInfix)) return []
       if (!securityKey.test(name)) {
         const nearest = findClosestMatch(name, knownNames)
         // Without the endpoint, requests for a private store would go to Amazon S3.

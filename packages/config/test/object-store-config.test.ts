@@ -21,6 +21,17 @@ const load = (lines = '', sources = {}) =>
   })
 const warningsOf = ({ notices }) => notices.filter(({ level }) => level === 'warn')
 
+test('the source store inherits no setting, and must differ from the writable one', () => {
+  const source = `rsm.config.source.storage.s3.bucket.name=tiered
+rsm.config.source.storage.s3.region=eu-west-1
+`
+  const config = load(`${source}rsm.config.key.prefix=drill/`)
+  expect(config.objectStore.source).toMatchObject({ prefix: '', credentials: null })
+  expect(warningsOf(config)).toEqual([])
+  expect(inspect(warningsOf(load(source)))).toContain('must name another bucket or prefix')
+  expect(isSafeToDisplay('rsm.config.source.storage.aws.secret.access.key')).toBe(false)
+})
+
 test("a configuration for Aiven's plugin is accepted, and only the store gets its secrets", () => {
   const { objectStore, ...config } = load(`
 remote.log.storage.manager.class.name=io.aiven.kafka.tieredstorage.RemoteStorageManager

@@ -1,5 +1,5 @@
 /** The operations on a local log that only tiered storage needs. */
-import { ClusterError, must, type Offset } from '@trimaran/common'
+import { ClusterError, type LeaderEpoch, must, type Offset } from '@trimaran/common'
 import { readFetch } from './fetching.ts'
 import type { EpochStart } from './leader-epochs.ts'
 import { failDirectoryOnError, type LogState } from './log-state.ts'
@@ -161,4 +161,31 @@ export async function deleteSegmentsBelow(
     removeOldest(state, segments.floorIndex(baseOffset))
   })
   log.incrementLogStartOffset(baseOffset)
+}
+
+/**
+ * An empty file whose name has the leader epoch in which the log was found to match the uploads.
+ * It needs no sync, because its loss only repeats the comparison.
+ */
+const comparedMarkerPrefix = '.trimaran_tier_compared_'
+
+/** Returns −1 if the log has never been compared. */
+export function readComparedEpoch(log: PartitionLog): LeaderEpoch {
+  const { context, segments } = stateOf(log)
+  const names = context.disk
+    .list(segments.directory)
+    .filter(name => name.startsWith(comparedMarkerPrefix))
+  return Math.max(-1, ...names.map(name => Number(name.slice(comparedMarkerPrefix.length)) || -1))
+}
+
+export function writeComparedEpoch(log: PartitionLog, epoch: LeaderEpoch): void {
+  const { context, segments } = stateOf(log)
+  try {
+    context.disk
+      .open(`${segments.directory}/${comparedMarkerPrefix}${epoch}`, { create: true })
+      .close()
+  } catch (error) {
+    // Retention waits for the comparison, so a full disk must not hold it up.
+    if (!(error instanceof ClusterError) || error.code !== 'DISK_FULL') throw error
+  }
 }

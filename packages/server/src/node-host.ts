@@ -5,6 +5,7 @@ import { must, randomUuid } from '@trimaran/common'
 import type { Clock, Disk, HostPort, LogEvent, Random, ResponsePart } from '@trimaran/common'
 import { MetricsRegistry } from '@trimaran/common/metrics'
 import type { ObjectStore } from '@trimaran/common/object-store'
+import type { ObjectStoreConfig } from '@trimaran/config/object-store-config'
 import { emptyImage, type Endpoint, Settings } from '@trimaran/metadata'
 import type { DurableState, QuorumStore } from '@trimaran/raft'
 import { authorizerDigest } from '@trimaran/transport/authorizer-digest'
@@ -129,6 +130,7 @@ export class NodeHost {
   #inProcessRequests: InProcessRequests | null = null
   #registry: NodeRegistry | null = null
   #objectStore: ObjectStore | undefined
+  #sourceStore: ObjectStore | undefined
 
   static async open(options: NodeHostOptions): Promise<NodeHost> {
     const { config, logEvent } = options
@@ -136,6 +138,8 @@ export class NodeHost {
     try {
       const store = await openConfiguredObjectStore(options)
       host.#objectStore = store && (options.wrapObjectStore?.(store) ?? store)
+      const source = config.objectStore?.source
+      if (source) host.#sourceStore = await openStore(source)
       if (config.registryListener === null) return host
       const { openRegistry } = await import('./registry/node-registry.ts')
       host.#registry = await openRegistry({ config, host, logEvent, metrics: host.#metrics })
@@ -343,6 +347,7 @@ export class NodeHost {
       threads: this.#threads,
       objectStore: this.#objectStore,
       objectStoreProblem: config.objectStoreProblem,
+      sourceObjectStore: this.#sourceStore,
       ...(this.#zeroCopy.isEnabled && { zeroCopy: this.#zeroCopy }),
       disk,
       ...(ballast && { ballast }),
@@ -391,6 +396,7 @@ export class NodeHost {
     this.#readiness?.stop()
     await this.#node?.shutdown(options)
     await this.#objectStore?.close()
+    await this.#sourceStore?.close()
     await this.#registry?.close()
     this.#threads.close()
     this.#zeroCopy.disable()
@@ -416,7 +422,11 @@ export class NodeHost {
     this.#links.close()
     this.#listener.destroy()
     this.#stopMetrics()
-    await Promise.all([this.#registry?.close(), this.#objectStore?.close()])
+    await Promise.all([
+      this.#registry?.close(),
+      this.#objectStore?.close(),
+      this.#sourceStore?.close(),
+    ])
     // No write of this node may still be in flight at the next start.
     await this.#node?.diskSettled()
     await this.#copyGuard?.flushed()
@@ -441,14 +451,15 @@ export class NodeHost {
 
 const responseGraceMs = 250
 
+const openStore = async (config: ObjectStoreConfig): Promise<ObjectStore> =>
+  (await import('@trimaran/object-store/open-store')).openObjectStore(config)
+
 async function openConfiguredObjectStore(
   options: NodeHostOptions,
 ): Promise<ObjectStore | undefined> {
   const { config, logEvent } = options
   if (!config.objectStore) return undefined
-  const store =
-    options.objectStore ??
-    (await import('@trimaran/object-store/open-store')).openObjectStore(config.objectStore)
+  const store = options.objectStore ?? (await openStore(config.objectStore))
   logEvent('info', 'tiered storage enabled', { location: store.location })
   return store
 }

@@ -120,7 +120,7 @@ export class ClusterNode {
   #stopping: Promise<void> | null = null
 
   constructor(options: ClusterNodeOptions) {
-    const { config, random, objectStore, objectStoreProblem } = (this.#options = options)
+    const { config, random } = (this.#options = options)
     this.metrics = options.metrics ?? new MetricsRegistry()
     this.journal = options.journal ?? new Journal()
     const ports = { ...options, nodeId: config.nodeId, emit: this.journal.emit }
@@ -174,7 +174,7 @@ export class ClusterNode {
             nodeId: config.nodeId,
             clusterId: config.clusterId,
             config: broker,
-            ports: { ...this.#ports, objectStore, objectStoreProblem },
+            ports: { ...this.#ports, ...objectStorePorts(options) },
             logs,
             controller: this.#channel,
             peers: new PeerBrokerChannel(this.#rpc),
@@ -593,4 +593,9 @@ export class ClusterNode {
       failStop: this.#failStop,
     }
   }
+}
+
+function objectStorePorts(options: ClusterNodeOptions) {
+  const { objectStore, objectStoreProblem, sourceObjectStore } = options
+  return { objectStore, objectStoreProblem, sourceObjectStore }
 }

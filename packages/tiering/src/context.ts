@@ -41,6 +41,8 @@ export interface TierContext {
   readonly clock: Clock
   readonly random: Random
   readonly store: ObjectStore
+  /** The two stores behind `store`, if the broker has a read-only source (source-store.ts). */
+  readonly stores?: { readonly own: ObjectStore; readonly source: ObjectStore } | undefined
   /** Rejects with a `ClusterError` if no response arrives. The outcome is then unknown. */
   readonly controller: {
     request<K extends keyof ControllerRequests>(

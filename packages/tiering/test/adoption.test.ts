@@ -157,14 +157,46 @@ describe('adoption', () => {
     expect(stale.warnings).toEqual([expect.stringContaining('was deleted')])
   })
 
-  test('reports a fork that the metadata lack', async () => {
+  test('follows a fork that the metadata lack', async () => {
     const { world, cluster, stale } = await withStaleCopy()
     const forkId = await forkTier(cluster.context, cluster.tier.id)
     await world.run(intervalMs)
     await cluster.upload()
     await recover(cluster, stale)
-    expect(stale.log().sequence).toBe(2)
+    expect(stale.log()).toEqual(cluster.log())
+    expect(stale.tier.inherited.at(-1).id).toBe(forkId)
     expect(stale.warnings).toEqual([expect.stringContaining(forkId)])
+  })
+
+  test('reports, but does not follow, a fork that ran beside the cluster', async () => {
+    const { world, cluster, stale } = await withStaleCopy()
+    const clone = cluster.clone()
+    const forkId = await forkTier(clone.context, clone.tier.id)
+    await clone.start().upload()
+    await world.run(3 * intervalMs)
+    await recover(cluster, stale)
+    expect(stale.log()).toEqual(cluster.log())
+    expect(stale.warnings).toEqual([expect.stringContaining(forkId)])
+  })
+
+  test('does not reuse the epochs of a recovery that the metadata lack', async () => {
+    const { world, cluster, stale } = await withStaleCopy()
+    await cluster.recover()
+    await world.run(2 * intervalMs)
+    cluster.metadata.partition = () => ({ leader: 1, leaderEpoch: recoveryEpochMargin })
+    await cluster.upload({ commits: false })
+    await recover(cluster, stale)
+    expect(stale.tier.state).toBe('adopting')
+    expect(stale.problems).toContain('once more')
+  })
+
+  test("does not replace committed uploads with another history's", async () => {
+    const { cluster, stale } = await withStaleCopy()
+    const committed = await stale.upload()
+    await cluster.uploadSegments(4)
+    await recover(cluster, stale)
+    expect(stale.log()).toEqual(committed)
+    expect(stale.warnings).toEqual([expect.stringContaining('contradict')])
   })
 })
 

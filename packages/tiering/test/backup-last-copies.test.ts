@@ -21,7 +21,7 @@ async function start(options = {}) {
 const failThirdChunk = (call, _method, key) => (key.endsWith('.2.chunk') ? outage() : call())
 
 async function takeOver({ base }: BackedUpCluster): Promise<void> {
-  await finish(base.world, takeOverTiers(base.context, base.tier.id))
+  await finish(base.world, takeOverTiers(base.context, base.tier.id, { force: true }))
   await base.world.run(2 * twoRoundsMs)
 }
 

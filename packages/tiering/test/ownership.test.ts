@@ -12,6 +12,7 @@ import {
 } from './support/owning-cluster.ts'
 
 const seeds = Array.from({ length: 5 }, (_, at) => at + 1)
+const forced = { force: true }
 const verify = (cluster: OwningCluster) => cluster.brokers[0].ownership.verify()
 const coordinators = ({ brokers }: OwningCluster) =>
   brokers.filter(each => each.ownership.isLeaseHolder).map(each => each.context.brokerId)
@@ -78,6 +79,15 @@ describe('the lease', () => {
     expect(coordinators(cluster)).toEqual([3])
   })
 
+  test('is written again if the bucket loses it while the cluster runs', async () => {
+    const world = new World()
+    const cluster = await world.startCluster()
+    world.bucket.objects.clear()
+    await world.run(3 * intervalMs)
+    expect(world.keys('/owner')).toHaveLength(1)
+    expect(cluster.problems).toBe('')
+  })
+
   test('is claimed by concurrent first uploads', async () => {
     const cluster = await new World().startCluster()
     await forkTier(cluster.context, cluster.tier.id)
@@ -127,8 +137,9 @@ describe('the lease', () => {
 
   test('keeps a broker with the wrong bucket from uploading or taking over', async () => {
     const world = new World()
-    const cluster = await world.startCluster()
+    const cluster = (await world.startCluster()).restart()
     const wrong = (cluster.brokers[0].store = new MemoryObjectStore())
+    cluster.start()
     await world.run(6 * intervalMs)
     await expect(verify(cluster)).rejects.toThrow('Broker 1 cannot find')
     await expect(takeOverTiers(cluster.context, cluster.tier.id)).rejects.toThrow('is empty')
@@ -236,7 +247,7 @@ describe('a takeover', () => {
     const { world, original, clone } = await loseToClone()
     await clone.uploadSegments(3)
     const keys = world.keys()
-    await takeOverTiers(original.context, original.tier.id)
+    await takeOverTiers(original.context, original.tier.id, forced)
     expect(original.tier.inherited).toEqual([{ id: clone.tier.id, isTakenOver: true }])
     await verify(original)
     await expect(verify(clone)).rejects.toThrow('has taken over')
@@ -250,6 +261,7 @@ describe('a takeover', () => {
   test('can be repeated after a failure, and then ignores its own conflict marker', async () => {
     const { world, original, clone } = await loseToClone()
     clone.isStopped = true
+    await world.run(5 * intervalMs)
     original.interceptStore((call, method) => (method === 'putIf' ? outage() : call()))
     await expect(takeOverTiers(original.context, original.tier.id)).rejects.toThrow('is down')
     expect(original.tier.inherited).toEqual([{ id: clone.tier.id, isTakenOver: false }])
@@ -282,6 +294,10 @@ describe('a takeover', () => {
         ownerAgeMs: 2 * twoRoundsMs,
         deletedTopicCount: 1,
         unknownTopicCount: 1,
+        leaseRemainingMs: 0,
+        forceReason: null,
+        forkIds: [],
+        deletions: [{ topic: 'orders', partitions: [0], recordBytes: 1, backupBytes: 0 }],
       },
     ])
     await world.run(2 * twoRoundsMs)
@@ -295,7 +311,7 @@ describe('a takeover', () => {
     await first.upload()
     const second = first.clone()
     for (const cluster of [first, second])
-      await takeOverTiers(cluster.context, await forkTier(cluster.context, cluster.tier.id))
+      await takeOverTiers(cluster.context, await forkTier(cluster.context, cluster.tier.id), forced)
     await first.deleteTopic()
     await world.run(2 * twoRoundsMs)
     expect(world.keys()).toEqual(await second.liveKeys())
@@ -304,10 +320,12 @@ describe('a takeover', () => {
 
   test.each(['deleted', 'corrupt'])('recovers from a %s owner object', async damage => {
     const world = new World()
-    const cluster = await world.startCluster()
+    const cluster = (await world.startCluster()).restart()
     const [key] = world.keys('/owner')
     await (damage === 'deleted' ? world.bucket.delete(key) : world.bucket.put(key, []))
-    await expect(verify(cluster)).rejects.toThrow('trimaran tier take-over')
+    await expect(verify(cluster.start())).rejects.toThrow(
+      damage === 'deleted' ? 'trimaran tier fork' : 'trimaran tier take-over',
+    )
     await takeOverTiers(cluster.context, cluster.tier.id)
     await world.run(twoRoundsMs)
     expect(cluster.problems).toBe('')

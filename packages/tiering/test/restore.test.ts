@@ -167,7 +167,8 @@ describe('the plan', () => {
     second.base.interceptStore(failWritesTo('/backups/topics/'))
     await second.restore()
     await world.run(recoveryPointMs)
-    const third = await replace(second)
+    await expect(planRestore(world.bucket)).rejects.toThrow('Choose one with --tier')
+    const third = await replace(second, { tierId: second.base.tier.id })
     expect(third.base.tier.inherited.map(({ id }) => id)).toEqual([
       lost.base.tier.id,
       second.base.tier.id,

@@ -89,6 +89,7 @@ test(
     for (const line of [work, audit]) expect(await second.run(line)).toBe('two\n')
     await second.run('produce state --key b', 'second')
     await second.run('produce jobs', 'three')
+    await second.run('tier take-over --yes')
     await second.loseWhenUploaded(3)
 
     const third = await start(bucket, 1)

@@ -21,7 +21,7 @@ const invalid = (errorMessage: string): Result => ({
  * dry run.
  */
 export async function handleAlterTier(
-  { operation, expectedTierId }: RequestOf<typeof privateApis.alterTier>,
+  { operation, expectedTierId, force = false }: RequestOf<typeof privateApis.alterTier>,
   handlerContext: HandlerContext,
 ): Promise<Result> {
   if (operation !== 'fork' && operation !== 'takeOver')
@@ -37,11 +37,12 @@ export async function handleAlterTier(
       const newTierId = await forkTier(context, expectedTierId)
       logChange(handlerContext, 'tier forked', [expectedTierId], { newTierId })
     } else {
-      targets = await takeOverTiers(context, expectedTierId)
+      targets = await takeOverTiers(context, expectedTierId, { force })
       logChange(
         handlerContext,
         'tiers taken over',
         targets.map(({ tierId }) => tierId),
+        { force },
       )
     }
     if (expectedTierId !== null) await handlerContext.propagation.waitForAllBrokers()

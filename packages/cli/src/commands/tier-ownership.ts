@@ -4,7 +4,9 @@
  * of an earlier tier. A fork gives a cloned cluster a tier of its own. A takeover makes the cluster
  * the only owner of the earlier tiers, so that it can delete their objects.
  */
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type ClusterClient, outcomeText } from '@trimaran/client'
+import { formatBytes } from '@trimaran/common/format'
 import { printable } from '@trimaran/common/printable'
 import { CliError, formatCount } from '@trimaran/common/tool'
 import { formatDuration } from '@trimaran/diagnostics/format'
@@ -15,26 +17,29 @@ import { withClient } from '@trimaran/terminal/with-client'
 import type { ClientCommandOptions } from '../program/options.ts'
 import type { ConfirmOptions } from './strays.ts'
 
-type Options = ClientCommandOptions & ConfirmOptions
+type Options = ClientCommandOptions & ConfirmOptions & { readonly force?: boolean }
 type Operation = 'fork' | 'takeOver'
 type Plan = Pick<
   IncomingResponseOf<typeof privateApis.alterTier>,
   'location' | 'tierId' | 'targets'
 >
 
-/** Long enough for the broker to report a timeout of the object store. */
-const requestTimeoutMs = 180_000
+/** A takeover lists every object of the earlier tiers, which can take minutes. */
+const requestTimeoutMs = 30 * 60_000
+/** Allows for clock skew between the brokers. */
+const leaseMarginMs = 250
 
 /** With a null `expectedTierId`, only returns the plan. Otherwise performs the operation. */
 async function alterTier(
   client: ClusterClient,
   operation: Operation,
   expectedTierId: string | null,
+  force = false,
 ): Promise<Plan> {
   const connection = await client.anyBroker()
   if (connection.versionOf(privateApis.alterTier) === null)
     throw new CliError('This command needs a Trimaran cluster that supports tiered storage.')
-  const request = { operation, expectedTierId }
+  const request = { operation, expectedTierId, force }
   const response = await connection.request(privateApis.alterTier, request, requestTimeoutMs)
   const { errorCode, errorMessage, location, tierId, targets } = response
   if (errorCode === errorCodes.NONE) return { location, tierId, targets }
@@ -50,19 +55,42 @@ const describeFork = ({ location, tierId }: Plan): string[] => [
   'records that this one reads.',
 ]
 
+function* describeTarget(target: Plan['targets'][number]): Generator<string> {
+  const { ownerAgeMs, forceReason, deletedTopicCount, unknownTopicCount } = target
+  if (ownerAgeMs >= 0)
+    yield `The cluster that owns it last renewed its lease ${formatDuration(ownerAgeMs)} ago.`
+  if (forceReason !== null) yield `The takeover needs --force, because ${forceReason}.`
+  if (deletedTopicCount > 0)
+    yield `The objects of ${formatCount(deletedTopicCount, 'deleted topic')} will be deleted.`
+  if (unknownTopicCount > 0)
+    yield `The objects of ${formatCount(unknownTopicCount, 'unknown topic')} will be kept.`
+  if (target.deletions.length > 0) yield 'To be deleted:'
+  for (const { topic, partitions, recordBytes, backupBytes } of target.deletions) {
+    if (recordBytes > 0)
+      yield `  ${topic}: ${formatBytes(recordBytes, 'prose')} of records that this cluster does not contain (partitions: ${partitions.join(', ')})`
+    if (backupBytes > 0)
+      yield `  ${topic}: ${formatBytes(backupBytes, 'prose')} of backups, once this cluster has its own`
+  }
+  for (const id of target.forkIds)
+    yield `Tier ${id} also reads it. Nothing is deleted until you delete that prefix.`
+}
+
+/** Only the absence of renewals shows that an owner has stopped. The broker checks again. */
+async function waitForLeases({ targets }: Plan): Promise<void> {
+  if (targets.some(({ forceReason }) => forceReason !== null)) return
+  const waitMs = Math.max(...targets.map(({ leaseRemainingMs }) => leaseRemainingMs))
+  if (waitMs < 0)
+    printNotice('This broker is too old to check that the owner has stopped, or to list deletions.')
+  if (waitMs <= 0) return
+  printNotice(`Waiting ${formatDuration(waitMs)} for the previous owner's lease to expire.`)
+  await sleep(waitMs + leaseMarginMs)
+}
+
 const describeTakeover = ({ location, targets }: Plan): string[] => [
   'A takeover makes this cluster the only owner of these tiers (prefixes in the bucket):',
-  ...targets.flatMap(({ tierId, ownerAgeMs, deletedTopicCount, unknownTopicCount }) => [
-    `  ${location}${tierId}/`,
-    ...(ownerAgeMs < 0
-      ? []
-      : [`    The cluster that owns it last renewed its lease ${formatDuration(ownerAgeMs)} ago.`]),
-    ...(deletedTopicCount === 0
-      ? []
-      : [`    The objects of ${formatCount(deletedTopicCount, 'deleted topic')} will be deleted.`]),
-    ...(unknownTopicCount === 0
-      ? []
-      : [`    The objects of ${formatCount(unknownTopicCount, 'unknown topic')} will be kept.`]),
+  ...targets.flatMap(target => [
+    `  ${location}${target.tierId}/`,
+    ...Array.from(describeTarget(target), line => `    ${line}`),
   ]),
   'Any other cluster that writes there stops uploading. This cluster will permanently delete old',
   'backups and the records that its partitions do not contain, including those that expired here',
@@ -88,7 +116,8 @@ function run(operation: Operation, options: Options): Promise<void> {
       !(await confirm(isFork ? 'Switch to a new prefix?' : 'Take over these prefixes?'))
     )
       throw new CliError('Nothing was changed.')
-    const result = await alterTier(client, operation, plan.tierId)
+    if (!isFork && options.force !== true) await waitForLeases(plan)
+    const result = await alterTier(client, operation, plan.tierId, options.force)
     const summary = isFork
       ? 'Created a new tier (prefix in the bucket).'
       : `Took over ${formatCount(result.targets.length, 'tier')}.`
@@ -96,5 +125,5 @@ function run(operation: Operation, options: Options): Promise<void> {
   })
 }
 
-export const fork = (options: Options): Promise<void> => run('fork', options)
+export const fork = (options: Omit<Options, 'force'>): Promise<void> => run('fork', options)
 export const takeOver = (options: Options): Promise<void> => run('takeOver', options)

@@ -23,7 +23,10 @@ export const tier = commandGroup('tier', 'inspect and manage tiered storage', [
   defineCommand('take-over', {
     description:
       'own the remote data inherited from an earlier cluster, so that retention can delete it',
-    options: ownershipOptions,
+    options: {
+      '--force': 'take over even if the earlier cluster may still be running',
+      ...ownershipOptions,
+    },
     examples: ['trimaran tier take-over --dry-run'],
     load: async () => (await import('../commands/tier-ownership.ts')).takeOver,
   }),

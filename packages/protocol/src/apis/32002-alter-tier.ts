@@ -1,12 +1,14 @@
 import {
   api,
   array,
+  boolean,
   int16,
   int32,
   int64,
   nullable,
   string,
   struct,
+  tagged,
   throttleTimeMs,
 } from '../schema.ts'
 
@@ -28,6 +30,8 @@ export const alterTier = api({
     operation: string,
     /** The `tierId` that a dry run returned. Null requests a dry run. */
     expectedTierId: nullable(string),
+    /** Takes over a tier even if its owner may be running. */
+    force: tagged(0, '0+', boolean),
   },
   response: {
     throttleTimeMs,
@@ -47,6 +51,24 @@ export const alterTier = api({
         deletedTopicCount: int32,
         /** Topics that this cluster does not know. Their objects are kept. */
         unknownTopicCount: int32,
+        /** Until the owner's lease expires, a takeover needs `force`. −1 from earlier releases. */
+        leaseRemainingMs: tagged(0, '0+', int64, -1),
+        /** Why a takeover needs `force` even after that. */
+        forceReason: tagged(1, '0+', nullable(string), null),
+        /** The other tiers that inherit this one. They suspend its deletions. */
+        forkIds: tagged(2, '0+', array(string)),
+        deletions: tagged(
+          3,
+          '0+',
+          array(
+            struct({
+              topic: string,
+              partitions: array(int32),
+              recordBytes: int64,
+              backupBytes: int64,
+            }),
+          ),
+        ),
       }),
     ),
   },

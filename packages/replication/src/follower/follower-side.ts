@@ -27,7 +27,10 @@ type Context = Services<
 > &
   FetcherServices &
   LogTruncatorServices & {
-    readonly tiering: { readonly bootstrap: Pick<ReplicaBootstrap, 'planRestart'> } | null
+    readonly tiering: {
+      readonly bootstrap: Pick<ReplicaBootstrap, 'planRestart'>
+      readonly recoveredLogs: { ensureCompared(partition: Partition): boolean }
+    } | null
   }
 
 /**
@@ -133,6 +136,7 @@ export class FollowerSide {
     requested: FetchPosition,
     result: ReplicaFetchResult,
   ): ApplyResult {
+    if (this.#context.tiering?.recoveredLogs.ensureCompared(partition) === false) return 'backOff'
     const action = follower.decide(requested, result, partition.log)
     if (result.wasElectedUncleanly) follower.isLeaderUnclean = true
     follower.leaderMissingFromOffset = result.missingFromOffset

@@ -19,7 +19,9 @@ type Context = Services<
   | 'takeOffline'
   | 'timers'
 > &
-  RejectedWritesServices
+  RejectedWritesServices & {
+    readonly tiering: { checkAppend(name: PartitionName): string | null } | null
+  }
 
 /**
  * The minimum timeout of an acks=1 produce that waits for followers (see `LeaderAcks`). Kafka never
@@ -148,6 +150,8 @@ export class Produces {
         ...rejectedResult(part.rejection.errorCode),
         errorMessage: part.rejection.errorMessage,
       }
+    const errorMessage = this.#context.tiering?.checkAppend(part)
+    if (errorMessage) return { ...rejectedResult(errorCodes.KAFKA_STORAGE_ERROR), errorMessage }
     const diskFull = this.#context.fullDisks.checkAppend(partition, part)
     const isUnderMinIsr = acks === -1 && !leading.hasEnoughReplicas
     if (diskFull || isUnderMinIsr)

@@ -4,6 +4,7 @@ import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-stor
 import { effectiveBrokerConfig, type Image, Settings } from '@trimaran/metadata'
 import type { TierConfig, TierContext } from '@trimaran/tiering/context'
 import { TierMonitor } from '@trimaran/tiering/monitor'
+import { withSourceStore } from '@trimaran/tiering/source-store'
 import type { Services } from '../services.ts'
 import type { TierOptions } from '../types.ts'
 
@@ -34,13 +35,16 @@ export function createTierContext(
     return cached.config
   }
   const reject = (): Promise<never> => Promise.reject(noStoreError(brokerId, options))
+  const own = options.store ?? unconfiguredStore(reject)
+  const stores = options.sourceStore && { own, source: options.sourceStore }
   return {
     brokerId,
     clusterId: options.clusterId,
     properties: options.properties,
     clock,
     random,
-    store: options.store ?? unconfiguredStore(reject),
+    store: stores ? withSourceStore(stores, () => table.image.tier) : own,
+    stores,
     controller: {
       // Creating the tier prevents a rollback, which invalid settings must not do.
       request: (kind, ...args) =>

@@ -23,6 +23,7 @@ import type { PartitionName, TierOptions } from '../types.ts'
 import { createBackups, createRestores } from './backup-ports.ts'
 import { createTierContext, type TierContextServices } from './create-tier-context.ts'
 import { applyLocalRetention } from './local-retention.ts'
+import { RecoveredLogs } from './recovered-logs.ts'
 import { RemoteFetches } from './remote-fetches.ts'
 import { RemoteLookups } from './remote-lookups.ts'
 import { ReplicaBootstrap, type ReplicaBootstrapServices } from './replica-bootstrap.ts'
@@ -84,6 +85,7 @@ export class Tiering {
   readonly fetches: RemoteFetches
   readonly lookups: RemoteLookups
   readonly bootstrap: ReplicaBootstrap
+  readonly recoveredLogs: RecoveredLogs
   readonly backups: Backups
   readonly restores: Restores
   readonly reporter: TierReporter
@@ -114,6 +116,7 @@ export class Tiering {
     this.fetches = new RemoteFetches(this, replication.table, hooks.wakeReaders)
     this.lookups = new RemoteLookups(context, this.reader)
     this.#uploads = new Uploads(replication, context, () => this.ownership.verify())
+    this.recoveredLogs = new RecoveredLogs(replication, context, each => this.#resume(each))
     this.bootstrap = new ReplicaBootstrap(replication, context, partition =>
       this.#resume(partition),
     )
@@ -213,6 +216,7 @@ export class Tiering {
     const isLatest =
       partitionOf(latest, log.topicId, log.partition)?.leaderEpoch === image.leaderEpoch
     if (!isLatest || latest.tier?.state !== 'active') return false
+    if (!this.recoveredLogs.ensureCompared(partition)) return false
     if (!this.bootstrap.prepareLeader(partition)) return false
     this.#stopWaiting(partition)
     if (remote === null) return true
@@ -227,6 +231,13 @@ export class Tiering {
     if (hasRemoteRecords(remote) && image.replicas.length > 1 && missingPrefixes.get(log) === null)
       missingPrefixes.setIntentionallyDeletedBelow(log, remote.endOffset)
     return true
+  }
+
+  /** Returns why the partition rejects writes, or null. */
+  checkAppend({ topicId, partition }: PartitionName): string | null {
+    return this.ownership.rollback.rejectsWrites(topicId, partition)
+      ? 'Tiered storage has later records of this partition, so the disks were probably rolled back. See: trimaran why'
+      : null
   }
 
   onSalvaged(topicId: TopicId, partition: number): void {
@@ -299,6 +310,7 @@ export class Tiering {
     // While the metadata is catching up with the bucket, after `quorum recover` or during a
     // restore, it may list objects that no longer exist.
     if (this.context.image().tier?.state !== 'active') return
+    if (!this.recoveredLogs.ensureCompared(partition)) return
     this.#retentionInProgress.add(partition)
     try {
       // Local retention must not wait for the controller, which `retention.ms` and

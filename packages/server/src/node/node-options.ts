@@ -88,6 +88,8 @@ export interface ClusterNodeOptions {
   readonly objectStore?: ObjectStore | undefined
   /** Why the store settings are invalid, if they are. */
   readonly objectStoreProblem?: string | undefined
+  /** A store with the data of earlier clusters. It is only read. */
+  readonly sourceObjectStore?: ObjectStore | undefined
   /**
    * Stores the partition logs, and the file in which every node records its position in the
    * metadata log. `FormerDisk` is the disk interface of earlier releases.

@@ -5,100 +5,66 @@
  * tier is one cluster's key prefix in the bucket; an inherited tier is an earlier one that it still
  * reads after a restore, fork or quorum recovery.
  */
-import { partitionKey, Semaphore } from '@trimaran/common'
 import {
   effectiveTopicConfig,
-  emptyRemoteLog,
   isTieredTopic,
+  partitionOf,
+  recoveryEpochMargin,
   type RemoteLog,
   type Tier,
-  type TopicImage,
 } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
-import { findNewestManifest, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
-import { topicsPrefix } from '../format/keys.ts'
-import { findTierAncestry, warnAboutSuccessors } from './tier-ancestry.ts'
+import { parseKey } from '../format/keys.ts'
+import { TierError } from '../monitor.ts'
+import { findNewerLogs } from './newer-logs.ts'
+import { findSuccessors, findTierAncestry } from './tier-ancestry.ts'
 import { addLostPartitions } from './lost-partitions.ts'
 import { changeTier, requireAccepted, brokerIdentity } from './tier-updates.ts'
-
-/**
- * Partitions are looked up concurrently, because they are offline until adoption ends. At 50 ms per
- * request, 10,000 of them take about a minute.
- */
-const partitionsPerBatch = 16
-
-interface Partition {
-  readonly topic: TopicImage
-  readonly partition: number
-}
 
 export async function adoptRemoteLogs(context: TierContext, tier: Tier): Promise<void> {
   const isAdopting = (current: Tier | null): boolean =>
     current?.id === tier.id && current.state === 'adopting'
   const ancestry = await findTierAncestry(context, tier)
   const sourceId = ancestry.at(-1)
+  const successorIds = sourceId === undefined ? [] : await findSuccessors(context, sourceId)
   if (sourceId !== undefined) {
     await changeTier(context, current => {
       if (!isAdopting(current) || current.inherited.some(({ id }) => id === sourceId)) return null
       // The tiers that this replaces have no objects.
       return { ...current, inherited: ancestry.map(id => ({ id, isTakenOver: false })) }
     })
-    await warnAboutSuccessors(context, sourceId)
-    const partitions = await listPartitions(context, sourceId)
-    for (let index = 0; index < partitions.length; index += partitionsPerBatch) {
-      const batch = partitions.slice(index, index + partitionsPerBatch)
-      const found = await Promise.all(batch.map(each => findNewerLog(context, sourceId, each)))
+    for await (const logs of findNewerLogs(context, [sourceId, ...successorIds])) {
       if (!isAdopting(context.image().tier)) return
-      await commit(
-        context,
-        tier,
-        found.filter(log => log !== null),
-      )
+      if (successorIds.length > 0) for (const log of logs) requireNewerEpoch(context, log)
+      await commit(context, tier, logs)
     }
   }
-  await changeTier(context, current =>
-    isAdopting(current) ? { ...current, state: 'active' } : null,
-  )
+  // The successors are added last, so that a repeated adoption starts from the same tier.
+  const successors = successorIds.map(id => ({ id, isTakenOver: false }))
+  await changeTier(context, current => {
+    if (!isAdopting(current)) return null
+    const earlier = current.inherited.filter(({ id }) => !successorIds.includes(id))
+    return { ...current, state: 'active', inherited: [...earlier, ...successors] }
+  })
   context.logEvent('info', 'recorded the uploads found in the bucket in the recovered metadata', {
     tier: tier.id,
     inheritedTier: sourceId,
   })
 }
 
-/** Includes the partitions that only the bucket has, in ascending order within each topic. */
-async function listPartitions(context: TierContext, sourceId: string): Promise<Partition[]> {
-  const { topicsById, remoteLogs } = context.image()
-  const topicIds = new Set(Array.from(remoteLogs.values(), log => log.topicId))
-  for await (const topicId of listDirectories(context.store, topicsPrefix(sourceId)))
-    if (topicsById.has(topicId)) topicIds.add(topicId)
-  const slots = new Semaphore(partitionsPerBatch)
-  const partitionsOf = async (topic: TopicImage): Promise<Partition[]> => {
-    const prefix = `${topicsPrefix(sourceId)}${topic.id}/`
-    const stored = await slots.run(() => listPartitionNumbers(context.store, prefix))
-    const numbers = [...new Set([...topic.partitions.keys(), ...stored])]
-    return numbers.toSorted((a, b) => a - b).map(partition => ({ topic, partition }))
-  }
-  const topics = [...topicsById.values()].filter(topic => topicIds.has(topic.id))
-  return (await Promise.all(topics.map(partitionsOf))).flat()
-}
-
-async function findNewerLog(
-  context: TierContext,
-  sourceId: string,
-  { topic, partition }: Partition,
-): Promise<RemoteLog | null> {
-  const empty = emptyRemoteLog(topic.id, partition)
-  const recorded = context.image().remoteLogs.get(partitionKey(topic.id, partition)) ?? empty
-  const newest = await findNewestManifest(context.store, [sourceId], topic.id, partition)
-  if (newest !== null && newest.log.sequence >= recorded.sequence)
-    return newest.log.sequence > recorded.sequence ? newest.log : null
-  const { manifestKey } = recorded
-  if (manifestKey === null || !manifestKey.startsWith(`${sourceId}/`)) return null
-  if ((await context.store.get(manifestKey)) !== null) return null
-  // The lost metadata disabled tiering or deleted the topic, and its objects have been swept.
-  const fields = { topic: topic.name, partition, manifest: manifestKey }
-  context.logEvent('warn', 'the tiered data was deleted before the quorum was recovered', fields)
-  return { ...empty, sequence: recorded.sequence + 1 }
+/**
+ * Two recoveries from the same metadata assign the same leader epochs and producer IDs. Brokers
+ * would then discard new records as diverged or as duplicates. Each further recovery raises both.
+ */
+function requireNewerEpoch({ image, store }: TierContext, log: RemoteLog): void {
+  const uploaded = parseKey(log.manifestKey ?? '')?.leaderEpoch ?? 0
+  const current = partitionOf(image(), log.topicId, log.partition)?.leaderEpoch ?? Infinity
+  if (uploaded < recoveryEpochMargin || current - uploaded >= recoveryEpochMargin / 2) return
+  throw new TierError(
+    'notOwner',
+    `${store.location}${log.manifestKey} was uploaded after an earlier recovery that the metadata ` +
+      'lack. Run `trimaran quorum recover` once more, so that no epoch or producer ID is reused.',
+  )
 }
 
 async function commit(context: TierContext, tier: Tier, logs: RemoteLog[]): Promise<void> {

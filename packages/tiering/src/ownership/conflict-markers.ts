@@ -7,6 +7,7 @@ import { randomUuid } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
+import { deleteObject } from '../deletion/rule.ts'
 import { decodeJson, encodeJson } from '../format/document.ts'
 import { TierError } from '../monitor.ts'
 import { conflictKey } from './owner-object.ts'
@@ -83,7 +84,7 @@ export class ConflictMarkers {
     const sinceMs = seen?.nonce === nonce ? seen.sinceMs : clock.monotonicMs()
     this.#seen.set(tierId, { nonce, sinceMs })
     if (clock.monotonicMs() - sinceMs < lifetimeMs) return true
-    await store.delete(key)
+    await deleteObject(this.#context, key, { kind: 'control' })
     return false
   }
 }

@@ -8,6 +8,7 @@ import type { Image, Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { TierError } from '../monitor.ts'
 import { deletionsSuspendedError, ownedTierIds } from './conflict-markers.ts'
+import { requireNoForks } from './forks.ts'
 import type { Lease } from './lease.ts'
 import { conflictKey, readOwner } from './owner-object.ts'
 
@@ -67,7 +68,9 @@ export class DeletionPermit {
     // A clone of this cluster also refers to the tiers that this cluster has taken over.
     for (const id of this.tierIds.slice(this.tierIds.indexOf(tierId)))
       if ((await store.get(conflictKey(id))) !== null) throw deletionsSuspendedError(store, id)
-    if (tierId === this.tier.id || (await readOwner(store, tierId))?.tierId === this.tier.id) return
+    if (tierId === this.tier.id) return
+    if ((await readOwner(store, tierId))?.tierId === this.tier.id)
+      return requireNoForks(this.#context.stores?.own ?? store, this.tier, tierId)
     throw new TierError(
       'notOwner',
       `The cluster no longer owns the inherited tier ${store.location}${tierId}/, and another ` +

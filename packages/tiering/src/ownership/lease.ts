@@ -28,6 +28,7 @@ export const leaseHolderOf = ({ lease }: Tier): BrokerId | null =>
 
 export class OwnershipConflict extends TierError {
   readonly tierId: string
+  readonly ownerToken: string
 
   constructor(location: string, tierId: string, owner: Owner) {
     const cause =
@@ -43,6 +44,7 @@ export class OwnershipConflict extends TierError {
         'cluster its own tier and deletes nothing.',
     )
     this.tierId = tierId
+    this.ownerToken = owner.token
   }
 }
 
@@ -51,8 +53,7 @@ const missingOwnerError = ({ store, brokerId }: TierContext, tierId: string): Ob
     'missing',
     `Broker ${brokerId} cannot find ${store.location}${ownerKey(tierId)}. Check that all brokers ` +
       'use the bucket and key prefix that the cluster started with. If the object was deleted, ' +
-      'run `trimaran tier take-over` to resume uploads. That permanently deletes any uploaded ' +
-      "records that this cluster's partitions lack.",
+      'run `trimaran tier fork` to resume uploads under a new tier ID. That deletes nothing.',
   )
 
 interface LeaseState {
@@ -70,6 +71,11 @@ export class Lease {
    * does not cause a metadata update at every check.
    */
   #lostInTier: Tier | null = null
+  /**
+   * The tier whose owner object matched at the last check. Store settings need a restart, so if
+   * that object disappears, the bucket has lost it, and is not merely the wrong one.
+   */
+  #heldTierId: string | null = null
 
   constructor(context: TierContext) {
     this.#context = context
@@ -82,9 +88,13 @@ export class Lease {
       const tier = activeTier(context)
       const { token, nextToken } = tier.lease
       const owner = await readOwner(context.store, tier.id)
-      if (owner === null && token !== null) throw missingOwnerError(context, tier.id)
+      if (owner === null && token !== null) {
+        await this.#recreateOwner(tier, token)
+        continue
+      }
       if (owner === null || owner.token === token || owner.token === nextToken) {
         this.#lostInTier = null
+        if (owner !== null) this.#heldTierId = tier.id
         return { tier, owner }
       }
       // This broker's image may just be stale. An empty update succeeds only if it was current.
@@ -92,10 +102,24 @@ export class Lease {
         this.#lostInTier?.id === tier.id && this.#lostInTier.lease.nextToken === nextToken
       if (isAlreadyLost || (await replaceTier(context, tier, tier))) {
         this.#lostInTier = tier
+        this.#heldTierId = null
         throw new OwnershipConflict(context.store.location, tier.id, owner)
       }
     }
     throw tierContentionError()
+  }
+
+  async #recreateOwner(tier: Tier, token: string): Promise<void> {
+    const context = this.#context
+    if (this.#heldTierId !== tier.id) throw missingOwnerError(context, tier.id)
+    // A token from stale metadata would look like another cluster's.
+    if (!(await replaceTier(context, tier, tier))) return
+    const key = ownerKey(tier.id)
+    if (!(await context.store.putIf(key, encodeOwner(context, tier, token), null))) return
+    context.logEvent('error', 'the bucket has lost the owner object, which was written again', {
+      location: context.store.location + key,
+      hint: 'check that no lifecycle rule or other program deletes objects',
+    })
   }
 
   /** Like `check`, but first creates the owner object if the tier is new. */

@@ -8,6 +8,7 @@ import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-stor
 import type { Image, Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { decodeJson, encodeJson } from '../format/document.ts'
+import { nullIfLost } from '../operational-error.ts'
 
 export const ownerKey = (tierId: string): string => `${tierId}/owner`
 export const conflictKey = (tierId: string): string => `${tierId}/conflict`
@@ -27,6 +28,8 @@ export interface Owner {
   /** When the writer's first version of this object was written. */
   readonly createdWallMs: number
   readonly writtenWallMs: number
+  /** How often the writer renews its lease. Earlier releases omit it. */
+  readonly taskIntervalMs?: number
 }
 
 export const directoryIdsOf = ({ brokers }: Image): string[] =>
@@ -46,11 +49,15 @@ export function encodeOwner(
     directoryIds: directoryIdsOf(context.image()),
     createdWallMs: previous?.createdWallMs ?? writtenWallMs,
     writtenWallMs,
+    taskIntervalMs: context.config().taskIntervalMs,
   }
   return encodeJson('owner', owner)
 }
 
 export type StoredOwner = Owner & { readonly version: string }
+
+export const readIntactOwner = (store: ObjectStore, tierId: string): Promise<StoredOwner | null> =>
+  readOwner(store, tierId).catch(nullIfLost)
 
 export async function readOwner(store: ObjectStore, tierId: string): Promise<StoredOwner | null> {
   const key = ownerKey(tierId)

@@ -2,10 +2,12 @@ import { backoffMs, nextRunMs, sleepFor } from '@trimaran/common'
 import { ObjectStoreError } from '@trimaran/common/object-store'
 import type { Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
+import { TierError } from '../monitor.ts'
 import { adoptRemoteLogs } from './adoption.ts'
 import { ConflictMarkers, writeConflictMarker } from './conflict-markers.ts'
 import { type DeletionPermit, waitForPermit } from './deletion-permit.ts'
 import { leaseHolderOf, Lease, OwnershipConflict } from './lease.ts'
+import { RollbackGuard } from './rollback.ts'
 import { currentTier, requireAccepted, brokerIdentity, waitForImage } from './tier-updates.ts'
 
 /** The task intervals without a renewal after which the first other broker takes the lease. */
@@ -22,6 +24,7 @@ const startupPollMs = 100
  * proves that no other cluster writes there.
  */
 export class Ownership {
+  readonly rollback: RollbackGuard
   readonly #context: TierContext
   readonly #lease: Lease
   readonly #markers: ConflictMarkers
@@ -30,6 +33,7 @@ export class Ownership {
 
   constructor(context: TierContext) {
     this.#context = context
+    this.rollback = new RollbackGuard(context)
     this.#lease = new Lease(context)
     this.#markers = new ConflictMarkers(context)
   }
@@ -108,11 +112,29 @@ export class Ownership {
     try {
       await (shouldAct ? this.#lease.renew(tier.lease.token) : this.#lease.check())
     } catch (error) {
-      if (error instanceof OwnershipConflict) await writeConflictMarker(context, error.tierId)
+      if (error instanceof OwnershipConflict) await this.#onConflict(error)
       throw error
     }
+    this.rollback.onLeaseHeld(tier)
     if (this.isLeaseHolder) await this.#markers.check(currentTier(context))
     else this.#markers.reset()
+  }
+
+  async #onConflict({ tierId, ownerToken }: OwnershipConflict): Promise<void> {
+    const context = this.#context
+    const tier = currentTier(context)
+    if (tier.id !== tierId) return
+    await writeConflictMarker(context, tierId).finally(() =>
+      this.rollback.onLeaseLost(tier, ownerToken),
+    )
+    if (this.rollback.outdatedCount === 0) return
+    throw new TierError(
+      'notOwner',
+      `${this.rollback.outdatedCount} partition(s) reject writes, because a cluster with a copy of ` +
+        `the same disks uploaded later records to ${context.store.location}${tierId}/. After a ` +
+        'rollback to a disk snapshot, run `trimaran quorum recover` to adopt those records. To ' +
+        'continue without them, run `trimaran tier fork`, which deletes nothing.',
+    )
   }
 
   /**

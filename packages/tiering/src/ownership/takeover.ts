@@ -7,17 +7,23 @@ import { randomUuid } from '@trimaran/common'
 import { isMissingOrCorrupt, ObjectStoreError } from '@trimaran/common/object-store'
 import { newTier, type Tier } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
+import { deleteObject } from '../deletion/rule.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { TierError } from '../monitor.ts'
+import { requireCopied } from '../source-store.ts'
+import { findForks } from './forks.ts'
 import { Lease, OwnershipConflict } from './lease.ts'
-import { conflictKey, encodeOwner, type Owner, ownerKey, readOwner } from './owner-object.ts'
+import { checkOwnerLiveness, type OwnerLiveness } from './owner-liveness.ts'
+import { conflictKey, encodeOwner, ownerKey, readIntactOwner } from './owner-object.ts'
+import { listDeletions, type TopicDeletion } from './takeover-deletions.ts'
 import { activeTier, changeTier, updateAttemptsMax } from './tier-updates.ts'
 
-export interface TakeoverTarget {
+export interface TakeoverTarget extends OwnerLiveness {
   readonly tierId: string
-  /** The time since its owner last wrote the owner object, or −1 if unknown. */
-  readonly ownerAgeMs: number
+  readonly deletions: TopicDeletion[]
+  /** The other tiers that inherit this one. Nothing in it is deleted while they exist. */
+  readonly forkIds: string[]
   /** Topics that this cluster has deleted. Their objects will be deleted. */
   readonly deletedTopicCount: number
   /** Topics that this cluster does not know. Their objects are kept. */
@@ -47,18 +53,24 @@ export async function forkTier(context: TierContext, expectedId: string): Promis
   return id
 }
 
+/** A takeover concerns only the cluster's own store, and the copies of the source's tiers in it. */
+const withoutSource = (context: TierContext): TierContext => ({
+  ...context,
+  store: context.stores?.own ?? context.store,
+})
+
 /** Lists the tiers that the cluster uses but does not own, oldest first. */
-export async function planTakeover(context: TierContext): Promise<TakeoverTarget[]> {
+export async function planTakeover(brokerContext: TierContext): Promise<TakeoverTarget[]> {
+  const context = withoutSource(brokerContext)
   const tier = activeTier(context)
   const isLost = await hasLostLease(context, tier)
   const targets: TakeoverTarget[] = []
   for (const { id, isTakenOver } of [...tier.inherited, { id: tier.id, isTakenOver: true }]) {
-    const owner = await readOwner(context.store, id).catch((error: unknown) => {
-      if (isMissingOrCorrupt(error)) return null
-      throw error
-    })
+    const owner = await readIntactOwner(context.store, id)
     const isOwned = id === tier.id || (isTakenOver && owner?.tierId === tier.id)
-    if (isLost || !isOwned) targets.push(await describeTarget(context, id, owner))
+    if (!isLost && isOwned) continue
+    if (context.stores) await requireCopied(context.stores, id)
+    targets.push(await describeTarget(context, tier, id))
   }
   return targets
 }
@@ -80,8 +92,8 @@ async function hasLostLease(context: TierContext, tier: Tier): Promise<boolean> 
 
 async function describeTarget(
   context: TierContext,
+  tier: Tier,
   tierId: string,
-  owner: Owner | null,
 ): Promise<TakeoverTarget> {
   const { topicsById, deletedTieredTopics } = context.image()
   let deletedTopicCount = 0
@@ -92,18 +104,34 @@ async function describeTarget(
     if (deletedTieredTopics.has(topicId)) deletedTopicCount++
     else unknownTopicCount++
   }
-  const ownerAgeMs = owner === null ? -1 : Math.max(0, context.clock.wallMs() - owner.writtenWallMs)
-  return { tierId, ownerAgeMs, deletedTopicCount, unknownTopicCount }
+  const deletions = await listDeletions(context, tierId)
+  const forkIds = await findForks(context.store, tier, tierId)
+  const liveness = await checkOwnerLiveness(context, tier, tierId)
+  return { tierId, ...liveness, deletedTopicCount, unknownTopicCount, deletions, forkIds }
+}
+
+function requireStoppedOwner({ store }: TierContext, target: TakeoverTarget): void {
+  const { tierId, forceReason, leaseRemainingMs } = target
+  if (forceReason === null && leaseRemainingMs === 0) return
+  throw new TierError(
+    'notOwner',
+    `Another cluster may still use ${store.location}${tierId}/: ` +
+      `${forceReason ?? 'its lease has not expired'}. Nothing was changed. A drill needs no ` +
+      "takeover. To stop that cluster's uploads and delete its records anyway, add --force.",
+  )
 }
 
 /** Fences the previous owners before it allows deletions, so it can be repeated after a failure. */
 export async function takeOverTiers(
-  context: TierContext,
+  brokerContext: TierContext,
   expectedId: string,
+  { force = false } = {},
 ): Promise<TakeoverTarget[]> {
+  const context = withoutSource(brokerContext)
   requireTier(activeTier(context), expectedId)
   const targets = await planTakeover(context)
   if (targets.length === 0) return targets
+  if (!force) for (const target of targets) requireStoppedOwner(context, target)
   const isTarget = (id: string): boolean => targets.some(({ tierId }) => tierId === id)
   // If this cluster has lost its own tier, fork first. Otherwise a restore could mistake the other
   // cluster's manifests under that ID for this cluster's.
@@ -114,7 +142,7 @@ export async function takeOverTiers(
     await fence(context, tier, id)
     // Remove the conflict marker, which this cluster may have written itself. If another cluster
     // still uses the tier, it writes the marker again before deletions begin.
-    if (!isTakenOver) await context.store.delete(conflictKey(id))
+    if (!isTakenOver) await deleteObject(context, conflictKey(id), { kind: 'control' })
   }
   await changeTier(context, current => {
     requireTier(current, ownId)

@@ -9,7 +9,8 @@ import type { TierContext } from '../context.ts'
 import { findLastWrittenTier, hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { TierError } from '../monitor.ts'
-import { directoryIdsOf, type Owner, readOwner } from './owner-object.ts'
+import { isTransientError } from '../operational-error.ts'
+import { directoryIdsOf, type Owner, readIntactOwner, readOwner } from './owner-object.ts'
 
 interface Candidate {
   readonly id: string
@@ -48,7 +49,11 @@ async function searchBucketForAncestry(context: TierContext): Promise<string[]> 
   const sameDisks = all.filter(
     ({ owner }) => owner?.directoryIds.some(id => directoryIds.has(id)) ?? true,
   )
-  const candidates = sameDisks.length > 0 ? sameDisks : all
+  return latestLineage(context, sameDisks.length > 0 ? sameDisks : all)
+}
+
+/** Returns the candidate that succeeds all others, after its ancestors. */
+function latestLineage(context: TierContext, candidates: readonly Candidate[]): string[] {
   const { taskIntervalMs } = context.config()
   const latest = candidates.filter(
     each => !candidates.some(other => isSuccessor(other, each, taskIntervalMs)),
@@ -101,30 +106,39 @@ function isSuccessor(later: Candidate, { id, owner }: Candidate, clockSkewMs: nu
 }
 
 /**
- * Logs the tiers that inherit from `sourceId`. Their data is not used: each may be a fork that the
- * recovered metadata lack, but may also belong to another cluster.
+ * Returns the tiers, oldest first, in which this cluster continued after `sourceId` through a fork,
+ * takeover or recovery that its metadata lack. A copy that has other disks, or that ran at the same
+ * time as the source, belongs to another cluster.
  */
-export async function warnAboutSuccessors(context: TierContext, sourceId: string): Promise<void> {
+export async function findSuccessors(context: TierContext, sourceId: string): Promise<string[]> {
   const { store, logEvent } = context
-  for await (const tierId of listDirectories(store, '')) {
-    if (tierId === context.image().tier?.id) continue
-    const location = `${store.location}${tierId}/`
+  const directoryIds = new Set(directoryIdsOf(context.image()))
+  const source = { id: sourceId, owner: await readIntactOwner(store, sourceId) }
+  const copies: Candidate[] = []
+  for await (const id of listDirectories(store, '')) {
+    if (id === context.image().tier?.id) continue
     try {
-      if ((await readOwner(store, tierId))?.inheritedIds.includes(sourceId) === true)
-        logEvent(
-          'warn',
-          'the bucket has a fork or restore of this cluster under another tier ID, which is not used; to read its records, run trimaran restore --tier ID on a new cluster',
-          {
-            location,
-          },
-        )
+      const copy = { id, owner: await readOwner(store, id) }
+      if (ancestorsOf(copy).includes(sourceId)) copies.push(copy)
     } catch (err) {
       // Another cluster's tier must not keep this cluster's partitions offline.
-      if (!(err instanceof ObjectStoreError)) throw err
-      logEvent('warn', "cannot read the owner object under another cluster's tier ID", {
-        location,
-        err,
-      })
+      if (!(err instanceof ObjectStoreError) || isTransientError(err)) throw err
+      const fields = { location: `${store.location}${id}/`, err }
+      logEvent('warn', "cannot read the owner object under another cluster's tier ID", fields)
     }
   }
+  const isOwn = (copy: Candidate): boolean =>
+    copy.owner?.directoryIds.some(id => directoryIds.has(id)) === true &&
+    [source, ...copies]
+      .filter(({ id }) => ancestorsOf(copy).includes(id))
+      .every(ancestor => isSuccessor(copy, ancestor, context.config().taskIntervalMs))
+  const lineage = latestLineage(context, copies.filter(isOwn))
+  const successorIds = lineage.slice(lineage.indexOf(sourceId) + 1)
+  for (const { id } of copies) {
+    const message = successorIds.includes(id)
+      ? 'adopting the uploads of a later fork or recovery of this cluster'
+      : 'the bucket has a fork or restore of this cluster under another tier ID, which is not used; to read its records, run trimaran restore --tier ID on a new cluster'
+    logEvent('warn', message, { location: `${store.location}${id}/` })
+  }
+  return successorIds
 }

@@ -9,7 +9,7 @@ import {
 } from '../backup/format.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
-import { readOwner } from '../ownership/owner-object.ts'
+import { readIntactOwner, readOwner } from '../ownership/owner-object.ts'
 
 /** A restore that cannot start until the operator changes something. */
 export class RestoreError extends Error {
@@ -30,20 +30,27 @@ const hasRecords = async (store: ObjectStore, tierId: string): Promise<boolean> 
   (await hasObjects(store, topicsPrefix(tierId))) || hasObjects(store, topicBackupsPrefix(tierId))
 
 /**
- * True if another tier continues this one. A cluster that kept running after it was restored, as in
- * a drill, is not superseded by its copy.
+ * True if another tier has taken this one over. Without a takeover, nothing distinguishes a real
+ * restore from a trial, so the operator must choose.
  */
 async function isSuperseded(
   store: ObjectStore,
   { tierId }: RestoreSource,
   all: readonly RestoreSource[],
 ): Promise<boolean> {
-  const references = all.flatMap(({ backup }) => backup.inherited.filter(({ id }) => id === tierId))
-  if (references.length === 0) return false
-  const owner = await readOwner(store, tierId)
-  return (
-    owner !== null &&
-    (owner.tierId !== tierId || references.every(({ token }) => token === owner.token))
+  if (!isInherited(tierId, all)) return false
+  const owner = await readIntactOwner(store, tierId)
+  return owner !== null && owner.tierId !== tierId && all.some(each => each.tierId === owner.tierId)
+}
+
+const isInherited = (tierId: string, all: readonly RestoreSource[]): boolean =>
+  all.some(({ backup }) => backup.inherited.some(({ id }) => id === tierId))
+
+function warnIfCopy({ tierId, backup }: RestoreSource, warnings: string[]): void {
+  const parent = backup.inherited.at(-1)
+  if (parent === undefined) return
+  warnings.push(
+    `Tier ID ${tierId} continues ${parent.id} after a restore, fork or quorum recovery. If that was only a trial, use --tier ${parent.id}.`,
   )
 }
 
@@ -82,6 +89,7 @@ export async function chooseSource(
   }
   // Prefer tiers with records, because the new cluster also has a metadata backup as soon as a
   // client has created an empty topic in it.
+  for (const source of sources) if (isInherited(source.tierId, sources)) withRecords.add(source)
   const candidates: RestoreSource[] = []
   for (const source of withRecords.size > 0 ? withRecords : sources)
     if (!(await isSuperseded(store, source, sources))) candidates.push(source)
@@ -89,7 +97,11 @@ export async function chooseSource(
     throw new RestoreError(
       `${store.location} has backups of several clusters. Choose one with --tier:\n${describeChoices(candidates)}`,
     )
-  if (candidates[0] !== undefined) return candidates[0]
+  const [chosen] = candidates
+  if (chosen !== undefined) {
+    if (requestedId === null) warnIfCopy(chosen, warnings)
+    return chosen
+  }
   const problem =
     requestedId === null
       ? `${store.location} has no backup. Check that this cluster has the bucket and key prefix of the lost one.`

@@ -190,6 +190,12 @@ export class OwningCluster {
     return new OwningCluster(this.world, metadata)
   }
 
+  /** Stops the cluster, and returns it without its memory and not yet started. */
+  restart(): OwningCluster {
+    this.isStopped = true
+    return this.clone()
+  }
+
   /** Changes the tier as `quorum recover` does. */
   async recover(): Promise<this> {
     const before = this.tier === null ? [] : [...this.tier.inherited, this.tier]

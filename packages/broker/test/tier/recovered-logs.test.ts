@@ -1,0 +1,64 @@
+import { newTier, recoveryEpochMargin } from '@trimaran/metadata'
+import { expect, test } from 'vitest'
+import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+
+const options = {
+  replicas: [1, 2],
+  configs: { 'local.retention.bytes': '-2', 'retention.ms': '-1' },
+}
+const uploadedCount = 10
+
+/** Adopts ten uploaded records, of which the local logs share the first `sharedCount`. */
+async function recover(sharedCount: number, localCount: number) {
+  await using other = await tieredPartition(options)
+  for (let offset = 0; offset < uploadedCount; offset++) await other.append({ timestampMs: offset })
+  await other.roll()
+  const tiered = await tieredPartition(options)
+  for (let offset = 0; offset < localCount; offset++)
+    await tiered.append({ timestampMs: offset < sharedCount ? offset : 99 })
+  for (const [key, object] of other.bucket.objects) tiered.bucket.objects.set(key, object)
+  const inherited = [{ id: other.cluster.controller.image.tier.id, isTakenOver: false }]
+  tiered.intercept = unavailable
+  tiered.cluster.controller.commit([
+    { kind: 'tier', tier: { ...newTier('recovered'), inherited } },
+    { kind: 'remoteLog', log: { ...other.remote, ...tiered.name } },
+    ...Array.from({ length: recoveryEpochMargin }, () => ({
+      kind: 'partitionChange',
+      ...tiered.name,
+      leader: 1,
+    })),
+  ])
+  await tiered.run()
+  expect(tiered.leader.role).toBe('offline')
+  tiered.intercept = () => {}
+  await tiered.run(6000)
+  return tiered
+}
+
+const quarantined = ({ cluster }) =>
+  cluster.events
+    .filter(({ phrase }) => phrase === 'committed records are lost')
+    .map(({ fields }) => [fields.firstOffset, fields.endOffset])
+
+test.each([
+  [3, 6],
+  [4, 10],
+  [9, 14],
+  [0, 14],
+])(
+  'every replica quarantines offsets %i to %i, which differ although their epochs match',
+  async (sharedCount, localCount) => {
+    await using tiered = await recover(sharedCount, localCount)
+    expect(quarantined(tiered)).toEqual([1, 2].map(() => [sharedCount, localCount]))
+    expect(tiered.localStarts).toEqual([uploadedCount, uploadedCount])
+    expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: uploadedCount })
+  },
+)
+
+test('a log that continues the uploads keeps its tail, and then needs no store to lead', async () => {
+  await using tiered = await recover(14, 14)
+  tiered.intercept = unavailable
+  await tiered.change({ leader: 2 })
+  expect(quarantined(tiered)).toEqual([])
+  expect(await tiered.append()).toMatchObject({ errorCode: 0, baseOffset: 14 })
+})

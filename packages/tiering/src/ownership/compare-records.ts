@@ -1,0 +1,81 @@
+/**
+ * Compares a local log with the uploaded records by batch checksums. Two histories that start from
+ * one disk snapshot assign the same leader epochs, so epochs cannot distinguish them.
+ */
+import { ClusterError, type Offset } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
+import type { PartitionLog } from '@trimaran/log'
+import { readForUpload } from '@trimaran/log/tiering'
+import { type BatchHeader, batchSizeBytes, readBatchHeader } from '@trimaran/protocol'
+import { readChunk } from '../format/chunk.ts'
+import { corruptObject } from '../format/document.ts'
+import { chunkKey } from '../format/keys.ts'
+import { type Extent, type Manifest, readIndex, readPage } from '../format/manifest.ts'
+
+const readBytesMax = 1024 * 1024
+
+function* headersOf(batches: Uint8Array): Generator<BatchHeader> {
+  for (let position = 0; position < batches.length; position += batchSizeBytes(batches, position))
+    yield readBatchHeader(batches, position)
+}
+
+/**
+ * Returns the first offset in [from, to) at which the records differ, or null. Histories do not
+ * converge again, so equal logs cost one chunk, and others a binary search.
+ */
+export async function findFirstDifference(
+  store: ObjectStore,
+  manifest: Manifest,
+  log: PartitionLog,
+  [from, to]: readonly [Offset, Offset],
+): Promise<Offset | null> {
+  let difference: Offset | null = null
+  let [low, high] = [from, to]
+  while (low < high) {
+    const offset: Offset = difference === null ? high - 1 : Math.floor((low + high) / 2)
+    const { entry, records } = await readChunkAt(store, manifest, offset)
+    const [start, end] = [Math.max(low, entry.baseOffset), Math.min(high, entry.endOffset)]
+    // An empty chunk stands for records that were lost before their upload, and proves nothing.
+    if (records.length > 0) {
+      const found = await compareChunk(log, records, start, end)
+      if (found === null) low = end
+      else difference = found
+    }
+    if (low < end) high = start
+  }
+  return difference
+}
+
+async function readChunkAt(store: ObjectStore, manifest: Manifest, offset: Offset) {
+  const covers = (each: Extent): boolean => each.baseOffset <= offset && offset < each.endOffset
+  const page = manifest.pages.find(covers)
+  const segment = (page ? await readPage(store, page) : manifest.segments).find(covers)
+  const chunks = segment ? await readIndex(store, segment) : []
+  const entry = chunks.find(covers)
+  if (segment === undefined || entry === undefined)
+    throw corruptObject(store.location + manifest.log.manifestKey, `lacks offset ${offset}`)
+  const { records } = await readChunk(store, chunkKey(segment.key, chunks.indexOf(entry)), entry)
+  return { entry, records }
+}
+
+async function compareChunk(
+  log: PartitionLog,
+  uploaded: Uint8Array,
+  from: Offset,
+  to: Offset,
+): Promise<Offset | null> {
+  const checksums = new Map(Array.from(headersOf(uploaded), each => [each.baseOffset, each.crc]))
+  for (let offset = from; offset < to;) {
+    // A differing batch may extend beyond `to`.
+    const batches = await readForUpload(log, offset, log.logEndOffset, readBytesMax)
+    if (batches === null)
+      throw new ClusterError('DISK_FAILED', `${log.directory} changed during a read.`)
+    if (batches.length === 0) break
+    for (const { baseOffset, lastOffset, crc } of headersOf(batches)) {
+      if (baseOffset >= to) return null
+      if (checksums.get(baseOffset) !== crc) return baseOffset
+      offset = lastOffset + 1
+    }
+  }
+  return null
+}

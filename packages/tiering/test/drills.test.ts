@@ -1,0 +1,131 @@
+import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
+import { newTier } from '@trimaran/metadata'
+import { describe, expect, test } from 'vitest'
+import { forkTier, planTakeover, takeOverTiers } from '../src/ownership/takeover.ts'
+import { withSourceStore } from '../src/source-store.ts'
+import {
+  intervalMs,
+  outage,
+  type OwningCluster,
+  passThrough,
+  twoRoundsMs,
+  World,
+} from './support/owning-cluster.ts'
+
+async function start() {
+  const world = new World()
+  const production = await world.startCluster()
+  await production.createTopic('idle')
+  await production.upload()
+  return { world, production }
+}
+
+async function forkOf(cluster: OwningCluster): Promise<OwningCluster> {
+  const copy = cluster.clone()
+  await forkTier(copy.context, copy.tier.id)
+  await copy.start().world.run(intervalMs)
+  return copy
+}
+
+const takeOver = ({ context, tier }: OwningCluster, options = {}) =>
+  takeOverTiers(context, tier.id, options)
+const rejectsWrites = (cluster: OwningCluster, topic = 'orders'): boolean =>
+  cluster.brokers.some(each => each.ownership.rollback.rejectsWrites(cluster.log(topic).topicId, 0))
+
+describe('a takeover', () => {
+  test("waits for the lease to expire, by its owner's task interval", async () => {
+    const { world, production } = await start()
+    const drill = await forkOf(production)
+    await expect(takeOver(drill)).rejects.toThrow('--force')
+    await production.brokers[0].ownership.verify()
+    production.isStopped = true
+    await world.run(2 * intervalMs)
+    const impatient = { ...drill.context, config: () => ({ taskIntervalMs: 1 }) }
+    await expect(takeOverTiers(impatient, drill.tier.id)).rejects.toThrow('has not expired')
+    await world.run(3 * intervalMs)
+    expect(await takeOver(drill)).toHaveLength(1)
+  })
+
+  test('announces later uploads and partitions that this cluster lacks', async () => {
+    const { world, production } = await start()
+    const copy = await forkOf(production)
+    await production.uploadSegments(3)
+    await world.bucket.put((await production.upload({ topic: 'idle' })).manifestKey, [])
+    expect((await planTakeover(copy.context))[0].deletions).toEqual([
+      { topic: 'orders', partitions: [0], recordBytes: 3, backupBytes: 0 },
+      { topic: 'idle', partitions: [0], recordBytes: 1, backupBytes: 0 },
+    ])
+  })
+
+  test('deletes nothing while a fork exists, even a stopped one, but ignores later drills', async () => {
+    const { world, production } = await start()
+    const drill = await forkOf(production)
+    await production.uploadSegments(2)
+    await takeOver(drill, { force: true })
+    const forkId = await forkTier(production.context, production.tier.id)
+    await world.run(intervalMs)
+    production.isStopped = true
+    const keys = world.keys()
+    await world.run(120 * intervalMs + twoRoundsMs)
+    expect(world.keys()).toEqual(keys)
+    expect(drill.problems).toContain(forkId)
+    await forkOf(drill)
+    for (const key of world.keys(forkId)) await world.bucket.delete(key)
+    await world.run(twoRoundsMs)
+    expect(world.keys()).toEqual(await drill.liveKeys())
+  })
+})
+
+describe('a cluster that has lost its lease', () => {
+  test('rejects writes after a rollback, but only to partitions with later uploads', async () => {
+    const { world, production } = await start()
+    const snapshot = production.clone()
+    await production.upload()
+    await world.run(3 * intervalMs)
+    production.isStopped = true
+    snapshot.interceptStore(outage)
+    await snapshot.start().world.run(3 * intervalMs)
+    expect(rejectsWrites(snapshot)).toBe(false)
+    snapshot.interceptStore(passThrough)
+    await world.run(twoRoundsMs)
+    expect([rejectsWrites(snapshot), rejectsWrites(snapshot, 'idle')]).toEqual([true, false])
+    expect(snapshot.problems).toContain('1 partition(s) reject writes')
+    await forkTier(snapshot.context, snapshot.tier.id)
+    expect(rejectsWrites(snapshot)).toBe(false)
+  })
+
+  test('keeps accepting writes if a clone displaced it, also after a restart', async () => {
+    const { world, production } = await start()
+    const clone = production.clone().start()
+    production.interceptStore(outage)
+    await clone.upload()
+    await world.run(3 * intervalMs)
+    clone.isStopped = true
+    production.interceptStore(passThrough)
+    await world.run(intervalMs)
+    expect(rejectsWrites(production)).toBe(false)
+    const restarted = production.restart().start()
+    await world.run(intervalMs)
+    expect(restarted.problems).toContain('copy of the same disks')
+    expect(rejectsWrites(restarted)).toBe(false)
+  })
+
+  test('accepts writes once it sees that a clone started while it was down', async () => {
+    const { world, production } = await start()
+    const restarted = production.restart()
+    await production.clone().start().upload()
+    await world.run(3 * intervalMs)
+    await restarted.start().world.run(2 * intervalMs)
+    expect(restarted.problems).toContain('copy of the same disks')
+    expect(rejectsWrites(restarted)).toBe(false)
+  })
+})
+
+test("an outage of the source store does not affect the cluster's own tier", async () => {
+  const source = { get: outage, list: outage }
+  const store = withSourceStore({ own: new MemoryObjectStore(), source }, () => newTier('own'))
+  await store.put('own/a', [])
+  expect((await store.list('own/')).keys).toEqual(['own/a'])
+  expect(await store.get('own/b')).toBeNull()
+  await expect(store.get('old/a')).rejects.toThrow('rsm.config.source.*')
+})
