@@ -385,7 +385,7 @@ export function initialConfigRecords({ image, config }: Cluster): MetadataRecord
   if (image.configs.get('broker:')?.has(key) === true) return []
   const value = effectiveBrokerConfig(image, config.staticBrokerConfig, null, key) ?? '1'
   // Brokers that predate the stored value were imported from Kafka, where each applied its own.
-  // Storing 1 could only lower theirs, and the ELR is safe while no broker's value is below ours.
-  if (image.brokers.size > 0 && Number(value) === 1) return []
+  // The controller does not know theirs, so storing its value could lower them.
+  if (image.brokers.size > 0) return []
   return [{ kind: 'config', resourceType: 'broker', resourceName: '', key, value }]
 }

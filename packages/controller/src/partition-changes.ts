@@ -1,5 +1,5 @@
 import { type BrokerId, noLeader, partitionKey, type TopicId } from '@trimaran/common'
-import { isInOfflineLogDir } from '@trimaran/metadata'
+import { configKey, isInOfflineLogDir } from '@trimaran/metadata'
 import type {
   Image,
   MetadataRecord,
@@ -158,6 +158,14 @@ function nextElr(
       id !== changeOptions.lostReplica,
   )
 }
+
+/**
+ * False in an imported cluster whose brokers each apply their own value. The ELR must not assume a
+ * higher one than the leader's.
+ */
+const isMinIsrStored = ({ configs }: Image, topicName: string): boolean =>
+  configs.get('broker:')?.has('min.insync.replicas') === true ||
+  configs.get(configKey('topic', topicName))?.has('min.insync.replicas') === true
 
 const restrictToAssignment = (
   isr: readonly BrokerId[],
@@ -325,7 +333,7 @@ export function defaultChangeOptions(
   return {
     isActive,
     isOffline: (id, topicId, partition) => isInOfflineLogDir(cluster.image, id, topicId, partition),
-    minInsyncReplicas: config.minInsyncReplicas,
+    minInsyncReplicas: isMinIsrStored(cluster.image, topicName) ? config.minInsyncReplicas : 1,
     unclean: config.uncleanLeaderElectionEnable,
     remoteLogs: cluster.image.tier === null ? undefined : cluster.image.remoteLogs,
     reportedLog: (topicId, partition, brokerId) =>

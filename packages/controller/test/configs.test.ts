@@ -1,5 +1,5 @@
 import { zeroUuid } from '@trimaran/common'
-import type { ControllerRequests } from '@trimaran/metadata'
+import { type ControllerRequests, encodeRecords } from '@trimaran/metadata'
 import { expect, test } from 'vitest'
 import { nameOf, TestCluster } from './harness.ts'
 
@@ -224,4 +224,25 @@ test('min.insync.replicas is one value for the cluster from the first controller
   const end = next.log.nextOffset
   next.activate()
   expect(next.log.nextOffset).toBe(end)
+})
+
+test("an imported cluster keeps its brokers' own min.insync.replicas", async () => {
+  const imported = await TestCluster.of([1, 2, 3])
+  const key = 'min.insync.replicas'
+  const payload = encodeRecords([
+    { kind: 'config', resourceType: 'broker', resourceName: '', key, value: null },
+  ])
+  imported.log.entries.push({ offset: imported.log.nextOffset++, payload })
+  const cluster = new TestCluster({
+    after: imported,
+    config: { staticBrokerConfig: new Map([[key, '2']]) },
+  })
+  cluster.activate()
+  expect(cluster.image.configs.get('broker:')?.get(key)).toBeUndefined()
+  for (const id of [1, 2, 3]) await cluster.start(id)
+  await cluster.topic('orders', [[1, 2, 3]])
+  cluster.kill(2, 3)
+  // The leader's own value may be 1, in which case it commits without the others.
+  const { isr, elr = [] } = cluster.partition('orders', 0)
+  expect([isr, elr]).toEqual([[1], []])
 })

@@ -139,9 +139,8 @@ export function describeSettingChange({
 }
 
 /**
- * Unless Kafka has stored a cluster-wide minimum ISR, each broker applies its own. A Trimaran
- * controller with a value above 1 stores it for all brokers, and one node's import cannot see the
- * other nodes' values.
+ * Unless Kafka has stored a cluster-wide minimum ISR, each broker applies its own. The controller
+ * does not know those values, so it cannot track eligible leader replicas.
  */
 export function checkMinIsr(image: Image, node: NodeSettings): ImportIssue[] {
   const { nodeId, roles } = node
@@ -151,7 +150,7 @@ export function checkMinIsr(image: Image, node: NodeSettings): ImportIssue[] {
   if (isStored || isOnlyBroker || value === '1') return []
   return [
     importWarning(
-      `Kafka has no cluster-wide ${minIsrKey}, and this node has ${value}. A value above 1 on the active controller will override those of all brokers, so configure the brokers' value on every controller.`,
+      `Kafka has no cluster-wide ${minIsrKey}, and this node has ${value}. Each broker keeps its own value. To enable eligible leader replicas after the import, run: trimaran configs alter broker default --set ${minIsrKey}=${value}`,
     ),
   ]
 }

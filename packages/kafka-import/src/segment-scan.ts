@@ -5,7 +5,7 @@ import { ReadOnlyFile } from '@trimaran/dump/read-only-file'
 import { positionOfBatchAfter, scanBatches } from '@trimaran/log/batch-scan'
 import * as names from '@trimaran/log/directory/file-names'
 import { parseEpochs, readSync } from '@trimaran/log/formats'
-import { type PartitionDirectory, segmentPaths } from './partition-directories.ts'
+import { filesToCopy, type PartitionDirectory, segmentPaths } from './partition-directories.ts'
 import { readIfPresent, statOf } from './source.ts'
 
 export interface ScannedSegment {
@@ -13,6 +13,8 @@ export interface ScannedSegment {
   readonly sizeBytes: number
   /** The next segment's base offset, or Infinity for the active segment. */
   readonly endOffset: Offset
+  /** The offset after the last valid batch. */
+  readonly nextOffset: Offset
   readonly maxTimestampMs: number
   readonly latestEpoch: LeaderEpoch
   /** The first invalid batch, with the offset that it should have. */
@@ -29,7 +31,8 @@ type Bounds = Pick<ScannedSegment, 'endOffset' | 'latestEpoch'> & {
 }
 
 const baseOffsetOf = (path: string): Offset =>
-  must(names.parseSegmentFileName(basename(path)), `${path} is not a segment`).baseOffset
+  must(names.parseSegmentFileName(basename(path, names.swapSuffix)), `${path} is not a segment`)
+    .baseOffset
 
 /** `onProgress` receives the number of the partition's bytes that have been read. */
 export function scanSegments(
@@ -40,7 +43,7 @@ export function scanSegments(
   const recoveryPoint = checkpoints.get(names.recoveryPointsFileName) ?? 0
   const epochsFile = readIfPresent(join(directory, names.epochsFileName))
   const epochs = (epochsFile && parseEpochs(epochsFile)) ?? undefined
-  const paths = segmentPaths(directory)
+  const paths = segmentPathsAfterSwaps(directory)
   const scanned: ScannedSegment[] = []
   let scannedBytes = 0
   for (const [index, path] of paths.entries()) {
@@ -59,6 +62,25 @@ export function scanSegments(
     scannedBytes += segment.sizeBytes
   }
   return scanned
+}
+
+/** At startup, each `.swap` file replaces the segments that begin within its valid batches. */
+function segmentPathsAfterSwaps(directory: string): string[] {
+  let paths = segmentPaths(directory)
+  for (const name of filesToCopy(directory)) {
+    const swap = join(directory, name)
+    const base = names.parseSegmentFileName(basename(name, names.swapSuffix))?.baseOffset
+    if (!name.endsWith(names.swapSuffix) || base === undefined || !statOf(swap)) continue
+    const endOffset = paths.map(baseOffsetOf).findLast(each => each > base) ?? Infinity
+    const bounds = { endOffset, latestEpoch: noEpoch, epochs: undefined }
+    const { nextOffset } = scanSegment(swap, bounds, () => {})
+    paths = [
+      ...paths.filter(path => baseOffsetOf(path) < base),
+      swap,
+      ...paths.filter(path => baseOffsetOf(path) >= Math.max(nextOffset, base + 1)),
+    ]
+  }
+  return paths
 }
 
 function scanSegment(
@@ -85,7 +107,7 @@ function scanSegment(
         return true
       }),
     )
-    const segment = { path, sizeBytes, endOffset, maxTimestampMs, latestEpoch }
+    const segment = { path, sizeBytes, endOffset, nextOffset: offset, maxTimestampMs, latestEpoch }
     if (problem === null) return { ...segment, corruption: null }
     const rest = { from: position, to: sizeBytes, minOffset: offset }
     const hasLaterBatches = positionOfBatchAfter(file, rest) !== null

@@ -70,6 +70,19 @@ describe('segment verification', () => {
     expect((await plan()).errors.join()).toContain('(offset 5)')
   })
 
+  test('verifies a .swap segment instead of the segments that it replaces', async () => {
+    const { segment, flip, plan } = createNode()
+    fs.writeFileSync(segment(6), batch(6))
+    const compacted = Buffer.concat([batch(1), batch(5)])
+    fs.writeFileSync(`${segment(0)}.swap`, compacted)
+    for (const base of [0, 3]) flip(base, 30)
+    expect(await plan()).toMatchObject(clean)
+    for (const base of [0, 3]) flip(base, 30)
+    compacted[30] ^= 1
+    fs.writeFileSync(`${segment(0)}.swap`, compacted)
+    expect((await plan()).errors.join()).toMatch(/checksum mismatch in \S+\.swap/)
+  })
+
   test('only warns if another replica is in sync', async () => {
     const { flip, plan } = createNode({ replicas: [1, 2] })
     flip(0, 30)
