@@ -1,5 +1,5 @@
 import type { NodeId } from '@trimaran/common'
-import { compareLogs } from './history-id.ts'
+import { compareLogs, legacyHistoryId } from './history-id.ts'
 import { mustDelayBootstrap } from './history.ts'
 import {
   preVoteDeferralMs,
@@ -125,6 +125,10 @@ export function onPeerLost(q: Quorum, nodeId: NodeId): void {
 export function onPeerReachable(q: Quorum, nodeId: NodeId): void {
   q.unreachable.delete(nodeId)
   q.connected.add(nodeId)
+  // A former voter that was restored from a backup would not look for a leader.
+  const isSharedQuorum = q.peers.length > 0 && (q.history ?? legacyHistoryId) !== legacyHistoryId
+  if (q.role.kind === 'leader' && isSharedQuorum && !q.voters.has(nodeId, null))
+    q.send(nodeId, { kind: 'history', epoch: q.epoch, leaderId: q.nodeId })
   resendTo(q, nodeId)
 }
 

@@ -8,7 +8,7 @@ import {
   haveSameBootstrap,
   legacyHistoryId,
 } from './history-id.ts'
-import type { Message } from './messages.ts'
+import type { CommittedPosition, Message } from './messages.ts'
 import type { Quorum, Withdrawal } from './quorum.ts'
 import { becomeResigned, becomeUnattached } from './transitions.ts'
 
@@ -57,7 +57,12 @@ export function acceptMessage(q: Quorum, from: NodeId, message: Message): boolea
   if (theirs !== '') onPeerHistory(q, from, theirs, message)
   if (q.withdrawal === null && theirs === (q.history ?? '')) {
     q.foreignPeers.delete(from)
-    return true
+    // Voters that were restored from before the addition of others can elect a second leader. They
+    // must withdraw before they respond, because their epoch could depose the real one.
+    const { committed } = message
+    if (committed && q.isVoter && !q.voters.has(from, null) && hasForked(q, committed))
+      withdraw(q, { cause: 'outdatedVoters', peer: from, history: theirs })
+    return q.withdrawal === null
   }
   // Reply only to requests. Otherwise two nodes of different histories would reply to each other
   // forever.
@@ -66,6 +71,15 @@ export function acceptMessage(q: Quorum, from: NodeId, message: Message): boolea
     q.send(from, { kind: 'history', epoch: q.epoch, leaderId: q.liveLeaderId })
   }
   return false
+}
+
+/** True if neither node's committed entries can be a prefix of the other's. */
+function hasForked({ log, committedPosition: ours }: Quorum, theirs: CommittedPosition): boolean {
+  const { endOffset, epoch, incarnationId } = theirs
+  if (epoch > ours.epoch) return endOffset <= ours.endOffset
+  if (endOffset < log.startOffset) return false
+  if (epoch !== log.epochBefore(Math.min(endOffset, ours.endOffset))) return true
+  return incarnationId !== null && (log.incarnationOf(epoch) ?? incarnationId) !== incarnationId
 }
 
 function onPeerHistory(q: Quorum, from: NodeId, peerHistory: HistoryName, message: Message): void {
@@ -158,7 +172,12 @@ function withdraw(q: Quorum, withdrawal: Withdrawal): void {
  */
 export function withdrawToKeepCommitted(q: Quorum, leaderId: NodeId): void {
   const history = q.history ?? legacyHistoryId
-  withdraw(q, { cause: 'committedEntriesLost', peer: leaderId, history })
+  const isUnlisted = q.isVoter && !q.voters.has(leaderId, null)
+  withdraw(q, {
+    cause: isUnlisted ? 'outdatedVoters' : 'committedEntriesLost',
+    peer: leaderId,
+    history,
+  })
 }
 
 /**

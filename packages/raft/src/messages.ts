@@ -38,6 +38,13 @@ export type Message = MessageBody & {
    * belonged to that history.
    */
   readonly isReceiverKnownVoter: boolean
+  /** Set by a voter when it announces itself. Earlier releases omit it. */
+  readonly committed?: CommittedPosition | null
+}
+
+/** The end of a node's committed entries, with the epoch and the leader process of the last one. */
+export interface CommittedPosition extends SnapshotId {
+  readonly incarnationId: Uuid | null
 }
 
 /**
@@ -45,7 +52,10 @@ export type Message = MessageBody & {
  * (KIP-595, KIP-630, KIP-853, KIP-996, KIP-1166).
  */
 export type MessageBody =
-  /** The response to a request from a node with a different history, or none. */
+  /**
+   * The response to a request from a node with a different history, or none. A leader also
+   * sends it to a non-voter that connects.
+   */
   | { readonly kind: 'history'; readonly epoch: QuorumEpoch; readonly leaderId: NodeId | null }
   | {
       readonly kind: 'voteRequest'

@@ -135,6 +135,11 @@ export interface RaftConfig {
    * contact it.
    */
   readonly bootstrapDelayMs: number
+  /**
+   * Delay before the first election if the store is a copy. It may predate the addition of voters,
+   * whose leader then has time to contact this node.
+   */
+  readonly restoreDelayMs?: number
   /** The checkpoint found outside the store at startup, or null if there is none. */
   readonly externalCheckpoint: QuorumCheckpoint | null
   /**

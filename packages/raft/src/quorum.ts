@@ -5,7 +5,7 @@ import { type HistoryName, legacyHistoryId } from './history-id.ts'
 import { type Limits, lostElectionBackoffMs } from './limits.ts'
 import { LogView } from './log-view.ts'
 import { majorityOf } from './majority.ts'
-import type { Entry, Message, MessageBody } from './messages.ts'
+import type { CommittedPosition, Entry, Message, MessageBody } from './messages.ts'
 import type {
   CommittedEntry,
   DurableState,
@@ -23,6 +23,9 @@ import {
   directoryIdAtStartup,
 } from './voters.ts'
 
+/** The messages that can be a voter's first to a node that does not know it. */
+const announcementKinds: readonly Message['kind'][] = ['beginQuorumEpoch', 'voteRequest', 'history']
+
 /** Why a node has withdrawn from the quorum: it takes no part in it until it is restarted. */
 export interface Withdrawal {
   /**
@@ -33,8 +36,10 @@ export interface Withdrawal {
    *   this node's.
    * - `committedEntriesLost`: the peer is the leader of this history, but lacks entries that this
    *   node knows to be committed.
+   * - `outdatedVoters`: the peer is a voter that this node's log does not list, and the two have
+   *   committed different entries.
    */
-  readonly cause: 'otherHistory' | 'aheadOfRecovery' | 'committedEntriesLost'
+  readonly cause: 'otherHistory' | 'aheadOfRecovery' | 'committedEntriesLost' | 'outdatedVoters'
   readonly peer: NodeId
   readonly history: HistoryName
 }
@@ -74,6 +79,8 @@ export class Quorum {
   hasCaughtUp = false
   /** After this time, a majority of the voters may bootstrap the quorum without the rest. */
   bootstrapDeadlineMs = Infinity
+  /** The end of `RaftConfig.restoreDelayMs`. */
+  restoreDeadlineMs = -Infinity
   /** The entries below this offset were committed before the node started. */
   knownCommittedOffset: Offset = 0
   /** The monotonic time of the current step. */
@@ -199,6 +206,12 @@ export class Quorum {
     return { history, epoch: this.#durableEpoch, committedOffset }
   }
 
+  get committedPosition(): CommittedPosition {
+    const endOffset = Math.min(this.committedOffset, this.log.endOffset)
+    const epoch = this.log.epochBefore(endOffset)
+    return { endOffset, epoch, incarnationId: this.log.incarnationOf(epoch) }
+  }
+
   get committedOffset(): Offset {
     return Math.max(this.highWatermark, this.knownCommittedOffset)
   }
@@ -263,7 +276,14 @@ export class Quorum {
   }
 
   #withHistory(to: NodeId, message: MessageBody): Message {
-    return { ...message, history: this.history ?? '', isReceiverKnownVoter: this.hasKnownVoter(to) }
+    const committed =
+      announcementKinds.includes(message.kind) && this.isVoter ? this.committedPosition : null
+    return {
+      ...message,
+      history: this.history ?? '',
+      committed,
+      isReceiverKnownVoter: this.hasKnownVoter(to),
+    }
   }
 
   /** True if the node is a current or lost voter of this history with a known directory id. */

@@ -204,6 +204,7 @@ function start(q: Quorum): void {
     q.append({ epoch: 0, kind: 'voters', payload: encodeVoters({ voters, lost: [] }) })
   }
   q.bootstrapDeadlineMs = q.nowMs + q.limits.bootstrapWaitMs
+  q.restoreDeadlineMs = q.nowMs + (q.config.restoreDelayMs ?? 0)
   const delayMs = isBootstrapping(q) && q.peers.length === 0 ? bootstrapDelayMs : 0
   // A sole voter has no leader to discover and cannot split a vote.
   const isSoleVoter = q.isVoter && q.peers.length === 0 && q.lostPeers.length === 0

@@ -53,6 +53,8 @@ export function becomeProspective(q: Quorum): void {
     becomeUnattached(q)
     return
   }
+  if (q.nowMs < q.restoreDeadlineMs && !q.hasContactedLeader)
+    return becomeUnattached(q, q.restoreDeadlineMs - q.nowMs)
   q.become({
     kind: 'prospective',
     leaderId: q.leaderId,

@@ -334,6 +334,7 @@ export class NodeHost {
         voters,
         bootstrapServers: config.bootstrapServers,
         foundingDelayMs: this.#options.bootstrapDelayMs ?? 0,
+        isMetadataCopied: this.#copyGuard?.isCopied === true,
         endpoints: this.endpoints,
         controllerListenerName: config.interNodePortListenerName ?? '',
         nodeHost: host,
@@ -376,6 +377,7 @@ export class NodeHost {
       () => node.raft.isLoadingSnapshot,
     )
     node.start()
+    this.#copyGuard?.start(clock)
     void offerInitialSecurity(node, initial, logEvent, config.properties)
     for (const stores of [tls, this.#links.authenticator, this.#registry?.stores ?? null])
       if (stores !== null)
@@ -394,7 +396,7 @@ export class NodeHost {
    */
   async shutdown(options: { readonly handOver?: boolean } = {}): Promise<void> {
     this.#readiness?.stop()
-    await this.#node?.shutdown(options)
+    await Promise.all([this.#copyGuard?.guard.advanceGeneration(), this.#node?.shutdown(options)])
     await this.#objectStore?.close()
     await this.#sourceStore?.close()
     await this.#registry?.close()
@@ -406,7 +408,7 @@ export class NodeHost {
     await this.#listener.close()
     this.#links.close()
     this.#stopMetrics()
-    await this.#copyGuard?.flushed()
+    await this.#copyGuard?.close()
     await this.#storage.close()
   }
 
@@ -429,7 +431,7 @@ export class NodeHost {
     ])
     // No write of this node may still be in flight at the next start.
     await this.#node?.diskSettled()
-    await this.#copyGuard?.flushed()
+    await this.#copyGuard?.close()
     await this.#storage.abandon()
   }
 

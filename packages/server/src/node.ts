@@ -433,7 +433,7 @@ export class ClusterNode {
   #createRaft(settings: Settings): RaftDriver {
     const { config, durable, links } = this.#options
     const { store, guarded } = this.#disks.primary
-    const recorded = verifiedCheckpoint(durable, guarded, config, this.#disks.hasOrphanedPartitions)
+    const recorded = verifiedCheckpoint(durable, guarded, config, this.#disks)
     return new RaftDriver({
       config: buildRaftConfig(config, settings, recorded, this.#ports),
       durable,

@@ -39,6 +39,67 @@ async function grownWithOrders() {
   await nodes.createTopic(1, 'orders', 3)
 }
 
+describe('a backup from before voters were added', () => {
+  async function restoreFirstVoter({ elections = 0, isRemoved = false } = {}) {
+    nodes.start(1, [1])
+    await nodes.run(500)
+    nodes.kill(1)
+    const machine = nodes.machine(1)
+    const [store, checkpoint] = [
+      nodes.backupOfStore(1),
+      machine.disk.readFile('logs/.trimaran_quorum'),
+    ]
+    await grownWithOrders()
+    nodes.kill(1)
+    await nodes.run(1500)
+    if (isRemoved)
+      await nodes.ask(2, 'removeRaftVoter', {
+        clusterId: null,
+        nodeId: 1,
+        directoryId: machine.directoryId,
+      })
+    expect(nodes.running.get(2).raft.status.voters).toHaveLength(isRemoved ? 2 : 3)
+    machine.store = store
+    machine.disk.writeFileAtomic('logs/.trimaran_quorum', checkpoint)
+    nodes.onTheWay = (from, to, frame) => (from === 1 || to === 1 ? null : frame)
+    for (let count = 0; count < elections; count++) {
+      if (count > 0) nodes.kill(1)
+      nodes.start(1, [1])
+      await nodes.run(150)
+      expect(nodes.running.get(1).raft.status.leaderId).toBe(1)
+    }
+    nodes.onTheWay = (_from, _to, frame) => frame
+  }
+
+  // The second leader's epoch is below, equal to and above that of the real one.
+  test.each([1, 2, 5].flatMap(elections => [{ elections }, { elections, isRemoved: true }]))(
+    'withdraws on contact, and leaves the quorum alone: %j',
+    async options => {
+      await restoreFirstVoter(options)
+      const { epoch, leaderId } = nodes.running.get(2).raft.status
+      await nodes.run(1500)
+      expect(warningsOf(1)).toContain('predates a change of the voters')
+      for (const id of [2, 3])
+        expect(nodes.running.get(id).raft.status).toMatchObject({
+          epoch,
+          leaderId,
+          withdrawalReason: null,
+        })
+    },
+  )
+
+  test('rejoins without an election if its files are known to be copies', async () => {
+    await restoreFirstVoter()
+    const node = nodes.start(1, [1], { isMetadataCopied: true })
+    await nodes.run(2500)
+    expect([node.hasBeenAdmitted, node.raft.isWithdrawn, nodes.topicsOn(1)]).toEqual([
+      true,
+      false,
+      ['orders'],
+    ])
+  })
+})
+
 function recoverFrom(nodeId) {
   const { store, directoryId } = nodes.machine(nodeId)
   const voter = { nodeId, directoryId, host: `node${nodeId}`, port: 9093 }

@@ -1,4 +1,4 @@
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { allocatePorts } from '../../../test-cluster/support/ports.ts'
 import { loadConfig } from '../../config/src/server-config.ts'
@@ -66,6 +66,17 @@ describe('a restored copy stays apart from its original', slow, () => {
     await copy.logged(/peer is unreachable .*list a running node/)
     await original.start([1], original.voters([1]))
     await expect.poll(problemsOf(original), patiently).toEqual([])
+  })
+
+  test('if it is a snapshot of a running node that has stopped since', async () => {
+    const [original, copy] = await backedUp()
+    await original.start(all, original.voters())
+    await expect.poll(problemsOf(original), patiently).toEqual([])
+    copyFileSync(locationFile(original, 1), locationFile(copy, 1))
+    await original.stop([1])
+    await copy.start([1], original.voters())
+    await original.logged(/link refused .*runs on a copy/)
+    expect(copy.hosts.get(1).node.hasBeenAdmitted).toBe(false)
   })
 
   test.each(['voters', 'bootstrap'])('if its %s setting still names the original', async key => {

@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises'
+import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { HostPort } from '@trimaran/common'
 import { NodeDisk } from '@trimaran/storage/node-disk'
@@ -18,12 +18,21 @@ export async function readLocation(metadataDirectory: string): Promise<LocationR
   try {
     const record = JSON.parse(await readFile(path, 'utf8')) as LocationRecord
     if (!isWellFormed(record)) throw new TypeError('a field is missing or invalid')
-    return record
+    // Earlier releases store no generations.
+    const generations = Array.from(record.lineage.generations ?? [], Number)
+    return { ...record, lineage: { ...record.lineage, generations } }
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return null
     throw new Error(`cannot read ${path}: ${(cause as Error).message}`, { cause })
   }
 }
+
+/** LevelDB never replaces its lock file. Returns undefined if that cannot be read. */
+export const readFileId = (metadataDirectory: string): Promise<string | undefined> =>
+  stat(join(metadataDirectory, 'level', 'LOCK')).then(
+    ({ ino, birthtimeMs }) => `${ino} ${Math.floor(birthtimeMs)}`,
+    () => undefined,
+  )
 
 export function writeLocation(metadataDirectory: string, record: LocationRecord): Promise<void> {
   const content = Buffer.from(`${JSON.stringify(record)}\n`)
@@ -48,5 +57,9 @@ export async function resetStartHistory(metadataDirectory: string, origin: strin
   // The next start reports an unreadable file, and replaces it.
   const record = await readLocation(metadataDirectory).catch(() => null)
   if (record === null) return
-  await writeLocation(metadataDirectory, { ...record, lineage: { ...record.lineage, origin } })
+  await writeLocation(metadataDirectory, {
+    ...record,
+    fileId: undefined,
+    lineage: { ...record.lineage, origin },
+  })
 }

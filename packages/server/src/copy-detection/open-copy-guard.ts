@@ -4,7 +4,7 @@
  * connecting to the original cluster.
  */
 import { hostname } from 'node:os'
-import { type LogEvent, type Random, randomUuid } from '@trimaran/common'
+import { type Clock, type LogEvent, type Random, randomUuid } from '@trimaran/common'
 import type { DurableState } from '@trimaran/raft'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { formatHostPort } from '@trimaran/transport/grpc-transport'
@@ -14,7 +14,7 @@ import {
   isSameAddress,
   type LocationRecord,
 } from '@trimaran/transport/copy-detection/copy-guard'
-import { readLocation, writeLocation } from './location-file.ts'
+import { readFileId, readLocation, writeLocation } from './location-file.ts'
 import type { StartHistory, AddressState } from '@trimaran/transport/copy-detection/messages'
 
 /**
@@ -22,6 +22,8 @@ import type { StartHistory, AddressState } from '@trimaran/transport/copy-detect
  * the handshake message of a rejected peer.
  */
 const startIdsMax = 64
+/** Each advance costs two fsyncs. A copy made this soon before a crash is not detected. */
+const generationIntervalMs = 60_000
 
 interface Start {
   readonly config: ServerConfig
@@ -33,8 +35,11 @@ interface Start {
 
 export interface CopyGuardHandle {
   readonly guard: RestoredCopyGuard
+  /** The metadata log's files were copied since the previous start. */
+  readonly isCopied: boolean
+  start(clock: Clock): void
   /** Resolves when no write of the guard's file is pending. */
-  flushed(): Promise<void>
+  close(): Promise<unknown>
 }
 
 /** Returns null for an in-memory node, whose data cannot be copied. */
@@ -54,17 +59,38 @@ export async function openCopyGuard(
         return false
       },
     )
-  let latest = await buildLocationRecord(start)
-  let writes = Promise.resolve()
+  const [built, fileId] = await Promise.all([
+    buildLocationRecord(start),
+    readFileId(metadataDirectory),
+  ])
+  let latest: LocationRecord = { ...built, fileId }
+  let written: LocationRecord | null = null
+  let writes = Promise.resolve(true)
   const guard = new RestoredCopyGuard(latest, await write(latest), record => {
     latest = record
-    writes = writes.then(async () => {
-      if (record === latest) await write(record)
-    })
+    return (writes = writes.then(isSaved =>
+      written === latest ? isSaved : write((written = latest)),
+    ))
   })
-  return { guard, flushed: () => writes }
+  let cancelTimer: (() => void) | undefined
+  const scheduleAdvance = (clock: Clock): void => {
+    cancelTimer = clock.wakeAt(clock.monotonicMs() + generationIntervalMs, () => {
+      void guard.advanceGeneration()
+      scheduleAdvance(clock)
+    })
+  }
+  return {
+    guard,
+    isCopied: (built.fileId ?? fileId) !== fileId,
+    start: scheduleAdvance,
+    close() {
+      cancelTimer?.()
+      return writes
+    },
+  }
 }
 
+/** The result has the `fileId` of the previous start. */
 async function buildLocationRecord(start: Start): Promise<LocationRecord> {
   const { config, durable, random, logEvent } = start
   const { nodeAdvertised: address, nodeListener: listener } = config
@@ -93,7 +119,7 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
   // Port 0 means a different port at every start.
   if (previous === null || address.port === 0 || !isSameAddress(previous.address, address)) {
     const state = await stateFromMetadata(start, previous, isReadable)
-    return { address, location, state, lineage, peers: [] }
+    return { address, location, state, lineage, peers: [], fileId: previous?.fileId }
   }
   // If this node's host or listener has changed, forget each peer's last known start. The nodes may
   // have been restored from backups of different ages, and must not reject each other as stale.
@@ -101,7 +127,7 @@ async function buildLocationRecord(start: Start): Promise<LocationRecord> {
     previous.location === location ? peer : { ...peer, lastStart: null },
   )
   const state = previous.state === 'relocated' ? 'relocated' : 'settled'
-  return { address, location, state, lineage, peers }
+  return { address, location, state, lineage, peers, fileId: previous.fileId }
 }
 
 /**
@@ -116,6 +142,7 @@ const extendStartHistory = (
   origin,
   startCount: (previous?.startCount ?? 0) + 1,
   startIds: [startId, ...(previous?.startIds ?? [])].slice(0, startIdsMax),
+  generations: [0, ...(previous?.generations ?? [])].slice(0, startIdsMax),
 })
 
 /**

@@ -7,9 +7,11 @@ import {
   readGenerationFile,
 } from '@trimaran/log/generation-file'
 import type { Settings } from '@trimaran/metadata'
+import type { QuorumCheckpoint } from '@trimaran/raft'
 import { quorumCheckpointFileName } from '@trimaran/storage/quorum-checkpoint-name'
 import type { DiskPorts, DiskStack } from './disk-stack.ts'
 import type { ClusterNodeOptions } from './node-options.ts'
+import { parseQuorumCheckpoint } from './quorum-checkpoint.ts'
 import type { SecondaryDisk } from './secondary-disk.ts'
 
 /** Appends within this time share one generation. */
@@ -52,6 +54,7 @@ export class DirectoryGenerations {
   readonly #members: readonly Member[]
   /** The latest generation that is known to be durable in each directory. */
   readonly #durable = new Map<Uuid, number>()
+  readonly #storedCheckpoints: QuorumCheckpoint[] = []
   /** Null until `start`. */
   #quorumCheckpoint: (() => string | null) | null = null
   #cancelAdvance: (() => void) | null = null
@@ -80,6 +83,8 @@ export class DirectoryGenerations {
         ports.logEvent('warn', 'cannot check whether a log directory is outdated', { err: file })
         continue
       }
+      const checkpoint = parseQuorumCheckpoint(file.quorumCheckpoint ?? '')
+      if (checkpoint !== null) this.#storedCheckpoints.push(checkpoint)
       // After a kill or a failed fsync, a directory's own generation may be only in the page cache.
       for (const { id } of [first, ...secondaryLogDirs])
         if (id !== file.directoryId)
@@ -100,6 +105,12 @@ export class DirectoryGenerations {
       const generation = Math.max(own, this.#durable.get(directory.id) ?? 0) + 1
       return { ...directory, generation, isDirty: false, writing: null }
     })
+  }
+
+  /** Reveals an outdated metadata log even if the first directory was replaced. */
+  latestCheckpointOf(history?: string): QuorumCheckpoint | null {
+    const matching = this.#storedCheckpoints.filter(each => each.history === history)
+    return matching.toSorted((a, b) => b.committedOffset - a.committedOffset)[0] ?? null
   }
 
   #acceptOrReject(

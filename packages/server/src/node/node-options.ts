@@ -43,6 +43,8 @@ export interface NodeConfig {
    * belonged to one that has since grown.
    */
   readonly foundingDelayMs?: number
+  /** The metadata log's files are not those that the previous process wrote. */
+  readonly isMetadataCopied?: boolean
   readonly endpoints: readonly Endpoint[]
   /** Requests on this listener are handled by the controller endpoint instead of the broker. */
   readonly controllerListenerName?: string

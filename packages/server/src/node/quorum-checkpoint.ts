@@ -23,6 +23,12 @@ export interface CheckpointLocation {
   readonly directoryId: Uuid
 }
 
+/** The evidence that outlives a node's first log directory. */
+interface OtherDirectories {
+  hasOrphanedPartitions(): boolean
+  readonly generations: { latestCheckpointOf(history?: string): QuorumCheckpoint | null } | null
+}
+
 const checkpointPath = ({ logDirectory }: CheckpointLocation): string =>
   `${logDirectory}/${quorumCheckpointFileName}`
 
@@ -32,14 +38,19 @@ export function readQuorumCheckpoint(
   location: CheckpointLocation,
 ): QuorumCheckpoint | null {
   if (!disk.exists(checkpointPath(location))) return null
+  const text = Buffer.from(disk.readFile(checkpointPath(location))).toString()
+  return parseQuorumCheckpoint(text, location.directoryId)
+}
+
+/** Without `expectedId`, the checkpoint of any directory is accepted. */
+export function parseQuorumCheckpoint(text: string, expectedId?: Uuid): QuorumCheckpoint | null {
   try {
-    const text = Buffer.from(disk.readFile(checkpointPath(location))).toString()
     const { directoryId, history, epoch, committedOffset } = JSON.parse(text) ?? {}
     const isValid =
       typeof history === 'string' &&
       Number.isSafeInteger(epoch) &&
       Number.isSafeInteger(committedOffset)
-    return isValid && directoryId === location.directoryId
+    return isValid && directoryId === (expectedId ?? directoryId)
       ? { history, epoch, committedOffset }
       : null
   } catch (error) {
@@ -57,7 +68,7 @@ export function verifiedCheckpoint(
   { vote, entries, snapshot }: DurableState,
   disk: DiskCalls,
   location: CheckpointLocation,
-  hasPartitionsElsewhere = (): boolean => false,
+  others?: OtherDirectories,
 ): QuorumCheckpoint | null {
   const recorded = readQuorumCheckpoint(disk, location)
   if (recorded === null) {
@@ -66,8 +77,10 @@ export function verifiedCheckpoint(
     const isLost =
       entries.length === 0 &&
       snapshot === null &&
-      (hasPartitions(disk, location.logDirectory) || hasPartitionsElsewhere())
-    return isLost ? { history: null, epoch: 0, committedOffset: 0 } : null
+      (hasPartitions(disk, location.logDirectory) || others?.hasOrphanedPartitions() === true)
+    return isLost
+      ? { history: null, epoch: 0, committedOffset: 0 }
+      : (others?.generations?.latestCheckpointOf(vote.history) ?? null)
   }
   const [stored, checkpointed] = [vote.history, recorded.history]
   if (stored === undefined || checkpointed === null || stored === checkpointed) return recorded

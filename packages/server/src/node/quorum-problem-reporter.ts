@@ -143,6 +143,12 @@ function withdrawalText({ cause, peer, history }: Withdrawal, localHistory: stri
         `Its quorum (history ${localHistory}) was bootstrapped separately from that of node ${peer} (history ${history}), which keeps serving. ` +
         `To join that quorum, stop all nodes of this one, move their data directories away, and start them with controller.quorum.bootstrap.servers.`
       )
+    case 'outdatedVoters':
+      return (
+        `Node ${peer} is a voter that this node's metadata does not list, and has committed different metadata. ` +
+        'This happens after a restore from a backup that predates a change of the voters. ' +
+        'Stop the restored node, copy its data directory if it has accepted writes since, move its metadata directory away and restart it.'
+      )
     case 'aheadOfRecovery':
       return `Node ${peer} is in a quorum that was recovered from a node with less metadata than this one has. ${choice}`
     case 'committedEntriesLost':

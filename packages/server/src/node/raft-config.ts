@@ -3,6 +3,9 @@ import { newestFormatVersion, type Settings } from '@trimaran/metadata'
 import type { HistoryName, QuorumCheckpoint, RaftConfig } from '@trimaran/raft'
 import type { NodeConfig } from './node-options.ts'
 
+/** A running cluster dials each of its members at least once a second. */
+const restoreDelayMs = 1_500
+
 interface Ports {
   readonly clock: Pick<Clock, 'wallMs'>
   readonly random: Random
@@ -31,6 +34,7 @@ export function buildRaftConfig(
     bootstrapHistoryId: newHistoryId(ports),
     // How long a new sole voter waits before it bootstraps a quorum.
     bootstrapDelayMs: config.foundingDelayMs ?? 0,
+    restoreDelayMs: config.isMetadataCopied === true ? restoreDelayMs : 0,
     externalCheckpoint: recorded,
     formatVersion: newestFormatVersion,
     electionTimeoutMs: settings.number('controller.quorum.election.timeout.ms'),

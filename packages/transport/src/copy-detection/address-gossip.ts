@@ -23,6 +23,10 @@ export class AddressGossip {
   constructor(guard: RestoredCopyGuard, repeatHello: RepeatHello) {
     this.#guard = guard
     this.#repeatHello = repeatHello
+    guard.onGenerationAdvanced = () => {
+      for (const { nodeId, copyDetection } of this.#linked.values())
+        if (copyDetection !== null) repeatHello(nodeId, [])
+    }
   }
 
   onHello(hello: Hello): void {

@@ -16,6 +16,7 @@ export interface PeerStart {
   readonly origin: string
   readonly startCount: number
   readonly startId: string
+  readonly generation?: number
 }
 
 export interface KnownPeer extends PeerAddress {
@@ -31,6 +32,8 @@ export interface LocationRecord {
   readonly location: string
   readonly state: AddressState
   readonly lineage: StartHistory
+  /** Identifies the metadata log's files, and differs for a copy of them. */
+  readonly fileId?: string | undefined
   /** Peers whose addresses were confirmed while this node had its current address. */
   readonly peers: readonly KnownPeer[]
 }
@@ -56,9 +59,11 @@ export const unconfirmedAddressText =
  *    configuration still points to the original.
  */
 export class RestoredCopyGuard {
-  readonly #record: LocationRecord
-  readonly #isStartRecorded: boolean
-  readonly #save: (record: LocationRecord) => void
+  onGenerationAdvanced = (): void => {}
+  #record: LocationRecord
+  /** If peers remembered a history that is not on disk, they would mistake this node for a copy. */
+  #durableLineage: StartHistory | null
+  readonly #save: (record: LocationRecord) => Promise<boolean>
   readonly #peers: Map<NodeId, KnownPeer>
   #state: AddressState
   #configured: readonly PeerAddress[] = []
@@ -66,10 +71,10 @@ export class RestoredCopyGuard {
   constructor(
     record: LocationRecord,
     isStartRecorded: boolean,
-    save: (record: LocationRecord) => void,
+    save: (record: LocationRecord) => Promise<boolean>,
   ) {
     this.#record = record
-    this.#isStartRecorded = isStartRecorded
+    this.#durableLineage = isStartRecorded ? record.lineage : null
     this.#save = save
     this.#state = record.state
     this.#peers = new Map(record.peers.map(peer => [peer.nodeId, peer]))
@@ -80,11 +85,19 @@ export class RestoredCopyGuard {
   }
 
   info(linkedPeers: readonly PeerAddress[]): CopyDetectionInfo {
-    const { location, lineage } = this.#record
-    // If peers remembered a start that is not on disk, they would later mistake this node for a
-    // copy.
-    const recorded = this.#isStartRecorded ? lineage : null
-    return { state: this.#state, location, lineage: recorded, linkedPeers }
+    const { location } = this.#record
+    return { state: this.#state, location, lineage: this.#durableLineage, linkedPeers }
+  }
+
+  /** Makes the connected peers reject the copies that were made before this call. */
+  async advanceGeneration(): Promise<void> {
+    if (this.#peers.size === 0) return
+    const [current = 0, ...earlier] = this.#record.lineage.generations
+    const lineage = { ...this.#record.lineage, generations: [current + 1, ...earlier] }
+    this.#record = { ...this.#record, lineage }
+    if (!(await this.#persist())) return
+    this.#durableLineage = lineage
+    this.onGenerationAdvanced()
   }
 
   setConfiguredVoters(voters: readonly PeerAddress[]): void {
@@ -108,7 +121,7 @@ export class RestoredCopyGuard {
     if (location === last.location || !hasDiverged(lineage, last)) return null
     return (
       `node ${nodeId} at ${location} ${restoredCopyText} of node ${nodeId} at ` +
-      `${last.location}, which has started since the copy was made. To run the copy as a ` +
+      `${last.location}, which has run since the copy was made. To run the copy as a ` +
       'separate cluster, list only its own nodes in controller.quorum.voters or ' +
       `controller.quorum.bootstrap.servers. To replace node ${nodeId} with it, stop both, move ` +
       'the metadata directory of the copy (quorum) away, and start the copy again'
@@ -131,7 +144,7 @@ export class RestoredCopyGuard {
       port,
       lastStart: latestStart(copyDetection),
     })
-    if (hasChanged || this.#state !== before) this.#persist()
+    if (hasChanged || this.#state !== before) void this.#persist()
   }
 
   /** Records addresses at which nodes of this cluster are currently running. */
@@ -144,7 +157,7 @@ export class RestoredCopyGuard {
         lastStart: this.#peers.get(nodeId)?.lastStart ?? null,
       }),
     )
-    if (changed.length > 0) this.#persist()
+    if (changed.length > 0) void this.#persist()
   }
 
   #upsertPeer(peer: KnownPeer): boolean {
@@ -157,23 +170,33 @@ export class RestoredCopyGuard {
     return existing.lastStart?.startId !== peer.lastStart?.startId
   }
 
-  #persist(): void {
-    this.#save({ ...this.#record, state: this.#state, peers: [...this.#peers.values()] })
+  #persist(): Promise<boolean> {
+    return this.#save({ ...this.#record, state: this.#state, peers: [...this.#peers.values()] })
   }
 }
 
 function latestStart(info: CopyDetectionInfo | null): PeerStart | null {
   if (info === null || info.lineage === null) return null
-  const { origin, startCount, startIds } = info.lineage
-  return { location: info.location, origin, startCount, startId: startIds[0] ?? '' }
+  const { origin, startCount, startIds, generations } = info.lineage
+  return {
+    location: info.location,
+    origin,
+    startCount,
+    startId: startIds[0] ?? '',
+    generation: generations[0] ?? 0,
+  }
 }
 
 /**
  * True if the start history contradicts the peer's last known start. A start that is too old to be
  * listed proves nothing, and neither does a history from a new metadata directory.
  */
-function hasDiverged({ origin, startCount, startIds }: StartHistory, last: PeerStart): boolean {
+function hasDiverged(
+  { origin, startCount, startIds, generations }: StartHistory,
+  last: PeerStart,
+): boolean {
   if (origin !== last.origin) return false
   const age = startCount - last.startCount
+  if ((generations[age] ?? Infinity) < (last.generation ?? 0)) return true
   return age < 0 || (age < startIds.length && startIds[age] !== last.startId)
 }

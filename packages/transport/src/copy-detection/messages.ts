@@ -5,6 +5,7 @@
 import type { NodeId } from '@trimaran/common'
 import {
   int,
+  ints,
   list,
   message,
   type MessageOf,
@@ -36,6 +37,11 @@ const lineage = {
   startCount: int(2),
   /** Random ids of the latest starts, newest first. */
   startIds: texts<string>(3),
+  /**
+   * For each of those starts, a counter that advanced while the process ran. It reveals a snapshot
+   * of a running node. The starts of earlier releases have none.
+   */
+  generations: ints<number>(4),
 }
 export type StartHistory = MessageOf<typeof lineage>
 

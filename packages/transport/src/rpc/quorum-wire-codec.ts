@@ -26,6 +26,8 @@ const entry: FieldsOf<Entry> = {
   payload: bytes(3),
 }
 
+const committed = nullable(message(13, { ...snapshotId, incarnationId: nullable(text(3)) }))
+
 const address = { host: text(1), port: int(2) }
 
 /** The protobuf fields of each Raft message. `MessageBody` in the raft package documents them. */
@@ -118,7 +120,12 @@ export const quorumMessages = Object.fromEntries(
     kind,
     {
       number,
-      fields: { ...fields, isReceiverKnownVoter: bool(14), history: nullable(text(15)) } as Fields,
+      fields: {
+        ...fields,
+        committed,
+        isReceiverKnownVoter: bool(14),
+        history: nullable(text(15)),
+      } as Fields,
     },
   ]),
 ) as Record<Kind, { readonly number: number; readonly fields: Fields }>
