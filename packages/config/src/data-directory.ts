@@ -9,6 +9,7 @@ import type { BlockingFs } from '@trimaran/storage/blocking-fs'
 import { diskError } from '@trimaran/storage/disk-errors'
 import { NodeDisk } from '@trimaran/storage/node-disk'
 import { TimedFs } from '@trimaran/storage/timed-fs'
+import { defaultLogDirTimeoutMs } from './log-dirs.ts'
 import { parseProperties } from './properties-file.ts'
 
 export interface DirectoryIdentity {
@@ -172,7 +173,7 @@ export function checkPrimaryDirectory(config: {
   readonly replacedLogDirIds: readonly Uuid[]
   readonly logDirTimeoutMs?: number
 }): string | null {
-  const { replacedLogDirIds: replacedIds, logDirTimeoutMs = Infinity } = config
+  const { replacedLogDirIds: replacedIds, logDirTimeoutMs = defaultLogDirTimeoutMs } = config
   const [first = '', ...others] = config.logDirs
   const primary = storedIdentity(first)
   let clusterId = null

@@ -1,5 +1,6 @@
 import { realpathSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
+import { ClusterError } from '@trimaran/common'
 import { TimedFs } from '@trimaran/storage/timed-fs'
 import { splitList } from './listeners.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
@@ -9,6 +10,27 @@ import { badConfig, type ConfigNotice } from './notices.ts'
  * memory and file descriptors.
  */
 export const logDirCountMax = 32
+
+/** The default of `replica.lag.time.max.ms`, for callers without a node's configuration. */
+export const defaultLogDirTimeoutMs = 30_000
+
+/**
+ * Call this before work on a directory that has no timeout of its own.
+ * @throws ClusterError DISK_FAILED if the directory is hung
+ */
+export function rejectHungDirectory(path: string, timeoutMs = defaultLogDirTimeoutMs): void {
+  const { calls } = new TimedFs(resolve(path), timeoutMs)
+  try {
+    calls.statSync(path)
+    calls.readdirSync(path)
+    calls.readFileSync(join(path, 'meta.properties'))
+  } catch (cause) {
+    const { code, message } = cause as NodeJS.ErrnoException
+    // The work itself reports any other error.
+    if (code === 'ETIMEDOUT')
+      throw new ClusterError('DISK_FAILED', `${message}; repair or unmount its volume`, { cause })
+  }
+}
 
 /** Resolves the symbolic links in the part of the path that can be read. */
 export function canonicalPath(path: string, timeoutMs = Infinity): string {
@@ -24,22 +46,21 @@ export function canonicalPath(path: string, timeoutMs = Infinity): string {
 }
 
 /**
- * Returns the absolute paths of `log.dirs`. As in Kafka, a repeated entry counts once. The timeout
- * applies to the directories after the first.
- * @throws ClusterError BAD_CONFIG if two directories overlap
+ * Returns the absolute paths of `log.dirs`. As in Kafka, a repeated entry counts once.
+ * @throws ClusterError BAD_CONFIG if two directories overlap, or DISK_FAILED if the first of
+ * several is hung
  */
 export function resolveLogDirs(
   entries: readonly string[],
   metadataDirectory: string,
-  timeoutMs = Infinity,
+  timeoutMs = defaultLogDirTimeoutMs,
 ): string[] {
   const paths = [...new Set(entries.map(entry => resolve(entry)))]
   if (paths.length === 1) return paths
   if (paths.length > logDirCountMax)
     throw badConfig(`log.dirs lists ${paths.length} directories; list at most ${logDirCountMax}`)
-  const prefixes = paths.map((path, index) =>
-    join(canonicalPath(path, index > 0 ? timeoutMs : Infinity), sep),
-  )
+  for (const path of [...paths.slice(0, 1), metadataDirectory]) rejectHungDirectory(path, timeoutMs)
+  const prefixes = paths.map(path => join(canonicalPath(path, timeoutMs), sep))
   const metadata = join(canonicalPath(resolve(metadataDirectory)), sep)
   for (const [index, prefix] of prefixes.entries()) {
     const nestedIndex = prefixes.findIndex(

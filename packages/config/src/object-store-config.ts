@@ -5,7 +5,7 @@ import { type ConfigDef, parseConfigValue, parseTable, Settings } from '@trimara
 import { memoryBudgets } from '@trimaran/runtime/memory-budgets'
 import { findClosestMatch, objectStoreKeyPrefix } from './known-keys.ts'
 import { isLoopbackHost } from './listeners.ts'
-import { canonicalPath } from './log-dirs.ts'
+import { canonicalPath, defaultLogDirTimeoutMs } from './log-dirs.ts'
 import type { MergedSources } from './merge-sources.ts'
 import { badConfig, type ConfigNotice } from './notices.ts'
 
@@ -276,7 +276,8 @@ function readObjectStoreConfig(
       `set either ${keys.keyOf('storage.s3.bucket.name')} or ${keys.keyOf('storage.root')}` +
         (backend === undefined ? '' : `, whichever ${backend} uses`),
     )
-  const asPrefix = (path: string): string => join(canonicalPath(resolve(path)), sep)
+  const asPrefix = (path: string): string =>
+    join(canonicalPath(resolve(path), defaultLogDirTimeoutMs), sep)
   if (logDirs.some(logDir => asPrefix(root).startsWith(asPrefix(logDir))))
     throw keys.invalid('storage.root', 'must be outside log.dirs')
   return { kind: 'directory', root: resolve(root), prefix }

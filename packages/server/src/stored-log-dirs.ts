@@ -7,6 +7,7 @@ import {
   storedIdentity,
   storedSecondaryIds,
 } from '@trimaran/config/data-directory'
+import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { placementFileName } from '@trimaran/log'
 import { parsePlacementFile, type PlacementFile } from '@trimaran/log/placement-file'
@@ -46,12 +47,14 @@ export function recordedSecondaryPaths(directory: string): string[] {
 /**
  * Returns the readable secondary directories among `logDirs`, and those that the node still expects
  * but that are unmounted, unreadable or not listed.
- * @throws ClusterError WRONG_DIRECTORY if a directory belongs to another node
+ * @throws ClusterError WRONG_DIRECTORY if a directory belongs to another node, or DISK_FAILED if
+ * one is hung
  */
 export function findSecondaryLogDirs({ logDirs, replacedLogDirIds }: LogDirConfig) {
   const [first = '', ...others] = logDirs
   const primary = storedIdentity(first)
   const present = others.flatMap(path => {
+    rejectHungDirectory(path)
     const stored = readSecondaryIdentity(path, primary, { replacedIds: replacedLogDirIds })
     return stored === null || stored instanceof ClusterError ? [] : { id: stored.directoryId, path }
   })

@@ -24,13 +24,18 @@ function read(fd, length, position) {
   const bytes = Buffer.allocUnsafeSlow(length)
   return bytes.subarray(0, fs.readSync(fd, bytes, 0, length, position))
 }
+function watch(sliceCount, message) {
+  while (Atomics.load(state, 1) === ${busy})
+    if (Atomics.wait(state, 1, ${busy}, ${waitSliceMs}) === 'timed-out' && --sliceCount <= 0)
+      try { fs.writeSync(2, message) } finally { process.kill(process.pid, 'SIGKILL') }
+}
 for (;;) {
   Atomics.store(state, 0, ${idle})
   Atomics.notify(state, 0)
   while (Atomics.load(state, 0) === ${idle}) Atomics.wait(state, 0, ${idle})
   const [name, args] = receiveMessageOnPort(port).message
   try {
-    const value = name === 'read' ? read(...args) : fs[name](...args)
+    const value = ({ read, watch }[name] ?? fs[name])(...args)
     port.postMessage({ value }, name === 'read' ? [value.buffer] : [])
   } catch (error) {
     port.postMessage({ error: { ...error, message: error.message } })
@@ -43,7 +48,8 @@ interface Reply {
 }
 
 class FsThread {
-  readonly #state = new Int32Array(new SharedArrayBuffer(4)).fill(busy)
+  /** The states of the worker, and of a call that it watches. */
+  readonly #state = new Int32Array(new SharedArrayBuffer(8)).fill(busy)
   readonly #channel = new MessageChannel()
   readonly #worker: Worker
 
@@ -76,11 +82,32 @@ class FsThread {
 
   /** Returns null after the timeout. */
   call(name: string, args: readonly unknown[], timeoutMs: number): Reply | null {
-    const port = this.#channel.port1
-    port.postMessage([name, args], [])
+    this.#post(name, args)
+    return this.#receive(timeoutMs)
+  }
+
+  /** Runs `work` on this thread. After the timeout, prints `message` and ends the process. */
+  watch(work: () => unknown, timeoutMs: number, message: string): unknown {
+    Atomics.store(this.#state, 1, busy)
+    this.#post('watch', [timeoutMs / waitSliceMs, message])
+    try {
+      return work()
+    } finally {
+      Atomics.store(this.#state, 1, idle)
+      Atomics.notify(this.#state, 1)
+      this.#receive(Infinity)
+    }
+  }
+
+  #post(name: string, args: readonly unknown[]): void {
+    this.#channel.port1.postMessage([name, args], [])
     Atomics.store(this.#state, 0, busy)
     Atomics.notify(this.#state, 0)
-    return this.waitUntilIdle(timeoutMs) ? (receiveMessageOnPort(port)?.message as Reply) : null
+  }
+
+  #receive(timeoutMs: number): Reply | null {
+    if (!this.waitUntilIdle(timeoutMs)) return null
+    return receiveMessageOnPort(this.#channel.port1)?.message as Reply
   }
 
   stop(): void {
@@ -88,28 +115,33 @@ class FsThread {
   }
 }
 
-/** Other runtimes do not promise that their workers share file descriptors. */
-let canStartThread = !('bun' in process.versions || 'deno' in process.versions)
+/** Each of Deno's workers has its own file descriptors. */
+const areDescriptorsShared = !('deno' in process.versions)
 let current: FsThread | null = null
 /** The threads that timed out, by directory, so that later steps do not wait for it again. */
 const abandoned = new Map<string, FsThread>()
 
-/** Returns null if no thread is available. Calls then have no timeout. */
-function currentThread(): FsThread | null {
-  if (current !== null || !canStartThread) return current
+/** Returns null if no thread can be started now. */
+function currentThread(directory: string): FsThread | null {
+  if (current !== null) return current
   try {
     const thread = new FsThread()
     setTimeout(() => {
       if (current === thread) current = null
-      if (!thread.isBusy) thread.stop()
+      if (![...abandoned.values()].includes(thread)) thread.stop()
     }, threadLifetimeMs).unref()
     if (!thread.waitUntilIdle(threadStartTimeoutMs)) throw new Error('the thread did not start')
     return (current = thread)
   } catch (error) {
-    canStartThread = false
-    process.emitWarning(`a hung log directory can block startup: ${(error as Error).message}`)
+    process.emitWarning(`a hang of ${directory} can block startup: ${(error as Error).message}`)
     return null
   }
+}
+
+/** Node waits for its workers before it exits, which a hung call would make it do forever. */
+function killIfBlocked(): void {
+  if ([...abandoned.values()].some(thread => !thread.waitUntilIdle(waitSliceMs)))
+    process.kill(process.pid, 'SIGKILL')
 }
 
 /** The calls on one directory. After one has timed out, all fail with ETIMEDOUT. */
@@ -119,6 +151,8 @@ export class TimedFs {
   readonly #timeoutMs: number
   #hasTimedOut: boolean
   #isEnabled: boolean
+  /** False once a thread has failed to start. The next instance tries again. */
+  #hasThread = true
 
   /** With an infinite timeout, the calls are made directly. */
   constructor(directory: string, timeoutMs: number) {
@@ -155,8 +189,16 @@ export class TimedFs {
 
   #call(name: keyof BlockingFs, args: unknown[]): unknown {
     this.#throwIfTimedOut()
-    const thread = currentThread()
-    if (thread === null) return Reflect.apply(fs[name], fs, args)
+    const thread = this.#hasThread ? currentThread(this.#directory) : null
+    const callDirectly = (): unknown => Reflect.apply(fs[name], fs, args)
+    this.#hasThread = thread !== null
+    if (thread === null) return callDirectly()
+    if (!areDescriptorsShared && (name === 'openSync' || typeof args[0] === 'number'))
+      return thread.watch(
+        callDirectly,
+        this.#timeoutMs,
+        `${this.#timeoutMessage}; repair the volume, or remove it from log.dirs\n`,
+      )
     if (name === 'readSync') {
       const [fd, into, offset, length, position] = args as Parameters<BlockingFs['readSync']>
       const bytes = this.#send(thread, 'read', [fd, length, position]) as Uint8Array
@@ -174,6 +216,7 @@ export class TimedFs {
     const reply = thread.call(name, args, this.#timeoutMs)
     if (reply === null) {
       current = null
+      if (abandoned.size === 0) process.once('exit', killIfBlocked)
       abandoned.set(this.#directory, thread)
       this.#hasTimedOut = true
       throw this.#timeoutError()
@@ -186,10 +229,14 @@ export class TimedFs {
     if (this.#hasTimedOut) throw this.#timeoutError()
   }
 
-  #timeoutError(): Error {
-    const message =
+  get #timeoutMessage(): string {
+    return (
       `${this.#directory} is hung: a call did not return within ${this.#timeoutMs} ms ` +
       '(replica.lag.time.max.ms)'
-    return Object.assign(new Error(message), { code: 'ETIMEDOUT' })
+    )
+  }
+
+  #timeoutError(): Error {
+    return Object.assign(new Error(this.#timeoutMessage), { code: 'ETIMEDOUT' })
   }
 }

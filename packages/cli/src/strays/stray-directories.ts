@@ -19,6 +19,7 @@ import {
   strayMetadataFileName,
 } from '@trimaran/log/formats'
 import { withReadErrors } from '@trimaran/dump/read-only-file'
+import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import { recordedSecondaryPaths } from '@trimaran/server/stored-log-dirs'
 import { printWarning } from '@trimaran/terminal/output'
 import { requireLocalNodes } from '../find-cluster.ts'
@@ -111,6 +112,7 @@ export function straysOfNode(nodePath: string): StrayDirectory[] {
 }
 
 function straysAt(path: string): StrayDirectory[] {
+  rejectHungDirectory(path)
   if (!withReadErrors(path, () => statSync(path)).isDirectory())
     throw new UsageError(`${path} is a file. Specify a *-stray directory or a data directory.`)
   if (parseStrayName(basename(resolve(path))) !== null) return readStray(path, true)

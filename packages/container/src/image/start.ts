@@ -2,6 +2,7 @@
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
+import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { UsageError, parseOverrides } from '@trimaran/common/tool'
 import { registerRunningNode } from '@trimaran/kafka-scripts/server/start'
@@ -50,6 +51,9 @@ export async function startContainer(
   const notices = [...config.notices]
   const storeNotices = isRoot
     ? await withCachedStores(stores, () => {
+        // The switch of user waits for every thread, so it cannot leave one behind on a hung disk.
+        for (const path of config.logDirs.slice(1))
+          rejectHungDirectory(path, config.logDirTimeoutMs)
         notices.push(...dropPrivileges(directories, config.logDirs.slice(1)))
       })
     : []

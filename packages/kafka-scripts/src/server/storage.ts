@@ -8,7 +8,7 @@ import {
   formatOrVerifySecondaryDirectory,
   storeSecondaryIds,
 } from '@trimaran/config/data-directory'
-import { resolveLogDirs } from '@trimaran/config/log-dirs'
+import { rejectHungDirectory, resolveLogDirs } from '@trimaran/config/log-dirs'
 import { findSecondaryLogDirs, missingLogDirText } from '@trimaran/server/stored-log-dirs'
 import { saveCredentials, parseCredential } from '@trimaran/config/initial-users'
 import { parseProperties } from '@trimaran/config/properties-file'
@@ -91,6 +91,7 @@ function readLogDirs(settings: ReadonlyMap<string, string>) {
   const [first] = entries
   if (first === undefined) throw new CliError('log.dirs is empty. Set it to the data directory.')
   const logDirs = resolveLogDirs(entries, settings.get('metadata.log.dir') ?? first)
+  for (const path of logDirs) rejectHungDirectory(path)
   const directories = logDirs.map(path => entries.find(entry => resolve(entry) === path) ?? path)
   const replacedLogDirIds =
     settings

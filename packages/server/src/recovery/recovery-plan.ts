@@ -20,6 +20,7 @@ import {
   type DirectoryIdentity,
   storedIdentity,
 } from '@trimaran/config/data-directory'
+import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import type { ServerConfig } from '@trimaran/config/server-config'
 import { readQuorumCheckpoint } from '../node/quorum-checkpoint.ts'
 import { newHistoryId } from '../node/raft-config.ts'
@@ -82,12 +83,7 @@ export async function planRecovery(
   from?: string,
 ): Promise<RecoveryPlan> {
   const { dataDirectory } = nodeConfig
-  const identity = storedIdentity(dataDirectory)
-  if (identity === null) {
-    throw wrongDirectory(
-      `${dataDirectory} is not the data directory of a node: it has no meta.properties`,
-    )
-  }
+  const identity = requireIdentity(nodeConfig)
   const { paths, present, missingLogDirs } = findLogDirs(nodeConfig)
   const source =
     from === undefined ? nodeConfig.metadataDirectory : findMetadataStore(from, identity)
@@ -157,6 +153,15 @@ function offsetKnownTo(directory: { id: string; path: string }, history: string 
   if (file instanceof ClusterError || file.quorumCheckpoint === null) return 0
   const checkpoint = JSON.parse(file.quorumCheckpoint) as QuorumCheckpoint
   return checkpoint.history === history ? checkpoint.committedOffset : 0
+}
+
+function requireIdentity({ dataDirectory, metadataDirectory }: RecoveryNodeConfig) {
+  for (const path of [dataDirectory, metadataDirectory]) rejectHungDirectory(path)
+  const identity = storedIdentity(dataDirectory)
+  if (identity !== null) return identity
+  throw wrongDirectory(
+    `${dataDirectory} is not the data directory of a node: it has no meta.properties`,
+  )
 }
 
 const areRelated = (a: string, b: string): boolean =>
