@@ -9,6 +9,7 @@ import type { Ballast } from '../ballast.ts'
 import { diskError, isOutOfSpace } from '../disk-errors.ts'
 import { hasFreeSpace } from '../free-space-probe.ts'
 import { loadLevel } from './load-level.ts'
+import { replacementDirectoryName } from './replacement-name.ts'
 import { DurableMarker } from './durable-marker.ts'
 import {
   corruptionError,
@@ -83,7 +84,7 @@ export class LevelQuorumStore implements QuorumStore {
     const Level = await loadLevel()
     const markerPath = join(directory, 'last-durable')
     mkdirSync(directory, { recursive: true })
-    if (existsSync(join(directory, 'replacing')))
+    if (existsSync(join(directory, replacementDirectoryName)))
       (await import('./store-replacement.ts')).finishReplacement(directory, String(Date.now()))
     const durableSequence = DurableMarker.read(markerPath)
     const db: Database = new Level(join(directory, 'level'), { valueEncoding: 'buffer' })

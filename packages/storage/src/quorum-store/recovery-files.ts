@@ -11,6 +11,7 @@ import type { DurableState, Entry, QuorumWrite, Snapshot } from '@trimaran/raft'
 import type { LeaderEpoch, TopicId } from '@trimaran/common'
 import { chownContents } from '../chown-contents.ts'
 import { syncDirectoryAt } from '../sync-directory.ts'
+import { replacementDirectoryName } from './replacement-name.ts'
 import { LevelQuorumStore } from './level-quorum-store.ts'
 import { emptyStoredState } from './quorum-log-codec.ts'
 import { readQuorum } from './quorum-reader.ts'
@@ -42,7 +43,7 @@ export async function readStore(directory: string): Promise<ReadableStoreContent
   let logStartOffset: Offset = 0
   const entries: Entry[] = []
   let problem: string | null = null
-  const staged = join(directory, 'replacing', 'new')
+  const staged = join(directory, replacementDirectoryName, 'new')
   const source = fs.existsSync(join(staged, 'level')) ? staged : directory
   try {
     for await (const item of readQuorum(source)) {
@@ -103,7 +104,7 @@ export async function replaceStore(
   syncDirectoryAt(join(stagingDirectory, 'new'))
   syncDirectoryAt(stagingDirectory)
   // This rename commits the replacement.
-  fs.renameSync(stagingDirectory, join(directory, 'replacing'))
+  fs.renameSync(stagingDirectory, join(directory, replacementDirectoryName))
   syncDirectoryAt(directory)
   return finishReplacement(directory, suffix)
 }
@@ -111,7 +112,10 @@ export async function replaceStore(
 /** LevelDB's lock shows whether a node is running. A corrupt store cannot be in use. */
 async function requireUnused(directory: string): Promise<void> {
   // Opening also finishes an interrupted replacement.
-  if (!['level/CURRENT', 'replacing'].some(name => fs.existsSync(join(directory, name)))) return
+  if (
+    !['level/CURRENT', replacementDirectoryName].some(name => fs.existsSync(join(directory, name)))
+  )
+    return
   try {
     await (await LevelQuorumStore.open({ directory, onFailure: () => {} })).close()
   } catch (error) {

@@ -6,13 +6,14 @@ import * as fs from 'node:fs'
 import { join } from 'node:path'
 import { ClusterError } from '@trimaran/common'
 import { syncDirectoryAt } from '../sync-directory.ts'
+import { replacementDirectoryName } from './replacement-name.ts'
 
 /** The entries of a metadata directory: the LevelDB database and its `DurableMarker`. */
 export const quorumStoreFileNames = ['level', 'last-durable']
 
 /** Returns the directory to which the old store was moved, or null if there was none. */
 export function finishReplacement(directory: string, suffix: string): string | null {
-  const work = join(directory, 'replacing')
+  const work = join(directory, replacementDirectoryName)
   const staged = join(work, 'new')
   // Root may run this in a directory in which the node's user could have placed a link.
   for (const path of [work, staged]) {
