@@ -37,7 +37,7 @@ export class Device {
   readonly observers = new Set<(operation: DiskOperation, path: string) => void>()
   /** This is called before every operation. An error code makes the operation fail. */
   fails: SimDisk['fault'] = noFault
-  /** True once restored or wiped. If any other disk is reported as outdated, the run fails. */
+  /** True from a restore or wipe until it has caught up. No other disk may be called outdated. */
   mayBeOutdated = false
   /** `path` is where the disk was mounted at the time. */
   backup: { readonly logs: SimDisk; readonly path: string } | null = null

@@ -17,7 +17,13 @@ interface ReplicaHooks {
  * and starts the service that moves replicas between directories.
  */
 export function connectLogDirs(
-  { clock, timers, table, config }: Services<'clock' | 'config' | 'table' | 'timers'>,
+  {
+    brokerId,
+    clock,
+    timers,
+    table,
+    config,
+  }: Services<'brokerId' | 'clock' | 'config' | 'table' | 'timers'>,
   logDirs: LogDirs,
   { flusher, refetch, resumeServing, stopServing }: ReplicaHooks,
 ): void {
@@ -28,16 +34,17 @@ export function connectLogDirs(
     }),
   )
   const hosted = (log: PartitionLog): Partition | undefined => table.get(log.topicId, log.partition)
+  const needsRepair = (log: PartitionLog): boolean =>
+    (hosted(log)?.health.kind ?? 'healthy') !== 'healthy' || logDirs.lossOf(log) !== undefined
   logDirs.moves.start({
     bytesPerSecond: () => config.rates?.(table.image).logDirMoves ?? Infinity,
-    highWatermarkOf: log => {
-      const partition = hosted(log)
-      if (partition?.health.kind !== 'healthy' || logDirs.lossOf(log)) return null
-      return partition.highWatermark
+    highWatermarkOf: log => (needsRepair(log) ? null : (hosted(log)?.highWatermark ?? null)),
+    needsRepair,
+    hasFailedOver: (topicId, partition) => {
+      const state = partitionOf(table.image, topicId, partition)
+      if (state === undefined || table.get(topicId, partition) !== undefined) return false
+      return state.leader === noLeader || !state.isr.includes(brokerId)
     },
-    isLeaderless: (topicId, partition) =>
-      table.get(topicId, partition) === undefined &&
-      partitionOf(table.image, topicId, partition)?.leader === noLeader,
     onReverted: resumeServing,
     onRelocated: log => {
       const partition = hosted(log)

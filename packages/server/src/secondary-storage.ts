@@ -11,6 +11,7 @@ import {
   storeSecondaryIds,
 } from '@trimaran/config/data-directory'
 import { placementFileName } from '@trimaran/log'
+import { findOutdatedDirectories } from '@trimaran/log/generation-file'
 import {
   formatPlacementFile,
   parsePlacementFile,
@@ -175,6 +176,14 @@ function identifyAll({
   })
 }
 
+function isOutdated(
+  directory: { readonly id: Uuid; readonly path: string; readonly disk: NodeDisk },
+  { primary, primaryPath, createDisk }: Options,
+): boolean {
+  const first = { id: primary.directoryId, path: primaryPath, disk: createDisk(primaryPath) }
+  return findOutdatedDirectories([first, directory]).some(({ id }) => id === directory.id)
+}
+
 /**
  * Opens one directory. If its volume is full, the ballast (a file that reserves space) is shrunk.
  */
@@ -183,7 +192,7 @@ async function open(
   knownId: Uuid | null,
   options: Options,
 ): Promise<SecondaryLogDir> {
-  const { primary, primaryPath, random, replacedIds, logEvent } = options
+  const { primary, primaryPath, random, logEvent } = options
   const timed = new TimedFs(path, options.timeoutMs)
   const { calls } = timed
   const ballast = new BallastFile(path, calls)
@@ -191,6 +200,11 @@ async function open(
     while (!(await timed.race(() => hasFreeSpace(path)))) if (!ballast.release()) break
     await timed.race(() => options.lock(path))
     const { dev } = calls.statSync(path)
+    const disk = options.createDisk(path, calls)
+    // A new id would erase the evidence by which the node rejects an outdated copy.
+    const replacedIds = options.replacedIds.filter(
+      id => id !== knownId || !isOutdated({ id, path, disk }, options),
+    )
     const id = formatOrVerifySecondaryDirectory(path, primary, random, { replacedIds, calls })
     if (knownId === null) logEvent('info', 'log directory added', { path, id })
     else if (id !== knownId)
@@ -202,7 +216,7 @@ async function open(
     return {
       id,
       path,
-      disk: options.createDisk(path, calls),
+      disk,
       ballast,
       probePath: join(path, identityFile),
       device: dev === statSync(primaryPath).dev ? 'primary' : dev,

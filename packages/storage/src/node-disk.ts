@@ -1,6 +1,6 @@
 import * as fs from 'node:fs'
 import { statfs } from 'node:fs/promises'
-import { dirname, isAbsolute, join } from 'node:path'
+import { basename, dirname, isAbsolute, join } from 'node:path'
 import { promisify } from 'node:util'
 import { assert, markOwned, totalLength } from '@trimaran/common'
 import type { AsyncDisk, AsyncFile, OpenOptions, VolumeSize, UseDescriptor } from '@trimaran/common'
@@ -37,6 +37,19 @@ function currentBootId(): string | null {
   } catch {
     return null
   }
+}
+
+/**
+ * Identifies the current mount of an ext4 or XFS volume. An unmounted volume loses its page cache,
+ * and can return as a snapshot with the same inodes. Its sysfs entry is then created anew. A mount
+ * ID would not do, because it also changes when a container restarts.
+ */
+function mountSuffix(dev: number): string {
+  const link = `/sys/dev/block/${(dev >>> 8) & 0xfff}:${(dev & 0xff) | ((dev >>> 12) & 0xfff00)}`
+  if (!fs.existsSync(link)) return ''
+  const device = basename(fs.readlinkSync(link))
+  const entry = ['ext4', 'xfs'].map(type => `/sys/fs/${type}/${device}`).find(fs.existsSync)
+  return entry === undefined ? '' : ` ${fs.statSync(entry).ino}`
 }
 
 interface Io {
@@ -202,7 +215,7 @@ export class NodeDisk implements AsyncDisk {
     const { dev, ino, birthtimeMs } = withDiskErrors('stat', absolutePath, () =>
       this.#io.fs.statSync(absolutePath),
     )
-    return `${bootId} ${dev} ${ino} ${birthtimeMs}`
+    return `${bootId} ${dev} ${ino} ${birthtimeMs}${withDiskErrors('stat', absolutePath, () => mountSuffix(dev))}`
   }
 
   async volume(): Promise<VolumeSize | null> {

@@ -48,7 +48,9 @@ export function readIncarnationMarker(disk: ServingDisk, directory: string): Pro
   const path = `${directory}/${incarnationFileName}`
   if (!disk.exists(path)) return null
   const marker = parseMarker(decodeText(disk.readFile(path)))
-  const isIntact = marker !== null && marker.pageCacheId === disk.pageCacheId(path)
+  // The ID of an earlier release lacks the last word, which identifies the mount.
+  const isIntact =
+    marker !== null && `${disk.pageCacheId(path)} `.startsWith(`${marker.pageCacheId} `)
   return isIntact ? marker : null
 }
 

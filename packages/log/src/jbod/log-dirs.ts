@@ -9,6 +9,7 @@ import type { CorruptLog, DataLoss, LostPartitions, ResumeOptions } from '../dir
 import type { PartitionLog } from '../partition-log.ts'
 import type { Stray } from '../quarantine/stray-directories.ts'
 import type { StrayReason } from '../quarantine/stray-metadata.ts'
+import { failureMarkerPath, removeFailureMarkers, writeFailureMarker } from './failure-markers.ts'
 import { LogDir, type LogDirOptions } from './log-dir.ts'
 import { hasSpaceForMove, LogMoves } from './log-moves.ts'
 import { parsePlacementFile, type Removal } from './placement-file.ts'
@@ -63,7 +64,9 @@ export class LogDirs implements BrokerLogs {
       ? parsePlacementFile(disk.readFile(path), primary.id, path)
       : null
     this.dirs = shareTopicNames([primary, ...secondaries]).map((each, index) => {
-      const hasFailed = stored?.directories.find(({ id }) => id === each.id)?.hasFailed === true
+      const hasFailed =
+        stored?.directories.find(({ id }) => id === each.id)?.hasFailed === true ||
+        disk.exists(failureMarkerPath(primary.path, each.id))
       return new LogDir(each, index, hasFailed)
     })
     const first = must(this.dirs[0], 'there is no primary directory')
@@ -106,10 +109,15 @@ export class LogDirs implements BrokerLogs {
   }
 
   #attachObserver(dir: LogDir): void {
-    if (dir.logs === null) return
+    if (dir.logs === null) {
+      // An outdated copy says nothing about the page cache of the current disk.
+      if (dir.failure?.code !== 'WRONG_DIRECTORY') writeFailureMarker(this.#primary.context, dir.id)
+      return
+    }
     dir.logs.context.observer = {
       failed: () => {
         if (dir.index > 0) {
+          writeFailureMarker(this.#primary.context, dir.id)
           this.#placements.markChanged()
           void this.#placements.save()
         }
@@ -376,6 +384,8 @@ export class LogDirs implements BrokerLogs {
   beginIncarnation(brokerEpoch: BrokerEpoch): void {
     this.#placements.enableWrites()
     this.#updateOnlineDirs(logs => logs.beginIncarnation(brokerEpoch))
+    const offlineIds = this.dirs.filter(({ logs }) => logs === null).map(({ id }) => id)
+    removeFailureMarkers(this.#primary.context, offlineIds)
   }
 
   /** The primary directory has failed, and the node stops. */

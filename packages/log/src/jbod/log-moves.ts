@@ -7,6 +7,7 @@ import {
   sleepFor,
   Semaphore,
 } from '@trimaran/common'
+import type { LogIdentity } from '../directory/context.ts'
 import type { LogDirectory } from '../directory/log-directory.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import type { PartitionLog } from '../partition-log.ts'
@@ -26,10 +27,11 @@ export interface MoveHooks {
   bytesPerSecond(): number
   /** Returns null if the replica is not serving, or needs a repair first. */
   highWatermarkOf(log: PartitionLog): Offset | null
+  needsRepair(log: PartitionLog): boolean
   /** The log now writes to the target directory. */
   onRelocated(log: PartitionLog): void
-  /** The replica has stopped serving, and the metadata shows its partition without a leader. */
-  isLeaderless(topicId: TopicId, partition: number): boolean
+  /** The replica has stopped serving, and its partition has no leader or an ISR without it. */
+  hasFailedOver(topicId: TopicId, partition: number): boolean
   /** The target failed, and the replica has a new log in the source directory. */
   onReverted(topicId: TopicId, partition: number): void
 }
@@ -126,6 +128,16 @@ export class LogMoves {
     })
   }
 
+  /** The replicas whose move cannot start until they are repaired. */
+  awaitingRepair(): LogIdentity[] {
+    return [...this.#requested].flatMap(({ dir, topicId, partition, targetId }) => {
+      if (targetId === null) return []
+      const log = dir?.logs?.log(topicId, partition)
+      if (log === undefined) return dir?.logs?.corruptLog(topicId, partition) ?? []
+      return this.#hooks?.needsRepair(log) === true ? log : []
+    })
+  }
+
   /** Returns the directory that a restart would use, which an operator must not remove yet. */
   committedDirOf(topicId: TopicId, partition: number): LogDir | null {
     const placement = this.#placements.get(topicId, partition)
@@ -149,13 +161,13 @@ export class LogMoves {
   }
 
   /**
-   * Reopening reads the whole log, so it is done only for a partition that is otherwise offline.
-   * That also ensures a new leader epoch, because followers may have records that the source lacks.
+   * Waits for the failover. A former leader must not continue in its epoch, because followers may
+   * have records that the source lacks.
    */
   #revertIfNeeded({ placement, source, leftBehind, hooks }: Move): void {
     const { topicId, partition } = placement
     if (leftBehind?.isReopening !== false || !source.isAvailable) return
-    if (!hooks.isLeaderless(topicId, partition)) return
+    if (!hooks.hasFailedOver(topicId, partition)) return
     const reopening = leftBehind.reopen(() => {
       this.#placements.serveFrom(placement, source)
       hooks.onReverted(topicId, partition)

@@ -8,14 +8,10 @@ import {
   type Removal,
   type StoredPlacement,
 } from './placement-file.ts'
+import { Removals } from './removals.ts'
 
 /** Delay before saving changes that no caller waits for, so that they share one write. */
 const saveDelayMs = 500
-/**
- * The removals that are remembered, at 36 B each. Fewer are kept while all directories are
- * available, because only a replaced disk or a backup can then bring folders back.
- */
-const removalsMax = { whileOffline: 100_000, otherwise: 1_000 }
 
 /** Which log directory holds a replica, and where it is being moved. */
 export interface Placement extends StoredPlacement {
@@ -45,7 +41,7 @@ export class Placements {
   readonly #primary: LogContext
   readonly #dirs: readonly LogDir[]
   readonly #placements = new TopicPartitionMap<Placement>()
-  readonly #removals: Map<TopicId, Removal>
+  readonly #removals: Removals
   /**
    * False until the broker has reported its lost replicas to the controller. Until then the
    * placement file is the only evidence of the loss, and must not be overwritten.
@@ -58,7 +54,7 @@ export class Placements {
     this.storedDirectoryIds = new Set(stored?.directories.map(({ id }) => id))
     this.#primary = primary
     this.#dirs = dirs
-    this.#removals = new Map(stored?.removals)
+    this.#removals = new Removals(primary, stored)
     for (const each of stored?.replicas ?? [])
       this.#add(each, dirs.find(({ id }) => id === each.directoryId) ?? null)
   }
@@ -101,14 +97,10 @@ export class Placements {
 
   rememberRemoval(topicId: TopicId, removal: Removal): void {
     if (this.#removals.get(topicId) === removal) return
-    this.#removals.set(topicId, removal)
     this.markChanged()
     // A directory that has just returned may have folders that are still to be removed.
     const isAnyOffline = this.#dirs.some(dir => !dir.isAvailable || dir.hasFailedBefore)
-    for (const oldest of this.#removals.keys()) {
-      if (this.#removals.size <= removalsMax[isAnyOffline ? 'whileOffline' : 'otherwise']) break
-      this.#removals.delete(oldest)
-    }
+    this.#removals.add(topicId, removal, isAnyOffline)
   }
 
   /** A recovery of the quorum can bring a deleted topic back with the same id. */
@@ -161,8 +153,13 @@ export class Placements {
       path: dir.path,
       hasFailed: dir.failure !== null,
     }))
-    const file = { directories, replicas: this.all(), removals: [...this.#removals] }
+    const file = { directories, replicas: this.all(), removals: this.#removals.recent }
+    const archive = this.#removals.takeChangedArchive()
     try {
+      if (archive !== null) {
+        primary.disk.replaceFile(this.#removals.archivePath, archive)
+        primary.disk.inOrder(path, this.#removals.archivePath)
+      }
       primary.disk.replaceFile(path, formatPlacementFile(file))
     } catch (error) {
       primary.fail(error, path)

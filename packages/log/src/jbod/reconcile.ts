@@ -25,9 +25,11 @@ export function reconcile(
   placements: Placements,
   brokerEpoch: BrokerEpoch,
 ): void {
+  // The placement file of a restored primary directory lacks the later moves.
+  const isFileOutdated = dirs[0]?.isRestored === true
   // The directory was offline for a while, has failed, or was restored from a backup.
   const isStale = ({ logs, hasFailedBefore }: LogDir): boolean =>
-    logs !== null && (hasFailedBefore || logs.completeBrokerEpoch !== brokerEpoch)
+    logs !== null && (isFileOutdated || hasFailedBefore || logs.completeBrokerEpoch !== brokerEpoch)
   const markPossibleDataLoss = (): void => {
     for (const each of placements.all())
       if (each.dir && isStale(each.dir)) each.mayHaveLostRecords = true
@@ -37,7 +39,10 @@ export function reconcile(
     [...(dir.logs?.logs() ?? []), ...(dir.logs?.corruptLogs() ?? [])].map(log => ({ dir, log })),
   )
   const byReplica = Map.groupBy(found, ({ log }) => partitionKey(log.topicId, log.partition))
-  for (const copies of byReplica.values()) resolveCopies(copies, placements)
+  for (const copies of byReplica.values()) {
+    if (isFileOutdated) preferLongestCopy(copies, placements)
+    resolveCopies(copies, placements)
+  }
   // Again, for the replicas that had no placement.
   markPossibleDataLoss()
   const topicIds = new Map(found.map(({ log }) => [log.topicName, log.topicId]))
@@ -62,18 +67,16 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
   const placement = placements.get(topicId, partition)
   // The offline copy may be newer, so other copies are neither served nor removed.
   if (placement?.dir?.logs === null) return
-  if (placement?.dir?.index === 0 && placement.dir.isRestored)
-    preferLongestCopy(copies, placement, placements)
   if (placement !== undefined && copies.some(({ dir }) => dir === placement.dir)) {
     for (const copy of copies) if (copy.dir !== placement.dir) removeDuplicate(copy, placement)
     return
   }
   if (placement === undefined && placements.removalOf(topicId) === 'delete') {
-    // One copy stays until the metadata confirms that the topic does not exist.
-    const kept = longestOf(copies)
-    for (const { dir } of copies)
-      if (dir !== kept.dir) dir.runIfOnline(logs => logs.delete(topicId, partition))
-    placements.add(topicId, partition, kept.dir).mayHaveLostRecords = true
+    // A recovery of the quorum may have revived the topic, so only the metadata can delete a copy.
+    const longest = longestOf(copies)
+    const kept = placements.add(topicId, partition, longest.dir)
+    kept.mayHaveLostRecords = true
+    for (const copy of copies) if (copy !== longest) removeDuplicate(copy, kept)
     return
   }
   const isInPlacementFile = ({ dir }: Copy): boolean => placements.storedDirectoryIds.has(dir.id)
@@ -98,19 +101,29 @@ function resolveCopies(copies: readonly Copy[], placements: Placements): void {
   serveRediscovered(first, placement, placements)
 }
 
-function longestOf(copies: readonly Copy[]): Copy {
-  const endOffsetOf = ({ dir, log }: Copy): number =>
-    dir.logs?.log(log.topicId, log.partition)?.logEndOffset ?? -1
-  return copies.reduce((a, b) => (endOffsetOf(b) > endOffsetOf(a) ? b : a))
+/**
+ * A corrupt copy counts with the offset that it had reached, because serving a shorter one would
+ * hide the loss and reuse offsets. After a crash, an unreadable copy can have any length.
+ */
+function endOffsetOf({ dir: { logs }, log: { topicId, partition } }: Copy): number {
+  const corrupt = logs?.corruptLog(topicId, partition)
+  if (corrupt === undefined) return logs?.log(topicId, partition)?.logEndOffset ?? -1
+  const isKnown = corrupt.readableState.gaps !== null || logs?.wasCleanShutdown === true
+  return isKnown ? corrupt.previousEndOffset : Infinity
 }
 
-/** The placement file of a restored primary directory lacks the later moves out of it. */
-function preferLongestCopy(
-  copies: readonly Copy[],
-  placement: Placement,
-  placements: Placements,
-): void {
-  const longest = longestOf(copies)
+const isOpen = ({ dir, log }: Copy): boolean =>
+  dir.logs?.log(log.topicId, log.partition) !== undefined
+
+/** A tie goes to the first copy that is not corrupt. */
+const longestOf = (copies: readonly Copy[]): Copy =>
+  [...copies.filter(isOpen), ...copies].reduce((a, b) => (endOffsetOf(b) > endOffsetOf(a) ? b : a))
+
+function preferLongestCopy(copies: readonly Copy[], placements: Placements): void {
+  const { topicId, partition } = must(copies[0], 'a replica was found without a copy').log
+  const placement = placements.get(topicId, partition)
+  if (!placement?.dir?.logs) return
+  const longest = longestOf([...copies.filter(({ dir }) => dir === placement.dir), ...copies])
   if (longest.dir !== placement.dir) serveRediscovered(longest, placement, placements)
 }
 
@@ -174,8 +187,7 @@ function removeFutureDirectories({ context }: LogDirectory, placements: Placemen
     const placement = placements.get(log.topicId, log.partition)
     if (placement?.dir?.logs === null) continue
     const path = `${context.directory}/${name}`
-    const isDeleted = placements.removalOf(log.topicId) === 'delete'
-    if (isDeleted || (placement !== undefined && isIntact(placement)))
+    if (placement !== undefined && isIntact(placement))
       context.removeDirectory(renameForRemoval(context, path, log, 'delete'))
     else renameForRemoval(context, path, log, 'replaced')
   }

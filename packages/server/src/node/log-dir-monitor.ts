@@ -166,14 +166,22 @@ export class LogDirMonitor {
 
   /**
    * One warning per directory that is offline, hung or full. The health rules report these problems
-   * themselves, and filter these warnings out by their prefix `Log directory `.
+   * themselves, and filter these warnings out by their prefix `Log directory `. Another warning
+   * reports blocked moves.
    */
   get warnings(): string[] {
     const { logDirs, nodeId } = this.#options
-    return logDirs.dirs.flatMap(dir => {
+    const problems = logDirs.dirs.flatMap(dir => {
       const problem = problemText(dir)
       return problem === null ? [] : `Log directory ${dir.path} of node ${nodeId} is ${problem}`
     })
+    const waitingCount = logDirs.moves.awaitingRepair().length
+    if (waitingCount === 0) return problems
+    return [
+      ...problems,
+      `Node ${nodeId} cannot move ${formatCount(waitingCount, 'damaged replica')} between log ` +
+        'directories before the repair completes. Run trimaran why to see what the repair needs.',
+    ]
   }
 }
 

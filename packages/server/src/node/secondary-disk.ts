@@ -108,8 +108,8 @@ export class SecondaryDisk {
   }
 
   /**
-   * Keeps the next process from trusting this directory's page cache. The placement file records
-   * the failure too, but only after the broker has registered, and after two fsyncs.
+   * Keeps the next process from trusting this directory's page cache. The first directory records
+   * the failure too, but may be slow.
    */
   async #removeIncarnationMarker(): Promise<void> {
     const { disk, path } = this.#directory

@@ -308,3 +308,18 @@ test('the long removal of a moved log is not reported as a slow disk', async () 
   expect(nodes.folders(1)).toEqual(['logs/orders-0', expect.stringMatching(/-delete$/)])
   expect(nodes.node(1).statusSources().logDirs.describe()[1].waitMs).toBe(0)
 })
+
+test('a failure outlives a kill although its disk rejects deletions', async () => {
+  const nodes = await TwoDisks.start(1)
+  const disk = nodes.disk(1)
+  disk.writeFileAtomicAsync = () => new Promise(() => {})
+  nodes.failSecond(1)
+  await nodes.send('orders', 'x')
+  nodes.crash(1)
+  delete disk.writeFileAtomicAsync
+  expect(nodes.second(1).exists(`second/${incarnationFileName}`)).toBe(true)
+  const booting = nodes.boot(1)
+  expect(nodes.second(1).exists(`second/${incarnationFileName}`)).toBe(false)
+  await booting
+  expect(disk.list('logs').join()).not.toContain('failed')
+})

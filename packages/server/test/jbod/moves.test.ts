@@ -197,3 +197,15 @@ test('a replica that arrives later is created in the requested directory', async
   expect(await nodes.send('later', 'a')).toBe(0)
   expect(nodes.folders(2, 'later')).toEqual(['second/later-0'])
 })
+
+test('a move that waits for a repair is reported', async () => {
+  const nodes = await TwoDisks.start(1)
+  await nodes.stop(1)
+  nodes
+    .second(1)
+    .corruptFile('second/orders-0/00000000000000000000.log', bytes => bytes.slice(0, 20))
+  await nodes.boot(1)
+  expect(await nodes.move(1, 'logs')).toBe(0)
+  await nodes.run(500)
+  expect(nodes.status(1).warnings.join()).toContain('cannot move 1 damaged replica')
+})

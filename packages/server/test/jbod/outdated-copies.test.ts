@@ -1,3 +1,4 @@
+import { ClusterError, randomUuid } from '@trimaran/common'
 import { formatGenerationFile, readGenerationFile } from '@trimaran/log/generation-file'
 import { SimDisk } from '@trimaran/log/testing'
 import { expect, test } from 'vitest'
@@ -174,3 +175,73 @@ test('a write failure while the first directory is restored is the startup error
   nodes.disk(1).fault = operation => (operation === 'writeFileAtomic' ? 'DISK_FAILED' : null)
   await expect(nodes.boot(1)).rejects.toMatchObject({ code: 'DISK_FAILED' })
 })
+
+test.each(
+  [
+    { disks: ['second'] },
+    { disks: ['disk', 'second'] },
+    { disks: ['disk'], isMounted: false },
+  ].flatMap(each => [each, { ...each, isLastInSync: true }]),
+)(
+  'an undetectable copy loses no replicated record: %j',
+  async ({ disks, isMounted, isLastInSync }) => {
+    const nodes = await TwoDisks.start(3, {}, { 'min.insync.replicas': '2' })
+    if (isLastInSync) nodes.crash(3)
+    await nodes.run(3_000)
+    const copies = disks.map(name => nodes[name](1).clone())
+    for (const topic of ['kept', 'orders']) expect(await nodes.send(topic, 'd')).toBe(0)
+    for (const id of isLastInSync ? [1, 2] : [1, 2, 3]) nodes.crash(id)
+    for (const [index, name] of disks.entries()) nodes[name](1).restore(copies[index])
+    await Promise.all([nodes.boot(1, { isMounted }), nodes.boot(3)])
+    await nodes.run(3_000)
+    await nodes.boot(2)
+    expect(offlineErrors(nodes).map(({ code }) => code)).not.toContain('WRONG_DIRECTORY')
+    expect([await nodes.values(), await nodes.values('kept')]).toEqual(['abcd', 'abcd'])
+  },
+)
+
+test.each([true, false])(
+  'a new first directory does not hide an outdated metadata log: %s',
+  async isOutdated => {
+    const nodes = await TwoDisks.start(1)
+    const { store } = await copyThenWrite(nodes)
+    nodes.disk(1).wipe()
+    Object.assign(
+      nodes.machine(1),
+      { directoryId: randomUuid(nodes.random) },
+      isOutdated && { store },
+    )
+    const node = nodes.start(1, [1], { properties: nodes.properties })
+    await nodes.run(1_000)
+    expect(node.raft.status.leaderId).toBe(isOutdated ? null : 1)
+  },
+)
+
+test.each(['intact', 'corrupt', 'unreadable'])(
+  'a restored folder does not displace a longer one that is %s',
+  async state => {
+    const nodes = await TwoDisks.start(1)
+    const first = nodes.disk(1).clone()
+    await nodes.move(1, 'second', 'kept')
+    await nodes.run(1_000)
+    for (const value of ['d', 'e']) await nodes.send('kept', value)
+    await nodes.stop(1)
+    nodes.disk(1).restore(first)
+    nodes.acceptRestore(await nodes.boot(1).catch(error => error))
+    if (state === 'corrupt')
+      nodes
+        .second(1)
+        .corruptFile('second/kept-0/00000000000000000000.log', bytes => bytes.slice(0, 20))
+    nodes.second(1).fault = (operation, path) => {
+      if (state === 'unreadable' && operation.startsWith('read') && /kept-0.*log$/.test(path))
+        throw new ClusterError('DISK_FAILED', 'EIO', { cause: { code: 'EIO' } })
+      return null
+    }
+    await nodes.boot(1)
+    expect(nodes.folders(1, 'kept')).toEqual([
+      expect.stringMatching(/^logs.*-stray$/),
+      'second/kept-0',
+    ])
+    expect(nodes.partition('kept').leader).toBe(state === 'intact' ? 1 : -1)
+  },
+)

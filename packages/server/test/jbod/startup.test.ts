@@ -3,7 +3,9 @@ import * as fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { Prng, randomUuid } from '@trimaran/common'
 import { checkPrimaryDirectory } from '@trimaran/config/data-directory'
+import { rejectHungDirectory } from '@trimaran/config/log-dirs'
 import { loadConfig } from '@trimaran/config/server-config'
+import { formatGenerationFile, generationFilePath } from '@trimaran/log/generation-file'
 import { formatPlacementFile, parsePlacementFile } from '@trimaran/log/placement-file'
 import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import { openDiskStorage } from '../../src/node-storage.ts'
@@ -90,6 +92,12 @@ test('a replaced directory that returns is guarded again', async () => {
   expect(failures(await open([a, b, c], { 'replaced.log.dir.ids': returned.id }))).toEqual([])
 })
 
+test('an outdated copy keeps the id that reveals it, although it is declared replaced', async () => {
+  const file = { directoryId: ids[0], generations: { [ids[1]]: 5 }, quorumCheckpoint: null }
+  fs.writeFileSync(generationFilePath(a), formatGenerationFile(file))
+  expect((await open([a, b, c], { 'replaced.log.dir.ids': ids[1] }))[1].id).toBe(ids[1])
+})
+
 test('a first directory that stays in use although declared replaced is guarded again', async () => {
   const consent = { 'replaced.log.dir.ids': ids[0] }
   await open([a, b], consent)
@@ -134,6 +142,13 @@ test('a directory that hangs while it is identified stays offline', async () => 
   hangOn(`${b}/meta.properties`)
   const opened = await open([a, b], {}, { logDirTimeoutMs: 300 })
   expect(failures(opened)).toEqual([expect.stringContaining(`${b} is hung`)])
+})
+
+test('an offline tool fails with the path of a hung directory', async () => {
+  hangOn(`${b}/meta.properties`)
+  expect(() => rejectHungDirectory(b, 300)).toThrow(`${b} is hung`)
+  const config = loadConfig({ overrides: { 'log.dirs': a } })
+  await expect(planRecovery(config)).rejects.toThrow(`${b} is hung`)
 })
 
 test('a call that hangs during recovery fails that directory only', async () => {

@@ -49,6 +49,8 @@ test('a node starts although a deleted replica has left two folders', async () =
   nodes.crash(1)
   await nodes.boot(1)
   expect(await nodes.values()).toBe('abc')
+  // The metadata confirms the deletion only after startup has had to choose one folder.
+  expect(nodes.folders(1, 'kept')).toEqual([expect.stringMatching(/-stray$/)])
 })
 
 test('a replica can return to the source of a move that was never committed', async () => {
@@ -165,4 +167,15 @@ test('a rediscovered folder joins the ISR only once its placement is durable (S1
   expect(nodes.partition().isr).not.toContain(2)
   resumed.resolve()
   await nodes.until(() => nodes.partition().isr.includes(2), 3_000)
+})
+
+test.each([1, 2])('replica %i of three returns to its source and rejoins the ISR', async id => {
+  const nodes = await TwoDisks.start()
+  nodes.second(id).fault = (operation, path) =>
+    operation === 'syncDirectory' && path === 'second' ? 'DISK_FAILED' : null
+  await nodes.move(id, 'second', 'kept')
+  await nodes.until(() => nodes.lines('replica returned to the source of its move').length > 0)
+  await nodes.until(() => nodes.partition('kept').isr.length === 3)
+  expect(await nodes.send('kept', 'd')).toBe(0)
+  expect(nodes.replica(id, 'kept').log).toMatchObject({ logDirectory: 'logs', logEndOffset: 4 })
 })
