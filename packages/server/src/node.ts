@@ -32,7 +32,7 @@ import { NodeEvents } from './journal/node-events.ts'
 import { NodeDisks } from './node/node-disks.ts'
 import { nodeFacts } from './node/node-facts.ts'
 import { registerNodeGauges } from './node/node-gauges.ts'
-import type { ClusterNodeOptions } from './node/node-options.ts'
+import { type ClusterNodeOptions, objectStorePorts } from './node/node-options.ts'
 import { nodeStatus, type NodeStatus, type StatusSources } from './node/node-status.ts'
 import { ControllerActivation } from './node/controller-activation.ts'
 import { AddressBook } from './node/address-book.ts'
@@ -593,9 +593,4 @@ export class ClusterNode {
       failStop: this.#failStop,
     }
   }
-}
-
-function objectStorePorts(options: ClusterNodeOptions) {
-  const { objectStore, objectStoreProblem, sourceObjectStore } = options
-  return { objectStore, objectStoreProblem, sourceObjectStore }
 }

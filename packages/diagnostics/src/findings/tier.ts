@@ -180,6 +180,10 @@ export const tierConflict: HealthRule = (cluster, remedies) => {
         text: 'Find the cluster that was cloned or restored from the other, and stop the one that should not run. To keep both, run "trimaran tier fork" on the copy. It then uploads under a new prefix in the bucket, and leaves the existing data to the original.',
         command: null,
       },
+      {
+        text: 'If the disks were rolled back to a snapshot instead, stop the nodes and run "trimaran quorum recover". Until then, partitions with later uploads reject writes.',
+        command: null,
+      },
       showStatus(remedies),
     ],
   }

@@ -13,7 +13,6 @@ import { findFirstDifference } from '@trimaran/tiering/ownership/compare-records
 import { FollowerState } from '../follower/follower-state.ts'
 import { LogTruncator, type LogTruncatorServices } from '../follower/log-truncator.ts'
 import type { Partition } from '../partition.ts'
-import { findDivergence } from './remote-epochs.ts'
 
 /** Each comparison holds one chunk in memory. */
 const comparisonsMax = 4
@@ -99,8 +98,7 @@ export class RecoveredLogs {
     const ifUnconfirmed = log.logEndOffset < deletableOffset(remote) ? log.logStartOffset : null
     if (log.logEndOffset <= startOffset) return ifUnconfirmed
     const from = Math.max(log.logStartOffset, startOffset)
-    // The usual truncation handles records whose epochs differ, which may be uncommitted.
-    const to = Math.min(findDivergence(remote, log) ?? log.logEndOffset, endOffset)
+    const to = Math.min(log.logEndOffset, endOffset)
     if (manifestKey === null || from >= to) return null
     try {
       const offset = await this.#slots.run(async () => {

@@ -46,7 +46,8 @@ export function findDivergence(remote: RemoteLog, log: PartitionLog): Offset | n
     const [localEpoch, remoteEpoch] = [log.leaderEpochAt(offset), remoteEpochAt(remote, offset)]
     return localEpoch !== remoteEpoch && localEpoch !== noEpoch && remoteEpoch !== noEpoch
   }
-  // Two logs that have the same epoch at one offset are equal up to there.
+  // Two logs that have the same epoch at one offset are equal up to there. A rollback to a disk
+  // snapshot breaks that rule, so recovered-logs.ts first compares the records themselves.
   if (!differsAt(Math.min(logEndOffset, remote.endOffset) - 1)) return null
   return [...epochStartsOf(log), ...remote.epochs]
     .map(({ startOffset }) => startOffset)

@@ -153,3 +153,8 @@ export interface ClusterNodeOptions {
   /** The maximum number of open segment files. */
   readonly openFileCountMax?: number
 }
+
+export function objectStorePorts(options: ClusterNodeOptions) {
+  const { objectStore, objectStoreProblem, sourceObjectStore } = options
+  return { objectStore, objectStoreProblem, sourceObjectStore }
+}

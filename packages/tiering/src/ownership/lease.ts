@@ -41,7 +41,7 @@ export class OwnershipConflict extends TierError {
         '`trimaran quorum recover` to adopt the newer uploads. Otherwise, ' +
         "`trimaran tier take-over` stops the other cluster's uploads and permanently deletes " +
         "the records that this cluster's partitions lack; `trimaran tier fork` gives this " +
-        'cluster its own tier and deletes nothing.',
+        'cluster its own tier and leaves the existing objects to the other.',
     )
     this.tierId = tierId
     this.ownerToken = owner.token
