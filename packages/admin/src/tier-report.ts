@@ -52,9 +52,11 @@ export function buildTierReport(described: NodeDescriptions, topics: readonly To
     recoveryPointTargetMs,
     // The recovery point is that of disaster recovery (RPO): the age of the oldest change that a
     // restore from the bucket would lose.
-    recoveryPointAgeMs: tiered.some(each => each.pendingAgeMs === null)
-      ? null
-      : Math.max(...reports.map(({ tier }) => recoveryPointAgeMs(tier))),
+    recoveryPointAgeMs:
+      tiered.some(each => each.pendingAgeMs === null) ||
+      reports.some(({ tier }) => tier.isRecoveryPointUnknown)
+        ? null
+        : Math.max(...reports.map(({ tier }) => recoveryPointAgeMs(tier))),
     topics: tiered,
     failures: reports.flatMap(({ nodeId, tier }) =>
       tier.failures.map(each => ({ nodeId, ...each })),

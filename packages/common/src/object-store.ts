@@ -2,7 +2,7 @@
  * The port for the bucket of tiered storage. Keys use `/` and are relative to the configured
  * prefix.
  *
- * Every call settles within a bounded time, and rejects only with `ObjectStoreError`. A write that
+ * Every call times out if it makes no progress, and rejects only with `ObjectStoreError`. A write that
  * was rejected may still take effect, even later.
  */
 export interface ObjectStore {
@@ -20,6 +20,11 @@ export interface ObjectStore {
   putIf(key: string, bytes: Uint8Array, version: string | null): Promise<boolean>
   /** Resolves with null if the object does not exist. The caller owns and verifies the bytes. */
   get(key: string): Promise<StoredObject | null>
+  /**
+   * Returns the CRC32C of an existing object without downloading it. Null means that the object is
+   * missing or its checksum unknown, which `get` distinguishes.
+   */
+  checksum?(key: string): Promise<number | null>
   /**
    * Returns one page of the keys that start with `prefix`, in ascending order. A prefix must not
    * end within the name of a directory, because SeaweedFS then omits keys when it resumes a

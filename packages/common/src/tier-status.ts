@@ -38,6 +38,8 @@ export interface TierStatus {
   readonly delayedBy: string | null
   /** The age of the oldest change that this broker has yet to back up. */
   readonly backupAgeMs: number
+  /** True if changes may be older than these ages, as between a restart and the next upload. */
+  readonly isRecoveryPointUnknown?: boolean
   readonly failures: readonly TierFailure[]
 }
 

@@ -181,6 +181,14 @@ test.each([
   expect(mock.requests.at(-1).headers['x-amz-storage-class']).toBe(expected)
 })
 
+test('a checksum is returned without a download, unless the object is missing or truncated', async () => {
+  await store.put('sum', [bytesOf('123456789')])
+  expect([await store.checksum('sum'), await store.checksum('none')]).toEqual([0xe3069283, null])
+  mock.bucket.objects.set('p/sum', bytesOf('1'))
+  expect(await store.checksum('sum')).toBe(null)
+  expect(mock.requests.map(({ method }) => method)).not.toContain('GET')
+})
+
 test('a missing KMS permission is named, without the rest of the message', async () => {
   const message = '<Message>SECRET is not authorized to perform: kms:GenerateDataKey</Message>'
   mock.faults = [

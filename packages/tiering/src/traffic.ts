@@ -32,6 +32,7 @@ export class ObjectStoreMetrics {
     const countDelete = this.#callCounter('Delete', 'DELETE')
     const uploaded = this.#counter('CopyBytes', 'Bytes uploaded to the object store')
     const downloaded = this.#counter('FetchBytes', 'Bytes downloaded from the object store')
+    const checksum = store.checksum?.bind(store)
     return {
       location: store.location,
       async put(key, parts) {
@@ -49,6 +50,7 @@ export class ObjectStoreMetrics {
         downloaded.add(object?.bytes.length ?? 0)
         return object
       },
+      ...(checksum && { checksum: key => countGet(checksum(key)) }),
       list: (prefix, options) => countList(store.list(prefix, options)),
       delete: key => countDelete(store.delete(key)),
       close: () => store.close(),

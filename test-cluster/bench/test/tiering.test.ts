@@ -37,7 +37,7 @@ test('the proxy delays every request', async () => {
 
 test.skipIf(!hasS3Server)('a smoke run reports every ratio', { timeout: 900_000 }, async () => {
   const main = join(import.meta.dirname, '../main.ts')
-  const args = [main, '--tiering', '--smoke', '--only', 'cpu,read,join,segments']
+  const args = [main, '--tiering', '--smoke', '--only', 'cpu,read,join,segments,uplink,cost']
   const { stdout } = await runOk(process.execPath, args, { env: process.env, timeoutMs: 890_000 })
-  expect(stdout.match(/\| \d+\.\d\d \|/g)).toHaveLength(7)
+  expect(stdout.match(/\| \d+\.\d\d \|/g)).toHaveLength(9)
 })

@@ -14,6 +14,8 @@ import { cpuTimeMs, sum } from '../processes.ts'
 import { runWorkload } from '../runner.ts'
 import { workloads } from '../workloads.ts'
 import { startDelayProxy } from './delay-proxy.ts'
+import { defaultCostOptions, measureMonthlyCost } from './request-cost.ts'
+import { startSlowUplink } from './slow-uplink.ts'
 import {
   type BenchCluster,
   type Comparison,
@@ -201,7 +203,9 @@ async function startWithSegments(run: TieringRun, segmentCount: number): Promise
   let uploaded = 0
   const listing = { Bucket: run.access.bucket, Prefix: keyPrefix }
   for await (const page of paginateListObjectsV2({ client: run.openSdk() }, listing))
-    uploaded += (page.Contents ?? []).filter(object => object.Key?.endsWith('.index')).length
+    uploaded += (page.Contents ?? []).filter(
+      object => object.Key?.endsWith('.000000.chunk') && object.Key.includes('/segments/'),
+    ).length
   assert(uploaded >= segmentCount, `only ${uploaded} of ${segmentCount} segments were uploaded`)
   await cluster.node(1).stop()
   return cluster
@@ -251,10 +255,50 @@ async function* manySegments(run: TieringRun): AsyncIterable<Comparison> {
   }
 }
 
+async function* slowUplink(run: TieringRun): AsyncIterable<Comparison> {
+  const [name, megabits, records] = ['backlog', 20, run.scaled((120 * mebibyte) / recordBytes)]
+  const uplink = await startSlowUplink(run.access.endpoint, megabits)
+  run.defer(uplink.close)
+  const settings = s3Settings({ ...run.access, endpoint: uplink.endpoint }, 'uplink/')
+  const cluster = await run.startCluster(1, 'uplink/', {
+    ...settings,
+    'remote.log.recovery.point.ms': '1000',
+  })
+  await cluster.addTopic({ name, partitions: 10 })
+  await run.runLoad(cluster, 'produce', name, records)
+  const startMs = performance.now()
+  await cluster.trimaran('configs', 'alter', 'topic', name, '--set', 'remote.storage.enable=true')
+  await cluster.untilOffsets(name, 'lastTiered', end => end - 1)
+  yield {
+    title: 'Upload of a backlog vs the capacity of the link',
+    unit: 'Mbit/s',
+    subject: [(records * recordBytes) / 125 / (performance.now() - startMs)],
+    baseline: [megabits],
+    target: ['≥', 0.7, 0.9],
+  }
+}
+
+async function* requestCost({ isSmoke }: TieringRun): AsyncIterable<Comparison> {
+  const budgetDollars = 160
+  const options = { ...defaultCostOptions, ...(isSmoke && { retentionHours: 2, measuredHours: 1 }) }
+  const { dollars, millions } = await measureMonthlyCost(options)
+  log(`  million requests per month: ${JSON.stringify(millions)}`)
+  const title = 'Request cost of 1,000 trickling partitions vs the budget'
+  yield {
+    title,
+    unit: '$/month',
+    subject: [dollars],
+    baseline: [budgetDollars],
+    target: ['≤', 1, 1],
+  }
+}
+
 export const measurements = new Map<string, Measurement>([
   ['off', tieringOff],
   ['cpu', uploadCpu],
   ['read', remoteRead],
   ['join', newReplica],
   ['segments', manySegments],
+  ['uplink', slowUplink],
+  ['cost', requestCost],
 ])

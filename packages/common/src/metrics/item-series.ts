@@ -50,7 +50,7 @@ export function formatPerItemGauges<T>(
       let sum = 0
       // One unknown value makes the sum unknown, because a smaller sum would be wrong.
       for (const item of members) sum += value(item) ?? Number.NaN
-      if (!Number.isNaN(sum)) lines.push(`${name}${labels} ${sum}`)
+      if (!Number.isNaN(sum)) lines.push(`${name}${labels} ${sum === Infinity ? '+Inf' : sum}`)
     }
   }
   return `${lines.join('\n')}\n`

@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import {
   DeleteObjectCommand,
   GetObjectCommand,
+  HeadObjectCommand,
   ListObjectsV2Command,
   S3Client,
 } from '@aws-sdk/client-s3'
@@ -142,6 +143,8 @@ export class S3Bucket {
         return this.#putIf(call, signal)
       case 'get':
         return this.#get(call.key, signal, onProgress)
+      case 'checksum':
+        return this.#checksum(call.key, signal)
       case 'list':
         return this.#list(call.prefix, call.options, signal)
       case 'delete':
@@ -160,7 +163,9 @@ export class S3Bucket {
     onProgress?: () => void,
   ): Promise<S3Results['put']> {
     const { storageClass } = this.#config
-    const input: PutObjectCommandInput = this.#address(key)
+    const crc = crc32c(bytes)
+    const Metadata = { crc32c: String(crc), size: String(bytes.length) }
+    const input: PutObjectCommandInput = { ...this.#address(key), Metadata }
     if (storageClass !== null && bytes.length >= storageClassBytesMin && segmentChunkKey.test(key))
       input.StorageClass = storageClass as StorageClass
     if (!this.#isBucketConfirmed) await this.#confirmBucket(signal)
@@ -168,7 +173,7 @@ export class S3Bucket {
     await this.#write(
       () =>
         usesCrc
-          ? putWithCrc32c(input, bytes, crc32c(bytes), onProgress)
+          ? putWithCrc32c(input, bytes, crc, onProgress)
           : putWithMd5(input, bytes, onProgress),
       signal,
     )
@@ -252,6 +257,20 @@ export class S3Bucket {
       if (codeOf(error) !== 'NoSuchKey') throw error
       await this.#confirmBucket(abortSignal)
       return null
+    }
+  }
+
+  /** Reads the metadata that `put` wrote, because not every store returns its own checksums. */
+  async #checksum(key: string, abortSignal: AbortSignal): Promise<number | null> {
+    try {
+      const command = new HeadObjectCommand(this.#address(key))
+      const { Metadata = {}, ContentLength } = await this.#client.send(command, { abortSignal })
+      const { crc32c: crc = '', size } = Metadata
+      return /^\d+$/.test(crc) && size === String(ContentLength) ? Number(crc) : null
+    } catch (error) {
+      // The response has no error code, so the caller's GET must find the cause.
+      if ([400, 403, 404, 405].includes(statusOf(error))) return null
+      throw error
     }
   }
 

@@ -21,6 +21,7 @@ export type S3Call =
       readonly version: string | null
     }
   | { readonly kind: 'get'; readonly key: string }
+  | { readonly kind: 'checksum'; readonly key: string }
   | { readonly kind: 'list'; readonly prefix: string; readonly options: ListOptions }
   | { readonly kind: 'delete'; readonly key: string }
 
@@ -29,6 +30,7 @@ export interface S3Results {
   readonly put: { readonly bytes: Payload } | null
   readonly putIf: boolean
   readonly get: (StoredObject & { readonly bytes: Payload }) | null
+  readonly checksum: number | null
   readonly list: ObjectPage
   readonly delete: null
 }

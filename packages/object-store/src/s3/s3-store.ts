@@ -87,6 +87,10 @@ export class S3Store implements ObjectStore {
     return this.#call('GET', key, () => ({ kind: 'get', key }))
   }
 
+  checksum(key: string): Promise<number | null> {
+    return this.#call('HEAD', key, () => ({ kind: 'checksum', key }))
+  }
+
   list(prefix: string, options: ListOptions = {}): Promise<ObjectPage> {
     return this.#call('LIST', prefix, () => ({ kind: 'list', prefix, options }))
   }

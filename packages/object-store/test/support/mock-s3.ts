@@ -47,6 +47,7 @@ export class MockS3 {
   readIfMatch = null
   endpoint = ''
   #server
+  #metadata = new Map()
 
   async listen(tls) {
     const handle = async (request, response) => {
@@ -73,6 +74,9 @@ export class MockS3 {
     if (method === 'DELETE') return response.writeHead(204).end(await this.bucket.delete(key))
     const object = await this.bucket.get(key)
     if (object === null) return sendError(response, 404, 'NoSuchKey')
+    response
+      .setHeaders(new Map(this.#metadata.get(key)))
+      .setHeader('content-length', object.bytes.length)
     return response.setHeader('etag', `"${object.version}"`).end(object.bytes)
   }
 
@@ -91,6 +95,10 @@ export class MockS3 {
     if (version === undefined) await this.bucket.put(key, [bytes])
     else if (!(await this.bucket.putIf(key, bytes, version)))
       return sendError(response, 412, 'PreconditionFailed')
+    this.#metadata.set(
+      key,
+      Object.entries(headers).filter(([name]) => name.startsWith('x-amz-meta-')),
+    )
     return response.setHeader('etag', '"stored"').end()
   }
 

@@ -91,6 +91,7 @@ const tier = struct({
   delayedBy: nullable(string),
   backupAgeMs: int64,
   failures: array(tierFailure),
+  isRecoveryPointUnknown: tagged(5, '0+', boolean),
 })
 
 const tieredReplica = struct({

@@ -48,8 +48,9 @@ const topicFamilies: readonly PerItemGauge<TopicLeaders>[] = [
 const brokerFamilies: readonly PerItemGauge<BrokerStatus>[] = [
   {
     name: 'trimaran_tier_recovery_point_age_seconds',
-    help: 'Age of the oldest change that this broker has yet to upload or back up',
-    value: each => Math.max(each.pendingAgeMs, each.backupAgeMs) / 1000,
+    help: 'Age of the oldest change that this broker has yet to upload or back up; +Inf if unknown',
+    value: each =>
+      each.isRecoveryPointUnknown ? Infinity : Math.max(each.pendingAgeMs, each.backupAgeMs) / 1000,
   },
   {
     name: 'trimaran_tier_recovery_point_target_seconds',

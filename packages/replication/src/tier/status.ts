@@ -12,7 +12,8 @@ import { type LeaderStatus, tierGaugesText } from './status-metrics.ts'
 
 interface StatusSources {
   readonly reader: { readonly cachedBytes: number }
-  readonly backups: { recoveryPointAgeMs(): number }
+  readonly backups: { readonly isAgeUnknown: boolean; recoveryPointAgeMs(): number }
+  isPendingAgeUnknown(partition: LeaderStatus['partition']): boolean
   statusOf(name: PartitionName): Omit<LeaderStatus, 'partition'> | null
 }
 
@@ -97,6 +98,10 @@ export class TierReporter {
       pendingAgeMs: Math.round(oldest?.pendingAgeMs ?? 0),
       delayedBy: this.#delayReasonOf(oldest),
       backupAgeMs: Math.round(this.#sources.backups.recoveryPointAgeMs()),
+      isRecoveryPointUnknown:
+        tier?.state !== 'active' ||
+        this.#sources.backups.isAgeUnknown ||
+        leaders.some(({ partition }) => this.#sources.isPendingAgeUnknown(partition)),
       failures: groupProblems(monitor.problems),
     }
   }

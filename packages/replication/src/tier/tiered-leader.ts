@@ -89,7 +89,8 @@ export class TieredLeader {
       this.#isCommitted = false
       if (update !== null) await this.#replication.tiering?.backups.schemas.wait()
       this.#isCommitted = (await update?.run()) === true
-      if (!this.#isCommitted) {
+      if (this.#isCommitted) this.retention.onManifestCommitted(update?.startOffset ?? 0)
+      else {
         this.#update = null
         this.#retryAtMs = clock.monotonicMs() + retryFirstMs
       }

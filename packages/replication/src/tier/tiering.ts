@@ -154,6 +154,10 @@ export class Tiering {
     }
   }
 
+  isPendingAgeUnknown(partition: Partition): boolean {
+    return this.#uploads.leaderOf(partition)?.backlog.isAgeUnknown === true
+  }
+
   onHosted(partition: Partition): void {
     const key = partitionKey(partition.topicId, partition.partition)
     partition.remote = this.context.image().remoteLogs.get(key) ?? null

@@ -35,6 +35,11 @@ export class TotalRetention {
    * changes or that segment expires, a check need not read from the object store.
    */
   #lastCheck: { readonly startOffset: Offset; readonly oldest: SegmentEntry | null } | null = null
+  /**
+   * Set while the manifest still lists expired segments, which the next upload will drop without
+   * a request of its own. `excessBytes` still counts those segments.
+   */
+  #deferredRewrite: { readonly untilMs: number; readonly excessBytes: number } | null = null
 
   constructor(
     context: TierContext,
@@ -76,7 +81,27 @@ export class TotalRetention {
       return false
     if (this.#lastCheck?.startOffset !== startOffset || this.#isInherited) return true
     const { oldest } = this.#lastCheck
-    return oldest === null ? segmentCount > 0 : isExpired(oldest, this.#expiry())
+    if (oldest === null) return segmentCount > 0
+    const [expiry, deferred] = [this.#expiry(), this.#deferredRewrite]
+    if (deferred === null) return isExpired(oldest, expiry)
+    return (
+      this.#context.clock.monotonicMs() >= deferred.untilMs ||
+      expiry.excessBytes > Math.max(deferred.excessBytes, 0) ||
+      isExpired(oldest, { ...expiry, excessBytes: 0 })
+    )
+  }
+
+  onManifestCommitted(startOffset: Offset): void {
+    if (startOffset >= (this.#lastCheck?.startOffset ?? 0)) this.#deferredRewrite = null
+  }
+
+  /** Without pending records, no upload will come, and the next check rewrites the manifest. */
+  #deferRewriteUntilUpload(oldest: SegmentEntry, { excessBytes }: Expiry): void {
+    const { clock, config } = this.#context
+    if (this.#partition.logEndOffset <= this.#partition.remoteOrEmpty.endOffset) return
+    const delayMs = Math.min(config().recoveryPointMs, config().deleteDelayMs)
+    this.#deferredRewrite = { untilMs: clock.monotonicMs() + delayMs, excessBytes }
+    this.#lastCheck = { startOffset: oldest.baseOffset, oldest }
   }
 
   /**
@@ -89,20 +114,24 @@ export class TotalRetention {
     const { startOffset, manifestKey } = remote
     this.#nextRemoteCheckMs = clock.monotonicMs() + config().taskIntervalMs
     this.#lastCheck = null
+    this.#deferredRewrite = null
     // The manifest is not read if all its segments are deleted, because it may be missing.
     if (!hasRemoteRecords(remote) && (remote.segmentCount > 0 || this.#isInherited)) return true
     try {
       const manifest = await readManifest(store, manifestKey as string)
       const { tiering } = this.#partition.config
-      const oldest = await findOldestRetained(store, manifest, this.#expiry())
+      const expiry = this.#expiry()
+      const oldest = await findOldestRetained(store, manifest, expiry)
       const isUnchanged =
         this.#partition.remoteOrEmpty.sequence === remote.sequence &&
         this.#partition.config.tiering === tiering
       if (!this.#leadership.isCurrent() || !isUnchanged) return false
       const retainedFrom = oldest?.baseOffset ?? remote.endOffset
       const isOutdated = manifest.log.startOffset < startOffset || this.#isInherited
-      if (retainedFrom > startOffset) await this.#advanceTo(retainedFrom)
-      else if (!isOutdated) this.#lastCheck = { startOffset, oldest }
+      if (retainedFrom > startOffset) {
+        await this.#advanceTo(retainedFrom)
+        if (oldest !== null) this.#deferRewriteUntilUpload(oldest, expiry)
+      } else if (!isOutdated) this.#lastCheck = { startOffset, oldest }
       monitor.clear('retention', this.#partition)
       return isOutdated
     } catch (error) {

@@ -1,4 +1,5 @@
 import type { Offset } from '@trimaran/common'
+import { measureTail } from '@trimaran/log/tiering'
 import { deletableOffset } from '@trimaran/metadata'
 import type { TierContext } from '@trimaran/tiering/context'
 import type { Partition } from '../partition.ts'
@@ -14,6 +15,8 @@ export class UploadBacklog {
   /** Log end offsets that are not uploaded yet, with the time at which each was first seen. */
   readonly #arrivals: { readonly sinceMs: number; endOffset: Offset }[] = []
   #wasInSync: boolean
+  /** The replica did not see the records below this offset arrive. */
+  #unknownAgeEndOffset: Offset = 0
 
   constructor(context: TierContext, partition: Partition) {
     this.#context = context
@@ -32,7 +35,17 @@ export class UploadBacklog {
     return Math.max(deletableOffset(remoteOrEmpty), logStartOffset)
   }
 
-  /** The age of the oldest record. It is an estimate if the replica was not in sync back then. */
+  /** An estimate. */
+  get sizeBytes(): number {
+    return measureTail(this.#partition.log, this.startOffset).bytes
+  }
+
+  /** True after a restart, or if the replica was out of sync when the oldest record arrived. */
+  get isAgeUnknown(): boolean {
+    return this.startOffset < Math.min(this.#unknownAgeEndOffset, this.#partition.logEndOffset)
+  }
+
+  /** The age of the oldest record. If that is unknown, it counts from the upload threshold. */
   get ageMs(): number {
     const { startOffset } = this
     const oldest = this.#arrivals.find(({ endOffset }) => endOffset > startOffset)
@@ -73,6 +86,10 @@ export class UploadBacklog {
     const { clock, config } = this.#context
     const { startOffset } = this
     const sinceMs = clock.monotonicMs() - ageMinMs
+    this.#unknownAgeEndOffset = Math.min(
+      ageMinMs > 0 ? Infinity : this.#unknownAgeEndOffset,
+      endOffset,
+    )
     const arrivals = this.#arrivals
     while ((arrivals[0]?.endOffset ?? Infinity) <= startOffset) arrivals.shift()
     while ((arrivals.at(-1)?.sinceMs ?? -Infinity) > sinceMs) arrivals.pop()

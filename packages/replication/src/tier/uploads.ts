@@ -10,6 +10,24 @@ import { UploadBacklog } from './upload-backlog.ts'
  * controller's queue, which elections and ISR changes also use.
  */
 const retentionCommitsMax = 32
+/**
+ * A small backlog is limited by request latency, not by memory or bandwidth. Such partitions get
+ * more slots, and their own queue, so that they do not wait for the upload of a large segment.
+ */
+const smallBacklogBytesMax = 64 * 1024
+const smallUploadsPerThread = 4
+
+interface UploadQueue {
+  readonly slotsPerThread: number
+  readonly waiting: Set<TieredLeader>
+  readonly running: Set<TieredLeader>
+}
+
+const newQueue = (slotsPerThread: number): UploadQueue => ({
+  slotsPerThread,
+  waiting: new Set(),
+  running: new Set(),
+})
 
 /** Schedules the work of the tiered partitions that this broker leads, in round-robin order. */
 export class Uploads {
@@ -18,8 +36,8 @@ export class Uploads {
   readonly #verifyOwnership: () => Promise<void>
   readonly #backlogs = new Map<Partition, UploadBacklog>()
   readonly #leaders = new Map<Partition, TieredLeader>()
-  readonly #queued = new Set<TieredLeader>()
-  readonly #running = new Set<TieredLeader>()
+  readonly #small = newQueue(smallUploadsPerThread)
+  readonly #large = newQueue(1)
 
   constructor(
     replication: TieredLeaderServices,
@@ -75,28 +93,41 @@ export class Uploads {
     // Skip a log in a hung directory. Its reads would occupy upload slots that healthy directories
     // need.
     if (this.#services.replication.stalledDirs?.isHung(partition.log) === true) return
-    if (!this.#running.has(leader)) this.#enqueue(leader)
+    if (!this.#small.running.has(leader) && !this.#large.running.has(leader)) this.#enqueue(leader)
   }
 
   #enqueue(leader: TieredLeader): void {
-    if (leader.leadership.isCurrent() && leader.hasWork) this.#queued.add(leader)
-    for (const next of this.#queued) {
-      if (this.#running.size >= this.#services.context.config().uploadsMax) return
-      this.#queued.delete(next)
-      if (next.leadership.isCurrent()) void this.#run(next)
+    const isWaiting = this.#small.waiting.has(leader) || this.#large.waiting.has(leader)
+    if (leader.leadership.isCurrent() && leader.hasWork && !isWaiting)
+      this.#small.waiting.add(leader)
+    this.#startWaiting(this.#small)
+    this.#startWaiting(this.#large)
+  }
+
+  #startWaiting(queue: UploadQueue): void {
+    for (const next of queue.waiting) {
+      if (queue.running.size >= this.#services.context.config().uploadsMax * queue.slotsPerThread)
+        return
+      queue.waiting.delete(next)
+      if (!next.leadership.isCurrent()) continue
+      // The backlog is measured only now, because it grows while the partition waits.
+      if (queue === this.#small && next.backlog.sizeBytes > smallBacklogBytesMax)
+        this.#large.waiting.add(next)
+      else void this.#run(next, queue)
     }
   }
 
-  async #run(leader: TieredLeader): Promise<void> {
-    this.#running.add(leader)
+  async #run(leader: TieredLeader, { running }: UploadQueue): Promise<void> {
+    running.add(leader)
     await leader.runPendingWork()
-    this.#running.delete(leader)
+    running.delete(leader)
     this.#enqueue(leader)
   }
 
   #forget(partition: Partition): void {
     // Free its slot, because its read may hang on a failed disk.
-    this.#running.delete(this.#leaders.get(partition) as TieredLeader)
+    for (const { running } of [this.#small, this.#large])
+      running.delete(this.#leaders.get(partition) as TieredLeader)
     this.#leaders.delete(partition)
     this.#services.context.monitor.clear('upload', partition)
     this.#services.context.monitor.clear('retention', partition)

@@ -73,6 +73,12 @@ export class Backups {
     void this.#checkUrgentChanges()
   }
 
+  /** A new writer counts ages from its own start, so they are too low until its first backup. */
+  get isAgeUnknown(): boolean {
+    const writers = [...this.#partitions.values()].filter(each => each.source.isLeader())
+    return [this.#metadata, ...writers].some(writer => writer?.hasWritten === false)
+  }
+
   /** The age of the oldest change that this broker still has to back up, or 0 if there is none. */
   recoveryPointAgeMs(): number {
     let ageMs = Math.max(

@@ -87,6 +87,10 @@ export class MetadataBackupWriter {
     return nowMs - this.#upToDateAtMs
   }
 
+  get hasWritten(): boolean {
+    return this.#backedUpImage !== null
+  }
+
   needsBackup(): boolean {
     if (this.#backedUpImage === null || hasAdminChange(this.#backedUpImage, this.#context.image()))
       return true

@@ -107,6 +107,10 @@ export class PartitionBackupWriter {
    * True if a backup should start. The first one is due immediately, because a new leader cannot
    * know how old the changes are that its predecessor had not backed up.
    */
+  get hasWritten(): boolean {
+    return this.#written !== null
+  }
+
   needsBackup(): boolean {
     if (this.source.stableOffset() === null) return false
     return (

@@ -7,7 +7,7 @@
  */
 import { partitionKey, sleepFor, TokenBucket, type TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
-import { partitionOf, type RemoteLog } from '@trimaran/metadata'
+import { hasRemoteRecords, partitionOf, type RemoteLog } from '@trimaran/metadata'
 import type { TierContext } from '../context.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
@@ -25,6 +25,13 @@ const requestsPerSecond = 200
  */
 const fullSweepRounds = 128
 /**
+ * The rounds between sweeps of a partition that changes in every round, an hour by default. The
+ * listings of a sweep cost as much as two small uploads.
+ */
+const busySweepRounds = 6
+/** Most requests of a task are sequential, so one at a time would stay far below the rate limit. */
+const concurrentTasksMax = 8
+/**
  * This many transient failures without a successful request indicate an outage, and end the round.
  */
 const transientFailuresMax = 8
@@ -38,6 +45,10 @@ interface Progress {
   readonly idleSweeps: number
   readonly nextSweepRound: number
   readonly fullSweepRound: number
+  readonly sweepRound: number
+  /** The sequence number in the previous round, and for how many rounds it has kept changing. */
+  readonly seenSequence: number
+  readonly busyRounds: number
 }
 
 type Task = () => Promise<void>
@@ -82,22 +93,30 @@ export class Sweeper {
   }
 
   /** A failed task is repeated in the next round, and does not block the others. */
-  async #runTasks(tasks: Iterable<Task>): Promise<void> {
+  async #runTasks(tasks: Iterator<Task>): Promise<void> {
     const { monitor, isStopped } = this.#context
     let hasFailed = false
     this.#transientFailures = 0
-    for (const task of tasks) {
-      if (isStopped() || this.#transientFailures === transientFailuresMax) return
-      try {
-        await task()
-      } catch (error) {
-        if (isStopped() && error instanceof ObjectStoreError) return
-        monitor.fail('delete', null, error)
-        hasFailed = true
-        if (isTransientError(error)) this.#transientFailures++
+    let runningCount = 0
+    const runEach = async (): Promise<void> => {
+      // Each failure stops one loop, so an outage causes no more requests than with a single one.
+      while (!isStopped() && this.#transientFailures + runningCount < transientFailuresMax) {
+        const next = tasks.next()
+        if (next.done === true) return
+        runningCount++
+        try {
+          await next.value()
+        } catch (error) {
+          if (isStopped() && error instanceof ObjectStoreError) return
+          monitor.fail('delete', null, error)
+          hasFailed = true
+          if (isTransientError(error)) this.#transientFailures++
+        }
+        runningCount--
       }
     }
-    if (!hasFailed) monitor.clear('delete', null)
+    await Promise.all(Array.from({ length: concurrentTasksMax }, runEach))
+    if (!hasFailed && !isStopped()) monitor.clear('delete', null)
   }
 
   *#tasks(permit: DeletionPermit): Generator<Task> {
@@ -126,6 +145,14 @@ export class Sweeper {
     const round = this.#round
     const last = this.#progress.get(key)
     const isIdle = last?.sequence === sequence && last.leaderEpoch === leaderEpoch
+    const busyRounds =
+      last === undefined || last.seenSequence === sequence ? 0 : last.busyRounds + 1
+    const activity = { seenSequence: sequence, busyRounds }
+    if (last !== undefined) {
+      this.#progress.set(key, { ...last, ...activity })
+      const isBusy = busyRounds > 2 && hasRemoteRecords(log)
+      if (isBusy && round < last.sweepRound + busySweepRounds) return
+    }
     if (isIdle && round < last.nextSweepRound) return
     const isFull = last === undefined || round >= last.fullSweepRound
     const tailSequence = isFull ? 0 : last.sequence
@@ -148,7 +175,15 @@ export class Sweeper {
     const idleSweeps = isIdle ? last.idleSweeps + 1 : 0
     const fullSweepRound = isFull ? round + fullSweepRounds : last.fullSweepRound
     const nextSweepRound = Math.min(round + 2 ** idleSweeps, fullSweepRound)
-    this.#progress.set(key, { sequence, leaderEpoch, idleSweeps, nextSweepRound, fullSweepRound })
+    this.#progress.set(key, {
+      sequence,
+      leaderEpoch,
+      idleSweeps,
+      nextSweepRound,
+      fullSweepRound,
+      sweepRound: round,
+      ...activity,
+    })
   }
 
   /**

@@ -73,6 +73,11 @@ export class ManifestUpdate {
     return tier?.id === this.#tierId && current.sequence === base.sequence
   }
 
+  /** The log start offset in the new manifest, or 0 until that is built. */
+  get startOffset(): Offset {
+    return this.#manifest?.log.startOffset ?? 0
+  }
+
   /** Resolves with true once committed, and with false if the update must be abandoned. */
   async run(): Promise<boolean> {
     const { store, controller } = this.#context
