@@ -8,6 +8,11 @@ export interface RestoreReport {
   readonly metadataTimeMs: number
   readonly aclCount: number
   readonly userCount: number
+  /**
+   * Set if the newest group offsets are not restored: the time of the oldest ones that are, or null
+   * if some groups restart at the log start offsets.
+   */
+  readonly groupOffsetsTimeMs?: number | null
   readonly topics: readonly RestoredTopic[]
   readonly warnings: readonly string[]
   /** The reasons why this cluster cannot restore the backup; empty if it can. */
@@ -37,6 +42,13 @@ export interface RestoredPartition {
   readonly sizeBytes: number
   /** Null if nothing was uploaded. */
   readonly uploadTimeMs: number | null
+  /** Committed transactions that the restore aborts, because their end was not uploaded. */
+  readonly abortedTransactions?: readonly {
+    readonly producerId: number
+    readonly firstOffset: number
+  }[]
+  /** Set if `--exclude-partition` names it. */
+  readonly isExcluded?: true
 }
 
 /** One broker's view of a restore. */

@@ -1,6 +1,12 @@
 import { randomUuid, type Uuid } from '@trimaran/common'
-import { aclFilterProblem, aclProblem, matchesAcl, exactResourceNameOf } from '@trimaran/metadata'
-import type { Acl, ControllerRequests, MetadataRecord } from '@trimaran/metadata'
+import {
+  aclFilterProblem,
+  aclKey,
+  aclProblem,
+  matchesAcl,
+  exactResourceNameOf,
+} from '@trimaran/metadata'
+import type { ControllerRequests, MetadataRecord } from '@trimaran/metadata'
 import {
   type Cluster,
   type Decision,
@@ -19,17 +25,6 @@ type Deletion = ControllerRequests['deleteAcls']
  * up to 40 ms.
  */
 const comparisonsMax = 2_000_000
-
-const aclKey = (acl: Acl): string =>
-  JSON.stringify([
-    acl.resourceType,
-    acl.resourceName,
-    acl.patternType,
-    acl.principal,
-    acl.host,
-    acl.operation,
-    acl.permissionType,
-  ])
 
 /** Creating an ACL that already exists succeeds without writing a record. */
 export function createAcls(

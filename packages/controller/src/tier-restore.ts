@@ -98,13 +98,21 @@ export function restoreMetadata(cluster: Cluster, request: RestoreRequest): Resu
   )
   const records: MetadataRecord[] = []
   for (const result of [
-    isRestore ? missingRecords(cluster, request.records) : [],
+    isRestore || request.records.length > 0 ? missingRecords(cluster, request.records) : [],
     ...topics.map(topic => topicRecords(cluster, topic)),
   ]) {
     if (!Array.isArray(result)) return result
     records.push(...result)
   }
   return records.length > recordsPerOperationMax ? tooManyRecords : records
+}
+
+/** Returns a key for the records that cannot be applied twice. */
+function uniqueKeyOf(record: MetadataRecord): string[] {
+  if (record.kind === 'acl') return [record.id]
+  return record.kind === 'initialized' || record.kind.startsWith('remove')
+    ? [JSON.stringify(record)]
+    : []
 }
 
 function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
@@ -115,17 +123,16 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
     if (!(error instanceof ClusterError)) throw error
     return failure('INVALID_REQUEST', `The records to restore are invalid: ${error.message}`)
   }
+  if (records.length > 0 && cluster.image.tier?.state !== 'restoring')
+    return failure('INVALID_REQUEST', 'Records can be restored only during a restore.')
   const other = records.find(record => !isRestorable(record))
   if (other !== undefined)
     return failure('INVALID_REQUEST', `A record of kind ${other.kind} cannot be restored.`)
-  if (
-    findDuplicates(
-      records.flatMap(each =>
-        each.kind === 'acl' ? each.id : each.kind === 'initialized' ? each.subject : [],
-      ),
-    ).size > 0
-  )
+  if (findDuplicates(records.flatMap(uniqueKeyOf)).size > 0)
     return failure('INVALID_REQUEST', 'Duplicate record.')
+  // Topics are restored last. A broker that repeats the earlier steps must not undo what an
+  // operator has changed since, such as a revocation.
+  if (cluster.image.topicsById.size > 0) return []
   const missing = records.filter(record => !isPresent(cluster.image, record))
   // The ACLs keep their original IDs, because the ACLs that `quorum recover` adds to lock down a
   // cluster are recognized by ID.
@@ -134,15 +141,17 @@ function missingRecords(cluster: Cluster, bytes: Uint8Array): Result {
   return rejection ?? [...created.records, ...missing.filter(({ kind }) => kind !== 'acl')]
 }
 
-/**
- * True if the record need not be restored. A credential that the new cluster already has is kept
- * even if it differs, because its nodes and its operator are using that password.
- */
+/** True if the metadata already has the record's effect. */
 function isPresent(image: Image, record: MetadataRecord): boolean {
   if (record.kind === 'acl') return image.acls.has(record.id)
   if (record.kind === 'initialized') return image.initialized.includes(record.subject)
-  if (record.kind === 'scramCredential')
-    return image.scramCredentials.get(record.user)?.has(record.mechanism) === true
+  if (record.kind === 'removeAcl') return !image.acls.has(record.id)
+  if (record.kind === 'removeDelegationToken') return !image.delegationTokens.has(record.tokenId)
+  if (record.kind === 'scramCredential' || record.kind === 'removeScramCredential') {
+    const storedKey = image.scramCredentials.get(record.user)?.get(record.mechanism)?.storedKey
+    if (record.kind === 'removeScramCredential') return storedKey === undefined
+    return storedKey?.join() === record.storedKey.join()
+  }
   if (record.kind === 'scramDecoyKey') return image.scramDecoyKey !== null
   if (record.kind === 'delegationToken') return image.delegationTokens.has(record.tokenId)
   if (record.kind === 'featureLevel') return image.featureLevels.get(record.name) === record.level

@@ -8,9 +8,12 @@ const restorableKinds: readonly MetadataRecord['kind'][] = [
   'clientQuota',
   'delegationToken',
   'featureLevel',
+  'removeAcl',
+  'removeScramCredential',
+  'removeDelegationToken',
 ]
 
-/** True if a restore copies the record unchanged, because it refers to no broker or topic. */
+/** True if a restore may write the record, because it refers to no broker or topic. */
 export const isRestorable = (record: MetadataRecord): boolean =>
   record.kind === 'config'
     ? record.resourceType === 'group' ||

@@ -140,3 +140,15 @@ export function isIpAddress(text: string): boolean {
 
 /** Kafka accepts any string as an ACL's host, but compares it with the client's IP address. */
 export const canMatchHost = ({ host }: Acl): boolean => host === '*' || isIpAddress(host)
+
+/** Identifies an ACL by its content. */
+export const aclKey = (acl: Acl): string =>
+  JSON.stringify([
+    acl.resourceType,
+    acl.resourceName,
+    acl.patternType,
+    acl.principal,
+    acl.host,
+    acl.operation,
+    acl.permissionType,
+  ])

@@ -82,7 +82,8 @@ test('the unknown topics that a takeover keeps can still be restored', async () 
   await world.run(recoveryPointMs)
   cluster.base.isStopped = true
   await takeOver(second)
-  const { topics } = await planRestore(world.bucket, { tierId: cluster.base.tier.id })
+  const options = { tierId: cluster.base.tier.id, excludedTopics: ['state'] }
+  const { topics } = await planRestore(world.bucket, options)
   expect(topics[0]).toMatchObject({ name: 'orders', partitions: [{ endOffset: 10 }] })
   expect((await planRestore(world.bucket)).tierId).toBe(second.base.tier.id)
 })

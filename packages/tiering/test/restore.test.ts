@@ -105,20 +105,25 @@ describe('the plan', () => {
   })
 
   test.each([
-    ['its first index is missing', /\/0\/segments\/0+1-.*index/, null],
-    ['its last chunk is missing', /\/0\/segments\/0+3-.*chunk/, null],
-    ['its indexes are corrupt', /index$/, new Uint8Array()],
-  ])('keeps a topic that is newer than the metadata backup if %s', async (_, pattern, bytes) => {
-    const { world, lost } = await start()
-    lost.base.interceptStore(failWritesTo('/metadata/'))
-    await lost.base.createTopic('late')
-    for (let count = 0; count < 3; count++) await lost.base.upload({ topic: 'late' })
-    const keys = world.keys(lost.base.log('late').topicId).filter(key => pattern.test(key))
-    expect(keys).not.toEqual([])
-    for (const key of keys)
-      await (bytes === null ? world.bucket.delete(key) : world.bucket.put(key, [bytes]))
-    expect(reachOf(await planRestore(world.bucket))).toContain('late tiered 0-30')
-  })
+    ['its first index is missing', /\/0\/segments\/0+1-.*index/, null, 30],
+    ['its last chunk is missing', /\/0\/segments\/0+3-.*chunk/, null, 20],
+    ['its indexes are corrupt', /index$/, new Uint8Array(), 30],
+  ])(
+    'keeps a topic that is newer than the metadata backup if %s',
+    async (_, pattern, bytes, end) => {
+      const { world, lost } = await start()
+      lost.base.interceptStore(failWritesTo('/metadata/'))
+      await lost.base.createTopic('late')
+      for (let count = 0; count < 3; count++) await lost.base.upload({ topic: 'late' })
+      const keys = world.keys(lost.base.log('late').topicId).filter(key => pattern.test(key))
+      expect(keys).not.toEqual([])
+      for (const key of keys)
+        await (bytes === null ? world.bucket.delete(key) : world.bucket.put(key, [bytes]))
+      await expect(planRestore(world.bucket)).rejects.toThrow('Add --allow-incomplete')
+      const plan = await planRestore(world.bucket, { allowsIncomplete: true })
+      expect(reachOf(plan)).toContain(`late tiered 0-${end}`)
+    },
+  )
 
   test('keeps a new topic if only one of its partitions has lost all its records', async () => {
     const { world, lost } = await start()
@@ -127,7 +132,9 @@ describe('the plan', () => {
     for (const partition of [0, 1]) await lost.base.upload({ topic: 'late', partition })
     for (const key of world.keys(`${lost.base.log('late').topicId}/0/segments/`))
       await world.bucket.delete(key)
-    expect(reachOf(await planRestore(world.bucket))).toContain('late tiered 0-10,0-10')
+    await expect(planRestore(world.bucket)).rejects.toThrow('--exclude-partition late:0')
+    const plan = await planRestore(world.bucket, { excludedPartitions: ['late:0'] })
+    expect(reachOf(plan)).toContain('late tiered 0-0,0-10')
   })
 
   test.each([

@@ -7,7 +7,7 @@ const upload = at('tiering/src/upload/segment-upload.ts')
 const retention = at('tiering/src/upload/remote-retention.ts')
 const sweep = at('tiering/src/cleanup/sweep.ts')
 const timeSearch = at('tiering/src/read/time-search.ts')
-const plan = at('tiering/src/restore/plan-topics.ts')
+const plan = at('tiering/src/restore/find-remote-log.ts')
 
 const inTiering = (rule: string, ...edits: Edit[]): Mutation => ({
   row: null,
@@ -62,6 +62,6 @@ export const tieringMutations = {
   ),
   restoresOldManifest: inTiering(
     'a restore ignores the uploads since the last metadata backup',
-    plan('isNewer ? manifest?.log : recorded', 'recorded'),
+    plan('isNewer ? await this.#inspect(manifest) : null', 'null'),
   ),
 } as const satisfies Record<string, Mutation>

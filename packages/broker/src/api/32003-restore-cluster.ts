@@ -1,5 +1,5 @@
 /**
- * RestoreCluster v0, a private API: plans, starts and monitors `trimaran restore`, which rebuilds a
+ * RestoreCluster v0–1, a private API: plans, starts and monitors `trimaran restore`, which rebuilds a
  * cluster from tiered storage. A restore also creates ACLs. ALTER on the cluster is sufficient for
  * that, because it already allows creating any ACL.
  */
@@ -11,7 +11,7 @@ import { handler, type HandlerContext } from './handler.ts'
 
 export const restoreCluster = handler({
   api: privateApis.restoreCluster,
-  versions: { min: 0, max: 0 },
+  versions: { min: 0, max: 1 },
   access: requireClusterAccess('alter'),
   handle: (request, context: HandlerContext) => handleRestore(request, context),
   errorResponse: (_request, errorCode) => ({ errorCode, errorMessage: null, result: emptyBytes }),

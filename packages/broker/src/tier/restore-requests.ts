@@ -48,13 +48,31 @@ async function run(restores: Restores, request: Request, context: HandlerContext
       excludedTopics,
       replicationFactorMax,
       allowsNoAuthorizer: request.allowNoAuthorizer,
+      excludedPartitions: request.excludedPartitions,
+      allowsIncomplete: request.allowIncomplete,
+      usesLatestOffsets: request.latestOffsets,
+      keptUsers: request.keptUsers,
+      caller: context.connection.principal?.replace(/^User:/, ''),
     })
   }
   if (action === 'begin' && tierId !== null) {
+    if (restores.progress().state === 'new') await requireEmpty(context, request.emptyTopicIds)
     await restores.begin(tierId, request.emptyTopicIds)
     logChange(context, 'restore requested', [tierId])
   } else if (action !== 'progress') {
     throw new RestoreError('The action must be plan, progress, or begin with a tier ID.')
   }
   return restores.progress()
+}
+
+/** The restore deletes these topics, so the caller's claim that they are empty is not enough. */
+async function requireEmpty(context: HandlerContext, topicIds: readonly string[]): Promise<void> {
+  for (const topicId of new Set(topicIds)) {
+    const { name, partitions = [] } = context.image().topicsById.get(topicId) ?? {}
+    const queries = partitions.map(({ partition }) => ({ topicId, partition, checkpoint: null }))
+    if ((await context.shareState.fetchLogEnds(queries)).some(({ offset }) => offset !== 0))
+      throw new RestoreError(
+        `A restore needs a new cluster, but topic ${name} has records or is offline. Nothing was changed.`,
+      )
+  }
 }

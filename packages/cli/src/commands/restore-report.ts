@@ -26,11 +26,14 @@ const formatTime = (timeMs: number | null): string =>
 function rowsOf({ name, coverage, partitions }: RestoredTopic): (string | number)[][] {
   if (coverage === 'none' || coverage === 'excluded') return []
   return partitions
-    .filter(({ sizeBytes }) => sizeBytes > 0 || !coordinatorTopics.has(name))
+    .filter(
+      ({ sizeBytes, isExcluded }) =>
+        sizeBytes > 0 || isExcluded === true || !coordinatorTopics.has(name),
+    )
     .map(each => [
       name,
       each.partition,
-      coverage,
+      each.isExcluded ? 'excluded' : coverage,
       each.startOffset,
       each.endOffset,
       formatBytes(each.sizeBytes, 'table'),
@@ -59,5 +62,18 @@ export function printRestoreReport(report: RestoreReport): void {
     const names = topics.filter(topic => topic.coverage === coverage).map(({ name }) => name)
     if (names.length > 0) printLine(`${label}, and restored without records: ${names.join(', ')}`)
   }
+  for (const { name, partitions } of topics) {
+    for (const { partition, abortedTransactions: aborted } of partitions)
+      if (aborted?.[0] !== undefined)
+        printLine(
+          `Partly uploaded, and restored as aborted: ${formatCount(aborted.length, 'transaction')} in ${name}:${partition}, from offset ${aborted[0].firstOffset}`,
+        )
+  }
+  const { groupOffsetsTimeMs: timeMs } = report
+  if (timeMs !== undefined)
+    printLine(
+      `Groups are rewound ${timeMs === null ? 'as far as the log start offsets' : `to ${formatTime(timeMs)} or later`}, because their ` +
+        'newer output may be lost. To keep their newest offsets, add --latest-offsets.',
+    )
   for (const warning of report.warnings) printWarning(warning)
 }

@@ -27,13 +27,17 @@ interface RestoreOptions extends ClientCommandOptions {
   readonly dryRun?: boolean
   readonly tier?: string
   readonly excludeTopic: readonly string[]
+  readonly excludePartition: readonly string[]
+  readonly allowIncomplete?: boolean
+  readonly latestOffsets?: boolean
+  readonly keepUser: readonly string[]
   readonly maxReplicationFactor?: number
   readonly allowNoAuthorizer?: boolean
 }
 
 /**
  * The timeout for planning and starting a restore. The broker reads each partition's manifest (its
- * list of remote segments) from the bucket, which takes about a minute per 10,000 partitions.
+ * list of remote segments) from the bucket, which takes a few minutes per 10,000 partitions.
  */
 const planTimeoutMs = 30 * 60_000
 const pollIntervalMs = 250
@@ -67,6 +71,22 @@ async function send(
   return JSON.parse(new TextDecoder().decode(result))
 }
 
+/** An older broker would ignore these fields. */
+function versionOneFields(broker: KafkaConnection, options: RestoreOptions): Request {
+  const { excludePartition, keepUser, allowIncomplete = false, latestOffsets = false } = options
+  const isUsed = excludePartition.length + keepUser.length > 0 || allowIncomplete || latestOffsets
+  if (isUsed && broker.versionOf(privateApis.restoreCluster) === 0)
+    throw new CliError(
+      `Upgrade ${broker.host}:${broker.port} to use --exclude-partition, --allow-incomplete, --latest-offsets or --keep-user.`,
+    )
+  return {
+    excludedPartitions: [...excludePartition],
+    keptUsers: [...keepUser],
+    allowIncomplete,
+    latestOffsets,
+  }
+}
+
 const readProgress = (broker: KafkaConnection): Promise<RestoreProgress> =>
   send(broker, 'progress') as Promise<RestoreProgress>
 
@@ -92,6 +112,7 @@ export async function restore(options: RestoreOptions): Promise<void> {
       excludedTopics: [...options.excludeTopic],
       maxReplicationFactor: options.maxReplicationFactor ?? 0,
       allowNoAuthorizer: options.allowNoAuthorizer === true,
+      ...versionOneFields(broker, options),
     })) as { tierId: string; report: RestoreReport }
     if (options.json !== true) printRestoreReport(report)
     else if (isDryRun) printJson({ isDone: false, ...report })

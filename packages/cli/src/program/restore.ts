@@ -12,6 +12,10 @@ export const restore = defineCommand('restore', {
     '--tier <id>':
       "tier ID (the cluster's prefix in the bucket), if several clusters share the bucket",
     '--exclude-topic <name>': repeatable('create this topic without its records'),
+    '--exclude-partition <name:number>': repeatable('create this partition without its records'),
+    '--allow-incomplete': 'use the previous upload where the newest one is incomplete',
+    '--latest-offsets': 'do not rewind groups, which may then skip input whose output was lost',
+    '--keep-user <name>': repeatable("keep this user's credentials in the new cluster"),
     '--max-replication-factor <count>': wholeNumber('use fewer replicas in a smaller cluster', 1),
     '--allow-no-authorizer': 'restore a cluster that enforced ACLs into one that does not',
     ...clientOptions,

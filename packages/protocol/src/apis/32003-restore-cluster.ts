@@ -6,6 +6,7 @@ import {
   int16,
   int64,
   nullable,
+  since,
   string,
   throttleTimeMs,
   uuid,
@@ -15,7 +16,7 @@ import {
 export const restoreCluster = api({
   key: 32_003,
   name: 'RestoreCluster',
-  versions: '0',
+  versions: '0-1',
   flexible: '0+',
   request: {
     /**
@@ -35,6 +36,14 @@ export const restoreCluster = api({
     allowNoAuthorizer: boolean,
     /** For `begin`, the topics that the caller has found empty. They are deleted. */
     emptyTopicIds: array(uuid),
+    /** Each is `TOPIC:PARTITION`. */
+    excludedPartitions: since('1+', array(string)),
+    /** Accepts an earlier upload where the newest one is incomplete. */
+    allowIncomplete: since('1+', boolean),
+    /** Restores the newest group offsets, even if the groups' output is not restored. */
+    latestOffsets: since('1+', boolean),
+    /** Users who keep their credentials in the new cluster, in addition to the caller. */
+    keptUsers: since('1+', array(string)),
   },
   response: {
     throttleTimeMs,

@@ -3,7 +3,7 @@ import { restoreProducers } from '@trimaran/log/tiering'
 import { deletableOffset, hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
 import { encodeMarkerBatch } from '@trimaran/protocol'
 import type { TierContext } from '@trimaran/tiering/context'
-import { isInTier } from '@trimaran/tiering/format/keys'
+import { isInTier, isRestoredManifest } from '@trimaran/tiering/format/keys'
 import { readManifest, readProducerSnapshot } from '@trimaran/tiering/format/manifest'
 import type { Services } from '../services.ts'
 import { aboutReplica } from '../replica-events.ts'
@@ -121,7 +121,9 @@ export class ReplicaBootstrap {
       const { logEndOffset } = log
       if (restart === null || !this.#restart(partition, restart)) return false
       // The tier ID is the cluster's key prefix. A restored cluster has a new one.
-      const isOwnUpload = isInTier(remote.manifestKey ?? '', this.#context.image().tier?.id ?? '')
+      const key = remote.manifestKey ?? ''
+      const isOwnUpload =
+        !isRestoredManifest(key) && isInTier(key, this.#context.image().tier?.id ?? '')
       const isRestored = logEndOffset === 0 && !isOwnUpload
       // An empty log is expected after `trimaran restore`, and after an unclean election the
       // controller reports the loss.

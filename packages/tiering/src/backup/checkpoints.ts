@@ -15,6 +15,7 @@ export interface GroupPosition {
 
 export interface Checkpoint {
   readonly wallMs: number
+  /** 0 in the checkpoint that a restore writes. */
   readonly metadataOffset: Offset
   /** By partition key. */
   readonly positions: Readonly<Record<string, GroupPosition>>

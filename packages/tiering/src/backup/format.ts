@@ -4,10 +4,11 @@
  * See docs/internals/tiered-storage.md.
  */
 import type { BrokerId, LeaderEpoch, Offset, Random, TopicId } from '@trimaran/common'
-import type { ObjectStore } from '@trimaran/common/object-store'
+import { isMissingOrCorrupt, type ObjectStore } from '@trimaran/common/object-store'
 import { effectiveTopicConfig, type Image } from '@trimaran/metadata'
 import { listKeys, readJson } from '../format/document.ts'
 import type { ChunkEntry } from '../format/manifest.ts'
+import { collect } from './steps.ts'
 
 export const groupOffsetsTopic = '__consumer_offsets'
 export const shareStateTopic = '__share_group_state'
@@ -148,3 +149,19 @@ export const readMetadataBackup = (store: ObjectStore, key: string): Promise<Met
 
 export const readPartitionBackup = (store: ObjectStore, key: string): Promise<PartitionBackup> =>
   readJson(store, 'partition-backup', key) as Promise<PartitionBackup>
+
+/** Skips corrupt summaries unless all are corrupt. A restore still reads the newest snapshot. */
+export async function findMetadataBackup(
+  store: ObjectStore,
+  tierId: string,
+): Promise<MetadataBackup | null> {
+  const keys = (await collect(listKeys(store, metadataPrefix(tierId)))).filter(isBackupKey)
+  for (const key of keys.toReversed()) {
+    try {
+      return await readMetadataBackup(store, key)
+    } catch (error) {
+      if (!isMissingOrCorrupt(error) || key === keys[0]) throw error
+    }
+  }
+  return null
+}

@@ -2,18 +2,11 @@
  * A chunk object holds complete batches, followed by every aborted transaction that overlaps them.
  * A read_committed fetch therefore needs only one object.
  */
-import type { Offset, ProducerId } from '@trimaran/common'
+import type { Offset } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { batchSizeBytes, crc32c, readBatchHeader } from '@trimaran/protocol'
 import { corruptObject, readObject } from './document.ts'
-import type { ChunkEntry } from './manifest.ts'
-
-export interface AbortedRange {
-  readonly producerId: ProducerId
-  readonly firstOffset: Offset
-  /** The offset of the marker, which may be beyond the chunk. */
-  readonly lastOffset: Offset
-}
+import type { AbortedRange, ChunkEntry } from './manifest.ts'
 
 export interface Chunk {
   readonly records: Uint8Array

@@ -22,6 +22,12 @@ export function newObjectName(sequence: number, leaderEpoch: LeaderEpoch, random
   return `${sequencePrefix(sequence)}-${digits(leaderEpoch, 10)}-${suffix}`
 }
 
+/** The name of an object that a restore writes. Every broker derives the same one. */
+export const restoredObjectName = (sequence: number, leaderEpoch: LeaderEpoch, index = 0): string =>
+  `${sequencePrefix(sequence)}-${digits(leaderEpoch, 10)}-${digits(index, 16)}`
+
+export const isRestoredManifest = (key: string): boolean => key.endsWith(`-${digits(0, 16)}`)
+
 export const manifestsPrefix = (prefix: string): string => `${prefix}manifests/`
 export const pagesPrefix = (prefix: string): string => `${prefix}pages/`
 export const segmentsPrefix = (prefix: string): string => `${prefix}segments/`

@@ -1,5 +1,5 @@
 /** The tree that describes a remote log: manifest, pages, segment indexes and chunks. */
-import type { Offset } from '@trimaran/common'
+import type { Offset, ProducerId } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RemoteLog } from '@trimaran/metadata'
 import { decodeDocument, encodeJson, readDocument, readJson, readObject } from './document.ts'
@@ -16,6 +16,13 @@ export interface Extent {
   readonly sizeBytes: number
   /** −1 if no batch has a timestamp. */
   readonly maxTimestampMs: number
+}
+
+export interface AbortedRange {
+  readonly producerId: ProducerId
+  readonly firstOffset: Offset
+  /** The offset of the marker, which may be beyond the chunk. */
+  readonly lastOffset: Offset
 }
 
 export interface ChunkEntry extends Extent {
@@ -40,6 +47,8 @@ export interface SegmentEntry extends Extent {
    * by the producer snapshot. These fields replace the index.
    */
   readonly packed?: Required<Omit<ChunkEntry, keyof Extent>>
+  /** Transactions that a restore has aborted, in addition to those that the chunks list. */
+  readonly aborted?: readonly AbortedRange[]
 }
 
 /** Summarizes the segments that the page object at `key` lists. */

@@ -33,6 +33,7 @@ const blocksPerPartitionMax = 64
 export interface ChunkLocation {
   readonly key: string
   readonly entry: ChunkEntry
+  readonly aborted?: SegmentEntry['aborted']
 }
 
 /** Metadata that must be downloaded before a chunk can be located. */
@@ -103,7 +104,7 @@ export class Catalog {
     if (index === undefined) return { key, segment, load: () => this.#loadIndex(source, segment) }
     const chunkIndex = findExtent(index, offset)
     const entry = must(index[chunkIndex], 'an index covers its segment')
-    return { key: chunkKey(segment.key, chunkIndex), entry }
+    return { key: chunkKey(segment.key, chunkIndex), entry, aborted: segment.aborted }
   }
 
   /** Returns the manifest's pages and segments in offset order. */

@@ -66,3 +66,10 @@ export function takeBatches(
     nextOffset,
   }
 }
+
+/** Adds the transactions that were aborted after the chunk was uploaded. */
+export function withAborted(chunk: Chunk, ranges: Chunk['aborted'] | undefined): Chunk {
+  if (ranges === undefined) return chunk
+  const aborted = [...chunk.aborted, ...ranges].toSorted((a, b) => a.firstOffset - b.firstOffset)
+  return { records: chunk.records, aborted }
+}

@@ -4,7 +4,7 @@ import type { Fetched, FetchLimits, RecordPosition } from '@trimaran/log'
 import type { Chunk } from '../format/chunk.ts'
 import { isTransientError } from '../operational-error.ts'
 import { Catalog, type CatalogMiss, type ChunkLocation } from './catalog.ts'
-import { seekBatch, takeBatches } from './chunk-batches.ts'
+import { seekBatch, takeBatches, withAborted } from './chunk-batches.ts'
 import { ChunkCache } from './chunk-cache.ts'
 import { type Cursor, Cursors } from './cursors.ts'
 import { Downloads } from './downloads.ts'
@@ -108,7 +108,7 @@ export class RemoteReader {
     }
     const { chunk, at, target } = found
     this.#lastHitMs = cursor.usedMs
-    const { fetched, nextOffset } = takeBatches(chunk, at, limits)
+    const { fetched, nextOffset } = takeBatches(withAborted(chunk, target.aborted), at, limits)
     const sizeBytes = fetched.records.length
     if (sizeBytes > 0) this.#cursors.save(source, { ...cursor, nextOffset, sizeBytes })
     const isConsumed =

@@ -2,13 +2,13 @@
  * Sends the backed-up metadata to the controller during a restore. `tierId`, the restored cluster's
  * new key prefix in the bucket, identifies the restore.
  */
-import type { Steps } from '@trimaran/common'
+import { partitionKey, type Steps } from '@trimaran/common'
 import {
   type ControllerRequests,
   encodeRecords,
-  type Image,
   isRestorable,
   type MetadataRecord,
+  type RemoteLog,
   snapshotRecords,
   withSchemaIdMargin,
 } from '@trimaran/metadata'
@@ -16,11 +16,15 @@ import { aclPermissions } from '@trimaran/protocol'
 import { runInSlices } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
 import { requireAccepted, brokerIdentity } from '../ownership/tier-updates.ts'
+import { type AccessPlan, accessRemovals } from './access.ts'
 import type { RestoreJob } from './job.ts'
+import { abortTransactions } from './partial-transactions.ts'
 import { readImage } from './plan.ts'
 
 /** The controller handles a request in one event loop iteration, at about 20 µs per record. */
 const recordsPerRequest = 500
+/** Limits a request to 20 remote logs with a new manifest, because those are written at once. */
+const manifestWeight = recordsPerRequest / 20
 
 type TopicRequest = ControllerRequests['restoreMetadata']['request']['topics'][number]
 
@@ -45,15 +49,21 @@ function* splitIntoRequests<T>(
  * Returns the records to restore. Deny ACLs come first, so that a partial restore never grants more
  * access than the complete one.
  */
-function* restorableRecords(image: Image): Steps<MetadataRecord[]> {
+function* restorableRecords(access: AccessPlan): Steps<MetadataRecord[]> {
   const denials: MetadataRecord[] = []
   const others: MetadataRecord[] = []
-  for (const record of snapshotRecords(image)) {
+  for (const record of snapshotRecords(access.source)) {
+    if (
+      record.kind === 'scramCredential' &&
+      access.keptUsers.includes(record.user) &&
+      access.target.scramCredentials.get(record.user)?.has(record.mechanism) === true
+    )
+      continue
     if (record.kind === 'acl' && record.permissionType === aclPermissions.deny) denials.push(record)
     else if (isRestorable(record)) others.push(record)
     yield
   }
-  return [...denials, ...others]
+  return [...denials, ...others, ...accessRemovals(access)]
 }
 
 /**
@@ -95,17 +105,31 @@ export async function applyMetadata(
     requireAccepted(await controller.request('restoreMetadata', request), 'restore the metadata')
   }
   const image = withSchemaIdMargin(await readImage(store, job.backup, clock))
-  for (const records of splitIntoRequests(await runInSlices(clock, restorableRecords(image))))
+  const target = context.image()
+  const { keptUsers = [...target.scramCredentials.keys()] } = job
+  const access = { source: image, target, hadAuthorizer: job.backup.hasAuthorizer, keptUsers }
+  for (const records of splitIntoRequests(await runInSlices(clock, restorableRecords(access))))
     await send(records, [])
   for (const parts of splitIntoRequests(topicParts(job), part => part.recordCount))
     await send(
       [],
       parts.map(({ topic }) => topic),
     )
-  const remoteLogs = job.topics.flatMap(({ partitions }) =>
-    partitions.flatMap(each => each.remoteLog ?? []),
+  const pending = job.topics.flatMap(({ leaderEpoch, partitions }) =>
+    partitions.flatMap(({ remoteLog: log, abortedTransactions: partial }) =>
+      log ? { log, partial, leaderEpoch } : [],
+    ),
   )
-  for (const logs of splitIntoRequests(remoteLogs)) {
+  for (const part of splitIntoRequests(pending, ({ partial }) => (partial ? manifestWeight : 1))) {
+    const logs: RemoteLog[] = await Promise.all(
+      part
+        .filter(
+          ({ log }) => !context.image().remoteLogs.has(partitionKey(log.topicId, log.partition)),
+        )
+        .map(async ({ log, partial, leaderEpoch }) =>
+          partial ? abortTransactions(store, { tierId, leaderEpoch }, log, partial) : log,
+        ),
+    )
     const response = await controller.request('adoptRemoteLogs', {
       ...brokerIdentity(context),
       tierId,

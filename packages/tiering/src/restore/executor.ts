@@ -9,7 +9,8 @@ import {
 import { formatNodes } from '@trimaran/common/format'
 import type { RestoreProgress } from '@trimaran/common/restore-report'
 import { partitionOf } from '@trimaran/metadata'
-import { restorePrefix } from '../backup/format.ts'
+import { checkpointsPrefix, encodeCheckpoints } from '../backup/checkpoints.ts'
+import { isGroupStateTopic, restorePrefix } from '../backup/format.ts'
 import { collect } from '../backup/steps.ts'
 import type { TierContext } from '../context.ts'
 import { encodeJson, listKeys } from '../format/document.ts'
@@ -20,6 +21,7 @@ import { applyMetadata } from './apply-metadata.ts'
 import { GroupStateRewriter } from './group-state.ts'
 import { readJob, type RestoreJob } from './job.ts'
 import { type IdleReplica, loadReplica } from './load-replica.ts'
+import { initialCheckpoints } from './plan-groups.ts'
 
 const retryFirstMs = 50
 const retryMaxMs = 2000
@@ -108,6 +110,8 @@ export class RestoreExecutor {
           ({ id, partitions }) => partitionOf(image, id, partitions.length - 1) !== undefined,
         ),
       )
+      const checkpoints = encodeCheckpoints(initialCheckpoints(job.topics, job.createdWallMs))
+      await store.put(`${checkpointsPrefix(this.tierId)}restored`, [checkpoints])
       this.#job = job
     }
     await this.#loadReplicas(this.#job)
@@ -131,13 +135,12 @@ export class RestoreExecutor {
 
   async #loadReplicas({ topics, createdWallMs }: RestoreJob): Promise<void> {
     const context = this.#context
-    const rewriter = new GroupStateRewriter(topics, createdWallMs)
     const queue = topics.flatMap(({ id, partitions }) =>
-      partitions.flatMap(({ partition, backupKey, sizeBytes }) => {
+      partitions.flatMap(({ partition, backupKey, sizeBytes, rewindTo }) => {
         const isAssigned =
           partitionOf(context.image(), id, partition)?.replicas.includes(context.brokerId) === true
         return isAssigned && backupKey !== undefined
-          ? [{ id, partition, backupKey, sizeBytes }]
+          ? [{ id, partition, backupKey, sizeBytes, rewindTo }]
           : []
       }),
     )
@@ -150,6 +153,9 @@ export class RestoreExecutor {
         let loadedBytes = 0
         const onLoaded = (bytes: number): void =>
           void this.#loadedBytes.set(backupKey, (loadedBytes += bytes))
+        const rewriter = isGroupStateTopic(replica.log.topicName)
+          ? new GroupStateRewriter(topics, createdWallMs, next.rewindTo)
+          : null
         await loadReplica(context, replica, { backupKey, rewriter, onLoaded })
         this.#loaded.add(replica.log)
       }

@@ -19,12 +19,18 @@ import {
 } from '../backup/format.ts'
 import type { TierContext } from '../context.ts'
 import { readJson } from '../format/document.ts'
-import type { PlannedTopic } from './plan-topics.ts'
+import { accessWarnings } from './access.ts'
+import type { PlannedTopic } from './partition-source.ts'
 import type { RestorePlan } from './plan.ts'
+import { RestoreError } from './source.ts'
 
 export interface JobOptions {
   readonly replicationFactorMax: number | null
   readonly allowsNoAuthorizer: boolean
+  /** Users whose credentials in the new cluster take precedence over the backup. */
+  readonly keptUsers?: readonly string[]
+  /** The user who runs the restore, and is kept too. */
+  readonly caller?: string | undefined
 }
 
 /**
@@ -37,6 +43,8 @@ export interface RestoreJob extends RestoreReport {
   readonly tierIds: readonly string[]
   readonly nextProducerId: number
   readonly createdWallMs: number
+  /** Absent in the job of an earlier release, which keeps all users. */
+  readonly keptUsers?: readonly string[]
 }
 
 export const jobKey = (tierId: string): string => `${restorePrefix(tierId)}job`
@@ -71,6 +79,9 @@ export function createJob(
         'could read the restored topics. Set authorizer.class.name, or add --allow-no-authorizer.',
     )
   }
+  const target = context.image()
+  const keptUsers = chooseKeptUsers(target, staticConfig, options)
+  const access = { source: image, target, hadAuthorizer: backup.hasAuthorizer, keptUsers }
   return {
     location: context.store.location,
     sourceTierId: plan.tierId,
@@ -78,6 +89,7 @@ export function createJob(
     metadataTimeMs: backup.writtenWallMs,
     aclCount: image.acls.size,
     userCount: image.scramCredentials.size,
+    ...(plan.groupOffsetsTimeMs !== undefined && { groupOffsetsTimeMs: plan.groupOffsetsTimeMs }),
     topics,
     warnings: [
       ...plan.warnings,
@@ -85,14 +97,31 @@ export function createJob(
         ([key, value]) =>
           `The default of ${key} was ${value}, but is ${otherDefault(key)} here. Restored topics keep the old value as an override.`,
       ),
-      ...metadataWarnings(image, context.image()),
+      ...metadataWarnings(image),
+      ...(image.tier?.id === target.tier?.id ? [] : accessWarnings(access)),
     ],
     blockers,
+    keptUsers,
     backup,
     tierIds: plan.tierIds,
     nextProducerId: image.nextProducerId + recoveryProducerIdMargin,
     createdWallMs: context.clock.wallMs(),
   }
+}
+
+/** Replacing the password of the caller or of a node would interrupt the restore. */
+function chooseKeptUsers(
+  { scramCredentials }: Image,
+  { properties }: StaticConfig,
+  { keptUsers = [], caller }: JobOptions,
+): string[] {
+  const unknown = keptUsers.find(user => !scramCredentials.has(user))
+  if (unknown !== undefined)
+    throw new RestoreError(`Cannot keep ${unknown}: this cluster has no such SCRAM user.`)
+  const nodes = (properties.get('node.link.principals') ?? '').split(';').map(each => each.trim())
+  return [...scramCredentials.keys()].filter(
+    user => user === caller || keptUsers.includes(user) || nodes.includes(`User:${user}`),
+  )
 }
 
 /** Returns each broker's defaults. A restore adds to the new cluster's own dynamic configs. */
@@ -123,17 +152,12 @@ function replicationBlockers(target: Image, topics: readonly PlannedTopic[]): st
   ]
 }
 
-function metadataWarnings(source: Image, target: Image): string[] {
+function metadataWarnings(source: Image): string[] {
   const warnings: string[] = []
   const brokerIds = [...source.configs.keys()].flatMap(key => /^broker:(\d+)$/.exec(key)?.[1] ?? [])
   if (brokerIds.length > 0)
     warnings.push(
       `The dynamic configs of individual brokers (${brokerIds.join(', ')}) are not restored.`,
-    )
-  const { acls, scramCredentials: users } = target
-  if (acls.size + users.size > 0 && source.tier?.id !== target.tier?.id)
-    warnings.push(
-      `This cluster keeps its own ${acls.size} ACL(s), and its ${users.size} user(s) with their current passwords.`,
     )
   return warnings
 }
@@ -144,6 +168,7 @@ export function reportOf(job: RestoreJob): RestoreReport {
     tierIds: _tierIds,
     nextProducerId: _id,
     createdWallMs: _time,
+    keptUsers: _users,
     ...report
   } = job
   const topics = job.topics.map(({ id, name, replicationFactor, coverage, partitions }) => ({
@@ -151,7 +176,15 @@ export function reportOf(job: RestoreJob): RestoreReport {
     name,
     replicationFactor,
     coverage,
-    partitions: partitions.map(({ remoteLog: _log, backupKey: _key, ...partition }) => partition),
+    partitions: partitions.map(
+      ({
+        remoteLog: _log,
+        backupKey: _key,
+        stableOffset: _offset,
+        rewindTo: _position,
+        ...partition
+      }) => partition,
+    ),
   }))
   return { ...report, topics }
 }

@@ -40,26 +40,31 @@ export async function loadReplica(
   replica: IdleReplica,
   options: {
     readonly backupKey: string
-    readonly rewriter: GroupStateRewriter
+    readonly rewriter: GroupStateRewriter | null
     readonly onLoaded: (sizeBytes: number) => void
   },
 ): Promise<void> {
   const { log } = replica
+  const { rewriter } = options
   const backup = await readPartitionBackup(store, options.backupKey)
   const { startOffset } = backup
   requireWritable(replica)
   if (log.logEndOffset < startOffset) log.truncateFullyAndStartAt(startOffset)
   replica.markCommitted()
   for (const chunk of chunksOf(backup)) {
-    if (chunk.endOffset > log.logEndOffset) {
-      const { records } = await readChunk(store, chunk.key, chunk)
-      const steps = options.rewriter.rewrite(log.topicName, batchesFrom(records, log.logEndOffset))
-      const batches = await runInSlices(clock, steps).catch((error: unknown) => {
+    // A rewriter also needs the records that an earlier attempt has loaded.
+    if (chunk.endOffset > log.logEndOffset || rewriter !== null) {
+      let { records } = await readChunk(store, chunk.key, chunk)
+      try {
+        if (rewriter !== null)
+          records = await runInSlices(clock, rewriter.rewrite(log.topicName, records))
+      } catch (error) {
         if (!(error instanceof ProtocolError)) throw error
         throw corruptObject(store.location + chunk.key, `has an invalid record (${error.message})`)
-      })
+      }
       requireWritable(replica)
-      log.appendAsFollower(batches)
+      const batches = batchesFrom(records, log.logEndOffset)
+      if (batches.length > 0) log.appendAsFollower(batches)
       await log.pendingWrite
     }
     options.onLoaded(chunk.sizeBytes)

@@ -4,82 +4,42 @@
  * bucket; an inherited tier is an earlier one that it still reads after a restore, fork or quorum
  * recovery.
  */
-import {
-  type LeaderEpoch,
-  partitionKey,
-  Semaphore,
-  type TopicId,
-  uuidPattern,
-} from '@trimaran/common'
-import {
-  isMissingOrCorrupt,
-  type ObjectStore,
-  ObjectStoreError,
-} from '@trimaran/common/object-store'
-import type { RestoredPartition, RestoredTopic } from '@trimaran/common/restore-report'
+import { partitionKey, Semaphore, type TopicId, uuidPattern } from '@trimaran/common'
 import {
   configKey,
-  deletableOffset,
-  recoveryEpochMargin,
-  type Image,
   isTieredTopic,
-  type RemoteLog,
+  recoveryEpochMargin,
   targetReplicationFactor,
 } from '@trimaran/metadata'
 import {
-  backupSizeBytes,
-  chunksOf,
-  findNewestBackup,
+  isGroupStateTopic,
   needsBackup,
-  type PartitionBackup,
   partitionBackupsPrefix,
-  readPartitionBackup,
   shareStateTopic,
   topicBackupsPrefix,
   transactionsTopic,
 } from '../backup/format.ts'
-import {
-  findNewestManifest,
-  isGarbageCollected,
-  listDirectories,
-  listPartitionNumbers,
-} from '../format/discovery.ts'
-import { listKeys } from '../format/document.ts'
+import { isGarbageCollected, listDirectories, listPartitionNumbers } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { readManifest } from '../format/manifest.ts'
-import { RestoreError, type RestoreSource } from './source.ts'
+import { findBackup } from './find-backup.ts'
+import { findRemoteLog } from './find-remote-log.ts'
+import {
+  emptyPartition,
+  type PartitionSource,
+  type PlanContext,
+  type PlannedPartition,
+  type PlannedTopic,
+  unusableSource,
+} from './partition-source.ts'
+import { RestoreError } from './source.ts'
 
-/** With two requests of 50 ms per partition, 10,000 partitions take about a minute. */
+/** With five requests of 50 ms per partition, 10,000 partitions take about three minutes. */
 const concurrentLookupsMax = 16
+/** At about 500 bytes each, the message fits the 32 KiB of a protocol string. */
+const problemsListedMax = 30
 
-export interface PlannedPartition extends RestoredPartition {
-  readonly remoteLog?: RemoteLog
-  readonly backupKey?: string
-}
-
-export interface PlannedTopic extends RestoredTopic {
-  readonly leaderEpoch: LeaderEpoch
-  readonly configs: Readonly<Record<string, string>>
-  readonly partitions: readonly PlannedPartition[]
-}
-
-interface PlanContext extends RestoreSource {
-  readonly store: ObjectStore
-  readonly image: Image
-  readonly tierIds: readonly string[]
-  readonly excluded: ReadonlySet<string>
-  readonly warnings: string[]
-}
-
-/** The newest manifest or backup that was found for one partition. */
-interface PartitionSource {
-  readonly planned: PlannedPartition
-  readonly topicName: string
-  readonly partitionCount: number
-  readonly leaderEpoch: LeaderEpoch
-  /** True if the manifest or backup was written after the metadata backup. */
-  readonly isNewer: boolean
-}
+type TopicHeader = Pick<PlannedTopic, 'id' | 'name' | 'configs' | 'coverage'>
 
 const unlimitedRetention = { 'retention.ms': '-1', 'retention.bytes': '-1' }
 const tieredConfigs = {
@@ -113,10 +73,20 @@ export async function planTopics(search: PlanContext): Promise<PlannedTopic[]> {
   for (const name of search.excluded)
     if (!byName.has(name) && !ids.has(name))
       throw new RestoreError(`Cannot exclude ${name}: the backup has no such topic.`)
+  for (const name of search.excludedPartitions)
+    if (!planner.matchedExclusions.has(name))
+      throw new RestoreError(`Cannot exclude ${name}: the backup has no such TOPIC:PARTITION.`)
+  const problems = planner.problems.toSorted()
+  const unlisted = problems.splice(problemsListedMax).length
+  if (unlisted > 0) problems.push(`${unlisted} more partition(s) are incomplete.`)
+  if (problems.length > 0) throw new RestoreError(problems.join('\n'))
   return [...byName.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))
 }
 
 class TopicPlanner {
+  /** What the operator must decide before the restore can start. */
+  readonly problems: string[] = []
+  readonly matchedExclusions = new Set<string>()
   readonly #search: PlanContext
   readonly #slots = new Semaphore(concurrentLookupsMax)
   #hasFailed = false
@@ -132,10 +102,7 @@ class TopicPlanner {
       return await (name === undefined ? this.#planUnknown(id) : this.#planKnown(id, name))
     } catch (error) {
       this.#hasFailed = true
-      if (!isMissingOrCorrupt(error)) throw error
-      throw new RestoreError(
-        `${error.message} To restore without the records of this topic, add --exclude-topic ${name ?? id}.`,
-      )
+      throw error
     }
   }
 
@@ -169,7 +136,12 @@ class TopicPlanner {
     const tiered = await this.#findRemoteLogs(id)
     const found = tiered.length > 0 ? tiered : await this.#findBackups(id)
     const name = found.find(({ isNewer }) => isNewer)?.topicName
-    if (name === undefined) return null
+    if (name === undefined) {
+      const cause = found.find(({ problem }) => problem)?.problem?.cause
+      if (cause !== undefined)
+        this.problems.push(`${cause} To restore without this topic, add --exclude-topic ${id}.`)
+      return null
+    }
     // A late upload of a deleted topic must not replace the topic that now has its name.
     const isOlder = found.every(({ planned }) => (planned.uploadTimeMs ?? 0) < backup.writtenWallMs)
     if (isOlder && image.topicsByName.has(name)) {
@@ -202,7 +174,7 @@ class TopicPlanner {
     const { store } = this.#search
     for (const { planned } of found) {
       const key = planned.remoteLog?.manifestKey ?? null
-      if (key === null) continue
+      if (key === null) return false
       const isCollected = await this.#lookUp(async () =>
         isGarbageCollected(store, await readManifest(store, key)),
       )
@@ -211,22 +183,26 @@ class TopicPlanner {
     return true
   }
 
-  #assemble(
-    topic: Pick<PlannedTopic, 'id' | 'name' | 'configs' | 'coverage'>,
-    found: readonly PartitionSource[],
-  ): PlannedTopic {
+  #assemble(topic: TopicHeader, found: readonly PartitionSource[]): PlannedTopic {
     const { image } = this.#search
     const recorded = image.topicsById.get(topic.id)?.partitions ?? []
     const length = highest([recorded.length, ...found.map(each => each.partitionCount)])
-    const partitions = Array.from({ length }, (_, partition): PlannedPartition => ({
-      partition,
-      startOffset: 0,
-      endOffset: 0,
-      sizeBytes: 0,
-      uploadTimeMs: null,
-    }))
-    if (topic.coverage !== 'excluded')
-      for (const { planned } of found) partitions[planned.partition] = planned
+    const sources = new Map(found.map(each => [each.planned.partition, each]))
+    const partitions = Array.from({ length }, (_, partition) =>
+      this.#planPartition(
+        topic,
+        partition,
+        sources.get(partition) ?? this.#lostBackup(topic, partition),
+      ),
+    )
+    const absent = partitions.filter(each => each.backupKey === undefined && !each.isExcluded)
+    // Most partitions of the group state topics are empty, and so have no backup.
+    const isExpected = isGroupStateTopic(topic.name) && absent.length < length
+    if (topic.coverage === 'backup' && absent.length > 0 && !isExpected)
+      this.#search.warnings.push(
+        `Topic ${topic.name} has no backup of ${absent.length} of its ${length} partition(s), which ` +
+          'are restored empty. They had no records at the last backup, or the bucket has lost them.',
+      )
     // A topic without metadata gets the highest replication factor of the other topics.
     const referencePartitions =
       recorded.length > 0
@@ -239,6 +215,40 @@ class TopicPlanner {
         highest([...recorded, ...found].map(each => each.leaderEpoch)) + recoveryEpochMargin,
       partitions,
     }
+  }
+
+  #lostBackup({ id, coverage }: TopicHeader, partition: number): PartitionSource | null {
+    const { backedUp, store, tierId } = this.#search
+    if (coverage !== 'backup' || !backedUp.has(partitionKey(id, partition))) return null
+    const location = store.location + partitionBackupsPrefix(tierId, id, partition)
+    return unusableSource(partition, `Its backup in ${location} no longer exists.`)
+  }
+
+  /** Applies the operator's choices. Records that were uploaded are never dropped without one. */
+  #planPartition(
+    topic: TopicHeader,
+    partition: number,
+    source: PartitionSource | null,
+  ): PlannedPartition {
+    const { excludedPartitions, allowsIncomplete, warnings } = this.#search
+    const name = `${topic.name}:${partition}`
+    if (excludedPartitions.has(name)) {
+      this.matchedExclusions.add(name)
+      return { ...emptyPartition(partition), isExcluded: true }
+    }
+    if (source === null || topic.coverage === 'excluded') return emptyPartition(partition)
+    if (source.problem === undefined) return source.planned
+    const { cause, offer } = source.problem
+    const problem = `Partition ${name} is incomplete. ${cause}`
+    if (offer !== null && allowsIncomplete) {
+      warnings.push(`${problem} The restore uses ${offer}.`)
+    } else {
+      const fallback = offer === null ? '' : ` Add --allow-incomplete to restore ${offer}.`
+      this.problems.push(
+        `${problem}${fallback} To create it empty, add --exclude-partition ${name} or --exclude-topic ${topic.name}.`,
+      )
+    }
+    return source.planned
   }
 
   /** After a failure, the remaining lookups are skipped, because the plan is discarded. */
@@ -276,83 +286,4 @@ class TopicPlanner {
     }
     return [...found.values()]
   }
-}
-
-async function findRemoteLog(
-  { store, image, tierId }: PlanContext,
-  topicId: TopicId,
-  partition: number,
-): Promise<PartitionSource | null> {
-  const recorded = image.remoteLogs.get(partitionKey(topicId, partition))
-  let manifest = await findNewestManifest(store, [tierId], topicId, partition)
-  const isNewer = (manifest?.log.sequence ?? 0) > (recorded?.sequence ?? 0)
-  const log = isNewer ? manifest?.log : recorded
-  if (log === undefined) return null
-  if (manifest?.log.manifestKey !== log.manifestKey)
-    manifest = log.manifestKey === null ? null : await readManifest(store, log.manifestKey)
-  const startOffset = Math.max(log.startOffset, recorded?.startOffset ?? 0)
-  // The controller accepts only sequence numbers above 0, but a partition that has a start offset
-  // and no upload yet is still at 0.
-  const remoteLog = { ...log, startOffset, sequence: Math.max(1, log.sequence) }
-  const uploadTimeMs = manifest?.writtenWallMs ?? null
-  return {
-    planned: {
-      partition,
-      startOffset,
-      endOffset: deletableOffset(remoteLog),
-      sizeBytes: log.sizeBytes,
-      uploadTimeMs,
-      remoteLog,
-    },
-    topicName: manifest?.topicName ?? '',
-    partitionCount: partition + 1,
-    leaderEpoch: log.epochs.at(-1)?.epoch ?? 0,
-    isNewer,
-  }
-}
-
-async function findBackup(
-  search: PlanContext,
-  tierId: string,
-  topicId: TopicId,
-  partition: number,
-): Promise<PartitionSource | null> {
-  const { store } = search
-  const prefix = partitionBackupsPrefix(tierId, topicId, partition)
-  const backupKey = await findNewestBackup(store, prefix)
-  if (backupKey === null) return null
-  const backup = await readPartitionBackup(store, backupKey)
-  const isNewer = tierId === search.tierId && backup.metadataOffset > search.backup.metadataOffset
-  // A metadata backup that is at least as new lacks the topic, so it was deleted with its chunks.
-  if (!isNewer && !search.image.topicsById.has(topicId)) return null
-  await requireChunks(store, prefix, backup)
-  const { startOffset, topicName, partitionCount, leaderEpoch } = backup
-  const endOffset = chunksOf(backup).at(-1)?.endOffset ?? startOffset
-  return {
-    planned: {
-      partition,
-      startOffset,
-      endOffset,
-      sizeBytes: backupSizeBytes(backup),
-      uploadTimeMs: backup.writtenWallMs,
-      backupKey,
-    },
-    topicName,
-    partitionCount,
-    leaderEpoch,
-    isNewer,
-  }
-}
-
-/** A missing chunk would block the whole restore, so it must be found before that starts. */
-async function requireChunks(
-  store: ObjectStore,
-  prefix: string,
-  { chunks }: PartitionBackup,
-): Promise<void> {
-  const missing = new Set(chunks.map(({ key }) => key))
-  for await (const key of listKeys(store, prefix)) missing.delete(key)
-  const [key] = missing
-  if (key !== undefined)
-    throw new ObjectStoreError('missing', `The object ${store.location}${key} does not exist.`)
 }

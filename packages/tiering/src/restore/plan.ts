@@ -6,11 +6,20 @@
 import { type Clock, must, runToCompletion } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import { decodeSnapshotInSteps, type Image } from '@trimaran/metadata'
-import type { MetadataBackup } from '../backup/format.ts'
-import { runInSlices } from '../backup/steps.ts'
-import { readDocument } from '../format/document.ts'
-import { type PlannedTopic, planTopics } from './plan-topics.ts'
-import { chooseSource, type RestoreSource } from './source.ts'
+import {
+  backupSuffix,
+  isBackupKey,
+  type MetadataBackup,
+  metadataPrefix,
+  parseBackupKey,
+  readMetadataBackup,
+} from '../backup/format.ts'
+import { collect, runInSlices } from '../backup/steps.ts'
+import { listKeys, readDocument } from '../format/document.ts'
+import { orDamage, type PlanContext, type PlannedTopic } from './partition-source.ts'
+import { planGroups, readCheckpoints } from './plan-groups.ts'
+import { planTopics } from './plan-topics.ts'
+import { chooseSource, RestoreError, type RestoreSource } from './source.ts'
 
 export { RestoreError } from './source.ts'
 
@@ -18,6 +27,12 @@ export interface PlanOptions {
   readonly tierId?: string | null
   /** Topics to create without their records. */
   readonly excludedTopics?: readonly string[]
+  /** Partitions to create without their records, each as `TOPIC:PARTITION`. */
+  readonly excludedPartitions?: readonly string[]
+  /** Accepts an earlier upload where the newest one is incomplete. */
+  readonly allowsIncomplete?: boolean
+  /** Restores the newest group offsets, even if the groups' output is not restored. */
+  readonly usesLatestOffsets?: boolean
   /** Lets other tasks run while the metadata are decoded. */
   readonly clock?: Clock
 }
@@ -28,6 +43,8 @@ export interface RestorePlan extends RestoreSource {
   /** The source tier, preceded by those that it inherited. */
   readonly tierIds: readonly string[]
   readonly topics: readonly PlannedTopic[]
+  /** See `RestoreReport`. */
+  readonly groupOffsetsTimeMs?: number | null
   readonly warnings: readonly string[]
 }
 
@@ -41,6 +58,43 @@ export async function readImage(
   return clock === undefined ? runToCompletion(steps) : runInSlices(clock, steps)
 }
 
+/**
+ * Reads the newest snapshot even if its summary is missing, because it may have a revocation. For
+ * the same reason, an earlier snapshot needs the operator's consent.
+ */
+async function readNewestImage(
+  store: ObjectStore,
+  source: RestoreSource,
+  options: PlanOptions,
+  warnings: string[],
+): Promise<{ backup: MetadataBackup; image: Image }> {
+  const keys = (await collect(listKeys(store, metadataPrefix(source.tierId)))).map(key =>
+    isBackupKey(key) ? key.replace(backupSuffix, '.snapshot') : key,
+  )
+  let cause: string | null = null
+  for (const snapshotKey of new Set(keys.toReversed())) {
+    const metadataOffset = parseBackupKey(snapshotKey)?.sequence
+    if (metadataOffset === undefined) continue
+    const summary = await orDamage(
+      readMetadataBackup(store, snapshotKey.replace('.snapshot', backupSuffix)),
+    )
+    const backup =
+      summary instanceof Error ? { ...source.backup, snapshotKey, metadataOffset } : summary
+    const image = await orDamage(readImage(store, backup, options.clock))
+    if (image instanceof Error) {
+      cause ??= image.message
+      continue
+    }
+    if (cause === null) return { backup, image }
+    const offer = 'the previous metadata backup, whose users and ACLs may have been revoked since'
+    if (options.allowsIncomplete !== true)
+      throw new RestoreError(`${cause} Add --allow-incomplete to restore ${offer}.`)
+    warnings.push(`${cause} The restore uses ${offer}.`)
+    return { backup, image }
+  }
+  throw new RestoreError(cause ?? `The metadata backups of ${source.tierId} no longer exist.`)
+}
+
 /** @throws RestoreError, or ObjectStoreError */
 export async function planRestore(
   store: ObjectStore,
@@ -48,10 +102,19 @@ export async function planRestore(
 ): Promise<RestorePlan> {
   const warnings: string[] = []
   const source = await chooseSource(store, options.tierId ?? null, warnings)
-  const image = await readImage(store, source.backup, options.clock)
+  const { backup, image } = await readNewestImage(store, source, options, warnings)
   const { inherited } = must(image.tier, 'a metadata backup must have a tier')
   const tierIds = [...inherited.map(({ id }) => id), source.tierId]
-  const excluded = new Set(options.excludedTopics)
-  const topics = await planTopics({ ...source, store, image, tierIds, excluded, warnings })
-  return { ...source, image, tierIds, topics, warnings }
+  const plan = { ...source, backup, image, tierIds, warnings }
+  const search: PlanContext = {
+    ...plan,
+    ...(await readCheckpoints(store, source.tierId, warnings)),
+    store,
+    excluded: new Set(options.excludedTopics),
+    excludedPartitions: new Set(options.excludedPartitions),
+    allowsIncomplete: options.allowsIncomplete === true,
+  }
+  const topics = await planTopics(search)
+  if (options.usesLatestOffsets === true) return { ...plan, topics }
+  return { ...plan, ...(await planGroups(search, topics)) }
 }

@@ -111,7 +111,7 @@ export class Restores {
 }
 
 function requireSameOptions(
-  { sourceTierId, topics }: RestoreJob,
+  { sourceTierId, topics, groupOffsetsTimeMs, keptUsers = [] }: RestoreJob,
   options: PlanOptions & JobOptions,
 ): void {
   const excluded = new Set(options.excludedTopics)
@@ -120,7 +120,14 @@ function requireSameOptions(
       replicationFactor > (options.replicationFactorMax ?? Infinity) ||
       (coverage !== 'excluded' && (excluded.has(name) || excluded.has(id))),
   )
-  if (!conflicts && (options.tierId ?? sourceTierId) === sourceTierId) return
+  const excludedPartitions = topics.flatMap(({ name, partitions }) =>
+    partitions.filter(each => each.isExcluded).map(each => `${name}:${each.partition}`),
+  )
+  const areApplied =
+    (options.excludedPartitions ?? []).every(name => excludedPartitions.includes(name)) &&
+    (options.keptUsers ?? []).every(user => keptUsers.includes(user)) &&
+    (options.usesLatestOffsets !== true || groupOffsetsTimeMs === undefined)
+  if (!conflicts && areApplied && (options.tierId ?? sourceTierId) === sourceTierId) return
   throw new RestoreError(
     `A restore from tier ID ${sourceTierId} is in progress with other options. Omit the options to ` +
       'wait for it, or start again with a new cluster.',

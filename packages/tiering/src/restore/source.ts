@@ -1,12 +1,6 @@
 /** Chooses which tier to restore. A bucket can have several: each is one cluster's key prefix. */
 import type { ObjectStore } from '@trimaran/common/object-store'
-import {
-  findNewestBackup,
-  type MetadataBackup,
-  metadataPrefix,
-  readMetadataBackup,
-  topicBackupsPrefix,
-} from '../backup/format.ts'
+import { findMetadataBackup, type MetadataBackup, topicBackupsPrefix } from '../backup/format.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { topicsPrefix } from '../format/keys.ts'
 import { readIntactOwner, readOwner } from '../ownership/owner-object.ts'
@@ -22,8 +16,8 @@ export interface RestoreSource {
 }
 
 async function readSource(store: ObjectStore, tierId: string): Promise<RestoreSource | null> {
-  const key = await findNewestBackup(store, metadataPrefix(tierId))
-  return key === null ? null : { tierId, backup: await readMetadataBackup(store, key) }
+  const backup = await findMetadataBackup(store, tierId)
+  return backup && { tierId, backup }
 }
 
 const hasRecords = async (store: ObjectStore, tierId: string): Promise<boolean> =>

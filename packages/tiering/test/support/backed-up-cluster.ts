@@ -132,7 +132,8 @@ export class BackedUpCluster {
   }
 
   createState(topic = 'state'): Promise<string> {
-    return this.base.metadata.topic(topic, [[2, 3, 1]], { 'cleanup.policy': 'compact' })
+    const replicas = topic === 'state' ? [2, 3, 1] : [1, 2, 3]
+    return this.base.metadata.topic(topic, [replicas], { 'cleanup.policy': 'compact' })
   }
 
   async electLeader(): Promise<void> {

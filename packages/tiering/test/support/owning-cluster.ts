@@ -14,9 +14,11 @@ import {
   tierFormatVersion,
 } from '@trimaran/metadata'
 import { TestCluster } from '../../../controller/test/harness.ts'
+import { encodeProducerSnapshot } from '../../../log/src/producers/producer-snapshot.ts'
+import { ProducerStates } from '../../../log/src/producers/producer-state.ts'
 import { Sweeper } from '../../src/cleanup/sweeper.ts'
 import type { TierContext } from '../../src/context.ts'
-import { encodeJson } from '../../src/format/document.ts'
+import { encodeDocument, encodeJson } from '../../src/format/document.ts'
 import {
   chunkKey,
   indexKey,
@@ -241,6 +243,7 @@ export class OwningCluster {
     records = 10,
     startOffset = 0,
     commits = true,
+    producers = new ProducerStates(),
   } = {}): Promise<RemoteLog> {
     const { bucket: store, random } = this.world
     const base = this.log(topic, partition)
@@ -254,6 +257,8 @@ export class OwningCluster {
     const extent = { baseOffset: base.endOffset, endOffset, sizeBytes: 1, maxTimestampMs: 0 }
     const segment = { ...extent, key: newKey('segments'), retentionTimestampMs: 0 }
     for (const key of objectsOf(segment.key)) await store.put(key, [encodeJson('index', [extent])])
+    const snapshot = encodeProducerSnapshot(producers, { summary: null, epochsCrc: null })
+    await store.put(snapshotKey(segment.key), [encodeDocument('producers', snapshot)])
 
     const writer = { store, newPageKey: () => newKey('pages') }
     const before =

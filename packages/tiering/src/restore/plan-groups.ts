@@ -1,0 +1,162 @@
+/** Rewinds the restored groups to the newest checkpoint whose data the restore includes. */
+import { partitionKey } from '@trimaran/common'
+import type { ObjectStore } from '@trimaran/common/object-store'
+import {
+  type Checkpoint,
+  type CheckpointFile,
+  checkpointsPrefix,
+  decodeCheckpoints,
+  type GroupPosition,
+} from '../backup/checkpoints.ts'
+import { isGroupStateTopic, type PartitionBackup, readPartitionBackup } from '../backup/format.ts'
+import { listKeys, readObject } from '../format/document.ts'
+import { isInTier } from '../format/keys.ts'
+import { planBackup, readBackups } from './find-backup.ts'
+import {
+  orDamage,
+  type PlanContext,
+  type PlannedPartition,
+  type PlannedTopic,
+} from './partition-source.ts'
+
+const logStart: GroupPosition = { leaderEpoch: -1, offset: 0 }
+
+/** Merges the files of all brokers. Without one, groups are only rewound further. */
+export async function readCheckpoints(
+  store: ObjectStore,
+  tierId: string,
+  warnings: string[],
+): Promise<Pick<PlanContext, 'checkpoints' | 'backedUp'>> {
+  const files: CheckpointFile[] = []
+  for await (const key of listKeys(store, checkpointsPrefix(tierId))) {
+    const file = await orDamage(
+      readObject(store, key).then(bytes => decodeCheckpoints(bytes, store.location + key)),
+    )
+    if (file instanceof Error) warnings.push(file.message)
+    else files.push(file)
+  }
+  return {
+    checkpoints: files.flatMap(file => file.checkpoints),
+    backedUp: new Set(files.flatMap(file => file.backedUp)),
+  }
+}
+
+/** True unless the restore lacks a record that existed at the checkpoint, and was not excluded. */
+function isCovered(
+  search: PlanContext,
+  topics: ReadonlyMap<string, PlannedTopic>,
+  checkpoint: Checkpoint,
+): boolean {
+  const isNewer = checkpoint.metadataOffset > search.backup.metadataOffset
+  return Object.entries(checkpoint.highWatermarks).every(([id, offsets]) => {
+    const { coverage = 'none', partitions = [] } = topics.get(id) ?? {}
+    // Later metadata show that the topic was deleted, or is no longer uploaded.
+    if (coverage === 'none' && !isNewer) return true
+    if (coverage === 'excluded' || search.excluded.has(id)) return true
+    return offsets.every((offset, index) => {
+      const { isExcluded = false, stableOffset = 0 } = partitions[index] ?? {}
+      return isExcluded || offset <= stableOffset
+    })
+  })
+}
+
+function newestPositions(checkpoints: readonly Checkpoint[]) {
+  const newest = new Map<string, { position: GroupPosition; wallMs: number }>()
+  for (const { positions, wallMs } of checkpoints) {
+    for (const [key, position] of Object.entries(positions)) {
+      const { leaderEpoch, offset } = newest.get(key)?.position ?? logStart
+      if ((position.leaderEpoch - leaderEpoch || position.offset - offset) >= 0)
+        newest.set(key, { position, wallMs })
+    }
+  }
+  return newest
+}
+
+const hasRecordsAfter = (backup: PartitionBackup, position: GroupPosition): boolean =>
+  backup.nextOffset > position.offset ||
+  backup.lastEpoch > position.leaderEpoch ||
+  backup.tail !== undefined
+
+/**
+ * Compaction may have removed the commits at the position from a later full copy, and those groups
+ * would restart at the log start offsets. This returns the backup before that copy, if it exists.
+ */
+async function findBackupAt(
+  store: ObjectStore,
+  newest: { key: string; backup: PartitionBackup },
+  position: GroupPosition,
+) {
+  let chosen = newest
+  let later = newest.backup
+  const prefix = newest.key.slice(0, newest.key.lastIndexOf('/') + 1)
+  for await (const earlier of readBackups(store, prefix)) {
+    if (!hasRecordsAfter(later, position)) break
+    if (earlier.error !== null || earlier.key >= newest.key) continue
+    const { fullCopyWallMs, startOffset } = earlier.backup
+    if (fullCopyWallMs !== later.fullCopyWallMs || startOffset !== later.startOffset)
+      chosen = earlier
+    later = earlier.backup
+  }
+  return chosen
+}
+
+export async function planGroups(
+  search: PlanContext,
+  topics: readonly PlannedTopic[],
+): Promise<{ topics: PlannedTopic[]; groupOffsetsTimeMs?: number | null }> {
+  const { store, warnings } = search
+  const byId = new Map(topics.map(topic => [topic.id, topic]))
+  const positions = newestPositions(
+    search.checkpoints.filter(each => isCovered(search, byId, each)),
+  )
+  const initial = newestPositions(search.checkpoints.filter(each => each.metadataOffset === 0))
+  let oldestMs = Infinity
+  let lacksCheckpoints = false
+  const rewind = async (topicId: string, planned: PlannedPartition): Promise<PlannedPartition> => {
+    const { backupKey: key, partition } = planned
+    if (key === undefined || planned.sizeBytes === 0) return planned
+    const backup = await readPartitionBackup(store, key)
+    lacksCheckpoints ||= !backup.hasCheckpoints
+    // A restored cluster's later checkpoints describe its rewound log, not the inherited backup.
+    const applicable = isInTier(key, search.tierId) || initial.size === 0 ? positions : initial
+    const { position = logStart, wallMs = -Infinity } =
+      applicable.get(partitionKey(topicId, partition)) ?? {}
+    if (!backup.hasCheckpoints || !hasRecordsAfter(backup, position)) return planned
+    const chosen =
+      position.offset === 0 ? { key, backup } : await findBackupAt(store, { key, backup }, position)
+    oldestMs = Math.min(oldestMs, wallMs, chosen.backup.writtenWallMs)
+    return { ...planBackup(partition, chosen.key, chosen.backup), rewindTo: position }
+  }
+  for (const topic of topics.filter(({ name }) => isGroupStateTopic(name))) {
+    const partitions = []
+    for (const each of topic.partitions) partitions.push(await rewind(topic.id, each))
+    byId.set(topic.id, { ...topic, partitions })
+  }
+  if (lacksCheckpoints)
+    warnings.push(
+      'An earlier release backed up the group offsets, so they may be newer than the restored ' +
+        'records. Rewind the groups that write to other topics with trimaran groups reset.',
+    )
+  return {
+    topics: [...byId.values()],
+    ...(oldestMs < Infinity && { groupOffsetsTimeMs: oldestMs === -Infinity ? null : oldestMs }),
+  }
+}
+
+/** The restored state is consistent, so it is the first checkpoint of the restored cluster. */
+export function initialCheckpoints(
+  topics: readonly PlannedTopic[],
+  wallMs: number,
+): CheckpointFile {
+  const positions: Record<string, GroupPosition> = {}
+  const backedUp: string[] = []
+  for (const { id, name, leaderEpoch, partitions } of topics) {
+    for (const { partition, backupKey, rewindTo, endOffset } of partitions) {
+      const key = partitionKey(id, partition)
+      if (backupKey !== undefined) backedUp.push(key)
+      if (isGroupStateTopic(name))
+        positions[key] = rewindTo ?? { leaderEpoch: leaderEpoch - 1, offset: endOffset }
+    }
+  }
+  return { checkpoints: [{ wallMs, metadataOffset: 0, positions, highWatermarks: {} }], backedUp }
+}

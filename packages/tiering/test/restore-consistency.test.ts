@@ -1,0 +1,313 @@
+import { encodeBatch } from '@trimaran/protocol'
+import { describe, expect, test } from 'vitest'
+import { decodeGroupRecord, encodeGroupRecord } from '../../coordinator/src/group/records.ts'
+import { shareStateCodec } from '../../coordinator/src/share-state/records.ts'
+import { ProducerStates } from '../../log/src/producers/producer-state.ts'
+import { appendCheckpoint } from '../src/backup/checkpoints.ts'
+import { collect } from '../src/backup/steps.ts'
+import { readManifest, segmentsOf } from '../src/format/manifest.ts'
+import { planRestore } from '../src/restore/plan.ts'
+import {
+  BackedUpCluster,
+  contentOf,
+  finish,
+  recordsIn,
+  recoveryPointMs,
+  replace,
+} from './support/backed-up-cluster.ts'
+import { outage, World } from './support/owning-cluster.ts'
+
+const [offsets, shareState] = ['__consumer_offsets', '__share_group_state']
+
+async function start() {
+  const world = new World()
+  const lost = await BackedUpCluster.start(world)
+  lost.base.deleteDelayMs = 3_600_000
+  for (const topic of ['orders', 'output', 'idle']) {
+    await lost.base.createTopic(topic)
+    await lost.base.upload({ topic })
+  }
+  for (const topic of [offsets, shareState, 'state', '_schemas']) await lost.createState(topic)
+  const backUp = () => world.run(recoveryPointMs)
+  const lose = (keys: string[]) => {
+    expect(keys).not.toEqual([])
+    for (const key of keys) world.bucket.objects.delete(key)
+  }
+  await backUp()
+  return { world, lost, backUp, lose }
+}
+
+const append = (cluster, topic, record) =>
+  cluster.append(encodeBatch({ records: [{ ...record, timestampMs: 1 }] }), topic)
+
+/** Advances a consumer group and a share group in `orders`. */
+function commit(cluster, offset: number, kind = 'update'): void {
+  const { topicId } = cluster.base.log()
+  const key = { groupId: 'g', topic: 'orders', topicId, partition: 0 }
+  const value = {
+    offset,
+    leaderEpoch: 0,
+    metadata: '',
+    commitTimestampMs: 1,
+    expireTimestampMs: -1,
+  }
+  append(cluster, offsets, encodeGroupRecord({ kind: 'offset', ...key, value }))
+  const state = {
+    snapshotEpoch: 0,
+    stateEpoch: 1,
+    leaderEpoch: 0,
+    deliveryCompleteCount: 0,
+    createTimestamp: 1,
+    writeTimestamp: 1,
+    startOffset: offset,
+    stateBatches: [],
+    checkpoint: null,
+  }
+  append(cluster, shareState, shareStateCodec.encode({ kind, key, value: state }))
+}
+
+function progressOf(cluster): number[] {
+  const last = (topic, decode) => {
+    const log = cluster.replica(2, topic)
+    const limits = { maxBytes: 1e6, endOffset: log.logEndOffset, minOneBatch: true }
+    const { key, value } = recordsIn(log.read(log.logEndOffset - 1, limits)).at(-1)
+    return decode(key, value).value
+  }
+  return [
+    last(offsets, decodeGroupRecord).offset,
+    last(shareState, shareStateCodec.decode).startOffset,
+  ]
+}
+
+function openTransaction(baseOffset: number): ProducerStates {
+  const states = new ProducerStates()
+  const producer = { producerId: 7, producerEpoch: 0, baseSequence: -1, isTransactional: true }
+  states.apply({ ...producer, baseOffset, lastOffset: baseOffset, maxTimestampMs: 0 }, null)
+  return states
+}
+
+describe('restored groups', () => {
+  /** The groups commit 3, write output up to offset 20, and commit 8. */
+  async function startPipeline() {
+    const started = await start()
+    const { lost, backUp } = started
+    commit(lost, 3, 'snapshot')
+    await backUp()
+    lost.highWatermarks.output = 20
+    commit(lost, 8)
+    await backUp()
+    return started
+  }
+
+  test.each([
+    ['is not uploaded', 3, null, {}],
+    ['is uploaded, although another partition is idle', 8, {}, {}],
+    ['ends in a partly uploaded transaction', 3, { producers: openTransaction(15) }, {}],
+    ['is excluded', 8, null, { excludedPartitions: ['output:0'] }],
+    ['does not matter to the operator', 8, null, { usesLatestOffsets: true }],
+  ])('whose output %s resume at %i', async (_, offset, upload, options) => {
+    const { lost } = await startPipeline()
+    if (upload !== null) await lost.base.upload({ topic: 'output', ...upload })
+    const { report } = await lost.plan(options)
+    expect(typeof report.groupOffsetsTimeMs).toBe(offset === 3 ? 'number' : 'undefined')
+    expect(progressOf(await replace(lost, options))).toEqual([offset, offset])
+  })
+
+  test('use an earlier backup if a full copy lacks their older commits', async () => {
+    const { lost, backUp } = await startPipeline()
+    await lost.compact(offsets)
+    lost.replica(1, shareState).incrementLogStartOffset(1)
+    for (const each of lost.backups[0].written()) each.rewrite()
+    await backUp()
+    expect(progressOf(await replace(lost))).toEqual([3, 3])
+  })
+
+  test.each([
+    [0, 0],
+    [2 * recoveryPointMs, 3],
+  ])('survive lost checkpoints (%i ms before)', async (waitMs, offset) => {
+    const { world, lost, lose } = await startPipeline()
+    lose(world.keys('/checkpoints/'))
+    await world.run(waitMs)
+    expect(progressOf(await replace(lost))).toEqual([offset, offset])
+  })
+
+  test('stay rewound if the restored cluster is lost before its first backup', async () => {
+    const { world, lost, backUp } = await startPipeline()
+    lost.base.isStopped = true
+    const second = await BackedUpCluster.start(world)
+    second.base.interceptStore((call, method, key) =>
+      method === 'put' && key.includes('/backups/topics/') ? outage() : call(),
+    )
+    await second.restore()
+    await second.base.upload({ topic: 'output' })
+    await backUp()
+    expect(progressOf(await replace(second, { tierId: second.base.tier.id }))).toEqual([3, 3])
+  })
+
+  test('age the recovery point while a partition is offline', async () => {
+    const { lost, backUp } = await start()
+    lost.highWatermarks.output = -1
+    commit(lost, 3)
+    await backUp()
+    expect(lost.backups[0].recoveryPointAgeMs()).toBeGreaterThanOrEqual(recoveryPointMs)
+    delete lost.highWatermarks.output
+    await backUp()
+    expect(lost.backups[0].recoveryPointAgeMs()).toBe(0)
+  })
+
+  test('find a close checkpoint for any upload lag, after a week of commits', () => {
+    const [minuteMs, endMs] = [60_000, 7 * 86_400_000]
+    let all = []
+    for (let wallMs = 0; wallMs <= endMs; wallMs += 30_000)
+      all = appendCheckpoint(all, { wallMs }, 10 * minuteMs)
+    expect(all).toHaveLength(32)
+    const rewindMinutes = lag =>
+      (endMs - all.findLast(each => each.wallMs <= endMs - lag * minuteMs).wallMs) / minuteMs
+    for (const lag of [1, 5, 8]) expect(rewindMinutes(lag)).toBeLessThanOrEqual(lag + 1)
+    for (const lag of [30, 300, 3000]) expect(rewindMinutes(lag)).toBeLessThan(3 * lag)
+  })
+})
+
+test('a partly uploaded transaction is aborted in every segment that it spans', async () => {
+  const { world, lost } = await start()
+  for (let count = 0; count < 2; count++) await lost.base.upload({ producers: openTransaction(15) })
+  const { base } = await replace(lost)
+  expect(base.log().abortedProducerIds).toEqual([7])
+  const manifest = await readManifest(world.bucket, (await base.upload()).manifestKey)
+  const aborted = [{ producerId: 7, firstOffset: 15, lastOffset: 30 }]
+  const segments = await collect(segmentsOf(world.bucket, manifest))
+  expect(segments.map(each => each.aborted)).toEqual([undefined, aborted, aborted, undefined])
+})
+
+describe('an incomplete bucket', () => {
+  test.each([
+    [/manifests\/0+3-/, 20],
+    [/segments\/0+3-.*snapshot/, 20],
+    [/pages\//, 20],
+    [/segments\/0+2-.*chunk/, 10],
+  ])('without %s offers the upload that ends at %i', async (pattern, endOffset) => {
+    const { world, lost, backUp, lose } = await start()
+    await lost.base.uploadSegments(2)
+    await backUp()
+    lose(world.keys().filter(key => pattern.test(key)))
+    await expect(lost.plan()).rejects.toThrow(`previous upload, which ends at offset ${endOffset}`)
+    expect((await replace(lost, { allowsIncomplete: true })).base.log().endOffset).toBe(endOffset)
+  })
+
+  test('offers the previous backup, and does not mistake a lost one for an empty log', async () => {
+    const { world, lost, backUp, lose } = await start()
+    for (const key of 'ab') {
+      lost.put(key, '1')
+      await backUp()
+    }
+    const options = { allowsIncomplete: true, tierId: lost.base.tier.id }
+    lose(world.keys('.1.chunk'))
+    await expect(lost.plan()).rejects.toThrow('the previous backup, which ends at offset 1')
+    expect(contentOf((await replace(lost, options)).log)).toEqual(['0:a=1'])
+    lose(world.keys('/backups/topics/'))
+    await expect(planRestore(world.bucket, options)).rejects.toThrow('--exclude-partition state:0')
+    const excluding = name => planRestore(world.bucket, { ...options, excludedPartitions: [name] })
+    await expect(excluding('state:1')).rejects.toThrow('Cannot exclude state:1')
+    await excluding('state:0')
+  })
+
+  test('uses the previous metadata only on request', async () => {
+    const { world, lost, backUp, lose } = await start()
+    await lost.base.deleteTopic('idle')
+    await backUp()
+    const [summary, snapshot] = world.keys('/metadata/').slice(-2)
+    const hasTopic = async options =>
+      (await planRestore(world.bucket, options)).image.topicsByName.has('idle')
+    world.bucket.objects.set(summary, new Uint8Array())
+    expect(await hasTopic({})).toBe(false)
+    lose([snapshot])
+    await expect(hasTopic({})).rejects.toThrow('may have been revoked')
+    expect(await hasTopic({ allowsIncomplete: true })).toBe(true)
+  })
+})
+
+describe('uploads', () => {
+  test('wait for the backup of a new schema, and otherwise send no request for it', async () => {
+    const { world, lost } = await start()
+    append(lost, '_schemas', { key: Uint8Array.of(1), value: Uint8Array.of(1) })
+    const startMs = world.clock.nowMs
+    await finish(world, lost.backups[2].schemas.wait())
+    expect(world.keys('/backups/topics/')).toHaveLength(2)
+    expect(world.clock.nowMs - startMs).toBeLessThan(1000)
+    world.requests.length = 0
+    await lost.backups[2].schemas.wait()
+    expect(world.requests).toEqual([])
+  })
+
+  test('continue while the schemas topic stays offline', async () => {
+    const { world, lost } = await start()
+    lost.highWatermarks['_schemas'] = -1
+    lost.put('a', '1')
+    await world.run(20_000)
+    expect(world.keys('/backups/topics/').join()).not.toContain('.backup')
+    await world.run(20_000)
+    expect(lost.base.warnings.join()).toContain('the newest schemas may not be backed up')
+    expect(contentOf((await replace(lost)).log)).toEqual(['0:a=1'])
+  })
+})
+
+describe('revoked access', () => {
+  const aclOf = (name, permissionType = 3) => ({
+    resourceType: 2,
+    resourceName: 'orders',
+    patternType: 3,
+    principal: `User:${name}`,
+    host: '*',
+    operation: 3,
+    permissionType,
+  })
+  async function grant({ base: { metadata } }, names: string[], password: number) {
+    const key = new Uint8Array(32).fill(password)
+    const credential = { mechanism: 1, iterations: 4096, salt: key, storedKey: key, serverKey: key }
+    const upsertions = names.map(name => ({ name, ...credential }))
+    await metadata.ask('alterScramCredentials', { deletions: [], upsertions })
+    await metadata.ask('createAcls', { acls: names.map(name => aclOf(name)) })
+  }
+  const accessOf = ({ image }) =>
+    [
+      ...[...image.scramCredentials].map(
+        ([user, keys]) => `${user}=${[...keys.values()][0].storedKey[0]}`,
+      ),
+      ...[...image.acls.values()].map(({ principal }) => principal),
+    ]
+      .toSorted()
+      .join(' ')
+
+  test('stays revoked, even if the cluster is lost right after the response', async () => {
+    const { world, lost } = await start()
+    await grant(lost, ['admin', 'shop'], 2)
+    const revoking = lost.backups[2].backUpRevocation()
+    await finish(
+      world,
+      revoking.then(() => (lost.base.isStopped = true)),
+    )
+    const cluster = await BackedUpCluster.start(world)
+    await grant(cluster, ['admin', 'shop', 'contractor'], 1)
+    await cluster.base.metadata.ask('createAcls', { acls: [aclOf('denied', 2)] })
+    const { warnings } = await cluster.restore({ caller: 'admin' })
+    expect(accessOf(cluster)).toBe('User:admin User:denied User:shop admin=1 shop=2')
+    expect(warnings.join()).toMatch(/backup.*: shop.*deleted.*: contractor.*revoked: admin/)
+  })
+
+  test('does not include the users of a new cluster if the lost one had no security', async () => {
+    const { world } = await start()
+    const cluster = await BackedUpCluster.start(world)
+    await grant(cluster, ['shop'], 1)
+    await cluster.restore()
+    expect(accessOf(cluster)).toBe('User:shop shop=1')
+  })
+
+  test('is acknowledged with a warning while the store hangs', async () => {
+    const { world, lost } = await start()
+    lost.base.interceptStore(() => new Promise(() => {}))
+    await grant(lost, ['shop'], 2)
+    await finish(world, lost.backups[2].backUpRevocation())
+    expect(lost.base.warnings.join()).toContain('a restore would undo it')
+  })
+})
