@@ -4,6 +4,7 @@ import http from 'node:http'
 import { buffer } from 'node:stream/consumers'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { loadConfig } from '@trimaran/config/server-config'
+import { crc32c } from '@trimaran/protocol'
 import { openObjectStore } from '../../packages/object-store/src/open-store.ts'
 import {
   bytesOf,
@@ -53,6 +54,13 @@ describe.runIf(hasS3Server).each(s3ServerKinds)('%s', { timeout: 120_000 }, kind
   })
 
   objectStoreSuite(() => store)
+
+  test.each([100, 1_500_000])('the checksum of %i bytes needs no download', async size => {
+    const bytes = randomBytes(size)
+    await store.put('summed', [bytes])
+    expect(await store.checksum('summed')).toBe(crc32c(bytes))
+    expect(await store.checksum('absent')).toBe(null)
+  })
 
   test('a listing continues across pages', async () => {
     const keys = Array.from({ length: 1100 }, (_, at) => `paged/${at % 3}/data/${at}`).toSorted()

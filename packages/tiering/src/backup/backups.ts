@@ -75,6 +75,7 @@ export class Backups {
 
   /** A new writer counts ages from its own start, so they are too low until its first backup. */
   get isAgeUnknown(): boolean {
+    if (this.#ports.ownership.isLeaseHolder && this.#metadata === null) return true
     const writers = [...this.#partitions.values()].filter(each => each.source.isLeader())
     return [this.#metadata, ...writers].some(writer => writer?.hasWritten === false)
   }
