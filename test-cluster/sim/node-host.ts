@@ -31,6 +31,7 @@ export interface NodeSpec {
   readonly snapshotLoadSlices?: ClusterNodeOptions['snapshotLoadSlices']
   readonly threads?: ThreadProfile | undefined
   readonly objectStore?: SimObjectStore | undefined
+  readonly sourceObjectStore?: SimObjectStore | undefined
   /**
    * How long a sole voter with an empty store waits for an existing quorum before bootstrapping
    * one.
@@ -222,6 +223,7 @@ export class SimNode {
         disk: this.disks.logs,
         secondaryLogDirs,
         objectStore: this.spec.objectStore?.connect(this.owner),
+        sourceObjectStore: this.spec.sourceObjectStore?.connect(this.owner),
         replicasPerTurn: 2,
         snapshotLoadSlices: this.spec.snapshotLoadSlices,
         segmentBytesMax: this.spec.segmentBytesMax,

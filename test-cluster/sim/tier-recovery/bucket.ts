@@ -3,6 +3,8 @@ import { MemoryObjectStore } from '@trimaran/common/testing/memory-object-store'
 export interface Bucket {
   readonly location: string
   readonly objects: Map<string, Uint8Array>
+  /** True while objects are missing or corrupt, so that a restore may ask for consent to a loss. */
+  isDamaged: boolean
 }
 
 /** One cluster's access to a shared bucket, so that each change can be attributed to a cluster. */

@@ -77,7 +77,11 @@ export class TierCluster extends AccessCluster {
         network: calmNetwork,
         disk: { syncMinUs: 100, syncMaxUs: 2_000, stallOneIn: 0, stallMaxUs: 0 },
       },
-      spec: { objectStore: store, initialSecurity },
+      spec: {
+        objectStore: store,
+        sourceObjectStore: source && openStore(env, name, source, ''),
+        initialSecurity,
+      },
       settings: { superUsers: new Set([admin.principal]), allowsIfNoAclFound: false },
       log: (nodeId, level, phrase, fields) => env.log(nodeId, `${name}: ${level}`, phrase, fields),
     })

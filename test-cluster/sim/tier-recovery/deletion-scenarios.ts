@@ -89,6 +89,7 @@ async function checkRepair(cluster: TierCluster): Promise<void> {
     return null
   })
   await cluster.waitForUploads('S12: the repair of the bucket')
+  cluster.bucket.isDamaged = false
   cluster.destroy()
   await restore(cluster, 'the restore of the repaired bucket')
 }

@@ -6,7 +6,8 @@ import { violated } from '../../checkers/violation.ts'
 import { type ClusterOptions, type ClusterSnapshot, TierCluster } from './cluster.ts'
 import type { Environment } from './environment.ts'
 import { runClients, runWithFaults } from './load.ts'
-import { createTopics } from './topics.ts'
+import { sweepMaxMs } from './settings.ts'
+import { createTopics, locate, table } from './topics.ts'
 import { verifyRestore } from './verification.ts'
 
 type RestoreRequest = Partial<RequestOf<typeof privateApis.restoreCluster>>
@@ -30,8 +31,14 @@ export async function startProduction(
 export async function startClone(
   { env, bucket, nodes }: TierCluster,
   snapshot: ClusterSnapshot,
+  options: Partial<ClusterOptions> = {},
 ): Promise<TierCluster> {
-  const clone = new TierCluster(env, { name: 'the clone', nodeCount: nodes.length, bucket })
+  const clone = new TierCluster(env, {
+    name: 'the clone',
+    nodeCount: nodes.length,
+    bucket,
+    ...options,
+  })
   clone.loadSnapshot(snapshot)
   await clone.start()
   env.count('clones')
@@ -60,8 +67,15 @@ async function planRestore(cluster: TierCluster, original: TierCluster) {
     const { errorCode, errorMessage, result } = await sendRestore(cluster, 'plan', options)
     if (errorCode === errorCodes.NONE)
       return JSON.parse(Buffer.from(result).toString()) as { tierId: string; report: RestoreReport }
-    if (errorMessage?.includes('--tier') && options.tierId === undefined)
+    const message = errorMessage ?? ''
+    const lossMessage = original.bucket.isDamaged ? message : ''
+    const [, partition] = /--exclude-partition (\w+:\d+)/.exec(lossMessage) ?? []
+    if (message.includes('--tier') && options.tierId === undefined)
       options = { ...options, tierId: original.tierId }
+    else if (lossMessage.includes('--allow-incomplete') && options.allowIncomplete !== true)
+      options = { ...options, allowIncomplete: true }
+    else if (partition !== undefined && options.excludedPartitions === undefined)
+      options = { ...options, excludedPartitions: [partition] }
     else violated('S17', `${original.name} cannot be restored: ${errorMessage}`)
   }
 }
@@ -92,15 +106,38 @@ export async function restore(
 }
 
 /** Sends the dry run and then the operation. Returns both responses in one. */
-export async function alterTier(cluster: TierCluster, operation: 'fork' | 'takeOver') {
+export async function alterTier(
+  cluster: TierCluster,
+  operation: 'fork' | 'takeOver',
+  { force = false } = {},
+) {
   const send = (expectedTierId: string | null) =>
-    cluster.request('any', privateApis.alterTier, { operation, expectedTierId }, patiently)
+    cluster.request('any', privateApis.alterTier, { operation, expectedTierId, force }, patiently)
   const dryRun = await send(null)
   if (dryRun?.errorCode !== errorCodes.NONE) return dryRun
   const response = await send(dryRun.tierId)
   cluster.note(`${operation}: ${response?.errorMessage ?? JSON.stringify(dryRun.targets)}`)
   if (response?.errorCode === errorCodes.NONE) cluster.env.count(`${operation}s`)
   return response && { ...response, targets: dryRun.targets }
+}
+
+/** Takes over, waits for the deletions, and checks that the dry run has announced them (S19). */
+export async function takeOver(cluster: TierCluster, options = { force: false }): Promise<void> {
+  const { env, bucket } = cluster
+  const before = env.stored.inObjects(bucket.objects.values())
+  const { targets } = await cluster.retry('S19: a takeover', () =>
+    alterTier(cluster, 'takeOver', options),
+  )
+  await cluster.pause(sweepMaxMs(env.settings))
+  const after = env.stored.inObjects(bucket.objects.values())
+  const announced = targets.flatMap(({ deletions }) => deletions)
+  for (const { serial, partition } of env.records) {
+    if (!before.has(serial) || after.has(serial) || partition === table) continue
+    env.count('recordsDeletedByTakeover')
+    const { topic } = locate(cluster, partition)
+    if (!announced.some(each => each.topic === topic && each.recordBytes > 0))
+      violated('S19', `the takeover deletes records of ${partition}, which its dry run omitted`)
+  }
 }
 
 /** Recovers from the node with the newest metadata. */

@@ -3,10 +3,18 @@ import type { NodeId } from '@trimaran/common'
 import { errorCodes } from '@trimaran/protocol'
 import type { SentRecord } from '../../checkers/tiering/ledger.ts'
 import { violated } from '../../checkers/violation.ts'
+import type { Bucket } from './bucket.ts'
 import type { TierCluster } from './cluster.ts'
 import type { Environment } from './environment.ts'
 import { destroyUnderLoad, Load, runClients } from './load.ts'
-import { alterTier, recoverQuorum, restore, startClone, startProduction } from './operator.ts'
+import {
+  alterTier,
+  recoverQuorum,
+  restore,
+  startClone,
+  startProduction,
+  takeOver,
+} from './operator.ts'
 import { sweepMaxMs, taskIntervalMs } from './settings.ts'
 import { deleteTopic, inputs, locate, produce, table } from './topics.ts'
 import { verify } from './verification.ts'
@@ -28,6 +36,66 @@ export async function drill(env: Environment): Promise<void> {
     production.waitForUploads('S18: uploads'),
   ])
   await verify(production, 'S18')
+}
+
+/** The drill has its own bucket and only reads production's, even if it forces a takeover. */
+export async function drillWithReadOnlySource(env: Environment): Promise<void> {
+  const production = await startProduction(env)
+  const load = new Load(production)
+  await production.pause(env.random.between(0, 800))
+  const stores = { bucket: env.newBucket(), source: production.bucket }
+  const copy = await restore(production, 'the drill', stores)
+  await Promise.all([runClients(copy), load.finish()])
+  await alterTier(copy, 'takeOver', { force: true })
+  await copy.pause(sweepMaxMs(env.settings))
+  await copy.waitForUploads('S18: uploads')
+  await Promise.all([verify(copy, 'S18'), verify(production, 'S18')])
+}
+
+function copyObjects(from: Bucket, to: Bucket): void {
+  for (const [key, bytes] of from.objects) to.objects.set(key, bytes)
+}
+
+/** Follows the manual's procedure. The new bucket alone must then restore the cluster. */
+export async function moveBucket(env: Environment): Promise<void> {
+  const production = await startProduction(env)
+  const snapshot = production.snapshot()
+  production.destroy()
+  const [source, bucket] = [production.bucket, env.newBucket()]
+  const moved = await startClone(production, snapshot, {
+    name: 'the moved cluster',
+    bucket,
+    source,
+  })
+  await moved.retry('a fork', () => alterTier(moved, 'fork'))
+  await moved.waitUntilActive('S18: the fork')
+  await runClients(moved)
+  copyObjects(source, bucket)
+  await takeOver(moved)
+  source.objects.clear()
+  await moved.waitForUploads()
+  await verify(moved, 'S11')
+  moved.destroy()
+  await restore(moved, 'the restore of the new bucket', { source: undefined })
+}
+
+/** A copy forces a takeover. The original is either given up, or forked and must lose nothing. */
+export async function forceTakeover(env: Environment): Promise<void> {
+  const production = await startProduction(env)
+  const copy = await restore(production, 'the copy')
+  await Promise.all([runClients(production), runClients(copy)])
+  await production.waitForUploads()
+  if (env.random.chance(1, 2)) {
+    production.destroy()
+    await takeOver(copy, { force: true })
+  } else {
+    await copy.retry('S19: a takeover', () => alterTier(copy, 'takeOver', { force: true }))
+    await copy.pause(env.random.pick([0, 3 * taskIntervalMs]))
+    await production.retry('a fork', () => alterTier(production, 'fork'))
+    await Promise.all([runClients(production), copy.pause(sweepMaxMs(env.settings))])
+    await verify(production, 'S18')
+  }
+  await verify(copy, 'S11')
 }
 
 /** After a disaster, a trial restore is changed and discarded. The real one must ignore it. */
@@ -61,7 +129,9 @@ export async function forkClone(env: Environment): Promise<void> {
   await clone.pause(env.random.pick([0, 5 * taskIntervalMs]))
   await clone.retry('a fork', () => alterTier(clone, 'fork'))
   // This does nothing unless the clone has won the lease.
-  await production.retry('S19: a takeover', () => alterTier(production, 'takeOver'))
+  await production.retry('S19: a takeover', () =>
+    alterTier(production, 'takeOver', { force: true }),
+  )
   const proceed = async (cluster: TierCluster): Promise<void> => {
     await cluster.waitUntilActive('S18: the fork')
     await runClients(cluster)

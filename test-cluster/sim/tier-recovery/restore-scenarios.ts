@@ -3,18 +3,14 @@ import type { TierCluster } from './cluster.ts'
 import type { Environment } from './environment.ts'
 import { destroyUnderLoad, runClients } from './load.ts'
 import { destroyObject } from './object-faults.ts'
-import { alterTier, restore, startProduction } from './operator.ts'
-import { sweepMaxMs } from './settings.ts'
+import { restore, startProduction, takeOver } from './operator.ts'
 import { inputs, locate, output } from './topics.ts'
 import { verify } from './verification.ts'
 
 /** Clients resume on a restored cluster, which may take over the tiers of the lost ones. */
 async function resume(cluster: TierCluster): Promise<void> {
   await runClients(cluster)
-  if (cluster.random.chance(1, 2)) {
-    await cluster.retry('S19: the takeover of a lost cluster', () => alterTier(cluster, 'takeOver'))
-    await cluster.pause(sweepMaxMs(cluster.env.settings))
-  }
+  if (cluster.random.chance(1, 2)) await takeOver(cluster)
   await verify(cluster, 'S11')
 }
 

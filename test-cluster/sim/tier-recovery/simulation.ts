@@ -15,7 +15,15 @@ import {
   recoverDeletedTopic,
 } from './deletion-scenarios.ts'
 import { Environment } from './environment.ts'
-import { drill, forkClone, restoreAfterTrial, rollBackDisks } from './ownership-scenarios.ts'
+import {
+  drill,
+  drillWithReadOnlySource,
+  forceTakeover,
+  forkClone,
+  moveBucket,
+  restoreAfterTrial,
+  rollBackDisks,
+} from './ownership-scenarios.ts'
 import {
   restoreBadPartition,
   restoreLaggingBucket,
@@ -36,7 +44,9 @@ export const scenarios = [
   forkClone,
   recoverDeletedTopic,
   losePartOfLog,
-  restoreRepeatedly,
+  forceTakeover,
+  drillWithReadOnlySource,
+  moveBucket,
 ]
 
 const runMaxMs = 180_000
