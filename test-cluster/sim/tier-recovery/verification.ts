@@ -5,6 +5,7 @@ import {
   checkSchemaIds,
   checkServed,
   checkTransactions,
+  type SentRecord,
   type Served,
 } from '../../checkers/tiering/ledger.ts'
 import { violated } from '../../checkers/violation.ts'
@@ -52,22 +53,22 @@ export async function verifyRestore(
   const served = await verify(cluster, 'S17')
   for (const name of allPartitions) {
     const { topic, partition } = locate(cluster, name)
-    const { startOffset, endOffset } =
+    const planned =
       report.topics.find(each => each.name === topic)?.partitions[partition] ??
       violated('S17', `the dry run omits ${name}`)
-    const isAnnounced = (offset: number): boolean => offset >= startOffset && offset < endOffset
-    const announced = [...original.ledger.records].filter(
-      ([record, offset]) =>
-        record.partition === name &&
-        isAnnounced(offset) &&
-        // A transaction that continues beyond the end must be absent.
-        (record.transaction?.records ?? []).every(
-          each => each.partition !== name || isAnnounced(original.ledger.records.get(each) ?? 0),
-        ),
-    )
-    checkServed('S17', cluster.name, new Map(announced), served)
+    const { records } = original.ledger
+    const startsAbort = (record: SentRecord): boolean =>
+      record.partition === name &&
+      (planned.abortedTransactions ?? []).some(each => each.firstOffset === records.get(record))
+    const isAnnounced = (record: SentRecord, offset: number): boolean =>
+      record.partition === name &&
+      offset >= planned.startOffset &&
+      offset < planned.endOffset &&
+      record.transaction?.records.some(startsAbort) !== true
+    const announced = new Map([...records].filter(entry => isAnnounced(...entry)))
+    checkServed('S17', cluster.name, announced, served)
     for (const [record, offset] of served)
-      if (record.partition === name && !isAnnounced(offset))
+      if (record.partition === name && !isAnnounced(record, offset))
         violated('S17', `the dry run did not announce ${name}@${offset}`)
   }
   cluster.ledger.granted = listGrants(cluster)
