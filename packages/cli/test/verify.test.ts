@@ -1,4 +1,4 @@
-import { readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { globSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { batchSizeBytes, crc32c } from '@trimaran/protocol'
 import { expect, test } from 'vitest'
@@ -126,4 +126,34 @@ test('the scrubber repairs a replica that no consumer reads', async () => {
     .toBe(true)
   const { scrub } = JSON.parse((await run('why --json')).stdout)
   expect(scrub.map(each => each.isEnabled && each.lastPassAgeMs >= 0)).toEqual([true, true, true])
+})
+
+test('verify checks the bucket, and why reports what no disk has', async () => {
+  const directory = join(scratch, 'bucket')
+  mkdirSync(directory)
+  const config = {
+    'remote.log.recovery.point.ms': 1000,
+    'remote.log.manager.task.interval.ms': 200,
+  }
+  const cluster = await start({ nodes: 1, tieredStorage: { directory }, config })
+  const configs = { 'remote.storage.enable': 'true', 'local.retention.bytes': '0' }
+  await cluster.createTopic({ name: 'orders', partitions: 1, configs })
+  await leaderClient(cluster, 'orders', 0).produce('orders', 0, 'x')
+  const run = (line: string) => command(`${line} -b ${cluster.bootstrapServers}`)
+  const output = async (line: string) => (await run(line)).stdout
+  await expect
+    .poll(() => output('tier status orders --json'), polling)
+    .toMatch(/localStartOffset": ?1/)
+  expect(JSON.parse(await output('verify --json'))).toMatchObject({
+    status: 'ok',
+    partitions: [{ bucket: { checkedBytes: 69 } }],
+    metadataBackup: { unchecked: null },
+  })
+  for (const path of globSync(join(directory, '*/topics/**/*.chunk'))) rmSync(path)
+  expect(await run('verify')).toMatchObject({
+    code: 4,
+    stdout: expect.stringContaining('orders-0 in the bucket: offsets 0 to 0 cannot be read'),
+  })
+  expect(await output('tier status')).toContain('lacks intact objects for offsets 0 to 0')
+  expect(await output('why')).toContain('Integrity checks of tiered storage fail')
 })

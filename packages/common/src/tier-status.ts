@@ -46,8 +46,8 @@ export interface TierStatus {
 /** The current failures of one operation of tiered storage that have the same reason. */
 export interface TierFailure {
   /**
-   * `upload`, `read`, `bootstrap`, `retention`, `delete`, `ownership`, `backup`, `prune` or
-   * `restore`
+   * `upload`, `read`, `bootstrap`, `retention`, `delete`, `ownership`, `backup`, `prune`,
+   * `restore`, `confirm`, `audit` or `integrity`
    */
   readonly operation: string
   /**

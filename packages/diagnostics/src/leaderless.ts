@@ -34,6 +34,8 @@ export interface ReportedReplica {
   readonly logEndOffset?: Offset
   readonly highWatermark?: Offset
   readonly sizeBytes: number
+  /** The records below this offset are in tiered storage, so every elected replica serves them. */
+  readonly tieredEndOffset?: Offset
   /** The minimum number of offsets that the replica has lost to corruption or missing files. */
   readonly missingCount?: number
   /** The controller's response to this node's last report. Kafka and older nodes have none. */
@@ -427,6 +429,12 @@ function describeElectionEffect(partition: LeaderlessPartition, loss: string): s
   const { replicas, liveBrokers } = partition
   const electable = replicas.filter(id => liveBrokers.includes(id))
   if (electable.length === 0) return null
+  const tieredEnd = tieredEndOffset(partition)
+  // Local sizes say nothing about tiered replicas, which local retention may have emptied.
+  if (tieredEnd > 0) {
+    const choice = `${electable.length > 1 ? 'the most complete replica among ' : ''}${formatNodes(electable)}`
+    return `To elect ${choice}, keep the uploaded records below offset ${tieredEnd}, and after them lose ${loss}`
+  }
   const nonEmpty = electable.filter(id => hasRecords(partition, id) !== false)
   const electedText =
     nonEmpty.length === 0
@@ -438,6 +446,9 @@ function describeElectionEffect(partition: LeaderlessPartition, loss: string): s
         : `the most complete replica among ${formatNodes(nonEmpty)}`
   return `To elect ${electedText} and lose ${loss}`
 }
+
+const tieredEndOffset = ({ replicaReports }: LeaderlessPartition): Offset =>
+  Math.max(0, ...replicaReports.map(each => each.tieredEndOffset ?? 0))
 
 const findReplica = (
   { replicaReports }: LeaderlessPartition,
@@ -485,6 +496,7 @@ function knownLoss(partition: LeaderlessPartition): string {
   const committed = Math.max(0, ...replicaReports.map(({ highWatermark = 0 }) => highWatermark))
   const [elected, ...others] = partition.replicas.filter(id => liveBrokers.includes(id))
   const end = elected === undefined ? undefined : findReplica(partition, elected)?.logEndOffset
-  if (others.length > 0 || end === undefined || end >= committed) return ''
-  return ` (at least offsets ${end} to ${committed - 1})`
+  const lostFrom = Math.max(end ?? Infinity, tieredEndOffset(partition))
+  if (others.length > 0 || lostFrom >= committed) return ''
+  return ` (at least offsets ${lostFrom} to ${committed - 1})`
 }

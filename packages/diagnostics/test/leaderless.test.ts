@@ -295,3 +295,12 @@ test.each([
     expect(report.choice === null).toBe(state === 'electing')
   },
 )
+
+test('an unclean election of a tiered partition keeps the uploaded records', () => {
+  const empty = { nodeId: 2, sizeBytes: 0, logEndOffset: 0, tieredEndOffset: 90 }
+  const down = { nodeId: 1, sizeBytes: 700, logEndOffset: 100, highWatermark: 100 }
+  const partition = orders({ liveBrokers: [2], replicaReports: [empty, down] })
+  expect(explainLeaderless(partition, null).choice?.means).toMatch(
+    /^To elect node 2, keep the uploaded records below offset 90, .*offsets 90 to 99/,
+  )
+})

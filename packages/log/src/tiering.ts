@@ -6,7 +6,7 @@ import { failDirectoryOnError, type LogState } from './log-state.ts'
 import type { PartitionLog } from './partition-log.ts'
 import { decodeProducerSnapshot, encodeProducerSnapshot } from './producers/producer-snapshot.ts'
 import { ProducerStates } from './producers/producer-state.ts'
-import { writeDurableSnapshot } from './producers/snapshots.ts'
+import { readSnapshot, writeDurableSnapshot } from './producers/snapshots.ts'
 import { countDeletableSegments, removeOldest, type RetentionLimits } from './retention.ts'
 import { abortedInMarkerOrder } from './segment/aborted-lookup.ts'
 import type { AbortedTransaction } from './segment/transaction-index.ts'
@@ -104,6 +104,26 @@ export const currentProducerSnapshot = (log: PartitionLog): Uint8Array =>
 export async function producerSnapshotAt(log: PartitionLog, offset: Offset): Promise<Uint8Array> {
   const { segments } = stateOf(log)
   return encodeProducers(await segments.readAsync(() => segments.producersAt(offset)))
+}
+
+/** False if the producer state from before the first segment, which no batch has, is lost. */
+export async function hasStartSnapshot(log: PartitionLog): Promise<boolean> {
+  const { segments, context } = stateOf(log)
+  return segments.readAsync(function* () {
+    return (yield* readSnapshot(context.disk, log.directory, segments.first.baseOffset)) !== null
+  })
+}
+
+/**
+ * Adds the producers that the log does not know, and whose batches all precede it. One with an open
+ * transaction is left out, because the log may have seen its marker and then expired it.
+ */
+export function addEarlierProducers(log: PartitionLog, earlier: ProducerStates): void {
+  const { producers } = stateOf(log)
+  for (const entry of earlier.entries()) {
+    const isEarlier = (entry.batches.at(-1)?.lastOffset ?? Infinity) < log.logStartOffset
+    if (isEarlier && entry.currentTransactionFirstOffset < 0) producers.addIfUnknown(entry)
+  }
 }
 
 /** Decodes a snapshot for `truncateFullyAndStartAt`. */

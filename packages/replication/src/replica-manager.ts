@@ -184,6 +184,7 @@ export class ReplicaManager {
 
   #startTieringIfUsed(): void {
     startTieringIfUsed(this.#context, this.#options, {
+      reviewLeader: partition => this.#leaderSide.applyDecisions(partition),
       wakeReaders: partition => this.#leaderSide.wakeReaders(partition),
       refetch: partition => this.#followerSide.refetch(partition),
       reapply: each => this.#reapplyPartition(each.topicId, each.partition),
@@ -379,12 +380,17 @@ export class ReplicaManager {
   #delete(topicId: TopicId, index: number): void {
     const { brokerId, jbod } = this.#context
     const context = { image: this.#table.image, brokerId, jbod }
-    const action = removalAction(context, topicId, this.#table.get(topicId, index))
+    const replica = this.#table.get(topicId, index)
+    const action = removalAction(context, topicId, replica)
     this.#leaderless.forget(topicId, index)
     this.#health?.onUnassigned({ topicId, partition: index })
     this.#unhost(topicId, index)
-    removeLog(this.#options.logs, topicId, index, action)
-    jbod?.forget(topicId, index, action)
+    const remove = (finalAction: typeof action): void => {
+      removeLog(this.#options.logs, topicId, index, finalAction)
+      jbod?.forget(topicId, index, finalAction)
+    }
+    if (action === 'delete' && replica && this.tiering) this.tiering.removeReplica(replica, remove)
+    else remove(action)
   }
 
   /** Delayed produces fail even if this broker leads again, because their outcome is unknown. */

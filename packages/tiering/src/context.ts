@@ -29,6 +29,13 @@ export interface TierConfig {
   readonly fetchWaitMaxMs: number
   /** `remote.list.offsets.request.timeout.ms` */
   readonly listOffsetsTimeoutMs: number
+  /** `log.scrub.*` */
+  readonly scrub: {
+    readonly isEnabled: boolean
+    readonly initialDelayMs: number
+    readonly intervalMs: number
+    readonly bytesPerSecond: number
+  }
 }
 
 /** Shared by the tiering components of one broker. */

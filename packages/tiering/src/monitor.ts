@@ -17,6 +17,11 @@ export type TierOperation =
   | 'backup'
   | 'prune'
   | 'restore'
+  /** The check of the remote copy before a local deletion. */
+  | 'confirm'
+  | 'audit'
+  /** Fails while an audit has found lost objects that are not uploaded again. */
+  | 'integrity'
 
 /** The partition that an operation is for, or null if it is for the whole cluster. */
 export type AffectedPartition = { readonly topicName: string; readonly partition: number } | null
@@ -64,6 +69,7 @@ const logIntervalMs = 60_000
 
 /** True for failures that retries cannot fix. */
 const needsOperator = (operation: TierOperation, reason: TierProblem['reason']): boolean =>
+  operation === 'integrity' ||
   reason === 'denied' ||
   reason === 'misconfigured' ||
   (operation === 'ownership' && reason === 'notOwner')
@@ -85,6 +91,8 @@ interface Incident {
  * that persist.
  */
 export class TierMonitor {
+  /** The lost or corrupt objects, manifests and backups that this broker has written again. */
+  repairCount = 0
   readonly #ports: MonitorPorts
   readonly #problems = new Map<string, TrackedProblem>()
   readonly #incidents = new Map<TierOperation, Incident>()
@@ -140,6 +148,29 @@ export class TierMonitor {
     const { brokerId, clock, emit } = this.#ports
     const failedMs = Math.round(clock.monotonicMs() - incident.startMs)
     emit({ kind: 'tier.recovered', about: { nodes: [brokerId] }, facts: { operation, failedMs } })
+  }
+
+  /** Identifies the partition's operations that fail on a lost object. Empty if there are none. */
+  lossSymptomOf(subject: AffectedPartition): string {
+    if (this.#problems.size === 0) return ''
+    return (['upload', 'read', 'retention', 'confirm'] as const)
+      .map(operation => this.#problems.get(keyOf(operation, subject)))
+      .filter(problem => problem?.reason === 'missing' || problem?.reason === 'corrupt')
+      .map(problem => `${problem?.operation}@${problem?.firstMs}`)
+      .join()
+  }
+
+  reportRepair(subject: AffectedPartition, key: string): void {
+    this.repairCount++
+    if (subject !== null) this.clear('read', subject)
+    const nowMs = this.#ports.clock.monotonicMs()
+    if (nowMs - (this.#loggedMs.get('repair') ?? -Infinity) < logIntervalMs) return
+    this.#loggedMs.set('repair', nowMs)
+    this.#ports.logEvent('warn', 'missing or corrupt objects are uploaded again', {
+      ...(subject && { topic: subject.topicName, partition: subject.partition }),
+      key,
+      hint: "check the bucket's lifecycle rules, and run trimaran verify",
+    })
   }
 
   /** Clears the problems of operations that are no longer retried. */

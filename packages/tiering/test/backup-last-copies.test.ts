@@ -51,7 +51,7 @@ test('a failed copy starts over if a tombstone may have expired since', async ()
 })
 
 test.each(['', 'uvwxyz'])(
-  'a takeover keeps an inherited backup of lost records for 7 days (new keys: "%s")',
+  'a takeover keeps an inherited backup of lost records (new keys: "%s")',
   async newKeys => {
     const { world, cluster } = await start()
     await world.run(recoveryPointMs)
@@ -68,7 +68,7 @@ test.each(['', 'uvwxyz'])(
     expect(base.warnings.join()).toContain(lastCopy.at(-1))
     world.clock.nowMs += 7 * 24 * 3_600_000
     await world.run(twoRoundsMs)
-    expect(world.keys(prefix)).toEqual([])
+    expect(world.keys(prefix)).toEqual(lastCopy)
   },
 )
 

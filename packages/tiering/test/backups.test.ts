@@ -191,7 +191,7 @@ describe('pruning', () => {
     expect(world.keys('/backups/topics/')).toEqual([foreign])
   })
 
-  test('keeps a backup for 7 days if the log has lost its records', async () => {
+  test('keeps a backup if the log has lost its records', async () => {
     const { world, cluster, backUp } = await start()
     cluster.put('a', '1')
     await backUp()
@@ -204,7 +204,23 @@ describe('pruning', () => {
     expect(world.keys('/backups/topics/')).toEqual([...lastCopy, expect.any(String)])
     world.clock.nowMs += 7 * 24 * 3_600_000
     await world.run(twoRoundsMs)
-    expect(world.keys('.chunk')).toEqual([])
+    expect(world.keys('/backups/topics/')).toEqual([...lastCopy, expect.any(String)])
+  })
+
+  test('keeps a backup whose replacement has lost a chunk', async () => {
+    const { world, cluster, backUp } = await start()
+    cluster.put('a', '1')
+    await backUp()
+    const lastCopy = world.keys('.chunk')
+    cluster.base.interceptStore(async (call, method, key) =>
+      method === 'put' && key.endsWith('.chunk') ? undefined : call(),
+    )
+    world.clock.nowMs += 25 * 3_600_000
+    cluster.put('b', '1')
+    await backUp()
+    await world.run(2 * twoRoundsMs)
+    expect(world.keys('.chunk')).toEqual(lastCopy)
+    expect(cluster.base.problems).toContain('does not exist')
   })
 
   test('deletes inherited backups only after a takeover', async () => {

@@ -27,7 +27,8 @@ export const tieringMutations = {
       'Math.min(deletableOffset(remote), partition.highWatermark)',
       'partition.highWatermark',
     ),
-    localRetention('deletableOffset(partition.remote) >= endOffset', 'true'),
+    localRetention('Math.min(expiredEnd, startOffset)', 'expiredEnd'),
+    localRetention('startOffset: remote.startOffset', 'startOffset: Infinity'),
   ),
   deposedLeaderCommits: inTiering(
     'the controller commits the manifest of a deposed leader',
@@ -50,11 +51,14 @@ export const tieringMutations = {
   ),
   sweepsUnknownKeys: inTiering(
     'the sweeper deletes objects that Trimaran did not write',
-    sweep('if (parsed === null) ports.reportUnknown(key)', 'if (parsed === null) yield key'),
+    sweep(
+      'if (parsed === null) ports.reportUnknown(key)',
+      "if (parsed === null) yield [key, { kind: 'control' }]",
+    ),
   ),
   keepsOrphans: inTiering(
     'the sweeper deletes no segments',
-    sweep('(await segments?.has(key)) !== true', 'false'),
+    sweep('null : garbage.segment(key)', 'null : null'),
   ),
   expiresTooMuch: inTiering(
     'retention by size deletes a remote segment that is needed to reach retention.bytes',

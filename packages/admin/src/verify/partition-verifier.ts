@@ -15,7 +15,7 @@ const rangesPerRound = 64
 /** Nine rounds locate any offset. The others are for ranges that retention has overtaken. */
 const roundsMax = 24
 /** Bounds the report of a replica on a failing disk. */
-const findingsMax = 100
+export const findingsMax = 100
 
 type Descriptions = ReadonlyMap<ReplicaReport, VerifyResponse>
 type Digests = ReadonlyMap<ReplicaReport, Int32Array>

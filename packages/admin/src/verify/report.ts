@@ -47,6 +47,11 @@ export interface PartitionReport {
   readonly status: VerifyStatus
   readonly replicas: readonly ReplicaReport[]
   readonly comparison: Comparison
+  /**
+   * The remote log or backup, if there is one, as its leader read it. A bad range has the offsets −1
+   * if it is a backup or an empty manifest.
+   */
+  readonly bucket?: ReplicaReport
 }
 
 export interface VerifyReport {
@@ -56,6 +61,8 @@ export interface VerifyReport {
   /** True if all topics were requested, but the caller may not describe some of them. */
   readonly hasHiddenTopics: boolean
   readonly partitions: readonly PartitionReport[]
+  /** Only if all topics were requested, and the cluster uses tiered storage. */
+  readonly metadataBackup?: ReplicaReport
 }
 
 export function statusOf(replicas: readonly ReplicaReport[], { result }: Comparison): VerifyStatus {

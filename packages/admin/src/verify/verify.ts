@@ -6,6 +6,7 @@ import { errorCodes, privateApis } from '@trimaran/protocol'
 import { requireSuccess } from '../client.ts'
 import { describeNode } from '../nodes.ts'
 import { queryAllNodes, registeredBrokers } from '../query-all-nodes.ts'
+import { verifyBucket } from './bucket-verifier.ts'
 import { PartitionVerifier, type SendVerify } from './partition-verifier.ts'
 import { type PartitionReport, statusOf, type VerifyReport } from './report.ts'
 
@@ -48,16 +49,20 @@ export async function verifyTopics(
   const partitions: PartitionReport[] = []
   const queue = pending.entries()
   const work = async (): Promise<void> => {
-    for (const [at, { topic, topicId, partition, nodeIds }] of queue) {
+    for (const [at, { topic, topicId, partition, nodeIds, leaderId }] of queue) {
       const verifier = new PartitionVerifier(send, topicId, partition, nodeIds)
       const comparison = await verifier.run()
       const { replicas } = verifier
+      const bucket = nodes.hasTier
+        ? await verifyBucket(send, leaderId, { topicId, partition })
+        : null
       partitions[at] = {
         topic,
         partition,
-        status: statusOf(replicas, comparison),
+        status: statusOf(bucket ? [...replicas, bucket] : replicas, comparison),
         replicas,
         comparison,
+        ...(bucket && { bucket }),
       }
       progress.finishedCount++
     }
@@ -67,6 +72,9 @@ export async function verifyTopics(
   const hasHiddenTopics = topics.length === 0 && nodes.hasHiddenTopics
   if (topics.length === 0 && !hasHiddenTopics) await recordPass(send, nodes.ids, partitions)
   const statuses = new Set(partitions.map(({ status }) => status))
+  const metadataBackup =
+    topics.length === 0 && nodes.hasTier ? await verifyMetadataBackup(send, nodes.ids) : null
+  if (metadataBackup) statuses.add(statusOf([metadataBackup], { result: 'skipped' }))
   const isIncomplete = hasHiddenTopics || statuses.has('incomplete')
   return {
     status: statuses.has('corrupt') ? 'corrupt' : isIncomplete ? 'incomplete' : 'ok',
@@ -74,7 +82,15 @@ export async function verifyTopics(
     elapsedMs: Math.round(performance.now() - startedMs),
     hasHiddenTopics,
     partitions,
+    ...(metadataBackup && { metadataBackup }),
   }
+}
+
+/** Only the broker that wrote the backup checks it. */
+async function verifyMetadataBackup(send: SendVerify, nodeIds: readonly NodeId[]) {
+  const name = { topicId: zeroUuid, partition: -1 }
+  const reports = await Promise.all(nodeIds.map(id => verifyBucket(send, id, name)))
+  return reports.find(each => each?.unchecked === null) ?? reports.find(each => each !== null)
 }
 
 const isSupported = (connection: KafkaConnection): boolean =>
@@ -110,6 +126,8 @@ async function connect(client: ClusterClient) {
       if (response.errorCode === errorCodes.UNKNOWN_TOPIC_ID) return 'offline'
       if (response.errorCode === errorCodes.CLUSTER_AUTHORIZATION_FAILED)
         throw new CliError('Verification needs the ALTER permission on the cluster.')
+      if (response.errorCode === errorCodes.INVALID_REQUEST && request.operation === 'checkBucket')
+        return 'unsupported'
       requireSuccess(response)
       return response
     } catch (error) {
@@ -119,7 +137,8 @@ async function connect(client: ClusterClient) {
     }
   }
   const hasHiddenTopics = descriptions.some(({ node }) => node?.hasHiddenTopics !== false)
-  return { send, ids: brokers.map(({ nodeId }) => nodeId), hasHiddenTopics }
+  const hasTier = descriptions.some(({ node }) => node?.tier != null)
+  return { send, hasTier, ids: brokers.map(({ nodeId }) => nodeId), hasHiddenTopics }
 }
 
 async function listPartitions(client: ClusterClient, names: readonly string[]) {
@@ -136,6 +155,7 @@ async function listPartitions(client: ClusterClient, names: readonly string[]) {
           topicId,
           partition: each.partitionIndex,
           nodeIds: each.replicaNodes,
+          leaderId: each.leaderId,
         }))
         .sort((a, b) => a.partition - b.partition)
     })

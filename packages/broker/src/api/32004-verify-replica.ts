@@ -2,6 +2,7 @@
  * VerifyReplica v0, a private API, serves `trimaran verify`. It requires ALTER on the cluster,
  * because it loads the disks and starts repairs, and DESCRIBE on the topic.
  */
+import { zeroUuid } from '@trimaran/common'
 import { errorCodes, privateApis } from '@trimaran/protocol'
 import { emptyVerifyResponse } from '@trimaran/replication/verifier'
 import { checkTopicId } from '../access/rules.ts'
@@ -13,6 +14,7 @@ export const verifyReplica = handler({
   access: ({ operation, topicId }, context) => {
     const errorCode = context.caller.check('alter', 'cluster')
     if (errorCode !== errorCodes.NONE || operation === 'recordPass') return errorCode
+    if (operation === 'checkBucket' && topicId === zeroUuid) return errorCode
     return checkTopicId('describe', topicId, context)
   },
   handle: (request, { scrubber }: HandlerContext) => scrubber.verifier.handle(request),

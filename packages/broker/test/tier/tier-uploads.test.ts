@@ -134,7 +134,7 @@ describe('uploads', () => {
     expect(tiered.localStarts).toEqual([1, 1, 1])
   })
 
-  test('a full disk is freed ahead of local retention, but only of uploaded records (S5)', async () => {
+  test('a full disk is freed ahead of local retention, but only of confirmed records (S5)', async () => {
     await using tiered = await tieredPartition({
       replicas: [1],
       configs: { 'local.retention.bytes': '-1' },
@@ -147,6 +147,9 @@ describe('uploads', () => {
       value: { ...log.diskCapacity, isLow: true, state: 'full' },
     })
     await tiered.run(10_000)
+    expect(tiered.localStarts).toEqual([0])
+    tiered.intercept = method => (method === 'put' ? unavailable() : undefined)
+    await tiered.run()
     expect(tiered.localStarts).toEqual([5])
     tiered.intercept = () => {}
     await tiered.run()
@@ -316,6 +319,8 @@ describe('total retention', () => {
     await using tiered = await tieredPartition()
     await tiered.fill(1)
     tiered.bucket.objects.delete(tiered.remote.manifestKey)
+    // Without a listing, the manifest cannot be rebuilt.
+    tiered.intercept = method => (method === 'list' ? unavailable() : undefined)
     await tiered.fill(1)
     expect(tiered.localStarts).toEqual([5, 5, 5])
     await tiered.deleteRecords(5)

@@ -148,8 +148,16 @@ async function fetchReplicasWithBlockers(
 ): Promise<Map<string, ReportedReplica>> {
   const storedReplicas = await fetchReplicas(broker, nodeId, leaderless)
   const topics = [...new Set(leaderless.map(({ topic }) => topic))]
-  const node = await nullIfUnavailable(() => describeNode(broker, { topics }))
-  for (const { name, electionBlockers } of node?.topics ?? []) {
+  const node = await nullIfUnavailable(() =>
+    describeNode(broker, { topics, includeReplicas: true }),
+  )
+  for (const { name, electionBlockers, replicas } of node?.topics ?? []) {
+    for (const { partition, tier, logEndOffset } of replicas) {
+      const key = partitionName(name, partition)
+      const replica = storedReplicas.get(key)
+      if (replica && tier)
+        storedReplicas.set(key, { ...replica, logEndOffset, tieredEndOffset: tier.tieredEndOffset })
+    }
     for (const { partition, ...blocker } of electionBlockers) {
       const key = partitionName(name, partition)
       const replica = storedReplicas.get(key)

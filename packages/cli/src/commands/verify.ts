@@ -2,6 +2,7 @@
 import {
   type Comparison,
   type PartitionReport,
+  type ReplicaReport,
   type UncheckedReason,
   type VerifyProgress,
   type VerifyReport,
@@ -47,7 +48,11 @@ export async function verify(topics: string[], options: ClientCommandOptions): P
 
 function reportLines(report: VerifyReport): string[] {
   const { partitions, checkedBytes, elapsedMs, hasHiddenTopics } = report
-  const details = [...partitions.flatMap(findingLines), ...uncheckedLines(partitions)]
+  const details = [
+    ...partitions.flatMap(findingLines),
+    ...bucketLines('The metadata backup', report.metadataBackup),
+    ...uncheckedLines(report),
+  ]
   if (hasHiddenTopics) details.push('Not verified: the topics that you may not describe.')
   const compared = partitions.filter(({ comparison }) => comparison.result === 'equal')
   return [
@@ -61,7 +66,13 @@ function reportLines(report: VerifyReport): string[] {
   ]
 }
 
-function findingLines({ topic, partition, replicas, comparison }: PartitionReport): string[] {
+function findingLines({
+  topic,
+  partition,
+  replicas,
+  comparison,
+  bucket,
+}: PartitionReport): string[] {
   const name = `${topic}-${partition}`
   const lines = replicas.flatMap(({ nodeId, badRanges, badFiles }) => [
     ...badRanges.map(
@@ -73,8 +84,21 @@ function findingLines({ topic, partition, replicas, comparison }: PartitionRepor
         `${name} on node ${nodeId}: ${path} was corrupt or missing, and ${isRepaired ? 'has been repaired' : 'could not be repaired'}.`,
     ),
   ])
+  lines.push(...bucketLines(name, bucket))
   const difference = comparisonText(comparison)
   return difference === null ? lines : [...lines, `${name}: ${difference}`]
+}
+
+function bucketLines(name: string, bucket: ReplicaReport | undefined): string[] {
+  if (bucket === undefined) return []
+  return [
+    ...bucket.badRanges.map(({ fromOffset, toOffset, message }) =>
+      fromOffset < 0
+        ? message
+        : `offsets ${fromOffset} to ${toOffset - 1} cannot be read: ${message}`,
+    ),
+    ...bucket.badFiles.map(({ path }) => `${path} was corrupt or missing, and has been repaired.`),
+  ].map(text => `${name} in the bucket: ${text}`)
 }
 
 function comparisonText(comparison: Comparison): string | null {
@@ -87,14 +111,16 @@ function comparisonText(comparison: Comparison): string | null {
 }
 
 /** Groups the replicas by node and reason, because a node that is down may have thousands. */
-function uncheckedLines(partitions: readonly PartitionReport[]): string[] {
-  const all = partitions.flatMap(({ topic, partition, replicas }) =>
-    replicas.flatMap(({ nodeId, unchecked, badRanges }) =>
-      unchecked === null || badRanges.length > 0
-        ? []
-        : [{ nodeId, name: `${topic}-${partition}`, ...unchecked }],
-    ),
-  )
+function uncheckedLines({ partitions, metadataBackup }: VerifyReport): string[] {
+  const uncheckedOf = (name: string, report: ReplicaReport | undefined) =>
+    report?.unchecked && report.badRanges.length === 0 && report.nodeId >= 0
+      ? [{ nodeId: report.nodeId, name, ...report.unchecked }]
+      : []
+  const all = partitions.flatMap(({ topic, partition, replicas, bucket }) => [
+    ...replicas.flatMap(replica => uncheckedOf(`${topic}-${partition}`, replica)),
+    ...uncheckedOf(`${topic}-${partition} in the bucket`, bucket),
+  ])
+  all.push(...uncheckedOf('the metadata backup', metadataBackup))
   return [...Map.groupBy(all, each => `${each.nodeId} ${each.reason}`).values()].map(group => {
     const { nodeId, reason, message } = group[0]!
     const names = group.slice(0, namedPartitionsMax).map(({ name }) => name)
@@ -107,13 +133,16 @@ function uncheckedLines(partitions: readonly PartitionReport[]): string[] {
 function conclusionLines({ status, partitions }: VerifyReport): string[] {
   if (status === 'ok') return [green('No corruption was found.')]
   const corruptCount = partitions.filter(each => each.status === 'corrupt').length
+  const place = corruptCount > 0 ? pluralize(corruptCount, 'partition') : 'the metadata backup'
   const lines = [
     status === 'corrupt'
-      ? red(`Corruption was found in ${pluralize(corruptCount, 'partition')}.`)
+      ? red(`Corruption was found in ${place}.`)
       : yellow('The verification is incomplete. See trimaran why, then verify again.'),
   ]
   if (partitions.some(({ replicas }) => replicas.some(each => each.badRanges.length > 0)))
     lines.push('A corrupt replica is rebuilt if others have intact copies. See: trimaran why')
+  if (partitions.some(({ bucket }) => bucket !== undefined && bucket.badRanges.length > 0))
+    lines.push('What the bucket has lost is uploaded again if a disk has it. See: trimaran why')
   if (partitions.some(({ comparison }) => 'groups' in comparison))
     lines.push(
       'Replicas that differ are not repaired automatically. Compare them with trimaran dump-log.',

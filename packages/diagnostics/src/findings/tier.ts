@@ -96,7 +96,7 @@ const showStatus = (remedies: Remedies): Remedy => ({
 })
 
 function fixesFor({ operation, reason }: NodeFailure): Remedy[] {
-  const isLost = operation === 'read' && fixes.get(reason) === repairObject
+  const isLost = ['read', 'integrity'].includes(operation) && fixes.get(reason) === repairObject
   const skip =
     'If it cannot be restored, "trimaran topics truncate TOPIC -p PARTITION --before OFFSET", with the offset from the error message, lets consumers continue. That deletes its records and all earlier ones.'
   return [fixes.get(reason) ?? [], isLost ? skip : []].flat().map(text => ({ text, command: null }))
@@ -127,7 +127,7 @@ function describeFailures(
 }
 
 const affectsClients = ({ operation }: NodeFailure): boolean =>
-  operation === 'read' || operation === 'bootstrap'
+  operation === 'read' || operation === 'bootstrap' || operation === 'integrity'
 
 function inactiveTier(cluster: ClusterState, remedies: Remedies) {
   const states = new Set(tierStatuses(cluster).map(({ state }) => state))
@@ -159,9 +159,11 @@ export const tierUnavailable: HealthRule = (cluster, remedies) => {
     ...common,
     ...describeFailures(first, cluster, remedies),
     note:
-      first.operation === 'read'
-        ? 'Consumers of the affected records retry, and skip nothing. Local records remain available.'
-        : 'The affected replicas cannot join the ISR or serve as leaders.',
+      first.operation === 'integrity'
+        ? 'Records that a replica still has are kept and uploaded again. Consumers of the others retry, and skip nothing. After restoring objects, run "trimaran verify".'
+        : first.operation === 'read'
+          ? 'Consumers of the affected records retry, and skip nothing. Local records remain available.'
+          : 'The affected replicas cannot join the ISR or serve as leaders.',
   }
 }
 
@@ -210,7 +212,12 @@ export const tierFailing: HealthRule = (cluster, remedies) => {
     severity: 'warn',
     label: 'Tier errors',
     ...describeFailures(first, cluster, remedies),
-    note: first.operation === 'upload' ? uploadLagText(cluster) : null,
+    note:
+      first.operation === 'upload'
+        ? uploadLagText(cluster)
+        : failures.some(({ operation }) => operation === 'confirm')
+          ? 'Local retention keeps segments until the bucket confirms them, so disk usage grows.'
+          : null,
   }
 }
 

@@ -375,6 +375,12 @@ export class ProducerStates {
     return expired
   }
 
+  /** The entry must have no open transaction. */
+  addIfUnknown(entry: ProducerEntry): void {
+    if (this.#entries.has(entry.producerId) || this.count >= producerCountMax) return
+    Object.assign(this.#touch(entry.producerId), entry)
+  }
+
   /** Loads a snapshot taken at `offset` into this state, which must be empty. */
   restore(
     entries: readonly ProducerEntry[],

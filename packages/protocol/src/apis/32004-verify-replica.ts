@@ -24,6 +24,8 @@ export const verifyReplica = api({
     /**
      * `describe` returns only the state and offsets. `check` also reads [fromOffset, toOffset).
      * `recordPass` names no replica, and records that all replicas of the node have been checked.
+     * `checkBucket` makes a leader read its remote log or backup, or with the zero topic ID, the
+     * metadata backup. Its state is `absent` if there is none, and `nextOffset` is −1 at the end.
      */
     operation: string,
     topicId: uuid,

@@ -28,8 +28,8 @@ type Context = Services<
   FetcherServices &
   LogTruncatorServices & {
     readonly tiering: {
-      readonly bootstrap: Pick<ReplicaBootstrap, 'planRestart'>
       readonly recoveredLogs: { ensureCompared(partition: Partition): boolean }
+      readonly bootstrap: Pick<ReplicaBootstrap, 'planRestart' | 'discards'>
     } | null
   }
 
@@ -236,9 +236,13 @@ export class FollowerSide {
     // Records that the leader is missing only because files were deleted are quarantined, not
     // dropped.
     const leaderLogStartOffset = follower.leaderMissingFromOffset ?? truncation.leaderLogStartOffset
+    const droppedEnd = Math.min(leaderLogStartOffset, truncation.leaderLogStartOffset)
+    // So are uploaded records that the bucket has lost.
+    const keptFrom = this.#context.tiering?.bootstrap.discards.limit(partition, droppedEnd)
+    if (keptFrom === null) return 'backOff'
     const outcome = this.#truncator.truncate(partition, follower, {
       ...truncation,
-      leaderLogStartOffset,
+      leaderLogStartOffset: keptFrom ?? droppedEnd,
     })
     if (outcome !== 'done') return outcome
     // If the leader's oldest segments were deleted manually, record the same offsets as missing

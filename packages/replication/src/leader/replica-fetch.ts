@@ -159,7 +159,7 @@ export class ReplicaFetches {
     // oldest segments were deleted manually, they may have the last copy, so send the offset at
     // which the log started before.
     const missingPrefix = this.#context.missingPrefixes.get(log)
-    const logStartOffset = missingPrefix?.fromOffset ?? partition.logStartOffset
+    const logStartOffset = Math.min(missingPrefix?.fromOffset ?? Infinity, partition.logStartOffset)
     const hasChanged =
       records.length > 0 ||
       position.sentHighWatermark !== partition.highWatermark ||

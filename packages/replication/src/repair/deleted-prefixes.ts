@@ -5,6 +5,7 @@
  */
 import type { BrokerId, Offset } from '@trimaran/common'
 import type { BrokerLogs, MissingPrefix } from '@trimaran/log'
+import { isPrefixExpected } from '@trimaran/log/tiered-prefix'
 import { internalTopics } from '@trimaran/metadata'
 import { errorCodes } from '@trimaran/protocol'
 import type { Services } from '../services.ts'
@@ -51,7 +52,7 @@ export function reportMissingPrefix(
   partition: Partition,
 ): void {
   const prefix = context.missingPrefixes.get(partition.log)
-  if (prefix === null) return
+  if (prefix === null || isPrefixExpected(partition.log)) return
   const { directory, logStartOffset } = partition.log
   context.emit({
     kind: 'replica.damaged',
@@ -69,7 +70,7 @@ export function missingPrefixWarnings(
   brokerId: BrokerId,
   prefixes: BrokerLogs['missingPrefixes'],
 ): string[] {
-  const { length } = [...prefixes.all()]
+  const { length } = [...prefixes.all()].filter(([log]) => !isPrefixExpected(log))
   if (length === 0) return []
   return [
     `Node ${brokerId} lacks the oldest records of ${length} of its replicas, because segment ` +
@@ -185,6 +186,8 @@ export class DeletedPrefixes {
 
   #acceptLoss(partition: Partition, { fromOffset, toOffset }: MissingPrefix): void {
     shrinkMissingPrefix(this.#context, partition, toOffset)
+    this.#wakeFollowers(partition)
+    if (isPrefixExpected(partition.log)) return
     this.#context.emit({
       kind: 'replica.salvaged',
       about: aboutReplica(this.#context.brokerId, partition),
@@ -192,7 +195,6 @@ export class DeletedPrefixes {
       cost: { lostRecords: toOffset - fromOffset },
       details: { directory: partition.log.directory, fromOffset, logStartOffset: toOffset },
     })
-    this.#wakeFollowers(partition)
   }
 
   #planTransfer(partition: Partition): RemovalPlan | null {

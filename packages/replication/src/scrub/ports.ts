@@ -1,5 +1,6 @@
 import type { Clock, LogEvent, Offset, TopicId } from '@trimaran/common'
 import type { LogDirectory, LogDirs } from '@trimaran/log'
+import type { privateApis, ResponseOf } from '@trimaran/protocol'
 import type { HostedPartition, PartitionName } from '../types.ts'
 
 export interface ScrubConfig {
@@ -9,6 +10,8 @@ export interface ScrubConfig {
   /** The limit for each log directory. */
   readonly bytesPerSecond: number
 }
+
+export type BucketCheck = Partial<ResponseOf<typeof privateApis.verifyReplica>>
 
 export interface ScrubOptions {
   readonly config: ScrubConfig
@@ -21,6 +24,9 @@ export interface ScrubOptions {
       topicId: TopicId,
       partition: number,
     ): Pick<HostedPartition, 'isr' | 'highWatermark'> | undefined
+    readonly tiering?: {
+      readonly audits: { verify(name: PartitionName, fromOffset: Offset): Promise<BucketCheck> }
+    } | null
     onHealthChange(listener: () => void): void
     incompleteReplicas(): readonly PartitionName[]
   }

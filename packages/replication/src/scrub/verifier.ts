@@ -52,6 +52,7 @@ export class ReplicaVerifier {
     if (!isValid(request)) return { ...emptyVerifyResponse, errorCode: errorCodes.INVALID_REQUEST }
     if (this.#context.isStopped) return emptyVerifyResponse
     if (request.operation === 'recordPass') return this.#recordPass()
+    if (request.operation === 'checkBucket') return this.#checkBucket(request)
     const log = logs.log(request.topicId, request.partition)
     if (log === undefined) return emptyVerifyResponse
     const stalled = { ...emptyVerifyResponse, state: 'diskStalled' }
@@ -65,6 +66,17 @@ export class ReplicaVerifier {
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error
       return { ...emptyVerifyResponse, state: 'failed', message: error.message }
+    }
+  }
+
+  async #checkBucket(request: Request): Promise<Response> {
+    const { clock, replicas } = this.#context
+    const check = replicas.tiering?.audits.verify(request, request.fromOffset)
+    if (check === undefined) return { ...emptyVerifyResponse, state: 'absent' }
+    const timedOut = { state: 'failed', message: 'timeout; see trimaran tier status' }
+    return {
+      ...emptyVerifyResponse,
+      ...((await waitAtMost(clock, responseTimeoutMs, check)) ?? timedOut),
     }
   }
 
@@ -136,7 +148,7 @@ export class ReplicaVerifier {
 }
 
 const isValid = ({ operation, fromOffset, toOffset, boundaries }: Request): boolean =>
-  ['describe', 'check', 'recordPass'].includes(operation) &&
+  ['describe', 'check', 'checkBucket', 'recordPass'].includes(operation) &&
   fromOffset >= 0 &&
   fromOffset <= toOffset &&
   boundaries.length <= boundariesMax &&

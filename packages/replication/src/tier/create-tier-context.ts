@@ -78,6 +78,12 @@ function readTierConfig(image: Image, { properties }: TierOptions, brokerId: num
     fetchBytesPerSecond: dynamic('remote.log.manager.fetch.max.bytes.per.second'),
     fetchWaitMaxMs: dynamic('remote.fetch.max.wait.ms'),
     listOffsetsTimeoutMs: dynamic('remote.list.offsets.request.timeout.ms'),
+    scrub: {
+      isEnabled: settings.boolean('log.scrub.enable'),
+      initialDelayMs: settings.number('log.scrub.initial.delay.ms'),
+      intervalMs: settings.number('log.scrub.interval.ms'),
+      bytesPerSecond: settings.number('log.scrub.io.max.bytes.per.second'),
+    },
   }
 }
 

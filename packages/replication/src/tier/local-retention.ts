@@ -1,30 +1,135 @@
-import { deleteSegmentsBelow, expiredEndOffset } from '@trimaran/log/tiering'
+import { backoffMs, type Offset } from '@trimaran/common'
+import { deleteSegmentsBelow, expiredEndOffset, nextSealedEndOffset } from '@trimaran/log/tiering'
 import { deletableOffset } from '@trimaran/metadata'
+import { lossError } from '@trimaran/tiering/audit/losses'
+import type { TierContext } from '@trimaran/tiering/context'
+import { mayDelete } from '@trimaran/tiering/deletion/rule'
+import { isOperationalError } from '@trimaran/tiering/operational-error'
 import type { Partition } from '../partition.ts'
+import type { Confirmations, RemoteCopy } from './confirmations.ts'
+import { noteTieredPrefix } from './disabling.ts'
 import { findDivergence } from './remote-epochs.ts'
 
+/** A longer confirmation ends after a segment, which frees space early and keeps it recent. */
+const confirmationSliceMs = 5_000
+const retryFirstMs = 100
+
+interface Attempt {
+  failures: number
+  /** Infinity while a confirmation is in progress. */
+  retryAtMs: number
+  /** Checked first by a retry, which then does not read the intact objects before it again. */
+  lostOffset: Offset | null
+}
+
 /**
- * Deletes the local segments that exceed local retention, but only those that the metadata shows as
- * uploaded or as below the log start offset. If the disk is low on space, all such segments are
- * deleted, regardless of local retention.
+ * Deletes the local segments that exceed local retention, as far as the deletion rule allows. If
+ * the disk is low on space, all uploaded segments count as exceeding it.
  */
-export async function applyLocalRetention(partition: Partition): Promise<void> {
-  const { log, remote, config } = partition
-  if (remote === null || config.tiering === undefined || !log.isOnDisk) return
-  // A diverged log may be the last copy of its records. Its truncation will quarantine them.
-  if (findDivergence(remote, log) !== null) return
-  const { version } = log
+export class LocalRetention {
+  readonly #context: TierContext
+  readonly #confirmations: Confirmations
+  readonly #attempts = new WeakMap<Partition, Attempt>()
+
+  constructor(context: TierContext, confirmations: Confirmations) {
+    this.#context = context
+    this.#confirmations = confirmations
+  }
+
+  /** Does not wait for the object store. Uploaded segments are deleted in the background. */
+  async apply(partition: Partition): Promise<void> {
+    const { log } = partition
+    const { version } = log
+    if (!this.#isEligible(partition)) return
+    const expiredEnd = await findExpiredEnd(partition)
+    const { startOffset } = partition.remoteOrEmpty
+    const deletedEnd = Math.max(log.logStartOffset, Math.min(expiredEnd, startOffset))
+    await this.#deleteBelow(partition, version, deletedEnd, null)
+    const attempt = this.#attempts.get(partition) ?? { failures: 0, retryAtMs: 0, lostOffset: null }
+    if (expiredEnd <= deletedEnd) this.#context.monitor.clear('confirm', partition)
+    else if (this.#context.clock.monotonicMs() >= attempt.retryAtMs)
+      void this.#deleteUploaded(partition, attempt)
+  }
+
+  #isEligible({ log, remote, config, failure }: Partition): boolean {
+    if (this.#context.isStopped() || log.isClosed || !log.isOnDisk || failure) return false
+    // A diverged log may be the last copy of its records. Its truncation will quarantine them.
+    return remote !== null && config.tiering !== undefined && findDivergence(remote, log) === null
+  }
+
+  async #deleteUploaded(partition: Partition, attempt: Attempt): Promise<void> {
+    const { clock, config, monitor } = this.#context
+    this.#attempts.set(partition, attempt)
+    attempt.retryAtMs = Infinity
+    try {
+      while (this.#isEligible(partition)) if (!(await this.#deleteSlice(partition, attempt))) break
+      this.#attempts.delete(partition)
+      monitor.clear('confirm', partition)
+    } catch (error) {
+      const delayMs = backoffMs(retryFirstMs, attempt.failures++, config().taskIntervalMs)
+      attempt.retryAtMs = clock.monotonicMs() + delayMs
+      if (this.#isEligible(partition) || !isOperationalError(error))
+        monitor.fail('confirm', partition, error)
+    }
+  }
+
+  /** Returns true if it deleted a segment. */
+  async #deleteSlice(partition: Partition, attempt: Attempt): Promise<boolean> {
+    const { log, config } = partition
+    const { version, logStartOffset: baseOffset } = log
+    const firstEnd = nextSealedEndOffset(log, baseOffset) ?? Infinity
+    const endOffset = await findExpiredEnd(partition)
+    if (endOffset <= baseOffset) return false
+    if (attempt.lostOffset !== null && attempt.lostOffset >= baseOffset) {
+      const range = { baseOffset: attempt.lostOffset, endOffset: attempt.lostOffset + 1 }
+      const { loss } = await this.#confirmations.confirm(partition, range)
+      if (loss !== undefined) throw lossError([loss])
+    }
+    const copy = await this.#confirmations.confirm(
+      partition,
+      { baseOffset, endOffset },
+      (offset, elapsedMs) => offset >= firstEnd && elapsedMs >= confirmationSliceMs,
+    )
+    // Local retention may have been raised, or tiering disabled and enabled again.
+    if (partition.config !== config) return false
+    await this.#deleteBelow(partition, version, Math.min(endOffset, copy.endOffset), copy)
+    attempt.lostOffset = copy.loss === undefined ? null : copy.endOffset
+    if (copy.loss !== undefined) throw lossError([copy.loss])
+    return log.logStartOffset > baseOffset
+  }
+
+  async #deleteBelow(
+    partition: Partition,
+    version: number,
+    endOffset: Offset,
+    copy: RemoteCopy | null,
+  ): Promise<void> {
+    const { log } = partition
+    // Decide again after every wait: the log may have been truncated, or tiering may have been
+    // disabled, which discards the remote copy.
+    const isAllowed = (): boolean => {
+      const remote = partition.remoteOrEmpty
+      const deletion = {
+        kind: 'records',
+        range: { baseOffset: log.logStartOffset, endOffset },
+        startOffset: remote.startOffset,
+        copy: remote.endOffset >= endOffset ? copy : null,
+      } as const
+      return log.version === version && mayDelete(deletion, this.#context.clock.monotonicMs())
+    }
+    if (this.#isEligible(partition)) await deleteSegmentsBelow(log, endOffset, isAllowed)
+    if (this.#isEligible(partition)) noteTieredPrefix(partition)
+  }
+}
+
+async function findExpiredEnd(partition: Partition): Promise<Offset> {
+  const { log, remoteOrEmpty: remote, config } = partition
+  const { localRetentionMs = -1, localRetentionBytes = -1 } = config.tiering ?? {}
   const endOffset = Math.min(deletableOffset(remote), partition.highWatermark)
   const expiredEnd = await expiredEndOffset(log, endOffset, {
-    retentionMs: config.tiering.localRetentionMs,
-    retentionBytes: log.diskCapacity.isLow ? 0 : config.tiering.localRetentionBytes,
+    retentionMs: localRetentionMs,
+    retentionBytes: log.diskCapacity.isLow ? 0 : localRetentionBytes,
     ignoresFutureTimestamps: true,
   })
-  // Recheck before each deletion: the log may have been truncated meanwhile, or tiering may have
-  // been disabled, which discards the remote copy.
-  const isStillSafe = (): boolean =>
-    log.version === version &&
-    partition.remote !== null &&
-    deletableOffset(partition.remote) >= endOffset
-  await deleteSegmentsBelow(log, expiredEnd ?? log.logStartOffset, isStillSafe)
+  return expiredEnd ?? log.logStartOffset
 }

@@ -46,7 +46,11 @@ export class RemoteFetches implements RemoteRecords {
    */
   beforeRemoteLogChange(partition: Partition, next: RemoteLog): void {
     const hasSkippedCommits = next.sequence > (partition.remote?.sequence ?? 0) + 1
-    if (next.manifestKey === null || hasSkippedCommits) this.#readStates.delete(partition)
+    // A repair replaces segments without appending one.
+    const mayBeRepair =
+      next.sequence !== partition.remote?.sequence && next.endOffset === partition.remote?.endOffset
+    if (next.manifestKey === null || mayBeRepair || hasSkippedCommits)
+      this.#readStates.delete(partition)
   }
 
   /**

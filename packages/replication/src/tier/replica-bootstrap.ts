@@ -1,10 +1,10 @@
-import { assert, ClusterError, must, type Offset, Semaphore } from '@trimaran/common'
+import { assert, ClusterError, type Offset, Semaphore } from '@trimaran/common'
 import { restoreProducers } from '@trimaran/log/tiering'
 import { deletableOffset, hasRemoteRecords, type RemoteLog } from '@trimaran/metadata'
 import { encodeMarkerBatch } from '@trimaran/protocol'
+import { readNewestSnapshot } from '@trimaran/tiering/audit/newest-snapshot'
 import type { TierContext } from '@trimaran/tiering/context'
 import { isInTier, isRestoredManifest } from '@trimaran/tiering/format/keys'
-import { readManifest, readProducerSnapshot } from '@trimaran/tiering/format/manifest'
 import type { Services } from '../services.ts'
 import { aboutReplica } from '../replica-events.ts'
 import { FollowerState } from '../follower/follower-state.ts'
@@ -14,6 +14,8 @@ import {
   type LogTruncatorServices,
 } from '../follower/log-truncator.ts'
 import type { Partition } from '../partition.ts'
+import type { Confirmations } from './confirmations.ts'
+import { DiscardedRecords } from './discarded-records.ts'
 import { findDivergence } from './remote-epochs.ts'
 
 export type ReplicaBootstrapServices = Services<'takeOffline'> & LogTruncatorServices
@@ -26,7 +28,7 @@ const downloadsMax = 8
 interface Download {
   readonly remote: RemoteLog
   /** Null while the download is in progress. */
-  snapshot: Uint8Array | null
+  snapshot: Uint8Array | 'lost' | null
 }
 
 /**
@@ -35,6 +37,8 @@ interface Download {
  * that was uploaded for that offset.
  */
 export class ReplicaBootstrap {
+  readonly discards: DiscardedRecords
+  readonly #confirmations: Confirmations
   readonly #replication: ReplicaBootstrapServices
   readonly #context: TierContext
   readonly #resume: (partition: Partition) => void
@@ -47,11 +51,16 @@ export class ReplicaBootstrap {
   constructor(
     replication: ReplicaBootstrapServices,
     context: TierContext,
+    confirmations: Confirmations,
     resume: (partition: Partition) => void,
   ) {
     this.#replication = replication
     this.#context = context
     this.#resume = resume
+    this.#confirmations = confirmations
+    this.discards = new DiscardedRecords(context, confirmations, resume, (partition, error) =>
+      this.#fail(partition, error),
+    )
     this.#truncator = new LogTruncator(replication, resume)
   }
 
@@ -69,29 +78,44 @@ export class ReplicaBootstrap {
       download.remote.endOffset < offsetMin ||
       download.remote.endOffset > remote.endOffset
     ) {
-      void this.#download(partition, { remote, snapshot: null })
+      void this.#download(partition, { remote, snapshot: null }, offsetMin)
       return null
     }
     const offset = download.remote.endOffset
-    // Local records that differ from the uploaded ones are quarantined. The others are dropped.
-    const keptFrom = Math.max(remote.startOffset, findDivergence(remote, log) ?? offset)
-    const producers = restoreProducers(download.snapshot, offset)
-    return { kind: 'restart', offset, leaderLogStartOffset: keptFrom, producers }
+    // Local records are quarantined if they differ from the uploaded ones, or the bucket lacks them.
+    const matchingEnd = Math.max(remote.startOffset, findDivergence(remote, log) ?? offset)
+    const keptFrom = this.discards.limit(partition, matchingEnd)
+    if (keptFrom === null) return null
+    const restart = { kind: 'restart', offset, leaderLogStartOffset: keptFrom } as const
+    if (download.snapshot === 'lost') return restart
+    return { ...restart, producers: restoreProducers(download.snapshot, offset) }
   }
 
-  async #download(partition: Partition, download: Download): Promise<void> {
-    const { store, monitor } = this.#context
+  #fail(partition: Partition, error: unknown): void {
+    this.#failed.add(partition)
+    this.#context.monitor.fail('bootstrap', partition, error)
+  }
+
+  async #download(partition: Partition, download: Download, leaderStart: Offset): Promise<void> {
+    const context = this.#context
+    const { remote } = download
+    const isSelf = partition.leader === context.brokerId
+    const leader = { isSelf, hasLastRecord: leaderStart < remote.endOffset }
+    const read = () =>
+      readNewestSnapshot(context, remote, leader, this.#confirmations.verifyOwnership)
     this.#downloads.set(partition, download)
     try {
-      download.snapshot = await this.#slots.run(async () => {
-        const { segments } = await readManifest(store, download.remote.manifestKey as string)
-        return readProducerSnapshot(store, must(segments.at(-1), 'the manifest has no segments'))
-      })
+      download.snapshot = (await this.#slots.run(read)) ?? 'lost'
     } catch (error) {
       this.#downloads.delete(partition)
-      this.#failed.add(partition)
-      return monitor.fail('bootstrap', partition, error)
+      return this.#fail(partition, error)
     }
+    if (download.snapshot === 'lost')
+      context.logEvent('error', 'replica restarts without the lost producer snapshot', {
+        topic: partition.topicName,
+        partition: partition.partition,
+        hint: `it cannot detect retries of the batches below offset ${remote.endOffset}`,
+      })
     if (!this.#context.isStopped()) this.#resume(partition)
   }
 

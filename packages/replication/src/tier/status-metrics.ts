@@ -7,9 +7,10 @@ export interface LeaderStatus extends TieredReplicaStatus {
   readonly partition: Partition
   readonly lagBytes: number
   readonly lagSegments: number
+  readonly lostOffsets: number
 }
 
-type BrokerStatus = TierStatus & { readonly cachedBytes: number }
+type BrokerStatus = TierStatus & { readonly cachedBytes: number; readonly repairCount: number }
 type TopicLeaders = readonly [topic: string, leaders: readonly LeaderStatus[]]
 
 const total =
@@ -43,6 +44,11 @@ const topicFamilies: readonly PerItemGauge<TopicLeaders>[] = [
     help: 'Bytes that are not uploaded yet, including those of active segments',
     value: total('pendingBytes'),
   },
+  {
+    name: 'trimaran_tier_lost_offsets',
+    help: 'Offsets whose objects are missing or corrupt, and have not been uploaded again',
+    value: total('lostOffsets'),
+  },
 ]
 
 const brokerFamilies: readonly PerItemGauge<BrokerStatus>[] = [
@@ -61,6 +67,11 @@ const brokerFamilies: readonly PerItemGauge<BrokerStatus>[] = [
     name: 'trimaran_tier_cache_bytes',
     help: 'Memory that holds downloaded objects',
     value: each => each.cachedBytes,
+  },
+  {
+    name: 'trimaran_tier_repairs',
+    help: 'Lost chunks, snapshots, manifests and backups that were uploaded again since startup',
+    value: each => each.repairCount,
   },
 ]
 

@@ -52,16 +52,17 @@ export class TierReporter {
   metricsText(): string {
     const leaders = this.#leaders()
     const { cachedBytes } = this.#sources.reader
+    const { repairCount } = this.#context.monitor
     return (
       this.#traffic.registry.prometheusText() +
-      tierGaugesText({ ...this.#summarize(leaders), cachedBytes }, leaders)
+      tierGaugesText({ ...this.#summarize(leaders), cachedBytes, repairCount }, leaders)
     )
   }
 
   replicaStatus(name: PartitionName): TieredReplicaStatus | null {
     const status = this.#sources.statusOf(name)
     if (status === null) return null
-    const { lagBytes: _bytes, lagSegments: _segments, ...reported } = status
+    const { lagBytes: _bytes, lagSegments: _segments, lostOffsets: _lost, ...reported } = status
     return { ...reported, pendingAgeMs: Math.round(status.pendingAgeMs) }
   }
 
@@ -124,6 +125,7 @@ export class TierReporter {
     const topic = this.#context.image().topicsByName.get(subject.topicName)
     const partition = topic && this.#table.get(topic.id, subject.partition)
     if (partition === undefined) return true
+    if (operation === 'confirm') return partition.config.tiering === undefined
     const appliesToFollowers = operation === 'read' || operation === 'bootstrap'
     return !appliesToFollowers && partition.leader !== this.#context.brokerId
   }

@@ -122,7 +122,8 @@ export class TieredLeader {
       const message = `${log.directory} differs from the uploaded records, so uploads of this partition are paused. Restart this node or elect another leader; this replica's differing records are then quarantined.`
       throw new ClusterError('CORRUPT', message)
     }
-    if (this.#replication.missingPrefixes.get(log) !== null) {
+    const missingEnd = this.#replication.missingPrefixes.get(log)?.toOffset ?? 0
+    if (missingEnd > this.#partition.remoteOrEmpty.endOffset) {
       const message = `${log.directory} lacks its oldest segments, which another replica may have, so uploads of this partition are paused. Start all replicas so that one with those records can lead, or discard the records permanently with kafka-delete-records.`
       throw new ClusterError('CORRUPT', message)
     }

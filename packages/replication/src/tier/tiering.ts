@@ -1,4 +1,5 @@
 import { nextRunMs, type Offset, partitionKey, sleepFor, type TopicId } from '@trimaran/common'
+import { hasTieredPrefix } from '@trimaran/log/tiered-prefix'
 import { measureTail } from '@trimaran/log/tiering'
 import {
   deletableOffset,
@@ -6,6 +7,7 @@ import {
   type PartitionImage,
   partitionOf,
 } from '@trimaran/metadata'
+import { BackupAudit } from '@trimaran/tiering/audit/backup-audit'
 import { Sweeper } from '@trimaran/tiering/cleanup/sweeper'
 import type { Backups } from '@trimaran/tiering/backup/backups'
 import type { TierContext } from '@trimaran/tiering/context'
@@ -20,13 +22,18 @@ import { tryCompleteDeleteRecords } from '../leader/delete-records.ts'
 import type { Partition } from '../partition.ts'
 import { isCompactedOrInternal, shrinkMissingPrefix } from '../repair/deleted-prefixes.ts'
 import type { PartitionName, TierOptions } from '../types.ts'
+import { Audits } from './audits.ts'
 import { createBackups, createRestores } from './backup-ports.ts'
+import { Confirmations } from './confirmations.ts'
 import { createTierContext, type TierContextServices } from './create-tier-context.ts'
-import { applyLocalRetention } from './local-retention.ts'
 import { RecoveredLogs } from './recovered-logs.ts'
+import { deferToLongerLogs } from './disabling.ts'
+import { LocalRetention } from './local-retention.ts'
+import { LostProducers } from './lost-producers.ts'
 import { RemoteFetches } from './remote-fetches.ts'
 import { RemoteLookups } from './remote-lookups.ts'
 import { ReplicaBootstrap, type ReplicaBootstrapServices } from './replica-bootstrap.ts'
+import { removeWhenConfirmed } from './replica-removal.ts'
 import { TierReporter } from './status.ts'
 import type { TieredLeaderServices } from './tiered-leader.ts'
 import { Uploads } from './uploads.ts'
@@ -53,6 +60,8 @@ const warningIntervalMs = 60_000
 export interface TierHooks {
   readonly wakeReaders: (partition: Partition) => void
   readonly refetch: (partition: Partition) => void
+  /** Makes a leader reconsider whether another replica should lead. */
+  readonly reviewLeader: (partition: Partition) => void
   /** Applies the partition's current metadata again. */
   readonly reapply: (partition: Partition) => void
 }
@@ -67,6 +76,8 @@ export interface TieredPartitionStatus {
   /** Like `pendingBytes`, without the active segment. */
   readonly lagBytes: number
   readonly lagSegments: number
+  /** The offsets that the leader's audits have found missing or corrupt. */
+  readonly lostOffsets: number
   /** 0 on a follower. */
   readonly pendingAgeMs: number
 }
@@ -89,6 +100,11 @@ export class Tiering {
   readonly backups: Backups
   readonly restores: Restores
   readonly reporter: TierReporter
+  readonly audits: Audits
+  readonly #backupAudit: BackupAudit
+  readonly #confirmations: Confirmations
+  readonly #lostProducers: LostProducers
+  readonly #localRetention: LocalRetention
   readonly #replication: Context
   readonly #hooks: TierHooks
   readonly #uploads: Uploads
@@ -117,7 +133,22 @@ export class Tiering {
     this.lookups = new RemoteLookups(context, this.reader)
     this.#uploads = new Uploads(replication, context, () => this.ownership.verify())
     this.recoveredLogs = new RecoveredLogs(replication, context, each => this.#resume(each))
-    this.bootstrap = new ReplicaBootstrap(replication, context, partition =>
+    const confirmations = new Confirmations(context, () => this.ownership.verify())
+    this.#confirmations = confirmations
+    this.#lostProducers = new LostProducers(context, confirmations.verifyOwnership)
+    this.#localRetention = new LocalRetention(context, confirmations)
+    this.#backupAudit = new BackupAudit(context, this.backups)
+    this.audits = new Audits(
+      {
+        context,
+        withUploadsPaused: (partition, work) => this.#uploads.whilePaused(partition, work),
+        handOver: (partition, offset) => this.#deferToLongerLogs(partition, offset),
+      },
+      replication.table,
+      this.#uploads,
+      this.#backupAudit,
+    )
+    this.bootstrap = new ReplicaBootstrap(replication, context, confirmations, partition =>
       this.#resume(partition),
     )
   }
@@ -127,6 +158,7 @@ export class Tiering {
     this.ownership.start()
     new Sweeper(this.context, this.ownership).start()
     this.backups.start()
+    void this.#backupAudit.run()
     void this.#checkPeriodically()
   }
 
@@ -150,6 +182,7 @@ export class Tiering {
       pendingBytes: tail.bytes,
       lagBytes: tail.sealedBytes,
       lagSegments: tail.sealedSegments,
+      lostOffsets: this.audits.lostOffsetsOf(partition),
       pendingAgeMs: this.#uploads.leaderOf(partition)?.backlog.ageMs ?? 0,
     }
   }
@@ -161,6 +194,10 @@ export class Tiering {
   onHosted(partition: Partition): void {
     const key = partitionKey(partition.topicId, partition.partition)
     partition.remote = this.context.image().remoteLogs.get(key) ?? null
+    if (partition.remote !== null) void this.#lostProducers.restore(partition)
+    // Tiering was disabled while this broker was down.
+    if (partition.remote?.manifestKey === null && hasTieredPrefix(partition.log))
+      this.#deferToLongerLogs(partition, 0)
     this.#applyRemoteLog(partition)
   }
 
@@ -172,7 +209,9 @@ export class Tiering {
       if (remote === undefined || partition === undefined) continue
       const { logStartOffset } = partition
       this.fetches.beforeRemoteLogChange(partition, remote)
+      const isDisabled = remote.manifestKey === null && partition.remoteOrEmpty.manifestKey !== null
       partition.remote = remote
+      if (isDisabled) this.#deferToLongerLogs(partition, logStartOffset)
       this.#applyRemoteLog(partition)
       // DeleteRecords waits until the followers report the new start offset.
       if (partition.logStartOffset !== logStartOffset) this.#hooks.refetch(partition)
@@ -181,6 +220,12 @@ export class Tiering {
       this.#uploads.check(partition)
       void this.#applyRetention(partition)
     }
+  }
+
+  #deferToLongerLogs(partition: Partition, startOffset: Offset): void {
+    if (partition.failure || partition.log.isClosed) return
+    deferToLongerLogs(this.#replication, partition, startOffset)
+    this.#hooks.reviewLeader(partition)
   }
 
   /**
@@ -222,13 +267,18 @@ export class Tiering {
     if (!isLatest || latest.tier?.state !== 'active') return false
     if (!this.recoveredLogs.ensureCompared(partition)) return false
     if (!this.bootstrap.prepareLeader(partition)) return false
+    // A log whose corrupt records were discarded has gaps, so serve all uploaded offsets from
+    // tiered storage instead, as far as it has them.
+    const key = partitionKey(log.topicId, log.partition)
+    const mayHaveGaps = this.#salvaged.has(key) || image.recovering
+    const { remoteOrEmpty } = partition
+    const wantedStart = mayHaveGaps ? deletableOffset(remoteOrEmpty) : remoteOrEmpty.startOffset
+    const startOffset = this.bootstrap.discards.limit(partition, wantedStart)
+    if (startOffset === null) return false
     this.#stopWaiting(partition)
     if (remote === null) return true
-    // A log whose corrupt records were discarded has gaps, so serve all uploaded offsets from
-    // tiered storage instead.
-    const mayHaveGaps =
-      this.#salvaged.delete(partitionKey(log.topicId, log.partition)) || image.recovering
-    log.incrementLogStartOffset(mayHaveGaps ? deletableOffset(remote) : remote.startOffset)
+    this.#salvaged.delete(key)
+    log.incrementLogStartOffset(startOffset)
     // If this log starts after the last uploaded record, mark the offsets in between as missing.
     // Leadership then moves to a replica that has them and can upload them.
     const { missingPrefixes } = this.#replication
@@ -242,6 +292,13 @@ export class Tiering {
     return this.ownership.rollback.rejectsWrites(topicId, partition)
       ? 'Tiered storage has later records of this partition, so the disks were probably rolled back. See: trimaran why'
       : null
+  }
+
+  /** Calls `remove` once it is known whether the bucket has the replica's uploaded records. */
+  removeReplica(replica: Partition, remove: (action: 'delete' | 'moved') => void): void {
+    const { topicId, partition } = replica
+    const isHosted = (): boolean => this.#replication.table.get(topicId, partition) !== undefined
+    removeWhenConfirmed(this.context, this.#confirmations, { replica, isHosted, remove })
   }
 
   onSalvaged(topicId: TopicId, partition: number): void {
@@ -291,6 +348,7 @@ export class Tiering {
         retentionAtMs = nowMs + Math.min(taskIntervalMs, retentionCheckIntervalMs)
       this.restores.check()
       this.#uploads.forgetResigned()
+      this.audits.forgetResigned()
       this.bootstrap.forgetFinished()
       for (const partition of Array.from(this.#waitingToLead)) this.#resume(partition)
       let count = 0
@@ -298,6 +356,8 @@ export class Tiering {
         if (partition.config.tiering === undefined) continue
         if (++count % replicasPerIteration === 0) await sleepFor(clock, 0)
         this.#uploads.check(partition)
+        if (this.#replication.stalledDirs?.isHung(partition.log) !== true)
+          this.audits.check(partition)
         if (shouldRunRetention || partition.log.diskCapacity.isLow)
           void this.#applyRetention(partition)
       }
@@ -319,9 +379,9 @@ export class Tiering {
     try {
       // Local retention must not wait for the controller, which `retention.ms` and
       // `retention.bytes` need to advance the log start offset.
-      await applyLocalRetention(partition).finally(() =>
-        this.#retentionInProgress.delete(partition),
-      )
+      await this.#localRetention
+        .apply(partition)
+        .finally(() => this.#retentionInProgress.delete(partition))
       if (isUsable()) await this.#uploads.leaderOf(partition)?.retention.expireLocalSegments()
     } catch (err) {
       if (!isOperationalError(err)) throw err

@@ -1,4 +1,4 @@
-import { Semaphore } from '@trimaran/common'
+import { Semaphore, sleepFor } from '@trimaran/common'
 import type { TierContext } from '@trimaran/tiering/context'
 import type { Partition } from '../partition.ts'
 import { type LeaderServices, TieredLeader, type TieredLeaderServices } from './tiered-leader.ts'
@@ -16,6 +16,7 @@ const retentionCommitsMax = 32
  */
 const smallBacklogBytesMax = 64 * 1024
 const smallUploadsPerThread = 4
+const pausePollMs = 50
 
 interface UploadQueue {
   readonly slotsPerThread: number
@@ -36,6 +37,7 @@ export class Uploads {
   readonly #verifyOwnership: () => Promise<void>
   readonly #backlogs = new Map<Partition, UploadBacklog>()
   readonly #leaders = new Map<Partition, TieredLeader>()
+  readonly #paused = new Set<TieredLeader>()
   readonly #small = newQueue(smallUploadsPerThread)
   readonly #large = newQueue(1)
 
@@ -68,6 +70,19 @@ export class Uploads {
     const leader = new TieredLeader(this.#services, partition, leadership, backlog)
     this.#leaders.set(partition, leader)
     return leader
+  }
+
+  /** Waits for the partition's current upload, and starts no other until `work` has ended. */
+  async whilePaused(partition: Partition, work: () => Promise<void>): Promise<void> {
+    const leader = this.leaderOf(partition)
+    if (leader === null) return
+    this.#paused.add(leader)
+    try {
+      while (this.#small.running.has(leader) || this.#large.running.has(leader)) await sleepFor(this.#services.context.clock, pausePollMs)
+      await work()
+    } finally {
+      this.#paused.delete(leader)
+    }
   }
 
   #backlogOf(partition: Partition): UploadBacklog {
@@ -109,7 +124,7 @@ export class Uploads {
       if (queue.running.size >= this.#services.context.config().uploadsMax * queue.slotsPerThread)
         return
       queue.waiting.delete(next)
-      if (!next.leadership.isCurrent()) continue
+      if (!next.leadership.isCurrent() || this.#paused.has(next)) continue
       // The backlog is measured only now, because it grows while the partition waits.
       if (queue === this.#small && next.backlog.sizeBytes > smallBacklogBytesMax)
         this.#large.waiting.add(next)

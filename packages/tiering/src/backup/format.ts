@@ -131,8 +131,8 @@ export interface PartitionBackup {
   /** Set for group state whose leader also writes checkpoints. Earlier releases wrote none. */
   readonly hasCheckpoints?: true
   /**
-   * Suspends pruning of the backups up to `key` until the given time, because they have records
-   * that the log has since lost. The key may belong to an inherited tier.
+   * Suspends pruning of the backups up to `key`, which have the last copy of records that the log
+   * has lost. The key may belong to an inherited tier. Only earlier releases let a hold expire.
    */
   readonly hold: { readonly key: string; readonly untilWallMs: number } | null
 }

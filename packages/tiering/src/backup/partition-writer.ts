@@ -32,8 +32,6 @@ const fullCopyIntervalMs = 24 * 3_600_000
  * default, reaching it takes more than a day.
  */
 const smallChunksMax = 500
-/** How long an operator has to recover records that only an earlier backup still has. */
-const pruneHoldMs = 7 * 24 * 3_600_000
 
 /** A partition that needs backups, during one leader epoch in which this broker leads it. */
 export interface BackupSource {
@@ -168,7 +166,7 @@ export class PartitionBackupWriter {
   }
 
   async #findBase(): Promise<BaseBackup | null> {
-    const { store, clock, logEvent } = this.#context
+    const { store, logEvent } = this.#context
     const ownKey = await findNewestBackup(store, this.#prefix)
     const key = ownKey ?? (await this.#findInheritedBackup())
     if (key === null) return null
@@ -180,13 +178,17 @@ export class PartitionBackupWriter {
       if (!this.source.isLeader()) return null
       // An inherited backup is never extended, because its owner may prune it.
       if (!this.#hasLostRecordsOf(base, isOwn)) return isOwn ? base : null
-      this.#pruneHold = { key, untilWallMs: clock.wallMs() + pruneHoldMs }
+      this.#pruneHold = { key, untilWallMs: Number.MAX_SAFE_INTEGER }
       const { topicName: topic, partition } = this.source.log
-      logEvent('warn', 'log lacks records of its backup, which is kept for 7 days', {
-        topic,
-        partition,
-        key,
-      })
+      logEvent(
+        'warn',
+        'log lacks records of its backup, which is kept until the topic is deleted',
+        {
+          topic,
+          partition,
+          key,
+        },
+      )
       return null
     } catch (err) {
       if (!(err instanceof ObjectStoreError) || err.reason !== 'corrupt') throw err

@@ -6,7 +6,10 @@
 import type { TopicId } from '@trimaran/common'
 import { type ObjectStore, ObjectStoreError } from '@trimaran/common/object-store'
 import { type Image, partitionOf, type Tier } from '@trimaran/metadata'
+import { checkMetadataBackup, checkPartitionBackup } from '../audit/backup-check.ts'
+import { orLoss } from '../audit/check.ts'
 import type { TierContext } from '../context.ts'
+import { deleteObject, type Deletion } from '../deletion/rule.ts'
 import { hasObjects, listDirectories } from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
 import { isInTier, topicsPrefix } from '../format/keys.ts'
@@ -19,7 +22,6 @@ import {
   isBackupKey,
   metadataPrefix,
   parseBackupKey,
-  type PartitionBackup,
   partitionBackupsPrefix,
   readMetadataBackup,
   readPartitionBackup,
@@ -35,6 +37,8 @@ const keysPerRoundMax = 100_000
 
 interface Garbage {
   readonly keys: readonly string[]
+  /** Gathers the facts for the deletion rule. Without it, nothing is deleted. */
+  readonly grounds?: () => Promise<Deletion>
   /**
    * Confirms just before the deletion that the keys are still garbage. By then, the metadata image
    * is newer than the listing.
@@ -119,13 +123,30 @@ export class BackupPruner {
     }
     const permit = await this.#ownership.waitForDeletionPermit()
     if (permit.tier.id !== tier.id) return
-    for (const { keys, isConfirmedBy } of found) {
-      if (isConfirmedBy?.(this.#context.image()) === false) continue
-      // A backup that exists must be complete, so its chunks are deleted after it.
-      for (const key of keys) if (isBackupKey(key)) await permit.delete(key)
-      for (const key of keys) if (!isBackupKey(key)) await permit.delete(key)
+    const ports = { store: permit, clock: this.#context.clock }
+    for (const { keys, grounds, isConfirmedBy } of found) {
+      if (grounds === undefined) continue
+      const deletion = await orLoss(grounds())
+      if (deletion instanceof ObjectStoreError) error ??= deletion
+      else if (isConfirmedBy?.(this.#context.image()) !== false) {
+        // A backup that exists must be complete, so its chunks are deleted after it.
+        const ordered = [...keys.filter(isBackupKey), ...keys.filter(key => !isBackupKey(key))]
+        for (const key of ordered) if (!(await deleteObject(ports, key, deletion))) break
+      }
     }
     if (error !== undefined) throw error
+  }
+
+  async #replacedIf(check: Promise<unknown>): Promise<Deletion> {
+    await check
+    return { kind: 'replaced', copy: { atMs: this.#context.clock.monotonicMs() } }
+  }
+
+  /** An incremental backup makes only the earlier chunk lists obsolete, which hold no records. */
+  #replacedBy(backupKey: string, keys: readonly string[]): Garbage {
+    const chunksMax = keys.every(isBackupKey) ? 0 : Infinity
+    const check = () => checkPartitionBackup(this.#context.store, backupKey, { chunksMax })
+    return { keys, grounds: () => this.#replacedIf(check()) }
   }
 
   async *#findGarbage(tier: Tier): AsyncGenerator<Garbage> {
@@ -136,14 +157,18 @@ export class BackupPruner {
     if (newest === undefined) return
     // The newest backup must be readable before anything that it replaces is deleted.
     await readMetadataBackup(store, newest)
-    yield { keys: olderThan(metadataKeys, retained[0]) }
-    yield { keys: await collect(listKeys(store, restorePrefix(tier.id))) }
+    const grounds = () => this.#replacedIf(checkMetadataBackup(store, newest))
+    yield { keys: olderThan(metadataKeys, retained[0]), grounds }
+    yield {
+      keys: await collect(listKeys(store, restorePrefix(tier.id))),
+      grounds: async () => ({ kind: 'control' }),
+    }
     const pruned = new Map<string, number>()
     for await (const stored of listPartitions(store, tier.id))
       yield await this.#replacedKeys(tier.id, stored, pruned).catch(skipIfCorrupt)
     this.#pruned = pruned
     for (const { id, isTakenOver } of tier.inherited)
-      if (isTakenOver) yield* this.#takenOverKeys(id, tier)
+      if (isTakenOver) yield* this.#takenOverKeys(id, tier, grounds)
   }
 
   async #replacedKeys(
@@ -152,7 +177,8 @@ export class BackupPruner {
     pruned: Map<string, number>,
   ): Promise<Garbage> {
     const isDeleted = (image: Image): boolean => !image.topicsById.has(topicId)
-    if (isDeleted(this.#context.image())) return { keys, isConfirmedBy: isDeleted }
+    if (isDeleted(this.#context.image()))
+      return { keys, grounds: async () => ({ kind: 'requested' }), isConfirmedBy: isDeleted }
     const newest = keys.findLast(isBackupKey)
     const older = olderThan(keys, newest)
     if (newest === undefined || older.length === 0) return { keys: [] }
@@ -164,26 +190,29 @@ export class BackupPruner {
     const referenced = new Set(backup.chunks.map(({ key }) => key))
     const unreferenced = older.filter(key => !referenced.has(key))
     if (unreferenced.length === 0) pruned.set(newest, older.length)
-    const heldKey = this.#heldKey(backup)
+    const heldKey = backup.hold?.key ?? null
     const isHeld = heldKey !== null && isInTier(heldKey, tierId)
     return {
-      keys: isHeld ? unreferenced.filter(key => key > heldKey) : unreferenced,
+      ...this.#replacedBy(
+        newest,
+        isHeld ? unreferenced.filter(key => key > heldKey) : unreferenced,
+      ),
       // If its writer was already deposed, the next leader may be extending an older backup.
       isConfirmedBy: image =>
         partitionOf(image, topicId, partition)?.leaderEpoch === parseBackupKey(newest)?.epoch,
     }
   }
 
-  #heldKey({ hold }: PartitionBackup): string | null {
-    return hold !== null && this.#context.clock.wallMs() < hold.untilWallMs ? hold.key : null
-  }
-
-  async *#takenOverKeys(tierId: string, own: Tier): AsyncGenerator<Garbage> {
+  async *#takenOverKeys(
+    tierId: string,
+    own: Tier,
+    grounds: () => Promise<Deletion>,
+  ): AsyncGenerator<Garbage> {
     const { store } = this.#context
     const keys = await listMetadataKeys(store, tierId)
     keys.push(...(await collect(listKeys(store, checkpointsPrefix(tierId)))))
     // The objects of unknown topics are kept, and a restore needs a metadata backup to read them.
-    if (keys.length > 0 && !(await this.#hasUnknownTopics(tierId))) yield { keys }
+    if (keys.length > 0 && !(await this.#hasUnknownTopics(tierId))) yield { keys, grounds }
     for await (const stored of listPartitions(store, tierId))
       yield await this.#replacedInheritedKeys(own, stored).catch(skipIfCorrupt)
   }
@@ -209,7 +238,7 @@ export class BackupPruner {
   ): Promise<Garbage> {
     const { store } = this.#context
     const key = await findNewestBackup(store, partitionBackupsPrefix(own.id, topicId, partition))
-    const isReplaced = key !== null && this.#heldKey(await readPartitionBackup(store, key)) === null
-    return { keys: isReplaced ? keys : [] }
+    const isReplaced = key !== null && (await readPartitionBackup(store, key)).hold === null
+    return isReplaced ? this.#replacedBy(key, keys) : { keys: [] }
   }
 }

@@ -11,7 +11,7 @@ export class LiveSegments {
   readonly #store: ObjectStore
   readonly #manifest: Manifest
   /** The loaded segments whose sequence number is at least that of the last query. */
-  #window = new Map<string, number>()
+  #window = new Map<string, { readonly sequence: number; readonly segment: SegmentEntry }>()
   /** The index of the next page to load. The segments listed in the manifest itself come last. */
   #nextPage = 0
   #loadedSequence = -1
@@ -30,6 +30,11 @@ export class LiveSegments {
       this.#loadedSequence = -1
     }
     this.#queriedSequence = sequence
+    await this.#loadThrough(sequence)
+    return this.#window.has(reference)
+  }
+
+  async #loadThrough(sequence: number): Promise<void> {
     const { pages, segments } = this.#manifest
     while (this.#loadedSequence <= sequence && this.#nextPage <= pages.length) {
       const page = pages[this.#nextPage]
@@ -38,16 +43,25 @@ export class LiveSegments {
       else if (this.#sequenceOf(page) >= sequence) this.#load(await readPage(this.#store, page))
       this.#nextPage++
     }
-    return this.#window.has(reference)
+  }
+
+  /** Returns the segments of the first commit that is not older than the last queried key. */
+  async successors(): Promise<SegmentEntry[]> {
+    const first = [...this.#window.values()].find(each => each.sequence >= this.#queriedSequence)
+    if (first?.segment.isRepair) await this.#loadThrough(first.sequence)
+    const commit = [...this.#window.values()].filter(each => each.sequence === first?.sequence)
+    return commit.map(({ segment }) => segment)
   }
 
   #load(segments: readonly SegmentEntry[]): void {
-    this.#window = new Map([...this.#window].filter(([, each]) => each >= this.#queriedSequence))
+    this.#window = new Map(
+      [...this.#window].filter(([, each]) => each.sequence >= this.#queriedSequence),
+    )
     for (const segment of segments) {
       const sequence = this.#sequenceOf(segment)
       if (sequence < this.#loadedSequence) throw this.#corrupt(`lists ${segment.key} out of order`)
       this.#loadedSequence = sequence
-      this.#window.set(segment.key, sequence)
+      this.#window.set(segment.key, { sequence, segment })
     }
   }
 

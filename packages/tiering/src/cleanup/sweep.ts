@@ -3,9 +3,11 @@
  * key prefix in the bucket; an inherited tier is an earlier one that it still reads after a
  * restore, fork or quorum recovery.
  */
-import type { LeaderEpoch } from '@trimaran/common'
+import type { Clock, LeaderEpoch } from '@trimaran/common'
 import type { ObjectStore } from '@trimaran/common/object-store'
 import type { RemoteLog } from '@trimaran/metadata'
+import { lossMarkerKey } from '../audit/losses.ts'
+import { deleteObject, type Deletion } from '../deletion/rule.ts'
 import { listDirectories } from '../format/discovery.ts'
 import { listKeys } from '../format/document.ts'
 import {
@@ -17,8 +19,7 @@ import {
   segmentsPrefix,
   sequencePrefix,
 } from '../format/keys.ts'
-import { readManifest } from '../format/manifest.ts'
-import { LiveSegments } from './live-segments.ts'
+import { everything, type Garbage, garbageOf } from './garbage.ts'
 
 /** At 50 ms per request, this many concurrent deletions reach the sweeper's request rate. */
 const deletionsPerBatch = 10
@@ -31,6 +32,7 @@ const headKeysMax = 500
 export interface SweepPorts {
   /** Its `delete` checks the ownership of the tier. */
   readonly store: ObjectStore
+  readonly clock: Clock
   readonly reportUnknown: (key: string) => void
 }
 
@@ -44,39 +46,43 @@ export interface SweptPartition {
   readonly tailSequence: number
 }
 
-type IsGarbage = (key: ParsedKey) => boolean | Promise<boolean>
+type Candidate = readonly [key: string, deletion: Deletion]
 
 export async function sweepPartition(ports: SweepPorts, partition: SweptPartition): Promise<void> {
   const { log, leaderEpoch, tailSequence } = partition
-  const manifest =
-    log.manifestKey === null ? null : await readManifest(ports.store, log.manifestKey)
-  const documents = new Set([log.manifestKey, ...(manifest?.pages ?? []).map(({ key }) => key)])
+  const garbage = await garbageOf(ports, log)
   // Sweep the cluster's own tier first, so that an ownership conflict over an inherited tier does
   // not block it.
   for (const tierId of partition.tierIds.toReversed()) {
-    const segments = manifest === null ? null : new LiveSegments(ports.store, manifest)
     // An object of an upload that may still be committed is not garbage.
     const isCommittable = (key: ParsedKey): boolean =>
       tierId === partition.ownTierId &&
       key.sequence > log.sequence &&
       key.leaderEpoch >= leaderEpoch
-    await sweepPrefix(ports, partitionPrefix(tierId, log.topicId, log.partition), tailSequence, {
-      document: key => !isCommittable(key) && !documents.has(key.reference),
-      segment: async key => !isCommittable(key) && (await segments?.has(key)) !== true,
+    const prefix = partitionPrefix(tierId, log.topicId, log.partition)
+    const count = await sweepPrefix(ports, prefix, tailSequence, {
+      document: async key => (isCommittable(key) ? null : garbage.document(key)),
+      segment: async key => (isCommittable(key) ? null : garbage.segment(key)),
     })
+    if (log.manifestKey === null && count > 0) await deleteLossMarker(ports, prefix)
   }
 }
 
 /** Returns the number of deleted objects. */
 export async function sweepTopic(ports: SweepPorts, topicPrefix: string): Promise<number> {
-  const everything = { document: () => true, segment: () => true }
   let count = 0
   for await (const name of listDirectories(ports.store, topicPrefix)) {
     const prefix = `${topicPrefix}${name}/`
     if (/^\d+$/.test(name)) count += await sweepPrefix(ports, prefix, 0, everything)
     else ports.reportUnknown(prefix)
+    await deleteLossMarker(ports, prefix)
   }
   return count
+}
+
+async function deleteLossMarker(ports: SweepPorts, prefix: string): Promise<void> {
+  const key = lossMarkerKey(prefix)
+  if ((await ports.store.get(key)) !== null) await deleteObject(ports, key, { kind: 'control' })
 }
 
 /**
@@ -87,45 +93,51 @@ async function sweepPrefix(
   ports: SweepPorts,
   prefix: string,
   tailSequence: number,
-  isGarbage: { readonly document: IsGarbage; readonly segment: IsGarbage },
+  garbage: Garbage,
 ): Promise<number> {
-  const { store } = ports
-  const manifests = listGarbage(ports, manifestsPrefix(prefix), isGarbage.document, 0)
-  const pages = listGarbage(ports, pagesPrefix(prefix), isGarbage.document, 0)
-  const segments = listGarbage(ports, segmentsPrefix(prefix), isGarbage.segment, tailSequence)
+  const manifests = listGarbage(ports, manifestsPrefix(prefix), key => garbage.document(key), 0)
+  const pages = listGarbage(ports, pagesPrefix(prefix), key => garbage.document(key), 0)
+  const segments = listGarbage(
+    ports,
+    segmentsPrefix(prefix),
+    key => garbage.segment(key),
+    tailSequence,
+  )
   return (
-    (await deleteKeys(store, manifests, 1)) +
-    (await deleteKeys(store, pages, deletionsPerBatch)) +
-    (await deleteKeys(store, segments, deletionsPerBatch))
+    (await deleteKeys(ports, manifests, 1)) +
+    (await deleteKeys(ports, pages, deletionsPerBatch)) +
+    (await deleteKeys(ports, segments, deletionsPerBatch))
   )
 }
 
 async function* listGarbage(
   ports: SweepPorts,
   prefix: string,
-  isGarbage: IsGarbage,
+  classify: Garbage['segment'],
   tailSequence: number,
   options: { readonly startAfter?: string } = {},
-): AsyncGenerator<string> {
+): AsyncGenerator<Candidate> {
   let liveCount = 0
   for await (const key of listKeys(ports.store, prefix, options)) {
     const parsed = key.includes('/', prefix.length) ? null : parseKey(key)
+    const deletion = parsed && (await classify(parsed))
     if (parsed === null) ports.reportUnknown(key)
-    else if (await isGarbage(parsed)) yield key
+    else if (deletion !== null) yield [key, deletion]
     else if (++liveCount >= headKeysMax && parsed.sequence < tailSequence) {
       const startAfter = prefix + sequencePrefix(tailSequence)
-      return yield* listGarbage(ports, prefix, isGarbage, 0, { startAfter })
+      return yield* listGarbage(ports, prefix, classify, 0, { startAfter })
     }
   }
 }
 
 async function deleteKeys(
-  store: ObjectStore,
-  keys: AsyncIterable<string>,
+  ports: SweepPorts,
+  keys: AsyncIterable<Candidate>,
   batchSize: number,
 ): Promise<number> {
-  const batch: string[] = []
-  const flush = (): Promise<unknown> => Promise.all(batch.splice(0).map(key => store.delete(key)))
+  const batch: Candidate[] = []
+  const flush = (): Promise<unknown> =>
+    Promise.all(batch.splice(0).map(each => deleteObject(ports, ...each)))
   let count = 0
   for await (const key of keys) {
     count++

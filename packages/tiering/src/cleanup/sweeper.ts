@@ -124,6 +124,7 @@ export class Sweeper {
     const { remoteLogs, deletedTieredTopics } = permit.image
     const ports = {
       store: this.#limitedStore(permit),
+      clock: this.#context.clock,
       reportUnknown: (key: string) => this.#reportUnknown(key),
     }
     for (const key of this.#progress.keys()) if (!remoteLogs.has(key)) this.#progress.delete(key)

@@ -42,6 +42,12 @@ export interface SegmentEntry extends Extent {
   readonly key: string
   /** The largest timestamp, or the time of the upload if there is none. */
   readonly retentionTimestampMs: number
+  /** Set if a repair listed it. Unreferenced segments may then have the same records. */
+  readonly isRepair?: true
+  /** Set if a repair found no objects for these offsets. Reading them fails. */
+  readonly isLost?: true
+  /** Set if a repair replaced its last records. Its objects and its size still include them. */
+  readonly isClipped?: true
   /**
    * Set if the segment is a single object, which saves two PUT requests: its only chunk, followed
    * by the producer snapshot. These fields replace the index.

@@ -3,6 +3,7 @@ import type { RestoreProgress, RestoreReport } from '@trimaran/common/restore-re
 import { errorCodes } from '@trimaran/protocol'
 import type { StaticConfig } from '../backup/format.ts'
 import type { TierContext } from '../context.ts'
+import { deleteObject } from '../deletion/rule.ts'
 import { encodeJson } from '../format/document.ts'
 import { brokerIdentity, waitForImage } from '../ownership/tier-updates.ts'
 import { type FindReplica, RestoreExecutor } from './executor.ts'
@@ -103,7 +104,8 @@ export class Restores {
     })
     if (errorCode !== errorCodes.NONE) {
       // After any other error, an earlier attempt of the request may have succeeded.
-      if (errorCode === errorCodes.POLICY_VIOLATION) await context.store.delete(jobKey(tierId))
+      if (errorCode === errorCodes.POLICY_VIOLATION)
+        await deleteObject(context, jobKey(tierId), { kind: 'control' })
       throw new RestoreError(errorMessage ?? `The controller returned error ${errorCode}.`)
     }
     await waitForImage(context, image => image.tier?.id === tierId)

@@ -1,0 +1,268 @@
+import { describe, expect, test } from 'vitest'
+import { tieredPartition, unavailable } from '../support/tiered-partition.ts'
+
+const upTo = count => Array.from({ length: count }, (_, offset) => offset)
+const keepLocal = { 'local.retention.bytes': '-1' }
+const dropLocal = { 'local.retention.bytes': '0' }
+const scrubbing = { 'log.scrub.initial.delay.ms': '0', 'log.scrub.interval.ms': '500' }
+const sweeping = { 'remote.log.delete.delay.ms': '500' }
+
+const keysOf = ({ bucket }, pattern) => [...bucket.objects.keys()].filter(key => pattern.test(key))
+/** Returns a function that puts the objects back. */
+function lose(tiered, pattern) {
+  const { objects } = tiered.bucket
+  const lost = keysOf(tiered, pattern).map(key => [key, objects.get(key)])
+  expect(lost).not.toEqual([])
+  for (const [key] of lost) objects.delete(key)
+  return () => lost.forEach(entry => objects.set(...entry))
+}
+function corrupt(tiered, pattern) {
+  for (const key of keysOf(tiered, pattern)) tiered.bucket.objects.get(key)[40] ^= 1
+}
+const failures = tiered => tiered.manager.tiering.reporter.status().failures
+const lostOffsets = tiered => tiered.manager.tiering.statusOf(tiered.name).lostOffsets
+const verify = tiered => tiered.manager.tiering.audits.verify(tiered.name, 0)
+const strays = (tiered, id) => [...tiered.cluster.logs.get(id).strayDirectories()]
+const secondSegment = /segments\/0+2-/
+const rejectUploads = (method, key) =>
+  method === 'put' && /segments|manifests/.test(key) ? unavailable() : undefined
+
+async function start({ isPacked = false, properties = {}, ...options }) {
+  const chunkBytes = { 'remote.log.chunk.bytes': isPacked ? '4000' : '400' }
+  const tiered = await tieredPartition({ ...options, properties: { ...chunkBytes, ...properties } })
+  const { controller } = tiered.cluster
+  if (isPacked && controller.image.formatVersion < 4)
+    controller.commit([{ kind: 'formatVersion', version: 4 }])
+  await tiered.fill(3)
+  expect(keysOf(tiered, /\.index$/)).toHaveLength(isPacked ? 0 : 3)
+  return tiered
+}
+
+/** Makes a controller that elects the successor that a leader names. */
+async function followHandover(tiered, action) {
+  let leader = tiered.image.leader
+  tiered.cluster.controller.overrides.alterPartition = ({ partitions }) => {
+    leader = partitions[0].successor ?? leader
+    return { errorCode: 0, errorMessage: null, partitions: [] }
+  }
+  await action()
+  delete tiered.cluster.controller.overrides.alterPartition
+  await tiered.change({ leader })
+}
+
+describe.each([
+  ['a chunk', /segments\/0+2-.*0\.chunk/, false],
+  ['a packed segment', secondSegment, true],
+  ['an index', /segments\/0+2-.*index/, false],
+  ['a page', /pages/, false],
+  ['the manifests', /manifests/, false],
+  ['all objects', /topics/, false],
+  ['all packed objects', /topics/, true],
+])('the bucket loses %s', (_, pattern, isPacked) => {
+  test.each([lose, corrupt])('local retention waits for the new upload (%#)', async damage => {
+    await using tiered = await start({ isPacked, configs: keepLocal, properties: sweeping })
+    damage(tiered, pattern)
+    tiered.intercept = rejectUploads
+    await tiered.configure(dropLocal)
+    expect(Math.max(...tiered.localStarts)).toBeLessThanOrEqual(5)
+    expect(failures(tiered)).not.toEqual([])
+    tiered.intercept = () => {}
+    await tiered.run(6000)
+    await tiered.fill(1)
+    expect((await tiered.uploaded()).offsets).toEqual(upTo(20))
+    expect(tiered.localStarts).toEqual([20, 20, 20])
+    expect(failures(tiered)).toEqual([])
+  })
+
+  test('the scrubber repairs an idle partition, and the replaced objects are swept', async () => {
+    const properties = { ...scrubbing, ...sweeping }
+    await using tiered = await start({ isPacked, configs: keepLocal, properties })
+    const { length } = keysOf(tiered, /segments/)
+    lose(tiered, pattern)
+    await tiered.run(10_000)
+    expect((await tiered.uploaded()).offsets).toEqual(upTo(15))
+    expect(keysOf(tiered, /segments/)).toHaveLength(length)
+    expect(failures(tiered)).toEqual([])
+  })
+})
+
+test.each([false, true])(
+  'a lost manifest is rebuilt from the segments (packed: %s)',
+  async isPacked => {
+    await using tiered = await start({ isPacked, properties: sweeping })
+    lose(tiered, /manifests|pages/)
+    await tiered.fill(1)
+    expect((await tiered.uploaded()).offsets).toEqual(upTo(20))
+  },
+)
+
+test('the lost manifest of an empty log is written again', async () => {
+  await using tiered = await start({ properties: scrubbing })
+  await tiered.deleteRecords(15)
+  lose(tiered, /manifests/)
+  await tiered.run()
+  expect((await tiered.uploaded()).offsets).toEqual([])
+})
+
+test('a new replica gets a lost producer snapshot uploaded again', async () => {
+  await using tiered = await start({ replicas: [1] })
+  lose(tiered, /segments.*snapshot/)
+  await tiered.change({ replicas: [1, 2] })
+  expect(tiered.replica(2).logEndOffset).toBe(15)
+  expect(keysOf(tiered, /segments.*snapshot/)).toHaveLength(1)
+})
+
+test.each([/manifests/, /topics/])(
+  'a leader without data serves after the loss of %s',
+  async lost => {
+    await using tiered = await start({ replicas: [1] })
+    lose(tiered, lost)
+    await tiered.change({ leader: 2, replicas: [2], isr: [2], recovering: true })
+    await tiered.fill(1)
+    expect(tiered.remote).toMatchObject({ startOffset: 0, endOffset: 20 })
+    expect(lostOffsets(tiered)).toBe(lost.source === 'topics' ? 15 : 0)
+  },
+)
+
+test('a loss is reported across a failover, until the records are deleted', async () => {
+  await using tiered = await start({})
+  lose(tiered, secondSegment)
+  expect((await verify(tiered)).badRanges).toMatchObject([{ fromOffset: 5, toOffset: 10 }])
+  await tiered.run()
+  await tiered.change({ leader: 2 })
+  expect(failures(tiered)).toMatchObject([{ operation: 'integrity', isPersistent: true }])
+  expect(tiered.manager.tiering.reporter.metricsText()).toContain('lost_offsets{topic="orders"} 5')
+  await tiered.deleteRecords(10)
+  expect(failures(tiered)).toEqual([])
+  expect(keysOf(tiered, /losses/)).toEqual([])
+})
+
+test('objects that return after a rebuild are not swept, and verify lists them again', async () => {
+  await using tiered = await start({ properties: sweeping })
+  lose(tiered, /manifests|pages/)
+  const restore = lose(tiered, /segments\/0+2-.*index/)
+  await tiered.fill(2)
+  expect(lostOffsets(tiered)).toBe(5)
+  restore()
+  await tiered.fill(3)
+  await verify(tiered)
+  await tiered.run()
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(40))
+  expect(failures(tiered)).toEqual([])
+})
+
+async function withNewLeader(properties = {}) {
+  const tiered = await start({ replicas: [1], configs: keepLocal, properties })
+  tiered.replica(1).log.incrementLogStartOffset(5)
+  await tiered.change({ replicas: [1, 2] })
+  await tiered.change({ leader: 2, isr: [1, 2] })
+  expect(tiered.localStarts).toEqual([5, 15])
+  return tiered
+}
+
+test('a follower with the last copy becomes the leader and uploads it', async () => {
+  await using tiered = await withNewLeader(scrubbing)
+  lose(tiered, secondSegment)
+  await followHandover(tiered, () => tiered.run())
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(15))
+  expect(tiered.cluster.logs.get(2).missingPrefixes.all()).toEqual([])
+})
+
+test('disabling keeps the records of the longest replica, and reports no loss', async () => {
+  await using tiered = await withNewLeader()
+  await followHandover(tiered, () => {
+    tiered.cluster.controller.commit([{ kind: 'resetRemoteLogs', topicId: tiered.topic.id }])
+    return tiered.configure({ 'remote.storage.enable': 'false' })
+  })
+  expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 5 })
+  await followHandover(tiered, () => tiered.change({ leader: 2 }))
+  expect(tiered.leader).toMatchObject({ role: 'leader', logStartOffset: 5 })
+  expect(tiered.cluster.told.map(({ kind }) => kind)).not.toContain('replica.salvaged')
+})
+
+test.each([false, true])('a removed replica waits for the bucket (loss: %s)', async isLost => {
+  await using tiered = await withNewLeader()
+  const { log } = tiered.replica(1)
+  if (isLost) lose(tiered, secondSegment)
+  tiered.intercept = unavailable
+  await tiered.change({ replicas: [2], isr: [2] })
+  expect(log.isClosed).toBe(false)
+  tiered.intercept = () => {}
+  await tiered.run()
+  expect(log.isClosed).toBe(true)
+  expect(strays(tiered, 1)).toHaveLength(isLost ? 1 : 0)
+})
+
+test('an unclean leader keeps the records that the bucket has lost', async () => {
+  await using tiered = await start({ replicas: [1], configs: keepLocal })
+  lose(tiered, secondSegment)
+  await tiered.change({ leader: 1, recovering: true })
+  expect((await tiered.uploaded()).offsets).toEqual(upTo(15))
+})
+
+test.each([
+  ['uploads lost chunks', /segments\/0+2-.*chunk/, 0],
+  ['quarantines what it cannot upload', secondSegment, 1],
+])('a follower that restarts its log %s', async (_, pattern, strayCount) => {
+  await using tiered = await start({ replicas: [1, 2], configs: keepLocal })
+  tiered.cluster.unreachable.add(2)
+  await tiered.change({ leader: 1, isr: [1] })
+  await tiered.fill(1)
+  tiered.leader.log.incrementLogStartOffset(20)
+  lose(tiered, pattern)
+  tiered.cluster.unreachable.clear()
+  await tiered.run(4000)
+  expect(tiered.localStarts).toEqual([20, 20])
+  expect(strays(tiered, 2)).toHaveLength(strayCount)
+  expect((await verify(tiered)).badRanges).toHaveLength(strayCount)
+})
+
+test('a hung store keeps uploaded segments on disk, but DeleteRecords frees them', async () => {
+  await using tiered = await start({ configs: keepLocal })
+  const outage = Promise.withResolvers()
+  tiered.intercept = () => outage.promise
+  await tiered.configure(dropLocal)
+  expect(tiered.localStarts).toEqual([0, 0, 0])
+  await tiered.deleteRecords(10)
+  expect([1, 2, 3].map(id => tiered.replica(id).log.sizeBytes)).toEqual([850, 850, 850])
+  outage.resolve()
+  await tiered.run()
+  expect(tiered.localStarts).toEqual([15, 15, 15])
+})
+
+test('each replica confirms a packed segment with one GET request', async () => {
+  await using tiered = await start({ isPacked: true, configs: keepLocal })
+  const calls = []
+  tiered.intercept = (method, key) => void (key.includes('/segments/') && calls.push(method))
+  await tiered.configure(dropLocal)
+  expect(calls).toEqual(Array(9).fill('get'))
+})
+
+test('the lost backups of an idle cluster are written again', async () => {
+  const configs = { 'remote.storage.enable': 'false', 'cleanup.policy': 'compact' }
+  const properties = { 'remote.log.recovery.point.ms': '1000' }
+  await using tiered = await tieredPartition({ configs, properties })
+  const record = { key: new Uint8Array(1), value: new Uint8Array(1), headers: [], timestampMs: 1 }
+  await tiered.append({ records: [record] })
+  await tiered.run()
+  const patterns = [/backups\/topics.*chunk/, /backups\/metadata.*snapshot/]
+  for (const pattern of patterns) lose(tiered, pattern)
+  await tiered.run(6000)
+  for (const pattern of patterns) expect(keysOf(tiered, pattern)).toHaveLength(1)
+})
+
+test('a lost local producer snapshot is restored from the bucket', async () => {
+  await using tiered = await tieredPartition({ replicas: [1] })
+  const producer = { producerId: 9, producerEpoch: 0, baseSequence: 0 }
+  await tiered.append(producer)
+  await tiered.fill(1)
+  const { log } = tiered.leader
+  const { disk } = log.fileState.context
+  // The state after a restart without the snapshots.
+  for (const name of disk.list(log.directory))
+    if (name.endsWith('.snapshot')) disk.removeFile(`${log.directory}/${name}`)
+  expect(log.fileState.producers.expire(Number.MAX_SAFE_INTEGER, 0)).toBe(1)
+  tiered.manager.tiering.onHosted(tiered.leader)
+  await tiered.run()
+  expect(await tiered.append(producer)).toMatchObject({ errorCode: 0, baseOffset: 0 })
+})
