@@ -78,7 +78,8 @@ export class Uploads {
     if (leader === null) return
     this.#paused.add(leader)
     try {
-      while (this.#small.running.has(leader) || this.#large.running.has(leader)) await sleepFor(this.#services.context.clock, pausePollMs)
+      while (this.#small.running.has(leader) || this.#large.running.has(leader))
+        await sleepFor(this.#services.context.clock, pausePollMs)
       await work()
     } finally {
       this.#paused.delete(leader)
