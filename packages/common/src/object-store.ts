@@ -2,8 +2,8 @@
  * The port for the bucket of tiered storage. Keys use `/` and are relative to the configured
  * prefix.
  *
- * Every call times out if it makes no progress, and rejects only with `ObjectStoreError`. A write that
- * was rejected may still take effect, even later.
+ * Every call times out if it makes no progress, and rejects only with `ObjectStoreError`. A write
+ * that was rejected may still take effect, even later.
  */
 export interface ObjectStore {
   /** Such as `s3://bucket/prefix/`, for messages. It contains no credentials. */

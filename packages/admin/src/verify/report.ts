@@ -48,8 +48,8 @@ export interface PartitionReport {
   readonly replicas: readonly ReplicaReport[]
   readonly comparison: Comparison
   /**
-   * The remote log or backup, if there is one, as its leader read it. A bad range has the offsets −1
-   * if it is a backup or an empty manifest.
+   * The remote log or backup, if there is one, as its leader read it. A bad range has the offsets
+   * −1 if it is a backup or an empty manifest.
    */
   readonly bucket?: ReplicaReport
 }

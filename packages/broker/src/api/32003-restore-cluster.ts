@@ -1,7 +1,7 @@
 /**
- * RestoreCluster v0–1, a private API: plans, starts and monitors `trimaran restore`, which rebuilds a
- * cluster from tiered storage. A restore also creates ACLs. ALTER on the cluster is sufficient for
- * that, because it already allows creating any ACL.
+ * RestoreCluster v0–1, a private API: plans, starts and monitors `trimaran restore`, which rebuilds
+ * a cluster from tiered storage. A restore also creates ACLs. ALTER on the cluster is sufficient
+ * for that, because it already allows creating any ACL.
  */
 import { emptyBytes } from '@trimaran/common'
 import { privateApis } from '@trimaran/protocol'

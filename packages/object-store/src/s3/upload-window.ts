@@ -44,7 +44,8 @@ export class UploadWindow {
     if (usedFraction > 1 / 2) calls.capacity = Math.max(windowBytesMin, calls.capacity / 2)
     // The window doubles per round of uploads, but only while it is what limits them.
     else if (usedFraction < 1 / 4 && calls.hasWaitingCalls) calls.capacity += storedBytes
-    // Scale by the time that a default chunk would take, since a short chunk may precede a full one.
+    // Scale by the time that a default chunk would take, since a short chunk may precede a full
+    // one.
     const chunkFraction = usedFraction * Math.max(1, windowBytesMin / (storedBytes || Infinity))
     const scale = Math.min(Math.max(1, Math.ceil(2 * chunkFraction)), timeoutScaleMax)
     this.attemptTimeoutMs = Math.min(attemptTimeoutMs * scale, timerMaxMs)

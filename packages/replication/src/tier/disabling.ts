@@ -1,8 +1,8 @@
 /**
  * While a topic is tiered, the local logs of its replicas start at different offsets. Disabling
  * discards the remote records, so the replica whose log starts earliest has the last copy of some.
- * The others record those offsets as a missing prefix, which keeps them from making followers delete
- * the records, and moves leadership to that replica.
+ * The others record those offsets as a missing prefix, which keeps them from making followers
+ * delete the records, and moves leadership to that replica.
  */
 import type { Offset } from '@trimaran/common'
 import {

@@ -11,7 +11,9 @@ interface Check {
   copy: RemoteCopy | null
 }
 
-/** Applies the deletion rule to a replica that wants to discard all its uploaded records at once. */
+/**
+ * Applies the deletion rule to a replica that wants to discard all its uploaded records at once.
+ */
 export class DiscardedRecords {
   readonly #context: TierContext
   readonly #confirmations: Confirmations

@@ -82,7 +82,8 @@ export class ReplicaBootstrap {
       return null
     }
     const offset = download.remote.endOffset
-    // Local records are quarantined if they differ from the uploaded ones, or the bucket lacks them.
+    // Local records are quarantined if they differ from the uploaded ones, or the bucket lacks
+    // them.
     const matchingEnd = Math.max(remote.startOffset, findDivergence(remote, log) ?? offset)
     const keptFrom = this.discards.limit(partition, matchingEnd)
     if (keptFrom === null) return null

@@ -50,7 +50,9 @@ export interface CheckResult extends OffsetRange {
   sizeBytes: number
 }
 
-/** Returns the error if an object is missing or corrupt. Other failures prove nothing, and throw. */
+/**
+ * Returns the error if an object is missing or corrupt. Other failures prove nothing, and throw.
+ */
 export const orLoss = <T>(read: Promise<T>): Promise<T | ObjectStoreError> =>
   read.catch((error: unknown) => {
     if (isMissingOrCorrupt(error)) return error

@@ -72,7 +72,9 @@ export class ManifestRepair {
     await this.#commit(segments)
   }
 
-  /** Uploads about one local segment, in place of whole remote ones, so that their sizes compare. */
+  /**
+   * Uploads about one local segment, in place of whole remote ones, so that their sizes compare.
+   */
   async #uploadNext(old: SegmentEntry[], baseOffset: Offset): Promise<SegmentEntry | null> {
     const { log } = this.#leadership
     if (!this.#shouldContinue() || baseOffset < log.logStartOffset) return null

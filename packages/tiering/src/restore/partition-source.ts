@@ -48,7 +48,9 @@ export interface PartitionSource {
   readonly leaderEpoch: LeaderEpoch
   /** True if the manifest or backup was written after the metadata backup. */
   readonly isNewer: boolean
-  /** Set if the newest upload is incomplete. `offer` describes `planned`, unless that is unusable. */
+  /**
+   * Set if the newest upload is incomplete. `offer` describes `planned`, unless that is unusable.
+   */
   readonly problem?: { readonly cause: string; readonly offer: string | null }
 }
 
