@@ -1,6 +1,5 @@
 /** Chooses the bit to flip in a file. Fields without a checksum get a large share. */
-import type { Offset, Prng } from '@trimaran/common'
-import { type BatchHeader, readBatchHeader } from '@trimaran/protocol'
+import type { Prng } from '@trimaran/common'
 
 export interface BitFlip {
   readonly bit: number
@@ -24,41 +23,6 @@ export function flipInBatch(position: number, sizeBytes: number, random: Prng): 
   // A flip in a field's lowest byte leaves a plausible value, which is the hardest to detect.
   const byte = part !== 'records' && random.chance(1, 2) ? last : random.between(first, last)
   return { bit: (position + byte) * 8 + random.between(0, 7), part }
-}
-
-/** What surrounds a batch in its log. */
-export interface Neighbors {
-  readonly segmentBaseOffset: Offset
-  /** The preceding batch in the same segment. */
-  readonly previous: BatchHeader | undefined
-  readonly next: BatchHeader | undefined
-}
-
-/** No partition reaches this leader epoch in a run. */
-const impossibleEpoch = 1024
-
-/**
- * True if the flip changes a batch's offset or epoch to a value that fits between its neighbors.
- * The result is a valid log, so recovery after an unclean shutdown cannot detect it.
- */
-export function isPlausible(
-  segment: Uint8Array,
-  position: number,
-  { bit, part }: BitFlip,
-  { segmentBaseOffset, previous, next }: Neighbors,
-): boolean {
-  const bytes = Buffer.from(segment)
-  bytes.writeUInt8(bytes.readUInt8(bit >>> 3) ^ (1 << (bit & 7)), bit >>> 3)
-  if (part === 'leader epoch') {
-    const epoch = bytes.readInt32BE(position + uncheckedFields[part][0])
-    const [min, max] = [previous?.partitionLeaderEpoch, next?.partitionLeaderEpoch]
-    return epoch >= (min ?? 0) && epoch <= (max ?? impossibleEpoch)
-  }
-  if (part !== 'base offset') return false
-  const baseOffset = Number(bytes.readBigInt64BE(position))
-  const lastOffset = baseOffset + readBatchHeader(segment, position).lastOffsetDelta
-  const min = previous === undefined ? segmentBaseOffset : previous.lastOffset + 1
-  return baseOffset >= min && lastOffset < (next?.baseOffset ?? Number.MAX_SAFE_INTEGER)
 }
 
 export function flipAnywhere({ length }: Uint8Array, random: Prng): BitFlip | null {

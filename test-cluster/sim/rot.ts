@@ -1,10 +1,8 @@
-import { basename, dirname } from 'node:path'
 import type { NodeId, Prng, TopicId } from '@trimaran/common'
 import type { SimDisk } from '@trimaran/log/testing'
 import type { Image, PartitionImage } from '@trimaran/metadata'
-import type { BatchHeader } from '@trimaran/protocol'
 import { intactBatches } from '../checkers/last-copies.ts'
-import { type BitFlip, flipAnywhere, flipInBatch, flipInText, isPlausible } from './bit-flips.ts'
+import { type BitFlip, flipAnywhere, flipInBatch, flipInText } from './bit-flips.ts'
 import { replicaNameOf } from './disk.ts'
 import type { SimNode } from './node-host.ts'
 
@@ -199,24 +197,6 @@ function pickFlip(kind: FileKind, disk: SimDisk, path: string, random: Prng): Bi
   if (kind !== 'segment') return flipAnywhere(content, random)
   const batches = [...intactBatches(content)]
   if (batches.length === 0) return null
-  const picked = random.pick(batches)
-  const [[{ sizeBytes }, position], at] = [picked, batches.indexOf(picked)]
-  const neighbors = {
-    segmentBaseOffset: Number.parseInt(basename(path), 10),
-    previous: batches[at - 1]?.[0],
-    next: batches[at + 1]?.[0] ?? firstBatchAfter(disk, path),
-  }
-  for (;;) {
-    const flip = flipInBatch(position, sizeBytes, random)
-    if (!isPlausible(content, position, flip, neighbors)) return flip
-  }
-}
-
-function firstBatchAfter(disk: SimDisk, segmentPath: string): BatchHeader | undefined {
-  const directory = dirname(segmentPath)
-  const name = disk
-    .list(directory)
-    .find(each => isOfKind('segment', each) && each > basename(segmentPath))
-  const [first] = name === undefined ? [] : intactBatches(disk.content(`${directory}/${name}`))
-  return first?.[0]
+  const [{ sizeBytes }, position] = random.pick(batches)
+  return flipInBatch(position, sizeBytes, random)
 }

@@ -150,12 +150,23 @@ export function writeBatches(
     maxTimestampMs,
     nowWallMs,
   }
-  if (needsRoll(state.segments.active, state.log.config, incoming, state.context.diskCapacity))
+  const { active } = state.segments
+  // A segment's end offset confirms its last batch, if the index cannot.
+  const hasUnindexedGap =
+    !active.canIndexGap && (batches[0] as BatchWithMarker).header.baseOffset > state.logEndOffset
+  if (hasUnindexedGap || needsRoll(active, state.log.config, incoming, state.context.diskCapacity))
     state.log.roll()
   const segment = state.segments.active
   // Loading may rebuild the indexes, which can fail, so do it before the write.
   const indexes = state.segments.indexesOf(segment)
+  let position = segment.sizeBytes
+  for (const { header } of batches) {
+    segment.journal.add(header, position)
+    position += header.sizeBytes
+  }
   try {
+    // A pending file writes its journal when it is created.
+    if (!segment.file.isPending) segment.journal.write()
     segment.file.append([bytes], bytes.length)
   } catch (error) {
     throw state.context.fail(error, segment.file.path)

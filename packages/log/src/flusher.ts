@@ -131,7 +131,8 @@ export class Flusher {
   async #sync(segment: Segment): Promise<void> {
     const { clock } = this.#context
     const startedMs = clock.monotonicMs()
-    await segment.file.sync()
+    const { file, journal } = segment
+    await (journal.needsSync ? Promise.all([file.sync(), journal.sync()]) : file.sync())
     this.#context.events.flushed(clock.monotonicMs() - startedMs)
   }
 

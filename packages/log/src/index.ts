@@ -28,6 +28,7 @@ export {
 export {
   deletedSuffix,
   incarnationFileName,
+  isHeaderJournalPath,
   isMarkerPath,
   placementFileName,
 } from './directory/file-names.ts'

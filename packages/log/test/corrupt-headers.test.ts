@@ -1,6 +1,8 @@
 /** Bit flips in the fields and files that no checksum covers. */
 import { ClusterError } from '@trimaran/common'
 import { expect, test } from 'vitest'
+import { headerJournalName, inventoryFileName, parentOf } from '../src/directory/file-names.ts'
+import { formatBlock } from '../src/directory/inventory-file.ts'
 import { checkLog } from '../src/scrub/check-log.ts'
 import { batch, Bench, errorWith, headersIn, topicId } from './support.ts'
 
@@ -84,8 +86,8 @@ test.each([...offsetBits, ...epochBits])('compaction does not copy a flip in bit
 test.each([
   ['contiguous', 'open', 9],
   ['contiguous', 'recovered', 9],
-  ['compacted', 'open', 6],
-  ['compacted', 'recovered', 6],
+  ['compacted', 'open', 9],
+  ['compacted', 'recovered', 9],
 ])('a %s log that is %s loses only the batch with a wrong offset', async (layout, mode, count) => {
   const offsets = layouts[layout]
   for (let at = 0; at < count; at++) {
@@ -200,4 +202,68 @@ test.each([64, 2 ** 31])('recovery keeps a last batch that follows a real gap of
   const { bench } = filled([0, 2 + gap])
   bench.kill('process')
   expect(consume(bench, 10_000)).toEqual([0, 2 + gap])
+})
+
+const stored = (bench: Bench) =>
+  headersIn(bench.readAll())
+    .filter(header => header.recordCount > 0)
+    .map(header => [header.baseOffset, header.partitionLeaderEpoch])
+const journalOf = ({ logDirectory }: Bench) => `${logDirectory}/${headerJournalName(0)}`
+
+test.each(Object.entries(layouts))('recovery of a %s log accepts no flip', async (_, offsets) => {
+  for (const count of [7, 8, 9]) {
+    const written = offsets.slice(0, count).map((offset, at) => [offset, at >> 1])
+    for (let at = 3; at < count; at++) {
+      for (const bit of [...offsetBits, ...epochBits]) {
+        const { bench, flip } = filled(offsets.slice(0, count))
+        flip(at, bit)
+        bench.kill('process')
+        expect(stored(bench), `batch ${at}, bit ${bit}`).toEqual(written.slice(0, at))
+      }
+    }
+  }
+})
+
+test('the journal forgets a truncated batch, which a retry may repeat in another epoch', () => {
+  const { bench } = filled([0, 2, 4])
+  bench.log.truncateTo(4)
+  bench.log.appendAsFollower(batch({ count: 2, baseOffset: 4, leaderEpoch: 3, timestampMs: 3000 }))
+  bench.kill('process')
+  expect(stored(bench).at(-1)).toEqual([4, 3])
+})
+
+test('no flip in a journal changes the log', () => {
+  for (let byte = 0; byte < 72; byte++) {
+    const { bench } = filled([3, 9, 11])
+    bench.disk.flipBit(journalOf(bench), byte * 8)
+    bench.kill('process')
+    expect(consume(bench, 1)).toEqual([3, 9, 11])
+  }
+})
+
+test.each([
+  ['a rollback', [9], [0, 2, 9]],
+  ['a power loss', [9, 11], [0, 2, 9, 11]],
+  ['a power loss', [9], [0, 2]],
+])('after %s, the unrecorded batches %j leave %j', (cause, offsets, expected) => {
+  const { bench } = filled([0, 2])
+  const journal = Uint8Array.from(bench.disk.content(journalOf(bench)))
+  for (const baseOffset of offsets)
+    bench.log.appendAsFollower(batch({ count: 2, baseOffset, leaderEpoch: 1 }))
+  bench.disk.writeFileAtomic(journalOf(bench), journal)
+  if (cause === 'a rollback') {
+    const inventory = `${parentOf(bench.logDirectory)}/${inventoryFileName}`
+    bench.disk.writeFileAtomic(inventory, formatBlock(['open 1']))
+  }
+  for (let kills = 0; kills < 2; kills++) bench.kill('process')
+  expect(consume(bench, 1)).toEqual(expected)
+})
+
+test.each(['restart', 'truncation'])('a gap that follows a %s is confirmed', async event => {
+  const { bench, flip } = filled(event === 'restart' ? [0, 2] : [0, 2, 4])
+  if (event === 'restart') await bench.restart()
+  else bench.log.truncateTo(4)
+  bench.log.appendAsFollower(batch({ count: 2, baseOffset: 40, leaderEpoch: 0 }))
+  flip(1, 58)
+  expect(consume(bench, 1)).toEqual([0, 'CORRUPT'])
 })

@@ -1,5 +1,5 @@
 import { type Offset, type ProducerId, totalLength } from '@trimaran/common'
-import { type BatchHeader, readBatchHeader } from '@trimaran/protocol'
+import { BATCH_OVERHEAD, type BatchHeader, readBatchHeader } from '@trimaran/protocol'
 import type { LogConfig } from '../config.ts'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import type { SnapshotContent } from '../producers/snapshots.ts'
@@ -12,7 +12,7 @@ import {
   type ReadTask,
   resume,
 } from '../segment/reading.ts'
-import { relativeOffsetMax } from '../segment/offset-index.ts'
+import { compactedBatchesMax, relativeOffsetMax } from '../segment/offset-index.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
 import { readAbortedEntry, appendAbortedEntry } from '../segment/transaction-index.ts'
@@ -439,8 +439,11 @@ export class Compaction implements CompactionPass {
     let last = { maxTimestampMs: -1, partitionLeaderEpoch: -1 }
     let isComplete = false
     const append = (parts: readonly Uint8Array[]): void => {
+      let position = cleaned.sizeBytes
       for (const part of parts) {
         const header = readBatchHeader(part, 0)
+        cleaned.journal.add(header, position)
+        position += part.length
         cleaned.indexBatch(header, config.indexIntervalBytes)
         nextOffset = header.lastOffset + 1
       }
@@ -577,11 +580,16 @@ function nextSegmentGroup(
 ): Segment[] {
   const { baseOffset } = sources[first] as Segment
   let sizeBytes = 0
+  let batchesMax = 0
   let end = first
   for (; end < sources.length; end++) {
-    sizeBytes += (sources[end] as Segment).sizeBytes
+    const [source, endOffset] = [sources[end] as Segment, ends[end] as Offset]
+    sizeBytes += source.sizeBytes
+    batchesMax += Math.min(endOffset - source.baseOffset, source.sizeBytes / BATCH_OVERHEAD)
     const fits =
-      sizeBytes <= segmentBytes && (ends[end] as Offset) - baseOffset <= relativeOffsetMax
+      sizeBytes <= segmentBytes &&
+      batchesMax <= compactedBatchesMax &&
+      endOffset - baseOffset <= relativeOffsetMax
     if (!fits && end > first) break
   }
   return sources.slice(first, end)

@@ -127,7 +127,7 @@ export class DirectoryCheckpoints {
     partition,
   }: Omit<LogIdentity, 'topicId'>): Omit<
     LogCheckpoints,
-    'previousEndOffset' | 'areAllWritesPresent' | 'isClean' | 'isInInventory'
+    'previousEndOffset' | 'areAllWritesPresent' | 'isClean' | 'isInInventory' | 'hasCurrentJournals'
   > {
     return {
       recoveryPoint: this.#recoveryPoints.get(topicName, partition),

@@ -169,3 +169,12 @@ export const isMarkerPath = (path: string): boolean =>
   [startMarkerPrefix, missingMarkerPrefix].some(
     prefix => path.startsWith(prefix, path.lastIndexOf('/') + 1) && /_\d+(_new)?$/.test(path),
   )
+
+const headerJournalPrefix = '.trimaran_headers_'
+
+/** See header-journal.ts. */
+export const headerJournalName = (baseOffset: Offset): string =>
+  headerJournalPrefix + String(baseOffset).padStart(20, '0')
+
+export const isHeaderJournalPath = (path: string): boolean =>
+  path.startsWith(headerJournalPrefix, path.lastIndexOf('/') + 1)

@@ -10,6 +10,7 @@ import { encodeText, decodeText } from './checkpoints.ts'
  *     log TOPIC_ID PARTITION TOPIC START_OFFSET END_OFFSET [unsynced|lost FROM_OFFSET]
  *     gone TOPIC_ID PARTITION TOPIC
  *     tracks-first-writes
+ *     updates-header-journals
  */
 
 /** Identifies a log in the inventory, the list of logs in a data directory (inventory.ts). */
@@ -49,6 +50,7 @@ export interface InventoryContent {
   readonly logs: Map<string, InventoryEntry>
   /** Every log was listed durably before its first write, so an unlisted log is empty. */
   readonly tracksFirstWrites: boolean
+  readonly updatesJournals: boolean
 }
 
 /**
@@ -56,6 +58,9 @@ export interface InventoryContent {
  * drops it when it rewrites the file.
  */
 export const trackingLine = 'tracks-first-writes'
+
+/** An older release drops this line too, which invalidates the journals (header-journal.ts). */
+export const journalsLine = 'updates-header-journals'
 
 export const toInventoryKey = ({ topicId, topicName, partition }: InventoryLogId): string =>
   `${topicId ?? '?'} ${partition} ${topicName}`
@@ -80,18 +85,21 @@ export function parseInventory(bytes: Uint8Array): InventoryContent {
   const logs = new Map<string, InventoryEntry>()
   let header: InventoryHeader | null = null
   let tracksFirstWrites = false
+  let updatesJournals = false
   let block: string[] = []
   for (const line of decodeText(bytes).trimEnd().split('\n')) {
     if (!line.startsWith('= ')) {
       block.push(line)
       continue
     }
-    if (line !== checksumLine(block.join('\n'))) return { header: null, logs, tracksFirstWrites }
+    if (line !== checksumLine(block.join('\n')))
+      return { header: null, logs, tracksFirstWrites, updatesJournals }
     for (const each of block) header = applyLine(each, logs) ?? header
     tracksFirstWrites ||= block.includes(trackingLine)
+    updatesJournals ||= block.includes(journalsLine)
     block = []
   }
-  return { header: block.length === 0 ? header : null, logs, tracksFirstWrites }
+  return { header: block.length === 0 ? header : null, logs, tracksFirstWrites, updatesJournals }
 }
 
 /**

@@ -9,6 +9,7 @@ import {
   logLine,
   type InventoryHeader,
   headerLine,
+  journalsLine,
   trackingLine,
 } from './inventory-file.ts'
 
@@ -195,7 +196,11 @@ export class Inventory {
 
   #rewrite(): void {
     const header = [headerLine(this.#header), ...(this.#tracksFirstWrites ? [trackingLine] : [])]
-    const block = formatBlock([...header, ...Array.from(this.#logs.values(), logLine)])
+    const block = formatBlock([
+      ...header,
+      journalsLine,
+      ...Array.from(this.#logs.values(), logLine),
+    ])
     this.#context.disk.replaceFile(this.#path, block)
     this.#sizeBytes = block.length
     this.#sizeBytesMax = 4 * block.length + rewriteSlackBytes

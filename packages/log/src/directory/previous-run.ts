@@ -47,6 +47,7 @@ export class PreviousRun {
    * Logs whose directory was replaced during this startup, and which must therefore leave the ISR.
    */
   readonly replacedLogs: InventoryLogId[] = []
+  readonly #updatedJournals: boolean
   readonly #checkpoints: DirectoryCheckpoints
   readonly #inventoryEntries: Map<string, InventoryEntry>
   readonly #idsByName = new Map<string, TopicId | null>()
@@ -63,11 +64,12 @@ export class PreviousRun {
     const path = `${directory}/${inventoryFileName}`
     // An older release does not update the inventory written by a newer one.
     const isInventoryMaintained = processMarker?.hasInventory !== false
-    const { header, logs, tracksFirstWrites } = parseInventory(
+    const { header, logs, tracksFirstWrites, updatesJournals } = parseInventory(
       isInventoryMaintained && disk.exists(path) ? disk.readFile(path) : new Uint8Array(),
     )
     this.wasEarlierRelease =
       processMarker === null ? isMarkerOfEarlierRelease(disk, directory) : !isInventoryMaintained
+    this.#updatedJournals = updatesJournals && !this.wasEarlierRelease
     this.wasCleanShutdown = marker !== null
     this.isInventoryComplete =
       header !== null &&
@@ -153,6 +155,9 @@ export class PreviousRun {
       logStartOffset: isExact && listed ? listed.startOffset : offsets.logStartOffset,
       previousEndOffset: Math.max(listed?.endOffset ?? 0, this.#checkpointedEnd(log)),
       isInInventory: this.isInventoryComplete && listed !== undefined && listed.loss === undefined,
+      hasCurrentJournals:
+        this.#updatedJournals &&
+        !this.replacedLogs.some(each => toPartitionKey(each) === toPartitionKey(log)),
       isClean: this.wasCleanShutdown,
       areAllWritesPresent: this.wasCleanShutdown || this.brokerEpoch !== noEpoch,
     }

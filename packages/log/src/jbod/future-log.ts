@@ -128,6 +128,8 @@ export class FutureLog {
     const alias = this.#target.directoryNames.needsAlias(log) ? log.topicName : null
     const metadata = encodeText(names.formatPartitionMetadata(log.topicId, alias))
     this.#append(names.metadataFileName, 0, [metadata])
+    const { baseOffset, journal } = segments.active
+    this.#append(names.headerJournalName(baseOffset), 0, [journal.content.slice()])
     this.#append(names.epochsFileName, 0, [formatEpochs(epochs.starts)])
     for (const [name, sizeBytes] of this.#unsynced)
       this.#withFile(name, { sizeBytes }, file => file.queueSync())
@@ -164,6 +166,8 @@ export class FutureLog {
   #auxiliaryFileNames(): string[] {
     const { context, segments } = this.#state
     return context.disk.list(segments.directory).filter(name => {
+      if (names.isHeaderJournalPath(name))
+        return name !== names.headerJournalName(segments.active.baseOffset)
       const parsed = names.parseSegmentFileName(name)
       if (parsed === null || parsed.kind === 'log') return false
       return parsed.kind === 'snapshot' || parsed.baseOffset !== segments.active.baseOffset

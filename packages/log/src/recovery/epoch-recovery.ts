@@ -123,7 +123,8 @@ function rebuildEpochs(segments: Segments, count: number): LeaderEpochs {
     const next = segments.all[segmentIndex + 1]
     const endEpoch = next && headersAround(segments, next.baseOffset)[0]?.partitionLeaderEpoch
     const segment = segments.at(segmentIndex)
-    const scan = segment.scan({ from: 0, readsHeadersOnly: true }, ({ header, position }) => {
+    const range = { from: 0, readsHeadersOnly: true, usesJournal: true }
+    const scan = segment.scan(range, ({ header, position }) => {
       if (endEpoch !== undefined && endEpoch >= 0 && header.partitionLeaderEpoch > endEpoch)
         throw segment.reportCorruption('leader epoch above that of the next segment', position)
       if (header.partitionLeaderEpoch > epochs.latestEpoch) {

@@ -10,6 +10,8 @@ import type { LogContext, PartitionLogView } from '../directory/context.ts'
 import {
   cleanedSuffix,
   deletedSuffix,
+  headerJournalName,
+  isHeaderJournalPath,
   parseSegmentFileName,
   swapSuffix,
   truncatingFileName,
@@ -25,7 +27,8 @@ import {
   readSnapshot,
   removeSnapshots,
 } from '../producers/snapshots.ts'
-import { positionOfBatchAfter, scanBatches } from '../segment/batch-scan.ts'
+import { positionOfBatchAfter, scanBatches, type ScanResult } from '../segment/batch-scan.ts'
+import type { StoredJournal } from '../segment/header-journal.ts'
 import { readSync } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 import { Segments, type QuarantineTarget } from '../segment/segments.ts'
@@ -62,6 +65,8 @@ export interface LogCheckpoints {
   readonly isClean: boolean
   /** True if a complete inventory lists the log. */
   readonly isInInventory: boolean
+  /** False if a release that does not update header journals may have changed the log. */
+  readonly hasCurrentJournals: boolean
 }
 
 interface OpenLogOptions extends LogCheckpoints {
@@ -208,6 +213,7 @@ function loadSegmentFiles(segments: Segments, options: OpenLogOptions): void {
     const parsed = parseSegmentFileName(name)
     if (parsed?.kind === 'log') bases.add(parsed.baseOffset)
   }
+  removeStaleJournals(options, bases)
   segments.startMarker.find()
   for (const base of [...bases].sort((a, b) => a - b)) segments.addExisting(base)
   // Check before removing orphaned indexes, which may be the only evidence of missing segments.
@@ -223,6 +229,15 @@ function loadSegmentFiles(segments: Segments, options: OpenLogOptions): void {
   }
   options.context.removeLater(leftovers, 0)
   if (bases.size === 0) segments.create(options.logStartOffset)
+}
+
+function removeStaleJournals(options: OpenLogOptions, bases: ReadonlySet<Offset>): void {
+  const { directory, hasCurrentJournals } = options
+  const { disk } = options.context
+  const current = new Set(hasCurrentJournals ? Array.from(bases, headerJournalName) : [])
+  const stale = disk.list(directory).filter(name => isHeaderJournalPath(name) && !current.has(name))
+  for (const name of stale) disk.removeFile(`${directory}/${name}`)
+  if (stale.length > 0) disk.queueDirectorySync(directory)
 }
 
 /**
@@ -251,6 +266,7 @@ function completeSwap(disk: ServingDisk, directory: string, name: string): void 
     file.close()
   }
   for (const other of disk.list(directory)) {
+    if (other === headerJournalName(base)) disk.removeFile(`${directory}/${other}`)
     const parsed = parseSegmentFileName(other)
     if (parsed === null || parsed.baseOffset < base || parsed.baseOffset >= nextOffset) continue
     // The snapshot at the segment's base offset has the summary of the previous segment.
@@ -289,6 +305,8 @@ const effectiveStartOffset = (segments: Segments, { logStartOffset }: OpenLogOpt
 
 function loadAfterCleanShutdown(segments: Segments, options: OpenLogOptions): LoadedLog {
   checkSealedSegments(segments, segments.all.length - 1, options)
+  const { journal, sizeBytes } = segments.active
+  journal.resume(readSync(journal.read()), sizeBytes)
   const logEndOffset = options.recoveryPoint
   const logStartOffset = effectiveStartOffset(segments, options)
   return {
@@ -321,6 +339,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
   const producers = readSync(segments.producersAt(start.baseOffset))
   let nextOffset = start.baseOffset
   let scannedBytes = 0
+  const journals = new Map<Segment, StoredJournal>()
   let corruption: Corruption | null = null
   for (
     let segmentIndex = from;
@@ -345,6 +364,7 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
       segments.writeSummary(segments.at(segmentIndex - 1), snapshot)
     }
     const scan = recoverSegment(segments, segment, { producers, epochs }, options)
+    journals.set(segment, scan.journal)
     scannedBytes += segment.sizeBytes
     nextOffset = scan.nextOffset
     if (scan.problem !== null) {
@@ -358,6 +378,11 @@ function recoverTail(segments: Segments, options: OpenLogOptions): LoadedLog {
   }
   const truncatedBytes =
     corruption === null ? 0 : truncateAtCorruption(segments, corruption, options)
+  // Only now, because the salvage of a corrupt log needs the original entries.
+  for (const [segment, stored] of journals) {
+    segment.journal.save(stored)
+    if (segment !== segments.active) segment.journal.unload()
+  }
   const lostBelowHighWatermark = nextOffset < options.highWatermark
   const report = {
     scannedBytes,
@@ -400,7 +425,7 @@ function recoverSegment(
     readonly epochs: LeaderEpochs
   },
   { config, previousEndOffset }: OpenLogOptions,
-): { readonly position: number; readonly nextOffset: Offset; readonly problem: string | null } {
+): ScanResult & { readonly nextOffset: Offset; readonly journal: StoredJournal } {
   const { producers, epochs } = into
   // `describeOffsetGap` reports an overlap with the next segment, which must not be truncated.
   const stored = readSync(readStoredBounds(segments, segment, previousEndOffset))
@@ -425,12 +450,13 @@ function recoverSegment(
     // As in rebuildEpochs, a gap belongs to the epoch after it.
     if (epoch >= 0) epochs.assign(epoch, nextOffset)
     segment.indexBatch(header, config.indexIntervalBytes)
+    segment.journal.addRecovered(header, batch.position, stored.journal)
     applyScanned(producers, batch, indexes)
     nextOffset = header.lastOffset + 1
     return true
   })
   const scan = readSync(scanning)
-  return { ...scan, nextOffset }
+  return { ...scan, nextOffset, journal: stored.journal }
 }
 
 /**

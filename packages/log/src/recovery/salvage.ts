@@ -158,11 +158,14 @@ export class Salvage {
       minEpoch: epochs.latestEpoch,
       maxEpoch: this.#maxEpoch,
     }
+    let position = 0
     const { corruptRanges } = yield* scanValidBatches(file, bounds, batch => {
       const { header } = batch
       if (header.partitionLeaderEpoch >= 0)
         epochs.assign(header.partitionLeaderEpoch, replayed.nextOffset)
       scanned.indexBatch(header, indexIntervalBytes)
+      scanned.journal.add(header, position)
+      position += header.sizeBytes
       applyScanned(producers, batch, indexes)
       replayed.nextOffset = header.lastOffset + 1
     })
@@ -175,6 +178,7 @@ export class Salvage {
       padding = emptyPaddingBatch(endOffset - 1, epoch, scanned.maxTimestampMs)
       epochs.assign(epoch, replayed.nextOffset)
       scanned.indexBatch(readBatchHeader(padding, 0), indexIntervalBytes)
+      scanned.journal.add(readBatchHeader(padding, 0), position)
       replayed.nextOffset = endOffset
     }
     const isIntact = corruptRanges.length === 0 && padding === null
@@ -184,6 +188,7 @@ export class Salvage {
     const sizeBytes = isIntact
       ? file.sizeBytes
       : yield* this.#replace(source, corruptRanges, padding)
+    scanned.journal.save()
     file.releaseHandle()
     return { scanned, sizeBytes }
   }
@@ -225,6 +230,8 @@ export class Salvage {
       copy.close()
     }
     file.releaseHandle()
+    source.journal.remove()
+    context.disk.queueDirectorySync(directory)
     context.disk.rename(`${path}${cleanedSuffix}`, path)
     context.disk.queueDirectorySync(directory)
     return file.sizeBytes - corruptBytes + (padding?.length ?? 0)
@@ -246,6 +253,7 @@ export class Salvage {
     segments.updateStartMarker()
     segments.active.copyMetadataFrom(last)
     segments.indexesOf(segments.active)
+    segments.active.journal.takeOver(last.journal)
     const { epochs, producers, nextOffset: logEndOffset } = replayed
     const startOffset = Math.max(this.#readableState.logStartOffset, segments.first.baseOffset)
     const logStartOffset = Math.min(startOffset, logEndOffset)

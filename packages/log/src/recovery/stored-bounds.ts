@@ -5,6 +5,7 @@ import type { ReadTask } from '../segment/reading.ts'
 import { loadIndexes } from '../segment/segment-indexes.ts'
 import type { Segment } from '../segment/segment.ts'
 import type { Segments } from '../segment/segments.ts'
+import type { StoredJournal } from '../segment/header-journal.ts'
 
 /**
  * Returns the bounds for a scan that replaces a segment's indexes. They include the stored offset
@@ -14,11 +15,11 @@ export function* readStoredBounds(
   segments: Segments,
   segment: Segment,
   recordedEndOffset: Offset,
-): ReadTask<SegmentBounds> {
+): ReadTask<SegmentBounds & { readonly journal: StoredJournal }> {
   const { baseOffset, sizeBytes } = segment
   const { context, directory } = segments
   const { endOffset } = segments.boundsOf(segment)
-  const bounds = { baseOffset, endOffset, sizeBytes }
+  const bounds = { baseOffset, endOffset, sizeBytes, journal: yield* segment.journal.read() }
   if (segment === segments.active) return { ...bounds, recordedEndOffset }
   const summary = (yield* readSnapshot(context.disk, directory, endOffset))?.summary
   if (summary?.baseOffset !== baseOffset || summary.sizeBytes !== sizeBytes) return bounds

@@ -3,19 +3,13 @@ import { type BatchHeader, int32At } from '@trimaran/protocol'
 import { failDirectoryOnError, type LogState } from '../log-state.ts'
 import { readSnapshot } from '../producers/snapshots.ts'
 import { IndexEntries } from '../segment/index-entries.ts'
-import {
-  appendOffsetEntry,
-  floorPosition,
-  gapEntriesMax,
-  offsetEntryBytes,
-} from '../segment/offset-index.ts'
+import { appendOffsetEntry, floorPosition, offsetEntryBytes } from '../segment/offset-index.ts'
 import type { ReadTask } from '../segment/reading.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /**
  * Collects the batches next to an offset gap that the index lacks, and whose offsets nothing
- * therefore confirms. Earlier releases did not index them, and an append sees neither a gap at the
- * end of a segment nor one that follows a restart or truncation.
+ * therefore confirms. Earlier releases did not index them, and neither does Kafka.
  */
 export class UnindexedGaps {
   readonly #segment: Segment
@@ -47,7 +41,6 @@ export class UnindexedGaps {
 
   #addIfMissing(position: number, lastOffset: Offset): void {
     const index = this.#index
-    if (index.count + this.#missing.size >= gapEntriesMax) return
     const isIndexed =
       position === 0
         ? index.count > 0 && int32At(index.bytes, 4) === 0

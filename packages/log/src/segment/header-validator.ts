@@ -7,6 +7,8 @@ import { type LeaderEpoch, noEpoch, type Offset } from '@trimaran/common'
 import { type BatchHeader, int32At } from '@trimaran/protocol/records'
 import { epochAt, type EpochStart } from '../leader-epochs.ts'
 import { relativeOffsetMax } from './offset-index.ts'
+import type { StoredJournal } from './header-journal.ts'
+import { JournalCheck } from './journal-check.ts'
 
 /** What is known about a segment apart from its batches. It can be sent to a worker thread. */
 export interface SegmentBounds {
@@ -18,6 +20,8 @@ export interface SegmentBounds {
   readonly epochs?: readonly EpochStart[] | undefined
   /** Entries of an offset index that has passed its own checksum. */
   readonly offsetIndex?: Uint8Array | undefined
+  /** For scans that rebuild the index or the epoch cache. */
+  readonly journal?: StoredJournal | undefined
   /** In recovery, the last log end offset that was recorded. The log may have grown since. */
   readonly recordedEndOffset?: Offset
 }
@@ -27,6 +31,7 @@ const indexEntryBytes = 8
 /** Validates the headers of consecutive batches of one segment. */
 export class HeaderValidator {
   readonly #bounds: SegmentBounds
+  readonly #journal: JournalCheck | undefined
   #nextOffset: Offset
   #latestEpoch: LeaderEpoch
   /** The first index entry at or after the current batch; −1 until it has been searched for. */
@@ -35,6 +40,7 @@ export class HeaderValidator {
   /** `minOffset` and `minEpoch` describe the end of the preceding batch, if it is known. */
   constructor(bounds: SegmentBounds, minOffset = bounds.baseOffset, minEpoch = noEpoch) {
     this.#bounds = bounds
+    this.#journal = bounds.journal && new JournalCheck(bounds.journal)
     this.#nextOffset = minOffset
     this.#latestEpoch = minEpoch
   }
@@ -45,6 +51,9 @@ export class HeaderValidator {
    */
   needsNext(header: BatchHeader, position: number): boolean {
     if (position + header.sizeBytes >= this.#bounds.sizeBytes) return false
+    const jumps =
+      header.baseOffset !== this.#nextOffset || header.partitionLeaderEpoch !== this.#latestEpoch
+    if (jumps && this.#journal !== undefined) return true
     return this.#hasUnconfirmedGap(header, position) || this.#hasUnconfirmedEpoch(header)
   }
 
@@ -53,8 +62,13 @@ export class HeaderValidator {
    * is not needed or is itself unreadable.
    */
   validate(header: BatchHeader, position: number, next: BatchHeader | null): string | null {
-    const problem = this.#offsetProblem(header, position, next) ?? this.#epochProblem(header, next)
+    const recorded = this.#journal?.check(header, position, next !== null)
+    // If a confirmed batch conflicts with the next one, that one is at fault.
+    const neighbor = recorded === 'confirmed' ? null : next
+    const problem =
+      this.#offsetProblem(header, position, neighbor) ?? this.#epochProblem(header, neighbor)
     if (problem !== null) return problem
+    if (recorded === 'corrupt') return 'offset or leader epoch differs from the header journal'
     this.#nextOffset = header.lastOffset + 1
     this.#latestEpoch = Math.max(this.#latestEpoch, header.partitionLeaderEpoch)
     return null

@@ -9,10 +9,10 @@ import type { IndexEntries } from './index-entries.ts'
 export const offsetEntryBytes = 8
 export const relativeOffsetMax = 2 ** 31 - 1
 /**
- * Batches next to an offset gap are indexed until the index has this many entries: 2 MiB, as much
- * as the regular entries of a full segment.
+ * Batches next to an offset gap are always indexed. Limiting the batches in a segment of a
+ * compacted log therefore limits its index, to 8 MiB.
  */
-export const gapEntriesMax = 256 * 1024
+export const compactedBatchesMax = 1024 * 1024
 
 /**
  * Returns the position of the newest indexed batch that ends at or before `offset`, or else the

@@ -9,7 +9,7 @@ import type { IndexEntries } from './index-entries.ts'
 import {
   appendOffsetEntry,
   floorPosition,
-  gapEntriesMax,
+  compactedBatchesMax,
   offsetEntryBytes,
   relativeOffsetMax,
   truncateOffsetIndex,
@@ -24,6 +24,7 @@ import {
   timeEntriesBelow,
 } from './time-index.ts'
 import { truncateAborted } from './transaction-index.ts'
+import { HeaderJournal, type LogLocation, type StoredJournal } from './header-journal.ts'
 
 /**
  * Number of cached positions where readers stopped. They let sequential readers skip the index
@@ -41,10 +42,12 @@ interface SegmentScan {
   readonly minOffset?: Offset
   /** Skips the checksums, so that corrupt records in one batch do not fail the scan. */
   readonly readsHeadersOnly?: boolean
+  /** For a scan that rebuilds the index or the epoch cache, which otherwise confirm headers. */
+  readonly usesJournal?: boolean
 }
 
 /** The log's segment list, which loads, rebuilds and writes indexes. */
-export interface SegmentOwner {
+export interface SegmentOwner extends LogLocation {
   /**
    * Blocks on the disk unless the indexes are loaded, as those of the active segment always are.
    */
@@ -61,6 +64,8 @@ export interface SegmentTruncation {
   readonly endOffset: Offset
   readonly maxTimestampMs: number
   readonly offsetOfMaxTimestamp: Offset
+  readonly lastBatchPosition: number
+  readonly journal: StoredJournal
 }
 
 /**
@@ -77,6 +82,9 @@ export class Segment {
   /** The last batch passed to `indexBatch`. The position is −1 if there is none. */
   #lastBatchPosition = -1
   #lastBatchOffset: Offset = -1
+  /** The batches that this process has indexed. */
+  #batchCount = 0
+  #journal: HeaderJournal | null = null
   /** True once this process has indexed an offset gap in the segment. */
   hasIndexedGap = false
   /** Largest timestamp and the last offset of its batch; −1 if no batch has a timestamp. */
@@ -129,6 +137,15 @@ export class Segment {
     return this.file.sizeBytes
   }
 
+  get journal(): HeaderJournal {
+    return (this.#journal ??= new HeaderJournal(this.#owner, this.baseOffset))
+  }
+
+  /** False after a clean restart, when the position of the last batch is unknown. */
+  get canIndexGap(): boolean {
+    return this.#lastBatchPosition >= 0
+  }
+
   /** False until a scan or `restoreMetadata` has set the timestamps and index position. */
   get hasMetadata(): boolean {
     return this.#hasMetadata
@@ -165,6 +182,8 @@ export class Segment {
    */
   isFullFor(lastOffset: Offset, sizeBytes: number, limits: LogConfig): boolean {
     if (this.sizeBytes + sizeBytes > limits.segmentBytes) return true
+    if (limits.cleanupCompact && this.#batchCount >= compactedBatchesMax) return true
+    if (this.journal.isFull) return true
     if (lastOffset - this.baseOffset > relativeOffsetMax) return true
     const { offsets, times } = this.#owner.indexesOf(this)
     if ((offsets.count + 1) * offsetEntryBytes > limits.segmentIndexBytes) return true
@@ -181,6 +200,7 @@ export class Segment {
     if (this.#indexedBytes === 0) this.#firstTimestampMs = header.maxTimestampMs
     updateMaxTimestamp(this, header)
     this.#indexGap(header, offsets)
+    this.#batchCount++
     if (this.#bytesSinceIndexEntry > indexIntervalBytes) {
       appendOffsetEntry(offsets, header.lastOffset - this.baseOffset, this.#indexedBytes)
       this.indexMaxTimestamp()
@@ -200,7 +220,7 @@ export class Segment {
     const followsGap = hasPrevious
       ? baseOffset > this.#lastBatchOffset + 1
       : this.#indexedBytes === 0 && baseOffset > this.baseOffset
-    if (followsGap && offsets.count < gapEntriesMax) {
+    if (followsGap) {
       this.hasIndexedGap = true
       if (hasPrevious)
         appendOffsetEntry(offsets, this.#lastBatchOffset - this.baseOffset, this.#lastBatchPosition)
@@ -338,10 +358,11 @@ export class Segment {
    * @throws ClusterError CORRUPT, after reporting it
    */
   *scan(
-    { from, minOffset = this.baseOffset, readsHeadersOnly = false }: SegmentScan,
+    { from, minOffset = this.baseOffset, readsHeadersOnly = false, usesJournal }: SegmentScan,
     visit: (batch: ScannedBatch) => boolean,
   ): ReadTask<number> {
-    const bounds = this.#owner.boundsOf(this)
+    const journal = usesJournal ? yield* this.journal.read() : undefined
+    const bounds = { ...this.#owner.boundsOf(this), journal }
     const verify = !readsHeadersOnly
     const range = { from, to: bounds.sizeBytes, minOffset, bounds, verify, mayEndEarly: true }
     try {
@@ -361,9 +382,11 @@ export class Segment {
   *planTruncation(position: number): ReadTask<SegmentTruncation> {
     const indexes = yield* this.#owner.readIndexes(this)
     let endOffset = this.baseOffset
+    let lastBatchPosition = -1
     yield* this.scan({ from: indexedPositionBefore(indexes, position) }, batch => {
       if (batch.position >= position) return false
       endOffset = batch.header.lastOffset + 1
+      lastBatchPosition = batch.position
       return true
     })
     const largest = { maxTimestampMs: -1, offsetOfMaxTimestamp: -1 }
@@ -383,7 +406,8 @@ export class Segment {
     })
     // The segment will become the active one, which must have this cached.
     yield* this.readFirstTimestampMs()
-    return { position, endOffset, ...largest }
+    const journal = yield* this.journal.read()
+    return { position, endOffset, lastBatchPosition, journal, ...largest }
   }
 
   /** Durably truncates the file, then the indexes. */
@@ -392,16 +416,20 @@ export class Segment {
     endOffset,
     maxTimestampMs,
     offsetOfMaxTimestamp,
+    lastBatchPosition,
+    journal,
   }: SegmentTruncation): void {
     const indexes = this.#owner.indexesOf(this)
     this.file.truncate(position)
+    this.journal.resume(journal, position)
     this.summary = null
     this.#bytesSinceIndexEntry = position - indexedPositionBefore(indexes, position)
     truncateOffsetIndex(indexes.offsets, position)
     indexes.times.truncateTo(timeEntriesBelow(indexes.times, endOffset - this.baseOffset))
     truncateAborted(indexes.aborted, endOffset)
     this.#indexedBytes = position
-    this.#lastBatchPosition = -1
+    this.#lastBatchPosition = lastBatchPosition
+    this.#lastBatchOffset = endOffset - 1
     this.regionFinder = null
     this.#hints = noHints
     this.maxTimestampMs = maxTimestampMs

@@ -148,6 +148,7 @@ export class Segments implements SegmentOwner {
     const segment = this.#push(baseOffset, PooledFile.create(files, disk, path))
     segment.indexes = emptyIndexes(this.directory, baseOffset)
     this.context.activeIndexes.forget(this)
+    sealed?.journal.unload()
     if (sealed?.indexes) this.#touchIndexes(sealed, sealed.indexes)
     return segment
   }
@@ -161,6 +162,7 @@ export class Segments implements SegmentOwner {
       queue: context.pendingFiles,
       open: () => {
         this.ensureDirectory()
+        this.first.journal.write()
         return context.disk.open(path, { create: true })
       },
       fail: error => context.fail(error, directory),
@@ -328,7 +330,7 @@ export class Segments implements SegmentOwner {
     scanned.isDetached = true
     const indexes = this.resetIndexes(scanned)
     let endOffset = segment.baseOffset
-    yield* segment.scan({ from: 0, readsHeadersOnly: true }, batch => {
+    yield* segment.scan({ from: 0, readsHeadersOnly: true, usesJournal: true }, batch => {
       scanned.indexBatch(batch.header, intervalBytes)
       applyScanned(states, batch, indexes)
       endOffset = batch.header.lastOffset + 1
@@ -464,6 +466,8 @@ export class Segments implements SegmentOwner {
     this.#version++
     const index = this.#list.indexOf(must(sources[0], 'no source segments to compact'))
     clearSegmentSummary(disk, endSnapshot)
+    // The source's journal has the same name, and must not outlive the swap.
+    cleaned.journal.remove()
     const path = this.#segmentPath(cleaned.baseOffset)
     disk.rename(cleaned.file.path, `${path}${swapSuffix}`)
     disk.queueDirectorySync(this.directory)
@@ -473,6 +477,8 @@ export class Segments implements SegmentOwner {
     disk.rename(`${path}${swapSuffix}`, path)
     cleaned.file.path = path
     disk.queueDirectorySync(this.directory)
+    cleaned.journal.save()
+    cleaned.journal.unload()
     this.#list.splice(index, sources.length, cleaned)
     cleaned.isDetached = false
     this.indexesOf(cleaned)
@@ -529,6 +535,7 @@ export class Segments implements SegmentOwner {
     const { disk, indexes } = this.context
     indexes.forget(segment)
     if (segment.file.isPending) return segment.file.close()
+    segment.journal.remove()
     for (const kind of segmentFileKinds) {
       const path = segmentFilePath(this.directory, segment.baseOffset, kind)
       if (kind !== 'log' && !disk.exists(path)) continue

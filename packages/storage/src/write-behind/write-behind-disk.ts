@@ -9,7 +9,7 @@ import type {
   VolumeSize,
   UseDescriptor,
 } from '@trimaran/common'
-import { deletedSuffix, isMarkerPath, systemCodeOf } from '@trimaran/log'
+import { deletedSuffix, isHeaderJournalPath, isMarkerPath, systemCodeOf } from '@trimaran/log'
 import type { HungDiskDetector, IoKind } from '../hung-disk-detector.ts'
 import { Descriptors } from './descriptors.ts'
 import type { SlowDiskDetector } from './slow-disk-detector.ts'
@@ -560,7 +560,9 @@ export class WriteBehindDisk implements ServingDisk {
   /** `path` is the file's current path on disk. */
   async #openAsync(file: WriteBehindFile, path: string, options?: OpenOptions): Promise<AsyncFile> {
     if (file.underlying !== null) return file.underlying
-    const opened = await this.#disk.openAsync(path, options)
+    // A header journal is optional, so its deletion by an operator must not fail the disk.
+    const create = options?.create === true || isHeaderJournalPath(path)
+    const opened = await this.#disk.openAsync(path, { ...options, create })
     // A read may have opened it meanwhile.
     if (file.underlying === null) return this.#descriptors.attach(file, opened)
     opened.close()
